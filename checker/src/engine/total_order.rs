@@ -4,6 +4,7 @@
 //! procedure decides a part, within which budget, and why in this order. [`refutation`] makes a small core of what a
 //! procedure knows of a violation. Here the parts are put together again.
 
+mod answer;
 mod buffered;
 pub(crate) mod by_data_type;
 mod chain_search;
@@ -14,7 +15,6 @@ mod interval_search;
 mod known_reads_from;
 mod levels;
 mod nearly;
-mod outcome;
 mod part;
 mod refutation;
 mod saving;
@@ -34,7 +34,8 @@ use crate::problem::parts::{merge, split};
 use crate::spec::{Decoder, Scope, SpecKind, kept};
 use crate::sync;
 use crate::verdict::{Unknown, Verdict};
-use part::{Ask, Part, Told};
+use answer::Answer;
+use part::{Ask, Part};
 use rustc_hash::FxHashMap;
 use strategy::Decided;
 use turns::Judged;
@@ -45,7 +46,7 @@ pub(crate) use by_data_type::accepts;
 pub(crate) use in_doubt::guess;
 pub(crate) use interval_search::context::Context;
 pub(crate) use interval_search::lost_values::Tokens;
-pub(crate) use interval_search::portfolio::{Answer, NO_EARLY_REFUTATION, exists, search};
+pub(crate) use interval_search::portfolio::{NO_EARLY_REFUTATION, Searched, exists, search};
 pub(crate) use levels::versions::{METHOD as VERSIONS, Versioned, decide as decide_versions};
 pub(crate) use levels::violates as violates_levels;
 pub(crate) use nearly::order as nearly;
@@ -111,9 +112,9 @@ fn decide_known(
     let mut unknown = None;
     for (judged, _) in judged {
         match judged {
-            Judged::View(part, view) => views[part] = Some(view),
-            Judged::Violated(refutation) => return Ok((Verdict::Violated(refutation), method)),
-            Judged::Unknown(reason, progress) => {
+            Answer::Order((part, view)) => views[part] = Some(view),
+            Answer::Conflict(refutation) => return Ok((Verdict::Violated(refutation), method)),
+            Answer::Open(reason, progress) => {
                 unknown.get_or_insert(Unknown { reason, progress });
             }
         }
@@ -160,7 +161,7 @@ fn find_known(history: &History, model: Model, kind: SpecKind, meter: &Meter) ->
         let (mut view, after) = (Vec::new(), &FxHashMap::default());
         for ops in chain_search::problem::components(history, kind) {
             let part = Part { history, kind, model, ops: &ops, after, meter };
-            let Ok(Told::View(part)) = strategy::interleave(&part, Ask::View) else { return None };
+            let Ok(Answer::Order(part)) = strategy::interleave(&part, Ask::View) else { return None };
             view.extend(part);
         }
         return Some(Witness::View(view));
@@ -169,7 +170,7 @@ fn find_known(history: &History, model: Model, kind: SpecKind, meter: &Meter) ->
     let view = |decoder: &mut Decoder<'_>, part: usize| {
         let part = Part { history, kind, model, ops: parts.get(part), after: &parts.after, meter };
         match strategy::decide(&part, decoder, Ask::View) {
-            Ok(Decided { told: Told::View(view), .. }) => Ok(view),
+            Ok(Decided { told: Answer::Order(view), .. }) => Ok(view),
             _ => Err(()),
         }
     };

@@ -6,7 +6,7 @@
 
 use super::takes_part;
 use crate::engine::total_order::{
-    Answer, Context, NO_EARLY_REFUTATION, Tokens, Violation, exists, refute, search,
+    Context, NO_EARLY_REFUTATION, Searched, Tokens, Violation, exists, refute, search,
 };
 use crate::evidence::Refutation;
 use crate::history::{History, KeyId, OpId, Value};
@@ -156,8 +156,8 @@ pub(super) fn decide(
     // A value is not lost when it is overwritten, only k writes later.
     let lost = Tokens::default();
     match search(Context::new(problem, &machine, observer, &lost, meter), NO_EARLY_REFUTATION)? {
-        Answer::Found(view) => Ok(Ok(view)),
-        Answer::Stuck { op, event, longest, .. } if evidence => Ok(Err(refute(Violation {
+        Searched::Found(view) => Ok(Ok(view)),
+        Searched::Stuck { op, event, longest, .. } if evidence => Ok(Err(refute(Violation {
             history,
             kind: SpecKind::Register,
             model: Model::KAtomic(None),
@@ -168,7 +168,7 @@ pub(super) fn decide(
             violates: &|part, meter| is_violated(part, k, meter),
             meter,
         }))),
-        Answer::Stuck { op, .. } => Ok(Err(Refutation::Core {
+        Searched::Stuck { op, .. } => Ok(Err(Refutation::Core {
             operations: Vec::new(),
             pending: Vec::new(),
             stuck: Some(op),

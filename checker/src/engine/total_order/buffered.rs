@@ -28,6 +28,7 @@
 mod machine;
 mod object;
 
+use super::answer::Answer;
 use super::part::Part;
 use super::strategy::{DIRECT, SEARCH};
 use super::{decide_known, find};
@@ -42,18 +43,11 @@ use crate::problem::leases::end_by_themselves;
 use crate::problem::parts::split;
 use crate::spec::{Decoder, SpecKind, kept};
 use crate::verdict::{Unknown, Verdict};
-use object::{Found, Object, Sequence, Window};
+use object::{Object, Sequence, Window};
 use std::rc::Rc;
 
 /// Steps of a search for those who have another question to ask.
 const FEW: u64 = 20_000;
-
-/// What is said of a history.
-enum Told {
-    Witness(Witness),
-    Violated,
-    Open(Stop, String),
-}
 
 /// Decides buffered-durable linearizability of a history whose crashes have ended what was under way; tells by which procedure, too.
 ///
@@ -76,9 +70,9 @@ pub(crate) fn decide(
     }
     Ok((
         match solve(history, kind, &eras, None, meter)? {
-            Told::Witness(witness) => Verdict::Consistent(witness),
-            Told::Violated => Verdict::Violated(evidence(history, kind, meter)),
-            Told::Open(reason, progress) => Verdict::Unknown(Unknown { reason, progress }),
+            Answer::Order(witness) => Verdict::Consistent(witness),
+            Answer::Conflict(()) => Verdict::Violated(evidence(history, kind, meter)),
+            Answer::Open(reason, progress) => Verdict::Unknown(Unknown { reason, progress }),
         },
         SEARCH,
     ))
@@ -91,9 +85,9 @@ pub(crate) fn violates(history: &History, kind: SpecKind, meter: &Meter) -> (Opt
         return (Some(false), steps / 16);
     }
     let found = match solve(history, kind, &eras(history), Some(steps), meter) {
-        Ok(Told::Witness(_)) => Some(false),
-        Ok(Told::Violated) => Some(true),
-        Ok(Told::Open(..)) | Err(_) => None,
+        Ok(Answer::Order(_)) => Some(false),
+        Ok(Answer::Conflict(())) => Some(true),
+        Ok(Answer::Open(..)) | Err(_) => None,
     };
     (found, steps / 8)
 }
@@ -110,7 +104,7 @@ fn solve(
     eras: &[Era],
     budget: Option<u64>,
     meter: &Meter,
-) -> Result<Told, CheckError> {
+) -> Result<Answer<(), Witness>, CheckError> {
     let model = Model::Linearizable;
     let parts = split(history, model, &|op| kept(history, kind, op));
     let (mut decoder, just_flushed) = (Decoder::new(history), just_flushed(history, eras));
@@ -128,18 +122,18 @@ fn solve(
                 continue;
             }
             match object.search(eras, &windows, budget) {
-                Found::Sequence(sequence) => *found = Some(Rc::new(sequence)),
-                Found::Nothing => continue 'tries,
-                Found::Open(stop, progress) => return Ok(Told::Open(stop, progress)),
+                Answer::Order(sequence) => *found = Some(Rc::new(sequence)),
+                Answer::Conflict(()) => continue 'tries,
+                Answer::Open(stop, progress) => return Ok(Answer::Open(stop, progress)),
             }
         }
         let found: Vec<Rc<Sequence>> = found.into_iter().flatten().collect();
         match common(&found, &windows) {
-            Ok(moments) => return Ok(Told::Witness(witness(history, eras, &moments, &found))),
+            Ok(moments) => return Ok(Answer::Order(witness(history, eras, &moments, &found))),
             Err((era, last)) => {
                 cuts += 1;
                 if budget.is_some() && cuts > 64 {
-                    return Ok(Told::Open(Stop::Budget, String::new()));
+                    return Ok(Answer::Open(Stop::Budget, String::new()));
                 }
                 let found: Vec<_> = found.into_iter().map(Some).collect();
                 let (mut early, mut late) = (windows.clone(), windows);
@@ -150,7 +144,7 @@ fn solve(
             }
         }
     }
-    Ok(Told::Violated)
+    Ok(Answer::Conflict(()))
 }
 
 /// Whether the states of an order can have been kept within the windows.

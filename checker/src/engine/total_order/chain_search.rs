@@ -9,7 +9,7 @@ pub(super) mod problem;
 pub(super) mod search;
 mod values;
 
-use super::outcome::Outcome;
+use super::answer::{Answer, DeadEnd};
 use super::part::Part;
 use super::saving::Saving;
 use super::saving::traced::Traced;
@@ -22,13 +22,13 @@ use problem::Component;
 ///
 /// # Errors
 /// If the history does not fit the data type; inside, the limit that was reached before the search began.
-pub(super) fn interleave(part: &Part<'_>, budget: u64) -> Result<Result<Outcome, Stop>, SpecError> {
+pub(super) fn interleave(part: &Part<'_>, budget: u64) -> Result<Result<Answer<DeadEnd>, Stop>, SpecError> {
     let Part { history, kind, ops, meter, .. } = *part;
     let mut actions = actions(kind);
     let component = Component::new(history, kind, ops, &mut *actions)?;
     let search = || {
         let Some(order) = order::saturate(&component, meter)? else {
-            return Ok(Outcome::Stuck { op: None, longest: Vec::new() });
+            return Ok(Answer::Conflict(DeadEnd { op: None, longest: Vec::new() }));
         };
         let (by_object, observers) = (actions.by_object(), actions.observers());
         let Some(searches) = meter.saved() else {

@@ -2,7 +2,7 @@
 
 use super::interval_search::context::Context;
 use super::interval_search::lost_values::Tokens;
-use super::interval_search::portfolio::{self, Answer, EarlyRefutation};
+use super::interval_search::portfolio::{self, EarlyRefutation, Searched};
 use super::part::Part;
 use super::saving::Saving;
 use super::saving::traced::Traced;
@@ -52,7 +52,7 @@ impl Compiled {
         early: EarlyRefutation<'_>,
         meter: &Meter,
         budget: u64,
-    ) -> Result<Answer, (Stop, String)> {
+    ) -> Result<Searched, (Stop, String)> {
         let machine = self.actions.machine(meter).map_err(|stop| (stop, String::new()))?;
         self.solve_by(&*machine, early, (meter, None), meter, budget)
     }
@@ -66,7 +66,7 @@ impl Compiled {
         part: &Part<'_>,
         early: EarlyRefutation<'_>,
         budget: u64,
-    ) -> Result<Answer, (Stop, String)> {
+    ) -> Result<Searched, (Stop, String)> {
         let Some(searches) = part.meter.saved() else { return self.solve(early, part.meter, budget) };
         let tables = Meter::unlimited();
         let machine = self.actions.machine(&tables).map_err(|stop| (stop, String::new()))?;
@@ -84,12 +84,12 @@ impl Compiled {
         (tables, saving): (&Meter, Option<&Saving<'_>>),
         meter: &Meter,
         budget: u64,
-    ) -> Result<Answer, (Stop, String)> {
+    ) -> Result<Searched, (Stop, String)> {
         let Self { problem, actions } = self;
         let tokens = Tokens::new(problem, machine, actions.observers().len());
         let cx = Context::new(problem, machine, actions.observers(), &tokens, tables);
         let answer = portfolio::search_within(Context { saving, ..cx }, early, budget)?;
-        if !matches!(answer, Answer::Stuck { early: false, .. }) || tokens.is_empty() {
+        if !matches!(answer, Searched::Stuck { early: false, .. }) || tokens.is_empty() {
             return Ok(answer);
         }
         // Steps were refused because of what comes later; the prefix that is violated by itself ends later, too.

@@ -17,7 +17,7 @@ mod tests;
 mod writers;
 mod writes;
 
-use super::outcome::Outcome;
+use super::answer::{Answer, DeadEnd};
 use super::part::Part;
 use super::saving::Saving;
 use crate::history::{History, OpId};
@@ -32,7 +32,7 @@ use sources::Sources;
 /// Looks for a view that respects real time in at most `budget` choices; `None` = another search must.
 ///
 /// Where a few reads may have read from several writes, a view without them shows which is likely, and the next one takes that for granted.
-pub(super) fn by_time(part: &Part<'_>, budget: u64) -> Option<Result<Outcome, Stop>> {
+pub(super) fn by_time(part: &Part<'_>, budget: u64) -> Option<Result<Answer<DeadEnd>, Stop>> {
     let Part { history, kind, model, ops, after, .. } = *part;
     let bytes = ops.len() * BYTES;
     let known = if part.meter.charge(bytes).is_ok() {
@@ -52,13 +52,13 @@ pub(super) fn by_time(part: &Part<'_>, budget: u64) -> Option<Result<Outcome, St
         let problem = || Some(chains::by_time(history, &sources, &intervals, &after));
         let outcome = solve(part, &procedure, problem, budget).transpose()?;
         match &outcome {
-            Ok(Outcome::Found(view)) if !sources.open.is_empty() => {
+            Ok(Answer::Order(view)) if !sources.open.is_empty() => {
                 if sources.settle(view, history.key_count()) {
                     return Some(outcome);
                 }
             }
             // What was taken for granted may be wrong.
-            Ok(Outcome::Stuck { .. }) if round > 0 => return None,
+            Ok(Answer::Conflict(_)) if round > 0 => return None,
             _ => return Some(outcome),
         }
     }
@@ -66,20 +66,20 @@ pub(super) fn by_time(part: &Part<'_>, budget: u64) -> Option<Result<Outcome, St
 }
 
 /// Looks for a view that respects program order in at most `budget` choices; `None` = another search must.
-pub(super) fn by_process(part: &Part<'_>, budget: u64) -> Option<Result<Outcome, Stop>> {
+pub(super) fn by_process(part: &Part<'_>, budget: u64) -> Option<Result<Answer<DeadEnd>, Stop>> {
     let Part { history, kind, ops, .. } = *part;
     let problem = || Some(chains::by_process(history, &sources(history, kind, ops, None)?));
     match solve(part, "known", problem, budget).transpose() {
         // Some operation near the violation.
-        Some(Ok(Outcome::Stuck { longest, .. })) if longest.is_empty() => {
-            Some(Ok(Outcome::Stuck { op: None, longest }))
+        Some(Ok(Answer::Conflict(DeadEnd { longest, .. }))) if longest.is_empty() => {
+            Some(Ok(Answer::Conflict(DeadEnd { op: None, longest })))
         }
         outcome => outcome,
     }
 }
 
 /// Looks for a view in which each operation comes after what its level asks, in at most `budget` choices; `None` = another search must.
-pub(super) fn by_level(part: &Part<'_>, budget: u64) -> Option<Result<Outcome, Stop>> {
+pub(super) fn by_level(part: &Part<'_>, budget: u64) -> Option<Result<Answer<DeadEnd>, Stop>> {
     let Part { history, kind, ops, .. } = *part;
     let mut loose = Vec::new();
     let problem = || {
@@ -89,7 +89,7 @@ pub(super) fn by_level(part: &Part<'_>, budget: u64) -> Option<Result<Outcome, S
     };
     let outcome = solve(part, "known levels", problem, budget).transpose()?;
     Some(outcome.map(|outcome| match outcome {
-        Outcome::Found(view) => Outcome::Found(levels::with_loose(view, &loose)),
+        Answer::Order(view) => Answer::Order(levels::with_loose(view, &loose)),
         outcome => outcome,
     }))
 }
@@ -124,13 +124,13 @@ const BYTES: usize = 128;
 /// longest order is only one near the violation.
 ///
 /// # Errors
-/// The limit that was reached before the search began; later ones are an [`Outcome`].
+/// The limit that was reached before the search began; later ones are an [`Answer`].
 fn solve(
     part: &Part<'_>,
     procedure: &str,
     make: impl FnOnce() -> Option<(Known, Vec<OpId>)>,
     budget: u64,
-) -> Result<Option<Outcome>, Stop> {
+) -> Result<Option<Answer<DeadEnd>>, Stop> {
     let (meter, bytes) = (part.meter, part.ops.len() * BYTES);
     let problem = if meter.charge(bytes).is_ok() { make() } else { None };
     let problem = problem.filter(|(known, _)| known.len().saturating_mul(known.width()) <= ROOM);
@@ -150,7 +150,7 @@ fn view(
     meter: &Meter,
     budget: u64,
     saving: Option<&Saving<'_>>,
-) -> Result<Outcome, Stop> {
+) -> Result<Answer<DeadEnd>, Stop> {
     let bytes = Order::bytes(known);
     meter.charge(bytes).inspect_err(|_| meter.refund(bytes))?;
     let mut order = Order::new(known);
@@ -161,7 +161,7 @@ fn view(
         meter.refund(bytes);
     }
     if let Some(item) = contradiction? {
-        return Ok(Outcome::Stuck { op: op(item), longest: Vec::new() });
+        return Ok(Answer::Conflict(DeadEnd { op: op(item), longest: Vec::new() }));
     }
     let mut search = Search::new(order);
     let found = search.run(budget, meter, saving);
@@ -169,12 +169,14 @@ fn view(
     meter.refund(bytes);
     let view = |items: &[u32]| items.iter().filter_map(|&item| op(item)).collect();
     Ok(match found {
-        Ok(true) => Outcome::Found(view(&search.taken)),
-        Ok(false) => Outcome::Stuck { op: search.stuck.and_then(op), longest: view(&search.longest) },
+        Ok(true) => Answer::Order(view(&search.taken)),
+        Ok(false) => {
+            Answer::Conflict(DeadEnd { op: search.stuck.and_then(op), longest: view(&search.longest) })
+        }
         Err(reason) => {
             let (placed, effort) = (search.placed.max(search.taken.len()), search.effort);
             let progress = format!("{placed} of {} steps placed, {effort} choices", known.len());
-            Outcome::Stopped { reason, progress }
+            Answer::Open(reason, progress)
         }
     })
 }

@@ -20,8 +20,9 @@
 mod search;
 pub(super) mod versions;
 
+use super::answer::Answer;
 use super::known_reads_from;
-use super::part::{Ask, Clue, Part, Told};
+use super::part::{Ask, Clue, Part};
 use super::refutation::refute;
 use super::strategy::{self, FEW};
 use crate::engine::judgement::CheckError;
@@ -54,7 +55,7 @@ pub(crate) fn decide(
     let groups = Groups::new(history, split(history, MODEL, &|op| kept(history, kind, op)));
     let judge = |decoder: &mut Decoder<'_>, group: usize| {
         Ok::<_, CheckError>(match group_told(history, kind, &groups, group, decoder, Ask::Verdict, meter)? {
-            Told::Violated(clue) => {
+            Answer::Conflict(clue) => {
                 let ops = groups.ops(group);
                 let part = Part { history, kind, model: MODEL, ops: &ops, after: &groups.parts.after, meter };
                 Err(match clue {
@@ -69,8 +70,8 @@ pub(crate) fn decide(
     for told in sync::try_map_with(groups.len(), || Decoder::new(history), judge)? {
         match told {
             Err(refutation) => return Ok((Verdict::Violated(refutation), METHOD)),
-            Ok(Told::View(view)) => views.push(view),
-            Ok(Told::Open(reason, progress)) => {
+            Ok(Answer::Order(view)) => views.push(view),
+            Ok(Answer::Open(reason, progress)) => {
                 unknown.get_or_insert(Unknown { reason, progress });
             }
             Ok(_) => {}
@@ -91,8 +92,8 @@ pub(crate) fn violates(history: &History, kind: SpecKind, meter: &Meter) -> (Opt
     for group in 0..groups.len() {
         steps += 2 * groups.ops(group).len() as u64;
         match group_told(history, kind, &groups, group, &mut decoder, Ask::Existence, meter) {
-            Ok(Told::View(_)) => {}
-            Ok(Told::Violated(_)) => return (Some(true), steps),
+            Ok(Answer::Order(_)) => {}
+            Ok(Answer::Conflict(_)) => return (Some(true), steps),
             _ => return (None, steps + FEW),
         }
     }
@@ -108,7 +109,7 @@ fn group_told(
     decoder: &mut Decoder<'_>,
     ask: Ask,
     meter: &Meter,
-) -> Result<Told, CheckError> {
+) -> Result<Answer<Clue>, CheckError> {
     let after = &groups.parts.after;
     let whole = |ops| Part { history, kind, model: MODEL, ops, after, meter };
     if groups.is_strong(group) {
@@ -118,12 +119,12 @@ fn group_told(
     let mut views = Vec::new();
     for &part in groups.of(group) {
         match strategy::decide(&whole(groups.parts.get(part as usize)), decoder, Ask::View)?.told {
-            Told::View(view) => views.push(view),
+            Answer::Order(view) => views.push(view),
             _ => break,
         }
     }
     if views.len() == groups.of(group).len() {
-        return Ok(Told::View(merge(&views, |op| history.start(op))));
+        return Ok(Answer::Order(merge(&views, |op| history.start(op))));
     }
     let ops = groups.ops(group);
     let part = whole(&ops);

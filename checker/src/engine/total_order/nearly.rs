@@ -5,7 +5,8 @@
 //!
 //! Of what shows a violation, the read that ends last is left out; then the object is judged again.
 
-use super::part::{Ask, Part, Told};
+use super::answer::Answer;
+use super::part::{Ask, Part};
 use super::refutation;
 use super::strategy::{self, FEW};
 use crate::history::{History, OpId};
@@ -28,8 +29,8 @@ pub(crate) fn order(history: &History, meter: &Meter) -> Option<Vec<OpId>> {
         for _ in 0..=MOST {
             let of = Part { history, kind, model, ops: &ops, after: &parts.after, meter };
             let clue = match strategy::decide(&of, decoder, Ask::Within(FEW)).map_err(|_| ())?.told {
-                Told::View(view) => return Ok(view),
-                Told::Violated(clue) => clue,
+                Answer::Order(view) => return Ok(view),
+                Answer::Conflict(clue) => clue,
                 _ => return Err(()),
             };
             let named = refutation::refute(&of, decoder, clue).map_err(|_| ())?.named();

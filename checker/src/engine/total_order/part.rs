@@ -3,7 +3,7 @@
 use super::by_data_type::Decision;
 use crate::evidence::Refutation;
 use crate::history::{History, Mixer, OpId};
-use crate::limits::{Meter, Stop};
+use crate::limits::Meter;
 use crate::model::Model;
 use crate::problem::prefixes::Prefix;
 use crate::spec::SpecKind;
@@ -54,7 +54,7 @@ pub(super) enum Ask {
     Verdict,
     /// The same, if each search needs no more than about so many steps.
     Within(u64),
-    /// Whether there is a view, if few steps tell: [`Told::View`] is empty.
+    /// Whether there is a view, if few steps tell: the order is empty.
     Existence,
     /// A view, if few steps find one.
     View,
@@ -65,18 +65,6 @@ impl Ask {
     pub(super) fn wants_evidence(self) -> bool {
         matches!(self, Self::Verdict | Self::Within(_))
     }
-}
-
-/// What is said of a part.
-pub(super) enum Told {
-    /// There is a view: this one.
-    View(Vec<OpId>),
-    /// There is none.
-    Violated(Clue),
-    /// A limit was reached, and how far it had come; or the few steps did not tell.
-    Open(Stop, String),
-    /// Nothing: another part was violated already, and that one comes first in the report.
-    Skipped,
 }
 
 /// What a procedure knows of a violation when it ends. [`refute`](super::refutation::refute) makes evidence of it.

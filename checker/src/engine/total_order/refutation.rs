@@ -2,7 +2,7 @@
 
 use super::by_data_type::Decision;
 use super::compiled::Compiled;
-use super::interval_search::portfolio::{Answer, NO_EARLY_REFUTATION};
+use super::interval_search::portfolio::{NO_EARLY_REFUTATION, Searched};
 use super::part::{Clue, Part};
 use super::strategy::{FEW, violates};
 use crate::engine::judgement::CheckError;
@@ -88,7 +88,7 @@ fn with_stuck(
 ) -> Result<Refutation, CheckError> {
     if let Refutation::Core { operations, stuck, longest, exhausted: false, .. } = &mut refutation {
         let compiled = Compiled::new(&Part { ops: operations, ..*part }, decoder)?;
-        if let Ok(Answer::Stuck { op, longest: placed, .. }) =
+        if let Ok(Searched::Stuck { op, longest: placed, .. }) =
             compiled.solve(NO_EARLY_REFUTATION, part.meter, FEW)
         {
             (*stuck, *longest) = (Some(op), placed);

@@ -22,10 +22,10 @@
 //! [view](Ask::View), and each search gets [`FEW`] steps, and some for each operation. Steps are counted, so what is
 //! found depends neither on the clock nor on the number of threads.
 
+use super::answer::{Answer, DeadEnd};
 use super::compiled::Compiled;
-use super::interval_search::portfolio::Answer;
-use super::outcome::Outcome;
-use super::part::{Ask, Clue, Part, Told};
+use super::interval_search::portfolio::Searched;
+use super::part::{Ask, Clue, Part};
 use super::{by_data_type, chain_search, greedy, known_reads_from, thin_air, windows};
 use crate::engine::judgement::CheckError;
 use crate::history::{History, OpId};
@@ -56,14 +56,14 @@ pub(crate) const SEARCH: &str = "search";
 
 /// What a part came to.
 pub(super) struct Decided {
-    pub told: Told,
+    pub told: Answer<Clue>,
     pub method: &'static str,
     /// About so many steps of searches were taken.
     pub steps: u64,
 }
 
 impl Decided {
-    fn by_search(told: Told, steps: u64) -> Self {
+    fn by_search(told: Answer<Clue>, steps: u64) -> Self {
         Self { told, method: SEARCH, steps }
     }
 }
@@ -109,20 +109,16 @@ fn in_one_piece(part: &Part<'_>, decoder: &mut Decoder<'_>, ask: Ask) -> Result<
     if ask != Ask::View
         && let Some(view) = ask_for_answer("greedy", || greedy::view(part, decoder))
     {
-        return Ok(Decided::by_search(Told::View(view), 0));
+        return Ok(Decided::by_search(Answer::Order(view), 0));
     }
     let budget = budget(ask);
     if let Some(found) = ask_for_answer("reads-from-in-time", || known_reads_from::by_time(part, budget)) {
-        let told = match found {
-            Ok(Outcome::Found(view)) => Told::View(view),
-            Ok(Outcome::Stuck { op, longest }) => {
-                let prefixes =
-                    if ask.wants_evidence() { prefixes_of(part, decoder, op)? } else { Vec::new() };
-                Told::Violated(Clue::Stuck { op, prefixes, longest })
-            }
-            Ok(Outcome::Stopped { reason, progress }) => Told::Open(reason, progress),
-            Err(reason) => Told::Open(reason, "before the search of a view began".into()),
-        };
+        let mut told = told(found);
+        if let Answer::Conflict(Clue::Stuck { op, prefixes, .. }) = &mut told
+            && ask.wants_evidence()
+        {
+            *prefixes = prefixes_of(part, decoder, *op)?;
+        }
         return Ok(Decided::by_search(told, KNOWN * part.ops.len() as u64));
     }
     in_one_search(part, decoder, ask)
@@ -131,7 +127,7 @@ fn in_one_piece(part: &Part<'_>, decoder: &mut Decoder<'_>, ask: Ask) -> Result<
 /// Step 5.
 fn in_one_search(part: &Part<'_>, decoder: &mut Decoder<'_>, ask: Ask) -> Result<Decided, CheckError> {
     let compiled = Compiled::new(part, decoder)?;
-    let has_answer = |decided: &Decided| !matches!(decided.told, Told::Open(..) | Told::Skipped);
+    let has_answer = |decided: &Decided| !matches!(decided.told, Answer::Open(..));
     Ok(search_by("search", has_answer, || match ask {
         Ask::Verdict | Ask::Within(_) => Decided::by_search(search(part, &compiled, budget(ask)), 0),
         _ => search_a_little(part, &compiled, ask),
@@ -139,14 +135,14 @@ fn in_one_search(part: &Part<'_>, decoder: &mut Decoder<'_>, ask: Ask) -> Result
 }
 
 /// What is told without a search; `None` = one must tell.
-fn directly(part: &Part<'_>, decoder: &mut Decoder<'_>, ask: Ask) -> Option<Told> {
+fn directly(part: &Part<'_>, decoder: &mut Decoder<'_>, ask: Ask) -> Option<Answer<Clue>> {
     let Part { history, kind, model, ops, after, meter } = *part;
     // What comes back to the front of a queue is nothing that its procedures know.
     if kind == SpecKind::Queue && end_by_themselves(history) {
         return None;
     }
     let bytes = ops.len() * by_data_type::BYTES;
-    let nothing = |stop| Some(Told::Open(stop, "nothing done yet".into()));
+    let nothing = |stop| Some(Answer::Open(stop, "nothing done yet".into()));
     if let Err(stop) = meter.check() {
         return nothing(stop);
     }
@@ -159,7 +155,7 @@ fn directly(part: &Part<'_>, decoder: &mut Decoder<'_>, ask: Ask) -> Option<Told
         && let Some(torn) = thin_air::find(history, kind, ops)
     {
         meter.refund(bytes);
-        return Some(Told::Violated(Clue::Shown(torn)));
+        return Some(Answer::Conflict(Clue::Shown(torn)));
     }
     let touches = !after.is_empty() && ops.iter().any(|op| after.contains_key(op));
     let mut decision = if touches {
@@ -177,15 +173,15 @@ fn directly(part: &Part<'_>, decoder: &mut Decoder<'_>, ask: Ask) -> Option<Told
     meter.refund(bytes);
     match decision? {
         Decision::View(view) if touches && !keeps_order(&view, after) => None,
-        Decision::View(view) => Some(Told::View(view)),
+        Decision::View(view) => Some(Answer::Order(view)),
         // Short ones are searched: that finds a core which can be verified.
         Decision::Doubt(_) if !ask.wants_evidence() || ops.len() <= SHORT => None,
         Decision::Doubt(doubted) => {
             let doubted_part = history.subset(&doubted, &[]);
             let is_right = violates(&doubted_part, kind, model, meter).0 == Some(true);
-            is_right.then_some(Told::Violated(Clue::Decided(Decision::Doubt(doubted))))
+            is_right.then_some(Answer::Conflict(Clue::Decided(Decision::Doubt(doubted))))
         }
-        decision => Some(Told::Violated(Clue::Decided(decision))),
+        decision => Some(Answer::Conflict(Clue::Decided(decision))),
     }
 }
 
@@ -215,11 +211,11 @@ fn prefixes_of(
 
 /// The complete search, until it has the answer or the budget is used up. While it cannot get past a return, the last
 /// operations before that are judged by themselves: most violations show there.
-fn search(part: &Part<'_>, compiled: &Compiled, budget: u64) -> Told {
+fn search(part: &Part<'_>, compiled: &Compiled, budget: u64) -> Answer<Clue> {
     let Part { history, kind, model, ops, meter, .. } = *part;
     // The cheapest refutation first, and the one that is easiest to believe.
     if let Some(thin_air) = thin_air::find(history, kind, ops) {
-        return Told::Violated(Clue::Shown(thin_air));
+        return Answer::Conflict(Clue::Shown(thin_air));
     }
     let problem = &compiled.problem;
     let refutation = Cell::new(None);
@@ -241,28 +237,29 @@ fn search(part: &Part<'_>, compiled: &Compiled, budget: u64) -> Told {
         is_right
     };
     match compiled.solve_saving(part, &refute_early, budget) {
-        Ok(Answer::Found(view)) => Told::View(view),
-        Ok(Answer::Stuck { op, event, longest, .. }) => Told::Violated(match refutation.take() {
+        Ok(Searched::Found(view)) => Answer::Order(view),
+        Ok(Searched::Stuck { op, event, longest, .. }) => Answer::Conflict(match refutation.take() {
             Some(core) => Clue::Shown(total_order::with_longest(core, longest)),
             None => Clue::Stuck { op: Some(op), prefixes: prefixes(problem, event), longest },
         }),
-        Err((stop, progress)) => Told::Open(stop, progress),
+        Err((stop, progress)) => Answer::Open(stop, progress),
     }
 }
 
 /// The complete search within a budget.
 fn search_a_little(part: &Part<'_>, compiled: &Compiled, ask: Ask) -> Decided {
     let budget = 4 * compiled.problem.events.len() as u64 + FEW;
-    let nothing = |stop| Told::Open(stop, String::new());
+    let nothing = |stop| Answer::Open(stop, String::new());
     if ask == Ask::View {
         let view = compiled.find(budget, part.meter);
-        let told = view.map_or_else(nothing, |view| view.map_or_else(|| nothing(Stop::Budget), Told::View));
+        let told =
+            view.map_or_else(nothing, |view| view.map_or_else(|| nothing(Stop::Budget), Answer::Order));
         return Decided::by_search(told, budget);
     }
     let stuck = || Clue::Stuck { op: None, prefixes: Vec::new(), longest: Vec::new() };
     match compiled.exists(budget, part.meter) {
-        Ok((Some(true), steps)) => Decided::by_search(Told::View(Vec::new()), steps),
-        Ok((Some(false), steps)) => Decided::by_search(Told::Violated(stuck()), steps),
+        Ok((Some(true), steps)) => Decided::by_search(Answer::Order(Vec::new()), steps),
+        Ok((Some(false), steps)) => Decided::by_search(Answer::Conflict(stuck()), steps),
         Ok((None, steps)) => Decided::by_search(nothing(Stop::Budget), steps),
         Err(stop) => Decided::by_search(nothing(stop), budget),
     }
@@ -272,11 +269,11 @@ fn search_a_little(part: &Part<'_>, compiled: &Compiled, ask: Ask) -> Decided {
 ///
 /// # Errors
 /// If the history does not fit the data type.
-pub(super) fn interleave(part: &Part<'_>, ask: Ask) -> Result<Told, CheckError> {
+pub(super) fn interleave(part: &Part<'_>, ask: Ask) -> Result<Answer<Clue>, CheckError> {
     if ask.wants_evidence()
         && let Some(thin_air) = thin_air::find(part.history, part.kind, part.ops)
     {
-        return Ok(Told::Violated(Clue::Shown(thin_air)));
+        return Ok(Answer::Conflict(Clue::Shown(thin_air)));
     }
     // Each choice where reads-from is known draws its consequences: it takes as long as several of the other search's.
     let budget = budget(ask);
@@ -285,7 +282,7 @@ pub(super) fn interleave(part: &Part<'_>, ask: Ask) -> Result<Told, CheckError> 
         Some(outcome) => outcome,
         None => {
             let has_answer =
-                |found: &Result<_, _>| matches!(found, Ok(Ok(Outcome::Found(_) | Outcome::Stuck { .. })));
+                |found: &Result<_, _>| matches!(found, Ok(Ok(Answer::Order(_) | Answer::Conflict(_))));
             search_by("search-by-process", has_answer, || chain_search::interleave(part, budget))?
         }
     };
@@ -293,15 +290,10 @@ pub(super) fn interleave(part: &Part<'_>, ask: Ask) -> Result<Told, CheckError> 
 }
 
 /// What a search that respects the order of each process came to.
-pub(super) fn told(outcome: Result<Outcome, Stop>) -> Told {
-    match outcome {
-        Ok(Outcome::Found(view)) => Told::View(view),
-        Ok(Outcome::Stuck { op, longest }) => {
-            Told::Violated(Clue::Stuck { op, prefixes: Vec::new(), longest })
-        }
-        Ok(Outcome::Stopped { reason, progress }) => Told::Open(reason, progress),
-        Err(reason) => Told::Open(reason, "before the search of a view began".into()),
-    }
+pub(super) fn told(outcome: Result<Answer<DeadEnd>, Stop>) -> Answer<Clue> {
+    outcome
+        .unwrap_or_else(|reason| Answer::Open(reason, "before the search of a view began".into()))
+        .map_conflict(|DeadEnd { op, longest }| Clue::Stuck { op, prefixes: Vec::new(), longest })
 }
 
 /// One view of everything that respects time and program order, if few steps find one: most recordings are better than
@@ -319,7 +311,7 @@ fn linearized(history: &History, kind: SpecKind, meter: &Meter) -> Option<Vec<Op
     let view = |decoder: &mut Decoder<'_>, part: usize| {
         let part = Part { history, kind, model, ops: parts.get(part), after: &parts.after, meter };
         match decide(&part, decoder, Ask::View) {
-            Ok(Decided { told: Told::View(view), .. }) => Ok(view),
+            Ok(Decided { told: Answer::Order(view), .. }) => Ok(view),
             _ => Err(()),
         }
     };
@@ -343,8 +335,8 @@ pub(super) fn violates(
             steps += 2 * ops.len() as u64;
             let part = Part { history, kind, model, ops: &ops, after: &FxHashMap::default(), meter };
             match interleave(&part, Ask::Existence) {
-                Ok(Told::View(_)) => {}
-                Ok(Told::Violated(_)) => return (Some(true), steps),
+                Ok(Answer::Order(_)) => {}
+                Ok(Answer::Conflict(_)) => return (Some(true), steps),
                 _ => return (None, steps + FEW),
             }
         }
@@ -357,9 +349,9 @@ pub(super) fn violates(
         let Ok(decided) = decide(&part, &mut decoder, Ask::Existence) else { return (None, steps) };
         steps += decided.steps;
         match decided.told {
-            Told::View(_) => {}
-            Told::Violated(_) => return (Some(true), steps),
-            Told::Open(..) | Told::Skipped => return (None, steps),
+            Answer::Order(_) => {}
+            Answer::Conflict(_) => return (Some(true), steps),
+            Answer::Open(..) => return (None, steps),
         }
     }
     (Some(false), steps)

@@ -15,7 +15,8 @@
 //! [are](Register) those operations, and the procedures for registers decide. Likewise for sequential: each object alone, and all
 //! of them together.
 
-use super::part::{Ask, Part, Told};
+use super::answer::Answer;
+use super::part::{Ask, Clue, Part};
 use super::strategy::{self, SEARCH};
 use super::{chain_search, refutation, thin_air};
 use crate::engine::judgement::CheckError;
@@ -38,14 +39,8 @@ const FIRST: u64 = if cfg!(test) { 1 << 7 } else { 1 << 16 };
 /// So many times as many has the next turn.
 const GROWTH: u64 = 16;
 
-/// What became of a part: by number.
-pub(super) enum Judged {
-    /// A view of it.
-    View(usize, Vec<OpId>),
-    Violated(Refutation),
-    /// Why it is not known, and how far that has come.
-    Unknown(Stop, String),
-}
+/// What became of a part. An order comes with the number of its part.
+pub(super) type Judged = Answer<Refutation, (usize, Vec<OpId>)>;
 
 /// Judges all parts of a history by linearizable or strict; gives what became of them, the smallest part first, and by which
 /// procedures. Of a violation it gives nothing else. A turn of more than `most` steps is not taken.
@@ -85,7 +80,7 @@ pub(super) fn by_time(
                 Some(register) => register.decide(&of, part, ask)?,
                 None => decide(&of, decoder, part, ask)?,
             };
-            if matches!(found.0, Judged::Violated(_)) {
+            if matches!(found.0, Answer::Conflict(_)) {
                 violated.fetch_min(at, Ordering::Relaxed);
             }
             Ok(Some(found))
@@ -94,20 +89,20 @@ pub(super) fn by_time(
         let found = sync::try_map_with(open.len(), room, judge)?;
         for (&rank, found) in open.iter().zip(found) {
             match found {
-                Some(found @ (Judged::Violated(_), _)) => return Ok(vec![found]),
+                Some(found @ (Answer::Conflict(_), _)) => return Ok(vec![found]),
                 found => judged[rank] = found,
             }
         }
         if is_last {
             break;
         }
-        open.retain(|&rank| matches!(judged[rank], Some((Judged::Unknown(Stop::Budget, _), _))));
+        open.retain(|&rank| matches!(judged[rank], Some((Answer::Open(Stop::Budget, _), _))));
         if !is_alone
             && !open.is_empty()
             && budget == first
             && let Some(refutation) = on_one_key(history, model, meter)?
         {
-            return Ok(vec![(Judged::Violated(refutation), SEARCH)]);
+            return Ok(vec![(Answer::Conflict(refutation), SEARCH)]);
         }
         budget = budget.saturating_mul(GROWTH).max(FIRST);
         if budget > most {
@@ -168,11 +163,11 @@ impl Register {
         let register = Part { history, kind, ops: &all, after: &parts.after, ..*part };
         let (judged, method) = decide(&register, &mut Decoder::new(history), number, ask)?;
         let judged = match judged {
-            Judged::View(number, view) => {
-                Judged::View(number, view.into_iter().map(|op| self.transactions[op.index()]).collect())
+            Answer::Order((number, view)) => {
+                Answer::Order((number, view.into_iter().map(|op| self.transactions[op.index()]).collect()))
             }
-            Judged::Violated(refutation) => Judged::Violated(of_transactions(refutation, &self.transactions)),
-            unknown @ Judged::Unknown(..) => unknown,
+            Answer::Conflict(refutation) => Answer::Conflict(of_transactions(refutation, &self.transactions)),
+            unknown @ Answer::Open(..) => unknown,
         };
         Ok((judged, method))
     }
@@ -187,15 +182,19 @@ fn of_transactions(refutation: Refutation, transactions: &[OpId]) -> Refutation 
     core.renamed(&|op| transactions[op.index()])
 }
 
-fn told(part: &Part<'_>, decoder: &mut Decoder<'_>, number: usize, told: Told) -> Result<Judged, CheckError> {
+fn told(
+    part: &Part<'_>,
+    decoder: &mut Decoder<'_>,
+    number: usize,
+    told: Answer<Clue>,
+) -> Result<Judged, CheckError> {
     Ok(match told {
-        Told::View(view) => Judged::View(number, view),
-        Told::Violated(clue) => Judged::Violated(refutation::refute(part, decoder, clue)?),
-        Told::Open(stop, progress) if part.model == Model::Sequential => Judged::Unknown(stop, progress),
-        Told::Open(stop, progress) => {
-            Judged::Unknown(stop, format!("in a part of {} operations: {progress}", part.ops.len()))
+        Answer::Order(view) => Answer::Order((number, view)),
+        Answer::Conflict(clue) => Answer::Conflict(refutation::refute(part, decoder, clue)?),
+        Answer::Open(stop, progress) if part.model == Model::Sequential => Answer::Open(stop, progress),
+        Answer::Open(stop, progress) => {
+            Answer::Open(stop, format!("in a part of {} operations: {progress}", part.ops.len()))
         }
-        Told::Skipped => Judged::Unknown(Stop::Budget, String::new()),
     })
 }
 
@@ -208,7 +207,7 @@ fn on_one_key(history: &History, model: Model, meter: &Meter) -> Result<Option<R
     for key in (0..history.key_count()).map(KeyId::from_index) {
         let (part, ops) = history.on_key(key, spec.start(key));
         let judged = by_time(&part, (model, SpecKind::Register), meter, FIRST * GROWTH)?;
-        if let Some((Judged::Violated(refutation), _)) = judged.into_iter().next() {
+        if let Some((Answer::Conflict(refutation), _)) = judged.into_iter().next() {
             return Ok(Some(of_transactions(refutation, &ops)));
         }
     }
@@ -231,9 +230,9 @@ pub(crate) fn in_time(
     let mut views = vec![Vec::new(); judged.len()];
     for (judged, _) in judged {
         match judged {
-            Judged::View(part, view) => views[part] = view,
-            Judged::Violated(refutation) => return Some(Err(refutation.named())),
-            Judged::Unknown(..) => return None,
+            Answer::Order((part, view)) => views[part] = view,
+            Answer::Conflict(refutation) => return Some(Err(refutation.named())),
+            Answer::Open(..) => return None,
         }
     }
     Some(Ok(merge(&views, |op| interval(history, model, op).0)))
@@ -249,7 +248,7 @@ pub(super) fn by_process(
     meter: &Meter,
 ) -> Result<Vec<(Judged, &'static str)>, CheckError> {
     if let Some(view) = strategy::linearization(history, kind, meter) {
-        return Ok(vec![(Judged::View(0, view), SEARCH)]);
+        return Ok(vec![(Answer::Order((0, view)), SEARCH)]);
     }
     let (model, after) = (Model::Sequential, &FxHashMap::default());
     let mut components = chain_search::problem::components(history, kind);
@@ -261,7 +260,7 @@ pub(super) fn by_process(
         for (number, ops) in components.iter().enumerate() {
             let part = Part { history, kind, model, ops, after, meter };
             let found = component(&part, &mut decoder, number, (first, most))?;
-            if let Judged::Violated(_) = found {
+            if let Answer::Conflict(_) = found {
                 return Ok(vec![(found, SEARCH)]);
             }
             judged.push((found, SEARCH));
@@ -269,12 +268,12 @@ pub(super) fn by_process(
         Ok(judged)
     };
     let judged = judge(first)?;
-    if !judged.iter().any(|(judged, _)| matches!(judged, Judged::Unknown(Stop::Budget, _))) {
+    if !judged.iter().any(|(judged, _)| matches!(judged, Answer::Open(Stop::Budget, _))) {
         return Ok(judged);
     }
     // What a short search does not tell may be linearizable: there is less to choose.
     match in_time(history, kind, meter) {
-        Some(Ok(view)) => Ok(vec![(Judged::View(0, view), SEARCH)]),
+        Some(Ok(view)) => Ok(vec![(Answer::Order((0, view)), SEARCH)]),
         _ => judge(u64::MAX),
     }
 }
@@ -300,17 +299,17 @@ fn component(
             let object = Part { ops: &ops, ..*part };
             let found = strategy::interleave(&object, Ask::Within(budget))?;
             match told(&object, decoder, number, found)? {
-                violated @ Judged::Violated(_) => return Ok(violated),
-                Judged::Unknown(Stop::Budget, _) => left.push(ops),
-                unknown @ Judged::Unknown(..) => return Ok(unknown),
-                Judged::View(..) => {}
+                violated @ Answer::Conflict(_) => return Ok(violated),
+                Answer::Open(Stop::Budget, _) => left.push(ops),
+                unknown @ Answer::Open(..) => return Ok(unknown),
+                Answer::Order(_) => {}
             }
         }
         open = left;
         let ask = if open.is_empty() && most == u64::MAX { Ask::Verdict } else { Ask::Within(budget) };
         let found = strategy::interleave(part, ask)?;
         match told(part, decoder, number, found)? {
-            Judged::Unknown(Stop::Budget, _) if ask != Ask::Verdict && budget < most => {
+            Answer::Open(Stop::Budget, _) if ask != Ask::Verdict && budget < most => {
                 budget = budget.saturating_mul(GROWTH);
             }
             judged => return Ok(judged),

@@ -1,12 +1,12 @@
 //! One view of typed calls: the same problems and searches, without a history.
 
+use super::answer::{Answer, DeadEnd};
 use super::chain_search::order;
 use super::chain_search::problem::Component;
 use super::chain_search::search as frontier;
 use super::interval_search::context::Context;
 use super::interval_search::lost_values::Tokens;
-use super::interval_search::portfolio::{Answer, NO_EARLY_REFUTATION, search};
-use super::outcome::Outcome as Searched;
+use super::interval_search::portfolio::{NO_EARLY_REFUTATION, Searched, search};
 use crate::engine::Call;
 use crate::evidence::{Refutation, Witness};
 use crate::history::{OpId, Outcome};
@@ -121,7 +121,7 @@ impl<S: SequentialSpec> TypedProblem<'_, S> {
         action: &[u32],
         observer: &[bool],
         meter: &Meter,
-    ) -> Result<Answer, (Stop, String)> {
+    ) -> Result<Searched, (Stop, String)> {
         let mut part = part.to_vec();
         part.sort_unstable();
         let place = |call: u32| part.binary_search(&call).ok().map(number);
@@ -145,7 +145,7 @@ impl<S: SequentialSpec> TypedProblem<'_, S> {
         action: &[u32],
         observer: &[bool],
         meter: &Meter,
-    ) -> Result<Answer, (Stop, String)> {
+    ) -> Result<Searched, (Stop, String)> {
         let (mut chains, mut open): (Vec<Vec<(OpId, u32)>>, Vec<_>) = (Vec::new(), Vec::new());
         let mut last = None;
         for &call in self.order {
@@ -170,21 +170,21 @@ impl<S: SequentialSpec> TypedProblem<'_, S> {
         let outcome =
             frontier::search(&component, &numbers, observer, &machines, &order, meter, (u64::MAX, None));
         match outcome.map_err(stopped)? {
-            Searched::Found(view) => Ok(Answer::Found(view)),
-            Searched::Stuck { op, longest } => {
+            Answer::Order(view) => Ok(Searched::Found(view)),
+            Answer::Conflict(DeadEnd { op, longest }) => {
                 let op = op.or(longest.last().copied()).unwrap_or(OpId(0));
-                Ok(Answer::Stuck { op, event: u32::MAX, longest, early: false })
+                Ok(Searched::Stuck { op, event: u32::MAX, longest, early: false })
             }
-            Searched::Stopped { reason, progress } => Err((reason, progress)),
+            Answer::Open(reason, progress) => Err((reason, progress)),
         }
     }
 
-    fn assemble(&self, parts: &[Vec<u32>], answers: Vec<Result<Answer, (Stop, String)>>) -> Verdict {
+    fn assemble(&self, parts: &[Vec<u32>], answers: Vec<Result<Searched, (Stop, String)>>) -> Verdict {
         let (mut views, mut unknown) = (Vec::new(), None);
         for (part, answer) in parts.iter().zip(answers) {
             match answer {
-                Ok(Answer::Found(view)) => views.push(view),
-                Ok(Answer::Stuck { op, longest, .. }) => {
+                Ok(Searched::Found(view)) => views.push(view),
+                Ok(Searched::Stuck { op, longest, .. }) => {
                     return Verdict::Violated(Refutation::Core {
                         operations: self.up_to(part, op),
                         pending: Vec::new(),

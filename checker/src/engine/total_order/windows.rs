@@ -27,10 +27,12 @@
 //! # Complexity
 //! O(n log n), and that of the windows. Memory of searches: that of the windows under way.
 
-use super::part::{Clue, Part, Told};
+use super::answer::Answer;
+use super::part::{Clue, Part};
 use super::thin_air;
 use crate::engine::judgement::CheckError;
 use crate::history::{Function, History, OpId, Outcome};
+use crate::limits::Stop;
 use crate::model::Model;
 use crate::problem::interval;
 use crate::sort;
@@ -46,13 +48,13 @@ const LEAST: usize = 1 << 9;
 const LEAST: usize = 4;
 
 /// What judges a window.
-type Judge<'a> = &'a (dyn Fn(&mut Decoder<'_>, &[OpId]) -> Result<Told, CheckError> + Sync);
+type Judge<'a> = &'a (dyn Fn(&mut Decoder<'_>, &[OpId]) -> Result<Answer<Clue>, CheckError> + Sync);
 
 /// What becomes of a part that can be cut; `None` = it cannot.
 ///
 /// # Errors
 /// If the history does not fit the data type.
-pub(super) fn decide(part: &Part<'_>, judge: Judge<'_>) -> Result<Option<Told>, CheckError> {
+pub(super) fn decide(part: &Part<'_>, judge: Judge<'_>) -> Result<Option<Answer<Clue>>, CheckError> {
     let Part { history, kind, model, ops, after, .. } = *part;
     let cuts = matches!(model, Model::Linearizable | Model::Strict) && after.is_empty();
     if kind != SpecKind::Register || !cuts || ops.len() < 2 * LEAST {
@@ -63,34 +65,33 @@ pub(super) fn decide(part: &Part<'_>, judge: Judge<'_>) -> Result<Option<Told>, 
         return Ok(None);
     }
     let violated = AtomicUsize::new(usize::MAX);
-    let judge = |decoder: &mut Decoder<'_>, place: usize| -> Result<Told, CheckError> {
+    let judge = |decoder: &mut Decoder<'_>, place: usize| -> Result<Answer<Clue>, CheckError> {
         if violated.load(Ordering::Relaxed) < place {
-            return Ok(Told::Skipped);
+            return Ok(Answer::Open(Stop::Budget, String::new()));
         }
         let told = judge(decoder, &ops_of[windows[place].clone()])?;
-        if matches!(told, Told::Violated(_)) {
+        if matches!(told, Answer::Conflict(_)) {
             violated.fetch_min(place, Ordering::Relaxed);
         }
         Ok(told)
     };
-    let told: Vec<Told> = sync::try_map_with(windows.len(), || Decoder::new(history), judge)?;
+    let told: Vec<Answer<Clue>> = sync::try_map_with(windows.len(), || Decoder::new(history), judge)?;
     let (mut view, mut open) = (Vec::with_capacity(ops.len()), None);
     for (place, (told, window)) in told.into_iter().zip(&windows).enumerate() {
         match told {
-            Told::View(of_window) => view.extend(of_window.into_iter().skip(usize::from(place > 0))),
-            Told::Violated(clue) => {
+            Answer::Order(of_window) => view.extend(of_window.into_iter().skip(usize::from(place > 0))),
+            Answer::Conflict(clue) => {
                 let ops = ops_of[window.clone()].to_vec();
                 let clue = Clue::Window { ops, has_head: place > 0, clue: Box::new(clue) };
-                return Ok(Some(Told::Violated(clue)));
+                return Ok(Some(Answer::Conflict(clue)));
             }
-            Told::Open(reason, progress) => {
+            Answer::Open(reason, progress) => {
                 let of = windows.len();
                 open.get_or_insert((reason, format!("in window {} of {of}: {progress}", place + 1)));
             }
-            Told::Skipped => {}
         }
     }
-    Ok(Some(open.map_or(Told::View(view), |(reason, progress)| Told::Open(reason, progress))))
+    Ok(Some(open.map_or(Answer::Order(view), |(reason, progress)| Answer::Open(reason, progress))))
 }
 
 /// The operations in the order of time, heads repeated, and the windows.

@@ -21,7 +21,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 
 /// An answer to a question of a search.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Answer {
+pub(super) enum Choice {
     /// The reader takes this candidate.
     Source { reader: usize, candidate: usize },
     /// The reader of this view takes this candidate.
@@ -55,29 +55,29 @@ pub(super) trait Problem: Clone + Send + Sync {
     }
 
     /// All answers to a question that is open, the most promising first; none if the state is a solution.
-    fn question(&mut self, store: &Trailed) -> Vec<Answer> {
+    fn question(&mut self, store: &Trailed) -> Vec<Choice> {
         self.sources(store)
     }
 
     /// Takes an answer; false if that is impossible.
-    fn take(&mut self, store: &mut Trailed, answer: Answer) -> bool {
+    fn take(&mut self, store: &mut Trailed, answer: Choice) -> bool {
         self.choose(store, answer)
     }
 
     /// What the reader with the fewest candidates may read; none if that is known of all.
-    fn sources(&self, store: &Trailed) -> Vec<Answer> {
+    fn sources(&self, store: &Trailed) -> Vec<Choice> {
         let Some((reader, candidates)) = self.part().open_reader(store) else { return Vec::new() };
-        candidates.into_iter().map(|candidate| Answer::Source { reader, candidate }).collect()
+        candidates.into_iter().map(|candidate| Choice::Source { reader, candidate }).collect()
     }
 
     /// Takes an answer about what a reader reads; false if it is about something else.
-    fn choose(&self, store: &mut Trailed, answer: Answer) -> bool {
+    fn choose(&self, store: &mut Trailed, answer: Choice) -> bool {
         match answer {
-            Answer::Source { reader, candidate } => {
+            Choice::Source { reader, candidate } => {
                 self.part().readers[reader].choose(store, candidate);
                 true
             }
-            Answer::SourceIn { .. } | Answer::Before { .. } => false,
+            Choice::SourceIn { .. } | Choice::Before { .. } => false,
         }
     }
 }
@@ -205,7 +205,7 @@ fn share<P: Problem>(
 struct Asked {
     /// Where the store was when it came up.
     mark: usize,
-    answers: Vec<Answer>,
+    answers: Vec<Choice>,
     /// The answer that is tried.
     at: usize,
 }

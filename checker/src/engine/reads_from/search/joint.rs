@@ -1,7 +1,7 @@
 //! Views of several processes that depend on one another: causal (one reads-from, one causal order under all views) and
 //! processor (one order of the writes to each key).
 
-use super::branching::{Answer, Problem, search};
+use super::branching::{Choice, Problem, search};
 use super::order::Order;
 use super::part::{Part, Reader, certain};
 use super::rules::{greedy, open_pair, prune, saturate};
@@ -192,7 +192,7 @@ impl Problem for Joint<'_> {
         self.co.is_some() || self.agree(store)
     }
 
-    fn question(&mut self, store: &Trailed) -> Vec<Answer> {
+    fn question(&mut self, store: &Trailed) -> Vec<Choice> {
         let part = &self.part;
         if self.co.is_some() {
             let sources = self.sources(store);
@@ -205,13 +205,13 @@ impl Problem for Joint<'_> {
                 if let Some(reader) = space.readers.iter().position(|reader| open(&reader)) {
                     let candidates = space.readers[reader].left(store);
                     return candidates
-                        .map(|candidate| Answer::SourceIn { order, reader, candidate })
+                        .map(|candidate| Choice::SourceIn { order, reader, candidate })
                         .collect();
                 }
             }
         }
         let both = |order: usize, (a, b): (usize, usize)| {
-            [(a, b), (b, a)].map(|(from, to)| Answer::Before { order, from, to }).to_vec()
+            [(a, b), (b, a)].map(|(from, to)| Choice::Before { order, from, to }).to_vec()
         };
         for (at, space) in self.spaces.iter_mut().enumerate() {
             let view = space.view(part, store);
@@ -230,14 +230,14 @@ impl Problem for Joint<'_> {
         Vec::new()
     }
 
-    fn take(&mut self, store: &mut Trailed, answer: Answer) -> bool {
+    fn take(&mut self, store: &mut Trailed, answer: Choice) -> bool {
         match answer {
-            Answer::SourceIn { order, reader, candidate } => {
+            Choice::SourceIn { order, reader, candidate } => {
                 self.spaces[order].readers[reader].choose(store, candidate);
                 true
             }
-            Answer::Before { order, from, to } => self.spaces[order].order.add(store, from, to),
-            answer @ Answer::Source { .. } => self.choose(store, answer),
+            Choice::Before { order, from, to } => self.spaces[order].order.add(store, from, to),
+            answer @ Choice::Source { .. } => self.choose(store, answer),
         }
     }
 }

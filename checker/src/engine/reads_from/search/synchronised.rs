@@ -7,7 +7,7 @@
 
 mod holds;
 
-use super::branching::{Answer, Problem, search};
+use super::branching::{Choice, Problem, search};
 use super::order::Order;
 use super::part::{Part, Reader, certain};
 use super::rules::extension;
@@ -300,8 +300,8 @@ impl Problem for Synchronised<'_> {
             && self.part.each_reader(store, |store, reader| self.read(store, reader))
     }
 
-    fn question(&mut self, store: &Trailed) -> Vec<Answer> {
-        let order = |from: usize, to: usize| Answer::Before { order: 0, from, to };
+    fn question(&mut self, store: &Trailed) -> Vec<Choice> {
+        let order = |from: usize, to: usize| Choice::Before { order: 0, from, to };
         // First which process held a lock first, then which synchronised with which, then what was read.
         if let Some((a, b)) = self.open_late(store) {
             return vec![order(a, b), order(b, a)];
@@ -321,9 +321,9 @@ impl Problem for Synchronised<'_> {
         self.sources(store)
     }
 
-    fn take(&mut self, store: &mut Trailed, answer: Answer) -> bool {
+    fn take(&mut self, store: &mut Trailed, answer: Choice) -> bool {
         match answer {
-            Answer::Before { from, to, .. } => self.total.add(store, from, to),
+            Choice::Before { from, to, .. } => self.total.add(store, from, to),
             answer => self.choose(store, answer),
         }
     }

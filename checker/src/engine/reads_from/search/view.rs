@@ -1,6 +1,6 @@
 //! One view of some operations: fifo by process, slow by process and key, cache by key.
 
-use super::branching::{Answer, Problem, search};
+use super::branching::{Choice, Problem, search};
 use super::order::Order;
 use super::part::Part;
 use super::rules::{greedy, open_pair, saturate};
@@ -50,7 +50,7 @@ impl Problem for View<'_> {
         self.part.each_reader(store, |store, reader| saturate(&self.part, store, &self.order, reader))
     }
 
-    fn question(&mut self, store: &Trailed) -> Vec<Answer> {
+    fn question(&mut self, store: &Trailed) -> Vec<Choice> {
         let sources = self.sources(store);
         if !sources.is_empty() {
             return sources;
@@ -64,12 +64,12 @@ impl Problem for View<'_> {
         let Some((a, b)) = open_pair(part, &part.readers, store, &self.order, alive) else {
             return Vec::new();
         };
-        [(a, b), (b, a)].map(|(from, to)| Answer::Before { order: 0, from, to }).to_vec()
+        [(a, b), (b, a)].map(|(from, to)| Choice::Before { order: 0, from, to }).to_vec()
     }
 
-    fn take(&mut self, store: &mut Trailed, answer: Answer) -> bool {
+    fn take(&mut self, store: &mut Trailed, answer: Choice) -> bool {
         match answer {
-            Answer::Before { from, to, .. } => self.order.add(store, from, to),
+            Choice::Before { from, to, .. } => self.order.add(store, from, to),
             answer => self.choose(store, answer),
         }
     }

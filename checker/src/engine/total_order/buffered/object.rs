@@ -1,9 +1,10 @@
 //! One object, or some that ties join: its operations, and between them what was kept and the crashes.
 
+use super::super::answer::Answer;
 use super::machine::{Action, Recovering};
 use crate::engine::total_order::interval_search::context::Context;
 use crate::engine::total_order::interval_search::lost_values::Tokens;
-use crate::engine::total_order::interval_search::portfolio::{self, Answer, NO_EARLY_REFUTATION};
+use crate::engine::total_order::interval_search::portfolio::{self, NO_EARLY_REFUTATION, Searched};
 use crate::engine::total_order::part::Part;
 use crate::engine::total_order::saving::Saving;
 use crate::engine::total_order::saving::traced::Traced;
@@ -41,15 +42,6 @@ pub(super) struct Sequence {
     pub ops: Vec<(OpId, usize)>,
     /// For each era of the object when the state may have been kept.
     pub kept: Vec<(usize, Window)>,
-}
-
-/// What a search came to.
-pub(super) enum Found {
-    Sequence(Sequence),
-    /// There is none.
-    Nothing,
-    /// A limit was reached.
-    Open(Stop, String),
 }
 
 impl<'a> Object<'a> {
@@ -90,26 +82,31 @@ impl<'a> Object<'a> {
 
     /// Looks for an order in which the states were kept within the windows, one for each era of the history; in about `budget`
     /// steps, if that is given.
-    pub(super) fn search(&self, eras: &[Era], windows: &[Window], budget: Option<u64>) -> Found {
+    pub(super) fn search(
+        &self,
+        eras: &[Era],
+        windows: &[Window],
+        budget: Option<u64>,
+    ) -> Answer<(), Sequence> {
         let problem = self.problem(eras, windows);
-        let nothing = |stop| Found::Open(stop, String::new());
+        let nothing = |stop| Answer::Open(stop, String::new());
         let view = match budget {
             None => match self.search_long(&problem, windows) {
-                Ok(Answer::Found(view)) => view,
-                Ok(Answer::Stuck { .. }) => return Found::Nothing,
-                Err((stop, progress)) => return Found::Open(stop, progress),
+                Ok(Searched::Found(view)) => view,
+                Ok(Searched::Stuck { .. }) => return Answer::Conflict(()),
+                Err((stop, progress)) => return Answer::Open(stop, progress),
             },
             Some(budget) => match self.search_a_little(&problem, budget) {
                 Ok(Some(view)) => view,
-                Ok(None) => return Found::Nothing,
+                Ok(None) => return Answer::Conflict(()),
                 Err(stop) => return nothing(stop),
             },
         };
-        Found::Sequence(self.sequence(&view, eras, windows))
+        Answer::Order(self.sequence(&view, eras, windows))
     }
 
     /// The complete search.
-    fn search_long(&self, problem: &Problem, windows: &[Window]) -> Result<Answer, (Stop, String)> {
+    fn search_long(&self, problem: &Problem, windows: &[Window]) -> Result<Searched, (Stop, String)> {
         let (part, meter) = (self.part, self.part.meter);
         let (own, tokens) = (Meter::unlimited(), Tokens::default());
         let tables = if meter.saved().is_some() { &own } else { meter };

@@ -23,7 +23,7 @@ mod saved;
 use super::frontier::{Frontier, Memo};
 use super::order::Order;
 use super::problem::Component;
-use crate::engine::total_order::outcome::Outcome;
+use crate::engine::total_order::answer::{Answer, DeadEnd};
 use crate::engine::total_order::saving::Saving;
 use crate::history::OpId;
 use crate::limits::{Meter, Stop};
@@ -82,7 +82,7 @@ struct Search<'a> {
 /// whether it never changes the state.
 ///
 /// # Errors
-/// The limit that was reached before the search began; later ones are an [`Outcome`].
+/// The limit that was reached before the search began; later ones are an [`Answer`].
 pub(crate) fn search(
     component: &Component,
     actions: &[(u32, u32)],
@@ -91,7 +91,7 @@ pub(crate) fn search(
     order: &Order,
     meter: &Meter,
     (budget, saving): (u64, Option<&Saving<'_>>),
-) -> Result<Outcome, Stop> {
+) -> Result<Answer<DeadEnd>, Stop> {
     let states: Vec<u32> = machines.iter().map(|machine| machine.initial()).collect();
     let cells = component.values.as_ref().map_or(0, |values| values.key_of.len());
     let keys = component.values.as_ref().map_or(0, |values| values.odd.len());
@@ -118,13 +118,18 @@ pub(crate) fn search(
         Err(reason) => {
             let (placed, all) = (search.longest.len().max(search.taken.len()), component.items.len());
             let progress = format!("{placed} of {all} operations placed, {} frontiers", memo.len());
-            Ok(Outcome::Stopped { reason, progress })
+            Ok(Answer::Open(reason, progress))
         }
     }
 }
 
 impl Search<'_> {
-    fn run(&mut self, memo: &mut Memo, budget: u64, saving: Option<&Saving<'_>>) -> Result<Outcome, Stop> {
+    fn run(
+        &mut self,
+        memo: &mut Memo,
+        budget: u64,
+        saving: Option<&Saving<'_>>,
+    ) -> Result<Answer<DeadEnd>, Stop> {
         let (mut choices, mut moves) = (Vec::new(), Vec::new());
         let mut rested = saving.map_or(u64::MAX, Saving::effort);
         let mut is_new = true;
@@ -149,7 +154,7 @@ impl Search<'_> {
                 return Err(ended);
             }
             if self.is_complete() {
-                return Ok(Outcome::Found(self.view(self.taken.iter().map(|taken| taken.item))));
+                return Ok(Answer::Order(self.view(self.taken.iter().map(|taken| taken.item))));
             }
             if memo.len() as u64 >= budget {
                 saving.iter().for_each(|saving| saving.save(true, |_| ()));
@@ -166,7 +171,7 @@ impl Search<'_> {
             loop {
                 let Some(&(steps, from)) = choices.last() else {
                     let longest = self.view(self.longest.iter().copied());
-                    return Ok(Outcome::Stuck { op: self.blocked(), longest });
+                    return Ok(Answer::Conflict(DeadEnd { op: self.blocked(), longest }));
                 };
                 self.undo(steps);
                 if moves.len() > from {

@@ -22,7 +22,7 @@ use std::sync::atomic::AtomicBool;
 
 /// What a search says.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub(crate) enum Answer {
+pub(crate) enum Searched {
     /// A view.
     Found(Vec<OpId>),
     /// There is none.
@@ -49,7 +49,7 @@ pub(crate) const NO_EARLY_REFUTATION: EarlyRefutation<'static> = &|_, _| false;
 ///
 /// # Errors
 /// The limit that was reached, and how far the search had come.
-pub(crate) fn search(cx: Context<'_>, early: EarlyRefutation<'_>) -> Result<Answer, (Stop, String)> {
+pub(crate) fn search(cx: Context<'_>, early: EarlyRefutation<'_>) -> Result<Searched, (Stop, String)> {
     search_within(cx, early, u64::MAX)
 }
 
@@ -61,7 +61,7 @@ pub(crate) fn search_within(
     cx: Context<'_>,
     early: EarlyRefutation<'_>,
     budget: u64,
-) -> Result<Answer, (Stop, String)> {
+) -> Result<Searched, (Stop, String)> {
     if !fits(cx.problem) {
         return Err((Stop::Memory, "more than 2^31 operations of one key".into()));
     }
@@ -89,7 +89,7 @@ pub(crate) fn quick(cx: Context<'_>, budget: u64) -> Result<Option<Vec<OpId>>, S
 ///
 /// # Errors
 /// The limit that was reached.
-pub(crate) fn first_stuck(cx: Context<'_>, budget: u64) -> Result<Option<Answer>, Stop> {
+pub(crate) fn first_stuck(cx: Context<'_>, budget: u64) -> Result<Option<Searched>, Stop> {
     with_mask(cx.problem.width).first_stuck(cx, budget)
 }
 
@@ -100,10 +100,10 @@ trait Searches {
         cx: Context<'_>,
         early: EarlyRefutation<'_>,
         budget: u64,
-    ) -> Result<Answer, (Stop, String)>;
+    ) -> Result<Searched, (Stop, String)>;
     fn exists(&self, cx: Context<'_>, budget: u64) -> Result<(Option<bool>, u64), Stop>;
     fn find(&self, cx: Context<'_>, budget: u64) -> Result<Option<Vec<OpId>>, Stop>;
-    fn first_stuck(&self, cx: Context<'_>, budget: u64) -> Result<Option<Answer>, Stop>;
+    fn first_stuck(&self, cx: Context<'_>, budget: u64) -> Result<Option<Searched>, Stop>;
 }
 
 /// The searches with the narrowest masks that have so many slots.
@@ -124,7 +124,7 @@ impl<M: Mask> Searches for Width<M> {
         cx: Context<'_>,
         early: EarlyRefutation<'_>,
         budget: u64,
-    ) -> Result<Answer, (Stop, String)> {
+    ) -> Result<Searched, (Stop, String)> {
         run::<M>(cx, early, budget)
     }
 
@@ -145,7 +145,7 @@ impl<M: Mask> Searches for Width<M> {
         }
     }
 
-    fn first_stuck(&self, cx: Context<'_>, budget: u64) -> Result<Option<Answer>, Stop> {
+    fn first_stuck(&self, cx: Context<'_>, budget: u64) -> Result<Option<Searched>, Stop> {
         match Refinement::<M>::new(cx).run(budget, &AtomicBool::new(false))? {
             Progress::Stuck { item, event, longest } => {
                 stuck::<M>(cx, item, event, &longest, false).map(Some)
@@ -161,9 +161,9 @@ fn stuck<M: Mask>(
     event: u32,
     longest: &[Step],
     early: bool,
-) -> Result<Answer, Stop> {
+) -> Result<Searched, Stop> {
     let longest = replay::view::<M>(cx, longest, event as usize)?;
-    Ok(Answer::Stuck { op: cx.problem.op[item as usize], event, longest, early })
+    Ok(Searched::Stuck { op: cx.problem.op[item as usize], event, longest, early })
 }
 
 /// What a few configurations tell, and how many steps that took: first depth first, then breadth first.
@@ -178,7 +178,11 @@ fn within<M: Mask>(cx: Context<'_>, budget: u64) -> Result<(Progress, u64), Stop
     Ok((second, quick + breadth.progress().1))
 }
 
-fn run<M: Mask>(cx: Context<'_>, early: EarlyRefutation<'_>, budget: u64) -> Result<Answer, (Stop, String)> {
+fn run<M: Mask>(
+    cx: Context<'_>,
+    early: EarlyRefutation<'_>,
+    budget: u64,
+) -> Result<Searched, (Stop, String)> {
     let mut race = Race::<M>::new(cx);
     let result = race.run(early, budget);
     let (event, made) = race.progress();
@@ -192,7 +196,7 @@ fn run<M: Mask>(cx: Context<'_>, early: EarlyRefutation<'_>, budget: u64) -> Res
         End::Recalled(answer) => return Ok(answer),
     };
     let answer = match progress {
-        Progress::Found(steps) => Answer::Found(replay::view::<M>(cx, &steps, usize::MAX).map_err(said)?),
+        Progress::Found(steps) => Searched::Found(replay::view::<M>(cx, &steps, usize::MAX).map_err(said)?),
         Progress::Stuck { item, event, longest } => {
             stuck::<M>(cx, item, event, &longest, early).map_err(said)?
         }

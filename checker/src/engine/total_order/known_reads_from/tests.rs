@@ -1,6 +1,6 @@
 //! The search against enumeration, on problems that the rules alone do not decide, and on histories with times.
 
-use super::super::outcome::Outcome;
+use super::super::answer::Answer;
 use super::problem::{Access, Known, NOTHING};
 use crate::certificate::verify::{Verification, VerifyOptions, verify};
 use crate::engine::{Options, check};
@@ -73,7 +73,7 @@ fn choices_are_regretted_and_all_are_tried() {
         let known = open(keys, 2, &before);
         let ops: Vec<OpId> = (0..known.len() as u32).map(OpId).collect();
         let outcome = super::view(&known, &ops, &Meter::unlimited(), u64::MAX, None).unwrap();
-        let consistent = matches!(outcome, Outcome::Found(_));
+        let consistent = matches!(outcome, Answer::Order(_));
         assert_eq!(consistent, enumerate(&known), "{known:?}");
         if consistent { found += 1 } else { none += 1 }
     }

@@ -6,10 +6,10 @@
 //! # Complexity
 //! That of the search; O(n · k · log n) to make it ready, for k chains.
 
+use super::super::answer::{Answer, DeadEnd};
 use super::super::chain_search::order::Order;
 use super::super::chain_search::problem::Component;
 use super::super::chain_search::search;
-use super::super::outcome::Outcome;
 use super::super::part::Part;
 use crate::history::OpId;
 use crate::limits::Stop;
@@ -31,7 +31,7 @@ pub(super) fn interleave(
     decoder: &mut Decoder<'_>,
     budget: u64,
     versions: Option<Count>,
-) -> Result<Result<Outcome, Stop>, SpecError> {
+) -> Result<Result<Answer<DeadEnd>, Stop>, SpecError> {
     let Part { history, kind, ops, meter, .. } = *part;
     let mut actions = match versions {
         Some(count) => counted(history, kind, count),

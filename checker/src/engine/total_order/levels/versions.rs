@@ -13,8 +13,8 @@
 //! # Complexity
 //! O(n log n) where each operation that succeeded has a version; else that of the search.
 
-use super::super::outcome::Outcome;
-use super::super::part::{Ask, Part, Told};
+use super::super::answer::{Answer, DeadEnd};
+use super::super::part::{Ask, Part};
 use super::super::refutation::refute;
 use super::super::strategy::{self, SEARCH};
 use super::search;
@@ -139,12 +139,12 @@ fn search_all(
             sync::try_map_with(ops.len(), || Decoder::new(history), look)?.into_iter().enumerate()
         {
             match outcome {
-                Ok(Outcome::Found(view)) => views.push(view),
-                Ok(Outcome::Stuck { op: stuck, longest }) => {
+                Ok(Answer::Order(view)) => views.push(view),
+                Ok(Answer::Conflict(DeadEnd { op: stuck, longest })) => {
                     let operations = ops[group].clone();
                     unfit.get_or_insert(Versioned::Unfit { operations, stuck, longest });
                 }
-                Ok(Outcome::Stopped { reason, progress }) => unknown = Some(Unknown { reason, progress }),
+                Ok(Answer::Open(reason, progress)) => unknown = Some(Unknown { reason, progress }),
                 Err(reason) => unknown = Some(Unknown { reason, progress: String::new() }),
             }
         }
@@ -179,8 +179,10 @@ fn at_instants(
         let part = Part { history: settled, kind, model: MODEL, ops, after, meter };
         let told = strategy::decide(&part, decoder, Ask::Verdict)?.told;
         Ok::<_, CheckError>(match told {
-            Told::View(view) => Some(Ok(view)),
-            Told::Violated(clue) if is_plain(history, parts, ops) => Some(Err(refute(&part, decoder, clue)?)),
+            Answer::Order(view) => Some(Ok(view)),
+            Answer::Conflict(clue) if is_plain(history, parts, ops) => {
+                Some(Err(refute(&part, decoder, clue)?))
+            }
             _ => None,
         })
     };

@@ -1,7 +1,7 @@
 //! Holds of locks: which exclude one another, and what that says about the order of synchronisation operations.
 
 use super::Synchronised;
-use crate::engine::reads_from::search::branching::Answer;
+use crate::engine::reads_from::search::branching::Choice;
 use crate::engine::reads_from::search::trailed::Trailed;
 use crate::history::{Function, ProcessId};
 
@@ -92,7 +92,7 @@ impl Synchronised<'_> {
     }
 
     /// Who held a lock first, where the total order leaves it open.
-    pub(super) fn open_holds(&self, store: &Trailed) -> Option<Vec<Answer>> {
+    pub(super) fn open_holds(&self, store: &Trailed) -> Option<Vec<Choice>> {
         let holds = self.holds(store);
         for (at, a) in holds.iter().enumerate() {
             for b in holds[at + 1..].iter().filter(|b| Self::exclude(a, b)) {
@@ -102,7 +102,7 @@ impl Synchronised<'_> {
                 let decided =
                     |pair: Option<(usize, usize)>| pair.is_some_and(|(x, y)| self.total.has(store, x, y));
                 if !decided(ab) && !decided(ba) {
-                    let before = |(from, to)| Answer::Before { order: 0, from, to };
+                    let before = |(from, to)| Choice::Before { order: 0, from, to };
                     return Some(ab.into_iter().chain(ba).map(before).collect());
                 }
             }

@@ -3,7 +3,7 @@
 //! With several threads a turn of each runs at the same time; the answer is the one that turns one after the other would give. A race
 //! that is [saved](crate::engine::total_order::saving) rests in the middle of a turn, and goes on as if it had not.
 
-use super::{Answer, EarlyRefutation};
+use super::{EarlyRefutation, Searched};
 use crate::engine::total_order::interval_search::breadth::Progress;
 use crate::engine::total_order::interval_search::context::Context;
 use crate::engine::total_order::interval_search::depth::Depth;
@@ -58,7 +58,7 @@ pub(super) enum End {
     /// One search has the answer, or an early refutation was right.
     Told { progress: Progress, early: bool },
     /// A run before this one had the answer.
-    Recalled(Answer),
+    Recalled(Searched),
 }
 
 type Turn = Result<Progress, Stop>;
@@ -220,7 +220,7 @@ impl<'a, M: Mask> Race<'a, M> {
 
     /// Once the search is a long one: finds what a run before this one knew, and goes on from there. Gives the answer, if there is one
     /// already.
-    fn recall(&mut self) -> Option<Result<Answer, Stop>> {
+    fn recall(&mut self) -> Option<Result<Searched, Stop>> {
         let saving = self.cx.saving.filter(|_| !self.is_recalled)?;
         if self.budget < saving.effort() {
             return None;
@@ -266,18 +266,18 @@ const FOUND: u8 = 1;
 const STUCK: u8 = 2;
 
 /// Leaves the answer of a long search to later runs; `None` = the steps did not tell.
-pub(super) fn leave(cx: Context<'_>, answer: Option<&Answer>) {
+pub(super) fn leave(cx: Context<'_>, answer: Option<&Searched>) {
     let Some(saving) = cx.saving else { return };
     let ops = |out: &mut Writer, ops: &[OpId]| out.all(ops, |out, op| out.put(op.0));
     match answer {
         // Its proof is not here: it would have to be found again.
-        Some(Answer::Stuck { early: true, .. }) => {}
+        Some(Searched::Stuck { early: true, .. }) => {}
         None => saving.save(true, |out| out.put(OVER)),
-        Some(Answer::Found(view)) => saving.save(true, |out| {
+        Some(Searched::Found(view)) => saving.save(true, |out| {
             out.put(FOUND);
             ops(out, view);
         }),
-        Some(Answer::Stuck { op, event, longest, .. }) => saving.save(true, |out| {
+        Some(Searched::Stuck { op, event, longest, .. }) => saving.save(true, |out| {
             [u32::from(STUCK), op.0, *event].into_iter().for_each(|number| out.put(number));
             ops(out, longest);
         }),
@@ -285,14 +285,14 @@ pub(super) fn leave(cx: Context<'_>, answer: Option<&Answer>) {
 }
 
 /// What [`leave`] left.
-fn answer(from: &mut Reader<'_>) -> Option<Result<Answer, Stop>> {
+fn answer(from: &mut Reader<'_>) -> Option<Result<Searched, Stop>> {
     let ops = |from: &mut Reader<'_>| from.all(|from| from.get().map(OpId));
     match from.get()? {
         OVER => Some(Err(Stop::Budget)),
-        FOUND => Some(Ok(Answer::Found(ops(from)?))),
+        FOUND => Some(Ok(Searched::Found(ops(from)?))),
         _ => {
             let (op, event) = (OpId(from.get()?), from.get()?);
-            Some(Ok(Answer::Stuck { op, event, longest: ops(from)?, early: false }))
+            Some(Ok(Searched::Stuck { op, event, longest: ops(from)?, early: false }))
         }
     }
 }

@@ -2,7 +2,7 @@
 
 use super::super::context::Context;
 use super::super::lost_values::Tokens;
-use super::super::portfolio::{Answer, NO_EARLY_REFUTATION, search};
+use super::super::portfolio::{NO_EARLY_REFUTATION, Searched, search};
 use super::{Action, crowd, int};
 use crate::engine::total_order::saving::Saving;
 use crate::engine::total_order::saving::traced::Traced;
@@ -34,7 +34,7 @@ impl Machine for Ending<'_> {
 }
 
 /// The answer, and how many times the search was ended.
-fn resumed(items: &[Item], actions: &[Action], steps: u64) -> (Answer, u32) {
+fn resumed(items: &[Item], actions: &[Action], steps: u64) -> (Searched, u32) {
     let (problem, register) = (Problem::new(items), Register { initial: int(0) });
     let observer: Vec<bool> = actions.iter().map(|(op, ret)| register.observes(op, ret.as_ref())).collect();
     let tokens = Tokens::default();

@@ -2,7 +2,7 @@
 
 use super::super::context::Context;
 use super::super::lost_values::Tokens;
-use super::super::portfolio::{self, Answer};
+use super::super::portfolio::{self, Searched};
 use super::super::refinement::Refinement;
 use super::super::usage::{UNUSED, UsageTable};
 use super::{Action, int};
@@ -37,7 +37,7 @@ fn crowd(stale: bool) -> (Vec<Item>, Vec<Action>) {
 }
 
 /// The answers of both searches in turns and of the one breadth first alone, and how many configurations the latter made.
-fn answers(stale: bool) -> (Answer, bool, u64) {
+fn answers(stale: bool) -> (Searched, bool, u64) {
     let (items, actions) = crowd(stale);
     let (problem, meter, register) = (Problem::new(&items), Meter::unlimited(), Register { initial: int(0) });
     let machine = Interned::new(&register, &actions, &meter).unwrap();
@@ -55,7 +55,7 @@ fn every_interleaving_gives_the_same_answer() {
     for stale in [false, true] {
         let pool = rayon::ThreadPoolBuilder::new().num_threads(1).build().unwrap();
         let expected = pool.install(|| answers(stale));
-        assert_eq!(matches!(expected.0, Answer::Found(_)), !stale);
+        assert_eq!(matches!(expected.0, Searched::Found(_)), !stale);
         assert_eq!(expected.1, !stale);
         assert!(expected.2 > 500, "enough to share: {} configurations", expected.2);
         explored::explore(7, 8, move || assert_eq!(answers(stale), expected));

@@ -4,7 +4,7 @@ use super::super::breadth::Progress;
 use super::super::context::Context;
 use super::super::depth::Depth;
 use super::super::lost_values::Tokens;
-use super::super::portfolio::{self, Answer};
+use super::super::portfolio::{self, Searched};
 use super::{Action, int, numbered, random};
 use crate::history::OpId;
 use crate::limits::Meter;
@@ -51,7 +51,7 @@ fn hints_lead_and_never_decide() {
         hints::guide(&mut problem, &observer, hint);
         let tokens = Tokens::default();
         let cx = Context::new(&problem, &*machine, &observer, &tokens, &meter);
-        assert!(matches!(portfolio::search(cx, portfolio::NO_EARLY_REFUTATION), Ok(Answer::Found(_))));
+        assert!(matches!(portfolio::search(cx, portfolio::NO_EARLY_REFUTATION), Ok(Searched::Found(_))));
         matches!(Depth::<[u64; 1]>::new(cx).run(items.len() as u64).unwrap(), Progress::Found(_))
     });
     assert_eq!(quick[..2], [false, true]);
