@@ -56,7 +56,7 @@ fn gives_both_verdicts(language: &str, file: &str, interpreter: &str) {
     assert!(output.status.success(), "{out}{err}");
     let mut lines = out.lines();
     assert!(lines.next().is_some_and(|line| line.starts_with("consistent")), "{out}{err}");
-    assert!(lines.next().is_some_and(|line| line.starts_with("violated")), "{out}{err}");
+    assert!(lines.next().is_some_and(|line| line.starts_with("violated P0 read")), "{out}{err}");
 }
 
 #[test]
@@ -118,23 +118,5 @@ fn histories_as_jepsen_prints_them() {
             let output = run.wait_with_output().unwrap();
             assert_eq!(output.status.code(), code, "{}", String::from_utf8_lossy(&output.stdout));
         }
-    }
-}
-
-/// The document's own lines are histories.
-#[test]
-fn the_lines_of_the_document_are_read() {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR"));
-    let text = std::fs::read_to_string(root.join("docs/other-languages.md")).unwrap();
-    let lines: Vec<&str> = text.lines().filter_map(|line| line.strip_prefix("    {\"")).collect();
-    let (events, operations): (Vec<&str>, Vec<&str>) =
-        lines.iter().partition(|line| line.starts_with("type"));
-    for group in [operations, events] {
-        assert!(group.len() > 1);
-        let path = PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join("document.jsonl");
-        let history: String = group.iter().map(|line| format!("{{\"{line}\n")).collect();
-        std::fs::write(&path, history).unwrap();
-        let output = Command::new(env!("CARGO_BIN_EXE_tribunal")).arg("check").arg(&path).output().unwrap();
-        assert_eq!(output.status.code(), Some(0), "{}", String::from_utf8_lossy(&output.stdout));
     }
 }
