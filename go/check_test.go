@@ -55,7 +55,7 @@ func TestNoVerdictIsNoPass(t *testing.T) {
 		history, told string
 		options       []string
 	}{
-		"empty":            {"", "nothing to judge", nil},
+		"empty":            {"", "nothing to check", nil},
 		"unreadable":       {"write x", "no format fits", nil},
 		"nothing to break": {write, "no result could have been wrong", nil},
 		"wrong option":     {write + stale, "--modle", []string{"--modle=sequential"}},

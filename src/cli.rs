@@ -60,9 +60,12 @@ First steps:
                                                   see a violation, without a recording of your own
   tribunal formats                                what histories may look like
 
-Exit codes of check: 1 if a verdict is violated; else 2 if an input could not be read (usage errors too); else 3 if a \
-verdict is unknown; else 4 if there was nothing to check: no operation has a result that could be wrong, or a history has fewer operations than --require-ops; else 0. Of profile the \
-same, but 1 only if a model that --require names is violated.";
+Exit codes of check, the first that applies:
+  1  a history violates the model (profile: a model that --require names)
+  2  an input cannot be read, or the command line is wrong
+  3  a verdict is unknown
+  4  no operation has a result to check, or there are fewer than --require-ops
+  0  none of these";
 
 /// Why a command ended without a result of its own.
 #[derive(Debug)]
@@ -97,7 +100,8 @@ pub fn run<A: Into<OsString> + Clone>(
     stdout: &mut dyn Terminal,
     stderr: &mut dyn Terminal,
 ) -> i32 {
-    let mut console = Console { stdin: Some(Box::new(stdin)), host: None, stdout, stderr };
+    let mut console =
+        Console { stdin: Some(Box::new(stdin)), host: None, meter: Default::default(), stdout, stderr };
     let args = args.into_iter().map(Into::into).collect();
     let result = config::with_config(args, Cli::command)
         .and_then(|args| execute(Cli::try_parse_from(args), &mut console));
@@ -127,7 +131,13 @@ impl Host {
         stdout: &mut dyn Terminal,
         stderr: &mut dyn Terminal,
     ) -> i32 {
-        let mut console = Console { stdin: Some(Box::new(stdin)), host: Some(self), stdout, stderr };
+        let mut console = Console {
+            stdin: Some(Box::new(stdin)),
+            host: Some(self),
+            meter: Default::default(),
+            stdout,
+            stderr,
+        };
         let result = execute(Cli::try_parse_from(args), &mut console);
         conclude(result, &mut console)
     }

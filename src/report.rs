@@ -41,7 +41,7 @@ use serde::{Deserialize, Serialize};
 use std::time::Duration;
 use tribunal_checker::certificate::{Refutation, Staleness, Witness};
 use tribunal_checker::engine::{Labelling, Missing};
-use tribunal_checker::history::History;
+use tribunal_checker::history::{Clock, History};
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecKind;
 
@@ -73,6 +73,10 @@ pub(crate) struct Outcome {
     pub(crate) settle: i64,
     /// Where it stands among the others, in a profile.
     pub(crate) standing: Option<Standing>,
+    /// How the times of the history were written.
+    pub(crate) clock: Clock,
+    /// The text of the input, if it can be read again.
+    pub(crate) lines: Option<std::sync::Arc<tribunal_formats::Lines>>,
 }
 
 impl Outcome {
@@ -108,6 +112,8 @@ impl Outcome {
             missing: Vec::new(),
             settle: 0,
             standing: None,
+            clock: Clock::Integers,
+            lines: None,
         }
     }
 }

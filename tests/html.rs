@@ -3,6 +3,8 @@
 
 #[path = "html/browser.rs"]
 mod browser;
+#[path = "html/clients.rs"]
+mod clients;
 #[path = "cli/support.rs"]
 #[expect(dead_code, reason = "shared with the tests of the command line")]
 mod support;

@@ -1,6 +1,8 @@
 //! What the README shows is what the program prints and draws, and the documentation has every option.
 //! `UPDATE_SNAPSHOTS=1 cargo test --test readme` pastes and draws it anew.
 
+#[path = "readme/pasted.rs"]
+mod pasted;
 #[path = "cli/support.rs"]
 #[expect(dead_code, reason = "shared with the tests of the command line")]
 mod support;

@@ -15,7 +15,10 @@
 //! # Complexity
 //! That of some checks of the object's operations.
 
+mod course;
 mod possible;
+
+pub use course::{Held, course};
 
 use crate::engine::{Options, answer, check};
 use crate::evidence::{Refutation, Witness};
@@ -106,8 +109,14 @@ pub fn steps(
     }
     let options = Options { spec: Some(spec), ..options.clone() };
     let mut misfit = first_wrong(history, part, model, &options)?;
+    let mut before = None;
     for _ in 0..ROUNDS {
-        let scene = Scene::new(history, model, spec, misfit, part)?;
+        let mut scene = Scene::new(history, model, spec, misfit, part)?;
+        if before.replace(misfit) == Some(misfit) && model == Model::Linearizable {
+            // Its answer is wrong, but the operations beside it rest on its effect. So their answers are left open.
+            let overlaps = |op: &OpId| *op != misfit && history.end(*op) >= history.start(misfit);
+            scene.pending = scene.ops.iter().copied().filter(overlaps).collect();
+        }
         let others = scene.without_misfit();
         match check(&others, model, &options).ok()?.verdict {
             Verdict::Consistent(witness) => return scene.steps(model, &options, order_of(witness)?),
@@ -267,8 +276,13 @@ impl<'a> Scene<'a> {
         let judge = |instead: &History| {
             Some(matches!(answer(instead, model, options).ok()?.verdict, Verdict::Consistent(_)))
         };
+        let is_exact = self
+            .pending
+            .iter()
+            .all(|&op| model != Model::Linearizable || whole.end(op) > whole.end(self.misfit));
         let possible = Answers { history: &history, misfit, spec: self.spec, states: &states[behind..] }
             .possible(&judge);
+        let possible = possible.filter(|_| is_exact);
         let moments = if whole.is_timed() && model != Model::Sequential {
             moments(whole, &order, whole.end(self.misfit))
         } else {

@@ -17,7 +17,7 @@ pub(crate) use part::Part;
 
 use crate::error::{ErrorKind, FormatError, found};
 use encoding::{BOM, Units, Utf16};
-pub(crate) use file::{GoOn, sequential};
+pub(crate) use file::{Counted, GoOn, sequential};
 use file::{Sequential, Whole};
 use memchr::{memchr, memchr_iter, memrchr};
 use std::cell::Cell;

@@ -74,6 +74,22 @@ pub fn read_file(
     go_on: &(dyn Fn() -> io::Result<()> + Sync),
     sink: &mut dyn FnMut(Recording) -> ControlFlow<()>,
 ) -> Result<(), FormatError> {
+    read_counted(file, name, options, go_on, &|_| {}, sink)
+}
+
+/// As [`read_file`], and calls `count` with the size of each piece that is read, for a display of progress. Some files are read twice.
+///
+/// # Errors
+/// As [`read_path`].
+pub fn read_counted(
+    file: &File,
+    name: &str,
+    options: &ReadOptions,
+    go_on: &(dyn Fn() -> io::Result<()> + Sync),
+    count: &(dyn Fn(usize) + Sync),
+    sink: &mut dyn FnMut(Recording) -> ControlFlow<()>,
+) -> Result<(), FormatError> {
+    let go_on = &input::Counted(&go_on, count);
     if !Input::is_regular(file, go_on) {
         return read_stream(input::sequential(file, go_on), name, options, sink);
     }

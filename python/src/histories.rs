@@ -15,6 +15,8 @@ use tribunal::formats::{FormatError, Recording, read_bytes};
 /// Histories that were read, to be judged once.
 #[pyclass(frozen, module = "tribunal._native")]
 pub(crate) struct Histories {
+    /// The text that they were read from.
+    pub(crate) lines: Arc<tribunal::formats::Lines>,
     recordings: Mutex<Vec<Recording>>,
     /// What tells those of one table apart.
     keys: Option<RecordBatch>,
@@ -88,10 +90,12 @@ pub(crate) fn parse(
     crate::files::install();
     let options = options(reading)?;
     let interrupt = Arc::new(AtomicBool::new(false));
+    let lines = Arc::<tribunal::formats::Lines>::default();
+    lines.keep(&data);
     let recordings = supervised::run(py, &interrupt, move || {
         read_bytes(&data, &name, &options).unwrap_or_else(|error| failed(&name, error))
     })?;
-    Ok(Histories { recordings: Mutex::new(recordings), keys: None })
+    Ok(Histories { recordings: Mutex::new(recordings), keys: None, lines })
 }
 
 /// Reads a table that speaks Arrow's C stream interface: one history, or one for each combination of values in the columns `by`.
@@ -115,5 +119,5 @@ pub(crate) fn read_table(
     };
     let read = supervised::run(py, &interrupt, work)?;
     let (recordings, keys) = read.map_err(|error| raised(py, &error))?;
-    Ok(Histories { recordings: Mutex::new(recordings), keys })
+    Ok(Histories { recordings: Mutex::new(recordings), keys, lines: Arc::default() })
 }

@@ -14,8 +14,8 @@ use pyo3::prelude::*;
 use pyo3::types::PyBytes;
 use std::ffi::OsString;
 use std::io;
-use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
+use std::sync::{Arc, Mutex};
 use tribunal::Model;
 use tribunal::checker::model::Guarantees;
 use tribunal::cli::{Host, run};
@@ -69,24 +69,32 @@ fn is_local(model: &str) -> Option<bool> {
 ///
 /// Other threads go on meanwhile, and an interrupt ends the work.
 #[pyfunction]
-#[pyo3(signature = (args, histories = None, data = None))]
+#[pyo3(signature = (args, histories = None, data = None, progress = None))]
 fn call<'py>(
     py: Python<'py>,
     args: Vec<OsString>,
     histories: Option<&Bound<'py, Histories>>,
     data: Option<Vec<u8>>,
+    progress: Option<&Bound<'py, PyAny>>,
 ) -> PyResult<(i32, Bound<'py, PyBytes>, String)> {
     files::install();
     let interrupt = Arc::new(AtomicBool::new(false));
     let mut host = Host::new(histories.map_or_else(Vec::new, |histories| histories.get().take()));
     host.interrupt = Arc::clone(&interrupt);
+    host.lines = histories.map(|histories| Arc::clone(&histories.get().lines)).unwrap_or_default();
+    let line = Arc::<Mutex<String>>::default();
+    host.progress = progress.map(|_| Arc::clone(&line));
+    let mut look = || {
+        let line = line.lock().map(|mut line| std::mem::take(&mut *line)).unwrap_or_default();
+        progress.filter(|_| !line.is_empty()).map_or(Ok(()), |show| show.call1((line,)).map(drop))
+    };
     let work = move || {
         let (mut stdout, mut stderr) = (Vec::new(), Vec::new());
         let input = io::Cursor::new(data.unwrap_or_default());
         let code = host.run(args, input, &mut stdout, &mut stderr);
         (code, stdout, stderr)
     };
-    let (code, stdout, stderr) = supervised::run(py, &interrupt, work)?;
+    let (code, stdout, stderr) = supervised::watched(py, &interrupt, &mut look, work)?;
     let stderr = String::from_utf8(stderr).map_err(|error| PyOSError::new_err(error.to_string()))?;
     Ok((code, PyBytes::new(py, &stdout), stderr))
 }

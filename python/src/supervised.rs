@@ -21,6 +21,16 @@ pub(crate) fn run<T: Send + 'static>(
     interrupt: &Arc<AtomicBool>,
     work: impl FnOnce() -> T + Send + 'static,
 ) -> PyResult<T> {
+    watched(py, interrupt, &mut || Ok(()), work)
+}
+
+/// The same, and calls `look` many times a second. Its error ends the work as an interrupt does.
+pub(crate) fn watched<T: Send + 'static>(
+    py: Python<'_>,
+    interrupt: &Arc<AtomicBool>,
+    look: &mut dyn FnMut() -> PyResult<()>,
+    work: impl FnOnce() -> T + Send + 'static,
+) -> PyResult<T> {
     let (sender, mut receiver) = sync_channel(1);
     thread::Builder::new().name("tribunal".into()).stack_size(STACK).spawn(move || {
         // Nobody waits any more only when the interpreter ends.
@@ -39,7 +49,7 @@ pub(crate) fn run<T: Send + 'static>(
                 return Err(PyRuntimeError::new_err("a fault in tribunal itself, please report it"));
             }
             Err(RecvTimeoutError::Timeout) => {
-                if let Err(error) = py.check_signals() {
+                if let Err(error) = py.check_signals().and_then(|()| look()) {
                     interrupt.store(true, Ordering::SeqCst);
                     raised.get_or_insert(error);
                 }

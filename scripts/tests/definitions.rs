@@ -157,8 +157,11 @@ fn what_is_no_definition_is_refused_where_it_is_read() {
 #[test]
 fn the_manual_s_example_sells_each_seat_once() {
     let page = include_str!("../../docs/own-types.md");
-    let definition =
-        page.split("```rust\n").nth(1).and_then(|rest| rest.split("```").next()).expect("an example");
+    let definition = page
+        .split("```rust train.rhai\n")
+        .nth(1)
+        .and_then(|rest| rest.split("```").next())
+        .expect("an example");
     let buy = |process: u32, seat: u32, answer: &str, at: u32| {
         format!(
             "{{\"process\":{process},\"f\":\"buy\",\"value\":{seat},\"result\":\"{answer}\",\"start\":{at},\"end\":{}}}\n",

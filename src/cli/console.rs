@@ -6,6 +6,8 @@ use super::Failure;
 use super::args::OutputArgs;
 use super::exit::Exit;
 use super::host::{Host, Stdin};
+use super::inputs::{self, Input};
+use super::progress::{Meter, Progress, Screen};
 use super::watchdog::Watchdog;
 use crate::report::{Look, Role};
 use crate::text::clean_lines;
@@ -43,6 +45,7 @@ pub(super) struct Console<'a> {
     pub(super) stdin: Option<Box<dyn Read + Send>>,
     /// The program that has this one inside, if one has.
     pub(super) host: Option<Host>,
+    pub(super) meter: Arc<Meter>,
     pub(super) stdout: &'a mut dyn Terminal,
     pub(super) stderr: &'a mut dyn Terminal,
 }
@@ -56,16 +59,36 @@ impl Console<'_> {
     /// The input `-`, likewise.
     pub(super) fn take_input(&mut self) -> Stdin {
         let histories = self.host.as_mut().map(|host| std::mem::take(&mut host.histories));
-        Stdin { histories: histories.unwrap_or_default(), bytes: self.take_stdin() }
+        let lines = self.host.as_ref().map(|host| Arc::clone(&host.lines)).unwrap_or_default();
+        Stdin {
+            histories: histories.unwrap_or_default(),
+            bytes: self.take_stdin(),
+            lines,
+            meter: Arc::clone(&self.meter),
+        }
+    }
+
+    /// Shows how far the work on these inputs is, if somebody watches.
+    pub(super) fn progress(&self, paths: &[PathBuf], output: &OutputArgs) -> Progress {
+        let host = self.host.as_ref().and_then(|host| host.progress.clone()).map(Screen::Host);
+        let screen = host.or_else(|| self.stderr.is_terminal().then_some(Screen::Terminal));
+        let (paths, output) = (paths.to_vec(), output.clone());
+        let lengths = move || {
+            let inputs = inputs::expand(&paths, &output).filter(|input| !matches!(input, Input::End(_)));
+            inputs.map(|input| input.length()).collect()
+        };
+        Progress::new(&self.meter, screen, Box::new(lengths))
     }
 
     /// Starts to watch over the work of a run: a host ends it by its flag, else signals do. What is not told `patience` later, when all
     /// has to end, is given up.
     pub(super) fn watch_over(&self, memory: Option<u64>, patience: Duration) -> Arc<Watchdog> {
-        match &self.host {
+        let watchdog = match &self.host {
             Some(host) => Watchdog::start_under(memory, Arc::clone(&host.interrupt), patience),
             None => Watchdog::start(memory, patience),
-        }
+        };
+        watchdog.meter.get_or_init(|| Arc::clone(&self.meter));
+        watchdog
     }
 
     /// Prints an error; gives its exit code.

@@ -1,10 +1,11 @@
 //! The program inside another one: an interpreter, a notebook, a test runner.
 
+use super::progress::Meter;
 use std::io::Read;
 use std::ops::ControlFlow;
-use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
-use tribunal_formats::{FormatError, ReadOptions, Recording, read_stream};
+use std::sync::{Arc, Mutex};
+use tribunal_formats::{FormatError, Lines, ReadOptions, Recording, read_stream};
 
 /// What a program lends that has this one inside.
 ///
@@ -16,6 +17,10 @@ pub struct Host {
     pub histories: Vec<Recording>,
     /// Ends the work when it is raised: what is not decided by then is unknown, by interruption.
     pub interrupt: Arc<AtomicBool>,
+    /// The text that `histories` were read from, for the ids in reports.
+    pub lines: Arc<Lines>,
+    /// Gets the line that says how far long work is. The host looks at it now and then, and shows it.
+    pub progress: Option<Arc<Mutex<String>>>,
 }
 
 impl Host {
@@ -30,6 +35,19 @@ impl Host {
 pub(super) struct Stdin {
     pub(super) histories: Vec<Recording>,
     pub(super) bytes: Box<dyn Read + Send>,
+    /// Keeps the bytes for reports.
+    pub(super) lines: Arc<Lines>,
+    /// The meter of the run.
+    pub(super) meter: Arc<Meter>,
+}
+
+impl Read for Stdin {
+    fn read(&mut self, out: &mut [u8]) -> std::io::Result<usize> {
+        let read = self.bytes.read(out)?;
+        self.lines.keep(&out[..read]);
+        self.meter.bytes(None)(read);
+        Ok(read)
+    }
 }
 
 impl Stdin {
@@ -44,7 +62,7 @@ impl Stdin {
         sink: &mut dyn FnMut(Recording) -> ControlFlow<()>,
     ) -> Result<(), FormatError> {
         if self.histories.is_empty() {
-            return read_stream(through(self.bytes), "-", options, sink);
+            return read_stream(through(Box::new(self)), "-", options, sink);
         }
         // Who wants no more has said so to the sink.
         _ = self.histories.into_iter().try_for_each(sink);

@@ -36,6 +36,14 @@ impl Input {
         }
     }
 
+    /// The length of a regular file.
+    pub(super) fn length(&self) -> Option<u64> {
+        match self {
+            Self::File(_, length) | Self::Listed(_, length, _) => *length,
+            _ => None,
+        }
+    }
+
     /// The name in results.
     pub(super) fn name(&self) -> String {
         match self {

@@ -29,7 +29,7 @@ use std::sync::{Arc, Condvar, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 use tribunal_checker::history::History;
 use tribunal_checker::limits::{Stop, watched};
-use tribunal_formats::{FormatError, ReadOptions, Recording, read_file, read_path};
+use tribunal_formats::{FormatError, ReadOptions, Recording, read_counted, read_path};
 
 /// Operations of histories in work beyond which reading waits.
 const OPERATIONS: usize = 8 << 20;
@@ -282,13 +282,15 @@ fn read(
             folder.has_history();
             notes.extend(folder.note(path));
         }
+        watchdog.meter().history_found();
         let content = history.map(|history| (history, notes)).map_err(fault);
         flow = sink(ReadHistory { name, content, file: file.clone(), desk: Arc::default() });
         flow
     };
+    let count = watchdog.meter().bytes(input.length());
     let read_file =
         |path: &Path, pass_on: &mut dyn FnMut(Recording) -> ControlFlow<()>| match File::open(path) {
-            Ok(file) => read_file(&file, &name, options, &|| handle.go_on(), pass_on),
+            Ok(file) => read_counted(&file, &name, options, &|| handle.go_on(), &count, pass_on),
             Err(error) => Err(FormatError::io(&name, 0, &error)),
         };
     let result = caught(|| match input {
@@ -301,6 +303,7 @@ fn read(
         Input::Report(path) => read_path(path, options, &mut pass_on),
         Input::End(_) => Ok(()),
     });
+    watchdog.meter().input_ends();
     let fault = match result {
         Ok(Ok(())) => return flow,
         Ok(Err(error)) => fault(error),

@@ -6,6 +6,7 @@
 //! is `unknown` and not a kill by the operating system. A second signal ends the process at once.
 
 use super::exit::Exit;
+use super::progress::Meter;
 use super::{memory, process};
 use crate::report::{Look, Role};
 use std::io::{self, IsTerminal, stderr};
@@ -30,6 +31,8 @@ const PATIENCE: Duration = Duration::from_millis(500);
 /// The watchdog of one run.
 #[derive(Debug)]
 pub(super) struct Watchdog {
+    /// Where the work of the run is counted.
+    pub(super) meter: OnceLock<Arc<Meter>>,
     signal: Arc<AtomicBool>,
     /// How long after the end of everything the process is ended, if it still goes on.
     patience: Duration,
@@ -95,6 +98,7 @@ impl Watchdog {
     /// The same, where another flag than that of the signals ends the work.
     pub(super) fn start_under(memory: Option<u64>, signal: Arc<AtomicBool>, patience: Duration) -> Arc<Self> {
         let watchdog = Arc::new(Self {
+            meter: OnceLock::new(),
             signal,
             patience,
             memory: memory.map_or_else(OnceLock::new, |bytes| OnceLock::from(most_of(bytes))),
@@ -115,6 +119,11 @@ impl Watchdog {
             }
         });
         watchdog
+    }
+
+    /// The meter of the run.
+    pub(super) fn meter(&self) -> &Meter {
+        self.meter.get_or_init(Arc::default)
     }
 
     /// Whether a signal has come.

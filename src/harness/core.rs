@@ -23,6 +23,9 @@ const TRY: Limits = Limits {
 };
 const ALL: Duration = Duration::from_secs(5);
 
+/// So many calls at the end of the longest order are shown.
+const NEEDED: usize = 6;
+
 /// A violation, as a person wants to see it; numbers are indices of calls.
 pub(super) struct Core<S: SequentialSpec> {
     /// The calls that matter, by start.
@@ -33,6 +36,8 @@ pub(super) struct Core<S: SequentialSpec> {
     pub(super) longest: Vec<usize>,
     /// A state that this order leaves.
     pub(super) state: Option<S::State>,
+    /// The state after each shown call of that order.
+    pub(super) held: Vec<(usize, S::State)>,
 }
 
 /// Finds the core of a violation.
@@ -52,9 +57,60 @@ pub(super) fn core<S: SequentialSpec>(
     let mut forgetting = Forgetting { spec, calls, model, part, kept, stuck, longest, tries: 0, begun };
     minimise(&mut forgetting);
     let Forgetting { kept, stuck, longest, .. } = forgetting;
-    let shown: Vec<usize> = kept.into_iter().rev().collect();
-    let state = state_after(spec, calls, &shown, &longest);
-    Core { shown, stuck, longest, state }
+    let known: Vec<usize> = kept.into_iter().rev().collect();
+    // Calls that the order needs are shown, although their results do not matter.
+    let mut shown: Vec<usize> = known.iter().chain(longest.iter().rev().take(NEEDED)).copied().collect();
+    shown.sort_unstable();
+    shown.dedup();
+    let replayed = |order: Vec<usize>, is_known: &dyn Fn(usize) -> bool| {
+        let (mut states, mut held) = (vec![spec.initial()], Vec::new());
+        for &at in &order {
+            let ret = calls[at].ret.as_ref().filter(|_| calls[at].outcome == Outcome::Ok && is_known(at));
+            let mut next = Vec::new();
+            states.iter().for_each(|state| spec.step(state, &calls[at].op, ret, &mut next));
+            next.truncate(64);
+            states = next;
+            held.extend(states.first().filter(|_| shown.contains(&at)).map(|state| (at, state.clone())));
+        }
+        Core { shown: shown.clone(), stuck, longest: order, state: states.into_iter().next(), held }
+    };
+    let of_whole = stuck.and_then(|stuck| {
+        let until =
+            known.iter().filter(|&&at| calls[at].outcome == Outcome::Ok).map(|&at| calls[at].end).max()?;
+        let mut order = order_without(spec, calls, model, stuck, until)?;
+        let is_before = |at: &usize| {
+            longest.contains(at) || calls[*at].outcome == Outcome::Ok && calls[*at].end < calls[stuck].start
+        };
+        order.truncate(order.iter().rposition(is_before).map_or(0, |last| last + 1));
+        let core: Core<S> = replayed(order, &|at| calls[at].end <= until);
+        let mut next = Vec::new();
+        spec.step(core.state.as_ref()?, &calls[stuck].op, calls[stuck].ret.as_ref(), &mut next);
+        next.is_empty().then_some(core)
+    });
+    of_whole.unwrap_or_else(|| replayed(longest, &|at| known.contains(&at)))
+}
+
+/// An order that explains all other calls up to an instant.
+fn order_without<S: SequentialSpec>(
+    spec: &S,
+    calls: &[Call<S::Op, S::Ret>],
+    model: Model,
+    stuck: usize,
+    until: i64,
+) -> Option<Vec<usize>> {
+    let places: Vec<usize> = (0..calls.len()).filter(|&at| at != stuck && calls[at].start <= until).collect();
+    let cut = |&at: &usize| match calls[at].clone() {
+        call if call.outcome == Outcome::Ok && call.end > until => {
+            Call { outcome: Outcome::Info, ret: None, ..call }
+        }
+        call => call,
+    };
+    match check_calls(spec, &places.iter().map(cut).collect::<Vec<_>>(), model, &TRY).ok()? {
+        Verdict::Consistent(crate::Witness::View(order)) => {
+            Some(order.iter().map(|op| places[op.index()]).collect())
+        }
+        _ => None,
+    }
 }
 
 type Ends = (Option<usize>, Vec<usize>);
@@ -127,22 +183,4 @@ impl<S: SequentialSpec> Forgetting<'_, S> {
             _ => None,
         }
     }
-}
-
-fn state_after<S: SequentialSpec>(
-    spec: &S,
-    calls: &[Call<S::Op, S::Ret>],
-    shown: &[usize],
-    order: &[usize],
-) -> Option<S::State> {
-    let mut states = vec![spec.initial()];
-    for &at in order {
-        let known = calls[at].outcome == Outcome::Ok && shown.binary_search(&at).is_ok();
-        let ret = calls[at].ret.as_ref().filter(|_| known);
-        let mut next = Vec::new();
-        states.iter().for_each(|state| spec.step(state, &calls[at].op, ret, &mut next));
-        next.truncate(64);
-        states = next;
-    }
-    states.into_iter().next()
 }

@@ -55,10 +55,8 @@ pub(super) fn violation<S: SequentialSpec>(
         None => format!("the history is not {model}\n"),
     };
     message.push('\n');
-    let guilty: Vec<usize> = core.stuck.into_iter().collect();
-    picture(&mut message, calls, &core.shown, &guilty, " does not fit");
-    let perhaps: Vec<usize> = core.longest.iter().filter(|at| !core.shown.contains(at)).copied().collect();
-    list(&mut message, calls, &core.shown, &perhaps, (&[], None));
+    picture(&mut message, calls, core);
+    list(&mut message, calls, &core.shown, (core.stuck.as_slice(), Some("does not fit")));
     reason(&mut message, calls, spec, core);
     let (shown, all) = (core.shown.len(), calls.len());
     if shown < all {
@@ -82,7 +80,7 @@ pub(super) fn explained<S: SequentialSpec>(
     draw_history(history, explanation, &look).iter().for_each(|line| _ = writeln!(message, "{line}"));
     message.push('\n');
     let instead = explanation.instead.as_deref();
-    list(&mut message, calls, &shown, &[], (&guilty, instead));
+    list(&mut message, calls, &shown, (&guilty, instead));
     let more = explanation.text.strip_prefix(&explanation.summary).unwrap_or(&explanation.text);
     if !more.trim_matches(['.', ' ']).is_empty() {
         paragraph(&mut message, more.trim_start_matches(['.', ' ']));
@@ -131,26 +129,21 @@ pub(super) fn vacuous(model: Model, census: &Census, lacking: &[String]) -> Stri
     message
 }
 
-/// The calls with their times, an empty line behind them; `perhaps` = known is no more of them than that they began; and what the guilty
-/// should have found.
+/// The calls with their times, an empty line behind them, and what the wrong ones should have found.
 fn list<S: SequentialSpec>(
     message: &mut String,
     calls: &Calls<S>,
     shown: &[usize],
-    perhaps: &[usize],
+
     (guilty, instead): (&[usize], Option<&str>),
 ) {
-    let mut listed: Vec<usize> = shown.iter().chain(perhaps).copied().collect();
+    let mut listed: Vec<usize> = shown.to_vec();
     listed.sort_unstable();
     for &at in listed.iter().take(LISTED) {
         let call = &calls[at];
         let end = if call.outcome == Outcome::Info { String::new() } else { call.end.to_string() };
         let instead = instead.filter(|_| guilty.contains(&at)).map(|instead| format!("  ({instead})"));
-        let remark = match instead {
-            Some(instead) => instead,
-            None if perhaps.contains(&at) => "  (whenever after its start)".into(),
-            None => String::new(),
-        };
+        let remark = instead.unwrap_or_default();
         let (process, start, call) = (call.process, call.start, call_text(call, LONG));
         _ = writeln!(message, "  #{at}  P{process}  {start}..{end}  {call}{remark}");
     }
@@ -175,28 +168,27 @@ fn paragraph(message: &mut String, text: &str) {
 }
 
 /// A picture, if one fits.
-fn picture<S: SequentialSpec>(
-    message: &mut String,
-    calls: &Calls<S>,
-    shown: &[usize],
-    guilty: &[usize],
-    remark: &'static str,
-) {
+fn picture<S: SequentialSpec>(message: &mut String, calls: &Calls<S>, core: &Core<S>) {
     let bars = |label: &dyn Fn(usize) -> String| -> Vec<Bar> {
         let bar = |&at: &usize| Bar {
             process: calls[at].process,
             start: calls[at].start,
             end: (calls[at].outcome == Outcome::Ok).then_some(calls[at].end),
             label: label(at),
-            guilty: guilty.contains(&at).then_some(remark),
+            left: core
+                .held
+                .iter()
+                .position(|held| held.0 == at)
+                .map(|place| (place, text(&core.held[place].1, SHORT))),
+            guilty: (core.stuck == Some(at)).then_some(" does not fit"),
         };
-        shown.iter().take(LISTED).map(bar).collect()
+        core.shown.iter().take(LISTED).map(bar).collect()
     };
     let full = bars(&|at| format!(" {} ", call_text(&calls[at], SHORT)));
     let short = || bars(&|at| format!("#{at}"));
     if let Some(lines) = draw(&full).or_else(|| draw(&short())) {
         for line in lines {
-            _ = writeln!(message, "    {line}");
+            _ = writeln!(message, "{}", format!("    {line}").trim_end());
         }
         message.push('\n');
     }
@@ -215,7 +207,7 @@ fn reason<S: SequentialSpec>(message: &mut String, calls: &Calls<S>, spec: &S, c
     let Some(state) = &core.state else { return };
     let why = spec.explain(state, &call.op, call.ret.as_ref());
     let why = why.unwrap_or_else(|| format!("the state is {}", text(state, LONG)));
-    _ = writeln!(message, "  {order}, {why}. No other order explains more.");
+    _ = writeln!(message, "  {order}, {why}. No other order explains all results.");
 }
 
 /// What happened around the calls that are shown.

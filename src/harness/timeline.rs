@@ -13,6 +13,8 @@ pub(super) struct Bar {
     /// `None`: it never returned.
     pub(super) end: Option<i64>,
     pub(super) label: String,
+    /// The state after it, if it is part of the order: its place in that order, and a text.
+    pub(super) left: Option<(usize, String)>,
     /// What is said of it, if it is one that cannot be.
     pub(super) guilty: Option<&'static str>,
 }
@@ -27,11 +29,25 @@ pub(super) fn draw(bars: &[Bar]) -> Option<Vec<String>> {
     let open = |bar: &Bar| columns[&bar.start] + width(&bar.label) + 4;
     let right = bars.iter().map(|bar| bar.end.map_or_else(|| open(bar), |end| columns[&end])).max()?;
     let name = |process: u64| format!("P{process}");
-    let names = bars.iter().map(|bar| width(&name(bar.process))).max()?;
+    let mut states: Vec<_> =
+        bars.iter().filter_map(|bar| Some((bar.left.as_ref()?, columns[&bar.start]))).collect();
+    states.sort_unstable();
+    let title = if states.is_empty() { "" } else { "state" };
+    let names = bars.iter().map(|bar| width(&name(bar.process))).max()?.max(title.len());
     if right + names > WIDTH {
         return None;
     }
     let mut lines = Vec::new();
+    let mut lane = String::new();
+    for ((_, state), column) in states {
+        lane += &format!("{}│{state} ", " ".repeat((column + 2).saturating_sub(width(&lane))));
+    }
+    if !lane.is_empty() {
+        lines.extend([
+            format!("{title:names$}  {}", crate::text::clip(lane.trim_end(), WIDTH)),
+            String::new(),
+        ]);
+    }
     let mut last = None;
     for row in rows {
         let process = bars[row[0]].process;
@@ -119,7 +135,14 @@ mod tests {
     use super::*;
 
     fn bar(process: u64, start: i64, end: Option<i64>, label: &str, guilty: bool) -> Bar {
-        Bar { process, start, end, label: label.into(), guilty: guilty.then_some(" does not fit") }
+        Bar {
+            process,
+            start,
+            end,
+            label: label.into(),
+            left: None,
+            guilty: guilty.then_some(" does not fit"),
+        }
     }
 
     #[test]

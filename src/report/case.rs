@@ -74,7 +74,7 @@ impl Case {
             model: record.model.clone(),
             status,
             verdict: match record.verdict {
-                Kind::Inapplicable if nothing => NOTHING,
+                Kind::Inapplicable if nothing => human::told(NOTHING),
                 Kind::Consistent if record.vacuous => "vacuous",
                 verdict => verdict.word(),
             }

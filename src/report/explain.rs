@@ -1,7 +1,7 @@
 //! What a violation is about, as data: the operations that matter, the orders between them that are forced and why, and a
 //! paragraph made from both. Rendering is elsewhere.
 //!
-//! The operations are those of a smallest violated part of the history. A cycle of forced orders is told edge by edge;
+//! The operations are those of a smallest violated part of the history. A cycle of forced orders is told by the read that closes it;
 //! where the certificate is a set of operations, [`orders`] derives what is forced among them, and often finds the cycle.
 
 mod answers;
@@ -9,7 +9,7 @@ mod cases;
 mod container;
 mod counter;
 mod custom;
-mod inside;
+mod explanation;
 mod isolation;
 mod list;
 mod lock;
@@ -22,9 +22,15 @@ mod register;
 mod set;
 mod story;
 mod tell;
-mod transaction;
 
-use super::notation::{count, words};
+pub(crate) use explanation::{Explanation, Lane, Missed, Name, Walk, in_time, spans};
+#[cfg(feature = "check")]
+pub(crate) use {
+    explanation::{correction, said},
+    story::written,
+};
+
+use super::notation::{count, did};
 use crate::minimise::Smallest;
 use tell::Told;
 use tribunal_checker::certificate::{Edge, Refutation, Why};
@@ -36,85 +42,6 @@ use tribunal_checker::spec::SpecKind;
 
 /// The most operations that a picture shows.
 pub(crate) const SHOWN: usize = 16;
-
-/// What to tell about a violation.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub(crate) struct Explanation {
-    /// One sentence, without its full stop.
-    pub(crate) summary: String,
-    /// A paragraph: the summary and what follows from it, each operation named.
-    pub(crate) text: String,
-    /// The operations that matter, at most [`SHOWN`], in the order of the input.
-    pub(crate) operations: Vec<OpId>,
-    /// The operations that cannot be fitted in.
-    pub(crate) guilty: Vec<OpId>,
-    /// Forced orders among the operations: those of the circle, if there is one, then those on which they rest.
-    pub(crate) orders: Vec<Edge>,
-    /// It is told as a circle of forced orders.
-    pub(crate) circle: bool,
-    /// The operations violate the model by themselves.
-    pub(crate) complete: bool,
-    /// What the object held, where one order tells it.
-    pub(crate) lane: Option<Lane>,
-    /// What the guilty operation should have found.
-    pub(crate) instead: Option<String>,
-    /// What some operations are called here.
-    pub(crate) names: Vec<Name>,
-    /// The way up to the violation, where one order tells it.
-    pub(crate) walk: Option<Walk>,
-}
-
-/// The last steps before a violation.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub(crate) struct Walk {
-    /// How many come before them.
-    pub(crate) earlier: usize,
-    /// Each operation, with what the object held after it.
-    pub(crate) steps: Vec<(OpId, String)>,
-}
-
-#[cfg(feature = "check")]
-impl Explanation {
-    /// What an operation did, in a sentence.
-    pub(crate) fn did(&self, history: &History, op: OpId) -> String {
-        said(history, &self.names, op)
-    }
-}
-
-/// What an operation is called in an explanation.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub(crate) struct Name {
-    pub(crate) op: OpId,
-    /// `T1`.
-    pub(crate) label: String,
-    /// What it did.
-    pub(crate) sentence: String,
-    /// The sentence says what it should have found, where it found something else.
-    pub(crate) corrected: bool,
-}
-
-/// What an operation did, in a sentence.
-#[cfg(feature = "check")]
-pub(crate) fn said(history: &History, names: &[Name], op: OpId) -> String {
-    let name = names.iter().find(|name| name.op == op);
-    name.map_or_else(|| super::notation::did(history, op), |name| name.sentence.clone())
-}
-
-/// What stands behind the words for an operation that does not fit: what it should have found.
-#[cfg(feature = "check")]
-pub(crate) fn correction(instead: Option<&str>, names: &[Name], op: OpId) -> String {
-    let is_said = names.iter().any(|name| name.op == op && name.corrected);
-    instead.filter(|_| !is_said).map_or_else(String::new, |instead| format!(" ({instead})"))
-}
-
-/// What an object held over time.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub(crate) struct Lane {
-    /// `x holds`, `door is held by`.
-    pub(crate) name: String,
-    /// From when on it held what; the first one from before everything that is shown.
-    pub(crate) held: Vec<(i64, String)>,
-}
 
 /// Why a part is violated, in its own ids.
 #[derive(Debug)]
@@ -141,7 +68,7 @@ pub(crate) fn explain(
     smallest: &Smallest,
 ) -> Explanation {
     let explanation = explained(history, model, spec, refutation, smallest);
-    near::add(history, model, spec, explanation)
+    near::add(history, model, spec, story::view::add(history, model, spec, explanation))
 }
 
 fn explained(
@@ -170,7 +97,7 @@ fn explained(
         return story::tell(history, model, spec, steps, smallest.part.as_ref());
     }
     if let Some(part) = &smallest.part {
-        return explain_shrunk(model, spec, part);
+        return story::of_whole(history, model, spec, explain_shrunk(model, spec, part));
     }
     let told = Part { history, model, spec }.too_large(Some(refutation));
     let shown = nearest(&told.named, told.guilty.first().copied());
@@ -218,10 +145,13 @@ fn made(told: Told, shown: Vec<OpId>, complete: bool, whole: &dyn Fn(OpId) -> Op
         text: told.text,
         circle: told.circle,
         summary: told.summary,
-        lane: None,
         instead: told.instead,
-        names: Vec::new(),
-        walk: None,
+        missed: told.missed.map(|missed| Missed {
+            read: whole(missed.read),
+            write: whole(missed.write),
+            ..missed
+        }),
+        ..Explanation::default()
     }
 }
 
@@ -241,7 +171,8 @@ impl Part<'_> {
             Refutation::OneStep { kind, read, with } => {
                 let sentence = self.one_step(*kind, *read, with);
                 let orders = orders::of_one_step(self.history, self.model, *kind, *read, with);
-                Told::sentence(sentence, vec![*read], with.clone(), orders)
+                let (missed, instead) = self.missed(*kind, *read, with).unzip();
+                Told { missed, instead, ..Told::sentence(sentence, vec![*read], with.clone(), orders) }
             }
             Refutation::Cycle { edges, lemmas } => tell::cycle(self.history, edges, lemmas),
             Refutation::Core { stuck, longest, .. } => {
@@ -307,9 +238,8 @@ impl Part<'_> {
         let near = stuck.map(|stuck| around(self.history, stuck)).unwrap_or_default();
         match stuck {
             Some(stuck) => {
-                let what = words(self.history, stuck);
                 let sentence =
-                    format!("{what} does not fit: no order of it and what leads to it, {count}, is legal");
+                    format!("{}, which no order of the operations explains", did(self.history, stuck));
                 Told::sentence(sentence, vec![stuck], near, Vec::new())
             }
             None => {
@@ -348,7 +278,7 @@ impl Part<'_> {
             Function::Keys => answers::listing(history, model, stuck),
             Function::Inc if spec == SpecKind::Counter => answers::sum(history, model, stuck),
             Function::Txn => {
-                transaction::reason(history, stuck).or_else(|| register::reason(history, model, stuck))
+                register::torn(history, stuck).or_else(|| register::reason(history, model, stuck))
             }
             Function::Read if spec == SpecKind::Bank => answers::total(history, stuck),
             Function::Read if spec == SpecKind::Counter => counter::reason(history, model, stuck),

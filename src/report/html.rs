@@ -1,17 +1,20 @@
 //! Results as one page: a single file that needs no network, of bounded size whatever the histories'.
 //!
 //! Each history is rendered where it was judged ([`Section`]); a [`Page`] keeps what fits, violated ones first, and says
-//! what it left out. All text of histories goes through maud's escapes, or as JSON without `<` into a script element
+//! what it left out. All text of histories goes through maud's escapes, or in base64 into a script element
 //! that is only data; the page forbids itself every request.
 
 mod arrows;
 mod cause;
+mod clients;
+mod faults;
 mod lattice;
 mod overview;
 mod palette;
 mod place;
 mod rows;
 mod section;
+mod states;
 mod svg;
 mod timeline;
 
@@ -26,7 +29,10 @@ use serde::{Deserialize, Serialize};
 use tribunal_checker::history::History;
 
 const STYLE: &str = concat!(include_str!("html/picture.css"), include_str!("html/page.css"));
-const SCRIPT: &str = include_str!("html/page.js");
+const SCRIPT: &str = concat!(include_str!("html/clients.js"), include_str!("html/page.js"));
+
+/// Bytes of a page. Timelines get the room that the pictures leave.
+const PAGE: usize = 1_950_000;
 
 /// Bytes of sections that a page holds; the first is kept even if it alone has more.
 const BYTES: usize = 800_000;
@@ -46,6 +52,9 @@ pub(crate) struct Section {
     profile: Option<String>,
     /// Rendered pictures and tables; empty where there is no history to draw.
     details: String,
+    /// The timeline of all clients and the table of operations.
+    #[serde(default)]
+    clients: String,
     /// Its place among the histories.
     order: usize,
 }
@@ -62,12 +71,20 @@ impl Section {
             let remarks = super::profile::remarks(outcomes);
             remarks.first().map_or_else(|| "nothing judged".to_owned(), |(_, _, remark)| remark.clone())
         });
-        Self { details, profile, ..Self::of_cases(cases) }
+        let clients = history.map_or(String::new(), |history| clients::draw(outcomes, history).into_string());
+        Self { details, profile, clients, ..Self::of_cases(cases) }
     }
 
     /// Of results without the history: its operations cannot be shown. There must be a case.
     pub(super) fn of_cases(cases: Vec<Case>) -> Self {
-        Self { name: cases[0].history.clone(), cases, profile: None, details: String::new(), order: 0 }
+        Self {
+            name: cases[0].history.clone(),
+            cases,
+            profile: None,
+            details: String::new(),
+            clients: String::new(),
+            order: 0,
+        }
     }
 
     /// The gravest first.
@@ -96,7 +113,7 @@ impl Page {
         self.seen += 1;
         self.sections.push(section);
         // Now and then, so that memory is bounded too.
-        if self.sections.len() > 2 * LISTED {
+        if self.seen.is_multiple_of(32) {
             self.settle();
         }
     }
@@ -105,8 +122,13 @@ impl Page {
     fn settle(&mut self) {
         self.sections.sort_by_key(|section| (section.rank(), section.order));
         self.sections.truncate(LISTED);
+        let mut timelines = 0;
         let mut used = 0;
         for section in self.sections.iter_mut().skip(1) {
+            timelines += section.clients.len();
+            if timelines > PAGE {
+                section.clients = String::new();
+            }
             used += section.details.len();
             if used > BYTES {
                 section.details = String::new();
@@ -131,7 +153,28 @@ impl Page {
     pub(super) fn finish(mut self, totals: &Totals) -> String {
         self.settle();
         let several = self.seen > 1;
-        let articles = self.articles();
+        let mut articles = self.articles();
+        let index = (several || articles.is_empty()).then(|| self.index(totals, &articles));
+        let used = articles
+            .iter()
+            .flatten()
+            .chain(index.iter().map(|index| &index.0))
+            .map(String::len)
+            .sum::<usize>();
+        let mut room = PAGE.saturating_sub(used + STYLE.len() + SCRIPT.len());
+        for (article, Section { clients, .. }) in articles.iter_mut().zip(&self.sections) {
+            let Some(article) = article else { continue };
+            let fits = (1..=room).contains(&clients.len());
+            let clients = if fits {
+                clients
+            } else if several {
+                "<p class=\"faint\">For a timeline of all clients, check this history alone.</p>"
+            } else {
+                ""
+            };
+            room = room.saturating_sub(clients.len());
+            *article = article.replacen(section::CLIENTS, clients, 1);
+        }
         let title = match self.sections.first() {
             Some(section) if !several => format!("{}: {}", clip(&section.name), gist(section)),
             _ => format!("{}: {}", count(self.seen, "history"), told(totals)),
@@ -153,10 +196,10 @@ impl Page {
                     (arrows::markers())
                     header .top { span .brand { "tribunal" } span { "consistency of recorded histories" } }
                     main #main {
-                        @if several || articles.is_empty() { (self.index(totals, &articles)) }
+                        @if let Some(index) = index { (index) }
                         @for article in articles.iter().flatten() { (PreEscaped(article)) }
                     }
-                    footer { (footer()) }
+                    footer { (section::footer()) }
                     script { (PreEscaped(SCRIPT)) }
                 }
             }
@@ -174,7 +217,7 @@ impl Page {
                     "Gravest first. "
                     @if detailed < self.seen { (count(detailed, "history")) " of " (grouped(self.seen)) " in detail" }
                     @else { "All in detail" }
-                    @if left > 0 { "; " (count(left, "history")) " not listed, with nothing graver than those that are" }
+                    @if left > 0 { "; " (count(left, "history")) " not listed, none of them worse than these" }
                     ". A page holds at most " (LISTED) " histories, and as many details as fit in two megabytes."
                 }
                 div .scroll {
@@ -266,16 +309,6 @@ fn place(case: &Case) -> String {
         (Some(line), Some(column)) => format!("line {line}, column {column}: "),
         (Some(line), None) => format!("line {line}: "),
         _ => String::new(),
-    }
-}
-
-fn footer() -> Markup {
-    html! {
-        p {
-            "tribunal " (env!("CARGO_PKG_VERSION")) ". Keys: " kbd { "j" } " " kbd { "k" } " or arrows move in the table of operations, "
-            kbd { "n" } " to the next operation of the violation, " kbd { "/" } " searches, " kbd { "Esc" } " leaves the search."
-        }
-        p { "Whoever doubts a verdict checks its certificate: " code { "tribunal certify HISTORY RESULTS" } "." }
     }
 }
 

@@ -1,6 +1,6 @@
 //! Results for people: a verdict line; for a violation one sentence and a picture.
 
-use super::explain::{Walk, correction};
+use super::explain::{Walk, correction, in_time};
 use super::look::{Look, Role, plain_width, wrap};
 use super::notation::{clip, count, grouped, words};
 use super::record::Named;
@@ -11,9 +11,6 @@ use crate::text::{clean, clean_lines};
 use tribunal_checker::engine::Labelling;
 use tribunal_checker::history::{History, OpId};
 use tribunal_checker::model::Model;
-
-/// Operations that are listed below a picture.
-const LISTED: usize = 8;
 
 /// The results of one history.
 pub(super) fn outcomes(outcomes: &[&Outcome], history: Option<&History>, look: &Look, walks: bool) -> String {
@@ -152,8 +149,8 @@ fn verdict(record: &Record, look: &Look) -> String {
         }
         Kind::Inapplicable if record.reason.as_deref() == Some(NOTHING) => {
             let why = record.summary.as_deref().unwrap_or("no result was recorded");
-            let verdict = format!("{NOTHING}: {why}");
-            format!("{name}: {model}: {}: {why}{}", look.paint(Role::Doubt, NOTHING), facts(&verdict))
+            let verdict = format!("{}: {why}", told(NOTHING));
+            format!("{name}: {model}: {}: {why}{}", look.paint(Role::Doubt, told(NOTHING)), facts(&verdict))
         }
         Kind::Inapplicable => format!("{name}: {model}: does not apply: {}\n", why()),
         Kind::Error => {
@@ -174,6 +171,7 @@ pub(super) fn told(reason: &str) -> &str {
     match reason {
         "timeout" => "the time was up",
         "memory" => "the memory limit was reached",
+        NOTHING => "nothing to check",
         other => other,
     }
 }
@@ -241,13 +239,13 @@ pub(crate) fn picture(history: &History, explanation: &Explanation, look: &Look)
 /// The order of operations up to the one that does not fit, each with what the object held after it.
 fn walk(history: &History, explanation: &Explanation, look: &Look) -> String {
     let Some(Walk { earlier, steps }) = &explanation.walk else {
-        let told = "no single order leads up to this: it needs several, or several objects";
+        let told = "there are no further steps to show: the operations above contradict each other";
         return paragraph(told, "  ", look, Role::Faint) + "\n";
     };
     let told = |op: OpId| format!("{}  {}", place(history, op), explanation.did(history, op));
     let width = steps.iter().map(|step| plain_width(&told(step.0))).max().unwrap_or(0).min(look.width / 2);
-    let name = explanation.lane.as_ref().map_or("holds", |lane| lane.name.as_str());
-    let mut text = format!("  step by step: what was done, and what {name} then\n");
+    let name = explanation.lane.as_ref().map_or("state", |lane| lane.name.as_str());
+    let mut text = format!("  step by step: each operation, and the row \"{name}\" after it\n");
     if *earlier > 0 {
         text.push_str(&look.paint(Role::Faint, &format!("  … {} before\n", count(*earlier, "step"))));
     }
@@ -257,7 +255,7 @@ fn walk(history: &History, explanation: &Explanation, look: &Look) -> String {
         let padding = " ".repeat(width.saturating_sub(plain_width(&did)));
         text.push_str(&format!(
             "  {number:>5}  {did}{padding}  {}\n",
-            look.paint(Role::Name, &clip(held, room.max(8)))
+            look.paint(Role::Name, &clip(if held.is_empty() { "-" } else { held }, room.max(8)))
         ));
     }
     for &op in &explanation.guilty {
@@ -268,15 +266,9 @@ fn walk(history: &History, explanation: &Explanation, look: &Look) -> String {
     text + "\n"
 }
 
-/// The operations in the order of time, each with its place in the input; of many the guilty ones.
+/// The operations in the order of time, each with its place in the input.
 fn operations(history: &History, explanation: &Explanation, look: &Look) -> String {
-    let mut told = match explanation.operations.len() {
-        0..=LISTED => explanation.operations.clone(),
-        _ => explanation.guilty.clone(),
-    };
-    if history.is_timed() {
-        told.sort_by_key(|&op| (history.start(op), op));
-    }
+    let told = in_time(history, &explanation.operations);
     let places: Vec<String> = told.iter().map(|&op| place(history, op)).collect();
     let width = places.iter().map(String::len).max().unwrap_or(0);
     let mut text = String::new();
@@ -285,11 +277,14 @@ fn operations(history: &History, explanation: &Explanation, look: &Look) -> Stri
         let instead = explanation.instead.as_deref().filter(|_| is_guilty);
         let instead = correction(instead, &explanation.names, op);
         let (role, sign) = if is_guilty { (Role::Guilty, look.pick("✗", "!")) } else { (Role::Faint, " ") };
-        let line = format!("{place:width$} {sign} {}{instead}", explanation.did(history, op));
-        let mut lines = wrap(&line, look.width.saturating_sub(2)).into_iter();
-        let first = lines.next().map(|line| format!("  {}\n", look.paint(role, &line)));
-        text.extend(first);
-        text.extend(lines.map(|line| format!("  {}{}\n", " ".repeat(width + 3), look.paint(role, &line))));
+        let marks = explanation.marks(history, op);
+        let marks = if marks.is_empty() { marks } else { format!(" [{marks}]") };
+        let fact = format!("{}{instead}{marks}", explanation.did(history, op));
+        let mut front = format!("{place:width$} {sign} ");
+        for line in wrap(&fact, look.width.saturating_sub(width + 5).max(12)) {
+            text.push_str(&format!("  {}\n", look.paint(role, &format!("{front}{line}"))));
+            front = " ".repeat(width + 3);
+        }
     }
     text
 }

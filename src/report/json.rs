@@ -7,6 +7,7 @@ use super::record::Record;
 use super::{Answer, Explanation, Outcome};
 use serde::Serialize;
 use serde_json::value::RawValue;
+use std::collections::BTreeMap;
 use tribunal_checker::certificate::{Edge, Why};
 use tribunal_checker::history::{History, OpId};
 use tribunal_formats::certificate;
@@ -27,6 +28,9 @@ pub(super) struct ExplanationObject<'a> {
     operations: Vec<u32>,
     orders: Vec<OrderObject>,
     text: &'a str,
+    /// The ids in the recording, by operation.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    ids: BTreeMap<u32, BTreeMap<String, String>>,
 }
 
 #[derive(Serialize)]
@@ -54,6 +58,11 @@ impl<'a> ExplanationObject<'a> {
             operations: ids(&explanation.operations),
             orders: explanation.orders.iter().map(order).collect(),
             text: &explanation.text,
+            ids: explanation
+                .operations
+                .iter()
+                .filter_map(|op| Some((op.0, explanation.ids.get(op)?.iter().cloned().collect())))
+                .collect(),
         }
     }
 }

@@ -226,14 +226,20 @@ pub(crate) fn value(history: &History, value: Value, longest: usize) -> String {
     }
 }
 
+/// A value in a sentence: `nothing` for null.
+pub(crate) fn found(history: &History, of: Value) -> String {
+    if of == Value::NULL { "nothing".into() } else { value(history, of, LONGEST) }
+}
+
 /// `1 operation`, `2 processes`.
 pub(crate) fn count(number: usize, what: &str) -> String {
-    let plural = match (number, what.ends_with('s'), what.ends_with('y') && what != "key") {
-        (1, ..) => what.to_owned(),
-        (_, true, _) => format!("{what}es"),
-        (_, _, true) => format!("{}ies", &what[..what.len() - 1]),
-        _ => format!("{what}s"),
-    };
+    let plural =
+        match (number, what.ends_with('s') || what.ends_with("sh"), what.ends_with('y') && what != "key") {
+            (1, ..) => what.to_owned(),
+            (_, true, _) => format!("{what}es"),
+            (_, _, true) => format!("{}ies", &what[..what.len() - 1]),
+            _ => format!("{what}s"),
+        };
     format!("{} {plural}", grouped(number))
 }
 

@@ -65,6 +65,7 @@ fn heading(outcomes: &[Outcome], look: &Look) -> String {
         explanation: None,
         answer: Answer::Unknown { reason: "", progress: String::new() },
         elapsed: outcomes.iter().map(|outcome| outcome.elapsed).sum::<Duration>(),
+        lines: None,
         ..outcomes[0]
     };
     let history = clean(&all.history);

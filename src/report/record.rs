@@ -5,6 +5,7 @@ use super::{Answer, NOTHING, Outcome, VACUOUS};
 use serde::{Deserialize, Serialize};
 use tribunal_checker::certificate::Staleness;
 use tribunal_checker::engine::{Labelling, Missing};
+use tribunal_checker::history::Clock;
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecKind;
 
@@ -47,6 +48,9 @@ pub(crate) struct Record {
     /// Of a consistent `delta-atomic`: the least delta.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) delta: Option<u64>,
+    /// The same for people, if the times were not written as integers.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) delta_text: Option<String>,
     /// Of `eventual`, of sets: what was missing that had been put in, at most [`MISSING`].
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(crate) missing: Vec<Gap>,
@@ -133,7 +137,8 @@ impl Record {
     /// The least bound, for people: `k = 2`.
     pub(crate) fn bound(&self) -> Option<String> {
         let k = self.k.map(|k| format!("k = {k}"));
-        k.or_else(|| self.delta.map(|delta| format!("delta = {delta}")))
+        let delta = self.delta_text.clone().or_else(|| Some(self.delta?.to_string()));
+        k.or_else(|| delta.map(|delta| format!("delta = {delta}")))
     }
 
     /// Without operations there was nothing to judge, though earlier versions, and streams that end at once, are consistent.
@@ -190,6 +195,12 @@ impl Record {
             },
             delta: match outcome.staleness {
                 Some(Staleness::Time(delta)) => Some(delta),
+                _ => None,
+            },
+            delta_text: match outcome.staleness {
+                Some(Staleness::Time(delta)) if outcome.clock != Clock::Integers => {
+                    i64::try_from(delta).ok().map(|delta| outcome.clock.duration(delta))
+                }
                 _ => None,
             },
             missing: outcome.missing.iter().take(MISSING).map(gap).collect(),

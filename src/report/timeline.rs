@@ -16,14 +16,14 @@ mod canvas;
 mod layout;
 
 use super::crashes;
-use super::explain::{Explanation, Lane};
+use super::explain::{Explanation, Lane, spans};
 use super::look::{Look, Role, plain_width, wrap};
 use super::notation::{clip, process, short};
 use arrows::{Arrow, weave};
 use canvas::Row;
 use layout::{Bar, Layout, lay_out};
 use tribunal_checker::certificate::{Edge, Why};
-use tribunal_checker::history::{History, NEVER, OpId, ProcessId};
+use tribunal_checker::history::{History, OpId, ProcessId};
 
 /// What stands in front of every line.
 const INDENT: &str = "    ";
@@ -64,8 +64,14 @@ pub(crate) fn draw(history: &History, explanation: &Explanation, look: &Look) ->
     // Where there is plenty of it, some is left for the hint behind the guilty.
     let hint = plain_width(&hint(explanation, look)).min(HINT);
     let room = if available >= 60 { available - hint } else { available };
-    for labels in LABELS {
-        let bars: Vec<Bar> = shown.iter().map(|&op| bar(history, explanation, op, labels)).collect();
+    let spans = spans(history, shown);
+    // Rather than labels without words, the hint gets a line of its own.
+    let [roomy, medium, tight, numbers] = LABELS;
+    for (labels, room) in
+        [(roomy, room), (medium, room), (medium, available), (tight, available), (numbers, room)]
+    {
+        let bars: Vec<Bar> =
+            shown.iter().map(|&op| bar(history, explanation, op, spans[&op], labels)).collect();
         let Some(layout) = lay_out(&bars, room) else { continue };
         let mut picture =
             Picture { rows: Vec::new(), names: Vec::new(), owners: Vec::new(), places: Vec::new() };
@@ -79,7 +85,7 @@ pub(crate) fn draw(history: &History, explanation: &Explanation, look: &Look) ->
         let mut lines = picture.lines(&arrows, &layout, name_width, explanation, look);
         if let Some(lane) = lane {
             let padding = " ".repeat(name_width - plain_width(&lane.name));
-            let held = held(lane, &layout, look);
+            let held = held(lane, &layout, available, look);
             lines.insert(0, format!("{INDENT}{}{padding}  {held}", look.paint(Role::Faint, &lane.name)));
             lines.insert(1, String::new());
         }
@@ -166,13 +172,15 @@ impl Picture {
     /// The forced orders that one does not see by looking at the rows: neither program order nor time.
     fn arrows(&self, explanation: &Explanation) -> Vec<Arrow> {
         // What the object held says it better.
-        if explanation.lane.is_some() {
+        if explanation.lane.is_some() && !explanation.circle {
             return Vec::new();
         }
         let place = |op: OpId| self.places.iter().find(|place| place.0 == op);
         let middle = |(from, to): (usize, usize)| usize::midpoint(from, to);
         let hidden = |edge: &&Edge| match edge.why {
             Why::ProgramOrder | Why::RealTime => false,
+            // With a lane, arrows only show how a client came to know of a write.
+            _ if explanation.lane.is_some() => edge.why == Why::ReadsFrom,
             // Where a read is told to be wrong, the arrow is what leaps over the truth.
             Why::ReadsFrom => explanation.circle || explanation.guilty.contains(&edge.to),
             _ => explanation.circle,
@@ -201,16 +209,38 @@ impl Picture {
         look: &Look,
     ) -> Vec<String> {
         let hint = hint(explanation, look);
-        let names = self.names;
-        weave(self.rows, arrows, layout.width, look)
-            .into_iter()
-            .map(|(row, number)| {
-                let name = number.map_or("", |number| names[number].as_str());
-                let padding = " ".repeat(name_width - plain_width(name));
-                let text = row.text(look, &hint, look.width.saturating_sub(INDENT.len() + name_width + 2));
-                format!("{INDENT}{}{padding}  {text}", look.paint(Role::Name, name)).trim_end().to_owned()
-            })
-            .collect()
+        let available = look.width.saturating_sub(INDENT.len() + name_width + 2);
+        let wrong = self.places.iter().find(|place| explanation.guilty == [place.0]);
+        // Behind another operation the hint would seem to be about that one.
+        let below = wrong.filter(|&&(_, row, (from, to))| {
+            to + 1 + plain_width(&hint) > available
+                || self.places.iter().any(|other| other.1 == row && other.2.0 > from)
+        });
+        let mut lines = Vec::new();
+        for (row, number) in weave(self.rows, arrows, layout.width, look) {
+            let name = number.map_or("", |number| self.names[number].as_str());
+            let padding = " ".repeat(name_width - plain_width(name));
+            let text = row.text(look, &hint, if below.is_some() { 0 } else { available });
+            lines.push(
+                format!("{INDENT}{}{padding}  {text}", look.paint(Role::Name, name)).trim_end().to_owned(),
+            );
+            if let Some(&(_, _, (from, to))) = below.filter(|place| Some(place.1) == number) {
+                let (words, sign) =
+                    (explanation.instead.as_deref().unwrap_or("does not fit"), look.pick("▲", "^"));
+                let (middle, length) = (usize::midpoint(from, to), plain_width(words) + 1);
+                let (column, text) = match middle.checked_sub(length) {
+                    _ if middle + length < available => (middle, format!("{sign} {words}")),
+                    Some(column) => (column, format!("{words} {sign}")),
+                    None => continue,
+                };
+                lines.push(format!(
+                    "{INDENT}{}{}",
+                    " ".repeat(name_width + 2 + column),
+                    look.paint(Role::Guilty, &text)
+                ));
+            }
+        }
+        lines
     }
 }
 
@@ -224,27 +254,24 @@ fn hint(explanation: &Explanation, look: &Look) -> String {
     }
 }
 
-fn bar(history: &History, explanation: &Explanation, op: OpId, labels: Labels) -> Bar {
-    let shown = &explanation.operations;
+fn bar(
+    history: &History,
+    explanation: &Explanation,
+    op: OpId,
+    (start, end): (i64, Option<i64>),
+    labels: Labels,
+) -> Bar {
     let name = explanation.names.iter().find(|name| name.op == op);
     let (label, around) = match labels {
         _ if name.is_some() => (name.map_or_else(String::new, |name| name.label.clone()), 2),
         Labels::Notation { longest, around } => (short(history, op, longest), around),
         Labels::Numbers => (format!("#{op}"), 0),
     };
-    let (start, end) = if history.is_timed() {
-        (history.start(op), Some(history.end(op)).filter(|&end| end != NEVER))
-    } else {
-        let earlier =
-            shown.iter().filter(|&&other| other < op && history.process(other) == history.process(op));
-        let place = 2 * i64::try_from(earlier.count()).unwrap_or(0);
-        (place, Some(place + 1))
-    };
     Bar { op, start, end, width: plain_width(&label) + around, label }
 }
 
 /// What the object held, above the rows: a stroke where that changed.
-fn held(lane: &Lane, layout: &Layout, look: &Look) -> String {
+fn held(lane: &Lane, layout: &Layout, available: usize, look: &Look) -> String {
     #[expect(clippy::cast_precision_loss, reason = "columns of a terminal")]
     let ticks: Vec<(f64, Option<i64>)> =
         layout.ticks.iter().map(|&(column, time)| (column as f64, time)).collect();
@@ -261,12 +288,12 @@ fn held(lane: &Lane, layout: &Layout, look: &Look) -> String {
     }
     let mut line = String::new();
     for (place, &(begins, text)) in stretches.iter().enumerate() {
-        let ends = stretches.get(place + 1).map_or(layout.width, |next| next.0);
+        let ends = stretches.get(place + 1).map_or(available.max(layout.width), |next| next.0);
         line.push_str(&" ".repeat(begins.saturating_sub(plain_width(&line))));
         let mark = if place == 0 { "" } else { look.pick("│", "|") };
         let room = (ends - begins).saturating_sub(mark.chars().count() + 1);
         line.push_str(mark);
-        line.push_str(&fitting(text, room));
+        line.push_str(&fitting(&text.replace('…', look.pick("…", "...")), room));
     }
     line.trim_end().to_owned()
 }
@@ -275,7 +302,7 @@ fn held(lane: &Lane, layout: &Layout, look: &Look) -> String {
 fn fitting(text: &str, room: usize) -> String {
     match plain_width(text) {
         width if width <= room => text.to_owned(),
-        _ if room < 3 || text == "nothing" => String::new(),
+        _ if room < 3 || matches!(text, "nothing" | "nobody") => String::new(),
         _ => clip(text, room),
     }
 }

@@ -21,7 +21,7 @@ fn of_json(text: &str) -> Verdicts {
             assert_eq!((&result["verdict"], &result["summary"]), (&"consistent".into(), &VACUOUS.into()));
             "vacuous".to_owned()
         }
-        (_, Some("nothing to judge")) => "nothing to judge".to_owned(),
+        (_, Some("nothing to judge")) => "nothing to check".to_owned(),
         _ => result["verdict"].as_str().unwrap().to_owned(),
     };
     let text = text.trim_start_matches('[').replace(",\n {", "\n{").replace("]\n", "\n");
@@ -58,7 +58,7 @@ fn of_junit(text: &str) -> Verdicts {
             }
             "skipped" => {
                 let vacuous = attribute("message").unwrap() == VACUOUS;
-                let verdict = if vacuous { "vacuous" } else { "nothing to judge" };
+                let verdict = if vacuous { "vacuous" } else { "nothing to check" };
                 verdicts.insert(case.clone().unwrap(), verdict.into());
             }
             _ => {}
@@ -123,7 +123,7 @@ fn of_text(text: &str, all: &Verdicts) -> Verdicts {
                 .any(|line| line.starts_with(&format!("{history}:")) && line.contains(": error: "));
             return if error || text.contains(&format!("{history}: error: ")) { "error" } else { "silence" };
         };
-        let words = [VACUOUS, "consistent", "VIOLATED", "UNKNOWN", "nothing to judge"];
+        let words = [VACUOUS, "consistent", "VIOLATED", "UNKNOWN", "nothing to check"];
         match words.iter().find(|word| line.starts_with(**word)) {
             Some(&"VIOLATED") => "violated",
             Some(&"UNKNOWN") => "unknown",
@@ -179,7 +179,7 @@ fn all_forms_say_the_same() {
     assert_eq!(of("untimed.jsonl", "linearizable"), "error");
     assert_eq!(of("untimed.jsonl", "causal"), "consistent");
     let nothing =
-        [("empty.jsonl", "nothing to judge"), ("writes.jsonl", "vacuous"), ("unread.jsonl", "vacuous")];
+        [("empty.jsonl", "nothing to check"), ("writes.jsonl", "vacuous"), ("unread.jsonl", "vacuous")];
     for (file, verdict) in nothing {
         assert_eq!(
             (of(file, "linearizable"), of(file, "causal")),
@@ -206,7 +206,7 @@ fn what_proves_nothing_does_not_pass_by_itself() {
         ("unread.jsonl", UNREAD),
     ]);
     let nothing =
-        [("empty.jsonl", "nothing to judge"), ("writes.jsonl", "vacuous"), ("unread.jsonl", "vacuous")];
+        [("empty.jsonl", "nothing to check"), ("writes.jsonl", "vacuous"), ("unread.jsonl", "vacuous")];
     for (file, verdict) in nothing {
         for model in ["linearizable", "sequential", "causal", "eventual"] {
             let verdicts = agree(folder.path(), &["check", "-m", model, file], 4);

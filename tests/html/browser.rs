@@ -99,7 +99,9 @@ impl Browser {
             self.note(&message);
         }
         self.call(&session, "Page.bringToFront", &json!({}));
-        Tab { browser: self, session }
+        let mut tab = Tab { browser: self, session };
+        tab.run("window.ready");
+        tab
     }
 
     fn call(&mut self, session: &str, method: &str, params: &Value) -> Value {
@@ -230,10 +232,19 @@ impl Tab<'_> {
         );
         let at = self.evaluate(&script);
         assert!(at.is_array(), "something lies over {selector}: {at}");
-        for (kind, button, buttons) in
-            [("mouseMoved", "none", 0), ("mousePressed", "left", 1), ("mouseReleased", "left", 0)]
-        {
-            let (x, y) = (&at[0], &at[1]);
+        self.drag(&at.to_string(), 0);
+    }
+
+    /// Presses the mouse at the place that a script gives, moves it to the right, and lets go.
+    pub(crate) fn drag(&mut self, place: &str, by: i32) {
+        let at = self.evaluate(place);
+        for (kind, button, buttons, by) in [
+            ("mouseMoved", "none", 0, 0),
+            ("mousePressed", "left", 1, 0),
+            ("mouseMoved", "left", 1, by),
+            ("mouseReleased", "left", 0, by),
+        ] {
+            let (x, y) = (at[0].as_f64().unwrap() + f64::from(by), &at[1]);
             let event =
                 json!({"type": kind, "x": x, "y": y, "button": button, "buttons": buttons, "clickCount": 1});
             self.call("Input.dispatchMouseEvent", &event);
@@ -244,6 +255,14 @@ impl Tab<'_> {
     pub(crate) fn media(&mut self, medium: &str, scheme: &str) {
         let features = json!([{"name": "prefers-color-scheme", "value": scheme}]);
         self.call("Emulation.setEmulatedMedia", &json!({"media": medium, "features": features}));
+    }
+
+    /// Makes the window so wide.
+    pub(crate) fn width(&mut self, width: u32) {
+        self.call(
+            "Emulation.setDeviceMetricsOverride",
+            &json!({"width": width, "height": 800, "deviceScaleFactor": 1, "mobile": false}),
+        );
     }
 
     /// What went wrong so far.

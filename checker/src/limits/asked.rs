@@ -12,6 +12,7 @@ use std::time::{Duration, Instant};
 pub struct Procedures {
     without: Vec<String>,
     asked: Mutex<Vec<Asked>>,
+    running: Mutex<Vec<&'static str>>,
 }
 
 /// A procedure that was asked.
@@ -32,7 +33,7 @@ impl Procedures {
     /// All but these.
     #[must_use]
     pub fn without(names: Vec<String>) -> Arc<Self> {
-        Arc::new(Self { without: names, asked: Mutex::default() })
+        Arc::new(Self { without: names, ..Self::default() })
     }
 
     /// Does some work in which these are asked.
@@ -61,6 +62,12 @@ impl Procedures {
     #[must_use]
     pub fn asked(&self) -> Vec<Asked> {
         self.asked.lock().unwrap_or_else(PoisonError::into_inner).clone()
+    }
+
+    /// The procedure that began last among those that run now.
+    #[must_use]
+    pub fn running(&self) -> Option<&'static str> {
+        self.running.lock().unwrap_or_else(PoisonError::into_inner).last().copied()
     }
 
     fn note(&self, name: &'static str, answers: bool, time: Duration) {
@@ -98,7 +105,14 @@ pub(crate) fn search_by<T>(
 ) -> T {
     let Some(procedures) = procedures() else { return search() };
     let begin = Instant::now();
+    let running = || procedures.running.lock().unwrap_or_else(PoisonError::into_inner);
+    running().push(name);
     let found = search();
+    let mut running = running();
+    if let Some(at) = running.iter().rposition(|&other| other == name) {
+        running.remove(at);
+    }
+    drop(running);
     procedures.note(name, has_answer(&found), begin.elapsed());
     found
 }

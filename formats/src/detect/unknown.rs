@@ -110,6 +110,7 @@ pub(super) fn error(name: &str, extension: &str, head: &[u8]) -> FormatError {
             "csv" | "tsv" => table::HELP.to_owned(),
             _ => "no format fits. The shortest way to a history is a line of JSON for each operation: \
              {\"process\":0,\"f\":\"write\",\"key\":\"x\",\"value\":1,\"start\":10,\"end\":25}; \
+             or the textbook notation, a line for each process: `P1: W(x)1 R(x)1`; \
              `tribunal formats` lists the others, --input-format names one"
                 .to_owned(),
         },

@@ -5,8 +5,36 @@
 use std::fs::File;
 use std::io::{self, Read};
 
-/// Whether reading goes on: asked before bytes are read; an error ends it.
-pub(crate) type GoOn<'r> = &'r (dyn Fn() -> io::Result<()> + Sync);
+/// Who watches the reading.
+pub(crate) type GoOn<'r> = &'r dyn Watch;
+
+/// Watches the reading of a file, from any thread.
+pub(crate) trait Watch: Sync {
+    /// Asked before bytes are read; an error ends the reading.
+    fn go_on(&self) -> io::Result<()>;
+
+    /// So many bytes were read.
+    fn count(&self, _bytes: usize) {}
+}
+
+impl<F: Fn() -> io::Result<()> + Sync> Watch for F {
+    fn go_on(&self) -> io::Result<()> {
+        self()
+    }
+}
+
+/// A watch that also counts.
+pub(crate) struct Counted<'r>(pub(crate) GoOn<'r>, pub(crate) &'r (dyn Fn(usize) + Sync));
+
+impl Watch for Counted<'_> {
+    fn go_on(&self) -> io::Result<()> {
+        self.0.go_on()
+    }
+
+    fn count(&self, bytes: usize) {
+        (self.1)(bytes);
+    }
+}
 
 /// A regular file of a known length.
 #[derive(Clone, Copy)]
@@ -45,7 +73,7 @@ pub(super) struct Positioned<'r> {
 
 impl Read for Positioned<'_> {
     fn read(&mut self, out: &mut [u8]) -> io::Result<usize> {
-        (self.whole.go_on)()?;
+        self.whole.go_on.go_on()?;
         let left = self.to.map_or(u64::MAX, |to| to - self.at);
         let length = out.len().min(usize::try_from(left).unwrap_or(usize::MAX));
         let read = read_at(self.whole.file, &mut out[..length], self.at)?;
@@ -54,6 +82,7 @@ impl Read for Positioned<'_> {
             return Err(io::Error::new(io::ErrorKind::UnexpectedEof, text));
         }
         self.at += read as u64;
+        self.whole.go_on.count(read);
         Ok(read)
     }
 }
@@ -68,8 +97,8 @@ pub(crate) fn sequential<'r>(file: &'r File, go_on: GoOn<'r>) -> impl Read + 'r 
 
 impl Read for Sequential<'_> {
     fn read(&mut self, out: &mut [u8]) -> io::Result<usize> {
-        (self.1)()?;
-        (&*self.0).read(out)
+        self.1.go_on()?;
+        (&*self.0).read(out).inspect(|&read| self.1.count(read))
     }
 }
 

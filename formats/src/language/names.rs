@@ -179,6 +179,7 @@ pub(crate) fn is_remark(name: &str) -> bool {
             | "logger"
             | "trace"
             | "traceid"
+            | "requestid"
             | "spanid"
             | "stack"
             | "debug"

@@ -7,7 +7,7 @@ import os
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, NamedTuple, Optional, Union
 
-from tribunal import _native
+from tribunal import _native, _progress
 from tribunal._errors import HistoryError, UsageError
 from tribunal._history import History, Path
 from tribunal._inputs import Input, Source, is_table, prepare
@@ -80,7 +80,8 @@ def call(
     args: Sequence[str], source: Optional[Input] = None, data: Optional[bytes] = None
 ) -> tuple[int, str, str]:
     """Run a command; raise what it says of its arguments."""
-    code, out, complaint = _native.call(["tribunal", *args], source and source.histories, data)
+    with _progress.shown() as show:
+        code, out, complaint = _native.call(["tribunal", *args], source and source.histories, data, show)
     if code == 2 and not out:
         raise UsageError.of_program(complaint)
     return code, out.decode(), complaint
@@ -219,7 +220,8 @@ def shrink(history: Source, model: str = "linearizable", **options: Any) -> Opti
     settled = Options.of(history, options)
     source = prepare(history, settled.reading, name)
     args = ["shrink", f"--model={model}", "--format=jsonl", *settled.args, "--", source.argument]
-    code, out, told = _native.call(["tribunal", *args], source.histories)
+    with _progress.shown() as show:
+        code, out, told = _native.call(["tribunal", *args], source.histories, None, show)
     if code == 1:
         part = History.of_lines(out)
         return Shrunk([operation["id"] for operation in part], part, told)

@@ -1,5 +1,5 @@
 from collections.abc import Sequence
-from typing import Any, Optional, final
+from typing import Any, Callable, Optional, final
 
 @final
 class Histories:
@@ -20,7 +20,10 @@ def members(names: Sequence[str]) -> list[Optional[str]]: ...
 def is_local(model: str) -> Optional[bool]: ...
 def main(args: Sequence[str]) -> int: ...
 def call(
-    args: Sequence[str], histories: Optional[Histories] = None, data: Optional[bytes] = None
+    args: Sequence[str],
+    histories: Optional[Histories] = None,
+    data: Optional[bytes] = None,
+    progress: Optional[Callable[[str], None]] = None,
 ) -> tuple[int, bytes, str]: ...
 def parse(data: bytes, name: str, reading: dict[str, Any]) -> Histories: ...
 def read_table(

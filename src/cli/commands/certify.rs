@@ -71,6 +71,7 @@ pub(super) fn run(args: &CertifyArgs, console: &mut Console<'_>) -> Result<Exit,
     let claims = claims(&certificate_text(&args.certificate, &mut stdin.bytes)?)
         .map_err(|message| Failure::Usage(format!("{}: {message}", args.certificate)))?;
     let watchdog = console.watch_over(args.limits.memory, watchdog::SOON);
+    let progress = console.progress(&[split(&args.history).0.into()], &args.output);
     let mut output = Output::open(&args.output, &mut *console.stdout)?;
     let look = Look::detect(output.terminal);
     let mut session = Session { args, claims, watchdog, found: false };
@@ -79,7 +80,7 @@ pub(super) fn run(args: &CertifyArgs, console: &mut Console<'_>) -> Result<Exit,
     let (mut joiner, mut worths, mut failed) = (Joiner::new(renderer), Vec::new(), None);
     let remarks = session.read(stdin, &mut |verification| {
         worths.push(verification.worth);
-        match output.print(&joiner.piece(verification.render(&renderer))) {
+        match progress.aside(|| output.print(&joiner.piece(verification.render(&renderer)))) {
             Ok(()) => ControlFlow::Continue(()),
             Err(error) => {
                 failed = Some(error);
@@ -87,6 +88,7 @@ pub(super) fn run(args: &CertifyArgs, console: &mut Console<'_>) -> Result<Exit,
             }
         }
     });
+    drop(progress);
     failed.map_or(Ok(()), Err)?;
     output.print(&joiner.end(&Totals::default()))?;
     output.finish()?;

@@ -165,7 +165,8 @@ pub(super) fn try_all(
     let watchdog = console.watch_over(args.limits.memory, watchdog::LATE);
     pace.end().into_iter().for_each(|end| watchdog.end_at(end));
     let stdin = console.take_input();
-    let progress = Progress::new(console.stderr.is_terminal());
+    let progress = console.progress(&histories, &args.output);
+    let sources = judge::Sources::new(&stdin.lines, &histories);
     let mut output = Output::open(&args.output, &mut *console.stdout)?;
     let look = Look::detect(output.terminal);
     let threads = args.limits.threads();
@@ -205,9 +206,14 @@ pub(super) fn try_all(
         require_ops: args.require_ops,
         shard: args.shard,
         procedures: args.procedures,
+        sources,
     });
     let worker = Arc::clone(&judge);
-    let work: Work<Option<Judged>> = Arc::new(move |read| worker.judge(read));
+    let work: Work<Option<Judged>> = Arc::new(move |read| {
+        let judged = worker.judge(read);
+        worker.watchdog.meter().history_done();
+        judged
+    });
     let closing = args.shard.map(|shard| Closing {
         shard: shard.to_string(),
         results: 0,
@@ -284,7 +290,6 @@ impl Report {
 
     /// Time passes.
     fn idle(&mut self) {
-        self.progress.tick();
         self.checkpoint.iter_mut().for_each(Checkpoint::tick);
     }
 
@@ -314,7 +319,6 @@ impl Report {
             self.tally.add(&judged.tally);
             texts.extend(judged.results.into_iter().map(|piece| self.joiner.piece(piece)));
             files.extend(judged.files);
-            self.progress.advance();
         }
         self.progress.aside(|| output.print(&texts))?;
         files.iter().try_for_each(judged::CertificateFile::write)?;
@@ -331,7 +335,7 @@ impl Report {
                 output.print(&self.joiner.piece(Piece::Text(closing.to_json())))?;
             }
         }
-        output.print(&self.joiner.end(&self.tally.totals))?;
+        self.progress.aside(|| output.print(&self.joiner.end(&self.tally.totals)))?;
         self.checkpoint.as_mut().map_or(Ok(()), Checkpoint::write)
     }
 }

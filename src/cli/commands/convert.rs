@@ -42,7 +42,10 @@ pub(super) fn run(args: &ConvertArgs, console: &mut Console<'_>) -> Result<Exit,
     }
     let inputs: Vec<Input> = inputs::expand(&args.histories, &args.output).collect();
     let stdin = console.take_input();
+    let progress = console.progress(&args.histories, &args.output);
     let mut output = Output::open(&args.output, &mut *console.stdout)?;
+    // The line would get between the lines of the history.
+    let progress = (!output.terminal).then_some(progress);
     let several = inputs.iter().filter(|input| !matches!(input, Input::End(_))).count() > 1;
     let (mut complaints, mut any, mut failed) = (Vec::new(), false, None);
     let remarks = inputs::read(&inputs, stdin, &args.read.options(), &mut |recording| {
@@ -66,6 +69,7 @@ pub(super) fn run(args: &ConvertArgs, console: &mut Console<'_>) -> Result<Exit,
         }
         ControlFlow::Continue(())
     });
+    drop(progress);
     failed.map_or(Ok(()), Err)?;
     let exit = if complaints.is_empty() { Exit::Good } else { Exit::BadInput };
     // What was left out would be lost with the input.

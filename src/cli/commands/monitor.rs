@@ -100,7 +100,7 @@ pub(super) fn run(args: &MonitorArgs, console: &mut Console<'_>) -> Result<Exit,
     }
     .map_err(Failure::Usage)?;
     let watchdog = console.watch_over(args.limits.memory, watchdog::SOON);
-    let progress = Progress::new(console.stderr.is_terminal());
+    let progress = console.progress(&[], &args.output);
     let mut output = Output::open(&args.output, &mut *console.stdout)?;
     let look = Look::detect(output.terminal);
     let unknown_passes = args.unknown == UnknownArg::Warn;
@@ -194,7 +194,7 @@ impl Monitor<'_, '_> {
                     return Ok(());
                 }
             }
-            self.progress.tick();
+
             if self.args.idle.is_some_and(|idle| last.elapsed() >= idle) {
                 self.end()?;
                 return Ok(());
@@ -371,7 +371,7 @@ impl Monitor<'_, '_> {
         if !text.is_empty() {
             self.output.publish()?;
         }
-        self.progress.advance();
+        self.progress.history_done();
         Ok(())
     }
 }

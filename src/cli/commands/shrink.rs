@@ -71,10 +71,17 @@ pub(super) fn run(args: &ShrinkArgs, console: &mut Console<'_>) -> Result<Exit, 
     }
     let stdin = console.take_input();
     let watchdog = console.watch_over(args.limits.memory, watchdog::SOON);
+    let progress = console.progress(own, &args.output);
+    let lines = if args.history.is_file() {
+        Arc::new(tribunal_formats::Lines::of_file(args.history.clone()))
+    } else {
+        Arc::clone(&stdin.lines)
+    };
     let mut output = Output::open(&args.output, &mut *console.stdout)?;
     let look = Look::detect(console.stderr.is_terminal());
     let mut session = Session {
         args,
+        lines,
         watchdog,
         look,
         tally: Tally::default(),
@@ -100,6 +107,7 @@ pub(super) fn run(args: &ShrinkArgs, console: &mut Console<'_>) -> Result<Exit, 
             }
         }
     });
+    drop(progress);
     failed.map_or(Ok(()), Err)?;
     let Session { tally, remarks, exports, .. } = session;
     output.finish()?;
@@ -114,6 +122,7 @@ pub(super) fn run(args: &ShrinkArgs, console: &mut Console<'_>) -> Result<Exit, 
 struct Session<'a> {
     args: &'a ShrinkArgs,
     watchdog: Arc<Watchdog>,
+    lines: Arc<tribunal_formats::Lines>,
     look: Look,
     tally: Tally,
     /// What goes to standard error.
@@ -153,6 +162,8 @@ impl Session<'_> {
         self.tally.totals.histories += 1;
         self.tally.any_operation |= !history.is_empty();
         let (model, begin) = (self.args.model, Instant::now());
+        let watchdog = Arc::clone(&self.watchdog);
+        let _step = watchdog.meter().step(format_args!("shrinking {name}"), None, self.args.limits.timeout);
         let handle = self.watchdog.stop_handle();
         let mut limits = self.watchdog.limits(self.args.limits.timeout, &handle);
         limits.threads = Some(self.args.limits.threads());
@@ -191,7 +202,7 @@ impl Session<'_> {
                 let smallest = Smallest { part: Some(shrunk), steps };
                 self.tell(&name, &history, spec, &refutation, &smallest)?;
                 let Some(shrunk) = smallest.part else { return Ok(()) };
-                self.print(&name, &history, spec, &shrunk, output)
+                watchdog.meter().aside(|| self.print(&name, &history, spec, &shrunk, output))
             }
         }
     }
@@ -211,7 +222,8 @@ impl Session<'_> {
             message.push_str("; a limit was reached, and a smaller part may do");
         }
         self.say(name, &message);
-        let explanation = explain(history, self.args.model, spec, refutation, smallest);
+        let mut explanation = explain(history, self.args.model, spec, refutation, smallest);
+        explanation.ids = self.lines.ids(history, &explanation.operations);
         self.remarks.push_str(&picture(history, &explanation, &self.look));
         Ok(self.exports.write(history, Some(&explanation), name)?)
     }

@@ -118,11 +118,13 @@ pub(super) fn lock(history: &History, model: Model, spec: SpecKind, stuck: OpId)
             ops.before(stuck, acquire)
                 || ops.with(Function::Release).any(|release| {
                     history.process(release) == history.process(acquire)
+                        && happened(history, release)
+                        && history.answer(release) != Some(false)
                         && ops.before(acquire, release)
                         && ops.before(release, stuck)
                 })
         };
-        let refused = history.function(stuck) == Function::Acquire && spec != SpecKind::Semaphore;
+        let refused = history.function(stuck) == Function::Acquire && spec == SpecKind::Mutex;
         return (refused && acquires().all(over))
             .then(|| Reason::alone(format!("{me} was refused {what}, but nobody can have held it")));
     }
@@ -149,7 +151,10 @@ pub(super) fn total(history: &History, read: OpId) -> Option<Reason> {
     let micro = history.micro(read);
     let (found, there) = (sum(micro.value)?, sum(history.initial(micro.key()?))?);
     (found.0 == there.0 && found.1 != there.1).then(|| {
-        let what = words(history, read);
-        Reason::alone(format!("{what} finds {} in all accounts together, and there are {}", found.1, there.1))
+        let me = who(history, read);
+        Reason::alone(format!(
+            "{me} read balances that add up to {}, but the accounts hold {} together",
+            found.1, there.1
+        ))
     })
 }

@@ -3,8 +3,10 @@
 //! The simple reasons: nobody put it in; it was taken more often than it was put in; it was put in only later; something else was
 //! in front of it, or on it, or greater; and of a take that found nothing, that something was there.
 
+mod inside;
+
+use super::Reason;
 use super::object::{Object, was_refused};
-use super::{Reason, inside};
 use crate::report::notation::{object, value, who, words};
 use tribunal_checker::history::{Datum, Function, History, OpId, Outcome, Value};
 use tribunal_checker::model::Model;
@@ -15,9 +17,8 @@ pub(super) fn reason(history: &History, model: Model, spec: SpecKind, taker: OpI
     let (taken, take) = (history.micro(taker), history.function(taker));
     let ops = Object::of(history, model, taker);
     if taken.value == Value::NULL {
-        // What was delivered before, and came again, was in no more.
         if spec == SpecKind::AtLeastOnce {
-            return None;
+            return inside::not_delivered(&ops);
         }
         return inside::not_empty(&ops, put_for(take), take);
     }
@@ -44,9 +45,14 @@ pub(super) fn reason(history: &History, model: Model, spec: SpecKind, taker: OpI
         .into_iter()
         .filter(|&op| history.outcome(op) == Outcome::Ok && takes_out(history.function(op)))
         .collect();
-    if takes.len() > puts.len() && spec != SpecKind::AtLeastOnce {
+    if takes.len() > puts.len()
+        && spec != SpecKind::AtLeastOnce
+        && takes.iter().all(|&op| history.until(op).is_none())
+    {
         let other = who(history, *takes.iter().find(|&&op| op != taker)?);
-        let both = if other == me {
+        let both = if takes.len() > 2 {
+            format!("{of} was taken{from} {} times", takes.len())
+        } else if other == me {
             format!("{me} took {of}{from} twice")
         } else {
             format!("{other} and {me} both took {of}{from}")

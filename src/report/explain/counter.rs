@@ -42,7 +42,7 @@ pub(super) fn reason(history: &History, model: Model, read: OpId) -> Option<Reas
     let most = initial.checked_add(sum(&possible)?)?;
     if seen > most {
         let sentence = format!(
-            "{me} read {seen} from {from}, but it was at most {most} by then: no more than {} can have come before",
+            "{me} read {seen} from {from}, but it was at most {most} by then: {} can have come before",
             tally(history, &possible, "increment")
         );
         return Some(Reason { sentence, with: possible });

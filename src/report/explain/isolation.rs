@@ -1,7 +1,7 @@
 //! Violations of isolation levels: who saw what, and who missed what. Transactions are called T1, T2, … in the order of their starts.
 
-use super::Name;
 use super::tell::Told;
+use super::{Missed, Name};
 use crate::report::notation::{clip, count, micro_did, value, who};
 use tribunal_checker::certificate::{Edge, Why, rules};
 use tribunal_checker::history::{Function, History, KeyId, MicroOp, OpId, Value};
@@ -11,8 +11,6 @@ use tribunal_checker::isolation::{
 
 /// Steps of a transaction that are written out.
 const STEPS: usize = 5;
-/// Transactions beyond that many are counted.
-const NAMED: usize = 6;
 
 /// A violation in words, and what its transactions are called.
 pub(super) fn tell(history: &History, refuted: &Refuted) -> (Told, Vec<Name>) {
@@ -24,6 +22,7 @@ pub(super) fn tell(history: &History, refuted: &Refuted) -> (Told, Vec<Name>) {
     let summary = told.summary();
     let mut text = format!("{summary}.");
     let (mut orders, mut guilty, mut instead) = (Vec::new(), Vec::new(), None);
+    let mut missed = None;
     match &violation.proof {
         Proof::Read { reader, .. } => guilty.push(OpId(*reader)),
         Proof::Cycle(steps) => {
@@ -33,10 +32,11 @@ pub(super) fn tell(history: &History, refuted: &Refuted) -> (Told, Vec<Name>) {
             }
             // What was missed leads back in time: the sentence says it.
             orders = steps.iter().filter(|step| step.why != Reason::Replaces).map(edge).collect();
-            let mut missed = steps.iter().filter(|step| step.why == Reason::Replaces);
-            if let (Some(only), None) = (missed.next(), missed.next()) {
-                guilty.push(OpId(only.from));
-                instead = Some(told.newer(only));
+            if let Some(step) = told.last_miss() {
+                guilty.push(OpId(step.from));
+                instead = Some(told.newer(step));
+                let key = step.key.map(KeyId).filter(|key| key.index() < history.key_count());
+                missed = Some(Missed { read: OpId(step.from), write: OpId(step.to), key });
             }
         }
         Proof::Core { transactions, .. } => {
@@ -51,8 +51,8 @@ pub(super) fn tell(history: &History, refuted: &Refuted) -> (Told, Vec<Name>) {
         violation.anomaly
     ));
     let circle = matches!(violation.proof, Proof::Cycle(_));
-    let names = order.iter().take(NAMED).map(|&op| told.named(op)).collect();
-    (Told { summary, text, named, guilty, orders, circle, instead }, names)
+    let names = order.iter().take(super::SHOWN).map(|&op| told.named(op)).collect();
+    (Told { summary, text, named, guilty, orders, circle, instead, missed }, names)
 }
 
 struct Scene<'a> {
@@ -86,19 +86,56 @@ impl Scene<'_> {
         found.map_or_else(|| self.key(key), |found| format!("{} = {found}", self.key(key)))
     }
 
+    /// Of the transactions that missed a write, the one that began last: if the others are right, it is wrong.
+    fn last_miss(&self) -> Option<&Step> {
+        let Proof::Cycle(steps) = &self.violation.proof else { return None };
+        steps
+            .iter()
+            .filter(|step| step.why == Reason::Replaces)
+            .max_by_key(|step| (self.history.start(OpId(step.from)), step.from))
+    }
+
+    /// The last change that the later transaction of a step made to its key.
+    fn change(&self, step: &Step) -> Option<MicroOp> {
+        let changes =
+            |micro: &MicroOp| micro.key().map(|key| key.0) == step.key && micro.function != Function::Read;
+        self.history.micros(OpId(step.to)).filter(changes).last()
+    }
+
+    /// The same in words: `wrote x = 3`, `appended 3 to x`.
+    fn wrote(&self, step: &Step) -> String {
+        self.change(step).map_or_else(
+            || format!("wrote {}", self.cell(step.to, step.key, true)),
+            |micro| micro_did(self.history, micro),
+        )
+    }
+
     /// What a transaction should have read that missed a write: `x should be 3`.
     fn newer(&self, missed: &Step) -> String {
         let written = self.cell(missed.to, missed.key, true);
         written.split_once(" = ").map_or_else(
             || format!("should have seen {written}"),
-            |(key, value)| format!("{key} should be {value} or newer"),
+            |(key, value)| match self.change(missed).map(|micro| micro.function) {
+                Some(Function::Write) => format!("{key} should be {value} or newer"),
+                _ => format!("{key} should include {value}"),
+            },
         )
     }
 
     fn summary(&self) -> String {
         match (&self.violation.proof, self.violation.anomaly) {
             (Proof::Read { reader, with, .. }, anomaly) => self.of_read(*reader, with, anomaly),
-            (Proof::Cycle(steps), _) => self.of_two(steps).unwrap_or_else(|| self.plain()),
+            (Proof::Cycle(steps), _) => {
+                let missed = |step: &Step| {
+                    let (me, read) = (self.name(step.from), self.cell(step.from, step.key, false));
+                    format!(
+                        "{me} read {read}, but should have seen that {} {}",
+                        self.name(step.to),
+                        self.wrote(step)
+                    )
+                };
+                self.of_two(steps).or_else(|| self.last_miss().map(missed)).unwrap_or_else(|| self.plain())
+            }
             _ => self.plain(),
         }
     }
@@ -129,8 +166,29 @@ impl Scene<'_> {
                 "{} and {me} both read {found} and then wrote there: one of the writes is lost",
                 self.name(*other)
             ),
+            (Anomaly::Internal | Anomaly::NonRepeatableRead, _)
+                if self.contradiction(reader, anomaly).is_some() =>
+            {
+                format!("{me} {}", self.contradiction(reader, anomaly).unwrap_or_default())
+            }
             _ => format!("{}: {me}", self.plain()),
         }
+    }
+
+    /// A read of a transaction that differs from its step before on that key.
+    fn contradiction(&self, op: u32, anomaly: Anomaly) -> Option<String> {
+        let on_key = self
+            .history
+            .micros(OpId(op))
+            .filter(|micro| micro.key().map(|key| key.0) == self.violation.key && micro.value.is_known());
+        let first = if anomaly == Anomaly::Internal { Function::Write } else { Function::Read };
+        let differ = |(a, b): &(MicroOp, MicroOp)| {
+            [first, Function::Read].contains(&a.function)
+                && b.function == Function::Read
+                && a.value != b.value
+        };
+        let (a, b) = on_key.clone().zip(on_key.skip(1)).find(differ)?;
+        Some(format!("{}, but then {}", micro_did(self.history, a), micro_did(self.history, b)))
     }
 
     /// Two transactions of which one must come before the other, and missed it.
@@ -141,23 +199,19 @@ impl Scene<'_> {
             return None;
         }
         let (writer, reader) = (self.name(second.to), self.name(second.from));
-        let missed = self.cell(second.to, second.key, true);
+        let missed = self.wrote(second);
         Some(match first.why {
             Reason::Reads => {
                 let seen = self.cell(first.to, first.key, false);
-                format!("{reader} read {seen} from {writer}, but missed that {writer} also wrote {missed}")
+                format!("{reader} read {seen} from {writer}, but missed that {writer} also {missed}")
             }
             Reason::RealTime | Reason::Session => {
-                format!(
-                    "{reader} missed that {writer} wrote {missed}, although {writer} had ended before it began"
-                )
+                format!("{reader} missed that {writer} {missed}, although {writer} had ended before it began")
             }
             Reason::Replaces => {
-                let other = self.cell(first.to, first.key, true);
+                let other = self.wrote(first);
                 format!(
-                    "{} and {} missed each other: the one did not see {missed}, the other not {other}",
-                    self.name(second.from),
-                    self.name(second.to)
+                    "{writer} missed that {reader} {other}, and {reader} missed that {writer} {missed}, but one of them must come first"
                 )
             }
             Reason::Version => return None,
@@ -173,8 +227,8 @@ impl Scene<'_> {
             Reason::Session => format!("{from} came before {to} in its session"),
             Reason::RealTime => format!("{from} had ended before {to} began"),
             Reason::Replaces => {
-                let (old, new) = (self.cell(step.from, step.key, false), self.cell(step.to, step.key, true));
-                format!("{from} read {old} and missed that {to} wrote {new}")
+                let (old, new) = (self.cell(step.from, step.key, false), self.wrote(step));
+                format!("{from} read {old} and missed that {to} {new}")
             }
             Reason::Version => {
                 let because = match &step.because {
@@ -182,7 +236,7 @@ impl Scene<'_> {
                     Some(Because::Update) => " (it read that before it wrote)".into(),
                     Some(Because::Recorded) => " (the store recorded it)".into(),
                     Some(Because::Overwritten { reader, .. }) => {
-                        format!(" ({} saw the one and read the other)", self.name(*reader))
+                        format!(" ({} saw {from}, but read from {to})", self.name(*reader))
                     }
                     Some(Because::Way(_)) => " (it came later)".into(),
                     _ => String::new(),
@@ -215,6 +269,9 @@ impl Scene<'_> {
             let is_wrong =
                 |step: &&Step| micro.function == Function::Read && micro.key().map(|key| key.0) == step.key;
             steps.push(match missed.take_if(|step| is_wrong(&&**step)) {
+                Some(step) if self.last_miss().is_some_and(|last| last.from != op.0) => {
+                    format!("{did} (missed {})", self.name(step.to))
+                }
                 Some(step) => {
                     corrected = true;
                     let newer = self.newer(step);

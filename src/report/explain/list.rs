@@ -5,7 +5,7 @@
 
 use super::Reason;
 use super::object::{Object, happened};
-use crate::report::notation::{did, embed, object, value, who, words};
+use crate::report::notation::{did, embed, object, value, who};
 use tribunal_checker::history::{Datum, Function, History, OpId};
 use tribunal_checker::model::Model;
 
@@ -60,8 +60,7 @@ pub(super) fn reason(history: &History, model: Model, read: OpId) -> Option<Reas
             && datum(op).is_some_and(|other| !goes_on(&content, &other) && !goes_on(&other, &content))
     };
     let other = ops.with(Function::Read).find(apart)?;
-    let sentence =
-        format!("{saw}, and {} does not fit to that: neither goes on from the other", words(history, other));
+    let sentence = format!("{saw}, and {}, but neither is a beginning of the other", did(history, other));
     Some(Reason { sentence, with: vec![other] })
 }
 

@@ -15,9 +15,14 @@ pub(super) fn of_mutex(history: &History, model: Model, stuck: OpId) -> Option<R
     let what = object(history, stuck).unwrap_or_else(|| "the lock".into());
     let me = who(history, stuck);
     if history.function(stuck) == Function::Release {
-        let mine = history.program_order(history.process(stuck)).iter().filter(|op| ops.others.contains(op));
-        let before = mine.take_while(|&&op| ops.before(op, stuck)).last();
-        let held = before.is_some_and(|&op| history.function(op) == Function::Acquire);
+        // Holds may be nested, and attempts may have been refused.
+        let mine = |ops: Vec<OpId>| {
+            let counts = |op: &&OpId| {
+                history.process(**op) == history.process(stuck) && history.answer(**op) != Some(false)
+            };
+            ops.iter().filter(counts).count()
+        };
+        let held = mine(ops.possible(Function::Acquire)) > mine(ops.certain(Function::Release));
         return (!held).then(|| Reason::alone(format!("{me} released {what}, which it did not hold")));
     }
     // A hold whose lease may have ended is none for certain.
@@ -39,9 +44,10 @@ pub(super) fn of_mutex(history: &History, model: Model, stuck: OpId) -> Option<R
     })?;
     let release = release_of(&ops, holder);
     let sentence = match ops.before(holder, stuck) {
-        true => format!("{me} acquired {what} before {} had released it", who(history, holder)),
+        true => format!("{me} acquired {what} while {} held it", who(history, holder)),
         false => format!("{} and {me} both held {what}", who(history, holder)),
     };
+    let end = end.filter(|_| !ops.before(holder, stuck));
     Some(Reason { sentence, with: [Some(holder), release, end].into_iter().flatten().collect() })
 }
 

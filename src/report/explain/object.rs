@@ -127,6 +127,7 @@ pub(super) fn tally(history: &History, ops: &[OpId], what: &str) -> String {
     match shares.as_slice() {
         [] => format!("no {what}"),
         [(who, _)] => format!("{number} by {who}"),
+        [_, _, _, _, ..] => number,
         many => {
             let list: Vec<String> =
                 many.iter().map(|(who, share)| format!("{} by {who}", grouped(*share))).collect();

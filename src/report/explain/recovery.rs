@@ -20,7 +20,7 @@ pub(super) fn add(
         Model::StrictLinearizable => "that",
         Model::PersistentAtomic => "its process called again",
         Model::RecoverableLinearizable => "its process called the same object again",
-        Model::TransientAtomic => "its process had the next answer to what changes anything",
+        Model::TransientAtomic => "its process finished its next change",
         _ => return explanation,
     };
     let shown = ended.iter().filter(|(op, _)| explanation.operations.contains(op));
@@ -51,7 +51,7 @@ pub(super) fn nothing_left(history: &History, stuck: Option<OpId>) -> Told {
     };
     let what = words(history, guilty);
     let flushed = match flushes.first() {
-        Some(&flush) => format!("; what came before {} must be left", words(history, flush)),
+        Some(&flush) => format!("; everything before {} must survive", words(history, flush)),
         None => String::new(),
     };
     let crashes = count(history.crashes().count(), "crash");

@@ -117,7 +117,9 @@ impl Case<'_> {
         let of = self::value(history, value, 24);
         let from = object(history, reader).map_or_else(String::new, |object| format!(" in {object}"));
         let times = if written == 1 { "once".to_owned() } else { format!("{written} times") };
-        let both = if one == me {
+        let both = if others.len() > 1 {
+            format!("{of}{from} was replaced {} times", others.len() + 1)
+        } else if one == me {
             format!("{me} replaced {of}{from} twice")
         } else {
             format!("{one} and {me} both replaced {of}{from}")
@@ -164,8 +166,8 @@ impl Case<'_> {
     fn told(&self, by: Replacing, source: Option<OpId>) -> Reason {
         let history = self.history;
         let (saw, writer, me) = (self.saw(), who(history, by.write), who(history, self.reader));
-        let new =
-            written(history, by.write, self.key).map_or_else(String::new, |new| value(history, new, 24));
+        let new = written(history, by.write, self.key)
+            .map_or_else(String::new, |new| crate::report::notation::found(history, new));
         let themselves = |other: String| if other == me { "it".to_owned() } else { other };
         let sentence = match by.read.map(|read| who(history, read)) {
             Some(reader) => format!("{saw} after {} had read {new}, which is newer", themselves(reader)),
@@ -199,4 +201,31 @@ fn written(history: &History, op: OpId, key: KeyId) -> Option<Value> {
 fn read_from(history: &History, op: OpId, key: KeyId) -> Option<Value> {
     let first = history.micros(op).find(|micro| micro.key() == Some(key))?;
     (first.function == Function::Read && first.value.is_known()).then_some(first.value)
+}
+
+/// Why `txn`, a transaction, is not legal by itself.
+pub(super) fn torn(history: &History, txn: OpId) -> Option<Reason> {
+    let mut known: Vec<(KeyId, Value, Function)> = Vec::new();
+    for micro in history.micros(txn) {
+        let Some(key) = micro.key() else { continue };
+        let before = known.iter().rev().find(|entry| entry.0 == key).copied();
+        if let Some((_, expected, how)) = before
+            && micro.function == Function::Read
+            && micro.value.is_known()
+            && micro.value != expected
+        {
+            let of = embed(&history.values().plain(history.key_name(key)), 24);
+            let [first, then] = [expected, micro.value].map(|of| value(history, of, 24));
+            let verb = if how == Function::Read { "read" } else { "wrote" };
+            let to = if how == Function::Read { "from" } else { "to" };
+            return Some(Reason::alone(format!(
+                "{}'s transaction is one step, but {verb} {first} {to} {of}, and then read {then} from it",
+                who(history, txn)
+            )));
+        }
+        if micro.value.is_known() {
+            known.push((key, micro.value, micro.function));
+        }
+    }
+    None
 }

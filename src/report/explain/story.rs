@@ -3,10 +3,12 @@
 //! The sentence is true of the whole history: it is made from all that was done to the object with the values that it speaks of, not from the
 //! smallest part.
 
-use super::{Explanation, Lane, Part, Reason, SHOWN, Walk, cases, custom};
-use crate::report::notation::{did, embed, object};
+pub(super) mod view;
+
+use super::{Explanation, Lane, Missed, Part, Reason, SHOWN, Walk, cases, custom, spans};
+use crate::report::notation::{did, embed, found, object, who};
 use tribunal_checker::certificate::Edge;
-use tribunal_checker::history::{Function, History, OpId, Value};
+use tribunal_checker::history::{Function, History, OpId, Outcome, Value};
 use tribunal_checker::model::Model;
 use tribunal_checker::shrink::Shrunk;
 use tribunal_checker::spec::{Contents, SpecKind, kept, object_of};
@@ -32,7 +34,33 @@ pub(super) fn tell(
     part: Option<&Shrunk>,
 ) -> Explanation {
     let misfit = steps.misfit;
-    let reason = reason(history, model, spec, steps);
+    let ops = on_object(history, spec, misfit);
+    let reason = match spec {
+        SpecKind::Custom => custom::reason(history, misfit, &changes(steps)),
+        _ => {
+            let about: Vec<OpId> = steps
+                .telling
+                .iter()
+                .chain(part.iter().flat_map(|part| part.operations.iter().take(SHOWN)))
+                .copied()
+                .collect();
+            reason(history, model, spec, misfit, &about)
+        }
+    };
+    let named = reason
+        .as_ref()
+        .map(|reason| reason.with.clone())
+        .filter(|with| with.len() <= FEW)
+        .unwrap_or_default();
+    let is_simple = reason.is_some();
+    let in_time = history.is_timed() && model != Model::Sequential;
+    let is_due = |op: &&OpId| {
+        **op != misfit
+            && history.outcome(**op) == Outcome::Ok
+            && (!in_time || history.end(**op) < history.start(misfit))
+    };
+    // Else the steps say only what some of the operations left.
+    let is_whole = ops.iter().filter(is_due).count() == steps.order.iter().filter(is_due).count();
     let mut operations = vec![misfit];
     let (summary, mut text) = match reason {
         Some(Reason { sentence, with }) => {
@@ -43,17 +71,18 @@ pub(super) fn tell(
             // Several operations are needed to see it.
             operations.extend(&steps.telling);
             operations.extend(part.into_iter().flat_map(|part| part.operations.iter().copied()));
-            let held = written(&steps.holds(steps.behind));
-            let sentence = match name(history, spec, misfit) {
-                Some(name) => format!("{}, but by then {name} {held}", did(history, misfit)),
-                None => format!("{}, which does not fit what came before", did(history, misfit)),
+            let (held, did) = (written(history, spec, &steps.holds(steps.behind)), did(history, misfit));
+            let sentence = match name(history, spec, misfit).filter(|_| is_whole && in_time) {
+                Some(name) if is_only_order(history, &ops, misfit) => {
+                    format!("{did}, but by then {name} {held}")
+                }
+                Some(name) => format!("{did}, but in the order that comes closest {name} {held}"),
+                None => format!("{did}, which no order of the operations explains"),
             };
             (sentence.clone(), format!("{sentence}."))
         }
     };
-    let split = part
-        .filter(|_| summary.contains("by then"))
-        .and_then(|part| cases::split(&part.history, model, spec));
+    let split = part.filter(|_| !is_simple).and_then(|part| cases::split(&part.history, model, spec));
     if let Some((_, Reason { sentence, .. })) = split {
         text = format!("{text} Another order does not explain it either: {sentence}.");
     }
@@ -62,8 +91,19 @@ pub(super) fn tell(
     if changes.len() <= FEW {
         operations.extend(changes);
     }
-    // What began later says nothing, unless it is all that there is to say.
-    let is_early = |op: &OpId| !history.is_timed() || history.start(*op) <= history.end(misfit);
+    // Every value that the correction names is seen to arrive.
+    for possible in steps.possible.iter().flatten().take(2).filter(|_| spec != SpecKind::Counter) {
+        let puts = |op: &&OpId| {
+            history.micros(**op).any(|micro| {
+                !micro.function.returns_value() && history.values().plain(micro.value) == **possible
+            })
+        };
+        if !operations.iter().any(|op| puts(&op)) {
+            operations.extend(ops.iter().filter(|&&op| history.start(op) <= history.end(misfit)).rfind(puts));
+        }
+    }
+    // What began later says nothing, unless the sentence rests on it.
+    let is_early = |op: &OpId| !in_time || history.start(*op) <= history.end(misfit) || named.contains(op);
     if operations.iter().any(|op| *op != misfit && is_early(op)) {
         operations.retain(is_early);
     }
@@ -83,12 +123,73 @@ pub(super) fn tell(
         orders,
         circle: false,
         complete,
-        lane: lane(history, spec, steps, &operations),
-        instead: instead(history, steps),
-        names: Vec::new(),
-        walk: Some(walk(steps)),
+        lane: lane(history, spec, steps, &operations, is_whole),
+        instead: instead(history, spec, steps, &operations, is_whole),
+        walk: Some(walk(history, spec, steps)),
         operations,
+        ..Explanation::default()
     }
+}
+
+/// Replaces the sentence about a part by one about the whole history, where a simple reason tells it.
+pub(super) fn of_whole(
+    history: &History,
+    model: Model,
+    spec: SpecKind,
+    mut told: Explanation,
+) -> Explanation {
+    let [read] = told.guilty[..] else { return told };
+    if told.circle || !model.is_one_view() || model == Model::BufferedDurableLinearizable {
+        return told;
+    }
+    // The part may lack the operation that put a value in. Parts of registers keep their writes.
+    let keeps = matches!(spec, SpecKind::Register | SpecKind::MultiRegister | SpecKind::Custom);
+    let plain = || {
+        (!keeps).then(|| {
+            Reason::alone(format!("{}, which no order of the operations explains", did(history, read)))
+        })
+    };
+    if let Some(Reason { sentence, with }) =
+        reason(history, model, spec, read, &told.operations).or_else(plain)
+    {
+        let missing: Vec<OpId> = with.iter().copied().filter(|op| !told.operations.contains(op)).collect();
+        told.operations.extend(missing.iter().take(SHOWN.saturating_sub(told.operations.len())));
+        told.operations.sort_unstable();
+        told.operations.dedup();
+        if let (SpecKind::Register, Function::Read, Some(&write)) =
+            (spec, history.function(read), with.last())
+            && let Some(new) =
+                history.micros(write).last().filter(|new| new.value != history.micro(read).value)
+        {
+            told.missed = Some(Missed { read, write, key: None });
+            told.instead = Some(format!("should be {} or newer", found(history, new.value)));
+        }
+        (told.text, told.summary) = (format!("{sentence}."), sentence);
+    }
+    told
+}
+
+/// All operations on the object of `op`.
+fn on_object(history: &History, spec: SpecKind, op: OpId) -> Vec<OpId> {
+    let object = object_of(history, spec, op);
+    history.ops().filter(|&op| kept(history, spec, op) && object_of(history, spec, op) == object).collect()
+}
+
+/// Whether no two operations overlap, up to the misfit.
+fn is_only_order(history: &History, ops: &[OpId], misfit: OpId) -> bool {
+    let mut spans: Vec<(i64, i64)> = ops.iter().map(|&op| (history.start(op), history.end(op))).collect();
+    spans.retain(|span| span.0 <= history.end(misfit));
+    spans.sort_unstable();
+    spans.windows(2).all(|two| two[0].1 < two[1].0)
+}
+
+/// Whether the operation is about values that come and go one by one, unlike a sum or the holder of a lock.
+fn is_by_value(history: &History, spec: SpecKind, op: OpId) -> bool {
+    matches!(spec, SpecKind::Register | SpecKind::Set)
+        || matches!(
+            history.function(op),
+            Function::Dequeue | Function::Pop | Function::Poll | Function::Generate
+        )
 }
 
 /// The operations that changed what the object held.
@@ -97,24 +198,22 @@ fn changes(steps: &Steps) -> Vec<OpId> {
 }
 
 /// Why the misfit does not fit, where a simple reason tells it; in the ids of the whole.
-fn reason(history: &History, model: Model, spec: SpecKind, steps: &Steps) -> Option<Reason> {
-    if spec == SpecKind::Custom {
-        return custom::reason(history, steps.misfit, &changes(steps));
+fn reason(history: &History, model: Model, spec: SpecKind, misfit: OpId, about: &[OpId]) -> Option<Reason> {
+    let mut ops = on_object(history, spec, misfit);
+    if ops.len() > LONG && is_by_value(history, spec, misfit) {
+        let values = |op: OpId| history.micros(op).map(|micro| micro.value);
+        let told: Vec<Value> = about.iter().chain([&misfit]).flat_map(|&op| values(op)).collect();
+        // An operation without a result may have taken any of them.
+        ops.retain(|&op| values(op).any(|value| !value.is_known() || told.contains(&value)));
     }
-    let object = object_of(history, spec, steps.misfit);
-    let of_object = |op: &OpId| kept(history, spec, *op) && object_of(history, spec, *op) == object;
-    let mut ops: Vec<OpId> = history.ops().filter(of_object).collect();
-    if ops.len() > LONG {
-        let values = |op: OpId| history.micros(op).map(|micro| micro.value).filter(|value| value.is_known());
-        let told: Vec<Value> =
-            steps.telling.iter().chain([&steps.misfit]).flat_map(|&op| values(op)).collect();
-        ops.retain(|&op| op == steps.misfit || values(op).any(|value| told.contains(&value)));
-    }
-    if ops.len() > LONG {
+    // Most reasons take quadratic time.
+    if ops.len() > LONG
+        && !matches!(spec, SpecKind::Counter | SpecKind::Semaphore | SpecKind::Bank | SpecKind::Echo)
+    {
         return None;
     }
     let whole = history.subset(&ops, &[]);
-    let misfit = OpId::from_index(ops.binary_search(&steps.misfit).ok()?);
+    let misfit = OpId::from_index(ops.binary_search(&misfit).ok()?);
     let Reason { sentence, with } = Part { history: &whole, model, spec }.reason(misfit)?;
     Some(Reason { sentence, with: with.into_iter().map(|op| ops[op.index()]).collect() })
 }
@@ -135,8 +234,17 @@ fn name(history: &History, spec: SpecKind, op: OpId) -> Option<String> {
 }
 
 /// What an object holds, with the values as every report shows them.
-fn written(contents: &Contents) -> String {
-    let items = contents.items.iter().map(|item| embed(item, LONGEST)).collect();
+pub(crate) fn written(history: &History, spec: SpecKind, contents: &Contents) -> String {
+    let is_lock = matches!(spec, SpecKind::Mutex | SpecKind::ReentrantMutex);
+    if is_lock && contents.items.is_empty() {
+        return "nobody".into();
+    }
+    let is_process = |item: &str| {
+        item.parse().ok().and_then(Value::small_int).and_then(|name| history.find_process(name)).is_some()
+    };
+    let item =
+        |item: &String| if is_lock && is_process(item) { format!("P{item}") } else { embed(item, LONGEST) };
+    let items = contents.items.iter().map(item).collect();
     Contents { items, more: contents.more }.to_string()
 }
 
@@ -149,35 +257,54 @@ fn noun(spec: SpecKind) -> &'static str {
         SpecKind::Queue | SpecKind::PriorityQueue | SpecKind::PriorityBag | SpecKind::BoundedQueue => "queue",
         SpecKind::Bag => "bag",
         SpecKind::AtLeastOnce => "queue",
-        SpecKind::Custom => "object",
-        _ => "register",
+        SpecKind::Counter => "counter",
+        SpecKind::Mutex | SpecKind::ReentrantMutex => "lock",
+        SpecKind::Semaphore => "semaphore",
+        SpecKind::Register | SpecKind::LwwRegister | SpecKind::MvRegister => "register",
+        _ => "object",
     }
 }
 
 /// What the object held from the first operation that is shown to the last.
-fn lane(history: &History, spec: SpecKind, steps: &Steps, shown: &[OpId]) -> Option<Lane> {
-    let name = match (spec, object(history, steps.misfit)) {
-        (SpecKind::Echo | SpecKind::Ids | SpecKind::GrowingIds, _) => return None,
-        (SpecKind::MultiRegister | SpecKind::Bank, _) => "state".to_owned(),
-        (
-            SpecKind::Mutex | SpecKind::ReentrantMutex | SpecKind::Counter | SpecKind::Semaphore,
-            Some(name),
-        ) => name,
-        (SpecKind::Mutex | SpecKind::ReentrantMutex, None) => "lock".to_owned(),
-        (SpecKind::Counter, None) => "counter".to_owned(),
-        (SpecKind::Semaphore, None) => "permits".to_owned(),
-        (_, Some(name)) => format!("{name} holds"),
-        (_, None) => format!("{} holds", noun(spec)),
+fn lane(history: &History, spec: SpecKind, steps: &Steps, shown: &[OpId], is_whole: bool) -> Option<Lane> {
+    let own = object(history, steps.misfit).unwrap_or_else(|| noun(spec).into());
+    let name = match spec {
+        SpecKind::Echo => return None,
+        SpecKind::Ids => "ids given".to_owned(),
+        SpecKind::GrowingIds => "last id".to_owned(),
+        SpecKind::MultiRegister | SpecKind::Bank => "state".to_owned(),
+        SpecKind::Mutex | SpecKind::ReentrantMutex => format!("{own} held by"),
+        _ if is_whole => format!("{own} holds"),
+        _ => format!("{own} after these"),
     };
-    let from = shown.iter().map(|&op| history.start(op)).min()?;
-    let first = steps.moments.partition_point(|&moment| moment < from);
-    if steps.moments.is_empty() {
-        return None;
-    }
-    let is_lock = matches!(spec, SpecKind::Mutex | SpecKind::ReentrantMutex);
-    let holds = |after: usize| match written(&steps.holds(after)) {
-        nothing if is_lock && nothing == "nothing" => "free".to_owned(),
-        held => held,
+    let spans = spans(history, shown);
+    let from = spans.values().map(|span| span.0).min()?;
+    // Where time does not count, a step is drawn at its operation, unless an earlier step is drawn later.
+    let place = |last: &mut i64, op: &OpId| {
+        *last = spans.get(op).map_or(*last, |span| span.1.unwrap_or(span.0).max(*last));
+        Some(spans[&steps.misfit].0.min(*last))
+    };
+    let moments: Vec<i64> = if steps.moments.is_empty() {
+        steps.order.iter().scan(from, place).collect()
+    } else {
+        steps.moments.clone()
+    };
+    let first = moments.partition_point(|&moment| moment < from);
+    let values = shown.iter().flat_map(|&op| history.micros(op));
+    let values: Vec<String> = values.map(|micro| history.values().plain(micro.value).into_owned()).collect();
+    let holds = |after: usize| {
+        let mut contents = steps.holds(after);
+        if is_by_value(history, spec, steps.misfit) {
+            // A value whose operations are not shown would come from nowhere.
+            let is_shown = |item: &str| {
+                item == "\"\""
+                    || values.iter().any(|value| item == value || item.split('×').next() == Some(value))
+            };
+            contents.items.iter_mut().filter(|item| !is_shown(item)).for_each(|item| *item = "…".into());
+            contents.items.extend((std::mem::take(&mut contents.more) > 0).then(|| "…".into()));
+            contents.items.dedup_by(|a, b| a == "…" && a == b);
+        }
+        written(history, spec, &contents)
     };
     let mut held = vec![(from, holds(first))];
     // What overlaps the misfit may as well have come after it.
@@ -191,33 +318,75 @@ fn lane(history: &History, spec: SpecKind, steps: &Steps, shown: &[OpId]) -> Opt
     let mut last = None;
     for (at, &step) in changes.iter().enumerate().filter(is_drawn) {
         if last.is_some_and(|last: usize| last + 1 < at) {
-            held.push((steps.moments[changes[at - 1]], "…".into()));
+            held.push((moments[changes[last.unwrap_or(0) + 1]], "…".into()));
         }
-        held.push((steps.moments[step], holds(step + 1)));
+        held.push((moments[step], holds(step + 1)));
         last = Some(at);
     }
+    held.dedup_by(|later, earlier| later.1 == earlier.1);
     Some(Lane { name, held })
 }
 
 /// The last steps before the misfit.
-fn walk(steps: &Steps) -> Walk {
+fn walk(history: &History, spec: SpecKind, steps: &Steps) -> Walk {
     let earlier = steps.behind.saturating_sub(WALKED);
-    let step = |step: usize| (steps.order[step], written(&steps.holds(step + 1)));
+    let step = |step: usize| (steps.order[step], written(history, spec, &steps.holds(step + 1)));
     Walk { earlier, steps: (earlier..steps.behind).map(step).collect() }
 }
 
 /// What the misfit should have found.
-fn instead(history: &History, steps: &Steps) -> Option<String> {
+fn instead(
+    history: &History,
+    spec: SpecKind,
+    steps: &Steps,
+    shown: &[OpId],
+    is_whole: bool,
+) -> Option<String> {
     let misfit = steps.misfit;
     let function = history.function(misfit);
     let named = |one: &String| embed(one, LONGEST);
-    let possible: Vec<String> = steps.possible.iter().flatten().map(named).collect();
+    let possible: Vec<String> = steps.possible.iter().flatten().filter(|_| is_whole).map(named).collect();
+    let mine = history.micros(misfit).next()?.value;
+    let mut same = shown.iter().filter(|&&op| {
+        op != misfit
+            && history.outcome(op) == Outcome::Ok
+            && history.function(op) == function
+            && history.micros(op).any(|micro| micro.value == mine)
+    });
+    let is_take =
+        matches!(function, Function::Dequeue | Function::Pop | Function::Poll) && mine != Value::NULL;
+    if let Some(&first) = same.next().filter(|_| is_take && spec != SpecKind::AtLeastOnce) {
+        return Some(format!("{} also took {}", who(history, first), found(history, mine)));
+    }
+    let holders = steps.holds(steps.behind);
+    let is_held = spec != SpecKind::Semaphore && !holders.items.is_empty();
     Some(match (function, history.answer(misfit), &possible[..]) {
+        // A value that was delivered before would be allowed too, but nobody waits for it.
+        (Function::Dequeue, ..) if spec == SpecKind::AtLeastOnce && mine == Value::NULL => {
+            "should not be empty".into()
+        }
         (_, _, [one]) if one == "nothing" => "should find nothing".into(),
         (_, _, [one]) => format!("should be {one}"),
         (_, _, [one, other]) => format!("should be {one} or {other}"),
         (_, _, [one, other, ..]) => format!("should be {one}, {other} or {} more", possible.len() - 2),
-        (Function::Acquire, None | Some(true), _) => "should wait".into(),
+        (Function::Acquire, None | Some(true), _) if is_held => {
+            format!("held by {}", written(history, spec, &holders))
+        }
+        (Function::Acquire, None | Some(true), _) if !history.returned(misfit).is_known() => {
+            "should wait".into()
+        }
+        (Function::Acquire | Function::Enqueue, Some(false), _) => "should succeed".into(),
+        (Function::Release, None | Some(true), _) => "should fail".into(),
+        (Function::Echo, ..) => format!("should be {}", found(history, mine)),
+        (Function::Generate, ..) if spec == SpecKind::GrowingIds => "should be greater".into(),
+        (Function::Read, ..)
+            if is_whole
+                && !steps.moments.is_empty()
+                && holders.items.len() == 1
+                && matches!(spec, SpecKind::Register | SpecKind::Counter) =>
+        {
+            format!("expected {}", written(history, spec, &holders))
+        }
         (Function::Contains | Function::Remove, Some(false), _) => "should find it".into(),
         (Function::Contains | Function::Remove, _, _) => "should not find it".into(),
         (Function::Add, Some(false), _) => "should not be there".into(),

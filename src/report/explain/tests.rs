@@ -3,7 +3,7 @@
 use super::*;
 use crate::minimise::smallest;
 use crate::report::look::Look;
-use crate::report::notation::{short, who};
+use crate::report::notation::{short, who, words};
 use crate::report::timeline::draw;
 use std::collections::BTreeSet;
 use std::sync::LazyLock;
@@ -185,8 +185,8 @@ fn a_paragraph() {
     let (explanation, _) = explained(&history, Model::Causal, SpecKind::Register).expect("violated");
     assert_eq!(
         explanation.text,
-        "P1's W(x)b comes before P1's W(x)a, because P3 read b from x, then a. \
-         But P1's W(x)a comes before P1's W(x)b: that is P1's own order."
+        "P3 read a from x, but should have seen the newer b. \
+         Each step led to the next: P1 wrote a to x, then wrote b to x; P3 read b from x, then read a from x."
     );
     assert!(explanation.circle);
 }

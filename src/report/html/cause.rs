@@ -7,8 +7,11 @@ use tribunal_checker::history::{Function, History, OpId, Outcome as Effect};
 
 /// A violation of one model.
 pub(super) struct Cause {
-    /// A paragraph, without its last full stop.
+    /// The headline, without its full stop, and the rest of the paragraph.
     pub(super) sentence: String,
+    pub(super) more: String,
+    /// Times and ids, as in the log.
+    pub(super) marks: std::collections::BTreeMap<OpId, String>,
     /// In the order of the input.
     pub(super) operations: Vec<OpId>,
     /// Those that cannot be fitted in.
@@ -44,19 +47,27 @@ impl Arrow {
 /// What a violation is made of.
 pub(super) fn cause(told: &Explanation, history: &History) -> Cause {
     let Explanation { text, operations, guilty, orders, complete, lane, instead, names, .. } = told.clone();
-    let sentence = text.trim_end_matches('.').to_owned();
+    let (sentence, more) = match text.strip_prefix(&told.summary).and_then(|rest| rest.strip_prefix('.')) {
+        Some(rest) => (told.summary.clone(), rest.trim().to_owned()),
+        None => (text.trim_end_matches('.').to_owned(), String::new()),
+    };
+    let marks = operations.iter().map(|&op| (op, told.marks(history, op))).collect();
     // What the object held says it better than arrows.
-    let orders = if lane.is_some() { Vec::new() } else { orders };
+    let mut orders = if lane.is_some() { Vec::new() } else { orders };
+    // Recorded facts come before conclusions.
+    orders.sort_by_key(|edge| matches!(edge.why, Why::Derived { .. }));
     let mut arrows: Vec<Arrow> = orders.iter().map(|edge| arrow(history, edge)).collect();
     let linked = |arrows: &[Arrow], from, to| arrows.iter().any(|arrow| (arrow.from, arrow.to) == (from, to));
-    // What the object held tells who read from whom.
-    let pairs = if lane.is_some() { Vec::new() } else { reads_from(history, &operations) };
+    // With a lane, arrows only show how a client came to know of a write.
+    let pairs = reads_from(history, &operations)
+        .into_iter()
+        .filter(|(_, to)| lane.is_none() || told.circle && !guilty.contains(to));
     for (from, to) in pairs {
         if !linked(&arrows, from, to) {
             arrows.push(Arrow { from, to, label: "read by", sentence: String::new() });
         }
     }
-    Cause { sentence, operations, guilty, arrows, complete, lane, instead, names }
+    Cause { sentence, more, marks, operations, guilty, arrows, complete, lane, instead, names }
 }
 
 fn arrow(history: &History, edge: &Edge) -> Arrow {
@@ -70,7 +81,12 @@ fn arrow(history: &History, edge: &Edge) -> Arrow {
         Why::Derived { rule, because } => derived(rule, because, &from, &to, &said),
         _ => ("forced", "it is forced".to_owned()),
     };
-    Arrow { from: edge.from, to: edge.to, label, sentence: format!("{from} comes before {to}: {why}.") }
+    Arrow {
+        from: edge.from,
+        to: edge.to,
+        label,
+        sentence: format!("{from} would have to come before {to}: {why}."),
+    }
 }
 
 fn derived(
@@ -83,10 +99,7 @@ fn derived(
     match (rule, because) {
         (rules::OVERWRITTEN, [.., read]) => {
             let read = said(&[*read]);
-            (
-                "overwritten",
-                format!("{read}, which {from} precedes, returned what {to} left, not what {from} did"),
-            )
+            ("overwritten", format!("{read} comes after {from}, but returned the value of {to}"))
         }
         (rules::READS_INITIAL, _) => (
             "read initial value",

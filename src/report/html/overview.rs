@@ -107,7 +107,7 @@ pub(super) fn draw(history: &History, cause: Option<&Cause>) -> Markup {
                 }
             }
             p .ends {
-                span { (grouped(axis.low.into())) } span { (unit) } span { (grouped(axis.high.into())) }
+                span { (history.time(axis.low)) } span { (unit) } span { (history.time(axis.high)) }
             }
             p .legend {
                 " " span .key.ok { (grouped(ok as i128)) " ok" }
@@ -117,7 +117,7 @@ pub(super) fn draw(history: &History, cause: Option<&Cause>) -> Markup {
                 @if !marks.is_empty() { " " span .key.mark { (count(marks.len(), "annotation")) } }
                 " " span .faint { "highest column: " (count(peak, "operation")) " began" }
             }
-            @if !marks.is_empty() { (list(&marks)) }
+            @if !marks.is_empty() { (list(history, &marks)) }
         }
     }
 }
@@ -197,13 +197,13 @@ fn marks(history: &History) -> Vec<Mark> {
     marks.collect()
 }
 
-fn list(marks: &[Mark]) -> Markup {
+fn list(history: &History, marks: &[Mark]) -> Markup {
     html! {
         details .annotations {
             summary { "Annotations" }
             ol {
                 @for mark in marks.iter().take(LISTED) {
-                    li { span .number { (grouped(mark.at.into())) } " " span .mono { (mark.text) } }
+                    li { span .number { (history.time(mark.at)) } " " span .mono { (mark.text) } }
                 }
             }
             @if marks.len() > LISTED { p .faint { (count(marks.len() - LISTED, "more annotation")) " not listed." } }

@@ -1,4 +1,3 @@
-"use strict";
 // The tables of operations: only the rows in sight are in the document. Everything else on the page works without this.
 (() => {
   const HEIGHT = 28, MORE = 8;
@@ -6,7 +5,13 @@
   const tables = [];
 
   const grouped = (value) => String(value).replace(/\B(?=(\d{3})+(?!\d))/g, ",");
-  const time = (value) => value ?? "";
+  
+  async function unpacked(script) {
+    // A section that an older version left in a checkpoint is not compressed.
+    if (script.type === "application/json") return JSON.parse(script.textContent);
+    const bytes = Uint8Array.from(atob(script.textContent), (letter) => letter.charCodeAt(0));
+    return new Response(new Response(bytes).body.pipeThrough(new DecompressionStream("deflate"))).json();
+  }
 
   function element(name, text, of) {
     const made = document.createElement(name);
@@ -16,19 +21,21 @@
   }
 
   class Operations {
-    constructor(section) {
-      const data = JSON.parse(section.querySelector(".data").textContent);
+    constructor(section, data) {
       this.article = section.closest("article");
       this.view = section.querySelector(".window");
       this.table = this.view.querySelector("table");
       this.body = this.view.querySelector("tbody");
       this.search = section.querySelector("input");
       this.found = section.querySelector(".found");
-      this.timed = data.r.some((row) => row[5] !== null);
-      this.rows = data.r.map(([place, id, line, process, operation, start, end, outcome, matters]) => ({
-        place, id, line, process: data.p[process], operation, start, end, outcome: OUTCOMES[outcome], matters,
-        text: `${id} ${data.p[process]} ${operation} ${OUTCOMES[outcome]}`.toLowerCase(),
+      this.timed = data.timed ?? data.r.some((row) => row[5] !== null);
+      this.rows = data.r.map(([place, id, line, process, operation, from, length, outcome, matters, lane, recorded]) => ({
+        place, id, line, process: data.p[process], operation, outcome: OUTCOMES[outcome], matters, lane, recorded,
+        from, to: data.lanes && length !== null ? from + length : length,
+        text: `${id} ${data.p[process]} ${operation} ${OUTCOMES[outcome]} ${recorded ?? ""}`.toLowerCase(),
       }));
+      const clients = this.article.querySelector(".clients");
+      if (clients) this.clients = clients.timeline = new Clients(clients, data, this);
       this.chosen = -1;
       this.filter("");
       this.view.addEventListener("scroll", () => this.draw());
@@ -94,13 +101,14 @@
         return;
       }
       const row = item.row;
+      const time = (value) => (!this.timed ? "" : value === null ? "never" : this.clients?.instant(value, 1) ?? value);
       made.dataset.at = String(at);
       made.classList.toggle("matters", row.matters === 1);
       made.classList.toggle("chosen", at === this.chosen);
       if (at === this.chosen) made.setAttribute("aria-current", "true");
       for (const [value, kind] of [
         [row.id, "number"], [row.line || "", "number"], [row.process, ""], [row.operation, "mono"],
-        [time(row.start), "number"], [row.end === null && this.timed ? "never" : time(row.end), "number"], [row.outcome, ""],
+        [time(row.from), "number"], [time(row.to), "number"], [row.outcome, ""],
       ]) {
         const cell = element("td", String(value), made);
         cell.className = kind;
@@ -117,6 +125,7 @@
         this.view.scrollTop = Math.max(0, top - room / 2);
       }
       this.draw();
+      this.clients?.choose(this.shown[at].row);
       const { id, process, operation, outcome } = this.shown[at].row;
       if (!this.search.value) this.found.textContent = `operation ${id}: ${process} ${operation}, ${outcome}`;
       for (const other of this.article.querySelectorAll("[data-op]")) {
@@ -147,7 +156,21 @@
     return focused || seen || tables[0];
   }
 
-  for (const section of document.querySelectorAll(".operations")) tables.push(new Operations(section));
+  window.ready = (async () => {
+    for (const section of document.querySelectorAll(".operations")) {
+      tables.push(new Operations(section, await unpacked(section.querySelector(".data"))));
+    }
+  })();
+
+  // The names of the rows stay in sight when a picture scrolls.
+  for (const view of document.querySelectorAll(".figure")) {
+    view.addEventListener("scroll", () => {
+      for (const name of view.querySelectorAll("svg text.name")) {
+        name.ownerSVGElement.append(name);
+        name.style.translate = `${view.scrollLeft / name.ownerSVGElement.getScreenCTM().a}px`;
+      }
+    });
+  }
 
   // What does not fit is seen first, also where the picture is wider than the window.
   for (const op of document.querySelectorAll(".timeline .guilty")) {

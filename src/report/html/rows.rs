@@ -1,29 +1,20 @@
-//! The operations around a violation, as data for the page's table: compact JSON of bounded size.
+//! The operations around a violation, as data for the page's table and timeline.
 //!
 //! All operations in the order of their starts, of which those are taken that stand nearest to one that matters; where none
 //! matters, the first ones.
 
 use crate::report::notation::{clip, process, short};
-use maud::{Markup, PreEscaped, html};
-use std::fmt::Write as _;
+use maud::{Markup, html};
+use serde_json::{Value, json};
+use std::collections::{BTreeMap, HashMap};
 use tribunal_checker::history::{History, NEVER, OpId, Outcome};
-
-/// Operations in a table, and bytes of its data.
-const ROWS: usize = 2_000;
-const BYTES: usize = 300_000;
 
 /// Characters of a value.
 const LONGEST: usize = 48;
 
 /// The table, which the page's script fills.
-pub(super) fn table(history: &History, matter: &[OpId]) -> Markup {
-    if history.is_empty() {
-        return html! {};
-    }
-    let order = order(history);
-    let taken = nearest(history, &order, matter);
-    let (rows, all) = (taken.len(), history.len());
-    let json = json(history, &order, &taken, matter);
+pub(super) fn table(history: &History, rows: usize, matter: &[OpId], packed: &str) -> Markup {
+    let all = history.len();
     let what = match matter {
         [] => "The first operations",
         _ => "Operations around the violation",
@@ -32,15 +23,13 @@ pub(super) fn table(history: &History, matter: &[OpId]) -> Markup {
         section .operations aria-label=(what) {
             h3 { (what) }
             div .bar {
-                label { "Search " input type="search" placeholder="process, operation, value, outcome" autocomplete="off" spellcheck="false"; }
+                label { "Search " input type="search" placeholder="process, operation, value, id" autocomplete="off" spellcheck="false"; }
                 span .found role="status" aria-live="polite" {}
             }
             p .faint {
                 @if rows < all { (grouped(rows as i128)) " of " (grouped(all as i128)) " operations are in this page" }
                 @else { "All " (grouped(all as i128)) " operations" }
-                ", by start"
-                @if history.is_timed() { "; times count from " (history.time(first(history, &order))) } @else { "; there are no times" }
-                "."
+                ", by start."
             }
             div .window tabindex="0" role="region" aria-label={ (what) ", scrolls; j and k move" } {
                 table aria-label=(what) {
@@ -55,112 +44,86 @@ pub(super) fn table(history: &History, matter: &[OpId]) -> Markup {
                 }
             }
             noscript { p { "The table of operations needs JavaScript; verdicts and pictures do not." } }
-            script type="application/json" .data { (PreEscaped(json)) }
+            script type="text/plain" .data { (packed) }
         }
     }
 }
 
-fn order(history: &History) -> Vec<OpId> {
-    let mut order: Vec<OpId> = history.ops().collect();
-    order.sort_unstable_by_key(|&op| (history.start(op), op.0));
-    order
+/// Times on the page count from the first start, because numbers in JavaScript have only 53 bits.
+pub(super) struct Axis {
+    /// The instant of the first start.
+    pub(super) first: i64,
+    pub(super) span: i64,
 }
 
-fn first(history: &History, order: &[OpId]) -> i64 {
-    order.first().map_or(0, |&op| history.start(op))
-}
-
-/// Places in `order`, ascending: those nearest to operations that matter.
-fn nearest(history: &History, order: &[OpId], matter: &[OpId]) -> Vec<usize> {
-    let place = |op: &OpId| {
-        order.partition_point(|&other| (history.start(other), other.0) < (history.start(*op), op.0))
-    };
-    let mut centers: Vec<usize> = matter.iter().map(place).collect();
-    if centers.is_empty() {
-        centers.push(0);
+impl Axis {
+    pub(super) fn of(history: &History) -> Self {
+        let first = history.ops().map(|op| history.start(op)).min().unwrap_or(0);
+        let open = Self { first, span: i64::MAX };
+        let ends = history.ops().map(|op| open.place(history, op)).map(|(start, end)| end.unwrap_or(start));
+        Self { first, span: ends.fold(1, i64::max) }
     }
-    let each = ROWS / centers.len();
-    let mut taken: Vec<usize> = centers
-        .iter()
-        .flat_map(|&center| {
-            let from = center.saturating_sub(each / 2);
-            from..(from + each.max(1)).min(order.len())
-        })
-        .collect();
+
+    pub(super) fn at(&self, history: &History, instant: i64) -> i64 {
+        history.shown(instant).saturating_sub(history.shown(self.first)).clamp(0, self.span)
+    }
+
+    /// The start and end of an operation; its place in the input if there are no times.
+    pub(super) fn place(&self, history: &History, op: OpId) -> (i64, Option<i64>) {
+        if !history.is_timed() {
+            return (op.0.into(), Some(i64::from(op.0) + 1));
+        }
+        let (start, end) = (self.at(history, history.start(op)), history.end(op));
+        (start, (end != NEVER).then(|| self.at(history, end).max(start)))
+    }
+}
+
+/// At most `most` operations with their places in the order of starts: those nearest to one that matters come first.
+pub(super) fn nearest(history: &History, matter: &[OpId], most: usize) -> Vec<(usize, OpId)> {
+    let key = |op: &OpId| (history.start(*op), *op);
+    let mut order: Vec<OpId> = history.ops().collect();
+    order.sort_by_key(key);
+    let mut centers: Vec<usize> =
+        matter.iter().filter_map(|op| order.binary_search_by_key(&key(op), key).ok()).collect();
+    centers.sort_unstable();
+    centers.dedup();
+    centers.extend(centers.is_empty().then_some(0));
+    let mut is_taken = bitvec::bitvec![0; order.len()];
+    let rings = (0..most.min(order.len()))
+        .flat_map(|away| centers.iter().flat_map(move |center| [center.saturating_sub(away), center + away]));
+    let fresh = rings.filter(|&place| place < order.len() && !is_taken.replace(place, true));
+    fresh.take(most).map(|place| (place, order[place])).collect()
+}
+
+/// The names of processes, and `[[place,id,line,process,operation,start,length,outcome,matters,lane,recorded],…]`.
+pub(super) fn json(
+    history: &History,
+    axis: &Axis,
+    taken: &[(usize, OpId)],
+    matter: &[OpId],
+    lane_of: &[usize],
+    lines: &BTreeMap<u64, String>,
+) -> (Value, Value) {
+    let (mut names, mut known, mut taken) = (Vec::new(), HashMap::new(), taken.to_vec());
     taken.sort_unstable();
-    taken.dedup();
-    // What windows that overlap leave over goes to the surroundings of all of them.
-    let (low, high, last) = (taken[0], taken[taken.len() - 1], order.len() - 1);
-    let spare = ROWS.min(order.len()) - taken.len().min(ROWS.min(order.len()));
-    let below = (spare / 2).max(spare.saturating_sub(last - high)).min(low);
-    let above = (spare - below).min(last - high);
-    taken.splice(0..0, low - below..low);
-    taken.extend(high + 1..=high + above);
-    within(history, order, &taken, &centers)
-}
-
-/// As many of the places as fit the bytes, those nearest to a center first.
-fn within(history: &History, order: &[OpId], taken: &[usize], centers: &[usize]) -> Vec<usize> {
-    let distance = |place: usize| centers.iter().map(|&center| center.abs_diff(place)).min().unwrap_or(0);
-    let mut by_distance = taken.to_vec();
-    by_distance.sort_by_key(|&place| (distance(place), place));
-    let mut used = 0;
-    let mut kept: Vec<usize> = by_distance
-        .into_iter()
-        .take_while(|&place| {
-            // Numbers and commas take less than this.
-            used += text(&what(history, order[place])).len() + 60;
-            used <= BYTES
-        })
-        .collect();
-    kept.sort_unstable();
-    kept
-}
-
-fn what(history: &History, op: OpId) -> String {
-    clip(&short(history, op, LONGEST), 2 * LONGEST)
-}
-
-/// `{"p":[processes],"r":[[place,id,line,process,operation,start,end,outcome,matters],…]}`.
-fn json(history: &History, order: &[OpId], taken: &[usize], matter: &[OpId]) -> String {
-    let base = first(history, order);
-    let mut names: Vec<String> = Vec::new();
-    let mut known = std::collections::HashMap::new();
-    let mut rows = String::new();
-    for (i, &place) in taken.iter().enumerate() {
-        let op = order[place];
-        let own = history.process(op);
+    let row = |(place, op): (usize, OpId)| {
+        let (own, line) = (history.process(op), history.line(op));
         let index = *known.entry(own).or_insert_with(|| {
             names.push(clip(&process(history, own), LONGEST));
             names.len() - 1
         });
-        let time = |time: i64| match time {
-            NEVER => "null".to_owned(),
-            time => text(&history.time_after(base, time)),
-        };
-        let (start, end) = match history.is_timed() {
-            true => (time(history.start(op)), time(history.end(op))),
-            false => ("null".into(), "null".into()),
-        };
+        let (start, end) = axis.place(history, op);
         let outcome = match history.outcome(op) {
             Outcome::Ok => 0,
             Outcome::Fail => 1,
             Outcome::Info => 2,
         };
-        let text = text(&what(history, op));
-        let matters = u8::from(matter.contains(&op));
-        let line = history.line(op);
-        let comma = if i > 0 { "," } else { "" };
-        let _ = write!(rows, "{comma}[{place},{op},{line},{index},{text},{start},{end},{outcome},{matters}]");
-    }
-    let names: Vec<String> = names.iter().map(|name| text(name)).collect();
-    format!("{{\"p\":[{}],\"n\":{},\"r\":[{rows}]}}", names.join(","), order.len())
-}
-
-/// A text as JSON that can stand in a script element: nothing in it ends the element or begins a comment.
-fn text(text: &str) -> String {
-    let json = serde_json::to_string(text).expect("texts are JSON");
-    json.replace('<', "\\u003c").replace('>', "\\u003e").replace('&', "\\u0026")
+        let (text, length) = (clip(&short(history, op, LONGEST), 2 * LONGEST), end.map(|end| end - start));
+        let (matters, lane) = (u8::from(matter.contains(&op)), lane_of[own.index()]);
+        json!([place, op.0, line, index, text, start, length, outcome, matters, lane, lines.get(&line)])
+    };
+    let rows = taken.into_iter().map(row).collect();
+    (names.into(), rows)
 }
 
 /// A number with its thousands apart.

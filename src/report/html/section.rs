@@ -1,17 +1,20 @@
 //! One history in detail: the models as a lattice, each violation, the whole history, the operations around.
 
 use super::cause::{Cause, cause};
-use super::{lattice, overview, rows, timeline};
-use crate::report::explain::{correction, said};
+use super::{lattice, overview, timeline};
+use crate::report::explain::{correction, in_time, said};
 use crate::report::notation::count;
 use crate::report::notation::{clip, short, who};
 use crate::report::{Outcome, profile};
 use maud::{Markup, html};
-use tribunal_checker::history::{History, OpId, Outcome as Effect};
+use tribunal_checker::history::{History, Outcome as Effect};
 use tribunal_checker::model::Model;
 
 /// Violations whose pictures are drawn.
 const DRAWN: usize = 6;
+
+/// Where the timeline of all clients goes, if the page has room for it.
+pub(super) const CLIENTS: &str = "<!--clients-->";
 
 /// The details of a history.
 pub(super) fn details(outcomes: &[Outcome], history: &History) -> Markup {
@@ -24,10 +27,7 @@ pub(super) fn details(outcomes: &[Outcome], history: &History) -> Markup {
             violated.push((outcome, cause(explanation, history)));
         }
     }
-    let mut matter: Vec<OpId> =
-        violated.iter().flat_map(|(_, cause)| cause.operations.iter().copied()).collect();
-    matter.sort_unstable();
-    matter.dedup();
+
     let is_profile = outcomes.iter().any(|outcome| outcome.standing.is_some());
     html! {
         @if is_profile {
@@ -48,8 +48,8 @@ pub(super) fn details(outcomes: &[Outcome], history: &History) -> Markup {
         @if violated.len() > DRAWN {
             p .faint { (count(violated.len() - DRAWN, "further violated model")) " without a picture here." }
         }
+        (maud::PreEscaped(CLIENTS))
         (overview::draw(history, violated.first().map(|violation| &violation.1)))
-        (rows::table(history, &matter))
         @if !is_profile {
             details { summary { h3 { "Other models" } } (lattice::draw(outcomes, history)) }
         }
@@ -71,6 +71,7 @@ fn violation(cause: &Cause, history: &History) -> Markup {
             }
         }
         (story(history, cause))
+        @if !cause.more.is_empty() { p .because { (clip(&cause.more, 1_500)) } }
         p .faint {
             @if left_out == 0 { "These are all operations." }
             @else if cause.complete && left_out == 1 { "The other operation does not matter for this." }
@@ -91,10 +92,7 @@ fn violation(cause: &Cause, history: &History) -> Markup {
 
 /// What happened, one sentence an operation, in the order of time.
 fn story(history: &History, cause: &Cause) -> Markup {
-    let mut ops = cause.operations.clone();
-    if history.is_timed() {
-        ops.sort_by_key(|&op| (history.start(op), op));
-    }
+    let ops = in_time(history, &cause.operations);
     html! {
         ol .story {
             @for op in ops {
@@ -102,6 +100,7 @@ fn story(history: &History, cause: &Cause) -> Markup {
                     (clip(&said(history, &cause.names, op), 300))
                     (correction(cause.instead.as_deref().filter(|_| cause.guilty.contains(&op)), &cause.names, op))
                     "." @if history.line(op) > 0 { " " span .faint { "line " (history.line(op)) } }
+                    @if let Some(marks) = cause.marks.get(&op).filter(|marks| !marks.is_empty()) { " " span .faint { (marks) } }
                 }
             }
         }
@@ -142,5 +141,17 @@ fn operations(history: &History, cause: &Cause) -> Markup {
                 }
             }
         }
+    }
+}
+
+/// The keys of the page, below all histories.
+pub(super) fn footer() -> Markup {
+    html! {
+        p {
+            "tribunal " (env!("CARGO_PKG_VERSION")) ". Keys: " kbd { "j" } " " kbd { "k" } " or arrows move in the table of operations, "
+            kbd { "n" } " to the next operation of the violation, " kbd { "/" } " searches, " kbd { "Esc" } " leaves the search. "
+            "In the timeline, arrows pan, " kbd { "+" } " " kbd { "-" } " zoom, " kbd { "0" } " shows everything and " kbd { "v" } " the violation."
+        }
+        p { "To verify a verdict, check its certificate: " code { "tribunal certify HISTORY RESULTS" } "." }
     }
 }

@@ -5,11 +5,11 @@ use super::cause::Cause;
 use super::palette::{BAD, BAD_SOFT, FAINT, GOOD_SOFT, INFO, INK, LETTERS, LINE, OP, OP_LINE, PANEL, PAPER};
 use super::place::{Bar, place};
 use crate::report::crashes;
-use crate::report::explain::Lane;
+use crate::report::explain::{Lane, spans};
 use crate::report::look::plain_width;
 use crate::report::notation::{clip, process, short, words};
 use maud::{Markup, PreEscaped, html};
-use tribunal_checker::history::{History, NEVER, OpId, Outcome, ProcessId};
+use tribunal_checker::history::{History, OpId, Outcome, ProcessId};
 
 /// Points that the picture takes, where its labels let it.
 const WIDTH: f64 = 1040.0;
@@ -17,7 +17,7 @@ const WIDTH: f64 = 1040.0;
 const RIGHT: f64 = 14.0;
 const BAR: f64 = 26.0;
 /// Between the upper edges of neighbouring lanes, and of neighbouring processes.
-const LANE: f64 = 32.0;
+const LANE: f64 = 40.0;
 const ROW: f64 = 74.0;
 const TOP: f64 = 34.0;
 /// Of a character of a label, and of a process's name.
@@ -43,7 +43,13 @@ pub(super) fn picture(history: &History, cause: &Cause, style: Option<&str>) -> 
         None => clip(&short(history, op, LONGEST), 60),
     };
     let labels: Vec<String> = ops.iter().map(label).collect();
-    let bars: Vec<Bar> = ops.iter().zip(&labels).map(|(&op, label)| bar(history, ops, op, label)).collect();
+    let spans = spans(history, ops);
+    let bar = |(op, label): (&OpId, &String)| Bar {
+        start: spans[op].0,
+        end: spans[op].1,
+        label: points(plain_width(label)) + 18.0,
+    };
+    let bars: Vec<Bar> = ops.iter().zip(&labels).map(bar).collect();
     let mut processes: Vec<ProcessId> = ops.iter().map(|&op| history.process(op)).collect();
     processes.sort_unstable();
     processes.dedup();
@@ -130,7 +136,7 @@ fn held(lane: &Lane, ticks: &[(f64, Option<i64>)], margin: f64, right: f64) -> M
     html! {
         g .held {
             text .name x="4" y=(number(TOP + 17.0)) font-size="13" font-weight="700" fill=(INK) { (lane.name) }
-            @for (i, &(from, to, text)) in stretches.iter().enumerate().filter(|(_, stretch)| stretch.1 > stretch.0) {
+            @for (i, &(from, to, text)) in stretches.iter().enumerate().filter(|(_, stretch)| stretch.1 > stretch.0 && !stretch.2.is_empty()) {
                 g {
                     title { (text) }
                     rect class=(if text == "nothing" { "none" } else if i % 2 == 0 { "even" } else { "odd" })
@@ -147,7 +153,7 @@ fn held(lane: &Lane, ticks: &[(f64, Option<i64>)], margin: f64, right: f64) -> M
 fn within(text: &str, room: f64) -> String {
     #[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "a small number")]
     let characters = (room.max(0.0) / CHARACTER) as usize;
-    let is_little = characters < 3 || text == "nothing";
+    let is_little = characters < 3 || matches!(text, "nothing" | "nobody");
     if is_little && plain_width(text) > characters { String::new() } else { clip(text, characters) }
 }
 
@@ -155,18 +161,6 @@ fn points(characters: usize) -> f64 {
     #[expect(clippy::cast_precision_loss, reason = "a small number")]
     let characters = characters as f64;
     characters * CHARACTER
-}
-
-fn bar(history: &History, ops: &[OpId], op: OpId, label: &str) -> Bar {
-    let (start, end) = if history.is_timed() {
-        (history.start(op), Some(history.end(op)).filter(|&end| end != NEVER))
-    } else {
-        let earlier =
-            ops.iter().filter(|&&other| other < op && history.process(other) == history.process(op));
-        let place = 2 * i64::try_from(earlier.count()).unwrap_or(0);
-        (place, Some(place + 1))
-    };
-    Bar { start, end, label: points(plain_width(label)) + 18.0 }
 }
 
 /// The upper edge of each bar, such that those of a process that overlap are below each other; and the rows.
@@ -220,6 +214,9 @@ fn bar_of(history: &History, op: OpId, label: &str, spot: Spot, open: bool, caus
                 path .open d={ "M" (number(spot.right - 7.0)) " " (number(spot.top + 6.0)) " l7 7 l-7 7" } fill="none" stroke=(line) {}
             }
             text x=(number(at)) y=(number(middle)) font-size="12" fill=(ink) text-anchor=(if open { "start" } else { "middle" }) { (label) }
+            @if history.line(op) > 0 {
+                text .place x=(number(spot.left + 2.0)) y=(number(spot.top - 3.0)) font-size="10" fill=(FAINT) { "line " (history.line(op)) }
+            }
             @if let Some(instead) = cause.instead.as_ref().filter(|_| guilty) {
                 text .instead x=(number(spot.right)) y=(number(spot.top + BAR + 15.0)) font-size="12" font-weight="700" fill=(BAD) text-anchor="end" { (instead) }
             }

@@ -8,6 +8,7 @@ pub(crate) fn did(history: &History, op: OpId) -> String {
     let (who, what) = (who(history, op), told(history, op));
     match history.outcome(op) {
         Outcome::Info if history.function(op) != Function::Expire => format!("{who} {what} (no answer)"),
+        Outcome::Fail => format!("{who} {what} (failed)"),
         _ => format!("{who} {what}"),
     }
 }
@@ -59,6 +60,9 @@ fn told(history: &History, op: OpId) -> String {
         Function::Dequeue | Function::Pop | Function::Poll if is_nothing => {
             format!("found {} empty", of(container(function)))
         }
+        Function::Dequeue | Function::Pop | Function::Poll if first.is_empty() => {
+            "tried to take a value".into()
+        }
         Function::Dequeue | Function::Pop | Function::Poll => format!("took {first}"),
         Function::Acquire if answer == Some(false) => format!("did not get {}", of("lock")),
         Function::Acquire if !returned.is_empty() => format!("acquired {} with fence {returned}", of("lock")),
@@ -67,6 +71,7 @@ fn told(history: &History, op: OpId) -> String {
         Function::Release => format!("released {}", of("lock")),
         Function::Expire => format!("lost {}, because its lease ended", of("lock")),
         Function::Generate => format!("got {first}"),
+        Function::Sync => format!("synchronised{}", beside("on")),
         Function::Ack => format!("acknowledged {first}"),
         Function::Echo => format!("sent {first} and got {returned}"),
         Function::Transfer => moved(history, op).unwrap_or_else(|| format!("moved {first}")),
@@ -94,6 +99,8 @@ pub(crate) fn micro_did(history: &History, micro: MicroOp) -> String {
     match micro.function {
         Function::Read => format!("read {key} = {of}"),
         Function::Write => format!("wrote {key} = {of}"),
+        Function::Append => format!("appended {of} to {key}"),
+        Function::Inc => format!("added {of} to {key}"),
         other => format!("{other} {of} to {key}"),
     }
 }

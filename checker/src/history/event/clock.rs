@@ -19,6 +19,14 @@ pub enum Clock {
 const SECOND: i64 = 1_000_000_000;
 
 impl Clock {
+    /// A length of time for people: `27.174 ms` if the times were dates, else in the unit in which they were written.
+    #[must_use]
+    pub fn duration(self, length: i64) -> String {
+        let units = [(SECOND, "s"), (1_000_000, "ms"), (1_000, "us")];
+        let (unit, name) = units.into_iter().find(|unit| length >= unit.0).unwrap_or((1, "ns"));
+        if self == Self::Dates { format!("{} {name}", fraction(length, unit)) } else { self.text(length) }
+    }
+
     fn text(self, time: i64) -> String {
         match self {
             Self::Integers => time.to_string(),
@@ -93,7 +101,9 @@ impl History {
         self.written.gap(self.shown(instant).saturating_sub(self.shown(base)).max(0))
     }
 
-    fn shown(&self, instant: i64) -> i64 {
+    /// What the clock showed at an instant. That is the instant itself, unless instants are places in a list of events.
+    #[must_use]
+    pub fn shown(&self, instant: i64) -> i64 {
         let place = usize::try_from(instant).ok();
         place.and_then(|place| self.clock.get(place)).copied().unwrap_or(instant)
     }

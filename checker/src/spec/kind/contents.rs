@@ -122,6 +122,10 @@ fn of_cells(table: &[(Value, Value)], kind: SpecKind, history: &History) -> Cont
             };
             Contents::of(table.iter().zip(names).map(|(cell, name)| format!("{name}={}", plain(cell.1))))
         }
+        // Only values that still wait for their first delivery.
+        SpecKind::AtLeastOnce => {
+            Contents::of(table.iter().filter(|cell| number(cell.1) == Some(1)).map(|cell| plain(cell.0)))
+        }
         SpecKind::GrowingIds => Contents::of(table.iter().map(|cell| plain(cell.1))),
         SpecKind::Bag | SpecKind::PriorityBag => {
             Contents::of(table.iter().map(|cell| match number(cell.1) {

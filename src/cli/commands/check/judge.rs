@@ -3,6 +3,7 @@
 mod answers;
 mod evidence;
 mod profile;
+mod sources;
 mod substance;
 
 use super::Certificates;
@@ -12,6 +13,7 @@ use super::pace::Pace;
 use super::procedures::ProcedureArgs;
 pub(in crate::cli) use answers::message;
 use answers::{error, fill, inapplicable, untold};
+pub(super) use sources::Sources;
 pub(in crate::cli) use substance::Substance;
 
 use crate::cli::args::{ReadArgs, clocked};
@@ -65,6 +67,7 @@ pub(in crate::cli) struct Judge {
     /// Only the histories of this part of the run.
     pub(super) shard: Option<Shard>,
     pub(super) procedures: ProcedureArgs,
+    pub(super) sources: Sources,
 }
 
 /// A history in work.
@@ -99,6 +102,7 @@ impl Judge {
             require_ops: 0,
             shard: None,
             procedures: ProcedureArgs::default(),
+            sources: Sources::default(),
         }
     }
 
@@ -135,7 +139,8 @@ impl Judge {
                 let judged = caught(|| {
                     let history = self.read.adapt(history);
                     let case = Case { name: &name, history: &history, notes: &notes, desk: &desk };
-                    let outcomes = self.outcomes(case);
+                    let mut outcomes = self.outcomes(case);
+                    self.sources.attach(&mut outcomes, &history, file.as_deref());
                     (Some(history), outcomes)
                 });
                 said = notes;
@@ -243,7 +248,11 @@ impl Judge {
             None if self.wants_evidence(&history) => engine::check(&history, model, &options),
             None => engine::answer(&history, model, &options),
         };
-        let mut judgement = self.procedures.during(judged)?;
+        let meter = self.watchdog.meter();
+        let procedures = self.procedures.begin(meter.is_shown());
+        let _step =
+            meter.step(format_args!("{model}: {}", case.name), procedures.clone(), options.limits.timeout);
+        let mut judgement = self.procedures.during(procedures.as_ref(), judged)?;
         if let Verdict::Unknown(unknown) = &mut judgement.verdict
             && let Some(stop) = handle.stopped().filter(|_| unknown.reason == Stop::Interrupted)
         {
@@ -279,6 +288,7 @@ impl Judge {
         let history = case.history;
         let timeout = limits.timeout.map(|timeout| timeout.saturating_sub(outcome.elapsed));
         let limits = Limits { timeout, ..limits };
+        let _step = self.watchdog.meter().step(format_args!("explaining {}", case.name), None, timeout);
         // A fault here must not cost the verdict.
         let told = caught(|| {
             let history = settled(clocked(history, outcome.model, self.settle), outcome.model);
@@ -326,6 +336,7 @@ impl Judge {
         let answer = Answer::Unknown { reason: Stop::Interrupted.reason(), progress: String::new() };
         Outcome {
             size: Size::of(case.history),
+            clock: case.history.clock(),
             notes: case.notes.to_vec(),
             settle: self.settle,
             ..Outcome::new(case.name, model, self.read.spec(), answer)

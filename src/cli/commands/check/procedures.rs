@@ -3,6 +3,7 @@
 use clap::Args;
 use clap::builder::PossibleValue;
 use clap::builder::{PossibleValuesParser, TypedValueParser};
+use std::sync::Arc;
 use tribunal_checker::engine::{CheckError, Judgement, PROCEDURES, procedure_named};
 use tribunal_checker::limits::{Asked, Procedures};
 
@@ -27,15 +28,19 @@ fn names() -> impl TypedValueParser<Value = String> {
 }
 
 impl ProcedureArgs {
+    /// The procedures of one check, if an option or the display of progress needs them.
+    pub(super) fn begin(&self, is_shown: bool) -> Option<Arc<Procedures>> {
+        (is_shown || self.trace || !self.without.is_empty())
+            .then(|| Procedures::without(self.without.clone()))
+    }
+
     /// Judges a history by the procedures that are asked; with `--trace`, what they did stands in the notes.
     pub(super) fn during(
         &self,
+        procedures: Option<&Arc<Procedures>>,
         judged: impl FnOnce() -> Result<Judgement, CheckError>,
     ) -> Result<Judgement, CheckError> {
-        if !self.trace && self.without.is_empty() {
-            return judged();
-        }
-        let procedures = Procedures::without(self.without.clone());
+        let Some(procedures) = procedures else { return judged() };
         let mut judgement = procedures.during(judged)?;
         if self.trace {
             let model = judgement.model;

@@ -156,7 +156,8 @@ impl Judge {
             return judged;
         };
         let case = Case { name: &name, history: &history, notes: &notes, desk };
-        let outcomes = self.answered(case, outcomes);
+        let mut outcomes = self.answered(case, outcomes);
+        self.sources.attach(&mut outcomes, &history, file.as_deref());
         if !is_last && outcomes.iter().any(is_open) {
             let open = Open { name, history: Some(history), notes, outcomes, file, known };
             return vec![Judged { open: Some(Box::new(open)), ..Judged::default() }];

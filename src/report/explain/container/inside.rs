@@ -4,8 +4,8 @@
 //! that found the queue empty, or took a smaller value from a priority queue, does not fit if such stays cover it without a gap; and
 //! one that took a value from a stack does not if another certainly lay on top.
 
-use super::Reason;
-use super::object::{Object, happened};
+use crate::report::explain::Reason;
+use crate::report::explain::object::{Object, happened};
 use crate::report::notation::{container, object, value, who};
 use tribunal_checker::history::{Datum, Function, NEVER, OpId, Value};
 
@@ -26,6 +26,25 @@ pub(super) fn not_empty(ops: &Object<'_>, put: Function, take: Function) -> Opti
     let (history, me) = (ops.history, who(ops.history, ops.stuck));
     let what = object(history, ops.stuck).unwrap_or_else(|| format!("the {}", container(take)));
     Some(told(ops, &format!("{me} found {what} empty, but"), "was in it", &stays))
+}
+
+/// The same for a queue that may deliver a value again: one value had not been delivered at all.
+pub(super) fn not_delivered(ops: &Object<'_>) -> Option<Reason> {
+    let (history, takes) = (ops.history, ops.possible(Function::Dequeue));
+    let may_be = |take: OpId, put: OpId| {
+        !happened(history, take) || !ops.value(take).is_known() || ops.value(take) == ops.value(put)
+    };
+    let put = ops
+        .certain(Function::Enqueue)
+        .into_iter()
+        .find(|&put| !takes.iter().any(|&take| may_be(take, put)))?;
+    let (me, lost) = (who(history, ops.stuck), value(history, ops.value(put), 24));
+    let what = object(history, ops.stuck).unwrap_or_else(|| "the queue".into());
+    let sentence = format!(
+        "{me} found {what} empty, but {lost} (put in by {}) had not been delivered",
+        who(history, put)
+    );
+    Some(Reason { sentence, with: vec![put] })
 }
 
 /// Why `stuck`, which took a value from a priority queue, does not fit: a greater one was there. `pairs`: of `[priority, value]` only

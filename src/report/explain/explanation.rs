@@ -1,0 +1,141 @@
+//! An explanation as data: every form of report shows the same one.
+
+use std::collections::BTreeMap;
+use tribunal_checker::certificate::Edge;
+use tribunal_checker::history::{History, KeyId, NEVER, OpId};
+
+/// What to tell about a violation.
+#[derive(Clone, Default, PartialEq, Eq, Debug)]
+pub(crate) struct Explanation {
+    /// One sentence, without its full stop.
+    pub(crate) summary: String,
+    /// A paragraph: the summary and what follows from it, each operation named.
+    pub(crate) text: String,
+    /// The operations that matter, at most [`SHOWN`](super::SHOWN), in the order of the input.
+    pub(crate) operations: Vec<OpId>,
+    /// The operations that cannot be fitted in.
+    pub(crate) guilty: Vec<OpId>,
+    /// Forced orders among the operations: those of the circle, if there is one, then those on which they rest.
+    pub(crate) orders: Vec<Edge>,
+    /// It is told as a circle of forced orders.
+    pub(crate) circle: bool,
+    /// The operations violate the model by themselves.
+    pub(crate) complete: bool,
+    /// What the object held, where one order tells it.
+    pub(crate) lane: Option<Lane>,
+    /// What the guilty operation should have found.
+    pub(crate) instead: Option<String>,
+    /// What some operations are called here.
+    pub(crate) names: Vec<Name>,
+    /// The way up to the violation, where one order tells it.
+    pub(crate) walk: Option<Walk>,
+    pub(crate) missed: Option<Missed>,
+    /// The names and values of the ids on the operations' lines.
+    pub(crate) ids: BTreeMap<OpId, Vec<(String, String)>>,
+}
+
+/// The last steps before a violation.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub(crate) struct Walk {
+    /// How many come before them.
+    pub(crate) earlier: usize,
+    /// Each operation, with what the object held after it.
+    pub(crate) steps: Vec<(OpId, String)>,
+}
+
+#[cfg(feature = "check")]
+impl Explanation {
+    /// What helps to find an operation in the log, besides its line: its time of day, its ids.
+    pub(crate) fn marks(&self, history: &History, op: OpId) -> String {
+        let is_written = history.is_timed() && history.clock() != tribunal_checker::history::Clock::Integers;
+        let time = is_written.then(|| history.time(history.start(op)));
+        let time = time.map(|time| format!("at {}", time.rsplit(' ').next().unwrap_or_default()));
+        let ids = self.ids.get(&op).into_iter().flatten();
+        let ids = ids.map(|(name, id)| format!("{name} {}", crate::text::embed(id, 64)));
+        time.into_iter().chain(ids).collect::<Vec<_>>().join(", ")
+    }
+
+    /// What an operation did, in a sentence.
+    pub(crate) fn did(&self, history: &History, op: OpId) -> String {
+        said(history, &self.names, op)
+    }
+}
+
+/// What an operation is called in an explanation.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub(crate) struct Name {
+    pub(crate) op: OpId,
+    /// `T1`.
+    pub(crate) label: String,
+    /// What it did.
+    pub(crate) sentence: String,
+    /// The sentence says what it should have found, where it found something else.
+    pub(crate) corrected: bool,
+}
+
+/// What an operation did, in a sentence.
+#[cfg(feature = "check")]
+pub(crate) fn said(history: &History, names: &[Name], op: OpId) -> String {
+    let name = names.iter().find(|name| name.op == op);
+    name.map_or_else(|| crate::report::notation::did(history, op), |name| name.sentence.clone())
+}
+
+/// What stands behind the words for an operation that does not fit: what it should have found.
+#[cfg(feature = "check")]
+pub(crate) fn correction(instead: Option<&str>, names: &[Name], op: OpId) -> String {
+    let is_said = names.iter().any(|name| name.op == op && name.corrected);
+    instead.filter(|_| !is_said).map_or_else(String::new, |instead| format!(" ({instead})"))
+}
+
+/// What an object held over time.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub(crate) struct Lane {
+    /// `x holds`, `door is held by`.
+    pub(crate) name: String,
+    /// From when on it held what; the first one from before everything that is shown.
+    pub(crate) held: Vec<(i64, String)>,
+}
+
+/// A write that a read should have seen.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) struct Missed {
+    pub(crate) read: OpId,
+    pub(crate) write: OpId,
+    /// Of transactions: on which key.
+    pub(crate) key: Option<KeyId>,
+}
+
+/// The start and end of each operation in a picture. Without times, an operation stands after those that its process did before, and after
+/// those whose value it returned.
+pub(crate) fn spans(history: &History, shown: &[OpId]) -> BTreeMap<OpId, (i64, Option<i64>)> {
+    if history.is_timed() {
+        let span = |op| (history.start(op), Some(history.end(op)).filter(|&end| end != NEVER));
+        return shown.iter().map(|&op| (op, span(op))).collect();
+    }
+    let cells = |op, reads| {
+        let micros = history.micros(op).filter(move |micro| micro.function.returns_value() == reads);
+        micros.map(|micro| (micro.key(), micro.value)).take(64)
+    };
+    let leads = |a: OpId, b: OpId| match history.process(a) == history.process(b) {
+        true => a < b,
+        false => cells(a, false).any(|put| cells(b, true).any(|found| found == put)),
+    };
+    let (mut left, mut spans) = (shown.to_vec(), BTreeMap::<OpId, (i64, Option<i64>)>::new());
+    left.sort_unstable();
+    while !left.is_empty() {
+        // In a circle, the order of each process wins.
+        let op = left.remove(left.iter().position(|&b| !left.iter().any(|&a| leads(a, b))).unwrap_or(0));
+        let start =
+            spans.iter().filter(|(a, _)| leads(**a, op)).map(|(_, span)| span.0 + 2).max().unwrap_or(0);
+        spans.insert(op, (start, Some(start + 1)));
+    }
+    spans
+}
+
+/// The operations as they stand in the picture, from left to right.
+pub(crate) fn in_time(history: &History, shown: &[OpId]) -> Vec<OpId> {
+    let spans = spans(history, shown);
+    let mut sorted: Vec<OpId> = spans.keys().copied().collect();
+    sorted.sort_by_key(|op| spans[op]);
+    sorted
+}

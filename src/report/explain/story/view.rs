@@ -1,0 +1,153 @@
+//! The lane of a violation that no single order leads up to.
+//!
+//! Under the weaker models and for transactions, it shows the key as the client of the wrong read knew it: the values that it read or wrote,
+//! and the write that it should have seen. Under models of real time, it shows what the answered operations had left.
+
+use super::LONGEST;
+use crate::report::explain::{Explanation, Lane, Walk, in_time, spans};
+use crate::report::notation::{found, value, who};
+use tribunal_checker::history::{Function, History, KeyId, MicroOp, OpId, Outcome, Value};
+use tribunal_checker::model::Model;
+use tribunal_checker::spec::SpecKind;
+
+/// Gives an explanation a lane and a walk, if it has none.
+pub(in crate::report::explain) fn add(
+    history: &History,
+    model: Model,
+    spec: SpecKind,
+    mut told: Explanation,
+) -> Explanation {
+    if told.lane.is_some() || history.is_picture() {
+        return told;
+    }
+    let order = in_time(history, &told.operations);
+    let Some(&read) = order.iter().rfind(|op| told.guilty.contains(op)) else { return told };
+    let mut keys = history.micros(read).filter_map(MicroOp::key);
+    let only = keys.next().filter(|&first| keys.all(|key| key == first));
+    let Some(key) = told.missed.and_then(|missed| missed.key).or(only) else { return told };
+    let name = match history.key_name(key) {
+        Value::NULL => super::noun(spec).to_owned(),
+        name => value(history, name, LONGEST),
+    };
+    let is_txn = !told.names.is_empty();
+    let by_time = history.is_timed()
+        && (model.is_in_real_time()
+            || model.is_stale_view()
+            || model.is_one_writer()
+            || matches!(model, Model::Eventual | Model::Strict));
+    let (name, mut held) = match spec {
+        SpecKind::Register | SpecKind::MultiRegister if is_txn || !by_time => {
+            (format!("{name} for {}", who(history, read)), known(history, &told, &order, read, key))
+        }
+        _ if is_txn || !by_time => return told,
+        SpecKind::Counter => (format!("added to {name}"), answered(history, &order, key)),
+        SpecKind::Set => (format!("changes of {name}"), answered(history, &order, key)),
+        _ => (format!("last write to {name}"), answered(history, &order, key)),
+    };
+    if held.is_empty() {
+        return told;
+    }
+    let spans = spans(history, &order);
+    held.insert(0, (spans[&order[0]].0, String::new()));
+    held.dedup_by(|later, earlier| later.1 == earlier.1);
+    let after = |op: OpId| {
+        let end = spans[&op].1.unwrap_or(spans[&op].0);
+        held.iter().rfind(|held| held.0 <= end).map_or_else(String::new, |held| held.1.clone())
+    };
+    let steps = order.iter().filter(|op| !told.guilty.contains(op)).map(|&op| (op, after(op))).collect();
+    told.walk = Some(Walk { earlier: 0, steps });
+    told.lane = Some(Lane { name, held });
+    told
+}
+
+/// What the client of `read` knew of a key before it, and from when on.
+fn known(
+    history: &History,
+    told: &Explanation,
+    order: &[OpId],
+    read: OpId,
+    key: KeyId,
+) -> Vec<(i64, String)> {
+    let spans = spans(history, order);
+    let begin = spans[&read].0;
+    let end = |op: OpId| spans[&op].1.unwrap_or(begin).min(begin);
+    let left = |op: OpId| {
+        let micro =
+            history.micros(op).filter(|micro| micro.key() == Some(key) && micro.value.is_known()).last()?;
+        let text = found(history, micro.value);
+        Some(match micro.function {
+            Function::Append => format!("[… {text}]"),
+            Function::Inc => format!("… + {text}"),
+            _ => text,
+        })
+    };
+    let is_own = |op: &OpId| {
+        history.process(*op) == history.process(read)
+            && history.outcome(*op) == Outcome::Ok
+            && history.answer(*op) != Some(false)
+    };
+    let own = || order.iter().copied().take_while(|&op| op != read).filter(is_own);
+    let mut held: Vec<(i64, String)> = own().filter_map(|op| Some((end(op), left(op)?))).collect();
+    if let Some(missed) =
+        told.missed.filter(|missed| missed.read == read && spans.contains_key(&missed.write))
+    {
+        let since = own().map(end).fold(end(missed.write), i64::max);
+        // What the client found just before stays in sight.
+        let since = if held.last().is_some_and(|last| last.0 == since) { begin } else { since };
+        held.extend(left(missed.write).map(|text| (since, text)));
+    }
+    held
+}
+
+/// What each answered change of a key left, while the shown operations ran. A value whose operation is not shown is `…`.
+fn answered(history: &History, shown: &[OpId], key: KeyId) -> Vec<(i64, String)> {
+    let from = history.start(shown[0]);
+    let until = shown
+        .iter()
+        .filter(|&&op| history.outcome(op) == Outcome::Ok)
+        .map(|&op| history.end(op))
+        .max()
+        .unwrap_or(from);
+    let change = |op: OpId| {
+        let changes = |micro: &MicroOp| {
+            micro.key() == Some(key)
+                && matches!(
+                    micro.function,
+                    Function::Write | Function::Inc | Function::Add | Function::Remove
+                )
+        };
+        let counts = history.outcome(op) == Outcome::Ok
+            && history.answer(op) != Some(false)
+            && history.end(op) <= until;
+        Some((op, history.micros(op).filter(changes).last().filter(|_| counts)?))
+    };
+    let mut changes: Vec<(OpId, MicroOp)> = history.ops().filter_map(change).collect();
+    changes.sort_by_key(|change| history.end(change.0));
+    let (mut held, mut sum, mut elements) = (Vec::<(i64, String)>::new(), 0_i128, Vec::new());
+    for (op, micro) in changes {
+        let (at, is_shown) = (history.end(op).max(from), shown.contains(&op));
+        let text = match micro.function {
+            Function::Inc => {
+                let one = matches!(micro.value, Value::ABSENT | Value::NULL).then_some(1);
+                let Some(amount) = micro.value.as_small_int().or(one) else { return Vec::new() };
+                sum += i128::from(amount);
+                sum.to_string()
+            }
+            Function::Write if is_shown => found(history, micro.value),
+            Function::Write if !held.is_empty() => "…".into(),
+            function if is_shown => {
+                let sign = if function == Function::Add { '+' } else { '-' };
+                elements.push(format!("{sign}{}", found(history, micro.value)));
+                elements.join(" ")
+            }
+            _ => continue,
+        };
+        if held.len() > super::DRAWN || held.last().is_some_and(|last| last.0 == at) {
+            held.pop();
+        }
+        if held.last().is_none_or(|last| last.1 != text) {
+            held.push((at, text));
+        }
+    }
+    held
+}
