@@ -196,7 +196,13 @@ impl History {
     /// operation names are left out.
     #[must_use]
     pub fn with_initial_of(mut self, initial_of: impl IntoIterator<Item = (Datum, Datum)>) -> Self {
+        // The keys that calls name need not be objects of the history.
+        let has_calls = self.has(Function::Call);
         for (key, value) in initial_of {
+            if has_calls {
+                let name = self.values.datum(&key);
+                self.keys.intern(name);
+            }
             let key = self.values.find(&key).and_then(|key| self.keys.find(key));
             let value = self.values.datum(&value);
             if let Some(key) = key {

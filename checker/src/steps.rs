@@ -52,6 +52,8 @@ pub struct Steps {
     pub possible: Option<Vec<String>>,
     /// The operations that made its answer right, and wrong again, and the last that changed the object before it; in their order.
     pub telling: Vec<OpId>,
+    /// Of a call that goes by name: what it may answer at the places that this order leaves it. Empty where it must wait.
+    pub answers: Vec<String>,
     kind: SpecKind,
     history: History,
     states: Vec<AnyState>,
@@ -288,8 +290,22 @@ impl<'a> Scene<'a> {
         } else {
             Vec::new()
         };
+        let mut answers = Vec::new();
+        for state in states[behind..].iter().take(LONG) {
+            if let (AnySpec::Named(named), AnyState::Named(state), AnyOp::Named(op, _)) =
+                (&machine, state, &wrong)
+            {
+                answers.extend(
+                    named
+                        .answers(state, op)
+                        .into_iter()
+                        .filter(|one| !answers.contains(one))
+                        .collect::<Vec<_>>(),
+                );
+            }
+        }
         let (kind, misfit) = (self.spec, self.misfit);
-        Some(Steps { order, moments, misfit, behind, possible, telling, kind, history, states })
+        Some(Steps { order, moments, misfit, behind, possible, telling, answers, kind, history, states })
     }
 }
 

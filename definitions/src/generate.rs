@@ -2,44 +2,18 @@
 //!
 //! There is a hidden order in which things happened, so a good part of the histories is right; and lies, so that a good part is not.
 
+mod named;
+mod random;
 mod times;
 mod transactions;
 
+pub use random::Random;
 pub use times::one_by_one;
 pub use transactions::transactions;
 
 use crate::objects::{State, steps};
 use crate::record::{History, Op};
 use serde_json::{Map, Value, json};
-
-/// A generator of numbers that is the same on every machine (Steele, Lea & Flood, "Fast splittable pseudorandom number generators",
-/// 2014).
-#[derive(Clone, Debug)]
-pub struct Random(pub u64);
-
-impl Random {
-    fn next(&mut self) -> u64 {
-        self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
-        let mut word = self.0;
-        word = (word ^ word >> 30).wrapping_mul(0xbf58_476d_1ce4_e5b9);
-        word = (word ^ word >> 27).wrapping_mul(0x94d0_49bb_1331_11eb);
-        word ^ word >> 31
-    }
-
-    /// A number below another one.
-    pub fn below(&mut self, bound: i64) -> i64 {
-        (self.next() % bound as u64) as i64
-    }
-
-    /// True in so many of a hundred cases.
-    pub fn chance(&mut self, percent: i64) -> bool {
-        self.below(100) < percent
-    }
-
-    fn one<T: Clone>(&mut self, of: &[T]) -> T {
-        of[self.below(of.len() as i64) as usize].clone()
-    }
-}
 
 /// The data types that histories are made of.
 pub const SPECS: &[&str] = &[
@@ -97,6 +71,9 @@ pub fn history(random: &mut Random, spec: &str) -> String {
         locks: random.chance(25) && spec == "register",
         honest: random.one(&[60, 85, 95, 100]),
     };
+    if crate::named::NAMED.contains(&spec) {
+        return named::history(random, spec, features);
+    }
     let mut header = Map::from_iter([("tribunal".into(), json!(1)), ("spec".into(), json!(spec))]);
     if let Some(initial) = initial(random, spec, features) {
         header.insert("initial".into(), initial);

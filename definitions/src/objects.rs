@@ -1,5 +1,6 @@
 //! What each data type does, one operation after the other.
 
+use crate::named;
 use crate::record::{History, Op};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
@@ -19,6 +20,7 @@ pub fn steps(history: &History, state: &State, number: usize) -> Vec<State> {
     };
     match op.f.as_str() {
         "sync" | "flush" => vec![state.clone()],
+        "call" => named::step(history, &held(&op.key), op).into_iter().map(|to| with(&op.key, to)).collect(),
         // Locks beside other data are set aside.
         "acquire" | "release" if !is_about_locks(history) => vec![state.clone()],
         "keys" => {
@@ -108,6 +110,7 @@ fn beginning(history: &History, key: &str) -> Value {
                 given
             }
         }
+        spec if named::NAMED.contains(&spec) => named::beginning(spec, &given),
         _ => json!(list()),
     }
 }

@@ -1,5 +1,8 @@
 //! A recorded history, read from its lines of JSON.
 
+pub(crate) mod named;
+
+use named::{NAMED, operations};
 use serde_json::Value;
 
 /// When an operation ends of which nobody knows the end.
@@ -131,10 +134,14 @@ impl History {
             process: line.get("process").map(Value::to_string),
         });
         let ops = lines.iter().enumerate().filter(|(_, line)| line.get("f").is_some());
-        let ops = ops.map(|(place, line)| Op::read(place as i64, line));
+        let spec = header["spec"].as_str().unwrap_or("transactions");
+        let ops = ops.flat_map(|(place, line)| {
+            let op = Op::read(place as i64, line);
+            if NAMED.contains(&spec) { operations(spec, line, &op) } else { vec![op] }
+        });
         let (failed, ops) = ops.partition(|op| op.outcome == Outcome::Fail);
         Self {
-            spec: header["spec"].as_str().unwrap_or("transactions").to_owned(),
+            spec: spec.to_owned(),
             initial: header["initial"].clone(),
             initial_of: initial_of.map(|(key, value)| (format!("\"{key}\""), value.clone())).collect(),
             guards: guards.map(|(key, lock)| (format!("\"{key}\""), lock.to_string())).collect(),

@@ -10,6 +10,7 @@ use tribunal::formats::{Format, ReadOptions, read_bytes, write};
 use tribunal::{Certificate, Model, ShrinkOptions, shrink};
 use tribunal_definitions::differences::{Differences, cases};
 use tribunal_definitions::generate::{Random, SPECS, history, transactions};
+use tribunal_definitions::named::NAMED;
 use tribunal_definitions::record::History;
 use tribunal_definitions::satisfies;
 
@@ -124,6 +125,20 @@ fn check_says_what_the_definitions_say() {
 }
 
 #[test]
+fn named_types_say_what_the_definitions_say() {
+    let is_one_order = |name: &&str| Model::from_name(name).is_some_and(Model::is_one_view);
+    let models: Vec<&str> = MODELS.iter().copied().filter(is_one_order).collect();
+    compare(&models, cases(200), &|seed| {
+        NAMED.iter().map(|spec| (spec.to_string(), history(&mut Random(seed << 8), spec))).collect()
+    });
+}
+
+#[test]
+fn named_types_say_the_same_in_every_command() {
+    every_command(NAMED);
+}
+
+#[test]
 fn levels_say_what_the_definitions_say() {
     compare(LEVELS, 4 * cases(200), &|seed| {
         vec![("transactions".into(), transactions(&mut Random(seed << 8)))]
@@ -228,9 +243,13 @@ fn other_doors(text: &str) -> Vec<String> {
 
 #[test]
 fn every_command_says_the_same() {
+    every_command(SPECS);
+}
+
+fn every_command(specs: &[&str]) {
     let differences = Differences::default();
     (0..cases(200) / 4).into_par_iter().for_each(|seed| {
-        for (at, spec) in SPECS.iter().enumerate() {
+        for (at, spec) in specs.iter().enumerate() {
             let text = history(&mut Random(seed << 8 | at as u64), spec);
             other_doors(&text).into_iter().for_each(|what| differences.add(format!("{spec}, {what}"), &text));
         }

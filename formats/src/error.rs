@@ -45,6 +45,8 @@ pub enum ErrorKind {
     History(Box<HistoryError>),
     /// No format fits the input.
     UnknownFormat,
+    /// A call does not fit the data type that the whole history was found to be of.
+    Call,
 }
 
 impl FormatError {

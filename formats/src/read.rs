@@ -1,6 +1,6 @@
 //! Reading: from a path, a stream or bytes to the histories they hold.
 
-use crate::error::FormatError;
+use crate::error::{ErrorKind, FormatError};
 use crate::etcd_report;
 use crate::format::{Format, ReadOptions};
 use crate::input::{self, Input};
@@ -174,7 +174,8 @@ fn again(
             return ControlFlow::Continue(());
         }
         // An error of a line is told as that line says it.
-        let by_line = by_line.take().filter(|by_line| by_line.history.is_err() && recording.history.is_err());
+        let is_of_line = recording.history.as_ref().is_err_and(|error| error.kind != ErrorKind::Call);
+        let by_line = by_line.take().filter(|by_line| by_line.history.is_err() && is_of_line);
         sink(by_line.unwrap_or(recording))
     })
 }
@@ -200,6 +201,11 @@ fn read_input(
     let format = match options.format {
         Some(format) => format,
         None => detect::detect(&mut input, name)?,
+    };
+    let format = if format == Format::Kv && kv::says_more(input.peek(detect::HEAD)?, options) {
+        Format::JepsenEdn
+    } else {
+        format
     };
     let source = Source { words, ..Source::new(name, format, options) };
     if logs::are_logs(format, input.peek(detect::HEAD)?) {

@@ -5,6 +5,7 @@ use crate::format::{Format, ReadOptions};
 use std::ops::ControlFlow;
 use std::sync::atomic::{AtomicBool, Ordering};
 use tribunal_checker::history::{History, HistoryBuilder};
+use tribunal_checker::spec::named::split_waits;
 
 /// One history of an input, or why it is none.
 #[derive(Clone, Debug)]
@@ -71,7 +72,7 @@ impl<'a> Source<'a> {
             builder.set_spec(spec);
         }
         builder.settle_puts();
-        builder.finish().map_err(|error| {
+        split_waits(&mut builder).and_then(|()| builder.finish()).map_err(|error| {
             let line = error.line();
             FormatError::history(self.name, line, error)
         })

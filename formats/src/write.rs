@@ -4,7 +4,7 @@ use crate::error::WriteError;
 use crate::format::Format;
 use crate::{jepsen, native, notation};
 use std::io::Write;
-use tribunal_checker::history::History;
+use tribunal_checker::history::{Function, History};
 
 /// Writes one history.
 ///
@@ -16,6 +16,12 @@ pub fn write(history: &History, format: Format, out: &mut dyn Write) -> Result<(
     }
     match format {
         Format::Native => native::write(history, out),
+        Format::Notation | Format::JepsenEdn if history.has(Function::Call) => {
+            Err(WriteError::Inexpressible {
+                format: format.name(),
+                why: "the calls of its data type are written as jsonl only".into(),
+            })
+        }
         Format::Notation => notation::write(history, out),
         Format::JepsenEdn => jepsen::write(history, out),
         other => Err(WriteError::ReadOnly(other.name())),

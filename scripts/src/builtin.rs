@@ -16,6 +16,7 @@ pub fn source(kind: SpecKind) -> Option<&'static str> {
         SpecKind::Mutex => include_str!("builtin/mutex.rhai"),
         SpecKind::Semaphore => include_str!("builtin/semaphore.rhai"),
         SpecKind::PriorityQueue => include_str!("builtin/priority-queue.rhai"),
+        SpecKind::Latch => include_str!("builtin/latch.rhai"),
         _ => return None,
     })
 }

@@ -211,6 +211,12 @@ impl CustomType for Instance {
         answer.try_cast::<ImmutableString>().map(|text| text.to_string())
     }
 
+    fn picture(&self, state: &Datum) -> Option<String> {
+        let asked = Asked { state: Some(state), ..Asked::default() };
+        let answer = self.ask("picture", self.program.picture.as_ref()?, &asked).ok()?;
+        answer.try_cast::<ImmutableString>().map(|text| text.to_string())
+    }
+
     fn fault(&self) -> Option<&CustomFault> {
         self.fault.get()
     }

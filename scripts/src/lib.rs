@@ -23,6 +23,7 @@
 //!
 //! A definition can do nothing but compute: it has no files, no clock and no chance, and a [bound](Script) on its work and memory.
 
+mod about;
 mod builtin;
 mod data;
 mod endless;
@@ -31,5 +32,6 @@ mod instance;
 mod script;
 mod unknown;
 
+pub use about::About;
 pub use builtin::source;
 pub use script::{Script, ScriptError};

@@ -30,6 +30,8 @@ pub struct ScriptError {
 /// | `reads(f, value)` | optional: whether the call never changes anything |
 /// | `partition(f, key, value)` | optional: the part of the object that the call works on, `()` = all of it; without it each key is an object of its own |
 /// | `explain(state, f, value, result)` | optional: why the call cannot have had that result, as a text |
+/// | `picture(state)` | optional: the state as reports show it, as a text |
+/// | `calls()`, `examples()` | optional: see [`about`](Self::about) |
 ///
 /// Arguments are given by their names: each function may leave some out, and ask for `key` and `process`, too. A step may take 50,000
 /// operations of the language, and values of 4,000 elements or a mebibyte of text.
@@ -70,6 +72,7 @@ pub(crate) struct Program {
     pub(crate) reads: Option<Vec<Argument>>,
     pub(crate) partition: Option<Vec<Argument>>,
     pub(crate) explain: Option<Vec<Argument>>,
+    pub(crate) picture: Option<Vec<Argument>>,
 }
 
 impl Program {
@@ -138,6 +141,7 @@ impl Script {
             reads: arguments("reads", Argument::CALL)?,
             partition: arguments("partition", Argument::CALL)?,
             explain: arguments("explain", Argument::STEP)?,
+            picture: arguments("picture", &[("state", Argument::State)])?,
             name: name.into(),
             engine,
             tree,

@@ -53,7 +53,9 @@ const EXTENSION: &str = "rhai";
 
 impl DataTypeParser {
     fn names() -> PossibleValuesParser {
-        PossibleValuesParser::new(SpecKind::ALL.iter().map(|spec| spec.name()).chain(["cas-register"]))
+        PossibleValuesParser::new(
+            SpecKind::ALL.iter().chain(SpecKind::NAMED).map(|spec| spec.name()).chain(["cas-register"]),
+        )
     }
 }
 

@@ -33,12 +33,16 @@ fn every_model_and_data_type_that_is_listed_is_explained() {
 /// page anew.
 #[test]
 fn data_types_are_what_their_tables_say() {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/data-types.md");
-    let mut page = std::fs::read_to_string(&path).unwrap().replace("\r\n", "\n");
     let folder = folder(&[]);
     for name in names(&out(&["specs"])) {
         let text = out(&["specs", &name]);
-        let example: Vec<&str> = text.lines().filter_map(|line| line.strip_prefix("    {")).collect();
+        let (right, page) = match text.split_once("\nWrong: ") {
+            Some((right, _)) => (right, "docs/named-types.md"),
+            None => (&*text, "docs/data-types.md"),
+        };
+        let path = Path::new(env!("CARGO_MANIFEST_DIR")).join(page);
+        let mut page = std::fs::read_to_string(&path).unwrap().replace("\r\n", "\n");
+        let example: Vec<&str> = right.lines().filter_map(|line| line.strip_prefix("    {")).collect();
         let example = example.iter().map(|line| format!("{{{line}\n")).collect::<String>();
         std::fs::write(folder.path().join("example.jsonl"), example).unwrap();
         let ran = run_in(folder.path(), &["check", "--spec", &name, "example.jsonl"]);

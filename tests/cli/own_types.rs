@@ -1,5 +1,8 @@
 //! `--spec my-type.rhai`: data types that the user defines, in every command that reads histories.
 
+#[path = "own_types/named.rs"]
+mod named;
+
 use crate::support::{folder, run_in};
 
 /// Twice the same ticket.

@@ -59,6 +59,11 @@ impl History {
         if self.lease_of.is_empty() { None } else { self.lease_of.get(&end).copied() }
     }
 
+    /// Whether some operation has an [`until`](Self::until).
+    pub(crate) fn has_deadlines(&self) -> bool {
+        !self.until_of.is_empty()
+    }
+
     /// Whether some lease may end by itself.
     pub(crate) fn has_leases(&self) -> bool {
         !self.lease_of.is_empty()

@@ -51,6 +51,12 @@ pub trait CustomType: Debug + Send + Sync {
     /// Why the call cannot answer `result` in `state`, for people: a clause such as `it holds 3`.
     fn explain(&self, state: &Datum, call: &CustomCall, result: Option<&Datum>) -> Option<String>;
 
+    /// The state as reports show it; `None`: as JSON.
+    fn picture(&self, state: &Datum) -> Option<String> {
+        let _ = state;
+        None
+    }
+
     /// What went wrong in the definition itself, if something did: then no verdict counts.
     fn fault(&self) -> Option<&CustomFault>;
 
@@ -166,8 +172,11 @@ impl History {
 
     /// Whether the data type says that an operation never changes anything.
     pub(crate) fn is_custom_read(&self, op: OpId) -> bool {
-        let (Some(defined), Some(call)) = (&self.custom, self.custom_call(op)) else { return false };
-        defined.of.observes(&call)
+        match &self.custom {
+            Some(defined) => self.custom_call(op).is_some_and(|call| defined.of.observes(&call)),
+            // The calls of built-in types are marked when they are read.
+            None => self.function(op) == Function::Call && self.shared(op),
+        }
     }
 
     /// The line of an operation, and the operation, where a definition failed.

@@ -46,7 +46,7 @@ impl History {
                 answered && self.micro(op).value == Value::NULL
             }
             Function::Txn => self.micros(op).all(|micro| micro.function == Function::Read),
-            Function::Call => self.is_custom_read(op),
+            Function::Call => self.was_refused(op) || self.is_custom_read(op),
             _ => false,
         }
     }

@@ -102,6 +102,7 @@ pub(crate) fn changes(history: &History, op: OpId) -> bool {
     match history.function(op) {
         Function::Add | Function::Remove => history.answer(op) != Some(false),
         Function::Dequeue | Function::Pop | Function::Poll => history.micro(op).value != Value::NULL,
+        Function::Call => !history.changed_nothing(op),
         _ => !observes(history, op),
     }
 }

@@ -78,16 +78,15 @@ pub(crate) fn needs<'a>(case: Case<'a>, part: &'a Part) -> Needs<'a> {
         | SpecKind::GrowingIds => containers(&mut draft),
         SpecKind::Set => sets(&mut draft),
         SpecKind::Counter => counters(&mut draft),
-        SpecKind::Custom => beginnings(&mut draft, |_| true),
         SpecKind::AppendList => contents::needs(&mut draft),
-        // Each transfer may be what another one needs.
-        SpecKind::Bank | SpecKind::MvRegister | SpecKind::BoundedQueue => beginnings(&mut draft, |_| true),
         // Each call stands by itself.
         SpecKind::Echo => {}
         SpecKind::Semaphore => {
             let handed = locks::permits(&mut draft);
             beginnings(&mut draft, |object| matches!(object, Object::Lock(lock) if handed.contains(&lock)));
         }
+        // Each change may be what another operation needs.
+        _ => beginnings(&mut draft, |_| true),
     }
     if case.model.is_synchronised() {
         locks::synchronisation(&mut draft);
@@ -118,7 +117,7 @@ pub(crate) fn has_beginnings(case: Case<'_>, part: &Part) -> bool {
                 || !case.history.uneven_locks().is_empty()
         }
         SpecKind::Set => part.ops.iter().any(|&op| case.history.function(op) == Function::Read),
-        _ => false,
+        spec => spec.definition().is_some(),
     }
 }
 

@@ -103,6 +103,12 @@ pub enum SpecError {
         /// What does the same in that one.
         instead: Function,
     },
+    /// Calls wait for each other, and nothing says when they were made.
+    #[error("the calls of {} wait for each other: record their \"start\" and \"end\"", .spec.with_article())]
+    NoTimes {
+        /// The data type.
+        spec: SpecKind,
+    },
     /// The calls are of a type that nothing defines.
     #[error("the calls of this history are of a type of its own: give the definition, --spec FILE.rhai")]
     Undefined,

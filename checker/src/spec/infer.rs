@@ -25,7 +25,12 @@ pub fn infer(history: &History) -> Result<SpecKind, SpecError> {
     if let Some(name) = history.declared_spec() {
         return SpecKind::from_name(name).ok_or_else(|| SpecError::UnknownSpec {
             name: name.into(),
-            known: SpecKind::ALL.iter().map(|kind| kind.name()).collect::<Vec<_>>().join(", "),
+            known: SpecKind::ALL
+                .iter()
+                .chain(SpecKind::NAMED)
+                .map(|kind| kind.name())
+                .collect::<Vec<_>>()
+                .join(", "),
         });
     }
     let functions = functions(history);

@@ -10,6 +10,7 @@ use super::cells::{
     Cells, at_least_once, bag, bank, bounded_queue, echo, growing_ids, ids, lock, lww_register, mv_register,
     permits, priority_bag, reentrant_lock,
 };
+use super::named::{Definition, Named, types};
 use super::{
     AppendList, Counter, Custom, Decoder, MultiRegister, Object, PriorityQueue, Queue, RecordedSpec,
     Register, Row, Scope, Set, SpecError, Stack,
@@ -19,9 +20,10 @@ use crate::history::{Function, History, OpId};
 pub use contents::Contents;
 use std::fmt;
 
-/// One line a data type: its variant, its name, its description, the file that has its table, and the type that implements it.
+/// One line a data type: its variant, its name, its description, the file that has its table, and the type that implements it. A type whose calls
+/// go by name needs its variant, its name and its file.
 macro_rules! kinds {
-    ($($kind:ident = $name:literal: $description:literal, $file:ident, $type:ident, $scope:ident;)+) => {
+    ($($kind:ident = $name:literal: $description:literal, $file:ident, $type:ident, $scope:ident;)+ @by_name $($named:ident = $word:literal, $module:ident;)+) => {
         /// A built-in data type, by name.
         #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
         #[non_exhaustive]
@@ -34,16 +36,32 @@ macro_rules! kinds {
             Log,
             /// A type that the user of a history defines. Not among [`ALL`](Self::ALL): it means nothing without its definition.
             Custom,
+            $(#[doc = concat!("`", $word, "`: see its [`definition`](Self::definition).")] $named,)+
         }
 
         impl SpecKind {
             /// Every built-in data type that is recorded as functions of keys and values.
             pub const ALL: &[Self] = &[$(Self::$kind),+];
 
+            /// Every built-in data type whose calls go [by name](super::named).
+            pub const NAMED: &[Self] = &[$(Self::$named),+];
+
+            /// The one of them that has this name.
+            #[must_use]
+            pub fn named(name: &str) -> Option<Self> {
+                match name { $($word => Some(Self::$named),)+ _ => None }
+            }
+
+            /// Its definition, if its calls go by name.
+            #[must_use]
+            pub fn definition(self) -> Option<&'static Definition> {
+                match self { $(Self::$named => Some(&types::$module::DEFINITION),)+ _ => None }
+            }
+
             /// Its name on command lines and in headers.
             #[must_use]
             pub fn name(self) -> &'static str {
-                match self { $(Self::$kind => $name,)+ Self::VersionedStore => VERSIONED.0, Self::Log => LOG.0, Self::Custom => CUSTOM.0 }
+                match self { $(Self::$kind => $name,)+ $(Self::$named => $word,)+ Self::VersionedStore => VERSIONED.0, Self::Log => LOG.0, Self::Custom => CUSTOM.0 }
             }
 
             /// Its name with an article, for sentences: "a queue", "an echo", "ids".
@@ -60,31 +78,31 @@ macro_rules! kinds {
             /// What it is, in one line.
             #[must_use]
             pub fn description(self) -> &'static str {
-                match self { $(Self::$kind => $description,)+ Self::VersionedStore => VERSIONED.1, Self::Log => LOG.1, Self::Custom => CUSTOM.1 }
+                match self { $(Self::$kind => $description,)+ $(Self::$named => types::$module::DEFINITION.description,)+ Self::VersionedStore => VERSIONED.1, Self::Log => LOG.1, Self::Custom => CUSTOM.1 }
             }
 
             /// The functions it has.
             #[must_use]
             pub fn functions(self) -> &'static [Function] {
-                match self { $(Self::$kind => $file::FUNCTIONS,)+ Self::VersionedStore | Self::Log => multi_register::FUNCTIONS, Self::Custom => Custom::FUNCTIONS }
+                match self { $(Self::$kind => $file::FUNCTIONS,)+ Self::VersionedStore | Self::Log => multi_register::FUNCTIONS, Self::Custom $(| Self::$named)+ => Custom::FUNCTIONS }
             }
 
             /// The table of its functions.
             #[must_use]
             pub fn table(self) -> &'static [Row] {
-                match self { $(Self::$kind => $file::ROWS,)+ Self::VersionedStore | Self::Log => multi_register::ROWS, Self::Custom => &[] }
+                match self { $(Self::$kind => $file::ROWS,)+ Self::VersionedStore | Self::Log => multi_register::ROWS, Self::Custom $(| Self::$named)+ => &[] }
             }
 
             /// A consistent history of it, in the native format; empty for those that have a format of their own.
             #[must_use]
             pub fn example(self) -> &'static str {
-                match self { $(Self::$kind => $file::EXAMPLE,)+ Self::VersionedStore | Self::Log | Self::Custom => "" }
+                match self { $(Self::$kind => $file::EXAMPLE,)+ $(Self::$named => types::$module::DEFINITION.examples[0].history,)+ Self::VersionedStore | Self::Log | Self::Custom => "" }
             }
 
             /// What an object of it is in a history.
             #[must_use]
             pub fn scope(self) -> Scope {
-                match self { $(Self::$kind => Scope::$scope,)+ Self::VersionedStore | Self::Log => Scope::Whole, Self::Custom => Custom::SCOPE }
+                match self { $(Self::$kind => Scope::$scope,)+ Self::VersionedStore | Self::Log => Scope::Whole, Self::Custom $(| Self::$named)+ => Custom::SCOPE }
             }
 
             /// An object of it in a history.
@@ -96,6 +114,7 @@ macro_rules! kinds {
                     $(Self::$kind => $type::of_kind(self, history, object).map(AnySpec::$type),)+
                     Self::VersionedStore | Self::Log => MultiRegister::of_object(history, object).map(AnySpec::MultiRegister),
                     Self::Custom => Custom::of_object(history, object).map(AnySpec::Custom),
+                    $(Self::$named)|+ => Named::of_kind(self, history, object).map(AnySpec::Named),
                 }
             }
 
@@ -108,13 +127,14 @@ macro_rules! kinds {
                     $(Self::$kind => $type::decode_as(self, decoder, op).map(|(op, ret)| AnyOp::$type(op, ret)),)+
                     Self::VersionedStore | Self::Log => MultiRegister::decode(decoder, op).map(|(op, ret)| AnyOp::MultiRegister(op, ret)),
                     Self::Custom => Custom::decode(decoder, op).map(|(op, ret)| AnyOp::Custom(op, ret)),
+                    $(Self::$named)|+ => Named::decode_as(self, decoder, op).map(|(op, ret)| AnyOp::Named(op, ret)),
                 }
             }
 
             /// Calls the visitor with the type that implements it. One type may implement several: see
             /// [`RecordedSpec::of_kind`].
             pub fn visit<V: SpecVisitor>(self, visitor: V) -> V::Output {
-                match self { $(Self::$kind => visitor.visit::<$type>(),)+ Self::VersionedStore | Self::Log => visitor.visit::<MultiRegister>(), Self::Custom => visitor.visit::<Custom>() }
+                match self { $(Self::$kind => visitor.visit::<$type>(),)+ Self::VersionedStore | Self::Log => visitor.visit::<MultiRegister>(), Self::Custom => visitor.visit::<Custom>(), $(Self::$named)|+ => visitor.visit::<Named>() }
             }
         }
     };
@@ -142,6 +162,19 @@ kinds! {
     LwwRegister = "lww-register": "a replicated value, of which the last writer's wins", lww_register, Register, Key;
     MvRegister = "mv-register": "a replicated value; those written beside each other are all kept", mv_register, Cells, Key;
     BoundedQueue = "bounded-queue": "a queue of so many places, which refuses only when all are taken", bounded_queue, Cells, Key;
+    @by_name
+    VersionedRegister = "versioned-register", versioned_register;
+    TaggedRegister = "tagged-register", tagged_register;
+    Deque = "deque", deque;
+    WorkQueue = "work-queue", work_queue;
+    MessageGroup = "message-group", message_group;
+    Map = "map", map;
+    OrderedMap = "ordered-map", ordered_map;
+    Hash = "hash", hash;
+    OrderedSet = "ordered-set", ordered_set;
+    RwLock = "rw-lock", rw_lock;
+    Barrier = "barrier", barrier;
+    Latch = "latch", latch;
 }
 
 /// The name of a store like etcd's, and what it is.
@@ -172,6 +205,7 @@ impl SpecKind {
         }
         Self::ALL
             .iter()
+            .chain(Self::NAMED)
             .copied()
             .chain([Self::VersionedStore, Self::Log, Self::Custom])
             .find(|kind| kind.name() == name)

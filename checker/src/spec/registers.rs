@@ -1,5 +1,7 @@
 //! Calls of a data type of one's own, as calls on registers: what the models that are about registers alone judge.
 
+pub(super) mod one_writer;
+
 use std::collections::HashMap;
 use std::collections::hash_map::Entry;
 use std::fmt::{self, Debug};

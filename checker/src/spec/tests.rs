@@ -114,7 +114,7 @@ fn record(kind: SpecKind, choices: &[(u8, i64)]) -> (Script, Script) {
     let mut script = Script::new();
     // The function and its right answer, then a wrong one, of the observation that ends the history.
     let (observe, right, wrong) = match kind {
-        SpecKind::VersionedStore | SpecKind::Log | SpecKind::Custom => {
+        _ => {
             unreachable!("they have no functions of their own")
         }
         SpecKind::Echo => {

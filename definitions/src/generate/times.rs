@@ -25,7 +25,9 @@ pub(super) fn finish(
                 line.remove(name);
             }
             let f = line["f"].as_str().unwrap_or_default();
-            if ["read", "dequeue", "pop", "poll", "keys", "generate", "drain"].contains(&f) {
+            if ["read", "dequeue", "pop", "poll", "keys", "generate", "drain"].contains(&f)
+                && !crate::named::NAMED.iter().any(|spec| header["spec"] == *spec)
+            {
                 line.remove("value");
             }
         }

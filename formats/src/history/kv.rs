@@ -2,9 +2,17 @@
 //! append on texts that begin empty.
 
 use crate::error::FormatError;
+use crate::format::ReadOptions;
 use crate::input::Input;
 use crate::jepsen::{Mapper, Rules, read_edn_events};
+use crate::names::Verb;
 use crate::recording::{Sink, Source};
+use crate::usage::is_version;
+use memchr::memmem;
+use std::collections::BTreeSet;
+use tribunal_checker::history::Function;
+use tribunal_checker::spec::SpecKind;
+use tribunal_checker::spec::named::Definition;
 
 /// Reads the history that the input holds.
 ///
@@ -16,6 +24,29 @@ pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -
     let empty = builder.text("");
     builder.set_initial(empty);
     read_edn_events(input, source, sink, mapper)
+}
+
+/// Whether events that begin like these files have other functions, or versions: then they are Jepsen's.
+pub(crate) fn says_more(head: &[u8], options: &ReadOptions) -> bool {
+    let keyword = |at: usize| {
+        head[at..].split(|byte| b" ,}".contains(byte)).next().filter(|word| at + word.len() < head.len())
+    };
+    let words: BTreeSet<&[u8]> = memmem::find_iter(head, b":f :").filter_map(|at| keyword(at + 4)).collect();
+    let names: BTreeSet<&[u8]> = memchr::memchr_iter(b':', head)
+        .take(400)
+        .filter_map(|at| keyword(at + 1))
+        .filter(|name| !words.contains(name))
+        .collect();
+    let is_of_map = |word: &&[u8]| {
+        let word = String::from_utf8_lossy(word).replace(['-', '_'], "").to_lowercase();
+        let mut calls =
+            SpecKind::NAMED.iter().filter_map(|kind| kind.definition()).flat_map(Definition::calls);
+        Verb::called(&word).is_none_or(|verb| matches!(verb.function(), Function::Inc | Function::Expire))
+            && calls.any(|call| call.is_called(&word))
+    };
+    options.spec.as_deref().and_then(SpecKind::named).is_some()
+        || words.iter().any(is_of_map)
+        || names.iter().any(|name| is_version(&String::from_utf8_lossy(name)))
 }
 
 #[cfg(test)]

@@ -139,6 +139,20 @@ impl Operations {
             verb,
             Some(Verb::Is(Function::Read | Function::Dequeue | Function::Pop | Function::Poll))
         );
+        // The key-value server of MIT 6.5840: a put names the version that it expects, and a get the one that it found.
+        let is_version = |cell: &Cell<'_>| is(cell, Member::Version);
+        if let Some(at) = input.iter().position(is_version)
+            && let Some(error) = output.iter().find(|cell| cell.name.eq_ignore_ascii_case("err"))
+        {
+            let expected = Cell { name: "expected_version", ..input.remove(at) };
+            cells.extend(input.into_iter().filter(|cell| !(reads && is(cell, Member::Value))));
+            if reads {
+                cells.extend(output)
+            } else {
+                cells.extend([expected, *error])
+            }
+            return Ok(cells);
+        }
         for cell in input {
             match is(&cell, Member::Value) {
                 true if reads => {}

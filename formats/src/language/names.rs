@@ -288,7 +288,14 @@ pub(crate) fn unknown_function(name: &str) -> (String, String) {
         let types = SpecKind::ALL.iter().filter(has).map(|kind| kind.name()).collect::<Vec<_>>();
         if types.is_empty() { "beside any data type".into() } else { types.join(", ") }
     };
+    let has_it = |kind: &&SpecKind| {
+        kind.definition().is_some_and(|of| {
+            (of.dialect)(&wanted, &|_| false).is_some() || of.calls().any(|call| call.is_called(&wanted))
+        })
+    };
+    let named: Vec<_> = SpecKind::NAMED.iter().filter(has_it).map(|kind| kind.name()).collect();
     let help = match &nearest[..] {
+        _ if !named.is_empty() => format!("name a data type that has it with --spec: {}; or define one: `tribunal specs --for HISTORY > my-type.rhai`", named.join(", ")),
         [] => {
             "leave these operations out, or say in a few lines what they do: `tribunal specs --for HISTORY > my-type.rhai`, then \
              `--spec my-type.rhai`"

@@ -8,6 +8,8 @@
 //! 3. [`functions`]: what goes into a container and what comes out tells which one it is;
 //! 4. [`answers`]: each answer is held to what its function may answer ([`Answer`](tribunal_checker::spec::Answer)).
 //!
+//! For a data type whose calls go by name, [`named`] takes the place of steps 2 to 4.
+//!
 //! What comes out are lines in tribunal's words, and notes that say how others were taken.
 
 mod answers;
@@ -16,20 +18,25 @@ mod clients;
 mod doubt;
 mod functions;
 mod members;
+mod named;
 mod start;
 mod workloads;
 
 pub(crate) use answers::is_error;
 pub(crate) use doubt::could_tell_more;
 pub(crate) use members::is_word;
+pub(crate) use named::is_version;
 pub(crate) use start::begin;
 pub(crate) use workloads::FINAL;
 
+use crate::error::ErrorKind;
+use crate::header::Header;
 use crate::json::{self, Fault, Scanner, Token};
 use crate::names::{Member, event_type};
 use crate::native::Cell;
 use rustc_hash::FxHashMap;
 use tribunal_checker::history::{Datum, Function, Outcome};
+use tribunal_checker::spec::SpecKind;
 
 /// A line, and what it says.
 #[derive(Clone, Debug)]
@@ -137,6 +144,8 @@ pub(crate) struct Retold {
     pub(crate) notes: Vec<String>,
     /// What keys held at first, where the history is a part of a longer one.
     pub(crate) initial_of: Vec<(Datum, Datum)>,
+    /// Its data type, if the calls of that go by name.
+    pub(crate) kind: Option<SpecKind>,
 }
 
 impl Usage {
@@ -206,30 +215,37 @@ impl Usage {
         self.rows.iter().any(|row| row.get(Member::Type).is_some())
     }
 
-    /// The same in tribunal's words. `spec` is the data type that was asked for; `has_header`: the history has one
-    /// of tribunal's; `may_be_nameless`: the format's clients often have no names.
+    /// The same in tribunal's words. `spec` is the data type that was asked for; `header` is tribunal's, if the history
+    /// has one; `may_be_nameless`: the format's clients often have no names.
     ///
     /// # Errors
     /// If something could change a verdict and means nothing known: its line, what it is, and how to say it.
     pub(crate) fn retell(
         mut self,
         spec: Option<&str>,
-        has_header: bool,
+        header: Option<&Header>,
         may_be_nameless: bool,
-    ) -> Result<Retold, (u64, String, String)> {
+    ) -> Result<Retold, ((u64, String, String), ErrorKind)> {
         let mut notes = Vec::new();
         clients::settle(&mut self.rows, may_be_nameless, &mut notes);
         members::settle(&mut self.rows, &mut notes);
+        let ops = pairs(&self.rows);
+        let kind = named::settle(&mut self.rows, &ops, spec, header, &mut notes)
+            .map_err(|wrong| (wrong, ErrorKind::Call))?;
+        if kind.is_some() {
+            return Ok(Retold { rows: self.rows, notes, initial_of: Vec::new(), kind });
+        }
         let begun_with = workloads::settle(&mut self.rows, &mut notes);
         let is_part = start::complete(&mut self.rows, &mut notes);
         let ops = pairs(&self.rows);
         calls::complete(&mut self.rows, &ops);
         // Who writes a header, and no other names than tribunal's, means what they say.
         let is_ours = |row: &Told| row.function().is_none_or(|name| Function::from_name(name).is_some());
-        if !(has_header && self.rows.iter().all(is_ours)) {
+        if !(header.is_some() && self.rows.iter().all(is_ours)) {
             functions::settle(&mut self.rows, &ops, spec, &mut notes);
         }
-        answers::settle(&mut self.rows, &ops, spec, &mut notes)?;
+        answers::settle(&mut self.rows, &ops, spec, &mut notes)
+            .map_err(|wrong| (wrong, ErrorKind::Content))?;
         let mut initial_of = if is_part { start::held(&mut self.rows, &ops) } else { Vec::new() };
         if !initial_of.is_empty() {
             let held = initial_of.iter().map(|(key, value)| match key {
@@ -242,7 +258,7 @@ impl Usage {
             ));
         }
         initial_of.extend(begun_with);
-        Ok(Retold { rows: self.rows, notes, initial_of })
+        Ok(Retold { rows: self.rows, notes, initial_of, kind })
     }
 }
 

@@ -1,8 +1,10 @@
 //! `tribunal specs`: the data types.
 
+mod by_name;
+
 use super::Failure;
-use crate::cli::args::spec_parser;
 use crate::cli::console::Console;
+use crate::cli::data_type::{DataType, DataTypeParser};
 use crate::cli::exit::Exit;
 use crate::text::clip;
 use clap::Args;
@@ -16,14 +18,14 @@ use tribunal_formats::{ReadOptions, read_bytes, read_path};
 // The arguments of `specs`.
 #[derive(Args, Debug)]
 pub(in crate::cli) struct SpecsArgs {
-    /// The data type to explain
-    #[arg(value_name = "NAME", value_parser = spec_parser())]
-    name: Option<SpecKind>,
+    /// The data type to explain, or a definition whose examples are run: specs my-type.rhai
+    #[arg(value_name = "NAME", value_parser = DataTypeParser)]
+    name: Option<DataType>,
 
     /// Print a data type as a definition, to begin one's own from: specs --source queue > my-queue.rhai
     #[cfg(feature = "scripts")]
-    #[arg(long, value_name = "NAME", value_parser = spec_parser(), conflicts_with_all = ["name", "history"])]
-    source: Option<SpecKind>,
+    #[arg(long, value_name = "NAME", value_parser = DataTypeParser, conflicts_with_all = ["name", "history"])]
+    source: Option<DataType>,
 
     /// Print a definition that has the functions of a history, to say what each does: specs --for calls.jsonl > my-type.rhai
     #[arg(long = "for", value_name = "HISTORY", conflicts_with = "name")]
@@ -36,6 +38,7 @@ fn source(kind: SpecKind) -> Result<&'static str, Failure> {
     tribunal_scripts::source(kind).ok_or_else(|| {
         let others: Vec<&str> = SpecKind::ALL
             .iter()
+            .chain(SpecKind::NAMED)
             .filter(|&&kind| tribunal_scripts::source(kind).is_some())
             .map(|kind| kind.name())
             .collect();
@@ -50,7 +53,7 @@ fn source(kind: SpecKind) -> Result<&'static str, Failure> {
 /// Runs `specs`.
 pub(super) fn run(args: &SpecsArgs, console: &mut Console<'_>) -> Result<Exit, Failure> {
     #[cfg(feature = "scripts")]
-    if let Some(kind) = args.source {
+    if let Some(kind) = args.source.as_ref().map(DataType::kind) {
         write!(console.stdout, "{}", source(kind)?)?;
         return Ok(Exit::Good);
     }
@@ -58,8 +61,13 @@ pub(super) fn run(args: &SpecsArgs, console: &mut Console<'_>) -> Result<Exit, F
         write!(console.stdout, "{}", begun(file)?)?;
         return Ok(Exit::Good);
     }
-    match args.name {
-        Some(spec) => explain(spec, console)?,
+    match &args.name {
+        Some(DataType::BuiltIn(spec)) => match spec.definition() {
+            Some(definition) => return by_name::built_in(*spec, definition, console),
+            None => explain(*spec, console)?,
+        },
+        #[cfg(feature = "scripts")]
+        Some(of @ DataType::Defined { script, .. }) => return by_name::defined(of, script, console),
         None => list(console)?,
     }
     Ok(Exit::Good)
@@ -102,8 +110,9 @@ fn begun(file: &Path) -> Result<String, Failure> {
 }
 
 fn list(console: &mut Console<'_>) -> Result<(), Failure> {
-    let width = SpecKind::ALL.iter().map(|spec| spec.name().len()).max().unwrap_or(0);
-    for spec in SpecKind::ALL {
+    let all = || SpecKind::ALL.iter().chain(SpecKind::NAMED);
+    let width = all().map(|spec| spec.name().len()).max().unwrap_or(0);
+    for spec in all() {
         writeln!(console.stdout, "{:width$}  {}", spec.name(), spec.description())?;
     }
     writeln!(

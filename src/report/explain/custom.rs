@@ -25,7 +25,9 @@ pub(super) fn reason(history: &History, stuck: OpId, before: &[OpId]) -> Option<
     }
     let state = states.first()?;
     let result = history.custom_result(stuck);
-    let why = of.explain(state, &call, result.as_ref()).unwrap_or_else(|| format!("the state is {state}"));
+    let why = of.explain(state, &call, result.as_ref()).unwrap_or_else(|| {
+        format!("the state is {}", of.picture(state).unwrap_or_else(|| state.to_string()))
+    });
     let sentence = format!("{}, but {}", did(history, stuck), clip(&why, LONGEST));
     Some(Reason { sentence, with: before })
 }

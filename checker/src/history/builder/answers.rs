@@ -161,7 +161,12 @@ impl HistoryBuilder {
         let acked = self.acked();
         for op in leases {
             let until = self.until_of.get(&op).copied().unwrap_or_default();
-            let Some(until) = self.instant(op, until)? else { continue };
+            let until = self.instant(op, until)?;
+            if self.function(op) == Function::Call {
+                // Its data type compares it with the times of operations.
+                self.until_of.insert(op, until.unwrap_or(i64::MAX));
+            }
+            let Some(until) = until else { continue };
             if let Some((function, micros)) = self.end_of(op, until, &acked) {
                 let name = format!("{TIMEOUT}{op}");
                 let process = self.process_text(&name);
@@ -176,6 +181,28 @@ impl HistoryBuilder {
                 };
                 let end = self.push(&end)?;
                 self.lease_of.insert(end, op);
+            }
+        }
+        Ok(())
+    }
+
+    /// Makes two calls of the same interval out of each call that has the first name. Where the outcome is not known, the second is left out.
+    pub(crate) fn split_calls(&mut self, [whole, first, second]: [Value; 3]) -> Result<(), HistoryError> {
+        for op in (0..self.len()).map(OpId::from_index) {
+            if self.function(op) != Function::Call || self.micro(op, 0).value != whole {
+                continue;
+            }
+            self.set_value(op, first);
+            if self.outcome(op) == Outcome::Ok {
+                let mut micros: Vec<Micro> = self.micros(op).collect();
+                micros[0].value = second;
+                self.push(&Operation {
+                    answer: self.answer(op),
+                    start: self.columns.start.get(op.index()).copied(),
+                    end: self.columns.end.get(op.index()).copied(),
+                    line: self.lines.get(op),
+                    ..Operation::new(self.columns.process[op.index()], Function::Call, &micros)
+                })?;
             }
         }
         Ok(())

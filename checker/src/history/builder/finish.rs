@@ -4,7 +4,7 @@ use super::HistoryBuilder;
 use crate::history::error::HistoryError;
 use crate::history::event::PendingLog;
 use crate::history::recorded::Recorded;
-use crate::history::{Function, History, OpId, Outcome, ProcessId, ProgramOrder};
+use crate::history::{Function, History, OpId, Outcome, ProcessId, ProgramOrder, Value};
 use crate::sort;
 use rustc_hash::{FxHashMap, FxHashSet};
 use std::sync::OnceLock;
@@ -87,7 +87,7 @@ impl HistoryBuilder {
     }
 
     /// Sorts one process's operations by start, end and line, and finds `ok` operations that overlap. Dequeues of one interval are one call
-    /// that took several values, in that order.
+    /// that took several values, in that order; so are the two halves of a call that waits.
     fn sort_process(&self, ops: &mut [OpId]) -> Result<(), HistoryError> {
         let (start, end) = (&self.columns.start, &self.columns.end);
         let key = |op: &OpId| (start[op.index()], end[op.index()], self.lines.get(*op), op.0);
@@ -104,7 +104,9 @@ impl HistoryBuilder {
             }
             let is_one_call = |last: &OpId| {
                 let interval = |op: OpId| (start[op.index()], end[op.index()], self.function(op));
-                interval(*last) == interval(op) && self.function(op) == Function::Dequeue
+                let leaves = self.function(op) == Function::Call
+                    && Some(self.micro(op, 0).value) == Value::short_text("leave");
+                interval(*last) == interval(op) && (self.function(op) == Function::Dequeue || leaves)
             };
             let overlaps = |last: &OpId| end[last.index()] > start[op.index()] && !is_one_call(last);
             if let Some(first) = last.filter(overlaps) {

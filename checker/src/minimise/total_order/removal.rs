@@ -128,6 +128,7 @@ impl<'a> Removal<'a> {
                 history.answer(op) == Some(false) && history.outcome(op) == Outcome::Ok
             }
             Function::Txn => history.micros(op).all(|micro| micro.function == Function::Read),
+            Function::Call => history.changed_nothing(op),
             _ => false,
         }
     }

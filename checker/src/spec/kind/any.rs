@@ -4,7 +4,7 @@
 //! and an allocation more than that of the data type itself.
 
 use crate::spec::{
-    AppendList, Cells, Counter, Custom, MultiRegister, PriorityQueue, Queue, RecordedSpec, Register,
+    AppendList, Cells, Counter, Custom, MultiRegister, Named, PriorityQueue, Queue, RecordedSpec, Register,
     SequentialSpec, Set, Stack,
 };
 
@@ -90,4 +90,4 @@ macro_rules! any {
 
 const MIXED: &str = "an object has the states and operations of its data type";
 
-any!(AppendList, Cells, Counter, Custom, MultiRegister, PriorityQueue, Queue, Register, Set, Stack);
+any!(AppendList, Cells, Counter, Custom, MultiRegister, Named, PriorityQueue, Queue, Register, Set, Stack);

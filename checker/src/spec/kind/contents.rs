@@ -75,7 +75,13 @@ impl AnyState {
             Self::MultiRegister(cells) => Contents::of(cells.iter().map(|(key, value)| {
                 format!("{}={}", history.values().plain(history.key_name(*key)), plain(value))
             })),
-            Self::Custom(datum) => Contents::of([datum.to_string()]),
+            Self::Custom(datum) => {
+                let picture = history.custom_type().and_then(|of| of.picture(datum));
+                Contents::of([picture.unwrap_or_else(|| datum.to_string())])
+            }
+            Self::Named(table) => {
+                Contents::of(kind.definition().into_iter().flat_map(|of| (of.picture)(table)))
+            }
             Self::Cells(table) => of_cells(table, kind, history),
         }
     }

@@ -1,17 +1,35 @@
 //! Events of a data type that the user defines: the call's value is its argument, the answer's value its result.
 
 use super::event::{Event, Name};
-use super::mapper::{Keys, Mapper};
+use super::mapper::{Keys, Mapper, clock};
 use crate::error::FormatError;
 use tribunal_checker::history::{
     Function, OpId, Operation, Outcome, ProcessId, Response, Value, custom_call,
 };
 use tribunal_checker::spec::SpecKind;
+use tribunal_checker::spec::named::{Call, Definition, record_answer, record_call};
 
 impl Mapper<'_> {
     /// Whether the calls of the history are of such a type.
     pub(super) fn is_custom(&self) -> bool {
-        self.source.options.spec.as_deref() == Some(SpecKind::Custom.name())
+        self.source.options.spec.as_deref() == Some(SpecKind::Custom.name()) || self.definition().is_some()
+    }
+
+    /// The built-in type whose calls go by name, once the events were put into its words.
+    fn definition(&self) -> Option<&'static Definition> {
+        SpecKind::named(self.builder.spec()?)?.definition()
+    }
+
+    fn named_call(&self, name: Value) -> Option<&'static Call> {
+        self.definition()?.call(&self.builder.values().plain(name))
+    }
+
+    /// Notes when what a call of a built-in type did may end.
+    fn with_until(&mut self, event: &Event<'_>, op: OpId) -> OpId {
+        if let Some(until) = self.definition().and_then(|_| clock(event, Name::Until)) {
+            self.builder.set_until(op, until);
+        }
+        op
     }
 
     /// Appends a call of any name.
@@ -31,14 +49,20 @@ impl Mapper<'_> {
                 None => argument = intern(field.node),
             }
         }
-        let whole = self.builder.key(Value::NULL);
-        let micros = custom_call(whole, [name, key, argument, Value::ABSENT]);
+        let named = self.named_call(name);
+        let micros = match self.definition().zip(named) {
+            Some((of, call)) => record_call(of, call, key, argument, &mut self.builder)
+                .map_err(|expected| self.error(event, 0, expected))?,
+            None => custom_call(self.builder.key(Value::NULL), [name, key, argument, Value::ABSENT]),
+        };
         let call = Operation {
+            shared: named.is_some_and(Call::looks),
             start: Some(time),
             line: event.place.line,
             ..Operation::new(process, Function::Call, &micros)
         };
-        self.builder.invoke(&call).map_err(|error| self.refused(event, error))
+        let op = self.builder.invoke(&call).map_err(|error| self.refused(event, error))?;
+        Ok(self.with_until(event, op))
     }
 
     /// Answers the call that the process has in flight.
@@ -61,17 +85,24 @@ impl Mapper<'_> {
             let node = pair.map_or(field.node, |[_, value]| value);
             event.tape().intern(event.bytes, node, &mut self.builder)
         });
-        let values = [None, None, None, result];
+        let result = result.unwrap_or(Value::ABSENT);
+        let (result, answer) = match self.named_call(name).filter(|_| outcome == Outcome::Ok) {
+            Some(call) => record_answer(call, result, &self.builder)
+                .map_err(|expected| self.error(event, 0, expected))?,
+            None => (result, None),
+        };
+        let values = [None, None, None, Some(result)];
         let response = Response {
             process,
             function: None,
             outcome,
-            answer: None,
+            answer,
             values: &values,
             time,
             line: event.place.line,
         };
-        self.builder.respond(&response).map_err(|error| self.refused(event, error))
+        let op = self.builder.respond(&response).map_err(|error| self.refused(event, error))?;
+        Ok(self.with_until(event, op))
     }
 
     /// The value of a member; null where it is not there.

@@ -86,7 +86,8 @@ impl Form {
     #[inline]
     pub(super) fn named(&mut self, name: &[u8]) -> Option<Name> {
         let name = std::str::from_utf8(name).ok()?;
-        if let Some(name) = Name::from_name(name) {
+        // A version is remembered as unknown, because it may make a write conditional.
+        if let Some(name) = Name::from_name(name).filter(|&name| name != Name::Version) {
             // A field's own name counts, wherever it stands.
             if self.lent.view_bits::<Lsb0>()[name as usize] {
                 self.has.view_bits_mut::<Lsb0>().set(name as usize, false);

@@ -99,6 +99,7 @@ impl<'a> Mapper<'a> {
             }
             None => Keys::Undecided(Vec::new()),
         };
+        let is_named = source.options.spec.as_deref().and_then(SpecKind::named).is_some();
         Self {
             source,
             rules,
@@ -110,7 +111,7 @@ impl<'a> Mapper<'a> {
             nameless: Nameless::default(),
             backwards: None,
             is_sorted: false,
-            told: (matches!(source.words, Heed::Together) && !rules.plain).then(Box::default),
+            told: (is_named || matches!(source.words, Heed::Together) && !rules.plain).then(Box::default),
             begins_with: Vec::new(),
             fences: 0,
             strangers: Strangers::default(),
@@ -263,9 +264,10 @@ impl<'a> Mapper<'a> {
             Kind::Invoke => self.call(event, client.verb, process, time),
             kind => self.response(event, client.verb, process, outcome(kind), time),
         }?;
+        let writes = matches!(client.verb, Verb::Is(Function::Write | Function::Put));
         for name in event.form.strangers() {
             self.strangers.note(name, 1);
-            if usage::is_word(name) || name == usage::FINAL {
+            if usage::is_word(name) || name == usage::FINAL || writes && usage::is_version(name) {
                 self.source.doubt();
             }
         }

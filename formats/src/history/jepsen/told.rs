@@ -3,7 +3,7 @@
 use super::dialect::{Dialect, Step};
 use super::event::{Event, Form, Name};
 use super::json::Events;
-use super::mapper::Mapper;
+use super::mapper::{Keys, Mapper};
 use crate::edn::Lexer;
 use crate::error::{ErrorKind, FormatError};
 use crate::format::Format;
@@ -35,12 +35,16 @@ impl Mapper<'_> {
     /// Takes in what was held, in tribunal's words.
     pub(super) fn retell(&mut self) -> Result<(), FormatError> {
         let Some(told) = self.told.take() else { return Ok(()) };
-        let retold = told.retell(self.source.options.spec.as_deref(), false, false).map_err(
-            |(line, found, expected)| {
-                FormatError::new(self.source.name, line, 0, &found, expected).kind(ErrorKind::Content)
+        let retold = told.retell(self.source.options.spec.as_deref(), None, false).map_err(
+            |((line, found, expected), kind)| {
+                FormatError::new(self.source.name, line, 0, &found, expected).kind(kind)
             },
         )?;
         self.notes.extend(retold.notes);
+        if let Some(kind) = retold.kind {
+            self.builder.set_spec(kind.name());
+            self.keys = Keys::Plain { forced: true };
+        }
         let mut form = Form::default();
         for row in &retold.rows {
             let members =
@@ -55,7 +59,7 @@ impl Mapper<'_> {
                     |mut error| {
                         // Columns count in what was made of the line.
                         error.column = 0;
-                        error
+                        if retold.kind.is_some() { error.kind(ErrorKind::Call) } else { error }
                     },
                 )?;
             }

@@ -1,4 +1,4 @@
-//! Calls of a data type that the user defines: any name, any argument, any result.
+//! Calls that go by name. Those of a data type that the user defines have any name, any argument, any result.
 //!
 //! | member | of a call |
 //! | --- | --- |
@@ -16,11 +16,81 @@ use crate::meaning::Spelled;
 use crate::scan::Tape;
 use tribunal_checker::history::{Datum, Function, HistoryBuilder, Micro, Value, custom_call};
 use tribunal_checker::spec::SpecKind;
+use tribunal_checker::spec::named::{Call, Definition, record_answer, record_call};
 
 /// Whether the calls of a history are of such a type.
 #[inline]
 pub(super) fn is_custom(spec: Option<&str>) -> bool {
-    spec == Some(SpecKind::Custom.name())
+    spec == Some(SpecKind::Custom.name()) || definition(spec).is_some()
+}
+
+/// The built-in type of that name, if its calls go by name.
+#[inline]
+pub(super) fn definition(spec: Option<&str>) -> Option<&'static Definition> {
+    SpecKind::named(spec?)?.definition()
+}
+
+/// Reads a call of a built-in type, in tribunal's own words. Anything else is an error, after which the history is read
+/// [as a whole](crate::usage).
+pub(super) fn named_parts(
+    definition: &Definition,
+    row: &Row<'_>,
+    answered: bool,
+    builder: &mut HistoryBuilder,
+    micros: &mut Vec<Micro>,
+) -> Result<Parts, FormatError> {
+    let (process, call) = (process(row, builder)?, named_call(definition, row)?);
+    let key = row.value(Field::Key, builder)?;
+    let argument =
+        if answered && value_is_result(call, row) { Value::NULL } else { row.value(Field::Value, builder)? };
+    let mut parts = record_call(definition, call, key, argument, builder)
+        .map_err(|expected| row.wrong(Field::F, expected))?;
+    let mut answer = None;
+    if answered {
+        (parts[3].value, answer) = named_answer(call, row, builder)?;
+    }
+    micros.clear();
+    micros.extend(parts);
+    Ok(Parts { process, spelled: Spelled { shared: call.looks(), ..Spelled::plain(Function::Call) }, answer })
+}
+
+/// The call that a line names.
+pub(super) fn named_call(definition: &Definition, row: &Row<'_>) -> Result<&'static Call, FormatError> {
+    let Some(call) = row.string(Field::F)?.and_then(|name| definition.call(&name)) else {
+        let all: Vec<&str> = definition.calls().map(|call| call.name).collect();
+        return Err(row.wrong(Field::F, format!("a function: {}", all.join(", "))));
+    };
+    let others = [
+        Field::Ok,
+        Field::Lock,
+        Field::Mode,
+        Field::Old,
+        Field::New,
+        Field::Version,
+        Field::Permits,
+        Field::Fence,
+    ];
+    match others.into_iter().chain((!call.expires).then_some(Field::Until)).find(|&field| row.has(field)) {
+        Some(field) => Err(row
+            .wrong(field, format!("no \"{}\" with {}", field.name(), call.name))
+            .help("arguments stand in \"value\", the answer in \"result\"")),
+        None => Ok(call),
+    }
+}
+
+/// Whether the `value` of a line that has an answer is that answer.
+pub(super) fn value_is_result(call: &Call, row: &Row<'_>) -> bool {
+    call.parameters.is_empty() && !row.has(Field::Result)
+}
+
+/// The result of a call that returned, and whether it may have changed something.
+pub(super) fn named_answer(
+    call: &Call,
+    row: &Row<'_>,
+    builder: &mut HistoryBuilder,
+) -> Result<(Value, Option<bool>), FormatError> {
+    let field = if value_is_result(call, row) { Field::Value } else { Field::Result };
+    record_answer(call, row.value(field, builder)?, builder).map_err(|expected| row.wrong(field, expected))
 }
 
 /// Reads a call; `answered`: the line tells its result, too.

@@ -25,6 +25,7 @@ use crate::usage::Usage;
 use tribunal_checker::history::{
     Function, HistoryBuilder, HistoryError, Micro, OpId, Operation, Outcome, Value,
 };
+use tribunal_checker::spec::named::Definition;
 
 /// Buffers that lines share, and how the last ones were laid out.
 #[derive(Default, Debug)]
@@ -243,7 +244,7 @@ impl<'s> Draft<'s> {
             return Err(row.wrong(Field::Id, expected).help("an operation is recorded once, on one line"));
         }
         self.details(row, op, scratch)?;
-        if scratch.found.beside.is_empty() && row.is_json() {
+        if scratch.found.beside.is_empty() && row.is_json() && parts.spelled.function != Function::Call {
             scratch.layouts.learn(row.text);
         }
         Ok(())
@@ -297,6 +298,11 @@ impl<'s> Draft<'s> {
     /// A put is known to write a register.
     pub(super) fn puts_write(&self) -> bool {
         matches!(spec(&self.source, self.header.as_ref()), Some("register" | "cas-register"))
+    }
+
+    /// Its data type, if that is built in and its calls go by name.
+    fn definition(&self) -> Option<&'static Definition> {
+        custom::definition(spec(&self.source, self.header.as_ref()))
     }
 
     /// Header, crash, annotation or log.

@@ -35,6 +35,10 @@ pub(super) fn parts(
     micros: &mut Vec<Micro>,
     form: &mut Form,
 ) -> Result<Parts, FormatError> {
+    if let Some(definition) = custom::definition(spec) {
+        let answered = phase == Phase::Whole && outcome(row)? == Outcome::Ok;
+        return custom::named_parts(definition, row, answered, builder, micros);
+    }
     if custom::is_custom(spec) {
         return custom::parts(row, phase == Phase::Whole, builder, micros);
     }

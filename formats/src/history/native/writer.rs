@@ -127,6 +127,19 @@ fn operation(history: &History, op: OpId, text: &mut String) -> Result<(), Write
     let function = history.function(op);
     text.push_str("{\"process\":");
     value(history, text, history.process_name(history.process(op)));
+    if function == Function::Call {
+        for (name, micro) in ["f", "key", "value", "result"].into_iter().zip(history.micros(op)) {
+            let is_said = if name == "result" {
+                history.outcome(op) == Outcome::Ok
+            } else {
+                micro.value != Value::NULL
+            };
+            if is_said && micro.value.is_known() {
+                member(history, text, name, micro.value);
+            }
+        }
+        return rest(history, op, text);
+    }
     _ = write!(text, ",\"f\":\"{}\"", function.name());
     match function {
         Function::Txn => transaction(history, op, text),
@@ -195,7 +208,7 @@ fn rest(history: &History, op: OpId, text: &mut String) -> Result<(), WriteError
     if history.outcome(op) != Outcome::Ok {
         _ = write!(text, ",\"outcome\":\"{}\"", history.outcome(op).name());
     }
-    if let Some(answer) = history.answer(op) {
+    if let Some(answer) = history.answer(op).filter(|_| history.function(op) != Function::Call) {
         _ = write!(text, ",\"ok\":{answer}");
     }
     if history.returned(op).is_known() {

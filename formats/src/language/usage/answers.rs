@@ -12,7 +12,7 @@
 mod answered;
 mod notes;
 mod reply;
-mod words;
+pub(super) mod words;
 
 pub(super) use words::yes_or_no;
 

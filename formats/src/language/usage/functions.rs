@@ -1,9 +1,10 @@
 //! Which container functions are of: `put` and `take` are of a queue, `put` and `get` of a store.
 
 use super::{Op, Told};
-use crate::names::Member;
+use crate::names::{Member, Verb};
 use std::collections::{BTreeMap, BTreeSet};
-use tribunal_checker::history::Datum;
+use tribunal_checker::history::{Datum, Function};
+use tribunal_checker::spec::{Concern, Scope, SpecKind, concerns};
 
 /// What puts something into a queue, where something else takes it out.
 const IN: &[&str] = &[
@@ -70,7 +71,7 @@ const OTHERS: &[(&str, &str)] = &[
     ("spop", "dequeue"),
 ];
 
-fn plain(name: &str) -> String {
+pub(super) fn plain(name: &str) -> String {
     name.chars().filter(|c| !matches!(c, '_' | '-' | ' ' | ':')).flat_map(char::to_lowercase).collect()
 }
 
@@ -97,6 +98,27 @@ pub(super) fn settle(rows: &mut [Told], ops: &[Op], spec: Option<&str>, notes: &
     }
     let taken: Vec<String> = meant.iter().map(|(name, meant)| format!("{name} as {meant}")).collect();
     notes.push(format!("functions were read by what the others are: {}", taken.join(", ")));
+}
+
+/// Whether a data type of [`SpecKind::ALL`] may have all these functions.
+pub(super) fn have_a_type(names: &BTreeSet<String>, spec: Option<&str>) -> bool {
+    let meant = meanings(names, spec, &|| false);
+    let has = |kind: SpecKind, name: &String| {
+        let functions = match Verb::called(meant.get(name).copied().unwrap_or(name)) {
+            None => return false,
+            // Where no lock is taken, it is a key that expires.
+            Some(Verb::Is(Function::Expire))
+                if !names.iter().any(|name| Verb::called(name) == Some(Verb::Is(Function::Acquire))) =>
+            {
+                return false;
+            }
+            Some(Verb::Is(Function::Put) | Verb::Delete) => [Function::Put, Function::Write],
+            Some(Verb::Is(Function::Add)) => [Function::Add, Function::Inc],
+            Some(verb) => [verb.function(); 2],
+        };
+        functions.iter().any(|&function| concerns(kind, function) != Concern::Unknown)
+    };
+    SpecKind::ALL.iter().any(|&kind| kind.scope() != Scope::Lock && names.iter().all(|name| has(kind, name)))
 }
 
 /// What functions mean that are not, or not only, what their names say.

@@ -7,7 +7,7 @@ mod locks;
 
 use crate::certificate::verify::Case;
 use crate::certificate::verify::fault::Fault;
-use crate::history::{OpId, Outcome};
+use crate::history::{Function, OpId, Outcome};
 use crate::spec::{AnyOp, AnySpec, Decoder, Object, SpecError, SpecKind, kept, object_of};
 use rustc_hash::{FxHashMap, FxHashSet};
 use std::collections::hash_map::Entry;
@@ -81,7 +81,10 @@ impl Changing<'_> {
             let Some((spec, parts)) = objects.get(&object) else { continue };
             let part = spec.part(&op);
             let meets = |other: &Part| part.is_none() || other.is_none() || *other == part;
-            if !spec.observes(&op) && parts.iter().any(meets) {
+            // A call that changes nothing may narrow down what the state is. Without it more is allowed.
+            let history = self.case.history;
+            let looks = history.function(candidate) == Function::Call && history.changed_nothing(candidate);
+            if !looks && !spec.observes(&op) && parts.iter().any(meets) {
                 found.push(candidate);
             }
         }

@@ -112,10 +112,15 @@ impl Draft<'_> {
     /// What else the header should say.
     fn bound(&mut self, header: &mut Header, capacity: i64) -> Result<(), &'static str> {
         let kind = header.spec.as_deref().unwrap_or(SpecKind::Queue.name());
-        if ![SpecKind::Queue, SpecKind::BoundedQueue].iter().any(|known| known.name() == kind) {
+        if ![SpecKind::Queue, SpecKind::BoundedQueue, SpecKind::Deque]
+            .iter()
+            .any(|known| known.name() == kind)
+        {
             return Err("no capacity with this data type: a queue has one");
         }
-        header.spec = Some(SpecKind::BoundedQueue.name().into());
+        if kind != SpecKind::Deque.name() {
+            header.spec = Some(SpecKind::BoundedQueue.name().into());
+        }
         let first = header.initial.and_then(|value| self.builder.values().get(value));
         header.initial = Some(match first {
             None | Some(Datum::Null) => self.builder.int(capacity),

@@ -36,6 +36,11 @@ impl Draft<'_> {
             }
             self.builder.set_version(op, version);
         }
+        if row.has(Field::Version) && self.may_be_conditional(op)
+            || self.builder.function(op) == Function::Call && self.may_say_more(row, &scratch.found)
+        {
+            self.source.doubt();
+        }
         if !scratch.found.beside.is_empty() {
             self.beside_operation(row, op, &scratch.found);
         }
@@ -44,6 +49,37 @@ impl Draft<'_> {
             self.source.doubt();
         }
         Ok(())
+    }
+
+    /// Whether a version beside an operation may be the one that it expects.
+    fn may_be_conditional(&self, op: OpId) -> bool {
+        matches!(self.builder.function(op), Function::Write | Function::Put)
+            && self.source.options.spec.is_none()
+            && self.header.as_ref().is_none_or(|header| !header.versions && header.spec.is_none())
+    }
+
+    /// Whether a call of a built-in type may have an argument or an answer in another place than tribunal's.
+    fn may_say_more(&self, row: &Row<'_>, found: &Found) -> bool {
+        let Some(definition) = self.definition() else { return false };
+        let is_open = |(range, means): &(Range<usize>, Means)| match means {
+            Means::Member(_) => false,
+            Means::Remark => row
+                .text
+                .get(range.clone())
+                .and_then(|text| Scanner::new(text).name().ok())
+                .is_none_or(usage::is_error),
+            Means::Nothing(_) => true,
+        };
+        let may_be_result = || {
+            let call = row.string(Field::F).ok().flatten().and_then(|name| definition.call(&name));
+            call.is_some_and(|call| call.looks() && !call.parameters.is_empty())
+        };
+        found.beside.iter().any(is_open)
+            || row.has(Field::Value)
+                && !row.has(Field::Result)
+                && !row.has(Field::Type)
+                && !row.has(Field::Outcome)
+                && may_be_result()
     }
 
     /// Whether a function has a result that its history must explain.
@@ -92,6 +128,7 @@ impl Draft<'_> {
         }
         match self.builder.function(op) {
             Function::Acquire | Function::Dequeue | Function::Write => self.builder.set_until(op, until),
+            Function::Call if self.definition().is_some() => self.builder.set_until(op, until),
             Function::Expire => {
                 let until = self.builder.int(until);
                 self.builder.set_value(op, until);
@@ -118,7 +155,8 @@ impl Draft<'_> {
                     row.text.get(range.clone()).is_some_and(|text| text.ends_with("false"))
                         && answers(self.builder.function(op)).contains(&Answer::Done)
                 };
-                if usage::is_word(name) || says_no() {
+                if usage::is_word(name) || says_no() || self.may_be_conditional(op) && usage::is_version(name)
+                {
                     self.source.doubt();
                 }
             }

@@ -45,6 +45,11 @@ impl Draft<'_> {
                 return Err(row.wrong(field, expected));
             }
         }
+        if self.followed.is_some() && self.definition().is_some() {
+            let error =
+                row.wrong(Field::F, "no calls of this data type in a history that is judged as it comes");
+            return Err(error.help("check judges them when the history is whole"));
+        }
         let op = match outcome {
             None => {
                 let spec = spec(&self.source, self.header.as_ref());
@@ -189,17 +194,19 @@ impl Draft<'_> {
                 return Err(row.wrong(Field::F, "the function that this process called"));
             }
         }
-        let result = custom::result(row, &mut self.builder)?;
-        let values = [None, None, None, Some(result)];
-        let response = Response {
-            process,
-            function: None,
-            outcome,
-            answer: None,
-            values: &values,
-            time,
-            line: row.line,
+        let (result, answer) = match self.definition() {
+            Some(of) if outcome == Outcome::Ok => {
+                let call = custom::named_call(of, row)?;
+                if row.has(Field::Value) && !custom::value_is_result(call, row) || row.has(Field::Key) {
+                    self.source.doubt();
+                }
+                custom::named_answer(call, row, &mut self.builder)?
+            }
+            _ => (custom::result(row, &mut self.builder)?, None),
         };
+        let values = [None, None, None, Some(result)];
+        let response =
+            Response { process, function: None, outcome, answer, values: &values, time, line: row.line };
         self.builder.respond(&response).map_err(|error| refused(row, error))
     }
 

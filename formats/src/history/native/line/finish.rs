@@ -1,6 +1,7 @@
 //! The end of a history, and histories that are put together from parts.
 
 use super::{Draft, Style};
+use crate::error::ErrorKind;
 use crate::input::Line;
 use crate::order;
 use crate::recording::Recording;
@@ -9,7 +10,9 @@ use tribunal_checker::history::{History, HistoryBuilder};
 impl Draft<'_> {
     /// The history, or its first error.
     pub(in crate::history::native) fn finish(mut self) -> Recording {
+        let is_retold = self.told.is_some();
         let begins_with = self.retell();
+        let is_named = is_retold && self.definition().is_some();
         self.release();
         let history = match self.error.take() {
             Some(error) => Err(error),
@@ -31,6 +34,8 @@ impl Draft<'_> {
                 if is_excerpt { history.map(History::as_excerpt) } else { history }
             }
         };
+        // The kind keeps this error from being replaced by that of the first reading, which knew no such function.
+        let history = history.map_err(|error| if is_named { error.kind(ErrorKind::Call) } else { error });
         self.notes.extend(order::fences(self.fences));
         self.notes.extend(self.strangers.into_note());
         Recording { notes: self.notes, ..self.source.recording(&self.name, history) }
@@ -47,6 +52,8 @@ impl Draft<'_> {
             return Some(HistoryBuilder::new());
         }
         let fits = piece.style.is_none_or(|style| self.style.is_none_or(|ours| ours == style));
+        // A piece does not know the header, so it may have read its lines as those of another type.
+        let fits = fits && self.definition().is_some() == piece.definition().is_some();
         if !fits || !self.ids.is_disjoint(&piece.ids) || !self.same_unit(&mut piece) {
             return None;
         }

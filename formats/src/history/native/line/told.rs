@@ -3,7 +3,7 @@
 use super::super::row::{Cell, Field, Row};
 use super::super::scan;
 use super::{Draft, Scratch};
-use crate::error::{ErrorKind, FormatError};
+use crate::error::FormatError;
 use crate::format::Format;
 use crate::input::{Line, LineEnd};
 use crate::objects::members;
@@ -45,19 +45,20 @@ impl Draft<'_> {
     pub(super) fn retell(&mut self) -> Vec<(Datum, Datum)> {
         let Some(told) = self.told.take().filter(|_| self.error.is_none()) else { return Vec::new() };
         let spec = super::spec(&self.source, self.header.as_ref()).map(str::to_owned);
-        let retold = match told.retell(
-            spec.as_deref(),
-            self.header.is_some(),
-            self.source.format == Format::Porcupine,
-        ) {
-            Ok(retold) => retold,
-            Err((line, found, expected)) => {
-                let error = FormatError::new(self.source.name, line, 0, &found, expected);
-                self.reject(error.kind(ErrorKind::Content));
-                return Vec::new();
-            }
-        };
+        let retold =
+            match told.retell(spec.as_deref(), self.header.as_ref(), self.source.format == Format::Porcupine)
+            {
+                Ok(retold) => retold,
+                Err(((line, found, expected), kind)) => {
+                    let error = FormatError::new(self.source.name, line, 0, &found, expected);
+                    self.reject(error.kind(kind));
+                    return Vec::new();
+                }
+            };
         self.notes.extend(retold.notes);
+        if let Some(kind) = retold.kind {
+            self.header.get_or_insert_default().spec = Some(kind.name().into());
+        }
         let mut scratch = Scratch::default();
         for row in &retold.rows {
             if self.error.is_some() {

@@ -4,7 +4,7 @@ use tribunal_checker::history::Datum;
 
 /// What a word or a number says instead of an answer.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Tells {
+pub(in crate::language::usage) enum Tells {
     Done,
     /// There was nothing.
     Nothing,
@@ -87,7 +87,7 @@ const LOST: &[&str] = &[
 ];
 
 /// What a text says, without the names that programming languages put around it: `java.util.NoSuchElementException`.
-pub(super) fn tells(text: &str) -> Option<Tells> {
+pub(in crate::language::usage) fn tells(text: &str) -> Option<Tells> {
     let last = text.split([':', '(', '\n']).next().unwrap_or(text).trim();
     let last = last.rsplit(['.', '/']).next().unwrap_or(last);
     let plain: String = last.chars().filter(|c| c.is_alphanumeric()).flat_map(char::to_lowercase).collect();
@@ -107,7 +107,7 @@ pub(super) fn tells(text: &str) -> Option<Tells> {
 }
 
 /// What the status of an HTTP request says.
-pub(super) fn status(code: i64) -> Option<Tells> {
+pub(in crate::language::usage) fn status(code: i64) -> Option<Tells> {
     Some(match code {
         200..=299 => Tells::Done,
         404 | 410 => Tells::Nothing,

@@ -1,0 +1,163 @@
+//! Data types whose calls go by name. Each is one file in `named/types/`, and one line in the list of [`SpecKind`].
+//!
+//! The file holds a [`Definition`]: the state, each call with its arguments, its answers and the names that people give it, a picture
+//! of the state, and examples. Readers, searches, the verifier, reports and `tribunal specs` work from the definition alone.
+//!
+//! | file | job |
+//! | --- | --- |
+//! | `definition` | what a type's file says |
+//! | `table` | the state of every such type |
+//! | `call`, `returns`, `value` | what a call takes, and how it says what it may answer |
+//! | `recorded` | how a call stands in a history |
+//!
+//! # Examples
+//! ```
+//! use tribunal_checker::spec::SpecKind;
+//!
+//! let deque = SpecKind::Deque.definition().unwrap();
+//! assert!(deque.call("pop-front").unwrap().is_called("lpop"));
+//! ```
+
+mod call;
+mod definition;
+mod recorded;
+mod returns;
+mod table;
+pub(super) mod types;
+mod value;
+
+pub(crate) use call::Invocation;
+pub use call::{Call, Parameter};
+pub use definition::{Definition, Example};
+pub use recorded::{describe, record_answer, record_call, split_waits};
+pub use returns::Returns;
+pub(crate) use table::Table;
+
+use super::decode::bad_initial;
+use super::{Decoder, Object, RecordedSpec, SequentialSpec, SpecError, SpecKind};
+use crate::history::{Datum, Function, History, NEVER, OpId, Value};
+use call::{Effect, Step};
+
+/// One object of such a type.
+#[derive(Clone, Debug)]
+pub(crate) struct Named {
+    pub(crate) definition: &'static Definition,
+    given: Datum,
+    initial: Table,
+}
+
+impl Named {
+    /// Calls `found` with each answer that fits `result`, and with the state that the call leaves then.
+    pub(crate) fn run(
+        &self,
+        state: &Table,
+        op: &Invocation,
+        result: Option<&Datum>,
+        found: &mut dyn FnMut(&Datum, Table),
+    ) {
+        let call = self.definition.row(op.row);
+        let mut run =
+            |state: &Table| (call.step)(&mut Step { state, given: &self.given, call, op, result, found });
+        run(state);
+        if let Some(state) = (self.definition.by_itself)(state, op) {
+            run(&state);
+        }
+    }
+
+    /// What a call may answer in a state, for people.
+    pub(crate) fn answers(&self, state: &Table, op: &Invocation) -> Vec<String> {
+        let (returns, mut answers) = (self.definition.row(op.row).returns, Vec::new());
+        self.run(state, op, None, &mut |answer, _| answers.push(returns.describe(answer)));
+        answers.dedup();
+        answers
+    }
+}
+
+impl SequentialSpec for Named {
+    type State = Table;
+    type Op = Invocation;
+    type Ret = Datum;
+
+    fn initial(&self) -> Table {
+        self.initial.clone()
+    }
+
+    fn step(&self, state: &Table, op: &Invocation, ret: Option<&Datum>, next: &mut Vec<Table>) {
+        self.run(state, op, ret, &mut |_, after| next.push(after));
+    }
+
+    fn observes(&self, op: &Invocation, ret: Option<&Datum>) -> bool {
+        let call = self.definition.row(op.row);
+        ret.map_or(call.effect == Effect::Looks, |ret| {
+            call.changes_nothing(ret) && !(self.definition.learns)(ret)
+        })
+    }
+
+    fn state_bytes(&self, state: &Table) -> usize {
+        state.own_bytes()
+    }
+}
+
+impl RecordedSpec for Named {
+    /// One of the types that it is: [`of_kind`](RecordedSpec::of_kind) makes the others.
+    const KIND: SpecKind = SpecKind::Deque;
+    const FUNCTIONS: &'static [Function] = &[Function::Call];
+
+    fn of_object(history: &History, object: Object) -> Result<Self, SpecError> {
+        Self::of_kind(Self::KIND, history, object)
+    }
+
+    fn of_kind(kind: SpecKind, history: &History, object: Object) -> Result<Self, SpecError> {
+        let definition = kind.definition().ok_or(SpecError::Undefined)?;
+        if definition.is_whole && history.initial_values().len() > 0 {
+            let expected = "one value for all its keys, such as {\"x\":1}";
+            return Err(SpecError::BadInitial { spec: kind, found: "given key by key".into(), expected });
+        }
+        if !history.is_timed() && definition.calls().any(|call| call.effect == Effect::Waits) {
+            return Err(SpecError::NoTimes { spec: kind });
+        }
+        let value = object.initial(history);
+        let given = history.values().get(value).unwrap_or(Datum::Null);
+        let initial = (definition.initial)(&given)
+            .ok_or_else(|| bad_initial(history, kind, value, definition.starts_with))?;
+        Ok(Self { definition, given, initial })
+    }
+
+    fn decode(decoder: &mut Decoder<'_>, op: OpId) -> Result<(Invocation, Option<Datum>), SpecError> {
+        Self::decode_as(Self::KIND, decoder, op)
+    }
+
+    fn decode_as(
+        kind: SpecKind,
+        decoder: &mut Decoder<'_>,
+        op: OpId,
+    ) -> Result<(Invocation, Option<Datum>), SpecError> {
+        let (history, definition) = (decoder.history(), kind.definition().ok_or(SpecError::Undefined)?);
+        let Some([name, key, argument, _]) = history.call_values(op) else {
+            return Err(decoder.unknown_function(op, kind, Self::FUNCTIONS));
+        };
+        let datum = |value: Value| history.values().get(value).unwrap_or(Datum::Null);
+        let text = history.values().plain(name);
+        let Some((row, call)) = definition.calls().enumerate().find(|(_, call)| call.name == text) else {
+            return Err(decoder.bad_value(op, name, "a call of the data type that the history was read as"));
+        };
+        // What does not matter is left out, because a search saves work on calls that are equal.
+        let invocation = Invocation {
+            row,
+            process: if definition.asks_process {
+                datum(history.process_name(history.process(op)))
+            } else {
+                Datum::Null
+            },
+            key: if definition.is_whole { datum(key) } else { Datum::Null },
+            argument: datum(argument),
+            until: history.until(op),
+            end: if history.has_deadlines() && history.is_timed() && history.latest(op).is_none() {
+                history.end(op)
+            } else {
+                NEVER
+            },
+        };
+        Ok((invocation, history.custom_result(op).map(|result| call.returns.sorted(result))))
+    }
+}

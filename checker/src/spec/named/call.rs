@@ -1,0 +1,241 @@
+//! A call of a data type: what it takes and sees, and how it says what it may answer.
+//!
+//! A call lists each answer that it may give with the state that it leaves then. So one function tells whether a recorded answer is
+//! legal, what a call of unknown outcome may have done, and what a wrong call should have answered.
+
+use super::returns::Returns;
+use super::table::Table;
+use super::value::{member, number, same};
+use crate::history::Datum;
+use std::ops::Range;
+
+/// What a call may do to the state.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) enum Effect {
+    /// Nothing.
+    Looks,
+    /// Nothing where it answers no, nothing or 0.
+    Tries,
+    /// Anything.
+    Changes,
+    /// It waits for other calls. It stands for the calls `arrive` and `leave`, which take effect at two moments.
+    Waits,
+}
+
+/// One function of a data type.
+#[derive(Debug)]
+pub struct Call {
+    /// The name that tribunal writes.
+    pub name: &'static str,
+    /// Other names that people give it, with blanks between them; in small letters without `_` and `-`.
+    pub also: &'static str,
+    /// Its arguments. One stands in `value`; several stand there as a list.
+    pub parameters: &'static [Parameter],
+    /// The kind of its answer.
+    pub returns: Returns,
+    /// What it does and answers.
+    pub meaning: &'static str,
+    /// In a type whose keys are one object: it names no key.
+    pub is_on_all: bool,
+    /// It may say in `until` when what it did ends.
+    pub expires: bool,
+    pub(super) effect: Effect,
+    pub(super) step: fn(&mut Step<'_>),
+}
+
+impl Call {
+    pub(super) const fn new(
+        name: &'static str,
+        effect: Effect,
+        returns: Returns,
+        step: fn(&mut Step<'_>),
+    ) -> Self {
+        Self {
+            name,
+            also: "",
+            parameters: &[],
+            returns,
+            meaning: "",
+            is_on_all: false,
+            expires: false,
+            effect,
+            step,
+        }
+    }
+
+    pub(super) const fn with(self, parameters: &'static [Parameter]) -> Self {
+        Self { parameters, ..self }
+    }
+
+    pub(super) const fn means(self, meaning: &'static str) -> Self {
+        Self { meaning, ..self }
+    }
+
+    pub(super) const fn also(self, also: &'static str) -> Self {
+        Self { also, ..self }
+    }
+
+    pub(super) const fn on_all(self) -> Self {
+        Self { is_on_all: true, ..self }
+    }
+
+    pub(super) const fn expiring(self) -> Self {
+        Self { expires: true, ..self }
+    }
+
+    /// Whether people call it so. The word is in small letters without `_` and `-`.
+    #[must_use]
+    pub fn is_called(&self, word: &str) -> bool {
+        self.name.bytes().filter(|&byte| byte != b'-').eq(word.bytes())
+            || self.also.split_whitespace().any(|also| also == word)
+    }
+
+    /// Whether it never changes anything.
+    #[must_use]
+    pub fn looks(&self) -> bool {
+        self.effect == Effect::Looks
+    }
+
+    /// Whether it can be called with this `value`.
+    #[must_use]
+    pub fn takes(&self, argument: &Datum) -> bool {
+        let is_formed = match (self.parameters.len(), argument) {
+            (_, Datum::Null) | (1, _) => true,
+            (count @ 2.., Datum::List(items)) => items.len() <= count,
+            _ => false,
+        };
+        is_formed && self.arguments(argument).all(|(parameter, value)| parameter.takes(value))
+    }
+
+    /// Each parameter with what `value` gives it.
+    pub(super) fn arguments<'a>(
+        &self,
+        argument: &'a Datum,
+    ) -> impl Iterator<Item = (&'static Parameter, &'a Datum)> + use<'a> {
+        let values = match argument {
+            Datum::List(items) if self.parameters.len() > 1 => items,
+            one => std::slice::from_ref(one),
+        };
+        self.parameters.iter().zip(values.iter().chain(std::iter::repeat(&Datum::Null)))
+    }
+
+    pub(super) fn changes_nothing(&self, result: &Datum) -> bool {
+        let is_no = match (self.returns, result) {
+            (Returns::Value, result) => *result == Datum::Null,
+            (Returns::Conditional, Datum::Map(_)) => member(result, "found").is_some(),
+            (_, Datum::List(items)) => items.is_empty(),
+            (_, result) => matches!(result, Datum::Bool(false) | Datum::Int(0)),
+        };
+        self.looks() || self.effect == Effect::Tries && is_no
+    }
+}
+
+/// An argument of a call.
+#[derive(Clone, Copy, Debug)]
+pub struct Parameter {
+    /// Its name. A member of a line that has this name gives it.
+    pub name: &'static str,
+    /// Other names of such a member, as in [`Call::also`].
+    pub also: &'static str,
+    /// What it must be.
+    pub what: &'static str,
+    /// It may be left out.
+    pub is_optional: bool,
+    fits: fn(&Datum) -> bool,
+}
+
+impl Parameter {
+    /// What is put in.
+    pub(super) const VALUE: Self = Self::new("value", "new newvalue item element member data");
+
+    pub(super) const fn new(name: &'static str, also: &'static str) -> Self {
+        Self { name, also, what: "not null", is_optional: false, fits: |value| *value != Datum::Null }
+    }
+
+    pub(super) const fn must_be(self, what: &'static str, fits: fn(&Datum) -> bool) -> Self {
+        Self { what, fits, ..self }
+    }
+
+    pub(super) const fn or_null(self) -> Self {
+        self.must_be("anything", |_| true)
+    }
+
+    pub(super) const fn count(self) -> Self {
+        self.must_be("a number from 0 on", |value| matches!(value, Datum::Int(0..)))
+    }
+
+    pub(super) const fn optional(self) -> Self {
+        Self { is_optional: true, ..self }
+    }
+
+    /// Whether it may be this value. Null stands for one that is left out.
+    #[must_use]
+    pub fn takes(&self, value: &Datum) -> bool {
+        self.is_optional && *value == Datum::Null || (self.fits)(value)
+    }
+}
+
+/// A call with its arguments.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub(crate) struct Invocation {
+    /// Its place among the calls of its type.
+    pub(crate) row: usize,
+    /// Who calls; null where the type does not ask.
+    pub(crate) process: Datum,
+    /// Null where each key is an object of its own.
+    pub(crate) key: Datum,
+    pub(crate) argument: Datum,
+    /// From when on what it does may end.
+    pub(crate) until: Option<i64>,
+    /// It has returned by this time.
+    pub(crate) end: i64,
+}
+
+/// A call in a state.
+pub(super) struct Step<'a> {
+    pub(super) state: &'a Table,
+    /// The initial value that the history gives the object.
+    pub(super) given: &'a Datum,
+    pub(super) call: &'a Call,
+    pub(super) op: &'a Invocation,
+    /// The recorded answer, if it is known.
+    pub(super) result: Option<&'a Datum>,
+    pub(super) found: &'a mut dyn FnMut(&Datum, Table),
+}
+
+impl<'a> Step<'a> {
+    /// The argument of this name; null if there is none.
+    pub(super) fn argument(&self, name: &str) -> &'a Datum {
+        let mut arguments = self.call.arguments(&self.op.argument);
+        arguments.find(|(parameter, _)| parameter.name == name).map_or(&Datum::Null, |(_, value)| value)
+    }
+
+    /// The argument `limit`; without one there is no limit.
+    pub(super) fn limit(&self) -> usize {
+        number(self.argument("limit")).and_then(|limit| usize::try_from(limit).ok()).unwrap_or(usize::MAX)
+    }
+
+    /// The call may give this answer, and leaves that state then.
+    pub(super) fn may(&mut self, answer: &Datum, after: impl FnOnce(&Table) -> Table) {
+        if self.result.is_none_or(|result| same(result, answer)) {
+            (self.found)(answer, after(self.state));
+        }
+    }
+
+    /// The call may give this answer, and changes nothing then.
+    pub(super) fn finds(&mut self, answer: &Datum) {
+        self.may(answer, Table::clone);
+    }
+
+    /// The call answers whether it can be done, and is done if so.
+    pub(super) fn only_if(&mut self, can: bool, after: impl FnOnce(&Table) -> Table) {
+        self.may(&Datum::Bool(can), |state| if can { after(state) } else { state.clone() });
+    }
+
+    /// The call may answer with the list of the values at these places.
+    pub(super) fn lists(&mut self, places: Range<usize>, after: impl FnOnce(&Table) -> Table) {
+        if !matches!(self.result, Some(Datum::List(told)) if told.len() != places.len()) {
+            self.may(&Datum::List(self.state.range(places).map(|(_, value)| value.clone()).collect()), after);
+        }
+    }
+}

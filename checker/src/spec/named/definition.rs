@@ -1,0 +1,96 @@
+//! What the file of a data type says.
+
+use super::call::{Call, Invocation};
+use super::table::Table;
+use super::value::plain;
+use crate::history::Datum;
+
+/// The call that a word stands for, given which other words a history has.
+type Dialect = fn(&str, &dyn Fn(&str) -> bool) -> Option<&'static str>;
+
+/// A data type whose calls go by name.
+#[derive(Debug)]
+pub struct Definition {
+    /// What it is, in one line.
+    pub description: &'static str,
+    /// What a user should know beside its calls, as lines.
+    pub notes: &'static str,
+    /// What an initial value must be.
+    pub starts_with: &'static str,
+    /// Histories of it, right and wrong. The tests run them.
+    pub examples: &'static [Example],
+    /// All keys together are one object. Otherwise each key is an object of its own.
+    pub is_whole: bool,
+    /// What the words mean that differ from language to language, such as `pop`.
+    pub dialect: Dialect,
+    /// Words of which a history needs one to be taken for this type without its name; `None`: it needs none.
+    pub shown_by: Option<&'static [&'static str]>,
+    /// Its calls, in groups that types may share.
+    pub(super) calls: &'static [&'static [Call]],
+    /// The state that an initial value stands for; `None` if it stands for none.
+    pub(super) initial: fn(&Datum) -> Option<Table>,
+    /// A state, for people: each thing in it.
+    pub(crate) picture: fn(&Table) -> Vec<String>,
+    /// It matters who calls.
+    pub(super) asks_process: bool,
+    /// The state that the object may have gone to by itself before a call.
+    pub(super) by_itself: fn(&Table, &Invocation) -> Option<Table>,
+    /// Whether a call that changes nothing may still settle, with this answer, something that the state had left open.
+    pub(super) learns: fn(&Datum) -> bool,
+}
+
+impl Definition {
+    /// What holds where a type says nothing else.
+    pub(super) const USUAL: Self = Self {
+        description: "",
+        notes: "",
+        starts_with: "nothing",
+        examples: &[],
+        is_whole: false,
+        dialect: |_, _| None,
+        shown_by: None,
+        calls: &[],
+        initial: |given| (*given == Datum::Null).then(Table::default),
+        picture: |state| state.iter().map(|(_, value)| plain(value)).collect(),
+        asks_process: false,
+        by_itself: |_, _| None,
+        learns: |_| false,
+    };
+
+    /// Its calls. Where people's word stands for several, readers take the first that fits arguments and answers.
+    pub fn calls(&self) -> impl Iterator<Item = &'static Call> + use<> {
+        self.calls.iter().copied().flatten()
+    }
+
+    /// The call of exactly this name.
+    #[must_use]
+    pub fn call(&self, name: &str) -> Option<&'static Call> {
+        self.calls().find(|call| call.name == name)
+    }
+
+    pub(crate) fn row(&self, row: usize) -> &'static Call {
+        self.calls().nth(row).expect("an invocation names a call of its type")
+    }
+}
+
+/// A history, and whether it is linearizable.
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct Example {
+    /// What it shows.
+    pub says: &'static str,
+    /// Whether it is linearizable.
+    pub is_right: bool,
+    /// Its lines, in the native format.
+    pub history: &'static str,
+}
+
+impl Example {
+    pub(super) const fn right(says: &'static str, history: &'static str) -> Self {
+        Self { says, is_right: true, history: history.trim_ascii() }
+    }
+
+    pub(super) const fn wrong(says: &'static str, history: &'static str) -> Self {
+        Self { is_right: false, ..Self::right(says, history) }
+    }
+}

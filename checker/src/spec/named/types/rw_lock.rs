@@ -1,0 +1,108 @@
+//! Read-write lock with upgrade and downgrade. The state counts the holds of each `[process, mode]`.
+
+use super::prelude::*;
+
+pub(in crate::spec) static DEFINITION: Definition = Definition {
+    description: "a lock for many readers or one writer, with upgrade and downgrade",
+    notes: "A holder may take the lock again, and gives each hold back by itself. False is right only where a hold was in the way.\n\
+            If your lock also refuses for other reasons, such as a waiting writer, record those calls with \"outcome\":\"fail\".",
+    picture: |state| {
+        let show = |(cell, _)| {
+            let (who, mode) = hold(cell);
+            format!("{}:{}", plain(who), ["read", "upgradable", "write"][mode as usize])
+        };
+        state.iter().map(show).collect()
+    },
+    asks_process: true,
+    calls: &[&[
+        Call::new("read-lock", Tries, Returns::Done, |step| lock(step, READ))
+            .means("takes it beside other readers")
+            .also("rlock rdlock tryrlock tryreadlock lockread lockshared trylockshared acquireread enterreadlock"),
+        Call::new("upgradable-lock", Tries, Returns::Done, |step| lock(step, UPGRADABLE))
+            .means("the same, but for one process at a time").also("upgradableread lockupgrade"),
+        Call::new("lock", Tries, Returns::Done, |step| lock(step, mode(step.argument("mode")).unwrap_or(WRITE)))
+            .with(MODE).means("takes it alone, or in the mode that is named")
+            .also("acquire trylock tryacquire writelock wlock wrlock trywritelock lockwrite acquirewrite enterwritelock"),
+        Call::new("read-unlock", Tries, Returns::Done, |step| change(step, &[READ, UPGRADABLE], None))
+            .means("gives a read hold back; false: it had none").also("runlock unlockread unlockshared releaseread exitreadlock"),
+        Call::new("write-unlock", Tries, Returns::Done, |step| change(step, &[WRITE], None))
+            .means("gives a write hold back").also("wunlock unlockwrite releasewrite exitwritelock"),
+        Call::new("unlock", Tries, Returns::Done, unlock)
+            .with(MODE).means("gives its strongest hold back, or one of the mode that is named").also("release unlockupgrade"),
+        Call::new("upgrade", Tries, Returns::Done, |step| change(step, &[UPGRADABLE, READ], Some(WRITE)))
+            .means("makes its read hold a write hold, with no other holder between").also("tryupgrade tryconverttowritelock"),
+        Call::new("downgrade", Tries, Returns::Done, |step| change(step, &[WRITE], Some(READ)))
+            .means("makes its write hold a read hold").also("tryconverttoreadlock"),
+    ]],
+    examples: &[
+        Example::right("an upgrade waits for the other reader", r#"
+{"process":1,"f":"read-lock","start":0,"end":5}
+{"process":2,"f":"read-lock","start":6,"end":9}
+{"process":1,"f":"upgrade","start":10,"end":30}
+{"process":2,"f":"unlock","start":20,"end":25}"#),
+        Example::wrong("the upgrade lets go first, and a writer gets in", r#"
+{"process":1,"f":"acquire","mode":"shared","start":0,"end":5}
+{"process":1,"f":"upgrade","start":10,"end":30}
+{"process":2,"f":"acquire","start":12,"end":15}
+{"process":2,"f":"release","start":20,"end":25}"#),
+    ],
+    ..Definition::USUAL
+};
+
+const READ: i64 = 0;
+const UPGRADABLE: i64 = 1;
+const WRITE: i64 = 2;
+
+const MODE: &[Parameter] = &[Parameter::new("mode", "lockmode")
+    .must_be("shared, upgradable or exclusive", |name| mode(name).is_some())
+    .optional()];
+
+fn mode(name: &Datum) -> Option<i64> {
+    let Datum::Text(name) = name else { return None };
+    match &**name {
+        "shared" | "read" => Some(READ),
+        "upgradable" => Some(UPGRADABLE),
+        "exclusive" | "write" => Some(WRITE),
+        _ => None,
+    }
+}
+
+fn hold(cell: &Datum) -> (&Datum, i64) {
+    (&items(cell)[0], number(&items(cell)[1]).unwrap_or(READ))
+}
+
+/// The processes whose holds do not go together with one of this mode.
+fn in_the_way(state: &Table, mode: i64) -> impl Iterator<Item = &Datum> {
+    state.iter().map(|(cell, _)| hold(cell)).filter(move |(_, held)| held + mode >= WRITE).map(|(who, _)| who)
+}
+
+fn lock(step: &mut Step<'_>, mode: i64) {
+    let caller = &step.op.process;
+    if in_the_way(step.state, mode).all(|who| who == caller) {
+        step.may(&Datum::Bool(true), |state| state.add(&pair(caller, &Datum::Int(mode)), 1));
+    }
+    // A lock that is not reentrant refuses its own holder, too.
+    if in_the_way(step.state, mode).next().is_some() {
+        step.finds(&Datum::Bool(false));
+    }
+}
+
+fn unlock(step: &mut Step<'_>) {
+    match mode(step.argument("mode")) {
+        Some(mode) => change(step, &[mode], None),
+        None => change(step, &[WRITE, UPGRADABLE, READ], None),
+    }
+}
+
+/// Gives back the first of these holds that the caller has, and takes another one in the same moment.
+fn change(step: &mut Step<'_>, from: &[i64], to: Option<i64>) {
+    let caller = &step.op.process;
+    let cell = |mode: i64| pair(caller, &Datum::Int(mode));
+    let Some(held) = from.iter().map(|&mode| cell(mode)).find(|cell| step.state.count(cell) > 0) else {
+        return step.finds(&Datum::Bool(false));
+    };
+    let is_free = to.is_none_or(|to| in_the_way(step.state, to).all(|who| who == caller));
+    step.only_if(is_free, |state| {
+        to.into_iter().fold(state.add(&held, -1), |state, to| state.add(&cell(to), 1))
+    });
+}

@@ -1,0 +1,175 @@
+//! Reads an operation as one call of a type: its arguments, and its answer.
+
+use super::super::answers::words::Tells;
+use super::super::answers::yes_or_no;
+use super::super::functions::plain;
+use super::heard::{Heard, word};
+use super::members::place;
+use super::{Reading, Wrong};
+use tribunal_checker::history::{Datum, Outcome};
+use tribunal_checker::spec::named::{Call, Definition, Returns};
+
+/// The argument of the call, and the recorded result.
+///
+/// # Errors
+/// If an argument is missing or wrong, or if the operation has one more.
+pub(super) fn arguments<'a>(
+    definition: &Definition,
+    call: &Call,
+    op: &'a Heard<'_>,
+) -> Result<(Datum, Option<&'a Datum>), Wrong> {
+    let wrong = |found: String| (op.line, format!("{} with {found}", op.word), call.expected());
+    if definition.is_whole && call.is_on_all == op.key.is_some() {
+        return Err(wrong(if call.is_on_all { "a \"key\"" } else { "no \"key\"" }.into()));
+    }
+    if op.has_until && !call.expires {
+        return Err(wrong("\"until\"".into()));
+    }
+    let (mut given, mut result) = (vec![None; call.parameters.len()], op.result.as_ref());
+    for (name, value) in op.members.iter().chain(&op.answer_members) {
+        match place(call, name) {
+            Some(at) if given[at].is_none() => given[at] = Some(value),
+            _ if *value == Datum::Null => {}
+            // An answer under the name of what it is.
+            None if result.is_none()
+                && matches!(
+                    (call.returns, *name),
+                    (Returns::Number, "count" | "n")
+                        | (
+                            Returns::Value | Returns::Versioned,
+                            "item" | "element" | "data" | "old" | "oldvalue"
+                        )
+                ) =>
+            {
+                result = Some(value);
+            }
+            _ => return Err(wrong(format!("\"{name}\""))),
+        }
+    }
+    let is_open = |at: &usize| given[*at].is_none();
+    let needed = (0..given.len()).filter(is_open).find(|&at| !call.parameters[at].is_optional);
+    let own = needed.or(place(call, "value").filter(is_open));
+    let lists = matches!(call.returns, Returns::List | Returns::Set | Returns::Entries);
+    let may_be_result = |value: &Datum| {
+        op.is_one_line
+            && result.is_none()
+            && own.is_none()
+            && op.outcome == Outcome::Ok
+            && (call.returns.fits(value)
+                || call.returns == Returns::Versioned
+                || lists && *value == Datum::Null)
+    };
+    let takes_list = given.len() > 1 && given.iter().all(Option::is_none);
+    match &op.value {
+        None => {}
+        Some(value) if may_be_result(value) => result = Some(value),
+        Some(Datum::Map(members))
+            if takes_list && members.iter().all(|(name, _)| place(call, &plain(name)).is_some()) =>
+        {
+            members
+                .iter()
+                .for_each(|(name, value)| given[place(call, &plain(name)).unwrap_or(0)] = Some(value));
+        }
+        Some(Datum::List(items)) if takes_list && items.len() <= given.len() => {
+            given.iter_mut().zip(items).for_each(|(given, item)| *given = Some(item));
+        }
+        Some(value) => match own.or((given == [None]).then_some(0)) {
+            Some(at) => given[at] = Some(value),
+            // Go writes a value that was never set as an empty one.
+            None if *value == Datum::Null
+                || call.looks() && (*value == Datum::text("") || op.outcome != Outcome::Ok) => {}
+            None if result == Some(value) && call.returns == Returns::Value => {}
+            None => return Err(wrong(format!("the value {value}"))),
+        },
+    }
+    for (parameter, given) in call.parameters.iter().zip(&given) {
+        match given {
+            None if !parameter.is_optional => return Err(wrong(format!("no \"{}\"", parameter.name))),
+            Some(value) if !parameter.takes(value) => {
+                return Err(wrong(format!("{value} as \"{}\"", parameter.name)));
+            }
+            _ => {}
+        }
+    }
+    let count = given.iter().rposition(Option::is_some).map_or(0, |last| last + 1);
+    let mut values = given[..count].iter().map(|value| value.cloned().unwrap_or(Datum::Null));
+    Ok((
+        if given.len() > 1 && count > 0 {
+            Datum::List(values.collect())
+        } else {
+            values.next().unwrap_or(Datum::Null)
+        },
+        result,
+    ))
+}
+
+/// What became of the call, and its answer.
+///
+/// # Errors
+/// If the call has no such answer.
+pub(super) fn answer(
+    (call, is_void): Reading,
+    op: &Heard<'_>,
+    result: Option<&Datum>,
+) -> Result<(Outcome, Option<Datum>), Wrong> {
+    use Returns::{
+        Conditional, Done, DoneOrNumber, Entries, List, Nothing, Number, Set, Value, Version, Versioned,
+        YesOrNo,
+    };
+    let returns = call.returns;
+    let result = result.filter(|result| !is_void || **result != Datum::Null);
+    let is_data = matches!(returns, Value | Versioned);
+    let said = result
+        .filter(|_| !is_data || op.is_strange)
+        .and_then(word)
+        .filter(|&said| !is_data || said == Tells::Nothing);
+    let result = result.filter(|_| said.is_none());
+    let is_refused = op.ok == Some(false) || result == Some(&Datum::Bool(false)) && !is_data;
+    let reason = op.tells.or(said);
+    match (op.outcome, reason) {
+        // A failure is an answer where its reason is one.
+        (Outcome::Fail, Some(Tells::No | Tells::Nothing)) => {}
+        (Outcome::Ok, Some(Tells::Lost)) => return Ok((Outcome::Info, None)),
+        (Outcome::Ok, _) => {}
+        (outcome, _) => return Ok((outcome, None)),
+    }
+    let object = |name: &str, version: &Datum| Datum::Map(vec![(name.into(), version.clone())]);
+    let version =
+        op.version.as_ref().or(result.filter(|result| matches!(result, Datum::Int(_) | Datum::Text(_))));
+    let answer = match (returns, reason.or(is_refused.then_some(Tells::No)), result) {
+        (Value | Versioned, Some(Tells::Nothing), _) => Datum::Null,
+        // Go's `value, ok`.
+        (Value | Versioned, Some(Tells::No), _) if reason.is_none() => Datum::Null,
+        (List | Set | Entries, Some(Tells::Nothing), _) | (List | Set | Entries, None, Some(Datum::Null)) => {
+            Datum::List(Vec::new())
+        }
+        (Conditional, Some(Tells::Nothing), _) => object("found", &Datum::Null),
+        (Conditional, Some(Tells::No), _) => {
+            version.map_or(Datum::Bool(false), |version| object("found", version))
+        }
+        (YesOrNo | Done | DoneOrNumber | Version, Some(Tells::No | Tells::Nothing), _) => Datum::Bool(false),
+        (Nothing, Some(Tells::No), Some(no @ Datum::Bool(_))) if op.word == "insert" => no.clone(),
+        (_, Some(Tells::No | Tells::Nothing), _) => return Ok((Outcome::Fail, None)),
+        (Version | Conditional, ..) if version.is_some() => {
+            object("version", version.unwrap_or(&Datum::Null))
+        }
+        (Versioned, _, Some(value)) if op.version.is_some() || !returns.fits(value) => {
+            Datum::List(vec![value.clone(), op.version.clone().unwrap_or(Datum::Null)])
+        }
+        (YesOrNo, _, None) if op.ok.is_some() => Datum::Bool(true),
+        (_, _, None) | (Nothing, _, Some(Datum::Null | Datum::Bool(true))) => return Ok((Outcome::Ok, None)),
+        (YesOrNo | Done, _, Some(result)) => yes_or_no(result).map_or_else(|| result.clone(), Datum::Bool),
+        (Number, _, Some(text @ Datum::Text(digits))) => {
+            digits.parse().map_or_else(|_| text.clone(), Datum::Int)
+        }
+        (_, _, Some(result)) => result.clone(),
+    };
+    match returns.fits(&answer) {
+        true => Ok((Outcome::Ok, Some(answer))),
+        false => Err((
+            op.line,
+            format!("{} with the answer {answer}", op.word),
+            format!("the answer of {}: {}", call.name, returns.description()),
+        )),
+    }
+}

@@ -1,0 +1,270 @@
+//! What the lines of an operation say, before it is known which call it is.
+
+use super::super::answers::words::{Tells, status, tells};
+use super::super::answers::{is_error, outcome, yes_or_no};
+use super::super::functions::plain;
+use super::super::{Op, Said, Told};
+use super::members::{known, place};
+use crate::names::{self, Member};
+use rustc_hash::{FxHashMap, FxHashSet};
+use std::collections::BTreeSet;
+use tribunal_checker::history::{Datum, Outcome};
+use tribunal_checker::spec::SpecKind;
+use tribunal_checker::spec::named::Call;
+
+/// An operation.
+#[derive(Debug)]
+pub(super) struct Heard<'a> {
+    pub(super) line: u64,
+    /// Its function, in small letters without joints.
+    pub(super) word: &'a str,
+    pub(super) key: Option<Datum>,
+    pub(super) value: Option<Datum>,
+    /// The members that are arguments of some call of some type, or versions.
+    pub(super) members: Vec<(&'static str, Datum)>,
+    /// Such members of an answer that do not repeat those of its call.
+    pub(super) answer_members: Vec<(&'static str, Datum)>,
+    pub(super) has_until: bool,
+    /// Call and answer are one line, so `value` may be either's.
+    pub(super) is_one_line: bool,
+    pub(super) outcome: Outcome,
+    pub(super) result: Option<Datum>,
+    /// The result is a value that nobody passed as an argument, so it may be a word such as `nil`.
+    pub(super) is_strange: bool,
+    pub(super) ok: Option<bool>,
+    /// What a status or an error says.
+    pub(super) tells: Option<Tells>,
+    /// A status or an error says in so many words that a version did not fit.
+    pub(super) blames_version: bool,
+    /// The version that it found or made.
+    pub(super) version: Option<Datum>,
+    /// The places of the members that were taken, in the call and in the answer.
+    taken: [Vec<usize>; 2],
+}
+
+/// Errors of systems that have conditional writes.
+const BAD_VERSION: &[&str] =
+    &["errversion", "badversion", "wrongversion", "versionmismatch", "versionconflict"];
+
+fn bare(text: &str) -> String {
+    let text = plain(text.rsplit(['.', '$']).next().unwrap_or(text));
+    text.trim_end_matches("exception").trim_end_matches("error").into()
+}
+
+/// What a word in the place of an answer says.
+pub(super) fn word(value: &Datum) -> Option<Tells> {
+    match value {
+        Datum::Text(text) => tells(text).or_else(|| match &*bare(text) {
+            word if word == "nodeexists" || BAD_VERSION.contains(&word) => Some(Tells::No),
+            "nonode" => Some(Tells::Nothing),
+            "maybe" | "errmaybe" | "connectionloss" => Some(Tells::Lost),
+            _ => None,
+        }),
+        _ => None,
+    }
+}
+
+/// Whether the value of a line has the steps of a transaction, which may go by any name.
+pub(super) fn has_steps(row: &Told) -> bool {
+    let is_step =
+        |step: &Datum| matches!(step, Datum::List(parts) if matches!(&parts[..], [Datum::Text(_), _, _]));
+    matches!(row.get(Member::Value), Some(Datum::List(steps)) if steps.iter().any(is_step))
+}
+
+/// All operations.
+pub(super) fn all<'a>(rows: &[Told], ops: &[Op], words: &'a BTreeSet<String>) -> Vec<Heard<'a>> {
+    let (mut names, mut spellings) = (FxHashMap::default(), FxHashMap::default());
+    // Jepsen's independent keys: each value is `[key value]`, and a call without an argument shows it.
+    let values = || ops.iter().filter_map(|op| rows[op.call].some(Member::Value));
+    let is_keyed =
+        ops.iter().all(|op| op.answer != Some(op.call) && rows[op.call].some(Member::Key).is_none())
+            && values().all(|value| matches!(value, Datum::List(two) if two.len() == 2))
+            && values().any(|value| matches!(value, Datum::List(two) if two[1] == Datum::Null));
+    let mut all = Vec::with_capacity(ops.len());
+    for op in ops {
+        let (call, is_one_line) = (&rows[op.call], op.answer == Some(op.call));
+        let spelled = call.function().unwrap_or_default();
+        let lines = [Some(call), op.answer.filter(|_| !is_one_line).map(|at| &rows[at])];
+        let mut heard = Heard {
+            line: call.line,
+            word: spellings
+                .entry(spelled)
+                .or_insert_with(|| words.get(&plain(spelled)).map_or("", String::as_str)),
+            key: lines
+                .iter()
+                .flatten()
+                .find_map(|row| row.some(Member::Key).or(row.some(Member::Lock)))
+                .cloned(),
+            value: call.get(Member::Value).cloned(),
+            members: Vec::new(),
+            answer_members: Vec::new(),
+            has_until: lines.iter().flatten().any(|row| row.some(Member::Until).is_some()),
+            is_one_line,
+            outcome: Outcome::Info,
+            result: None,
+            is_strange: false,
+            ok: None,
+            tells: None,
+            blames_version: false,
+            version: None,
+            taken: Default::default(),
+        };
+        for (side, row) in lines.into_iter().flatten().enumerate() {
+            for (at, said) in row.said.iter().enumerate().filter(|(_, said)| may_be_argument(said)) {
+                let Some(name) = *names.entry(&*said.name).or_insert_with(|| known(&said.name)) else {
+                    continue;
+                };
+                heard.taken[side].push(at);
+                let member = (name, said.value.clone());
+                if !heard.members.contains(&member) {
+                    [&mut heard.members, &mut heard.answer_members][side].push(member);
+                }
+            }
+        }
+        if let Some(answer) = op.answer {
+            heard.hear_answer(&rows[answer]);
+        }
+        all.push(heard);
+    }
+    // An answer's value is a result, unless all answers of its function repeat their calls.
+    let told = |(heard, op): (&Heard<'a>, &Op)| {
+        let value = rows[op.answer.filter(|_| !heard.is_one_line && heard.outcome == Outcome::Ok)?]
+            .get(Member::Value)?;
+        let is_empty = *value == Datum::Null
+            || is_keyed && matches!(value, Datum::List(two) if two.last() == Some(&Datum::Null));
+        Some((value, is_empty || heard.value.as_ref() != Some(value)))
+    };
+    let answering: FxHashSet<&str> =
+        all.iter().zip(ops).filter(|&op| told(op).is_some_and(|told| told.1)).map(|op| op.0.word).collect();
+    for (heard, op) in all.iter_mut().zip(ops) {
+        if heard.result.is_none() && answering.contains(heard.word) {
+            heard.result = told((heard, op)).map(|told| told.0.clone());
+        }
+        if is_keyed {
+            heard.split_key();
+        }
+    }
+    mark_strange(&mut all);
+    all
+}
+
+fn may_be_argument(said: &Said) -> bool {
+    matches!(said.member, None | Some(Member::Old | Member::New | Member::Mode | Member::Version))
+}
+
+/// Finds the answers that are words and no values: nobody passed them to a call that has a value as its argument.
+fn mark_strange(all: &mut [Heard<'_>]) {
+    let mut passes = FxHashMap::default();
+    let mut passed = FxHashSet::default();
+    for heard in &*all {
+        let has_value = *passes.entry(heard.word).or_insert_with(|| {
+            let mut calls = SpecKind::NAMED.iter().flat_map(|&kind| super::definition(kind).calls());
+            // `push` goes by a dialect.
+            heard.word == "push"
+                || calls.any(|call| call.is_called(heard.word) && place(call, "value").is_some())
+        });
+        let values =
+            heard.value.iter().filter(|_| has_value).chain(heard.members.iter().map(|member| &member.1));
+        let values = values.flat_map(|value| {
+            if let Datum::List(items) = value { &items[..] } else { std::slice::from_ref(value) }
+        });
+        passed.extend(values.filter(|value| matches!(value, Datum::Text(_))).cloned());
+    }
+    for heard in all {
+        heard.is_strange =
+            heard.result.as_ref().or(heard.value.as_ref()).is_some_and(|told| !passed.contains(told));
+    }
+}
+
+impl Heard<'_> {
+    fn hear_answer(&mut self, row: &Told) {
+        self.outcome = row.event().flatten().unwrap_or(Outcome::Ok);
+        self.result = row.get(Member::Result).cloned();
+        self.ok = row.get(Member::Ok).and_then(yes_or_no);
+        let errors = row
+            .said
+            .iter()
+            .filter(|said| said.member.is_none() && is_error(&said.name))
+            .map(|said| &said.value);
+        let odd_ok = row.get(Member::Ok).filter(|_| self.ok.is_none());
+        for said in row.get(Member::Outcome).into_iter().chain(odd_ok).chain(errors) {
+            let said =
+                if let Datum::List(words) = said { words.first().unwrap_or(&Datum::Null) } else { said };
+            self.blames_version |= blames_version(said);
+            let (code, named) = match said {
+                Datum::Null | Datum::Bool(_) | Datum::Int(0) => continue,
+                Datum::Text(text) if matches!(&**text, "" | "nil" | "<nil>" | "None") => continue,
+                Datum::Text(text) => (text.parse().ok(), names::outcome(text)),
+                Datum::Int(code) => (Some(*code), None),
+                _ => (None, None),
+            };
+            match (named, code.and_then(status).or_else(|| word(said))) {
+                (Some(Outcome::Ok), _) | (_, Some(Tells::Done)) => {}
+                (Some(Outcome::Fail), _) => self.outcome = Outcome::Fail,
+                // Too many requests, or no right to ask: that says nothing about the object.
+                (_, Some(Tells::No)) if code.is_some_and(|code| code != 409 && code != 412) => {
+                    self.outcome = Outcome::Fail
+                }
+                (_, Some(tells @ (Tells::No | Tells::Nothing))) => self.tells = Some(tells),
+                // An error that says no more leaves the outcome open.
+                _ => self.tells = self.tells.or(Some(Tells::Lost)),
+            }
+        }
+        self.blames_version |= self.result.as_ref().is_some_and(blames_version);
+    }
+
+    fn split_key(&mut self) {
+        let is_on_all = |call: &Call| call.is_on_all && call.is_called(self.word);
+        let is_range = |two: &[Datum]| {
+            two[1] != Datum::Null && super::definition(SpecKind::OrderedMap).calls().any(is_on_all)
+        };
+        let Some(Datum::List(mut two)) =
+            self.value.take_if(|value| matches!(value, Datum::List(two) if !is_range(two)))
+        else {
+            return;
+        };
+        (self.value, self.key) = (two.pop(), two.pop());
+        if let Some(Datum::List(two)) = &mut self.result
+            && two.len() == 2
+            && two.first() == self.key.as_ref()
+        {
+            self.result = two.pop();
+        }
+    }
+
+    /// Lets the lines of the operation say the same in tribunal's words.
+    pub(super) fn write(
+        &self,
+        rows: &mut [Told],
+        op: Op,
+        call: &Call,
+        argument: Datum,
+        became: Outcome,
+        result: Option<Datum>,
+    ) {
+        let lines = [Some(op.call), op.answer.filter(|_| !self.is_one_line)];
+        for (at, taken) in lines.into_iter().flatten().zip(&self.taken) {
+            use Member::{Key, Lock, Ok, Outcome, Result, Value};
+            let row = &mut rows[at];
+            taken.iter().rev().for_each(|&place| _ = row.said.remove(place));
+            row.said.retain(|said| !matches!(said.member, Some(Key | Lock | Value | Result | Ok | Outcome)));
+            row.set(Member::F, Datum::text(call.name));
+        }
+        for (member, value) in [(Member::Key, self.key.clone()), (Member::Value, Some(argument))] {
+            value
+                .filter(|value| *value != Datum::Null)
+                .into_iter()
+                .for_each(|value| rows[op.call].set(member, value));
+        }
+        if let Some(at) = op.answer {
+            result.into_iter().for_each(|result| rows[at].set(Member::Result, result));
+            if became != Outcome::Ok || !self.is_one_line {
+                outcome(rows, op, became);
+            }
+        }
+    }
+}
+
+fn blames_version(said: &Datum) -> bool {
+    matches!(said, Datum::Text(text) if text.len() > 8 && BAD_VERSION.contains(&&*bare(text)))
+}

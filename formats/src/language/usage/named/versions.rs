@@ -1,0 +1,171 @@
+//! Finds conditional writes, and which version a member is.
+//!
+//! On a read, `version` is the one that was there. On a write people use it for the expected one, or for the new one. The reads tell
+//! which: they show a value with the version that its write names, or with a later one.
+
+use super::super::Told;
+use super::super::answers::words::Tells;
+use super::super::answers::{is_error, yes_or_no};
+use super::Wrong;
+use super::heard::{Heard, word};
+use super::members::{EITHER, EXPECTED, TAGS, TOLD, is_version, named};
+use crate::names::Member;
+use rustc_hash::FxHashSet;
+use tribunal_checker::history::{Datum, Outcome};
+use tribunal_checker::spec::SpecKind;
+
+/// Whether a line has a version.
+pub(super) fn occur(rows: &[Told]) -> bool {
+    let said = rows
+        .iter()
+        .flat_map(|row| &row.said)
+        .filter(|said| matches!(said.member, None | Some(Member::Version)));
+    said.map(|said| &*said.name).collect::<FxHashSet<_>>().into_iter().any(is_version)
+}
+
+fn find<'a>(members: &'a [(&str, Datum)], names: &[&str]) -> Option<&'a Datum> {
+    members.iter().find(|(name, value)| names.contains(name) && *value != Datum::Null).map(|member| &member.1)
+}
+
+fn reads(op: &Heard<'_>) -> bool {
+    op.word == "read" || op.word.starts_with("get")
+}
+
+fn is_refused(op: &Heard<'_>) -> bool {
+    op.ok == Some(false)
+        || op.result == Some(Datum::Bool(false))
+        || op.tells.or(op.result.as_ref().and_then(word)) == Some(Tells::No)
+}
+
+/// The value and the version that a read showed.
+fn shown<'a>(op: &'a Heard<'_>) -> Option<(&'a Datum, &'a Datum)> {
+    let value = op.result.as_ref().or(op.value.as_ref()).filter(|_| reads(op))?;
+    match (find(&op.answer_members, EITHER).or(find(&op.members, EITHER)), value) {
+        (Some(version), _) => Some((value, version)),
+        (None, Datum::List(two)) if two.len() == 2 => Some((&two[0], &two[1])),
+        _ => None,
+    }
+}
+
+/// Takes apart an answer such as `{"value":"a","version":3,"err":"OK"}`.
+fn unpack(op: &mut Heard<'_>) {
+    let is_read = reads(op);
+    let has_version = find(&op.members, EITHER).or(find(&op.answer_members, EITHER)).is_some();
+    let is_known = |name: &str| {
+        is_version(name) || is_error(name) || matches!(Member::called(name), Some(Member::Value | Member::Ok))
+    };
+    let is_reply = |told: &mut Datum| {
+        !(is_read && has_version)
+            && matches!(told, Datum::Map(members) if members.iter().all(|(name, _)| is_known(name)))
+    };
+    let told = if op.result.is_none() && is_read && op.is_one_line { &mut op.value } else { &mut op.result };
+    let Some(Datum::Map(members)) = told.take_if(is_reply) else { return };
+    for (name, value) in members {
+        match (named(&name), Member::called(&name)) {
+            (Some(name), _) => op.answer_members.push((name, value)),
+            (_, Some(Member::Value)) => op.result = Some(value).filter(|_| is_read),
+            (_, Some(_)) => op.ok = yes_or_no(&value),
+            _ if value == Datum::Null || value == Datum::text("") => {}
+            _ => op.tells = word(&value).or(Some(Tells::Lost)).filter(|&tells| tells != Tells::Done),
+        }
+    }
+}
+
+/// If the history has conditional writes: gives each operation its `expected` member and its version, and tells the type. `is_sure`: the
+/// history is of such a type whatever its versions say.
+///
+/// # Errors
+/// If nothing tells what the version of a write is.
+pub(super) fn settle(
+    all: &mut [Heard<'_>],
+    is_sure: bool,
+    has_header: bool,
+    notes: &mut Vec<String>,
+) -> Result<Option<SpecKind>, Wrong> {
+    let used = |all: &[Heard<'_>]| -> FxHashSet<&str> {
+        all.iter().flat_map(|op| op.members.iter().chain(&op.answer_members)).map(|member| member.0).collect()
+    };
+    if !is_sure && !used(all).into_iter().any(is_version) {
+        return Ok(None);
+    }
+    all.iter_mut().for_each(unpack);
+    let (used, writes) = (used(all), || all.iter().filter(|op| !reads(op)));
+    let has = |names: &[&str]| names.iter().any(|name| used.contains(name));
+    let is_explicit = has(EXPECTED)
+        || writes().any(|op| (is_sure || op.word != "cas") && find(&op.members, &["expected"]).is_some());
+    let compares_values =
+        |op: &Heard<'_>| op.word == "cas" && (op.value.is_none() || matches!(op.value, Some(Datum::List(_))));
+    if !is_sure && !is_explicit && writes().any(compares_values) {
+        return Ok(None);
+    }
+    let [same, next, other] = compare(all, if is_explicit { EXPECTED } else { EITHER });
+    let mut is_expected = false;
+    if let Some(first) = writes().find(|op| !is_explicit && find(&op.members, EITHER).is_some()) {
+        let is_blamed = writes().any(|op| op.blames_version);
+        let is_wanted =
+            is_sure || is_blamed || writes().any(|op| is_refused(op) && find(&op.members, EITHER).is_some());
+        let names_both = has(TOLD)
+            || writes()
+                .any(|op| find(&op.members, EITHER).is_some() && find(&op.answer_members, EITHER).is_some());
+        let starts_at_zero = writes().any(|op| find(&op.members, EITHER) == Some(&Datum::Int(0)));
+        is_expected = match is_wanted {
+            true => names_both || !first.is_one_line || next.max(other) > same || same == 0 && starts_at_zero,
+            // Files that tribunal wrote have a header, and keep their meaning.
+            false => !has_header && (names_both || next > same || same == 0 && starts_at_zero && other > 0),
+        };
+        if is_expected {
+            notes.push("the version of a write was read as the one that it expected".into());
+        } else if is_blamed || is_sure && same == 0 {
+            let found = format!("{} with a version that may be the expected one or the new one", first.word);
+            return Err((
+                first.line,
+                found,
+                "a name that tells which: \"expected_version\" or \"new_version\"".into(),
+            ));
+        }
+    }
+    if !is_sure && !is_explicit && !is_expected {
+        return Ok(None);
+    }
+    let is_text = |(name, value): &(&str, Datum)| {
+        matches!(value, Datum::Text(text) if text.parse::<i64>().is_err()) && is_version(name)
+    };
+    // One jump is more likely a fault than a way to count.
+    let is_tagged = used.iter().any(|name| TAGS.iter().any(|tag| name.contains(tag)))
+        || all.iter().any(|op| op.members.iter().chain(&op.answer_members).any(is_text))
+        || other > 2 * next + 2;
+    for op in all {
+        let expects = is_expected && !reads(op) && op.word != "create";
+        for (name, value) in std::mem::take(&mut op.members) {
+            let is_either = EITHER.contains(&name);
+            match name {
+                _ if is_either && value == Datum::Null || EXPECTED.contains(&name) && reads(op) => {}
+                _ if EXPECTED.contains(&name) || is_either && expects => op.members.push(("expected", value)),
+                _ if is_either || TOLD.contains(&name) => op.version = Some(value),
+                _ => op.members.push((name, value)),
+            }
+        }
+        let told = find(&op.answer_members, TOLD).or(find(&op.answer_members, EITHER)).cloned();
+        op.version = told.or(op.version.take()).filter(|version| *version != Datum::Null);
+        op.answer_members.retain(|(name, _)| !TOLD.contains(name) && !EITHER.contains(name));
+    }
+    Ok(Some(if is_tagged { SpecKind::TaggedRegister } else { SpecKind::VersionedRegister }))
+}
+
+/// How many reads show a value with the version that a write of it names, with the next one, and not with the one that is named.
+fn compare(all: &[Heard<'_>], names: &[&str]) -> [usize; 3] {
+    let done = all.iter().filter(|op| !reads(op) && op.outcome != Outcome::Fail && !is_refused(op));
+    let written: FxHashSet<_> = done
+        .filter_map(|op| Some((&op.key, op.value.as_ref()?, find(&op.members, names)?.clone())))
+        .collect();
+    let values: FxHashSet<_> = written.iter().map(|write| (write.0, write.1)).collect();
+    let read: FxHashSet<_> = all.iter().filter_map(|op| Some((&op.key, shown(op)?))).collect();
+    let mut counts = [0; 3];
+    for (key, (value, version)) in read.into_iter().filter(|(key, (value, _))| values.contains(&(key, value)))
+    {
+        let is_same = written.contains(&(key, value, version.clone()));
+        let is_next = matches!(version, Datum::Int(number) if written.contains(&(key, value, Datum::Int(number.wrapping_sub(1)))));
+        counts.iter_mut().zip([is_same, is_next, !is_same]).for_each(|(count, is)| *count += usize::from(is));
+    }
+    counts
+}

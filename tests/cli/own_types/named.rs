@@ -1,0 +1,154 @@
+//! The built-in types whose calls go by name, as people write them; and definitions that have examples.
+
+use crate::support::{Ran, folder, objects, run_in};
+use serde_json::{Map, Value, json};
+use std::collections::BTreeSet;
+use tribunal::checker::spec::SpecKind;
+
+fn run(args: &[&str], text: &str) -> Ran {
+    run_in(folder(&[("history", text)]).path(), &[args, &["history"]].concat())
+}
+
+/// The data type and the verdict, or the error.
+fn verdict(args: &[&str], text: &str) -> String {
+    let ran = run(&[&["check", "--format", "jsonl"], args].concat(), text);
+    match &objects(&ran.out)[..] {
+        [result, ..] if ran.code != 2 => format!("{} {}", result["spec"], result["verdict"]).replace('"', ""),
+        _ => ran.out + &ran.err,
+    }
+}
+
+type Line = Map<String, Value>;
+
+fn csv(lines: &[Line]) -> String {
+    let names: BTreeSet<&str> = lines.iter().flat_map(|line| line.keys().map(String::as_str)).collect();
+    let cell = |value: Option<&Value>| match value {
+        None => String::new(),
+        Some(Value::String(text)) => text.clone(),
+        Some(value @ (Value::Array(_) | Value::Object(_))) => {
+            format!("\"{}\"", value.to_string().replace('"', "\"\""))
+        }
+        Some(value) => value.to_string(),
+    };
+    let rows = lines
+        .iter()
+        .map(|line| names.iter().map(|name| cell(line.get(*name))).collect::<Vec<_>>().join(",") + "\n");
+    Vec::from_iter(names.clone()).join(",") + "\n" + &rows.collect::<String>()
+}
+
+fn events(lines: &[Line]) -> Vec<Value> {
+    let mut events = Vec::new();
+    for line in lines {
+        let f = line["f"].as_str().unwrap().to_lowercase();
+        let finds = ["get", "pop", "poll", "size", "receive"].iter().any(|word| f.starts_with(word));
+        let is_answer = |name: &str| {
+            ["result", "err", "status", "etag"].contains(&name)
+                || finds && ["value", "version", "ModifyIndex"].contains(&name)
+        };
+        for (kind, time) in [("invoke", "start"), ("ok", "end")] {
+            let mut event = line.clone();
+            event.retain(|name, _| name != "start" && name != "end" && (kind == "ok" || !is_answer(name)));
+            event.extend([("type".into(), json!(kind)), ("time".into(), line[time].clone())]);
+            events.push(Value::Object(event));
+        }
+    }
+    events.sort_by_key(|event| event["time"].as_i64());
+    events
+}
+
+fn edn(value: &Value) -> String {
+    let member = |(name, value): (&String, &Value)| match (&**name, value) {
+        ("f" | "type", Value::String(word)) => format!(":{name} :{word}"),
+        _ => format!(":{name} {}", edn(value)),
+    };
+    match value {
+        Value::Null => "nil".into(),
+        Value::Object(members) => {
+            format!("{{{}}}", members.iter().map(member).collect::<Vec<_>>().join(", "))
+        }
+        other => other.to_string(),
+    }
+}
+
+#[test]
+fn every_example_tells_its_type_and_gets_its_verdict_in_every_format() {
+    let mut wrong = Vec::new();
+    for kind in SpecKind::NAMED {
+        let examples = kind.definition().unwrap().examples;
+        assert!(examples[0].is_right && examples.iter().any(|example| !example.is_right), "{kind}");
+        for example in examples {
+            let mut lines: Vec<Line> =
+                example.history.lines().map(|line| serde_json::from_str(line).unwrap()).collect();
+            let option = ["initial", "spec"]
+                .iter()
+                .find_map(|name| Some(format!("--{name}={}", lines[0].get(*name)?).replace('"', "")));
+            lines.retain(|line| line.contains_key("f"));
+            let as_events = |write: fn(&Value) -> String| {
+                events(&lines).iter().map(|event| write(event) + "\n").collect()
+            };
+            let converted = run(&["convert", "--format", "jsonl"], example.history).out;
+            for text in [
+                example.history.to_owned(),
+                converted,
+                csv(&lines),
+                as_events(Value::to_string),
+                as_events(edn),
+            ] {
+                let found = verdict(option.as_deref().as_slice(), &text);
+                if found != format!("{kind} {}", if example.is_right { "consistent" } else { "violated" }) {
+                    wrong.push(format!("{}: {found}\n{text}", example.says));
+                }
+            }
+        }
+    }
+    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+}
+
+/// Each case of `words.txt` has what must be said, and then its lines. A line that is no object is the next call of one client.
+#[test]
+fn words_are_understood_or_asked_about() {
+    let mut wrong = Vec::new();
+    for case in include_str!("words.txt").replace("\r\n", "\n").split("\n\n") {
+        let (expected, lines) = case.split_once('\n').unwrap();
+        let whole = |(at, line): (usize, &str)| match line.starts_with('{') {
+            true => format!("{line}\n"),
+            false => {
+                format!("{{\"process\":1,\"start\":{},\"end\":{},\"f\":{line}}}\n", 10 * at, 10 * at + 5)
+            }
+        };
+        let found = verdict(&[], &lines.lines().enumerate().map(whole).collect::<String>());
+        if !found.replace('\\', "").contains(expected) {
+            wrong.push(format!("{case}\n=> {found}\n"));
+        }
+    }
+    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+}
+
+#[test]
+fn commands_that_cannot_take_these_types_say_so() {
+    let call = "{\"process\":1,\"type\":\"invoke\",\"f\":\"size\"}\n";
+    for (args, said) in [
+        (&["monitor", "--spec", "deque"][..], "check judges them"),
+        (&["convert", "--spec", "deque", "--format", "hist"], "jsonl only"),
+    ] {
+        let ran = run(args, call);
+        assert!(ran.code == 2 && format!("{}{}", ran.out, ran.err).contains(said), "{}{}", ran.out, ran.err);
+    }
+}
+
+#[test]
+fn the_examples_of_a_definition_are_run() {
+    let source = run_in(folder(&[]).path(), &["specs", "--source", "latch"]).out;
+    let early = "{\"process\":1,\"f\":\"await\",\"start\":0,\"end\":5}\n";
+    let folder = folder(&[
+        ("right.rhai", &source),
+        ("wrong.rhai", &source.replace("state > 0", "state > 1")),
+        ("early.jsonl", early),
+    ]);
+    let right = run_in(folder.path(), &["specs", "right.rhai"]);
+    assert!(right.code == 0 && right.out.contains("tells the count"), "{}{}", right.out, right.err);
+    let wrong = run_in(folder.path(), &["specs", "wrong.rhai"]);
+    assert!(wrong.code == 1 && wrong.out.contains("This example fails: it is linearizable"), "{}", wrong.out);
+    let report = run_in(folder.path(), &["check", "--spec", "right.rhai", "early.jsonl"]).out;
+    assert!(report.contains("count 1"), "{report}");
+}
