@@ -1,4 +1,4 @@
-//! Records a history worth judging: threads read, write and compare-and-set registers that a server on the loopback
+//! Records a history worth checking: threads read, write and compare-and-set registers that a server on the loopback
 //! interface keeps, and write down what they did and saw.
 //!
 //! ```text
@@ -8,7 +8,7 @@
 //!
 //! The server is correct: one map behind one lock. With `--stale-cache` each of its connections remembers what it last
 //! read or wrote and answers a read from memory now and then: the classic cache that nobody invalidates. Now and then it is also
-//! slower than its clients' patience: such a call is recorded as `info`, for it may or may not have taken effect, and the
+//! slower than its clients' patience: such a call is recorded as `info`, because it may or may not have taken effect, and the
 //! client goes on with a new connection as a new process.
 //!
 //! What to copy into a harness of your own is `Client::call`: `invoke` **before** the request is sent, `ok` **after** the

@@ -6,16 +6,16 @@ use crate::{
     check_calls,
 };
 
-/// A history that can be judged by specifications of type `S`: [`Calls`] and slices of [`Call`] by their own
+/// A history that can be checked by specifications of type `S`: [`Calls`] and slices of [`Call`] by their own
 /// [`SequentialSpec`], a [`History`] by a [`SpecKind`] or by [`Options`].
 pub trait Judged<S: ?Sized> {
-    /// Why it cannot be judged.
+    /// Why it cannot be checked.
     type Error;
 
-    /// Judges it.
+    /// Checks it.
     ///
     /// # Errors
-    /// If it cannot be judged.
+    /// If it cannot be checked.
     fn judge(&self, spec: &S, model: Model, limits: &Limits) -> Result<Verdict, Self::Error>;
 }
 
@@ -54,15 +54,15 @@ impl Judged<Options> for History {
     }
 }
 
-/// Judges a history by a consistency model.
+/// Checks a history by a consistency model.
 ///
-/// Typed calls are judged by the one-view models (strict, linearizable, sequential), and by every other where their
+/// Typed calls are checked against the one-view models (strict, linearizable, sequential), and by every other where their
 /// specification says that they are calls on [registers](SequentialSpec::registers), as
-/// [`Registers`](crate::spec::Registers) does. A recorded [`History`] of registers is judged by any;
+/// [`Registers`](crate::spec::Registers) does. A recorded [`History`] of registers is checked by any;
 /// [`checker::engine::check`] gives more than the verdict.
 ///
 /// # Errors
-/// If the history cannot be judged: it is malformed, or the model is not about its kind.
+/// If the history cannot be checked: it is malformed, or the model is not about its kind.
 ///
 /// # Complexity
 /// As the engine's: NP-complete in general for the one-view models.

@@ -39,7 +39,7 @@ use std::path::{Path, PathBuf};
 #[derive(Parser, Debug)]
 #[command(name = "tribunal", version, disable_help_subcommand = true, after_help = EXIT_CODES)]
 struct Cli {
-    /// Options written down in a file [default: tribunal.toml in the working directory, if it is there]
+    /// Read options from a file [default: tribunal.toml in the working directory, if it is there]
     #[arg(long = "config", value_name = "FILE", global = true)]
     config_file: Option<PathBuf>,
 
@@ -200,11 +200,11 @@ fn advice(error: &clap::Error) -> Option<String> {
         _ => None,
     };
     match error.kind() {
-        // Who names a file alone wants to have it judged.
+        // Who names a file alone wants to have it checked.
         Misuse::InvalidSubcommand => {
             let word = word(ContextKind::InvalidSubcommand)?;
             let is_input = word == "-" || Path::new(word).exists();
-            is_input.then(|| format!("`{word}` is no command; to judge it: tribunal check {word}"))
+            is_input.then(|| format!("`{word}` is no command; to check it: tribunal check {word}"))
         }
         Misuse::UnknownArgument => {
             let form = word(ContextKind::InvalidArg)?.strip_prefix("--")?;

@@ -1,8 +1,8 @@
-//! For test harnesses: record what clients do and see, judge it in one line, and fail with a message worth reading.
+//! For test harnesses: record what clients do and see, check it in one line, and fail with a message worth reading.
 //!
 //! [`Recorder`] hands out one [`Client`] for each thread, task or connection; [`Client::invoke`] gives a [`Pending`] call,
 //! which is answered, or dropped and then of unknown outcome. [`Recorder::finish`] gives the [`Calls`];
-//! [`assert_consistent!`](crate::assert_consistent) judges them, and a [`Watch`] does so while the test runs.
+//! [`assert_consistent!`](crate::assert_consistent) checks them, and a [`Watch`] does so while the test runs.
 
 mod calls;
 mod chunk;
@@ -43,7 +43,7 @@ use serde::de::DeserializeOwned;
 ///
 /// An operation that serialises as an object with a text `f` has its members on the line as they are, and so has a
 /// result that is an object; any other result is the member `value`. That is how operations of one's own become lines
-/// that the program `tribunal` can judge: see [`Registers`](crate::spec::Registers).
+/// that the program `tribunal` can check: see [`Registers`](crate::spec::Registers).
 pub trait SavedSpec: SequentialSpec<Op: Saved, Ret: Saved> {}
 
 impl<S: SequentialSpec<Op: Saved, Ret: Saved>> SavedSpec for S {}

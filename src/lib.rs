@@ -7,8 +7,8 @@
 //! There are three ways in, for three kinds of user.
 //!
 //! # A test of a system of your own: record, and assert
-//! A [`Recorder`] costs a look at the clock and an atomic step for each event; [`assert_consistent!`] judges what it
-//! recorded, and its message explains a violation with a picture and says how to judge the saved history again. A store is
+//! A [`Recorder`] costs a look at the clock and an atomic step for each event; [`assert_consistent!`] checks what it
+//! recorded, and its message explains a violation with a picture and says how to check the saved history again. A store is
 //! a [`Registers`](spec::Registers), and [`Plain`](spec::Plain) makes a specification of any sequential implementation:
 //! ```
 //! use tribunal::spec::{Registers, RegistersOp, RegistersRet};
@@ -40,18 +40,18 @@
 //!
 //! assert_consistent!(run(), Store::new(), Model::Linearizable);
 //! ```
-//! Linearizability is one of the models: [`Registers`](spec::Registers) are judged by causal, fifo, eventual and the
+//! Linearizability is one of the models: [`Registers`](spec::Registers) are checked by causal, fifo, eventual and the
 //! client-centric ones as well, and so is every type that says which registers its calls read and write
 //! ([`SequentialSpec::registers`], [`Plain::registers`](spec::Plain::registers)). A model that does not apply fails the
 //! assertion.
 //!
 //! A call that is dropped without an answer (a panic, a cancelled future, a crashed host) is recorded as of unknown
-//! outcome. [`Recorder::streaming`] writes a file as it goes, which outlives the process; [`Recorder::watch`] judges while
+//! outcome. [`Recorder::streaming`] writes a file as it goes, which outlives the process; [`Recorder::watch`] checks while
 //! the test runs. A history that proves nothing (no operation, no overlap, no result that could have been wrong) fails: see
 //! [`Require`].
 //!
 //! # A type of your own: describe it by a step
-//! Describe the data type by a state and a step ([`SequentialSpec`]), and judge calls however they were recorded:
+//! Describe the data type by a state and a step ([`SequentialSpec`]), and check calls however they were recorded:
 //! ```
 //! use tribunal::{Call, Limits, Model, Outcome, SequentialSpec, Verdict, check};
 //!
@@ -89,7 +89,7 @@
 //! ```
 //!
 //! # A tool that has histories: the built-in types, every model
-//! Registers, queues, sets, locks and the other types of [`SpecKind`] need no specification, and registers are judged by
+//! Registers, queues, sets, locks and the other types of [`SpecKind`] need no specification, and registers are checked by
 //! every model. Build the history with a [`HistoryBuilder`], or read it from a file with [`formats`] (feature `formats`):
 //! ```
 //! use tribunal::{Function, HistoryBuilder, Limits, Micro, Model, Operation, SpecKind, Verdict, check};

@@ -11,7 +11,7 @@ use tribunal_checker::spec::SpecKind;
 use tribunal_checker::steps::{Steps, steps};
 
 /// How many operations the parts that are tried for a report may have together, beside so many for each operation of the
-/// history: to explain must not take longer than to judge.
+/// history: to explain must not take longer than to check.
 const EFFORT: u64 = 200_000;
 const EFFORT_EACH: u64 = 4;
 

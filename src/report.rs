@@ -58,7 +58,7 @@ pub(crate) struct Outcome {
     /// The procedure that found the answer.
     pub(crate) method: Option<&'static str>,
     pub(crate) elapsed: Duration,
-    /// Holds for lack of anything to judge.
+    /// Holds for lack of anything to check.
     pub(crate) vacuous: bool,
     /// What a violation is about.
     pub(crate) explanation: Option<Explanation>,
@@ -85,7 +85,7 @@ impl Outcome {
         (self.answer.kind(), self.vacuous)
     }
 
-    /// Whether something was judged that could have been wrong, with an answer or without.
+    /// Whether something was checked that could have been wrong, with an answer or without.
     pub(crate) fn is_telling(&self) -> bool {
         match &self.answer {
             Answer::Consistent(_) => !self.vacuous,
@@ -178,7 +178,7 @@ pub(crate) const NOTHING: &str = "nothing to judge";
 /// What is said of a verdict that is consistent and proves nothing.
 pub(crate) const VACUOUS: &str = "consistent, but no result could have been wrong";
 
-/// How many histories were judged, and with which answers; an answer is of one history and one model.
+/// How many histories were checked, and with which answers; an answer is of one history and one model.
 #[derive(Clone, Copy, Default, Serialize, Deserialize, Debug)]
 pub(crate) struct Totals {
     pub(crate) histories: usize,

@@ -259,7 +259,7 @@ fn judge_registers(
             Model::Eventual => eventual::holds(&world, options.settle),
             Model::Regular => regular::holds(&world),
             Model::Safe => safe::holds(&world),
-            _ => unreachable!("judged elsewhere"),
+            _ => unreachable!("checked elsewhere"),
         };
         if witness.is_some() {
             return Ok(witness);

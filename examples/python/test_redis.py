@@ -1,4 +1,4 @@
-"""A real server, killed in the middle of the work, recorded and judged.
+"""A real server, killed in the middle of the work, recorded and checked.
 
     pip install tribunal pytest redis
     pytest examples/python
@@ -92,7 +92,7 @@ def load(server: Server, recorder: tribunal.Recorder) -> None:
 
 
 def test_what_is_logged_survives(recorder: tribunal.Recorder, tmp_path: Path) -> None:
-    """The fixture judges when the test is over: what was acknowledged must still be there."""
+    """The fixture checks when the test is over: what was acknowledged must still be there."""
     server = Server(tmp_path, logs=True)
     load(server, recorder)
     server.kill()

@@ -1,4 +1,4 @@
-"""Judges a trace that is larger than the memory of the workers, with Spark or Dask, and kills a worker in the middle.
+"""Checks a trace that is larger than the memory of the workers, with Spark or Dask, and kills a worker in the middle.
 
     python benches/engines.py spark|dask|local [OPERATIONS] [MEGABYTES]
 
@@ -72,7 +72,7 @@ def kill_one(name: str, after: float) -> None:
 
 
 def spark(path: str, megabytes: int, after: float) -> Any:
-    """Judge with two executors."""
+    """Check with two executors."""
     import tribunal.spark
 
     session = tribunal.spark.session(
@@ -87,7 +87,7 @@ def spark(path: str, megabytes: int, after: float) -> Any:
 
 
 def local(path: str, megabytes: int, after: float) -> Any:
-    """Judge with two threads of Spark in this process; tell its start apart."""
+    """Check with two threads of Spark in this process; tell its start apart."""
     import tribunal.spark
 
     begin = time.monotonic()
@@ -105,7 +105,7 @@ def local(path: str, megabytes: int, after: float) -> Any:
 
 
 def dask(path: str, megabytes: int, after: float) -> Any:
-    """Judge with two workers."""
+    """Check with two workers."""
     import distributed
 
     import tribunal.dask

@@ -58,7 +58,7 @@ def timed(what: str, size: float, work: Callable[[], Any]) -> None:
 
 
 def main() -> None:
-    """Generate a history, and judge it in every form."""
+    """Generate a history, and check it in every form."""
     operations = sys.argv[1] if len(sys.argv) > 1 else "10000000"
     with tempfile.TemporaryDirectory() as directory:
         path = Path(directory) / "history.jsonl"

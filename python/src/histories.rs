@@ -1,4 +1,4 @@
-//! Histories between reading and judging.
+//! Histories between reading and checking.
 
 use crate::options::{Reading, options};
 use crate::stream::{Stream, Table};
@@ -12,7 +12,7 @@ use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, Mutex, PoisonError};
 use tribunal::formats::{FormatError, Recording, read_bytes};
 
-/// Histories that were read, to be judged once.
+/// Histories that were read, to be checked once.
 #[pyclass(frozen, module = "tribunal._native")]
 pub(crate) struct Histories {
     /// The text that they were read from.
@@ -31,7 +31,7 @@ impl Histories {
 
 #[pymethods]
 impl Histories {
-    /// The number of histories that were not judged yet.
+    /// The number of histories that were not checked yet.
     fn __len__(&self) -> usize {
         self.recordings.lock().unwrap_or_else(PoisonError::into_inner).len()
     }

@@ -21,7 +21,7 @@ use tribunal::checker::model::Guarantees;
 use tribunal::cli::{Host, run};
 use tribunal::formats::columns::Heading;
 
-/// Judges recorded histories.
+/// Checks recorded histories.
 #[pymodule]
 mod _native {
     #[pymodule_export]
@@ -52,7 +52,7 @@ fn members(names: Vec<String>) -> Vec<Option<&'static str>> {
     (0..names.len()).map(|column| heading.member(column)).collect()
 }
 
-/// Whether a model judges each object by itself: a history satisfies it if its part on each key does. `None` if no model has that
+/// Whether a model checks each object by itself: a history satisfies it if its part on each key does. `None` if no model has that
 /// name.
 #[pyfunction]
 fn is_local(model: &str) -> Option<bool> {

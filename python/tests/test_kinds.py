@@ -23,7 +23,7 @@ def verdict(history, model, **options):
 
 @pytest.mark.parametrize("family", sorted({path.parent.name for path in LITMUS}))
 def test_litmus_histories(family, tmp_path):
-    """Two models: one that judges every data type, one that judges registers."""
+    """Two models: one that checks every data type, one that checks registers."""
     paths = [path for path in LITMUS if path.parent.name == family]
     told = {
         (result.history, result.model): result.verdict

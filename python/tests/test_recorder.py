@@ -161,7 +161,7 @@ def test_the_fixture_judges_at_the_end(pytester, monkeypatch, tmp_path):
     pytester.makepyfile(TEST)
     result = pytester.runpytest_subprocess("-p", "no:cacheprovider")
     result.assert_outcomes(passed=1, failed=4)
-    result.stdout.fnmatch_lines(["*VIOLATED*", "*judge it again: tribunal check -m linearizable *"])
+    result.stdout.fnmatch_lines(["*VIOLATED*", "*check it again: tribunal check -m linearizable *"])
     text = result.stdout.str()
     assert "nothing was concurrent" in text
     saved = sorted(tmp_path.glob("*.jsonl"))

@@ -1,11 +1,11 @@
-//! What judging a system gives: checks, each with its inequality, the exact truth, a counterexample and a mend.
+//! What checking a system gives: checks, each with its inequality, the exact truth, a counterexample and a fix.
 
 use std::fmt;
 
 use super::error::Stopped;
 use super::set::ReplicaSet;
 
-/// Whether a system is safe under the rules it was judged by.
+/// Whether a system is safe under the rules it was checked by.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Verdict {
     /// Every rule holds, exactly.
@@ -143,7 +143,7 @@ pub struct Check {
     pub prevents: String,
     /// Quorums that break the rule, exactly where `exact` is `Ok(false)` and quorums can show it.
     pub witness: Option<Witness>,
-    /// Least changes, each of which mends the rule alone.
+    /// Least changes, each of which fixes the rule alone.
     pub fix: Vec<String>,
     /// Anything else that the reader should know.
     pub note: Option<String>,

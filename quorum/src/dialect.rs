@@ -1,4 +1,4 @@
-//! The settings of products, judged in their own words.
+//! The settings of products, checked in their own words.
 //!
 //! Each product's settings become a quorum system and the one rule that matters to its users; the result keeps the
 //! product's vocabulary, and each of its sentences stands beside its source. One file a product.
@@ -66,7 +66,7 @@ pub struct DialectReport {
     pub pairs: Vec<Pair>,
 }
 
-/// Judges a product's settings.
+/// Checks a product's settings.
 ///
 /// # Errors
 ///

@@ -2,7 +2,7 @@
 
 use std::time::{Duration, Instant};
 
-/// A configuration that describes no quorum system: the field at fault, what is wrong with it, and how to mend it.
+/// A configuration that describes no quorum system: the field at fault, what is wrong with it, and how to fix it.
 ///
 /// # Examples
 ///

@@ -1,12 +1,12 @@
 //! Quorum systems: whether a replica configuration is safe, what it survives and what it costs.
 //!
 //! A quorum system says which sets of replicas may answer a read and which may acknowledge a write. This crate
-//! judges one: do the quorums that must intersect really intersect, and if not, which replicas show it; how many
+//! checks one: do the quorums that must intersect really intersect, and if not, which replicas show it; how many
 //! failures block it; how available it is; what load, capacity and latency the best strategies reach. It stands by
 //! itself: no history, model or engine is involved.
 //!
-//! - [`QuorumSystem`] is what is judged: from [`Voting`] (votes and thresholds), from expressions or from a [`Shape`].
-//! - [`judge`] runs a protocol's rules ([`Protocol`]) and gives [`Check`]s with counterexamples and the least mend.
+//! - [`QuorumSystem`] is what is checked: from [`Voting`] (votes and thresholds), from expressions or from a [`Shape`].
+//! - [`judge`] runs a protocol's rules ([`Protocol`]) and gives [`Check`]s with counterexamples and the least fix.
 //! - [`measure`] gives resilience, zones, availability, and who decides ([`influence`], [`effective_votes`]); [`optimise`] the load and the strategies behind it.
 //! - [`what_ifs`] tries the neighbours of a configuration.
 //!

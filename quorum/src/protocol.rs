@@ -71,7 +71,7 @@ pub enum Protocol {
     Sloppy,
 }
 
-/// The rules to judge by.
+/// The rules to check by.
 #[derive(Clone, Debug)]
 pub struct Rules {
     /// The protocol.

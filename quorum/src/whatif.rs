@@ -28,7 +28,7 @@ pub struct WhatIf {
 ///
 /// # Complexity
 ///
-/// One judgement for each neighbour.
+/// One check for each neighbour.
 #[must_use]
 pub fn what_ifs(system: &QuorumSystem, rules: &Rules, limits: &Limits) -> Vec<WhatIf> {
     let mut rows = Vec::new();

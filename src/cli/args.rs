@@ -20,7 +20,7 @@ use tribunal_formats::{EventOrder, Format, NilRead, ReadOptions, parse_value};
 #[derive(Args, Clone, Debug)]
 #[command(next_help_heading = "Reading")]
 pub(super) struct ReadArgs {
-    /// Data type, or a file that defines one: my-type.rhai [default: the header's, else what the functions tell]
+    /// Data type, or a file that defines one: my-type.rhai [default: the header's, else found from the functions]
     #[arg(long, value_name = "SPEC", value_parser = DataTypeParser)]
     spec: Option<DataType>,
 
@@ -32,7 +32,7 @@ pub(super) struct ReadArgs {
     #[arg(long, value_name = "OBJECT", value_parser = units::object)]
     initial_of: Option<Datum>,
 
-    /// The histories are parts of longer ones: what nobody wrote was there before, or came from calls that are not shown
+    /// The histories are parts of longer ones: a value that nobody wrote may be from an operation that is not shown
     #[arg(long)]
     excerpt: bool,
 
@@ -40,7 +40,7 @@ pub(super) struct ReadArgs {
     #[arg(long, value_name = "MEANING")]
     nil_read: Option<NilReadArg>,
 
-    /// Whether values in Jepsen's formats are `[key value]` pairs of independent keys [default: told by the calls]
+    /// Whether values in Jepsen's formats are `[key value]` pairs of independent keys [default: found from the calls]
     #[arg(long, value_name = "WHETHER")]
     keyed: Option<KeyedArg>,
 
@@ -49,7 +49,7 @@ pub(super) struct ReadArgs {
     #[arg(long, value_name = "ORDER")]
     order: Option<OrderArg>,
 
-    /// Format of the histories [default: told by their content]
+    /// Format of the histories [default: found from their content]
     #[arg(long, value_name = "FORMAT", value_parser = format_parser(|_| true))]
     input_format: Option<Format>,
 }
@@ -70,7 +70,7 @@ enum OrderArg {
     Position,
     /// The time that was recorded
     Time,
-    /// As by default; but a queue promises none: it is judged as a bag, or as a priority-bag
+    /// As by default; but a queue promises none: it is checked as a bag, or as a priority-bag
     None,
 }
 

@@ -27,9 +27,9 @@ use clap::Subcommand;
 #[derive(Subcommand, Debug)]
 #[command(defer = true)]
 pub(super) enum Command {
-    /// Judge histories by consistency models
+    /// Check histories against consistency models
     Check(check::CheckArgs),
-    /// Judge histories by every model that applies: the strongest that hold, the weakest that are violated
+    /// Check histories against every model that applies: the strongest that hold, the weakest that are violated
     Profile(profile::ProfileArgs),
     /// Check certificates again, with code that shares nothing with the engine
     Certify(certify::CertifyArgs),
@@ -37,11 +37,11 @@ pub(super) enum Command {
     Shrink(shrink::ShrinkArgs),
     /// Rewrite histories in another format
     Convert(convert::ConvertArgs),
-    /// Judge the litmus histories that come with the program, and compare with what is expected of them
+    /// Check the litmus histories that come with the program, and compare with the expected verdicts
     Corpus(corpus::CorpusArgs),
     /// Make a random history: valid, or with a planted violation
     Generate(generate::GenerateArgs),
-    /// Judge a history while it is recorded, and report the first violation when the event that proves it comes
+    /// Check a history while it is recorded, and report the first violation when the event that proves it comes
     Monitor(monitor::MonitorArgs),
     /// Put the results of several jobs together, such as the shards of a run
     Merge(merge::MergeArgs),
@@ -51,7 +51,7 @@ pub(super) enum Command {
     Specs(specs::SpecsArgs),
     /// List the history formats
     Formats,
-    /// Judges a quorum configuration: is it safe, what does it survive, what does it cost
+    /// Check a quorum configuration: is it safe, what does it survive, what does it cost
     #[cfg(feature = "quorum")]
     Quorum(Box<quorum::QuorumArgs>),
     /// Print a completion script for a shell

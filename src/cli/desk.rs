@@ -1,4 +1,4 @@
-//! What is known of a history in work, for whoever has to go on without the thread that judges it.
+//! What is known of a history in work, for whoever has to go on without the thread that checks it.
 
 use super::watchdog::StopHandle;
 use crate::report::Size;

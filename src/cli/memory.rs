@@ -12,7 +12,7 @@ pub(super) fn default_limit() -> u64 {
     smaller.map_or(FALLBACK, |bytes| bytes / 4 * 3)
 }
 
-/// Makes room for a thread that reads and judges many small histories.
+/// Makes room for a thread that reads and checks many small histories.
 ///
 /// What a thread allocates grows and shrinks with each of them, and the allocator of Linux's C library asks the system each
 /// time; unless it has seen a large block come and go: then it keeps what would hold another.

@@ -41,7 +41,7 @@ const SMALL: u64 = 1 << 18;
 /// several threads.
 const MEDIUM: u64 = 8 << 20;
 
-/// The stack of a thread that judges: what a user's data type computes recurses.
+/// The stack of a thread that checks: what a user's data type computes recurses.
 const STACK: usize = 8 << 20;
 
 /// How many small files have the weight of another history.
@@ -62,7 +62,7 @@ pub(super) struct ReadHistory {
     pub(super) content: Result<(History, Vec<String>), Fault>,
     /// The file that it stands in, if that can be read again.
     pub(super) file: Option<PathBuf>,
-    /// Where its judge leaves what others may need.
+    /// Where its checker leaves what others may need.
     pub(super) desk: Arc<Desk>,
 }
 
@@ -83,7 +83,7 @@ pub(super) enum Fault {
     Panic(String),
     /// Reading was ended.
     Stopped(Stop),
-    /// Whoever judged it did not come back at that limit.
+    /// Whoever checked it did not come back at that limit.
     LeftBehind(Stop),
 }
 

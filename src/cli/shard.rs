@@ -1,4 +1,4 @@
-//! `--shard I/N`: a run in N jobs, each of which judges its part of the histories.
+//! `--shard I/N`: a run in N jobs, each of which checks its part of the histories.
 //!
 //! Which part a history falls to depends on its name alone, so jobs need not talk to each other, and a history that only
 //! some of them see does not move the others. The results of a shard end with a [`Closing`], which tells `merge` what

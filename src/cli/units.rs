@@ -17,7 +17,7 @@ pub(super) fn duration(text: &str) -> Result<Duration, String> {
             break;
         }
     }
-    if sum.is_zero() { Err("a limit of no time at all judges nothing".into()) } else { Ok(sum) }
+    if sum.is_zero() { Err("a limit of no time at all checks nothing".into()) } else { Ok(sum) }
 }
 
 /// An amount of one unit.

@@ -189,7 +189,7 @@ impl Watchdog {
 
     /// The memory that is left; where there is none, waits a little for work that was ended.
     fn room(&self) -> u64 {
-        // To look takes as long as to judge a small history: where there was plenty a moment ago, there is.
+        // To look takes as long as to check a small history: where there was plenty a moment ago, there is.
         let (held, memory) = (self.held.load(Ordering::Relaxed), self.memory());
         if held < memory / 8 {
             return memory - held;

@@ -1,4 +1,4 @@
-//! Judges what a test recorded.
+//! Checks what a test recorded.
 
 use super::calls::Calls;
 use super::replay::Evidence;
@@ -57,10 +57,10 @@ pub(crate) fn verdict<S: SequentialSpec>(
 }
 
 impl Trial {
-    /// Judges a history; nothing is written anywhere.
+    /// Checks a history; nothing is written anywhere.
     ///
     /// # Errors
-    /// If it violates the model, cannot be judged, reaches a limit, or proves too little.
+    /// If it violates the model, cannot be checked, reaches a limit, or proves too little.
     ///
     /// # Complexity
     /// As [`check_calls`]; explaining a violation makes up to some hundred small checks more.
@@ -90,7 +90,7 @@ impl Trial {
         Ok(passed)
     }
 
-    /// Judges calls; those that a crash cut off, as a model has them.
+    /// Checks calls; those that a crash cut off, as a model has them.
     fn judge_calls<S: SequentialSpec>(
         &self,
         calls: &Calls<S>,
@@ -165,7 +165,7 @@ impl Trial {
         message::violation(calls, spec, model, &core)
     }
 
-    /// Judges a history, saves it where it fails, and panics then: what [`assert_consistent!`](crate::assert_consistent)
+    /// Checks a history, saves it where it fails, and panics then: what [`assert_consistent!`](crate::assert_consistent)
     /// does.
     ///
     /// # Panics

@@ -5,11 +5,11 @@
 /// `assert_consistent!(history, spec, model)` or `assert_consistent!(history, spec, model, trial)`, with a
 /// [`Trial`](crate::Trial) for limits and requirements; gives what [`Passed`](crate::Passed). `history` is an expression
 /// of [`Calls`](crate::Calls), or a reference to them: the run of the system, best. With `TRIBUNAL_REPLAY=path` in the
-/// environment it is not evaluated, and the saved history at `path` is judged instead.
+/// environment it is not evaluated, and the saved history at `path` is checked instead.
 ///
 /// # Panics
 /// If the history violates the model, a limit is reached, or the history proves too little. The message explains the
-/// violation with a picture, and says where the history is saved and how to judge it again. With `TRIBUNAL_REPORT_DIR`
+/// violation with a picture, and says where the history is saved and how to check it again. With `TRIBUNAL_REPORT_DIR`
 /// set, history and message are saved there.
 ///
 /// # Examples

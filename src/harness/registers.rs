@@ -1,5 +1,5 @@
 //! Models about registers alone (causal, fifo, eventual, …), and calls of different levels, asked of typed calls: the specification says what they are
-//! as calls on registers, the engine judges that history, and the program's explanation is told with the calls as they are.
+//! as calls on registers, the engine checks that history, and the program's explanation is told with the calls as they are.
 
 use super::calls::Calls;
 use super::message;
@@ -34,7 +34,7 @@ pub(super) struct Judged {
     pub(super) judgement: Judgement,
 }
 
-/// Judges calls by a model about registers.
+/// Checks calls by a model about registers.
 pub(super) fn judge<S: SequentialSpec>(
     trial: &Trial,
     calls: &Calls<S>,
@@ -77,7 +77,7 @@ impl Judged {
         message::explained(calls, model, history, &explanation)
     }
 
-    /// Why the history satisfies the model for lack of anything to judge.
+    /// Why the history satisfies the model for lack of anything to check.
     pub(super) fn nothing_to_judge(&self) -> &'static str {
         match self.judgement.model {
             Model::Eventual => {

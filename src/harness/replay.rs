@@ -1,4 +1,4 @@
-//! Failures that can be seen again: saved histories, reports, and tests that judge a saved history.
+//! Failures that can be seen again: saved histories, reports, and tests that check a saved history.
 
 use super::SavedSpec;
 use super::calls::Calls;
@@ -11,7 +11,7 @@ use std::io::{self, BufRead, BufReader};
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicU64, Ordering};
 
-/// A saved history to judge instead of running the system.
+/// A saved history to check instead of running the system.
 const REPLAY: &str = "TRIBUNAL_REPLAY";
 
 /// Where reports go.
@@ -78,7 +78,7 @@ impl<'a> Evidence<'a> {
         calls.warnings().iter().for_each(|warning| _ = writeln!(message, "  warning: {warning}"));
         message.push('\n');
         if let Some(path) = env::var_os(REPLAY) {
-            _ = writeln!(message, "  judged:    {} ({REPLAY})", Path::new(&path).display());
+            _ = writeln!(message, "  checked:   {} ({REPLAY})", Path::new(&path).display());
             return message;
         }
         match self.save(calls) {

@@ -1,11 +1,11 @@
-//! How a test judges a recorded history, and what comes of it: anything but a well-founded yes is a failure.
+//! How a test checks a recorded history, and what comes of it: anything but a well-founded yes is a failure.
 
 use super::statistics::{Census, Require};
 use crate::{CallError, Limits, Verdict};
 use std::path::PathBuf;
 use thiserror::Error;
 
-/// How to judge: limits, what the history must have to prove something, and where evidence goes.
+/// How to check: limits, what the history must have to prove something, and where evidence goes.
 ///
 /// # Examples
 /// ```
@@ -69,7 +69,7 @@ pub enum Failure {
         /// What it lacks.
         message: String,
     },
-    /// The history cannot be judged.
+    /// The history cannot be checked.
     #[error("{0}")]
     Malformed(CallError),
 }

@@ -1,4 +1,4 @@
-//! Judging while the test runs, so that it can stop at the first violation.
+//! Checking while the test runs, so that it can stop at the first violation.
 //!
 //! The calls are read where the clients write them, which costs the clients nothing. A call's result must be known before
 //! the monitor hears of its invocation; so the monitor follows up to the earliest call that is still in flight, and
@@ -26,7 +26,7 @@ const PERIOD: Duration = Duration::from_millis(2);
 pub enum Seen {
     /// Nothing wrong up to this time.
     Fine {
-        /// On the recorder's clock; what began later is not judged yet.
+        /// On the recorder's clock; what began later is not checked yet.
         until: i64,
     },
     /// No order explains what was recorded up to the return of this call.
@@ -36,14 +36,14 @@ pub enum Seen {
         /// When it returned.
         end: i64,
     },
-    /// It has given up; judging the whole history may still decide.
+    /// It has given up; checking the whole history may still decide.
     Unknown {
         /// Why.
         reason: &'static str,
     },
 }
 
-/// Judges linearizability while the calls are made.
+/// Checks linearizability while the calls are made.
 ///
 /// Its memory is what is in flight, what has begun since the earliest call in flight, and the states that the object may
 /// be in; the recorder keeps the calls.
@@ -79,7 +79,7 @@ struct Inner<S: SequentialSpec> {
 }
 
 impl<S: SequentialSpec> Recorder<S> {
-    /// Judges the calls while they are made; see [`Watch`](Watch).
+    /// Checks the calls while they are made; see [`Watch`](Watch).
     #[must_use]
     pub fn watch(&self, spec: S) -> Watch<S>
     where
@@ -119,7 +119,7 @@ impl<S: SequentialSpec> Watch<S> {
         Self { inner: Arc::new(inner), thread: None }
     }
 
-    /// Judges what has been recorded since.
+    /// Checks what has been recorded since.
     pub fn poll(&self) -> Seen {
         self.inner.poll()
     }
@@ -181,9 +181,9 @@ enum Event<S: SequentialSpec> {
 
 struct Reader<S: SequentialSpec> {
     cursors: Vec<Cursor<S>>,
-    /// Every event before this time was judged.
+    /// Every event before this time was checked.
     horizon: i64,
-    /// What was read and is not judged yet, by time. A call's number is the time at which it was invoked.
+    /// What was read and is not checked yet, by time. A call's number is the time at which it was invoked.
     events: BTreeMap<i64, Event<S>>,
     monitors: HashMap<u64, Monitor<S>>,
     /// Whether the object has parts; `None` before the first call.

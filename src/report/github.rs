@@ -1,7 +1,7 @@
 //! Results for GitHub: workflow commands, which become annotations at the files of histories.
 //!
 //! A violation, an error and an unknown verdict are `::error`; what passes without being proved is a `::warning`. GitHub keeps
-//! ten of each for a step, so the gravest stand at the end and the others before them as plain lines. Text goes through
+//! ten of each for a step, so the worst stand at the end and the others before them as plain lines. Text goes through
 //! GitHub's escapes (`%`, line ends; `:` and `,` in properties), so nothing that a history holds can begin a command.
 
 use super::case::{Case, Status};
@@ -26,7 +26,7 @@ pub(super) struct Annotations {
 
 #[derive(Debug)]
 struct Annotation {
-    /// The gravest first, and of these the first.
+    /// The worst first, and of these the first.
     rank: (u8, usize),
     command: String,
     /// What stands in the log instead.
@@ -72,7 +72,7 @@ impl Annotations {
         if self.left > 0 {
             let (all, left) = (self.seen - self.passed, self.left);
             let more = format!(
-                "{} did not pass; GitHub shows the gravest. The log of this step has the other {left}, above its last lines.",
+                "{} did not pass; GitHub shows the worst. The log of this step has the other {left}, above its last lines.",
                 count(all, "verdict")
             );
             let _ = writeln!(text, "::notice title=tribunal::{}", data(&more));
@@ -103,7 +103,7 @@ fn annotation(case: &Case, kind: &str) -> String {
     }
     let body = if case.details.is_empty() { &case.message } else { case.details.trim_matches('\n') };
     let spec = case.facts.iter().find(|(name, _)| *name == "spec");
-    let spec = spec.map_or_else(String::new, |(_, spec)| format!("\n  judged as a {spec}"));
+    let spec = spec.map_or_else(String::new, |(_, spec)| format!("\n  checked as a {spec}"));
     let _ =
         writeln!(text, "title={}::{}", property(&title(case)), data(&clean_lines(&format!("{body}{spec}"))));
     text

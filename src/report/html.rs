@@ -1,6 +1,6 @@
 //! Results as one page: a single file that needs no network, of bounded size whatever the histories'.
 //!
-//! Each history is rendered where it was judged ([`Section`]); a [`Page`] keeps what fits, violated ones first, and says
+//! Each history is rendered where it was checked ([`Section`]); a [`Page`] keeps what fits, violated ones first, and says
 //! what it left out. All text of histories goes through maud's escapes, or in base64 into a script element
 //! that is only data; the page forbids itself every request.
 
@@ -69,7 +69,7 @@ impl Section {
         let standing = |outcome: &&Outcome| outcome.standing.is_some();
         let profile = outcomes.iter().find(standing).map(|_| {
             let remarks = super::profile::remarks(outcomes);
-            remarks.first().map_or_else(|| "nothing judged".to_owned(), |(_, _, remark)| remark.clone())
+            remarks.first().map_or_else(|| "nothing checked".to_owned(), |(_, _, remark)| remark.clone())
         });
         let clients = history.map_or(String::new(), |history| clients::draw(outcomes, history).into_string());
         Self { details, profile, clients, ..Self::of_cases(cases) }
@@ -87,7 +87,7 @@ impl Section {
         }
     }
 
-    /// The gravest first.
+    /// The worst first.
     fn rank(&self) -> u8 {
         let rank = |case: &Case| match case.status {
             Status::Failed => 0,
@@ -118,7 +118,7 @@ impl Page {
         }
     }
 
-    /// Drops what the page cannot hold: the gravest are kept, and of these the first.
+    /// Drops what the page cannot hold: the worst are kept, and of these the first.
     fn settle(&mut self) {
         self.sections.sort_by_key(|section| (section.rank(), section.order));
         self.sections.truncate(LISTED);
@@ -214,14 +214,14 @@ impl Page {
             section .index aria-label="All histories" {
                 h1 { (count(self.seen, "history")) ": " (told(totals)) }
                 p .faint {
-                    "Gravest first. "
+                    "Worst first. "
                     @if detailed < self.seen { (count(detailed, "history")) " of " (grouped(self.seen)) " in detail" }
                     @else { "All in detail" }
                     @if left > 0 { "; " (count(left, "history")) " not listed, none of them worse than these" }
                     ". A page holds at most " (LISTED) " histories, and as many details as fit in two megabytes."
                 }
                 div .scroll {
-                    table aria-label="Histories, gravest first" {
+                    table aria-label="Histories, worst first" {
                         thead { tr { th scope="col" { "History" } th scope="col" { "Verdicts" } th scope="col" { "Why" } } }
                         tbody {
                             @for (section, article) in self.sections.iter().zip(articles) {
@@ -378,7 +378,7 @@ fn told(totals: &Totals) -> String {
         .filter(|kind| kind.0 > 0)
         .map(|(number, what)| format!("{} {what}", rows::grouped(*number as i128)))
         .collect();
-    if parts.is_empty() { "nothing judged".into() } else { parts.join(", ") }
+    if parts.is_empty() { "nothing checked".into() } else { parts.join(", ") }
 }
 
 fn clip(name: &str) -> String {

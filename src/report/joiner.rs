@@ -1,4 +1,4 @@
-//! From outcomes to one output: each history is rendered on the thread that judged it, and the pieces are joined in
+//! From outcomes to one output: each history is rendered on the thread that checked it, and the pieces are joined in
 //! their order.
 
 use super::case::Case;
@@ -86,7 +86,7 @@ impl Renderer {
     }
 }
 
-/// The gravest verdict of a history, with its name, if it is a grave one.
+/// The worst verdict of a history, with its name, if it is a grave one.
 fn gravest<'a>(verdicts: impl Iterator<Item = (Kind, &'a String)>) -> Option<(Kind, String)> {
     let worst = verdicts.max_by_key(|verdict| verdict.0.gravity())?;
     (worst.0.gravity() > 0).then(|| (worst.0, worst.1.clone()))

@@ -15,7 +15,7 @@ pub(crate) struct Outcome {
     pub(crate) requirements: Vec<Requirement>,
     pub(crate) what_ifs: Vec<WhatIf>,
     pub(crate) down: ReplicaSet,
-    /// Where a product's settings were judged.
+    /// Where a product's settings were checked.
     pub(crate) product: Option<Product>,
     pub(crate) staleness: Option<Stale>,
     /// Minimal quorums of reads and of writes, where they were asked for.

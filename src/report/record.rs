@@ -141,7 +141,7 @@ impl Record {
         k.or_else(|| delta.map(|delta| format!("delta = {delta}")))
     }
 
-    /// Without operations there was nothing to judge, though earlier versions, and streams that end at once, are consistent.
+    /// Without operations there was nothing to check, though earlier versions, and streams that end at once, are consistent.
     pub(crate) fn without_pretence(mut self) -> Self {
         if self.verdict == Kind::Consistent && self.operations == 0 {
             self.verdict = Kind::Inapplicable;
@@ -248,7 +248,7 @@ pub(crate) enum Carried {
 /// The histories that the last line names.
 #[derive(Default, Debug)]
 pub(super) struct Named {
-    /// Of the gravest kind that came.
+    /// Of the worst kind that came.
     pub(super) kind: Option<Kind>,
     pub(super) names: Vec<String>,
     /// How many more there are.

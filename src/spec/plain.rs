@@ -104,7 +104,7 @@ impl<T, Op, Ret> Plain<T, Op, Ret> {
         self
     }
 
-    /// Which register each operation reads or writes, so that models about registers (causal, fifo, eventual, …) judge it,
+    /// Which register each operation reads or writes, so that models about registers (causal, fifo, eventual, …) check it,
     /// too; every register holds `initial` at first. `None` for one operation = these are no registers.
     ///
     /// # Examples

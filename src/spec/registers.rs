@@ -11,8 +11,8 @@ use std::marker::PhantomData;
 /// A key-value store with reads, writes and compare-and-set; a key that holds nothing reads as `None`, and writing `None`
 /// deletes it.
 ///
-/// Every [`Model`](crate::Model) but those about synchronisation judges its histories; they are files that the program
-/// `tribunal` judges, too.
+/// Every [`Model`](crate::Model) but those about synchronisation checks its histories; they are files that the program
+/// `tribunal` checks, too.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Registers<K, V> {
     types: PhantomData<fn() -> (K, V)>,

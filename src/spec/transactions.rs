@@ -12,8 +12,8 @@ use std::marker::PhantomData;
 /// A store with transactions: each reads and writes registers, and appends to lists. A key is a register or a list, never both;
 /// at first registers read as `None`, and lists are empty.
 ///
-/// Its histories are judged by every isolation level, from read uncommitted to strict serializable, and by the older names of the
-/// same: linearizable, sequential, causal-convergent. They are files that the program `tribunal` judges, too. Append different
+/// Its histories are checked against every isolation level, from read uncommitted to strict serializable, and by the older names of the
+/// same: linearizable, sequential, causal-convergent. They are files that the program `tribunal` checks, too. Append different
 /// elements to a list, or nobody can tell which one was read; write each value of a register once where you can.
 ///
 /// # Examples

@@ -110,7 +110,7 @@ fn valid_by(schema: &str, xml: &str) {
         .output();
     match output {
         Ok(output) => assert!(output.status.success(), "{}\n{xml}", String::from_utf8_lossy(&output.stderr)),
-        Err(_) => eprintln!("NOT TESTED: JUnit by its schema, for there is no `xmllint` here"),
+        Err(_) => eprintln!("NOT TESTED: JUnit by its schema, because there is no `xmllint` here"),
     }
 }
 

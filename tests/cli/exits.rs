@@ -71,7 +71,7 @@ fn usage_errors_are_2() {
 fn common_mistakes_lead_on() {
     let folder = folder(FILES);
     for (args, says) in [
-        ("good.jsonl", "to judge it: tribunal check good.jsonl"),
+        ("good.jsonl", "to check it: tribunal check good.jsonl"),
         ("check --json good.jsonl", "write --format json"),
         ("check -m linearisble good.jsonl", "'linearizable'"),
         ("check -m serialisble good.jsonl", "'serializable'"),

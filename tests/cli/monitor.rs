@@ -93,7 +93,7 @@ fn every_model_of_streams_judges_one() {
     for model in ["strict", "weak", "release", "entry", "eventual"] {
         let (code, out, err) = monitor(&["-m", model], thin_air);
         assert_eq!((code, out.as_str()), (2, ""), "{model}");
-        assert!(err.contains("cannot be judged as the events come"), "{err}");
+        assert!(err.contains("cannot be checked as the events come"), "{err}");
     }
 }
 
@@ -152,7 +152,7 @@ fn operation_lines_are_refused_with_advice() {
     let (code, result) = result(&[], "{\"process\":0,\"f\":\"write\",\"value\":1,\"start\":0,\"end\":1}\n");
     assert_eq!(code, 2);
     let message = result["error"]["message"].as_str().unwrap_or_default();
-    assert!(message.contains("with check"), "{message}");
+    assert!(message.contains("use check"), "{message}");
 }
 
 #[test]

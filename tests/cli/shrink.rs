@@ -161,6 +161,6 @@ fn graph(path: &Path) {
     }
     match std::process::Command::new("dot").arg("-Tsvg").arg(path).output() {
         Ok(output) => assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr)),
-        Err(_) => eprintln!("NOT TESTED: that Graphviz reads the graph, for there is no `dot` here"),
+        Err(_) => eprintln!("NOT TESTED: that Graphviz reads the graph, because there is no `dot` here"),
     }
 }

@@ -88,7 +88,7 @@ fn a_failure_is_saved_and_judged_again() {
         message[start..end].to_owned()
     };
     assert_eq!(explained(&message), explained(&second), "the same violation");
-    assert!(second.contains(&format!("judged:    {history}")), "{second}");
+    assert!(second.contains(&format!("checked:   {history}")), "{second}");
 
     // The history of another test is not taken for this one's.
     let other = child("replay::fails_in_async_code").env("TRIBUNAL_REPLAY", &history).output().unwrap();

@@ -38,7 +38,7 @@ impl Browser {
         });
         let Some(program) = found else {
             eprintln!(
-                "NOT TESTED: the HTML report in a browser, for there is no Chromium here (apt install chromium)"
+                "NOT TESTED: the HTML report in a browser, because there is no Chromium here (apt install chromium)"
             );
             return None;
         };

@@ -76,7 +76,7 @@ pub enum CallError {
     },
     /// Calls were asked for different levels of consistency, and the specification does not say that it is of registers.
     #[error(
-        "some calls were asked for less than linearizable, which is judged of registers: tell which ones the calls read and write \
+        "some calls were asked for less than linearizable, which works for registers only: tell which ones the calls read and write \
          by `SequentialSpec::registers` (or `Plain::registers`)"
     )]
     Levels,

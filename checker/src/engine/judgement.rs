@@ -148,7 +148,7 @@ pub enum CheckError {
         op: OpId,
     },
     /// The history is of a versioned store or a log, which has one model.
-    #[error("the answers of this history say their order: linearizable judges it, {asked} does not")]
+    #[error("the answers of this history say their order: linearizable checks it, {asked} does not")]
     VersionedStore {
         /// The model or the data type that was asked for.
         asked: String,

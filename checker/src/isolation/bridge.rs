@@ -100,7 +100,7 @@ impl Bridge {
             }
             if history.function(op) == Function::Keys {
                 let what =
-                    "lists keys, which no isolation level judges: leave it out, or ask for linearizable";
+                    "lists keys, which no isolation level checks: leave it out, or ask for linearizable";
                 return Err(NotTransactions::Other(format!("operation {op} {what}")));
             }
             let outcome = match history.outcome(op) {

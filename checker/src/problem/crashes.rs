@@ -48,7 +48,7 @@ pub(crate) fn after_crashes<'a>(
     if late > 0 {
         let operations = if late == 1 { "1 operation was".into() } else { format!("{late} operations were") };
         notes.push(format!(
-            "{operations} answered after a crash had ended the process: judged as of unknown outcome"
+            "{operations} answered after a crash had ended the process: checked as of unknown outcome"
         ));
     }
     let later = Later::new(history, model, spec, &ended);

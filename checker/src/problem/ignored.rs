@@ -33,7 +33,7 @@ pub(crate) fn notes(history: &History, model: Model, spec: SpecKind, count: usiz
 fn others(spec: SpecKind, count: usize) -> Option<String> {
     let (what, how) = match spec.scope() == Scope::Lock {
         true => ("not on a lock", "--spec names another data type"),
-        false => ("on a lock", "--spec mutex judges the locks, -m release what they guard"),
+        false => ("on a lock", "--spec mutex checks the locks, -m release what they guard"),
     };
     let operations = if count == 1 { "1 operation".into() } else { format!("{count} operations") };
     (count > 0).then(|| format!("ignored {operations} {what}: {how}"))
@@ -47,7 +47,7 @@ fn levels(history: &History, model: Model, lattice: &Lattice) -> Option<String> 
     let held = if lattice.takes_levels(model) {
         "held to that"
     } else {
-        "judged as all others: levels count for linearizable"
+        "checked as all others: levels count for linearizable"
     };
     (count > 0).then(|| format!("{operations} asked for less than linearizable, and {held}"))
 }

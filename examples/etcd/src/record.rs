@@ -1,4 +1,4 @@
-//! From what clients and watchers were told to a history that can be judged.
+//! From what clients and watchers were told to a history that can be checked.
 
 use crate::client::{Ask, Entry, Message, Told};
 use tribunal::versions::{

@@ -1,6 +1,6 @@
 //! A lock-free stack (Treiber 1986) over a fixed number of nodes, in safe Rust, and one whose `pop` takes a step too many.
 //!
-//! `tests/threads.rs` records both under threads of the standard library, and judges what happened.
+//! `tests/threads.rs` records both under threads of the standard library, and checks what happened.
 
 use std::sync::Barrier;
 use std::sync::atomic::{AtomicU64, Ordering};

@@ -1,4 +1,4 @@
-//! The stack under threads: record, judge, and see the bug.
+//! The stack under threads: record, check, and see the bug.
 
 use serde::{Deserialize, Serialize};
 use std::sync::Barrier;

@@ -1,6 +1,6 @@
 //! A register with compare-and-set behind a lock, and one that looks and writes under two locks instead of one.
 //!
-//! `tests/schedules.rs` runs both under the schedules of shuttle, and judges each run.
+//! `tests/schedules.rs` runs both under the schedules of shuttle, and checks each run.
 
 use shuttle::sync::Mutex;
 

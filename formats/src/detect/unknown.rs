@@ -21,7 +21,7 @@ const KNOWN: &[(Test, &str, &str)] = &[
     (
         |head| head.starts_with(b"{:") && memchr::memmem::find(head, b":valid?").is_some(),
         "results of a checker",
-        "give the history that it judged: history.edn, or the folder itself",
+        "give the history that it checked: history.edn, or the folder itself",
     ),
     (
         |head| is_printed(head, &[b"{'", b"OrderedDict("]),
@@ -63,7 +63,7 @@ const KNOWN: &[(Test, &str, &str)] = &[
                 || memchr::memmem::find(head, b"\"votes\"").is_some()
         },
         "a quorum configuration",
-        "judge it with `tribunal quorum FILE`",
+        "check it with `tribunal quorum FILE`",
     ),
     (|head| head.starts_with(b"//"), "a comment", "JSON has no comments: leave the line out"),
     (|head| head.starts_with(b"```"), "a code fence of Markdown", "leave out the lines that begin with ```"),

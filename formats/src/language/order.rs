@@ -6,7 +6,7 @@ use tribunal_checker::history::{EventOrder as By, HistoryBuilder, ProcessId};
 
 /// What a reader should know of answers that say more than any data type judges.
 pub(crate) fn fences(answers: u64) -> Option<String> {
-    let note = format!("{answers} answers to an acquire have a value that is no fence: it was not judged");
+    let note = format!("{answers} answers to an acquire have a value that is no fence: it was not checked");
     (answers > 0).then_some(note)
 }
 

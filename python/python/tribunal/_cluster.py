@@ -51,7 +51,7 @@ class Columns(NamedTuple):
         columns = cls(apart, members)
         if not columns.order:
             raise UsageError(
-                "the operations have no times, only their places in the table, and these do not outlast a shuffle: judge them on "
+                "the operations have no times, only their places in the table, and these do not outlast a shuffle: check them on "
                 "one machine with tribunal.check, or add the columns `start` and `end` (to calls and answers `index`)"
             )
         return columns
@@ -92,7 +92,7 @@ class Columns(NamedTuple):
             size = max(operations * BYTES / 1e9, 0.1)
             raise UsageError(
                 f"{what}, so a history cannot be taken apart by its keys: name the columns that tell independent histories apart "
-                f"in `by`, or judge it on one machine with tribunal.check: {operations:,} operations take some {size:.1f} GB of "
+                f"in `by`, or check it on one machine with tribunal.check: {operations:,} operations take some {size:.1f} GB of "
                 "memory there"
             )
         return self.by
@@ -124,7 +124,7 @@ class Judge(NamedTuple):
     options: dict[str, Any]
 
     def __call__(self, batches: Iterable[Any]) -> Iterator[Any]:
-        """Judge all groups of a part of the table; give batches of Arrow."""
+        """Check all groups of a part of the table; give batches of Arrow."""
         import pyarrow
 
         batches = iter(batches)
@@ -165,7 +165,7 @@ class Judge(NamedTuple):
 
 
 def judged_here(table: Any, columns: Columns, model: str, options: Mapping[str, Any]) -> Trial:
-    """Judge a table that is small enough for this process as the workers would."""
+    """Check a table that is small enough for this process as the workers would."""
     function = table[columns.members["f"]]
     examples = [
         row
@@ -182,7 +182,7 @@ def judged_here(table: Any, columns: Columns, model: str, options: Mapping[str, 
 
 
 class Trial:
-    """What came out of a table that many workers judged. It is true if every history satisfies the model."""
+    """What came out of a table that many workers checked. It is true if every history satisfies the model."""
 
     def __init__(
         self,
@@ -208,7 +208,7 @@ class Trial:
         )
         """The groups that are not consistent, violations first, each with what ``judge_groups`` says of it."""
         self.skewed = [dict(row) for row in skewed]
-        """Groups so large that they were judged by themselves, after the others, with their numbers of operations."""
+        """Groups so large that they were checked by themselves, after the others, with their numbers of operations."""
 
     @property
     def verdict(self) -> str:

@@ -7,7 +7,7 @@ from typing import Optional
 
 
 class TribunalError(ValueError):
-    """Something that cannot be judged."""
+    """Something that cannot be checked."""
 
 
 class UsageError(TribunalError):
@@ -22,7 +22,7 @@ class UsageError(TribunalError):
 
 
 class HistoryError(TribunalError):
-    """A history that cannot be read, or not be judged by that model.
+    """A history that cannot be read, or not be checked by that model.
 
     ``file``, ``line`` and ``column`` say where, from 1; ``None`` where the error concerns all of it. In a table the line is
     the row and the column the column's number; in a list the line is the operation.

@@ -20,11 +20,11 @@ NUMBERS = ("operations",)
 def judge_groups(
     table: Source, model: str = "linearizable", by: Union[str, Sequence[str], None] = None, **options: Any
 ) -> Any:
-    """Judge each history of a table: Arrow in, Arrow out.
+    """Check each history of a table: Arrow in, Arrow out.
 
     The columns ``by`` tell the histories apart; without them the table is one. The result has a row for each: its values in
     these columns, ``verdict`` (as in a ``Result``, or ``error``), ``reason``, ``summary``, the ``picture`` of a violation,
-    the ``evidence`` (as JSON Lines, the operations that violate the model by themselves, to be judged again anywhere), the
+    the ``evidence`` (as JSON Lines, the operations that violate the model by themselves, to be checked again anywhere), the
     ``certificate``, and the number of ``operations``. The options are those of ``check``.
 
     The result is a ``pyarrow.Table`` where pyarrow is installed, else a table that speaks Arrow's C stream interface.
@@ -41,7 +41,7 @@ def judge_groups(
     histories = source.histories
     assert histories is not None, "a table is in memory"
     args = ["check", "--format=whole", f"--model={model}", *settled.args, "-"]
-    # Without a history there would be standard input to judge.
+    # Without a history there would be standard input to check.
     rows = [_row(result) for result in results_of(call(args, source)[1])] if len(histories) else []
     made = histories.table(
         [(name, [row[name] for row in rows]) for name in TEXTS],

@@ -24,7 +24,7 @@ UNSET: Any = _Unset()
 
 
 class Options(NamedTuple):
-    """How histories are read and judged, as the command line has it."""
+    """How histories are read and checked, as the command line has it."""
 
     reading: dict[str, Any]
     args: list[str]
@@ -129,7 +129,7 @@ def check(
     certificates: Optional[str] = None,
     name: str = "history",
 ) -> Result:
-    """Judge a history by a consistency model or an isolation level.
+    """Check a history by a consistency model or an isolation level.
 
     ``history`` is a path; bytes, or a text of several lines, in any format that the program reads; a list of operations as
     dicts; a ``Recorder``; a data frame, or anything else that speaks Arrow's C stream interface. The options are those of
@@ -159,10 +159,10 @@ def check(
         },
     )
     if not isinstance(model, str):
-        raise UsageError("model is no text: check_all judges by several models")
+        raise UsageError("model is no text: check_all takes several models")
     source = prepare(history, options.reading, name)
     results = _results("check", source, [f"--model={model}", *options.args])
-    return _one(results, "check_all judges them all")
+    return _one(results, "check_all checks them all")
 
 
 def check_all(
@@ -172,10 +172,10 @@ def check_all(
     by: Union[str, Sequence[str], None] = None,
     **options: Any,
 ) -> Results:
-    """Judge several histories by several models: a folder, a list of paths, a file or a list with many histories.
+    """Check several histories by several models: a folder, a list of paths, a file or a list with many histories.
 
     A table is taken apart by the columns ``by``. The other options are those of ``check``. A history that cannot be read, or
-    not be judged, has a result with the verdict ``error``: it does not stop the others.
+    not be checked, has a result with the verdict ``error``: it does not stop the others.
     """
     chosen = [models] if isinstance(models, str) else list(models)
     apart = [by] if isinstance(by, str) else by
@@ -196,7 +196,7 @@ def _is_path(source: object) -> bool:
 
 
 def profile(history: Source, *, require: Union[str, Sequence[str], None] = None, **options: Any) -> Profile:
-    """Judge a history by every model that applies. The options are those of ``check``."""
+    """Check a history by every model that applies. The options are those of ``check``."""
     name = options.pop("name", "history")
     settled = Options.of(history, options)
     source = prepare(history, settled.reading, name)
@@ -205,7 +205,7 @@ def profile(history: Source, *, require: Union[str, Sequence[str], None] = None,
     if len(names) != 1:
         _one(results, "profile them one by one")
     for result in results:
-        # What cannot be read can be judged by no model.
+        # What cannot be read can be checked by no model.
         if result.error is not None and result.spec is None:
             raise result.error
     return Profile(results)
@@ -230,7 +230,7 @@ def shrink(history: Source, model: str = "linearizable", **options: Any) -> Opti
     if code == 2:
         # It says what is wrong, and where.
         check(history, model, name=name, **options)
-    raise HistoryError(told.strip() or "there is nothing to judge")
+    raise HistoryError(told.strip() or "there is nothing to check")
 
 
 def certify(
@@ -282,7 +282,7 @@ def generate(operations: int = 1000, **options: Any) -> History:
 
 
 def quorum(configuration: Union[Mapping[str, Any], Path, None] = None, **options: Any) -> Quorum:
-    """Judge a quorum configuration: is it safe, what does it survive, what does it cost.
+    """Check a quorum configuration: is it safe, what does it survive, what does it cost.
 
     ``configuration`` is a file, or what one would say; the options are those of ``tribunal quorum``: ``quorum(n=5, r=2, w=4)``.
     """

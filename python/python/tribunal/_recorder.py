@@ -102,7 +102,7 @@ class Recorder:
         return History([*self._remarks, *(call.operation() for call in list(self._calls))], self._header)
 
     def check(self, model: str = "linearizable", **options: Any) -> Result:
-        """Judge what was recorded: see ``tribunal.check``."""
+        """Check what was recorded: see ``tribunal.check``."""
         from tribunal._judge import check
 
         return check(self, model, **options)

@@ -47,7 +47,7 @@ class Result:
 
     @property
     def model(self) -> str:
-        """The model that it was judged by."""
+        """The model that it was checked by."""
         return str(self._record["model"])
 
     @property
@@ -57,7 +57,7 @@ class Result:
 
     @property
     def verdict(self) -> str:
-        """``consistent``, ``violated``, ``unknown`` (a limit came first) or ``inapplicable`` (there was nothing to judge).
+        """``consistent``, ``violated``, ``unknown`` (a limit came first) or ``inapplicable`` (there was nothing to check).
 
         Among the results of several histories also ``error``.
         """

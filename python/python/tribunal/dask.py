@@ -1,4 +1,4 @@
-"""Judges tables of any size with Dask, which shuffles, spills, and begins again what a lost worker had.
+"""Checks tables of any size with Dask, which shuffles, spills, and begins again what a lost worker had.
 
 >>> import dask.dataframe, tribunal.dask  # doctest: +SKIP
 >>> trial = tribunal.dask.check(dask.dataframe.read_parquet("traces/"), "linearizable", by="run")  # doctest: +SKIP
@@ -50,10 +50,10 @@ def _nothing(frame: Any, apart: Sequence[str]) -> Any:
 def check(
     df: Any, model: str = "linearizable", *, by: Union[str, Sequence[str], None] = None, **options: Any
 ) -> Trial:
-    """Judge the histories of a Dask frame, or of the Parquet files that a path names.
+    """Check the histories of a Dask frame, or of the Parquet files that a path names.
 
-    The columns ``by`` tell histories apart; where the model judges each object by itself, their keys are judged apart, too. What
-    is so large that one worker would be left alone with it is judged at the end, with all that the others used. The options are
+    The columns ``by`` tell histories apart; where the model checks each object by itself, their keys are checked apart, too. What
+    is so large that one worker would be left alone with it is checked at the end, with all that the others used. The options are
     those of ``tribunal.check``.
 
     Raises:

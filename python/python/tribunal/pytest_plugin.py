@@ -1,4 +1,4 @@
-"""A fixture that records, and judges what it recorded when the test is over.
+"""A fixture that records, and checks what it recorded when the test is over.
 
 ::
 
@@ -7,7 +7,7 @@
 
 A test fails if its history violates the model, if no verdict was found, or if the history proves nothing: no result could have
 been wrong, or nothing overlapped. What failed is saved (in ``TRIBUNAL_REPORT_DIR``, else in the directory for temporary files),
-and the message says how to judge it again.
+and the message says how to check it again.
 """
 
 from __future__ import annotations
@@ -37,14 +37,14 @@ def pytest_configure(config: pytest.Config) -> None:
     """Make the marker known."""
     config.addinivalue_line(
         "markers",
-        "tribunal(model='linearizable', overlapping=True, …): how the fixture `recorder` judges: the options of tribunal.check; "
+        "tribunal(model='linearizable', overlapping=True, …): how the fixture `recorder` checks: the options of tribunal.check; "
         "`fails` are exceptions by which a call certainly had no effect",
     )
 
 
 @pytest.fixture
 def recorder(request: pytest.FixtureRequest) -> Generator[Recorder, None, None]:
-    """Record the calls of a test; they are judged when it is over."""
+    """Record the calls of a test; they are checked when it is over."""
     options = _options(request.node)
     recorder = Recorder(**{name: options[name] for name in _OF_RECORDER if name in options})
     request.node.stash[_RECORDER] = recorder
@@ -54,7 +54,7 @@ def recorder(request: pytest.FixtureRequest) -> Generator[Recorder, None, None]:
 
 @pytest.hookimpl(hookwrapper=True)
 def pytest_runtest_call(item: pytest.Item) -> Generator[None, Any, None]:
-    """Judge behind the test, as a part of it."""
+    """Check behind the test, as a part of it."""
     outcome = yield
     recorder = item.stash.get(_RECORDER, None)
     if recorder is None:
@@ -85,7 +85,7 @@ def _judge(item: pytest.Item, recorder: Recorder) -> Optional[str]:
     try:
         result = recorder.check(**options)
     except TribunalError as error:
-        return f"what was recorded cannot be judged: {error}\n\n{_again(item, recorder, options)}"
+        return f"what was recorded cannot be checked: {error}\n\n{_again(item, recorder, options)}"
     if result and must_overlap and not overlaps(history):
         text = "no two calls overlapped: nothing was concurrent, so the test proves too little (overlapping=False lets it pass)"
     elif result:
@@ -115,7 +115,7 @@ def _again(item: pytest.Item, recorder: Recorder, options: dict[str, Any]) -> st
     others = " ".join(
         Options.of(None, {name: value for name, value in options.items() if name != "model"}).args
     )
-    return f"  history: {saved}\n  judge it again: tribunal check -m {model} {others + ' ' if others else ''}{saved}"
+    return f"  history: {saved}\n  check it again: tribunal check -m {model} {others + ' ' if others else ''}{saved}"
 
 
 def _save(item: pytest.Item, recorder: Recorder) -> Path:

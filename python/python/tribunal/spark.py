@@ -1,4 +1,4 @@
-"""Judges tables of any size with Spark, which shuffles, spills, and begins again what a lost worker had.
+"""Checks tables of any size with Spark, which shuffles, spills, and begins again what a lost worker had.
 
 >>> import tribunal.spark  # doctest: +SKIP
 >>> trial = tribunal.spark.check("traces/*.parquet", "linearizable", by="run")  # doctest: +SKIP
@@ -21,9 +21,9 @@ from tribunal._groups import NUMBERS, TEXTS
 
 _COUNT = "operations"
 _PLACE = "_place"
-#: Files, or rows of this process, of so many bytes are judged in this process: some millions of operations.
+#: Files, or rows of this process, of so many bytes are checked in this process: some millions of operations.
 _HERE = 32_000_000
-#: So many operations are judged here, too, if their number is known or once they are counted.
+#: So many operations are checked here, too, if their number is known or once they are counted.
 _FEW = 2_000_000
 
 
@@ -64,11 +64,11 @@ def schema(df: Any, by: Union[str, Sequence[str]]) -> Any:
 def check(
     df: Any, model: str = "linearizable", *, by: Union[str, Sequence[str], None] = None, **options: Any
 ) -> Trial:
-    """Judge the histories of a Spark frame, or of the Parquet files that a path names.
+    """Check the histories of a Spark frame, or of the Parquet files that a path names.
 
-    The columns ``by`` tell histories apart; where the model judges each object by itself, their keys are judged apart, too. What
-    is so large that one worker would be left alone with it is judged at the end, with all that the others used. A table of up to
-    two million operations, or 32 MB of files, is judged in this process: that is done before workers have begun. The options are
+    The columns ``by`` tell histories apart; where the model checks each object by itself, their keys are checked apart, too. What
+    is so large that one worker would be left alone with it is checked at the end, with all that the others used. A table of up to
+    two million operations, or 32 MB of files, is checked in this process: that is done before workers have begun. The options are
     those of ``tribunal.check``.
 
     Raises:
@@ -159,14 +159,14 @@ def _wake(spark: Any, workers: int) -> threading.Thread:
 
 
 def _nothing(batches: Iterable[Any]) -> Iterator[Any]:
-    """Load what judges, and give no rows."""
+    """Load what checks, and give no rows."""
     import pyarrow  # noqa: F401
 
     return (batch for batch in batches if False)
 
 
 def _brought(df: Any) -> Any:
-    """Bring a small table here: to take it apart would cost more than to judge it."""
+    """Bring a small table here: to take it apart would cost more than to check it."""
     try:
         return df.toArrow()
     except Exception:  # What was packed very well, or has long values, may not fit.

@@ -330,7 +330,7 @@ fn pairs(settings: &Cassandra, limits: &Limits) -> Result<Vec<Pair>, QuorumError
     Ok(pairs)
 }
 
-/// The cheapest level of reads that mends with the same writes, and the other way round.
+/// The cheapest level of reads that fixes with the same writes, and the other way round.
 fn fixes(settings: &Cassandra, pairs: &[Pair]) -> Vec<String> {
     let cheapest = |keep: &dyn Fn(&Pair) -> bool| {
         pairs.iter().filter(|pair| pair.safe == Ok(true) && keep(pair)).min_by_key(|pair| pair.waits)

@@ -214,8 +214,8 @@ pub(super) fn opaque(
             .filter(|(_, voters)| voters.len() as u64 == n && voters.iter().all(|(_, vote)| *vote == 1))
     };
     let (Some((r, _)), Some((w, _))) = (size(system.reads()), size(system.writes())) else {
-        let mend = "give every replica one vote, or judge byzantine-masking";
-        return Err(QuorumError::new("protocol", "opaque quorums are judged for equal votes only", mend));
+        let mend = "give every replica one vote, or check byzantine-masking";
+        return Err(QuorumError::new("protocol", "opaque quorums are checked for equal votes only", mend));
     };
     let q = r.min(w);
     let side = |amount: u64| Amount::whole(i128::from(amount));

@@ -116,7 +116,7 @@ fn read_write_fixes(voting: &Voting, limits: &Limits) -> Vec<String> {
     fixes
 }
 
-/// The least threshold that mends, and beside it the one that satisfies the inequality too, where it is another.
+/// The least threshold that fixes, and beside it the one that satisfies the inequality too, where it is another.
 fn thresholds(name: &str, least: u64, by_inequality: u64) -> Vec<String> {
     let mut fixes = vec![format!("{name}={least}")];
     if by_inequality > least {

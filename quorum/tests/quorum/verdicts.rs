@@ -1,4 +1,4 @@
-//! Verdicts, counterexamples and mends.
+//! Verdicts, counterexamples and fixes.
 
 use crate::brute::{mask, minimal, smallest_pair, subset, survives, systems, table, votings};
 use proptest::prelude::*;

@@ -35,11 +35,11 @@ pub(in crate::cli) struct CertifyArgs {
     #[arg(value_name = "CERTIFICATE")]
     certificate: String,
 
-    /// The model of a bare certificate [default: linearizable]; of results, that to certify [default: all]
+    /// The model of a bare certificate [default: linearizable]; for results, the model to certify [default: all]
     #[arg(short, long, value_name = "MODEL", value_parser = model_parser())]
     model: Option<Model>,
 
-    /// eventual: the settle time that the history was judged with [default: the result's]
+    /// eventual: the settle time that the history was checked with [default: the result's]
     #[arg(long, value_name = "TIME", value_parser = units::settle)]
     settle: Option<i64>,
 
@@ -53,7 +53,7 @@ pub(in crate::cli) struct CertifyArgs {
     #[arg(long, value_name = "FORM", default_value = "human", help_heading = "Output")]
     format: ReportFormat,
 
-    /// Say nothing of what is verified, in the form for people
+    /// Leave out verified certificates (human format only)
     #[arg(short, long, help_heading = "Output")]
     quiet: bool,
 
@@ -61,7 +61,7 @@ pub(in crate::cli) struct CertifyArgs {
     output: OutputArgs,
 }
 
-/// Runs `certify`. The gravest finding decides the exit code: refuted, bad input, unverified, verified.
+/// Runs `certify`. The worst finding decides the exit code: refuted, bad input, unverified, verified.
 pub(super) fn run(args: &CertifyArgs, console: &mut Console<'_>) -> Result<Exit, Failure> {
     let mut stdin = console.take_input();
     if args.history == "-" && args.certificate == "-" && stdin.histories.is_empty() {

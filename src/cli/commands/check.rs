@@ -35,11 +35,11 @@ const INLINE: usize = 1_000;
 // The arguments of `check`.
 #[derive(Args, Debug)]
 pub(in crate::cli) struct CheckArgs {
-    /// Histories: files, folders (the files that stand in them, sorted), `-` for standard input
+    /// Histories: files, folders (their files, sorted by name), `-` for standard input
     #[arg(required = true, value_name = "HISTORY")]
     histories: Vec<PathBuf>,
 
-    /// Models to judge by, separated by commas; client-centric guarantees may be joined by `+`
+    /// Models to check, separated by commas; client-centric guarantees may be joined by `+`
     #[arg(
         short, long = "model", value_name = "MODEL", value_delimiter = ',', default_value = "linearizable",
         value_parser = model_parser()
@@ -65,7 +65,7 @@ pub(in crate::cli) struct TrialArgs {
     /// in the history's own clock
     #[arg(long, value_name = "TIME", default_value = "0", hide_default_value = true, value_parser = units::settle)]
     settle: i64,
-    /// Judge only part I of N of the histories, told apart by their names; `merge` puts the parts together
+    /// Check only part I of N of the histories, chosen by their names; `merge` puts the parts together
     #[arg(long, value_name = "I/N")]
     shard: Option<Shard>,
 
@@ -84,7 +84,7 @@ pub(in crate::cli) struct TrialArgs {
     #[arg(long, value_name = "N", help_heading = "Limits")]
     retry_unknown: Option<u32>,
 
-    /// Keep in this file what is judged; the same command goes on from there
+    /// Save progress in this file; the same command continues from there
     #[arg(long, value_name = "FILE", help_heading = "Limits")]
     checkpoint: Option<PathBuf>,
 
@@ -99,7 +99,7 @@ pub(in crate::cli) struct TrialArgs {
     #[arg(long, value_name = "FORM", default_value = "human", help_heading = "Output")]
     format: ReportFormat,
 
-    /// Say nothing of what is consistent, in the form for people; of a profile, draw no picture
+    /// Leave out consistent histories, and the picture of a profile (human format only)
     #[arg(short, long, help_heading = "Output")]
     quiet: bool,
 
@@ -144,7 +144,7 @@ pub(super) fn run(mut args: CheckArgs, console: &mut Console<'_>) -> Result<Exit
     try_all(args.histories, Question::Models(args.models), args.trial, console)
 }
 
-/// Judges histories and reports what comes out.
+/// Checks histories and reports what comes out.
 pub(super) fn try_all(
     histories: Vec<PathBuf>,
     question: Question,
@@ -242,7 +242,7 @@ pub(super) fn try_all(
     match written {
         Ok(()) => {}
         Err(error) if error.kind() == ErrorKind::BrokenPipe => {
-            // What was not judged is not known.
+            // What was not checked is not known.
             report.tally.totals.unknown += 1;
             report.checkpoint.as_mut().map_or(Ok(()), Checkpoint::write)?;
             return Ok(report.tally.exit(false));
@@ -270,7 +270,7 @@ struct Report {
     format: ReportFormat,
     /// How many came out of the input.
     histories: usize,
-    /// Those that are judged again.
+    /// Those that are checked again.
     waiting: Waiting,
     checkpoint: Option<Checkpoint>,
 }
@@ -293,7 +293,7 @@ impl Report {
         self.checkpoint.iter_mut().for_each(Checkpoint::tick);
     }
 
-    /// Takes what was judged, in the order of the input.
+    /// Takes what was checked, in the order of the input.
     fn take(&mut self, judged: Vec<Option<Judged>>, output: &mut Output<'_>) -> io::Result<()> {
         let (first, mut done) = (self.histories, Vec::new());
         for (position, judged) in (first..).zip(judged) {

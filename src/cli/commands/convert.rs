@@ -14,7 +14,7 @@ use tribunal_formats::{Format, Recording, WriteError, write};
 // The arguments of `convert`.
 #[derive(Args, Debug)]
 pub(in crate::cli) struct ConvertArgs {
-    /// Histories: files, folders (the files that stand in them, sorted), `-` for standard input
+    /// Histories: files, folders (their files, sorted by name), `-` for standard input
     #[arg(required = true, value_name = "HISTORY")]
     histories: Vec<PathBuf>,
 

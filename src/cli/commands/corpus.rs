@@ -25,7 +25,7 @@ pub(in crate::cli) struct CorpusArgs {
     )]
     families: Vec<String>,
 
-    /// Only these models, separated by commas [default: every model that something is expected of]
+    /// Only these models, separated by commas [default: every model that has an expected verdict]
     #[arg(short, long = "model", value_name = "MODEL", value_delimiter = ',', value_parser = model_parser())]
     models: Vec<Model>,
 

@@ -71,7 +71,7 @@ pub(in crate::cli) struct GenerateArgs {
     #[arg(long, value_name = "N", default_value_t = 3)]
     permits: u32,
 
-    /// How often everything crashes: what is under way then has no answer, and its process comes back
+    /// How often everything crashes: running operations get no answer, and their processes come back
     /// [default: 3 for the models of systems that crash, else 0]
     #[arg(long, value_name = "N")]
     crashes: Option<u32>,
@@ -80,11 +80,11 @@ pub(in crate::cli) struct GenerateArgs {
     #[arg(long)]
     untimed: bool,
 
-    /// A violation of the model to plant; which operations it is made of is told on standard error
+    /// A violation of the model to plant; its operations are listed on standard error
     #[arg(long, value_name = "KIND", value_parser = violation_parser())]
     violation: Option<Violation>,
 
-    /// Where to plant it: behind this share of the operations
+    /// Where to plant it: after this share of the operations
     #[arg(long, value_name = "SHARE", default_value_t = 0.9)]
     at: f64,
 

@@ -19,11 +19,11 @@ pub(in crate::cli) struct MergeArgs {
     #[arg(required = true, value_name = "RESULTS")]
     results: Vec<PathBuf>,
 
-    /// What an unknown verdict means for the exit code: 3, or a warning [default: what the shards were told]
+    /// What an unknown verdict means for the exit code: 3, or a warning [default: as in the shards]
     #[arg(long, value_name = "MEANING")]
     unknown: Option<UnknownArg>,
 
-    /// Exit with 4 if a history has fewer operations than this [default: what the shards were told]
+    /// Exit with 4 if a history has fewer operations than this [default: as in the shards]
     #[arg(long, value_name = "N")]
     require_ops: Option<usize>,
 
@@ -31,7 +31,7 @@ pub(in crate::cli) struct MergeArgs {
     #[arg(long, value_name = "FORM", default_value = "human", help_heading = "Output")]
     format: ReportFormat,
 
-    /// Say nothing of what is consistent, in the form for people
+    /// Leave out consistent histories (human format only)
     #[arg(short, long, help_heading = "Output")]
     quiet: bool,
 

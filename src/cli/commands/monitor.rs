@@ -1,4 +1,4 @@
-//! `tribunal monitor`: judges a history while it is recorded.
+//! `tribunal monitor`: checks a history while it is recorded.
 
 mod lines;
 mod tail;
@@ -41,7 +41,7 @@ pub(in crate::cli) struct MonitorArgs {
     #[arg(value_name = "FILE")]
     file: Option<PathBuf>,
 
-    /// The model to judge by
+    /// The model to check
     #[arg(short, long, value_name = "MODEL", default_value = "linearizable", value_parser = model_parser())]
     model: Model,
 
@@ -49,7 +49,7 @@ pub(in crate::cli) struct MonitorArgs {
     #[arg(short, long, requires = "file")]
     follow: bool,
 
-    /// Each value is written once to a key: then the models that go by program order tell of a violation at once, not at
+    /// Each value is written once to a key: then the models that go by program order report a violation at once, not at
     /// the end
     #[arg(long)]
     unique_values: bool,
@@ -87,10 +87,10 @@ pub(in crate::cli) struct MonitorArgs {
 /// Runs `monitor`.
 pub(super) fn run(args: &MonitorArgs, console: &mut Console<'_>) -> Result<Exit, Failure> {
     if args.read.options().order == Some(EventOrder::Time) {
-        let what = "events are judged as they come, not in the order of their time: judge the whole history with check --order time";
+        let what = "events are checked as they come, not in the order of their time: for that, run check --order time";
         return Err(Failure::Usage(what.into()));
     }
-    // What no stream can be judged by is told before anything is read.
+    // What no stream can be checked by is told before anything is read.
     Online::new(args.model, &Options::default()).map_err(|error| Failure::Usage(error.to_string()))?;
     inputs::spare(args.file.as_slice(), &args.output)?;
     let name = args.file.as_ref().filter(|file| file.as_os_str() != "-").map(|file| file.to_string_lossy());

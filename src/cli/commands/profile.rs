@@ -12,7 +12,7 @@ use tribunal_checker::model::Model;
 // The arguments of `profile`.
 #[derive(Args, Debug)]
 pub(in crate::cli) struct ProfileArgs {
-    /// Histories: files, folders (the files that stand in them, sorted), `-` for standard input
+    /// Histories: files, folders (their files, sorted by name), `-` for standard input
     #[arg(required = true, value_name = "HISTORY")]
     histories: Vec<PathBuf>,
 

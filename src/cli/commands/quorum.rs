@@ -1,7 +1,7 @@
-//! `tribunal quorum`: judges a quorum configuration.
+//! `tribunal quorum`: checks a quorum configuration.
 //!
 //! The flags and the file are one thing: each flag sets a field of the configuration, so what a file can say a flag says
-//! in the same words, and errors name the same fields. Flags beat the file.
+//! in the same words, and errors name the same fields. Flags override the file.
 
 use std::path::PathBuf;
 use std::time::Duration;
@@ -59,7 +59,7 @@ pub(super) enum QuorumFormat {
     Jsonl,
 }
 
-// Judges a quorum configuration: is it safe, what does it survive, what does it cost.
+// Check a quorum configuration: is it safe, what does it survive, what does it cost.
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = "Exit code: 0 safe, 1 unsafe or a requirement missed, 2 bad input, 3 undecided.")]
 pub(in crate::cli) struct QuorumArgs {

@@ -149,7 +149,7 @@ impl Session<'_> {
         })
     }
 
-    /// Judges a history, and shrinks it if it is violated.
+    /// Checks a history, and shrinks it if it is violated.
     fn recording(&mut self, recording: Recording, output: &mut Output<'_>) -> Result<(), Failure> {
         let Recording { name, history, .. } = recording;
         let history = match history {

@@ -148,7 +148,7 @@ impl Folder {
         }
     }
 
-    /// Why the folder has nothing to judge, once all its files were read.
+    /// Why the folder has nothing to check, once all its files were read.
     pub(in crate::cli) fn fault(&self) -> Option<FormatError> {
         let seen = self.seen();
         let name = self.name();

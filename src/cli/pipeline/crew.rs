@@ -20,7 +20,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use tribunal_checker::limits::{Stop, apart, watched};
 use tribunal_formats::ReadOptions;
 
-/// Makes threads that judge.
+/// Makes threads that check.
 ///
 /// # Errors
 /// If the system gives none.
@@ -62,7 +62,7 @@ pub(super) struct Job<T> {
 }
 
 enum Task {
-    /// All histories of a small file, read where they are judged.
+    /// All histories of a small file, read where they are checked.
     File(Input),
     /// One that was read elsewhere.
     History(Mutex<Option<ReadHistory>>),

@@ -1,4 +1,4 @@
-//! The end of a folder among the results: whether it had anything to judge is known when its last file was read, on any
+//! The end of a folder among the results: whether it had anything to check is known when its last file was read, on any
 //! thread.
 
 use super::reorder::ReorderBuffer;

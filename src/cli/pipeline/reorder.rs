@@ -1,7 +1,7 @@
 //! Results in the order of the input, though they are ready in any order.
 //!
 //! Three sides meet here: the reader takes a place for each job and waits while there is no room, the workers fill the
-//! places, and the reporter takes the results from the front. To wake a thread may take longer than to judge a small
+//! places, and the reporter takes the results from the front. To wake a thread may take longer than to check a small
 //! history, so it is done seldom: the reporter is woken when nothing else is in work, or when the reader waits and half
 //! the room can be cleared; else it looks by itself from time to time.
 

@@ -23,7 +23,7 @@ pub(crate) struct Explanation {
     pub(crate) complete: bool,
     /// What the object held, where one order tells it.
     pub(crate) lane: Option<Lane>,
-    /// What the guilty operation should have found.
+    /// What the wrong operation should have found.
     pub(crate) instead: Option<String>,
     /// What some operations are called here.
     pub(crate) names: Vec<Name>,

@@ -9,7 +9,7 @@ use tribunal_checker::history::{Datum, Function, History, MicroOp, OpId, Outcome
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecKind;
 
-/// Adds what a reader should look at, if one of the guilty operations found what nobody had put there.
+/// Adds what a reader should look at, if one of the wrong operations found what nobody had put there.
 pub(super) fn add(
     history: &History,
     model: Model,

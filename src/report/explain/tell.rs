@@ -27,13 +27,13 @@ pub(super) struct Told {
     pub(super) orders: Vec<Edge>,
     /// It is told as a circle of orders.
     pub(super) circle: bool,
-    /// What the guilty operation should have found.
+    /// What the wrong operation should have found.
     pub(super) instead: Option<String>,
     pub(super) missed: Option<Missed>,
 }
 
 impl Told {
-    /// A sentence that names the guilty operations and others.
+    /// A sentence that names the wrong operations and others.
     pub(super) fn sentence(sentence: String, guilty: Vec<OpId>, with: Vec<OpId>, orders: Vec<Edge>) -> Self {
         let named = guilty.iter().copied().chain(with).collect();
         Self {

@@ -21,7 +21,7 @@ pub(super) struct Cause {
     pub(super) complete: bool,
     /// What the object held.
     pub(super) lane: Option<Lane>,
-    /// What the guilty one should have found.
+    /// What the wrong one should have found.
     pub(super) instead: Option<String>,
     /// What operations are called, and did.
     pub(super) names: Vec<Name>,

@@ -1,4 +1,4 @@
-//! The models as a picture: stronger above weaker, judged ones coloured, what follows from them pale.
+//! The models as a picture: stronger above weaker, checked ones coloured, what follows from them pale.
 //!
 //! A model's row is its longest path from a strongest model; in a row models stand where those above them do, on average.
 
@@ -103,7 +103,7 @@ pub(super) fn draw(outcomes: &[Outcome], history: &History) -> Markup {
             p .legend {
                 " " span .key.good { "✓ holds" } " " span .key.bad { "✗ violated" } " " span .key.doubt { "? no verdict" }
                 @if outcomes.iter().any(|outcome| outcome.vacuous) { " " span .key.open { "○ no result could have been wrong" } }
-                " " span .key.follows { "pale: follows from another verdict" } " " span .key.open { "– does not apply; grey: not judged" }
+                " " span .key.follows { "pale: follows from another verdict" } " " span .key.open { "– does not apply; grey: not checked" }
             }
         }
     }
@@ -158,7 +158,7 @@ fn nodes(
     width: f64,
 ) -> Vec<Node> {
     let mut models: Vec<Model> = Model::NAMED.to_vec();
-    // A model that is judged and has no place of its own, such as a set of two guarantees.
+    // A model that is checked and has no place of its own, such as a set of two guarantees.
     models.extend(outcomes.iter().map(|outcome| outcome.model).filter(|model| !Model::NAMED.contains(model)));
     models.dedup();
     let mut rows: Vec<usize> = vec![0; models.len()];

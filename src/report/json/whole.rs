@@ -4,7 +4,7 @@
 //! ```text
 //! {"text": what people are told, "results": [{"result": the result object, "picture": SVG, "part": JSON Lines}, …]}
 //! ```
-//! A violation has a picture, and its part where that violates the model by itself: whoever has lost the history can judge it
+//! A violation has a picture, and its part where that violates the model by itself: whoever has lost the history can check it
 //! again. The form may change with the program; it is no interface.
 
 use super::object;

@@ -81,7 +81,7 @@ impl Row {
         }
     }
 
-    /// The row as text, without spaces at its end; with a hint behind it if a guilty bar is in it and
+    /// The row as text, without spaces at its end; with a hint behind it if a wrong bar is in it and
     /// `available` columns suffice.
     pub(super) fn text(&self, look: &Look, hint: &str, available: usize) -> String {
         let mut text = String::new();

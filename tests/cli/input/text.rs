@@ -78,7 +78,7 @@ fn narrow_and_plain_terminals() {
 #[cfg(target_os = "linux")]
 fn colours_are_for_terminals_that_want_them() {
     if !Path::new("/usr/bin/script").exists() {
-        eprintln!("NOT TESTED: colours on a terminal, for there is no `script` here");
+        eprintln!("NOT TESTED: colours on a terminal, because there is no `script` here");
         return;
     }
     let folder = folder(&[("bad.jsonl", VIOLATED)]);

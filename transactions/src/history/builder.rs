@@ -97,7 +97,7 @@ impl fmt::Display for HistoryError {
             Self::Counted { key } => {
                 write!(
                     f,
-                    "the recorded versions of key {key} are those of a counter, which are not judged; leave them out"
+                    "the recorded versions of key {key} are those of a counter, which are not checked; leave them out"
                 )
             }
             Self::Recorded { key, transaction } => write!(

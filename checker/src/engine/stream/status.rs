@@ -56,7 +56,7 @@ pub struct Violation {
 pub enum OnlineError {
     /// What violates the model may be mended by what follows, or goes by more than events tell.
     #[error(
-        "{model} cannot be judged as the events come; record the history and check it, or ask for linearizable, sequential, \
+        "{model} cannot be checked as the events come; record the history and check it, or ask for linearizable, sequential, \
          causal, causal-convergent, causal-weak, processor, fifo, cache, slow or a client-centric guarantee"
     )]
     NotOnline {

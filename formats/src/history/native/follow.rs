@@ -139,7 +139,7 @@ impl<'s> Follower<'s> {
         let what = format!("an event with the index {index}, which is late or comes twice");
         FormatError::new(self.source.name, number, 0, &what, "events about in the order of their index")
             .kind(ErrorKind::Content)
-            .help("what was judged cannot be taken back: check puts a whole history in order; --order position takes events as they come")
+            .help("what was checked cannot be taken back: check puts a whole history in order; --order position takes events as they come")
     }
 
     fn take(
@@ -169,7 +169,7 @@ impl<'s> Follower<'s> {
         if row.has(Field::F) && !row.has(Field::Type) || row.has(Field::Log) {
             let expected = "a call or an answer: \"invoke\", \"ok\", \"fail\" or \"info\"";
             return Err(row.missing(Field::Type, expected).help(
-                "only events come in the order of time; judge a file of operations with check, for convert makes no events of them",
+                "only events come in the order of time; for a file of operations use check, because convert makes no events of them",
             ));
         }
         let header = row.has(Field::Tribunal);
@@ -246,7 +246,7 @@ impl<'s> Follower<'s> {
         let expected = "events in the order of their time";
         let what = "an answer that is older than events in front of its call";
         Some(FormatError::new(self.source.name, line, 0, what, expected).kind(ErrorKind::Content).help(
-            "logs of several clients are judged by check, which puts them in order; --order position takes events as they come",
+            "for logs of several clients use check, which puts them in order; --order position takes events as they come",
         ))
     }
 

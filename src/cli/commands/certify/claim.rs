@@ -8,7 +8,7 @@ use tribunal_checker::spec::SpecKind;
 /// A result that claims something about a history.
 #[derive(Debug)]
 pub(super) struct Claim {
-    /// The history's name when it was judged; a bare certificate has none.
+    /// The history's name when it was checked; a bare certificate has none.
     history: Option<String>,
     pub(super) model: Option<Model>,
     pub(super) spec: Option<SpecKind>,

@@ -1,4 +1,4 @@
-//! `--checkpoint FILE`: what a run has judged, and what its long searches have learnt, so that one that was ended goes on from there.
+//! `--checkpoint FILE`: what a run has checked, and what its long searches have learnt, so that one that was ended goes on from there.
 //!
 //! A history is found again by its name and its [fingerprint](History::fingerprint), so the order of the input and other inputs do not
 //! matter. How much time and memory a run may spend is none of the options that count: to give more is what one goes on for. The
@@ -23,7 +23,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 use tribunal_checker::history::History;
 
-/// What is kept of a history that was judged.
+/// What is kept of a history that was checked.
 #[derive(Serialize, Deserialize, Debug)]
 struct Line {
     history: String,
@@ -43,7 +43,7 @@ pub(super) struct Earlier {
 }
 
 impl Earlier {
-    /// The results of a history, if it was judged; else its searches begin, or go on.
+    /// The results of a history, if it was checked; else its searches begin, or go on.
     pub(super) fn of(&self, known: &Known) -> Option<Judged> {
         let Some(line) = self.lines.get(known) else {
             self.searches.begin(known);
@@ -65,7 +65,7 @@ pub(super) struct Checkpoint {
     path: PathBuf,
     header: Header,
     every: Duration,
-    /// A line for each history that is judged.
+    /// A line for each history that is checked.
     lines: String,
     searches: Arc<Searches>,
     /// Some line is not in the file yet.
@@ -103,7 +103,7 @@ impl Checkpoint {
                     return Err(Failure::Usage(format!("{} {what}", path.display())));
                 }
                 Err(Unfit::Refused(why)) => {
-                    let warning = format!("{} {why}: everything was judged afresh", path.display());
+                    let warning = format!("{} {why}: everything was checked again", path.display());
                     (Content::default(), Some(warning))
                 }
             },
@@ -123,7 +123,7 @@ impl Checkpoint {
         Ok((checkpoint, Earlier { lines, searches }, warning))
     }
 
-    /// Takes in what was judged.
+    /// Takes in what was checked.
     pub(super) fn add(&mut self, judged: &mut Judged) {
         let Some((history, fingerprint)) = judged.known.take() else { return };
         self.searches.end(&history);
@@ -134,7 +134,7 @@ impl Checkpoint {
             results: std::mem::take(&mut judged.results),
             files: std::mem::take(&mut judged.files),
         };
-        // What has no form in JSON (a folder whose name is no text) is judged again.
+        // What has no form in JSON (a folder whose name is no text) is checked again.
         if let Ok(text) = serde_json::to_string(&line) {
             self.lines.push_str(&text);
             self.lines.push('\n');
@@ -183,7 +183,7 @@ impl Checkpoint {
         let (first, others) = strangers.split_first()?;
         let more = if others.is_empty() { String::new() } else { format!(" and {} more", others.len()) };
         Some(format!(
-            "{} is of another history by the name of {first}{more}: judged afresh",
+            "{} is of another history by the name of {first}{more}: checked again",
             self.path.display()
         ))
     }

@@ -1,4 +1,4 @@
-//! Judges one history by every model that was asked for.
+//! Checks one history by every model that was asked for.
 
 mod answers;
 mod evidence;
@@ -38,7 +38,7 @@ use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecKind;
 use tribunal_checker::verdict::Verdict;
 
-/// What histories are judged by.
+/// What histories are checked by.
 #[derive(Debug)]
 pub(in crate::cli) enum Question {
     /// These models, one by one.
@@ -50,15 +50,15 @@ pub(in crate::cli) enum Question {
     },
 }
 
-/// How histories are judged.
+/// How histories are checked.
 pub(in crate::cli) struct Judge {
     pub(super) question: Question,
     pub(super) settle: i64,
     pub(in crate::cli) read: ReadArgs,
     pub(super) pace: Pace,
-    /// What a limit ends is judged again at the end.
+    /// What a limit ends is checked again at the end.
     pub(super) retries: bool,
-    /// What a run before this one judged; `None`: nobody keeps a checkpoint.
+    /// What a run before this one checked; `None`: nobody keeps a checkpoint.
     pub(super) earlier: Option<Earlier>,
     pub(super) watchdog: Arc<Watchdog>,
     pub(super) renderer: Renderer,
@@ -81,7 +81,7 @@ pub(in crate::cli) struct Case<'a> {
 }
 
 impl Judge {
-    /// A judge by one model, for histories that the caller reads and counts.
+    /// A checker by one model, for histories that the caller reads and counts.
     pub(in crate::cli) fn of_one(
         model: Model,
         read: ReadArgs,
@@ -113,7 +113,7 @@ impl Judge {
         self.renderer.render(outcomes, history, self.carried(history.map_or(0, History::len)))
     }
 
-    /// Judges one history; `None` if it falls to another shard. Whatever goes wrong with it is its error, and no other's.
+    /// Checks one history; `None` if it falls to another shard. Whatever goes wrong with it is its error, and no other's.
     pub(super) fn judge(&self, read: ReadHistory) -> Option<Judged> {
         self.judge_or_wait(read, self.retries)
     }

@@ -21,7 +21,7 @@ pub(super) struct Judged {
     pub(super) tally: Tally,
     /// Of which history they are, if every question is answered and somebody keeps a checkpoint.
     pub(super) known: Option<Known>,
-    /// A limit ended it, and it is to be judged again: there are no results yet.
+    /// A limit ended it, and it is to be checked again: there are no results yet.
     pub(super) open: Option<Box<Open>>,
 }
 

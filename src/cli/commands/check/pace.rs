@@ -4,10 +4,10 @@ use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 /// Where the run alone has a limit, a history may take this share of what is left, so that no hard one takes it all; those that this
-/// ends are judged again.
+/// ends are checked again.
 const SHARE: u32 = 8;
 
-/// How much longer a history that is judged again may take, each time, where the run has no limit.
+/// How much longer a history that is checked again may take, each time, where the run has no limit.
 const LONGER: u32 = 4;
 
 /// See the module.
@@ -17,11 +17,11 @@ pub(in crate::cli) struct Pace {
     each: Option<Duration>,
     /// When the run has to be over.
     end: Option<Instant>,
-    /// While histories are judged again: until when the one in work may take.
+    /// While histories are checked again: until when the one in work may take.
     again: Mutex<Option<Again>>,
 }
 
-/// The turn of one history that is judged again.
+/// The turn of one history that is checked again.
 #[derive(Clone, Copy, Debug)]
 struct Again {
     end: Option<Instant>,
@@ -57,7 +57,7 @@ impl Pace {
         }
     }
 
-    /// Begins the turn of a history that is judged again, in a round from 1 on; so many wait, itself included.
+    /// Begins the turn of a history that is checked again, in a round from 1 on; so many wait, itself included.
     pub(super) fn judge_again(&self, round: u32, waiting: u32) {
         let now = Instant::now();
         let time = match self.end {

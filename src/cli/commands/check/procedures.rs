@@ -15,7 +15,7 @@ pub(in crate::cli) struct ProcedureArgs {
     #[arg(long, conflicts_with = "checkpoint")]
     trace: bool,
 
-    /// Judge without these procedures: verdicts stay as they are, or become unknown
+    /// Check without these procedures: verdicts stay as they are, or become unknown
     #[arg(long, value_name = "NAME", value_delimiter = ',', value_parser = names(), hide_possible_values = true)]
     without: Vec<String>,
 }
@@ -34,7 +34,7 @@ impl ProcedureArgs {
             .then(|| Procedures::without(self.without.clone()))
     }
 
-    /// Judges a history by the procedures that are asked; with `--trace`, what they did stands in the notes.
+    /// Checks a history by the procedures that are asked; with `--trace`, what they did stands in the notes.
     pub(super) fn during(
         &self,
         procedures: Option<&Arc<Procedures>>,

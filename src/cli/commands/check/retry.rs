@@ -1,4 +1,4 @@
-//! Histories of which a limit ended the check: judged again when all others are done, one by one, with the time and the memory that
+//! Histories of which a limit ended the check: checked again when all others are done, one by one, with the time and the memory that
 //! those left. The hardest come last.
 
 use super::Report;
@@ -21,11 +21,11 @@ use tribunal_checker::limits::Stop;
 /// Histories that wait may hold so many operations together; of others the file is read again.
 const HELD: usize = 1 << 19;
 
-/// How often the checkpoint is looked after while one is judged again.
+/// How often the checkpoint is looked after while one is checked again.
 const TICK: Duration = Duration::from_millis(20);
 
 impl Open {
-    /// How hard it seems: the larger, the harder; what was not read comes first, for it may be easy.
+    /// How hard it seems: the larger, the harder; what was not read comes first, because it may be easy.
     fn size(&self) -> usize {
         self.outcomes.iter().map(|outcome| outcome.size.operations).max().unwrap_or(0)
     }
@@ -53,7 +53,7 @@ impl Waiting {
 }
 
 impl Report {
-    /// Judges the histories that wait in so many rounds, and reports what comes out.
+    /// Checks the histories that wait in so many rounds, and reports what comes out.
     pub(super) fn judge_again(
         &mut self,
         judge: &Arc<Judge>,
@@ -135,7 +135,7 @@ impl Report {
 }
 
 impl Judge {
-    /// Judges a history again by the models whose answers are open; of one that has to be read again, by all.
+    /// Checks a history again by the models whose answers are open; of one that has to be read again, by all.
     fn judge_again(&self, open: Open, is_last: bool, desk: &Arc<Desk>) -> Vec<Judged> {
         let Open { name, history, notes, outcomes, file, known } = open;
         let mut judged = Vec::new();
@@ -165,7 +165,7 @@ impl Judge {
         vec![self.tell(&outcomes, Some(&history), known)]
     }
 
-    /// The results of a history, judged again by the models whose answers are open; a profile is made anew.
+    /// The results of a history, checked again by the models whose answers are open; a profile is made anew.
     fn answered(&self, case: Case<'_>, mut outcomes: Vec<Outcome>) -> Vec<Outcome> {
         if !matches!(self.question, Question::Models(_)) {
             return self.outcomes(case);

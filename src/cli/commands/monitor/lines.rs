@@ -14,7 +14,7 @@ use tribunal_formats::{TextStream, decompressed};
 /// How many bytes are asked for at a time.
 const CHUNK: usize = 64 << 10;
 
-/// How many pieces may wait to be judged: then reading waits.
+/// How many pieces may wait to be checked: then reading waits.
 const WAITING: usize = 16;
 
 /// The longest line.

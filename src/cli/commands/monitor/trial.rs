@@ -16,7 +16,7 @@ use tribunal_checker::limits::Stop;
 use tribunal_checker::model::Model;
 use tribunal_formats::FormatError;
 
-/// A history being judged.
+/// A history being checked.
 pub(super) struct Trial {
     name: String,
     model: Model,

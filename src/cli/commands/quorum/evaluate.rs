@@ -17,7 +17,7 @@ const MOST_UNASKED: usize = 128;
 /// The probability of freshness whose time is given.
 const NEARLY_SURE: f64 = 0.999;
 
-/// Judges first, then measures: where time runs out, the verdict is what is left.
+/// Checks first, then measures: where time runs out, the verdict is what is left.
 pub(super) fn evaluate(
     config: &QuorumConfig,
     timeout: Duration,

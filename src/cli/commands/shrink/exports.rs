@@ -86,7 +86,9 @@ impl<'a> Exports<'a> {
         let drawn = self.exports.iter().any(|export| !matches!(export, Export::Trace(_)));
         match self.passed {
             _ if self.exports.is_empty() => None,
-            0 if drawn && !self.violation => Some("no picture was written, for nothing is violated".into()),
+            0 if drawn && !self.violation => {
+                Some("no picture was written, because nothing is violated".into())
+            }
             0 => None,
             1 => Some("one further violated history was not exported".into()),
             more => Some(format!("{more} further violated histories were not exported")),

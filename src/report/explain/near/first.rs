@@ -7,7 +7,7 @@ use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecKind;
 use tribunal_checker::verdict::Verdict;
 
-/// Longer histories are not judged again: their recordings begin with what they are about.
+/// Longer histories are not checked again: their recordings begin with what they are about.
 const MOST: usize = 4096;
 
 /// Which options make the history right, as they are typed, and what must be true then.

@@ -39,7 +39,7 @@ impl Notes {
             notes.push(format!("as an answer {} counts as: nothing was there", texts.join(" or ")));
         }
         for (name, count) in self.ignored {
-            notes.push(format!("answers of {name} that no data type judges were ignored ({count})"));
+            notes.push(format!("answers of {name} that no data type checks were ignored ({count})"));
         }
     }
 }

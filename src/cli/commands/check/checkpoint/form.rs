@@ -16,7 +16,7 @@ use std::sync::Arc;
 pub(super) struct Header {
     /// The version of this form.
     checkpoint: u8,
-    /// The version of the program: others may judge otherwise.
+    /// The version of the program: others may check otherwise.
     version: String,
     /// The options that results depend on.
     options: String,
@@ -51,7 +51,7 @@ const INDEX: &str = "{\"searches\":";
 /// What a file holds.
 #[derive(Default, Debug)]
 pub(super) struct Content {
-    /// The line of each history that was judged.
+    /// The line of each history that was checked.
     pub(super) lines: HashMap<Known, String>,
     pub(super) searches: States,
 }

@@ -6,7 +6,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 use tribunal_checker::limits::SavedSearches;
 
-/// For each history that is not judged yet: what its searches know.
+/// For each history that is not checked yet: what its searches know.
 pub(super) type States = Vec<(Known, Vec<(u128, Arc<Vec<u8>>)>)>;
 
 /// See the module.
@@ -24,7 +24,7 @@ struct Inner {
 }
 
 impl Searches {
-    /// What a run before this one left of searches, and which histories it judged.
+    /// What a run before this one left of searches, and which histories it checked.
     pub(super) fn new(states: States, judged: impl Iterator<Item = Known>) -> Self {
         let mut inner = Inner::default();
         for (name, fingerprint) in judged {
@@ -37,7 +37,7 @@ impl Searches {
         Self(Mutex::new(inner))
     }
 
-    /// A history is judged; what is known of another one by its name is not for it.
+    /// A history is checked; what is known of another one by its name is not for it.
     pub(super) fn begin(&self, (name, fingerprint): &Known) {
         let Inner { running, before, strangers } = &mut *self.lock();
         if before.get(name).is_some_and(|known| !known.contains(fingerprint)) {

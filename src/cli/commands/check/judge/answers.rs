@@ -12,7 +12,7 @@ use tribunal_checker::verdict::Verdict;
 use tribunal_formats::FormatError;
 
 impl Judge {
-    /// The results of a history that could not be read, or judged to the end: of that, what was known by then.
+    /// The results of a history that could not be read, or checked to the end: of that, what was known by then.
     pub(in crate::cli::commands::check) fn unread(
         &self,
         name: &str,

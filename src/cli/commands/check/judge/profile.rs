@@ -1,4 +1,4 @@
-//! A history judged by all models together.
+//! A history checked against all models together.
 
 use super::substance::without_pretence;
 use super::{Case, Judge, error, fill, inapplicable};
@@ -11,7 +11,7 @@ use tribunal_checker::spec::SpecKind;
 use tribunal_checker::verdict::Verdict;
 
 impl Judge {
-    /// The results of all models, each judged or settled by another.
+    /// The results of all models, each checked or settled by another.
     pub(super) fn profile(&self, case: Case<'_>, required: &[Model]) -> Vec<Outcome> {
         let options = self.options().0;
         let mut judged = |model| self.judged(case, model);

@@ -1,4 +1,4 @@
-//! Whether there was anything to judge: what could not have been wrong proves nothing, and must not pass for a proof.
+//! Whether there was anything to check: what could not have been wrong proves nothing, and must not pass for a proof.
 
 use crate::report::{Answer, NOTHING, Outcome, count};
 use tribunal_checker::history::{Function, History, HistoryBuilder, OpId, Outcome as Effect, Value};
@@ -86,7 +86,7 @@ impl Substance {
     }
 }
 
-/// A consistent result that is so for lack of anything to judge says that.
+/// A consistent result that is so for lack of anything to check says that.
 pub(super) fn without_pretence(outcome: &mut Outcome, history: &History) {
     let Answer::Consistent(_) = &outcome.answer else { return };
     if history.is_empty() {

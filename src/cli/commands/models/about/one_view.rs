@@ -19,7 +19,7 @@ pub(super) const LINEARIZABLE: About = About {
     definition: "One total order of all operations explains every result, and it respects real time: an operation \
                  that ended before another started comes first. Operations that overlap, or only touch, may take \
                  either order. An operation whose outcome is unknown takes effect at any time after its start, or \
-                 never. A history is linearizable iff the part of each key is, so keys are judged one by one.",
+                 never. A history is linearizable iff the part of each key is, so keys are checked one by one.",
     source: "Herlihy & Wing, Linearizability, ACM TOPLAS 12(3), 1990",
     cost: "NP-complete; grows with how many operations overlap more than with their number",
     holds: "herlihy-wing/register-old-new.hist",
