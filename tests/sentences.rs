@@ -61,7 +61,7 @@ fn spoil(ops: &mut [Value], random: &mut impl FnMut(usize) -> usize) {
 
 #[test]
 fn every_sentence_is_true_of_the_whole_recording() {
-    let cases = std::env::var("TRIBUNAL_CASES").map_or(24, |cases| cases.parse().unwrap());
+    let cases = std::env::var("TRIBUNAL_CASES").map_or(16, |cases| cases.parse().unwrap());
     let types = "register counter append-list set queue stack priority-queue mutex semaphore reentrant-mutex bag at-least-once ids growing-ids bank echo bounded-queue";
     let others = [
         (
@@ -75,7 +75,8 @@ fn every_sentence_is_true_of_the_whole_recording() {
     ];
     let (mut kinds, mut wrong) = (BTreeMap::<&str, usize>::new(), Vec::new());
     for (spec, models) in types.split(' ').map(|spec| (spec, "linearizable,sequential")).chain(others) {
-        for seed in 0..cases {
+        // Transactions go wrong in more ways.
+        for seed in 0..if spec.starts_with("multi") { 10 * cases } else { cases } {
             let mut state: u64 = seed;
             let mut random = |below: usize| {
                 state = state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);

@@ -39,6 +39,7 @@ def own_redis(tmp_path, monkeypatch):
 @pytest.mark.parametrize("code", SNIPPETS)
 def test_a_snippet_runs(code, tmp_path, monkeypatch, request):
     monkeypatch.chdir(tmp_path)
+    monkeypatch.setenv("SPARK_LOCAL_IP", "127.0.0.1")
     shutil.copytree(ROOT / "examples/histories", "examples/histories")
     shutil.copy("examples/histories/stale-cache.jsonl", "history.jsonl")
     if "traces" in code:

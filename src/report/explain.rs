@@ -90,7 +90,7 @@ fn explained(
     }
     if let Refutation::Transactions(refuted) = refutation {
         let (told, names) = isolation::tell(history, refuted);
-        let shown = refuted.operations().into_iter().take(SHOWN).collect();
+        let shown = nearest(&told.named, told.guilty.first().copied());
         return Explanation { names, ..made(told, shown, false, &|op| op) };
     }
     if let Some(steps) = &smallest.steps {

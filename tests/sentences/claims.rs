@@ -271,11 +271,14 @@ impl<'a> Recording<'a> {
         let has_other = |op: &Op, f: &str, cell: &String| {
             cells(op, f).iter().any(|own| key(own) == key(cell) && own != cell)
         };
-        let (me, other) = (name(a), name(b));
+        let (me, other, shown) = (name(a), name(b), self.shown.len());
         for read in cells(a, "r") {
             let is_theirs = cells(b, "w").contains(&read);
             claims! { self.sentence;
                 "{me} *, but then read {read}" => has_other(a, "w", &read) || has_other(a, "r", &read),
+                "No commit order explains what these {shown} transactions read" => shown > 1,
+                "Transactions read from one another in a circle" => is_theirs,
+                "{me} read {read}, which it wrote only later" => cells(a, "w").contains(&read),
                 "{me} read {read}, which nobody wrote" => self.ops.iter().all(|op| !cells(op, "w").contains(&read)),
                 "{me} read {read} from {other}, which was aborted" => is_theirs && b["outcome"] == "fail",
                 "{me} read {read}, which {other} replaced before it ended" => is_theirs && has_other(b, "w", &read),

@@ -31,7 +31,7 @@ def judge_groups(
 
     >>> import functools, tribunal
     >>> judge = functools.partial(tribunal.judge_groups, by=["run"])
-    >>> # Spark: df.groupBy("run").applyInArrow(judge, tribunal.spark.schema(df, ["run"]))
+    >>> # Spark: df.groupBy("run").applyInArrow(lambda table: judge(table), tribunal.spark.schema(df, ["run"]))
     """
     if not is_table(table):
         raise UsageError("judge_groups takes a table; check_all takes histories of every kind")

@@ -15,10 +15,14 @@ const STEPS: usize = 5;
 /// A violation in words, and what its transactions are called.
 pub(super) fn tell(history: &History, refuted: &Refuted) -> (Told, Vec<Name>) {
     let violation = &*refuted.0;
-    let named = refuted.operations();
+    let misses = misses(violation);
+    let mut named = refuted.operations();
+    named.extend(misses.iter().map(|miss| OpId(miss.from)));
+    named.sort_unstable();
+    named.dedup();
     let mut order = named.clone();
     order.sort_by_key(|&op| (history.start(op), op));
-    let told = Scene { history, violation, order: &order };
+    let told = Scene { history, violation, order: &order, misses: &misses };
     let summary = told.summary();
     let mut text = format!("{summary}.");
     let (mut orders, mut guilty, mut instead) = (Vec::new(), Vec::new(), None);
@@ -39,11 +43,7 @@ pub(super) fn tell(history: &History, refuted: &Refuted) -> (Told, Vec<Name>) {
                 missed = Some(Missed { read: OpId(step.from), write: OpId(step.to), key });
             }
         }
-        Proof::Core { transactions, .. } => {
-            let these =
-                if transactions.len() == 1 { "it".into() } else { count(transactions.len(), "transaction") };
-            text.push_str(&format!(" No commit order explains what {these} read."));
-        }
+        Proof::Core { .. } => {}
     }
     let level = violation.level;
     text.push_str(&format!(
@@ -51,11 +51,29 @@ pub(super) fn tell(history: &History, refuted: &Refuted) -> (Told, Vec<Name>) {
         violation.anomaly
     ));
     let circle = matches!(violation.proof, Proof::Cycle(_));
-    let names = order.iter().take(super::SHOWN).map(|&op| told.named(op)).collect();
+    let names = order.iter().map(|&op| told.named(op)).collect();
     (Told { summary, text, named, guilty, orders, circle, instead, missed }, names)
 }
 
+/// The reads that close a circle: each from the reader to the writer that it missed. The reader need not be in the circle.
+fn misses(violation: &Violation) -> Vec<Step> {
+    let Proof::Cycle(steps) = &violation.proof else { return Vec::new() };
+    let miss = |step: &Step| {
+        let mut miss = step.clone();
+        match (step.why, &step.because) {
+            (Reason::Replaces, _) => {}
+            (Reason::Version, Some(Because::Overwritten { reader, .. })) => {
+                (miss.from, miss.to) = (*reader, step.from)
+            }
+            _ => return None,
+        }
+        Some(miss)
+    };
+    steps.iter().filter_map(miss).collect()
+}
+
 struct Scene<'a> {
+    misses: &'a [Step],
     history: &'a History,
     violation: &'a Violation,
     /// The transactions, by their starts.
@@ -74,11 +92,33 @@ impl Scene<'_> {
 
     /// What a transaction read from a key first, or wrote to it last: `x = 3`.
     fn cell(&self, op: u32, key: Option<u32>, writes: bool) -> String {
+        self.cell_where(op, key, writes, &|_| true)
+    }
+
+    /// What a transaction read from a key that `writer` wrote, or else that it did not write. A key may be read several times.
+    fn read(&self, op: u32, key: Option<u32>, writer: u32, is_from_it: bool) -> String {
+        self.cell_where(op, key, false, &|read| self.writes(OpId(writer), read) == is_from_it)
+    }
+
+    fn writes(&self, op: OpId, read: &MicroOp) -> bool {
+        self.history.micros(op).any(|micro| {
+            micro.function != Function::Read && (micro.key(), micro.value) == (read.key(), read.value)
+        })
+    }
+
+    fn cell_where(
+        &self,
+        op: u32,
+        key: Option<u32>,
+        writes: bool,
+        prefers: &dyn Fn(&MicroOp) -> bool,
+    ) -> String {
         let Some(key) = key else { return "something".into() };
         let is_one =
             |micro: &MicroOp| micro.key() == Some(KeyId(key)) && (micro.function == Function::Read) != writes;
         let mut micros = self.history.micros(OpId(op)).filter(is_one);
-        let found = if writes { micros.last() } else { micros.next() };
+        let found =
+            if writes { micros.last() } else { micros.clone().find(prefers).or_else(|| micros.next()) };
         let found = found.map(|micro| match micro.value {
             Value::NULL => "nothing".to_owned(),
             of => value(self.history, of, 24),
@@ -88,11 +128,10 @@ impl Scene<'_> {
 
     /// Of the transactions that missed a write, the one that began last: if the others are right, it is wrong.
     fn last_miss(&self) -> Option<&Step> {
-        let Proof::Cycle(steps) = &self.violation.proof else { return None };
-        steps
+        // A reader that is in the circle itself explains it best.
+        self.misses
             .iter()
-            .filter(|step| step.why == Reason::Replaces)
-            .max_by_key(|step| (self.history.start(OpId(step.from)), step.from))
+            .max_by_key(|step| (step.why == Reason::Replaces, self.history.start(OpId(step.from)), step.from))
     }
 
     /// The last change that the later transaction of a step made to its key.
@@ -127,7 +166,7 @@ impl Scene<'_> {
             (Proof::Read { reader, with, .. }, anomaly) => self.of_read(*reader, with, anomaly),
             (Proof::Cycle(steps), _) => {
                 let missed = |step: &Step| {
-                    let (me, read) = (self.name(step.from), self.cell(step.from, step.key, false));
+                    let (me, read) = (self.name(step.from), self.read(step.from, step.key, step.to, false));
                     format!(
                         "{me} read {read}, but should have seen that {} {}",
                         self.name(step.to),
@@ -136,7 +175,10 @@ impl Scene<'_> {
                 };
                 self.of_two(steps).or_else(|| self.last_miss().map(missed)).unwrap_or_else(|| self.plain())
             }
-            _ => self.plain(),
+            _ if self.order.len() == 1 => "No commit order explains what T1 read".into(),
+            _ => {
+                format!("No commit order explains what these {} read", count(self.order.len(), "transaction"))
+            }
         }
     }
 
@@ -153,7 +195,23 @@ impl Scene<'_> {
 
     fn of_read(&self, reader: u32, with: &[u32], anomaly: Anomaly) -> String {
         let (me, key) = (self.name(reader), self.violation.key);
-        let found = self.cell(reader, key, false);
+        let history = self.history;
+        let is_wrong = |read: &MicroOp| match (anomaly, with) {
+            (Anomaly::ThinAir, _) => {
+                read.key().is_some_and(|key| history.initial(key) != read.value)
+                    && !history.ops().any(|op| self.writes(op, read))
+            }
+            (Anomaly::AbortedRead, [writer, ..]) => self.writes(OpId(*writer), read),
+            (Anomaly::IntermediateRead, [writer, ..]) => {
+                let own = history
+                    .micros(OpId(*writer))
+                    .filter(|micro| micro.key() == read.key() && micro.function != Function::Read);
+                self.writes(OpId(*writer), read) && own.last().is_some_and(|last| last.value != read.value)
+            }
+            (Anomaly::FutureRead, _) => self.writes(OpId(reader), read),
+            _ => true,
+        };
+        let found = self.cell_where(reader, key, false, &is_wrong);
         match (anomaly, with) {
             (Anomaly::ThinAir, _) => format!("{me} read {found}, which nobody wrote"),
             (Anomaly::AbortedRead, [writer, ..]) => {
@@ -162,6 +220,7 @@ impl Scene<'_> {
             (Anomaly::IntermediateRead, [writer, ..]) => {
                 format!("{me} read {found}, which {} replaced before it ended", self.name(*writer))
             }
+            (Anomaly::FutureRead, _) => format!("{me} read {found}, which it wrote only later"),
             (Anomaly::LostUpdate, [other, ..]) => format!(
                 "{} and {me} both read {found} and then wrote there: one of the writes is lost",
                 self.name(*other)
@@ -202,7 +261,7 @@ impl Scene<'_> {
         let missed = self.wrote(second);
         Some(match first.why {
             Reason::Reads => {
-                let seen = self.cell(first.to, first.key, false);
+                let seen = self.read(first.to, first.key, first.from, true);
                 format!("{reader} read {seen} from {writer}, but missed that {writer} also {missed}")
             }
             Reason::RealTime | Reason::Session => {
@@ -223,11 +282,13 @@ impl Scene<'_> {
         let (from, to) = (self.name(step.from), self.name(step.to));
         let on = step.key.map_or_else(String::new, |of| self.key(of));
         match step.why {
-            Reason::Reads => format!("{to} read {} from {from}", self.cell(step.to, step.key, false)),
+            Reason::Reads => {
+                format!("{to} read {} from {from}", self.read(step.to, step.key, step.from, true))
+            }
             Reason::Session => format!("{from} came before {to} in its session"),
             Reason::RealTime => format!("{from} had ended before {to} began"),
             Reason::Replaces => {
-                let (old, new) = (self.cell(step.from, step.key, false), self.wrote(step));
+                let (old, new) = (self.read(step.from, step.key, step.to, false), self.wrote(step));
                 format!("{from} read {old} and missed that {to} {new}")
             }
             Reason::Version => {
@@ -236,7 +297,8 @@ impl Scene<'_> {
                     Some(Because::Update) => " (it read that before it wrote)".into(),
                     Some(Because::Recorded) => " (the store recorded it)".into(),
                     Some(Because::Overwritten { reader, .. }) => {
-                        format!(" ({} saw {from}, but read from {to})", self.name(*reader))
+                        let (me, read) = (self.name(*reader), self.read(*reader, step.key, step.to, true));
+                        return format!("{me} comes after {from}, but read {read} from {to}");
                     }
                     Some(Because::Way(_)) => " (it came later)".into(),
                     _ => String::new(),
@@ -256,18 +318,20 @@ impl Scene<'_> {
         let matters = |micro: &MicroOp| {
             all <= STEPS || micro.key().is_some_and(|key| keys.is_empty() || keys.contains(&key.0))
         };
-        let mut missed = match &self.violation.proof {
-            Proof::Cycle(steps) => steps
-                .iter()
-                .find(|step| step.why == Reason::Replaces && step.from == op.0 && step.key.is_some()),
-            _ => None,
-        };
+        let mut missed = self
+            .last_miss()
+            .into_iter()
+            .chain(self.misses)
+            .find(|step| step.from == op.0 && step.key.is_some());
         let mut steps = Vec::new();
         let mut corrected = false;
         for micro in self.history.micros(op).filter(matters) {
             let did = micro_did(self.history, micro);
-            let is_wrong =
-                |step: &&Step| micro.function == Function::Read && micro.key().map(|key| key.0) == step.key;
+            let is_wrong = |step: &&Step| {
+                micro.function == Function::Read
+                    && micro.key().map(|key| key.0) == step.key
+                    && !self.writes(OpId(step.to), &micro)
+            };
             steps.push(match missed.take_if(|step| is_wrong(&&**step)) {
                 Some(step) if self.last_miss().is_some_and(|last| last.from != op.0) => {
                     format!("{did} (missed {})", self.name(step.to))
