@@ -28,7 +28,16 @@ pub(super) fn tell(history: &History, refuted: &Refuted) -> (Told, Vec<Name>) {
     let (mut orders, mut guilty, mut instead) = (Vec::new(), Vec::new(), None);
     let mut missed = None;
     match &violation.proof {
-        Proof::Read { reader, .. } => guilty.push(OpId(*reader)),
+        Proof::Read { reader, with, .. } => {
+            guilty.push(OpId(*reader));
+            if let (Anomaly::LostUpdate | Anomaly::IntermediateRead, Some(&writer)) =
+                (violation.anomaly, with.first())
+            {
+                let key = violation.key.map(KeyId).filter(|key| key.index() < history.key_count());
+                missed = Some(Missed { read: OpId(*reader), write: OpId(writer), key });
+                instead = Some(format!("missed the last write of {}", told.name(writer)));
+            }
+        }
         Proof::Cycle(steps) => {
             if steps.len() > 2 || !told.is_told_whole() {
                 let clauses: Vec<String> = steps.iter().map(|step| told.clause(step)).collect();

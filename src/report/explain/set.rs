@@ -57,7 +57,10 @@ fn element(ops: &Object<'_>, element: Value, was_in: bool) -> Option<Reason> {
     };
     let witness = ops.others.iter().copied().filter(shows).max_by_key(|&op| (history.start(op), op.0))?;
     sentence.push_str(&format!(" after {}", did(history, witness)));
-    Some(Reason { sentence, with: std::iter::once(witness).chain(changes).collect() })
+    let opposite = ops.certain(if was_in { Function::Remove } else { Function::Add });
+    let cause =
+        opposite.into_iter().rfind(|&op| ops.value(op) == element && history.answer(op) != Some(false));
+    Some(Reason { sentence, with: std::iter::once(witness).chain(cause).collect() })
 }
 
 /// Whether an operation found an element in the set.

@@ -3,10 +3,11 @@
 //! The sentence is true of the whole history: it is made from all that was done to the object with the values that it speaks of, not from the
 //! smallest part.
 
+mod instead;
 pub(super) mod view;
 
 use super::{Explanation, Lane, Missed, Part, Reason, SHOWN, Walk, cases, custom, spans};
-use crate::report::notation::{did, embed, found, object, who};
+use crate::report::notation::{did, embed, found, object};
 use tribunal_checker::certificate::Edge;
 use tribunal_checker::history::{Function, History, OpId, Outcome, Value};
 use tribunal_checker::model::Model;
@@ -86,6 +87,14 @@ pub(super) fn tell(
     if let Some((_, Reason { sentence, .. })) = split {
         text = format!("{text} Another order does not explain it either: {sentence}.");
     }
+    // A crowd of operations has no room for a picture, and the lane sums up the earlier ones.
+    operations.sort_by_key(|&op| (history.start(op), op));
+    operations.dedup();
+    if operations.len() > 2 * FEW && in_time {
+        operations.retain(|&op| history.end(op) < history.start(misfit));
+        operations.drain(..operations.len().saturating_sub(3));
+        operations.extend(steps.telling.iter().chain([&misfit]));
+    }
     // Where little was done to the object, all of it is told: so everything that it held is seen to come and go.
     let changes = changes(steps);
     if changes.len() <= FEW {
@@ -124,7 +133,7 @@ pub(super) fn tell(
         circle: false,
         complete,
         lane: lane(history, spec, steps, &operations, is_whole),
-        instead: instead(history, spec, steps, &operations, is_whole),
+        instead: instead::instead(history, spec, steps, &operations, is_whole),
         walk: Some(walk(history, spec, steps)),
         operations,
         ..Explanation::default()
@@ -332,68 +341,4 @@ fn walk(history: &History, spec: SpecKind, steps: &Steps) -> Walk {
     let earlier = steps.behind.saturating_sub(WALKED);
     let step = |step: usize| (steps.order[step], written(history, spec, &steps.holds(step + 1)));
     Walk { earlier, steps: (earlier..steps.behind).map(step).collect() }
-}
-
-/// What the misfit should have found.
-fn instead(
-    history: &History,
-    spec: SpecKind,
-    steps: &Steps,
-    shown: &[OpId],
-    is_whole: bool,
-) -> Option<String> {
-    let misfit = steps.misfit;
-    let function = history.function(misfit);
-    let named = |one: &String| embed(one, LONGEST);
-    let possible: Vec<String> = steps.possible.iter().flatten().filter(|_| is_whole).map(named).collect();
-    let mine = history.micros(misfit).next()?.value;
-    let mut same = shown.iter().filter(|&&op| {
-        op != misfit
-            && history.outcome(op) == Outcome::Ok
-            && history.function(op) == function
-            && history.micros(op).any(|micro| micro.value == mine)
-    });
-    let is_take =
-        matches!(function, Function::Dequeue | Function::Pop | Function::Poll) && mine != Value::NULL;
-    if let Some(&first) = same.next().filter(|_| is_take && spec != SpecKind::AtLeastOnce) {
-        return Some(format!("{} also took {}", who(history, first), found(history, mine)));
-    }
-    let holders = steps.holds(steps.behind);
-    let is_held = spec != SpecKind::Semaphore && !holders.items.is_empty();
-    Some(match (function, history.answer(misfit), &possible[..]) {
-        // A value that was delivered before would be allowed too, but nobody waits for it.
-        (Function::Dequeue, ..) if spec == SpecKind::AtLeastOnce && mine == Value::NULL => {
-            "should not be empty".into()
-        }
-        (_, _, [one]) if one == "nothing" => "should find nothing".into(),
-        (_, _, [one]) => format!("should be {one}"),
-        (_, _, [one, other]) => format!("should be {one} or {other}"),
-        (_, _, [one, other, ..]) => format!("should be {one}, {other} or {} more", possible.len() - 2),
-        (Function::Acquire, None | Some(true), _) if is_held => {
-            format!("held by {}", written(history, spec, &holders))
-        }
-        (Function::Acquire, None | Some(true), _) if !history.returned(misfit).is_known() => {
-            "should wait".into()
-        }
-        (Function::Acquire | Function::Enqueue, Some(false), _) => "should succeed".into(),
-        (Function::Release, None | Some(true), _) => "should fail".into(),
-        (Function::Echo, ..) => format!("should be {}", found(history, mine)),
-        (Function::Generate, ..) if spec == SpecKind::GrowingIds => "should be greater".into(),
-        (Function::Read, ..)
-            if is_whole
-                && !steps.moments.is_empty()
-                && holders.items.len() == 1
-                && matches!(spec, SpecKind::Register | SpecKind::Counter) =>
-        {
-            format!("expected {}", written(history, spec, &holders))
-        }
-        (Function::Contains | Function::Remove, Some(false), _) => "should find it".into(),
-        (Function::Contains | Function::Remove, _, _) => "should not find it".into(),
-        (Function::Add, Some(false), _) => "should not be there".into(),
-        (Function::Add, _, _) => "should be there already".into(),
-        (Function::Cas, Some(false), _) => "should succeed".into(),
-        (Function::Cas, _, _) => "should fail".into(),
-        (Function::Generate, ..) => "should be a new one".into(),
-        _ => return None,
-    })
 }

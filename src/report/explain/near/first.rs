@@ -31,8 +31,8 @@ pub(super) fn advice(history: &History, model: Model, spec: SpecKind) -> Option<
         return Some((format!("--initial '{value}'"), HELD));
     }
     if named.is_empty() || !right(&history.clone().with_initial_of(named.clone())) {
-        // Who quotes a part of a log leaves out who wrote.
-        return right(&history.clone().as_excerpt())
+        // A part of a log may lack the write. But nobody ever writes a sum, so that would excuse every wrong one.
+        return (!matches!(spec, SpecKind::Counter | SpecKind::Bank) && right(&history.clone().as_excerpt()))
             .then(|| ("--excerpt".into(), "it is a part of a longer one"));
     }
     let key = |key: &Datum| match key {
