@@ -7,6 +7,8 @@
 //! forward in each partition, skips nothing that was committed and gets nothing twice, unless its partitions were assigned anew; a
 //! consumer group skips nothing together. Transactions that polled what the other sent, in a circle, were never committed in any order.
 //!
+//! A transaction may also [commit](Builder::commit) the offset from which its group goes on. Then each record is consumed exactly once.
+//!
 //! # Examples
 //! ```
 //! use tribunal_versions::log::{Anomaly, Builder, Operation, Outcome, Record, judge};
@@ -21,6 +23,7 @@
 //! ```
 
 mod anomaly;
+mod commits;
 mod cycles;
 mod judge;
 mod refute;
@@ -127,6 +130,16 @@ struct Row {
     ends: [usize; 3],
 }
 
+/// An offset of a consumer group that an operation committed, or was told.
+#[derive(Clone, Copy, Debug)]
+struct GroupOffset {
+    operation: usize,
+    is_commit: bool,
+    group: Group,
+    /// The partition and the offset of the next record to consume; the value is the name of the group.
+    at: Record,
+}
+
 /// What the clients of a log did and saw. Operations are numbered in the order in which they ended.
 #[derive(Clone, Default, Debug)]
 pub struct Log {
@@ -137,6 +150,7 @@ pub struct Log {
     sent: Vec<Record>,
     polled: Vec<Record>,
     assigned: Vec<Partition>,
+    offsets: Vec<GroupOffset>,
 }
 
 impl Log {
@@ -177,6 +191,12 @@ impl Log {
                 Told::Rebalanced => Position::Rebalanced(partitions),
             },
         }
+    }
+
+    /// Whether a client asked for the committed offsets of its group.
+    #[must_use]
+    pub fn has_fetched_offsets(&self) -> bool {
+        self.offsets.iter().any(|one| !one.is_commit)
     }
 
     /// A partition's name.
@@ -226,6 +246,22 @@ impl Builder {
         Value(self.log.values.number(text.as_bytes()))
     }
 
+    /// Says that the next operation commits the offset from which a group goes on in a partition.
+    pub fn commit(&mut self, group: Group, partition: Partition, next: i64) {
+        self.offset(true, group, partition, Some(next));
+    }
+
+    /// Says that the next operation was told the committed offset of a group, or that there is none.
+    pub fn committed(&mut self, group: Group, partition: Partition, next: Option<i64>) {
+        self.offset(false, group, partition, next);
+    }
+
+    fn offset(&mut self, is_commit: bool, group: Group, partition: Partition, offset: Option<i64>) {
+        let at =
+            Record { partition, offset, value: Value(self.log.values.number(self.log.groups.get(group.0))) };
+        self.log.offsets.push(GroupOffset { operation: self.log.len(), is_commit, group, at });
+    }
+
     /// Adds an operation; gives its number.
     pub fn push(&mut self, operation: &Operation<'_>) -> usize {
         let log = &mut self.log;
@@ -246,10 +282,12 @@ impl Builder {
         log.rows.len() - 1
     }
 
-    /// The log. Of a transaction that nobody knows to be committed somebody may have polled a record: then it was.
+    /// The log. Of a transaction that nobody knows to be committed somebody may have seen a record or an offset: then it was.
     #[must_use]
     pub fn finish(self) -> Log {
         let mut log = self.log;
+        log.offsets.retain(|one| one.operation < log.rows.len());
+        let seen = commits::seen(&log);
         let took_part =
             (0..log.len()).map(|number| log.operation(number)).filter(|one| one.outcome != Outcome::Fail);
         let polled: FxHashSet<(Partition, Value)> =
@@ -257,7 +295,9 @@ impl Builder {
         for number in 0..log.len() {
             let operation = log.operation(number);
             let is_seen = |record: &Record| polled.contains(&(record.partition, record.value));
-            if operation.outcome == Outcome::Info && operation.sent.iter().any(is_seen) {
+            if operation.outcome == Outcome::Info
+                && (seen.contains(&number) || operation.sent.iter().any(is_seen))
+            {
                 let row = &mut log.rows[number];
                 // When it ended is not known all the same.
                 (row.outcome, row.span.1) = (Outcome::Ok, row.span.0);

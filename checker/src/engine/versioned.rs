@@ -35,7 +35,7 @@ pub(super) fn judge_log(log: &Log, model: Model) -> Judgement {
             text: findings.iter().map(|finding| finding.sentence(log)).collect::<Vec<_>>().join("; ").into(),
         }),
     };
-    let vacuous = (0..log.len()).all(|op| log.operation(op).polled.is_empty());
+    let vacuous = !log.has_fetched_offsets() && (0..log.len()).all(|op| log.operation(op).polled.is_empty());
     let unseen = if vacuous { 0 } else { unseen(log) };
     let notes = (unseen > 0).then(|| {
         let records = if unseen == 1 { "1 acknowledged record was".into() } else { format!("{unseen} acknowledged records were") };

@@ -124,15 +124,15 @@ fn take(object: &Datum, line: u64, reader: &mut Reader, streams: &mut Streams) -
             reader.operation(&event, outcome, start, end)
         }
         _ => {
-            Err("an operation with an \"f\": send, poll, txn, assign, seek, subscribe, append, read or tail"
+            Err("an operation with an \"f\": send, poll, txn, commit, committed, assign, seek, subscribe, append, read or tail"
                 .into())
         }
     }
 }
 
-/// What became of an operation, by its `type`.
+/// What became of an operation, by its `type` or its `outcome`.
 fn outcome(object: &Datum) -> Result<Outcome, String> {
-    match member(object, "type") {
+    match [member(object, "type"), member(object, "outcome")].into_iter().max().unwrap_or(&Datum::Null) {
         Datum::Null => Ok(if *member(object, "end") == Datum::Null { Outcome::Info } else { Outcome::Ok }),
         Datum::Text(kind) => match &**kind {
             "ok" => Ok(Outcome::Ok),
@@ -178,10 +178,10 @@ fn operation(object: &Datum, f: &str, line: u64) -> Result<(Event, Outcome, i64,
         "poll" if matches!(value, Datum::Map(_) | Datum::Null) => {
             Datum::List(vec![Datum::List(vec![Datum::text("poll"), value])])
         }
-        "send" | "poll" | "txn" | "assign" | "seek" | "subscribe" => value,
+        "send" | "poll" | "txn" | "commit" | "committed" | "assign" | "seek" | "subscribe" => value,
         other => {
             return Err(format!(
-                "an \"f\" that is send, poll, txn, assign, seek, subscribe, append, read or tail, not {other}"
+                "an \"f\" that is send, poll, txn, commit, committed, assign, seek, subscribe, append, read or tail, not {other}"
             ));
         }
     };

@@ -36,6 +36,16 @@ pub enum Anomaly {
     InternalNonmonotonicSend,
     /// A client's records stand in another order than it sent them.
     NonmonotonicSend,
+    /// Some records of a transaction were polled, and another one was lost.
+    TornTransaction,
+    /// Two transactions of a group consumed one record, and both committed an offset behind it.
+    DuplicateConsumption,
+    /// A group committed an offset behind a record that none of its members consumed.
+    CommitSkip,
+    /// A group's offset is one that only failed transactions committed.
+    AbortedCommit,
+    /// A group's offset is older than a commit that was acknowledged before.
+    LostCommit,
 }
 
 impl Anomaly {
@@ -58,6 +68,11 @@ impl Anomaly {
             Self::GroupSkip => "group-skip",
             Self::InternalNonmonotonicSend => "int-nonmonotonic-send",
             Self::NonmonotonicSend => "nonmonotonic-send",
+            Self::TornTransaction => "torn-transaction",
+            Self::DuplicateConsumption => "duplicate-consumption",
+            Self::CommitSkip => "commit-skip",
+            Self::AbortedCommit => "G1a-offset",
+            Self::LostCommit => "lost-commit",
         }
     }
 }
@@ -91,6 +106,10 @@ impl Finding {
                 |&number| {
                     let operation = log.operation(number);
                     let what = match (operation.sent.is_empty(), operation.polled.is_empty()) {
+                        _ if log.offsets.iter().any(|one| one.operation == number && one.is_commit) => {
+                            "transaction"
+                        }
+                        (true, true) => "request",
                         (false, true) => "send",
                         (true, _) => "poll",
                         (false, false) => "transaction",
@@ -116,6 +135,29 @@ impl Finding {
             }
             Anomaly::InconsistentOffsets => {
                 format!("{} has {record}, where others were told {before}", who(0))
+            }
+            Anomaly::TornTransaction => {
+                format!("other records of {} were polled, but {record} was lost", who(0))
+            }
+            Anomaly::DuplicateConsumption => {
+                format!("{} and {} both consumed {record}, and both committed", who(1), who(0))
+            }
+            Anomaly::CommitSkip => {
+                format!("{} committed an offset behind {record}, which its group never consumed", who(0))
+            }
+            Anomaly::AbortedCommit | Anomaly::LostCommit => {
+                let (group, partition) = (log.value(self.value), log.partition(self.partition));
+                let offset = if self.offset.is_some() { &offset } else { " without an offset" };
+                let why = if self.anomaly == Anomaly::LostCommit {
+                    "had committed another one before"
+                } else {
+                    "is what committed it"
+                };
+                format!(
+                    "{} found group {group}{offset} in partition {partition}, but {} {why}",
+                    who(0),
+                    who(1)
+                )
             }
             Anomaly::Duplicate => format!("{record} stands at another offset, too"),
             Anomaly::AbortedRead => format!("{} has {record}, which {} sent", who(0), who(1)),

@@ -3,7 +3,9 @@
 //! A record's place is its rank among the offsets of its partition at which a committed record stands: one that was polled, or whose
 //! send was acknowledged. Two records next to one another have places that differ by one, whatever stood between their offsets.
 
-use super::{Anomaly, Finding, Group, Log, Operation, Outcome, Partition, Position, Record, Value, cycles};
+use super::{
+    Anomaly, Finding, Group, Log, Operation, Outcome, Partition, Position, Record, Value, commits, cycles,
+};
 use rustc_hash::{FxHashMap, FxHashSet};
 use std::collections::BTreeMap;
 
@@ -52,6 +54,8 @@ pub fn judge(log: &Log) -> Vec<Finding> {
         if operation.outcome != Outcome::Ok {
             continue;
         }
+        let is_seen =
+            operation.sent.len() > 1 && operation.sent.iter().any(|sent| known.polled.contains(&item(sent)));
         for &record in operation.sent {
             let item = (record.partition, record.value);
             let place = known.places.get(&item);
@@ -59,11 +63,15 @@ pub fn judge(log: &Log) -> Vec<Finding> {
                 place.is_some_and(|place| known.last.get(&record.partition).is_some_and(|last| place < last));
             if passed && !known.polled.contains(&item) {
                 findings.add(Anomaly::LostWrite, &[number], record, None);
+                if is_seen {
+                    findings.add(Anomaly::TornTransaction, &[number], record, None);
+                }
             }
         }
     }
     consumers(log, &known, &mut findings);
     groups(log, &known, &mut findings);
+    commits::find(log, &mut |anomaly, operations, record| findings.add(anomaly, operations, record, None));
     let sender = |record: &Record| known.sends.get(&item(record)).map(|&(_, sender)| sender);
     if let Some(cycle) = cycles::find(log, sender) {
         let anomaly = if cycle.times { Anomaly::RealtimeCycle } else { Anomaly::Cycle };

@@ -17,7 +17,7 @@ use std::sync::Arc;
 use tribunal_checker::history::{
     Datum, Function, History, HistoryBuilder, HistoryError, Micro, Operation as Drawn, Outcome as Known,
 };
-use tribunal_versions::log::{Builder, Operation, Outcome, Partition, Position, Record};
+use tribunal_versions::log::{Builder, Group, Operation, Outcome, Partition, Position, Record};
 
 /// A completion, or a call that waits for one.
 pub(super) struct Event {
@@ -38,6 +38,8 @@ pub(super) struct Reader {
     picture: HistoryBuilder,
     /// Calls without an answer, with the time at which they were made.
     calls: BTreeMap<i64, (i64, Event)>,
+    /// The group that each client named last.
+    groups: BTreeMap<i64, Group>,
     /// The number of events so far: the clock.
     now: i64,
 }
@@ -143,10 +145,19 @@ impl Reader {
     ) -> Result<(), String> {
         let (mut sent, mut polled, mut partitions) = (Vec::new(), Vec::new(), Vec::new());
         let mut position = Position::Kept;
+        if event.group != Datum::Null {
+            self.groups.insert(event.process, self.log.group(&name(&event.group)));
+        }
         match &*event.f {
+            f @ ("commit" | "committed") => self.offsets(event.process, f, &event.value)?,
             "send" | "poll" | "txn" => {
                 for step in list(&event.value) {
-                    self.step(step, &mut sent, &mut polled)?;
+                    match list(step) {
+                        [Datum::Text(f), rest @ ..] if matches!(&**f, "commit" | "committed") => {
+                            self.offsets(event.process, f, rest.first().unwrap_or(&Datum::Null))?;
+                        }
+                        _ => self.step(step, &mut sent, &mut polled)?,
+                    }
                 }
                 for rebalance in list(&event.rebalanced) {
                     partitions.extend(self.partitions(member(rebalance, "keys")));
@@ -172,6 +183,28 @@ impl Reader {
         let process = event.process;
         self.log.push(&Operation { process, outcome, start, end, sent: &sent, polled: &polled, position });
         self.draw(event, outcome, start, end).map_err(|error| error.to_string())
+    }
+
+    /// The offsets that a client commits for its group, or is told.
+    fn offsets(&mut self, process: i64, f: &str, offsets: &Datum) -> Result<(), String> {
+        let expected = || Err("the next offset for each partition, such as {\"orders\":2}".into());
+        let pairs = match offsets {
+            Datum::Map(pairs) => pairs,
+            Datum::Null => return Ok(()),
+            _ => return expected(),
+        };
+        let group = *self.groups.get(&process).ok_or("a \"group\" here, or on an earlier subscribe of this client")?;
+        for (partition, offset) in pairs {
+            let partition = self.log.partition(partition);
+            match (f, offset) {
+                ("commit", &Datum::Int(next)) => self.log.commit(group, partition, next),
+                // Clients tell a negative offset where there is none.
+                (_, &Datum::Int(next)) => self.log.committed(group, partition, (next >= 0).then_some(next)),
+                ("committed", Datum::Null) => self.log.committed(group, partition, None),
+                _ => return expected(),
+            }
+        }
+        Ok(())
     }
 
     fn step(&mut self, step: &Datum, sent: &mut Vec<Record>, polled: &mut Vec<Record>) -> Result<(), String> {
@@ -211,8 +244,16 @@ impl Reader {
     /// The operation as one on registers: for pictures and lists.
     fn draw(&mut self, event: &Event, outcome: Outcome, start: i64, end: i64) -> Result<(), HistoryError> {
         let mut micros = Vec::new();
-        for step in list(&event.value) {
+        let alone = matches!(event.value, Datum::Map(_)).then(|| Datum::List(vec![Datum::Text(event.f.clone()), event.value.clone()]));
+        for step in list(&event.value).iter().chain(&alone) {
             match list(step) {
+                [Datum::Text(f), Datum::Map(of)] if f.starts_with("commit") => {
+                    let function = if &**f == "commit" { Function::Write } else { Function::Read };
+                    for (partition, offset) in of {
+                        let key = self.picture.key_text(&format!("offset of {partition}"));
+                        micros.push(Micro::new(function, key, self.picture.datum(offset)));
+                    }
+                }
                 [_, Datum::Map(of)] => {
                     for (partition, records) in of {
                         let key = self.picture.key_text(partition);
