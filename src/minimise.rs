@@ -52,7 +52,10 @@ pub(crate) fn smallest(
     if let Some(crashed) = crashed(history, model, spec) {
         return smallest(&crashed.history, Model::Linearizable, spec, refutation, settle, limits);
     }
-    if matches!(refutation, Refutation::Transactions(_) | Refutation::Versions { .. }) {
+    if matches!(
+        refutation,
+        Refutation::Transactions(_) | Refutation::Versions { .. } | Refutation::Promise { .. }
+    ) {
         return Smallest::default();
     }
     let tables = TABLES + TABLES_EACH * history.len() as u64;
@@ -62,6 +65,9 @@ pub(crate) fn smallest(
     let effort = EFFORT + EFFORT_EACH * history.len() as u64;
     let options = ShrinkOptions { check, effort };
     let shrunk = shrink(history, model, spec, refutation, &options);
+    if matches!(refutation, Refutation::Clocked { .. }) {
+        return Smallest { part: Some(shrunk), steps: None };
+    }
     let steps = steps(history, model, spec, &shrunk.operations, &options.check);
     let is_true = shrunk.refutation().is_some_and(|told| !hides_a_write(history, &told));
     Smallest { part: is_true.then_some(shrunk), steps }

@@ -32,6 +32,8 @@ mod outputs;
 mod own_types;
 #[path = "cli/profile.rs"]
 mod profile;
+#[path = "cli/input/protocols.rs"]
+mod protocols;
 #[path = "cli/recovery.rs"]
 mod recovery;
 #[path = "cli/scripts.rs"]

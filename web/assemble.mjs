@@ -35,6 +35,14 @@ const example = (spec) =>
 
 const models = listed("models");
 const specs = listed("specs");
+const promises = models.slice(models.findIndex(({ name }) => name === "at-most-once"));
+
+/** The log that the program shows for a promise, with the change that breaks it. */
+function broken(promise) {
+  const [log, from, to] = tribunal("models", promise).match(/(^ {4}.*\n)+/gm).map((block) => block.replace(/^ {4}/gm, ""));
+  return log.replace(from.trimEnd(), to.trimEnd());
+}
+
 const files = (folder) => readdirSync(folder).sort().map((name) => join(folder, name));
 const isModel = new Set(models.map(({ name }) => name));
 
@@ -86,6 +94,10 @@ const examples = [
       const example = of(name);
       return example ? [{ ...example, model: name, title: `${name}: ${about}` }] : [];
     }),
+  },
+  {
+    group: "Messages, clocks, logs, elections and schedules",
+    examples: promises.map(({ name, about }) => ({ title: `${name}: ${about}`, name: `${name}.txt`, model: name, text: broken(name) })),
   },
   ...figures.map(([folder, of]) => ({
     group: `From the literature: ${folder.split("/").at(-1)}`,

@@ -9,6 +9,7 @@ mod judgement;
 mod labelling;
 mod procedures;
 mod profile;
+mod protocols;
 mod reads_from;
 mod scope;
 mod staleness;

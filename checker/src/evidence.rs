@@ -4,8 +4,9 @@
 
 pub mod rules;
 
-use crate::history::{KeyId, OpId, ProcessId};
+use crate::history::{History, KeyId, OpId, ProcessId};
 use crate::isolation::{Refuted, Witnessed};
+use crate::model::Model;
 
 /// A core of at most this many operations can be judged by enumerating orders: larger ones are said to be exhausted.
 pub(crate) const ENUMERABLE: usize = 12;
@@ -76,6 +77,13 @@ pub enum Witness {
         view: Vec<OpId>,
         /// In the order of time.
         crashes: Vec<Recovery>,
+    },
+    /// Where vector clocks count: a witness of the [encoded](crate::model::clocks::encode) history.
+    Clocked {
+        /// The model for which it was encoded.
+        model: Model,
+        /// The witness.
+        encoded: Box<Witness>,
     },
 }
 
@@ -153,9 +161,32 @@ pub enum Refutation {
         /// One sentence, without its full stop, that names the operation, the revision and the key.
         text: Box<str>,
     },
+    /// A promise of a protocol is broken.
+    Promise {
+        /// How.
+        violation: tribunal_protocols::Violation,
+        /// The operations of its events: first the one that does not fit.
+        operations: Vec<OpId>,
+    },
+    /// Where only vector clocks show it: a refutation of the [encoded](crate::model::clocks::encode) history.
+    Clocked {
+        /// The model for which it was encoded.
+        model: Model,
+        /// The refutation.
+        encoded: Box<Refutation>,
+        /// The recorded operations that it names, ascending.
+        operations: Vec<OpId>,
+    },
 }
 
 impl Refutation {
+    /// A refutation of the encoding of a history, as one of the history.
+    #[must_use]
+    pub fn clocked(self, history: &History, model: Model) -> Self {
+        let operations = self.named().into_iter().filter(|op| op.index() < history.len()).collect();
+        Self::Clocked { model, encoded: Box::new(self), operations }
+    }
+
     /// Operations that violate the model by themselves.
     pub(crate) fn core(operations: Vec<OpId>, exhausted: bool) -> Self {
         Self::Core { operations, pending: Vec::new(), stuck: None, longest: Vec::new(), exhausted }
@@ -186,6 +217,10 @@ impl Refutation {
                 longest: all(longest),
                 exhausted: *exhausted,
             },
+            // Their numbers mean something in one history alone.
+            Self::Promise { operations, .. } | Self::Clocked { operations, .. } => {
+                Self::core(all(operations), true)
+            }
             Self::Transactions(refuted) => Self::Transactions(refuted.renamed(name)),
             Self::Versions { operations, revision, text } => {
                 Self::Versions { operations: all(operations), revision: *revision, text: text.clone() }
@@ -208,7 +243,9 @@ impl Refutation {
             Self::OneStep { read, with, .. } => ops.extend(with.iter().chain([read])),
             Self::Core { operations, stuck, .. } => ops.extend(operations.iter().chain(stuck)),
             Self::Transactions(refuted) => ops = refuted.operations(),
-            Self::Versions { operations, .. } => ops.extend(operations),
+            Self::Versions { operations, .. }
+            | Self::Promise { operations, .. }
+            | Self::Clocked { operations, .. } => ops.extend(operations),
         }
         ops.sort_unstable();
         ops.dedup();

@@ -39,7 +39,7 @@ pub use custom::{CustomCall, CustomFault, CustomType, custom_call};
 pub use datum::Datum;
 pub use effect::Effect;
 pub use error::HistoryError;
-pub use event::{Clock, Event, EventKind, LogLine, Span};
+pub use event::{Clock, Event, EventKind, LogLine, Span, Stamp, Timestamp};
 pub(crate) use fingerprint::Mixer;
 pub use function::{Function, Outcome};
 pub use ids::{KeyId, LockId, OpId, ProcessId, ReplicaId};
@@ -267,7 +267,7 @@ impl History {
     /// Whether the operations are the picture of something else, which is judged.
     #[must_use]
     pub fn is_picture(&self) -> bool {
-        self.store.is_some() || self.log.is_some() || self.stream.is_some()
+        self.store.is_some() || self.log.is_some() || self.stream.is_some() || self.is_protocol()
     }
 
     /// The specification that the header names.

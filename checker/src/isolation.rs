@@ -8,11 +8,13 @@ mod bridge;
 mod evidence;
 mod levels;
 mod prepared;
+mod stamped;
 
-pub(crate) use bridge::{Bridge, has_cursors, has_looks};
+pub(crate) use bridge::{Bridge, Look, counts_fit, has_counts, has_cursors, has_looks};
 pub(crate) use evidence::{explains, refutes};
 pub(crate) use levels::{has_lists, has_transactions, level_of, meant_by};
 pub(crate) use prepared::Prepared;
+pub(crate) use stamped::{Committed, Stamped};
 
 pub use bridge::{NotTransactions, has_key, name_of};
 pub use evidence::{Refuted, Witnessed};

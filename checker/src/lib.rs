@@ -49,5 +49,6 @@ mod sync;
 pub mod testing;
 pub mod verdict;
 
+pub use tribunal_protocols as protocols;
 #[cfg(feature = "quorum")]
 pub use tribunal_quorum as quorum;

@@ -1,8 +1,10 @@
 //! The consistency models: what must be ordered, never how to search for it.
 
+pub mod clocks;
 mod guarantees;
 mod lattice;
 mod list;
+mod protocols;
 mod staleness;
 pub(crate) mod unfit;
 

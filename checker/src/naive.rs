@@ -112,6 +112,9 @@ pub enum NaiveError {
         /// The data type.
         spec: SpecKind,
     },
+    /// Promises have definitions of their own.
+    #[error("the promises of protocols are defined in `protocols::definition`")]
+    Protocol,
     /// The transactions contradict each other.
     #[error(transparent)]
     Transactions(#[from] NotTransactions),
@@ -171,6 +174,9 @@ impl From<Stop> for NaiveError {
 pub fn judge(history: &History, model: Model, options: &NaiveOptions) -> Result<NaiveVerdict, NaiveError> {
     if model.needs_times() && !history.is_timed() && !history.is_empty() {
         return Err(NaiveError::NoTimes { model });
+    }
+    if history.is_protocol() || matches!(model, Model::Protocol(_)) {
+        return Err(NaiveError::Protocol);
     }
     let by_levels = model == Model::Linearizable && history.has_levels();
     if let Some(level) = level_of(history, model).filter(|_| !by_levels) {

@@ -134,11 +134,29 @@ fn shrunk(
     refutation: &Refutation,
     options: &ShrinkOptions,
 ) -> Shrunk {
-    if history.is_picture() {
+    if let Refutation::Clocked { encoded: shown, .. } = refutation
+        && let Some((encoded, by)) = crate::model::clocks::encode(history, model)
+    {
+        let Shrunk { mut operations, minimal, .. } = shrunk(&encoded, by, spec, shown, options);
+        operations.retain(|op| op.index() < history.len());
+        return Shrunk {
+            history: history.stamped_subset(&operations),
+            operations,
+            pending: Vec::new(),
+            judgement: None,
+            minimal,
+        };
+    }
+    if history.is_picture() || matches!(refutation, Refutation::Promise { .. }) {
         // Its answers name what contradicts them: there is nothing to leave out, and a part has other revisions.
         let operations = refutation.named();
         let part = history.subset(&operations, &[]);
         return Shrunk { operations, pending: Vec::new(), history: part, judgement: None, minimal: false };
+    }
+    if crate::isolation::has_counts(history) {
+        // Any write may be what a count needs.
+        let (operations, history) = (history.ops().collect(), history.clone());
+        return Shrunk { operations, pending: Vec::new(), history, judgement: None, minimal: false };
     }
     if levels::isolation(history, model).is_some() {
         return transactions::shrink(history, model, spec, refutation, options);

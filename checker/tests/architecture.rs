@@ -24,7 +24,7 @@ const ALLOWED: &[(&str, &[&str])] = &[
         "certificate/verify",
         &["history", "spec", "evidence", "certificate", "isolation", "model", "limits", "naive"],
     ),
-    ("evidence", &["history", "evidence", "isolation"]),
+    ("evidence", &["history", "evidence", "isolation", "model"]),
     ("isolation", &["history", "isolation", "model"]),
     ("history", &["history", "kept", "sort"]),
     ("kept", &["kept"]),
@@ -136,7 +136,7 @@ fn no_module_needs_another_in_a_circle() {
     let workspace = Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("the workspace");
     let members = ["arrow", "checker", "corpus", "definitions", "formats", "python", "quorum", "scripts"];
     let mut found = Vec::new();
-    for member in members.into_iter().chain(["transactions", "versions", ""]) {
+    for member in members.into_iter().chain(["protocols", "transactions", "versions", ""]) {
         let root = workspace.join(member).join("src");
         // By folder and module, what its files name of their neighbours.
         let mut uses: BTreeMap<PathBuf, BTreeMap<String, BTreeSet<String>>> = BTreeMap::new();

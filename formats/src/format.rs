@@ -41,6 +41,14 @@ pub enum Format {
     Arrow,
     /// Operations on logs and streams as JSON, and the event logs of S2's tests.
     Log,
+    /// Events of a protocol: JSON, a table, or a write-ahead log in words.
+    Protocol,
+    /// The logs of ShiViz and GoVector.
+    ShiViz,
+    /// What etcd's Raft library logs.
+    RaftLog,
+    /// Redis' append-only file.
+    RedisAof,
 }
 
 impl Format {
@@ -63,6 +71,10 @@ impl Format {
         Self::Parquet,
         Self::Arrow,
         Self::Log,
+        Self::Protocol,
+        Self::ShiViz,
+        Self::RaftLog,
+        Self::RedisAof,
     ];
 
     /// The name on the command line.
@@ -86,6 +98,10 @@ impl Format {
             Self::Parquet => "parquet",
             Self::Arrow => "arrow",
             Self::Log => "log",
+            Self::Protocol => "protocol",
+            Self::ShiViz => "shiviz",
+            Self::RaftLog => "raft-log",
+            Self::RedisAof => "redis-aof",
         }
     }
 
@@ -121,6 +137,12 @@ impl Format {
             Self::Log => {
                 "operations on logs and streams, one a line behind {\"tribunal\":1,\"spec\":\"log\"}; events of S2's tests"
             }
+            Self::Protocol => {
+                "messages, leaders, critical sections and write-ahead logs: JSON, tables, or words"
+            }
+            Self::ShiViz => "events with vector clocks, as GoVector writes them and ShiViz reads them",
+            Self::RaftLog => "the messages of etcd (8e9e05c5 became leader at term 2)",
+            Self::RedisAof => "Redis' append-only file, with a last line such as recovered A=1 B=2",
             Self::Kv => "porcupine's key-value text files ({:process 0, :type :invoke, :f :get, …})",
             Self::Awdit => "AWDIT's texts of transactions (r 1 2, w 1 3, -----, =====)",
             Self::Plume => "transactions as Plume, PolySI and IsoVista write them (r(1,2,0,5))",

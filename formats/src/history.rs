@@ -10,6 +10,7 @@ pub(crate) mod native;
 pub mod notation;
 pub(crate) mod objects;
 pub(crate) mod porcupine;
+pub(crate) mod protocol;
 pub(crate) mod schedule;
 pub(crate) mod sheet;
 pub(crate) mod table;

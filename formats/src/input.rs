@@ -9,13 +9,15 @@ mod encoding;
 mod file;
 mod kept;
 mod part;
+mod rest;
 
 pub use decompress::open as decompressed;
 pub use encoding::TextStream;
+pub(crate) use encoding::not_utf8;
 pub(crate) use kept::Kept;
 pub(crate) use part::Part;
 
-use crate::error::{ErrorKind, FormatError, found};
+use crate::error::{ErrorKind, FormatError};
 use encoding::{BOM, Units, Utf16};
 pub(crate) use file::{Counted, GoOn, sequential};
 use file::{Sequential, Whole};
@@ -383,17 +385,6 @@ impl<'a> Line<'a> {
             not_utf8(file, place, &self.bytes[at..])
         })
     }
-}
-
-/// The error of bytes that are no text, of which `rest` is left.
-pub(crate) fn not_utf8(file: &str, at: Position, rest: &[u8]) -> FormatError {
-    let (bad, behind) = (rest.first().copied().unwrap_or_default(), rest.get(1..).unwrap_or_default());
-    FormatError::new(file, at.line, at.column, &format!("byte 0x{bad:02x}"), "UTF-8")
-        .kind(ErrorKind::Encoding)
-        .help(format!(
-            "it stands before {}; a file in another encoding, such as Windows-1252, is to be saved as UTF-8",
-            found(behind)
-        ))
 }
 
 #[cfg(test)]

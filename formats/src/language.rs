@@ -5,4 +5,5 @@ pub(crate) mod clock;
 pub(crate) mod meaning;
 pub(crate) mod names;
 pub(crate) mod order;
+pub(crate) mod stamps;
 pub(crate) mod usage;

@@ -39,9 +39,10 @@ mod value;
 mod write;
 
 use history::{
-    etcd_log, etcd_report, fptlin, jepsen, kv, logs, native, objects, porcupine, schedule, sheet, table,
+    etcd_log, etcd_report, fptlin, jepsen, kv, logs, native, objects, porcupine, protocol, schedule, sheet,
+    table,
 };
-use language::{clock, meaning, names, order, usage};
+use language::{clock, meaning, names, order, stamps, usage};
 
 pub use error::{ErrorKind, FormatError, WriteError};
 pub use format::{EventOrder, Format, NilRead, ReadOptions};

@@ -6,8 +6,8 @@ use crate::format::{Format, ReadOptions};
 use crate::input::{self, Input};
 use crate::recording::{Heed, Recording, Sink, Source};
 use crate::{
-    columnar, detect, etcd_log, fptlin, jepsen, kv, logs, native, notation, objects, porcupine, schedule,
-    sheet, table, usage,
+    columnar, detect, etcd_log, fptlin, jepsen, kv, logs, native, notation, objects, porcupine, protocol,
+    schedule, sheet, table, usage,
 };
 use std::cell::Cell;
 use std::fs::File;
@@ -198,7 +198,10 @@ fn read_input(
     {
         input.next_line()?;
     }
-    let format = match options.format {
+    // The events of a protocol are JSON Lines, or a table, too.
+    let may_be_protocol = matches!(options.format, None | Some(Format::Native | Format::Table));
+    let found = if may_be_protocol { protocol::detect(input.peek(detect::HEAD)?, options) } else { None };
+    let format = match found.or(options.format) {
         Some(format) => format,
         None => detect::detect(&mut input, name)?,
     };
@@ -237,6 +240,9 @@ fn read_input(
         Format::Cobra => sheet::read_cobra(&mut input, &source, sink),
         Format::EtcdReport => etcd_report::read(&mut input, &source, sink),
         Format::Parquet | Format::Arrow => columnar::read(&mut input, &source, sink),
+        Format::Protocol | Format::ShiViz | Format::RaftLog | Format::RedisAof => {
+            protocol::read(&mut input, &source, sink)
+        }
         Format::Log => logs::read(&mut input, &source, sink),
     }
 }

@@ -11,6 +11,15 @@ use tribunal_checker::history::{Function, History};
 /// # Errors
 /// If the format is only read, has no form for something in the history, or `out` fails.
 pub fn write(history: &History, format: Format, out: &mut dyn Write) -> Result<(), WriteError> {
+    let has_stamps = history.has_vector_clocks() || history.has_timestamps();
+    if history.is_protocol() || has_stamps && matches!(format, Format::Notation | Format::JepsenEdn) {
+        let why = if has_stamps {
+            "only jsonl holds vector clocks and timestamps"
+        } else {
+            "it is the log of a protocol"
+        };
+        return Err(WriteError::Inexpressible { format: format.name(), why: why.into() });
+    }
     if history.is_picture() {
         return Err(WriteError::Versions);
     }

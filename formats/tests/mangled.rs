@@ -39,6 +39,11 @@ const SEEDS: &[&[u8]] = seeds![
     "schedule.txt",
     "picture.html",
     "words.jsonl",
+    "protocol.jsonl",
+    "words.wal",
+    "shiviz.log",
+    "raft.log",
+    "redis.aof",
 ];
 
 #[test]

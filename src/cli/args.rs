@@ -13,6 +13,7 @@ use std::path::PathBuf;
 use std::time::Duration;
 use tribunal_checker::history::{Datum, History};
 use tribunal_checker::model::Model;
+use tribunal_checker::protocols::Promise;
 use tribunal_checker::spec::{SpecKind, infer};
 use tribunal_formats::{EventOrder, Format, NilRead, ReadOptions, parse_value};
 
@@ -237,7 +238,13 @@ const ELSEWHERE: &[(&[&str], &str)] = &[
 
 impl ModelParser {
     fn names() -> impl Iterator<Item = &'static str> {
-        Model::NAMED.iter().chain(Model::RECOVERY).copied().chain(Model::levels()).map(Model::name)
+        Model::NAMED
+            .iter()
+            .chain(Model::RECOVERY)
+            .copied()
+            .chain(Model::levels())
+            .map(Model::name)
+            .chain(Promise::ALL.iter().map(|promise| promise.name()))
     }
 }
 
@@ -284,7 +291,7 @@ impl TypedValueParser for Offered {
 
 /// Data types by name.
 pub(super) fn spec_parser() -> impl TypedValueParser<Value = SpecKind> {
-    let names = SpecKind::ALL.iter().map(|spec| spec.name()).chain(["cas-register"]);
+    let names = SpecKind::ALL.iter().map(|spec| spec.name()).chain(["cas-register", "protocol"]);
     PossibleValuesParser::new(names).map(|name| SpecKind::from_name(&name).expect("only names of specs pass"))
 }
 

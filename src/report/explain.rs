@@ -17,6 +17,7 @@ mod near;
 mod object;
 mod one_step;
 mod orders;
+mod protocols;
 mod recovery;
 mod register;
 mod set;
@@ -67,6 +68,9 @@ pub(crate) fn explain(
     refutation: &Refutation,
     smallest: &Smallest,
 ) -> Explanation {
+    if let Some(explanation) = protocols::tell(history, refutation, smallest) {
+        return explanation;
+    }
     let explanation = explained(history, model, spec, refutation, smallest);
     near::add(history, model, spec, story::view::add(history, model, spec, explanation))
 }

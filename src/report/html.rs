@@ -8,6 +8,7 @@ mod arrows;
 mod cause;
 mod clients;
 mod faults;
+mod figure;
 mod lattice;
 mod overview;
 mod palette;
@@ -71,7 +72,9 @@ impl Section {
             let remarks = super::profile::remarks(outcomes);
             remarks.first().map_or_else(|| "nothing checked".to_owned(), |(_, _, remark)| remark.clone())
         });
-        let clients = history.map_or(String::new(), |history| clients::draw(outcomes, history).into_string());
+        let clients = history
+            .filter(|history| !history.is_protocol())
+            .map_or(String::new(), |history| clients::draw(outcomes, history).into_string());
         Self { details, profile, clients, ..Self::of_cases(cases) }
     }
 

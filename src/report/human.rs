@@ -5,12 +5,13 @@ use super::look::{Look, Role, plain_width, wrap};
 use super::notation::{clip, count, grouped, words};
 use super::record::Named;
 use super::record::{Kind, Record};
-use super::timeline::draw;
+use super::timeline::{draw, figure};
 use super::{Answer, Explanation, NOTHING, Outcome, Totals, VACUOUS};
 use crate::text::{clean, clean_lines};
 use tribunal_checker::engine::Labelling;
 use tribunal_checker::history::{History, OpId};
 use tribunal_checker::model::Model;
+use tribunal_checker::protocols::figure::Figure;
 
 /// The results of one history.
 pub(super) fn outcomes(outcomes: &[&Outcome], history: Option<&History>, look: &Look, walks: bool) -> String {
@@ -26,9 +27,16 @@ pub(super) fn outcomes(outcomes: &[&Outcome], history: Option<&History>, look: &
         text.push_str(&verdict(&Record::of(outcome), look));
         if let (Answer::Violated(_), Some(history)) = (&outcome.answer, history) {
             text.push_str(&violation(outcome, history, look));
-            let told = outcome.explanation.as_ref().filter(|_| walks);
+            let told = outcome.explanation.as_ref().filter(|told| walks && told.figure.is_none());
             text.extend(told.map(|explanation| walk(history, explanation, look)));
         }
+    }
+    let is_drawn = outcomes
+        .iter()
+        .filter_map(|outcome| outcome.explanation.as_ref()?.figure.as_ref())
+        .any(|drawn| drawn.left_out == 0);
+    if let Some(log) = history.and_then(History::protocol).filter(|_| walks && !is_drawn) {
+        text.push_str(&format!("\n{}\n", figure::draw(&Figure::of(log, &[]), look)));
     }
     text.push_str(&notes(outcomes.iter().copied(), history, look));
     text
@@ -178,6 +186,9 @@ pub(super) fn told(reason: &str) -> &str {
 
 pub(super) fn facts(record: &Record) -> String {
     let spec = record.spec.as_ref().map_or_else(String::new, |spec| format!("{spec}, "));
+    if record.spec.as_deref() == Some("protocol") {
+        return format!("({}; {})", count(record.operations, "event"), time(record.elapsed_ms));
+    }
     let mut facts = format!(
         "({spec}{}, {}, {}; ",
         count(record.operations, "operation"),
@@ -213,6 +224,9 @@ pub(crate) fn picture(history: &History, explanation: &Explanation, look: &Look)
     let mut text = String::from("\n");
     text.push_str(&paragraph(&explanation.text, "  ", look, Role::Plain));
     text.push('\n');
+    if let Some(events) = &explanation.figure {
+        return text + &figure::draw(events, look) + "\n";
+    }
     // What watchers were told may need no operation.
     if !explanation.operations.is_empty() {
         for line in draw(history, explanation, look) {

@@ -37,7 +37,13 @@ pub(super) fn human(outcomes: &[Outcome], history: &History, look: &Look, quiet:
     }
     let mark = |model: Model| mark_of(outcomes, model, look);
     let levels = outcomes.iter().any(|outcome| matches!(outcome.model, Model::Isolation(_)));
-    let picture = if levels { draw_levels(look, &mark) } else { draw(lines(outcomes, history), look, &mark) };
+    let picture = if history.is_protocol() {
+        Vec::new()
+    } else if levels {
+        draw_levels(look, &mark)
+    } else {
+        draw(lines(outcomes, history), look, &mark)
+    };
     for line in picture {
         text.push_str(&line);
         text.push('\n');

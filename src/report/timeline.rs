@@ -13,6 +13,8 @@
 
 mod arrows;
 mod canvas;
+#[cfg(feature = "check")]
+pub(super) mod figure;
 mod layout;
 
 use super::crashes;

@@ -130,7 +130,7 @@ fn github_has_an_annotation_for_each_fault() {
     assert_eq!(lenient.matches("::warning file=slow.jsonl,").count(), 2, "{lenient}");
 }
 
-fn validator() -> jsonschema::Validator {
+pub(crate) fn validator() -> jsonschema::Validator {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/schema/result.schema.json");
     let schema: Value = serde_json::from_str(&std::fs::read_to_string(path).unwrap()).unwrap();
     jsonschema::meta::validate(&schema).expect("a schema by its own schema");
@@ -138,7 +138,7 @@ fn validator() -> jsonschema::Validator {
 }
 
 #[track_caller]
-fn valid(validator: &jsonschema::Validator, value: &Value) {
+pub(crate) fn valid(validator: &jsonschema::Validator, value: &Value) {
     let faults: Vec<String> =
         validator.iter_errors(value).map(|error| format!("{error} at {}", error.instance_path())).collect();
     assert!(faults.is_empty(), "{value:#}\n{faults:#?}");

@@ -31,6 +31,7 @@ mod one_view;
 mod one_writer;
 mod pasts;
 mod process_views;
+mod protocols;
 mod recovery;
 mod sessions;
 mod staleness;
@@ -119,6 +120,10 @@ fn verified(
     certificate: &Certificate,
     options: &VerifyOptions,
 ) -> Result<Verification, VerifyError> {
+    let model = model.on(history);
+    if let Some(verification) = protocols::check(history, model, spec, certificate, options) {
+        return verification;
+    }
     if model.needs_times() && !history.is_timed() && !history.is_empty() {
         return Err(VerifyError::NoTimes { model });
     }
@@ -295,6 +300,9 @@ impl<'a> Case<'a> {
             }
             Refutation::OneStep { kind, read, with } => one_step::check(self, *kind, *read, with),
             Refutation::Versions { .. } => fault::refuted("the history is of no versioned store"),
+            Refutation::Promise { .. } | Refutation::Clocked { .. } => {
+                fault::refuted("it is about another model")
+            }
             Refutation::Cycle { edges, lemmas } => cycle::check(self, edges, lemmas),
             Refutation::Transactions(_) => fault::refuted("it is about transactions, the model is not"),
         }

@@ -3,9 +3,9 @@
 use super::judgement::{CheckError, Judgement, Options};
 use crate::evidence::Witness;
 use crate::history::{Function, History, OpId, Outcome};
-use crate::isolation::{has_lists, level_of};
+use crate::isolation::{counts_fit, has_lists, level_of};
 use crate::limits::{self, Limits, Meter, SavedSearches, Stop, ask_for_answer};
-use crate::model::Model;
+use crate::model::{Model, clocks};
 use crate::problem::crashes::{Timeless, after_crashes};
 use crate::problem::{ignored, levels, versions};
 use crate::spec::{Concern, Decoder, SpecKind, as_register, concerns, converges, infer, judged_as};
@@ -95,7 +95,13 @@ fn checked(
     options: &Options,
     saved: Saved<'_>,
 ) -> Result<Judgement, CheckError> {
-    let judged = judged(history, model, options, saved);
+    let model = model.on(history);
+    let judged = match clocks::encode(history, model)
+        .filter(|_| applies(history, model, options) == Ok(SpecKind::Register))
+    {
+        Some(encoded) => judge_with_clocks(history, model, &encoded, options, saved),
+        None => judged(history, model, options, saved),
+    };
     if let Some(fault) = history.custom_fault() {
         return Err(CheckError::Definition(fault));
     }
@@ -119,6 +125,9 @@ fn judged(
         return Ok(Judgement { spec: SpecKind::Custom, ..judged(register, model, &options, saved)? });
     }
     let spec = applies(history, model, options)?;
+    if let Model::Protocol(promises) = model {
+        return super::protocols::judge(history, promises, spec, options);
+    }
     if let Some(store) = history.store() {
         return super::versioned::judge(store, history, model, options);
     }
@@ -161,6 +170,40 @@ fn judged(
         let (verdict, method) = super::total_order::decide(history, model, spec, &meter)?;
         Ok(Judgement::new(model, spec, verdict, method))
     })
+}
+
+/// Checks a history in which vector clocks count, by its encoding.
+fn judge_with_clocks(
+    history: &History,
+    model: Model,
+    (encoded, by): &(History, Model),
+    options: &Options,
+    saved: Saved<'_>,
+) -> Result<Judgement, CheckError> {
+    let found = judged(encoded, *by, &Options { spec: Some(SpecKind::Register), ..options.clone() }, saved)?;
+    let verdict = match found.verdict {
+        Verdict::Consistent(witness) => {
+            Verdict::Consistent(Witness::Clocked { model, encoded: Box::new(witness) })
+        }
+        Verdict::Violated(refutation) => {
+            // What shows without the clocks is easier to understand. These checks are cheap, or get a cheap one first.
+            let weaker = if model.is_one_view() { Model::CausalConvergent } else { model };
+            let plain = |model| {
+                judged(history, model, options, None)
+                    .ok()
+                    .filter(|plain| matches!(plain.verdict, Verdict::Violated(_)))
+            };
+            match plain(weaker)
+                .filter(|_| !model.needs_times())
+                .and_then(|found| if weaker == model { Some(found) } else { plain(model) })
+            {
+                Some(plain) => return Ok(plain),
+                None => Verdict::Violated(refutation.clocked(history, model)),
+            }
+        }
+        unknown => unknown,
+    };
+    Ok(Judgement { model, verdict, ..found })
 }
 
 /// Judges a history of a system that crashes, once crashes have ended what was under way.
@@ -225,18 +268,27 @@ fn judge_transactions(history: &History, spec: SpecKind, options: &Options) -> R
 /// # Errors
 /// If the model does not apply, or the history fits no data type.
 pub fn applies(history: &History, model: Model, options: &Options) -> Result<SpecKind, CheckError> {
+    let model = model.on(history);
+    if history.is_protocol() || matches!(model, Model::Protocol(_)) {
+        return super::protocols::applies(history, model);
+    }
     if history.is_picture() {
         return super::versioned::applies(history, model, options);
     }
     if model.needs_times() && !history.is_timed() && !history.is_empty() {
-        return Err(CheckError::NoTimes { model });
+        let by_clocks = matches!(clocks::counted(history, model), Some(Ok(_)))
+            && applies(history, Model::Sequential, options) == Ok(SpecKind::Register);
+        return if by_clocks { Ok(SpecKind::Register) } else { Err(CheckError::NoTimes { model }) };
     }
     // Crashes are in the intervals of the operations: what is left is linearizable.
     let left = match model.is_recovery() && !model.may_lose(history) {
         true => Model::Linearizable,
         false => model,
     };
-    if levels::isolation(history, left).is_some() {
+    if let Some(level) = levels::isolation(history, left) {
+        if !counts_fit(history, level) {
+            return Err(CheckError::Counts { model });
+        }
         return super::isolation::applies(history, left, options);
     }
     let spec = judged_as(options.spec.map_or_else(|| infer(history), Ok)?, model == Model::Eventual);

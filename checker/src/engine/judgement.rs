@@ -153,6 +153,17 @@ pub enum CheckError {
         /// The model or the data type that was asked for.
         asked: String,
     },
+    /// The history lacks what a promise is about, or is the log of a protocol and the model is not about that.
+    #[error("{0}")]
+    Protocol(String),
+    /// Transactions count rows, and the level cannot check that.
+    #[error(
+        "{model} cannot check these counts of rows; ask for serializable, or record timestamps for timestamped-snapshot-isolation, or record the rows with \"rp\""
+    )]
+    Counts {
+        /// The model.
+        model: Model,
+    },
     /// The recording of a versioned store leaves something open that its answers cannot tell.
     #[error("{0}")]
     Versions(tribunal_versions::Doubt),
@@ -182,6 +193,8 @@ impl CheckError {
             Self::NoReplica { .. } => "no replica",
             Self::NotOneWriter(why) => why.reason(),
             Self::VersionedStore { .. } => "versioned store",
+            Self::Protocol(_) => "not recorded",
+            Self::Counts { .. } => "transactions count rows",
             Self::Versions(_) => "recording",
             Self::Definition(_) => "definition",
             Self::Spec(_) => "another data type",

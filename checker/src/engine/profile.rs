@@ -125,8 +125,12 @@ pub fn profile_by(
     // What a crash leaves shows where there was one.
     let crashed = crashes::are_there(history);
     let recovery = Model::RECOVERY.iter().copied().filter(|_| crashed);
-    let rest = others.iter().copied().filter(|model| !ORDER.contains(model));
-    for model in levels.chain(ORDER.iter().copied()).chain(recovery).chain(rest) {
+    let named = ORDER.iter().copied().filter(|&model| !history.is_protocol() && model.on(history) == model);
+    // A log that no promise fits must not pass in silence.
+    let nothing =
+        (history.is_protocol() && Model::promises(history).next().is_none()).then_some(Model::Linearizable);
+    let rest = Model::promises(history).chain(others.iter().map(|model| model.on(history))).chain(nothing);
+    for model in levels.chain(named).chain(recovery).chain(rest) {
         if entries.iter().any(|entry| entry.model == model) {
             continue;
         }
@@ -158,11 +162,18 @@ pub fn profile_by(
     let with = |answer: &Answer| -> Vec<Model> {
         let named = entries.iter().filter(|entry| entry.answer == *answer).map(|entry| entry.model);
         // Of transactions the older names say nothing more.
-        named.filter(|model| !transactions || matches!(model, Model::Isolation(_))).collect()
+        named
+            .filter(|model| !transactions || matches!(model, Model::Isolation(_) | Model::Protocol(_)))
+            .collect()
     };
     let (holding, breaking) = (with(&Answer::Holds), with(&Answer::Breaks));
-    let implied_by_holding = |model: &Model| holding.iter().any(|&other| lattice.implies(other, *model));
-    let implies_breaking = |model: &Model| breaking.iter().any(|&other| lattice.implies(*model, other));
+    // Promises are cheap, so each was checked by itself, with evidence of its own.
+    let implies = |stronger, weaker| match (stronger, weaker) {
+        (Model::Protocol(stronger), Model::Protocol(weaker)) => stronger.imply(weaker),
+        _ => lattice.implies(stronger, weaker),
+    };
+    let implied_by_holding = |model: &Model| holding.iter().any(|&other| implies(other, *model));
+    let implies_breaking = |model: &Model| breaking.iter().any(|&other| implies(*model, other));
     let strongest = holding.iter().copied().filter(|model| !implied_by_holding(model)).collect();
     let weakest = breaking.iter().copied().filter(|model| !implies_breaking(model)).collect();
     Ok(Profile { entries, strongest, weakest })

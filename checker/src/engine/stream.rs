@@ -119,7 +119,15 @@ impl Online {
     /// # Errors
     /// If a stream cannot be judged by the model.
     pub fn new(model: Model, options: &Options) -> Result<Self, OnlineError> {
-        if matches!(model, Model::Strict | Model::Weak | Model::Release | Model::Entry | Model::Eventual) {
+        if matches!(
+            model,
+            Model::Strict
+                | Model::Weak
+                | Model::Release
+                | Model::Entry
+                | Model::Eventual
+                | Model::Protocol(_)
+        ) {
             return Err(OnlineError::NotOnline { model });
         }
         Ok(Self {

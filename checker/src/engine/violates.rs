@@ -23,7 +23,9 @@ use crate::verdict::Verdict;
 /// That of a verdict. No certificate is made.
 #[must_use]
 pub fn violates(history: &History, model: Model, spec: SpecKind, options: &Options) -> Option<bool> {
-    if model.needs_times() && !history.is_timed() && !history.is_empty() {
+    let is_plain =
+        !history.has_vector_clocks() && history.protocol().is_none() && !matches!(model, Model::Protocol(_));
+    if is_plain && model.needs_times() && !history.is_timed() && !history.is_empty() {
         return None;
     }
     if model.is_recovery() && !model.may_lose(history) {
@@ -32,7 +34,12 @@ pub fn violates(history: &History, model: Model, spec: SpecKind, options: &Optio
     }
     let meter = Meter::start(&options.limits);
     let quick = || match model {
-        _ if levels::isolation(history, model).is_some() || versions::are_judged(history, model) => None,
+        _ if !is_plain
+            || levels::isolation(history, model).is_some()
+            || versions::are_judged(history, model) =>
+        {
+            None
+        }
         Model::BufferedDurableLinearizable => {
             let (history, _) = after_crashes(history, model, spec).ok()?;
             total_order::violates_buffered(&history, spec, &meter).0

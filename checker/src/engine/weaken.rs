@@ -18,6 +18,9 @@ use std::collections::{BTreeMap, BinaryHeap};
 
 /// A witness of `to` from one of `from`, which implies it.
 pub(super) fn weaken(history: &History, witness: &Witness, from: Model, to: Model) -> Option<Witness> {
+    if matches!(witness, Witness::Clocked { .. }) {
+        return None;
+    }
     if to.is_recovery() && !from.is_recovery() {
         return after_crashes(history, witness, to);
     }

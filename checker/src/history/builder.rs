@@ -9,6 +9,7 @@ mod listings;
 mod operation;
 mod order;
 mod pairing;
+mod protocol;
 mod settle;
 mod stream;
 
@@ -17,7 +18,7 @@ pub use order::EventOrder;
 pub use pairing::Response;
 
 use super::error::HistoryError;
-use super::event::{Event, LogLine, PendingLog, Span};
+use super::event::{Event, LogLine, PendingLog, Span, Stamps};
 use super::lines::Lines;
 use super::names::Names;
 use super::{
@@ -55,6 +56,7 @@ pub struct HistoryBuilder {
     pub(super) locks: Names,
     pub(super) replicas: Names,
     pub(super) replica_of: FxHashMap<OpId, ReplicaId>,
+    pub(super) stamps: Stamps,
     pub(super) hint_of: FxHashMap<OpId, i64>,
     pub(super) returned_of: FxHashMap<OpId, Value>,
     pub(super) until_of: FxHashMap<OpId, i64>,

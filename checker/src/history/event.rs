@@ -1,8 +1,11 @@
 //! What a history records besides operations: crashes, annotations, replica logs, unknown fields.
 
 mod clock;
+mod stamps;
 
 pub use clock::Clock;
+pub(super) use stamps::Stamps;
+pub use stamps::{Stamp, Timestamp};
 
 use super::ids::{OpId, ProcessId, ReplicaId};
 

@@ -2,6 +2,7 @@
 
 use super::{History, LockId, NEVER, Value};
 use std::fmt::{self, Write};
+use std::hash::Hash;
 
 /// Takes in words one by one: a multiplication for each, whose halves are exchanged so that every bit reaches every other. Not for
 /// those who want to be deceived.
@@ -44,6 +45,16 @@ impl Write for Mixer {
     fn write_str(&mut self, text: &str) -> fmt::Result {
         self.add_bytes(text.as_bytes());
         Ok(())
+    }
+}
+
+impl std::hash::Hasher for Mixer {
+    fn write(&mut self, bytes: &[u8]) {
+        self.add_bytes(bytes);
+    }
+
+    fn finish(&self) -> u64 {
+        self.half()
     }
 }
 
@@ -120,6 +131,10 @@ impl History {
         });
         mixer.add(initial.fold(0, u64::wrapping_add));
         mixer.add(guards.fold(0, u64::wrapping_add));
+        for stamp in &self.stamps.0 {
+            (stamp.clock.map(word), stamp.start, stamp.commit).hash(mixer);
+        }
+        self.protocol.iter().for_each(|log| log.hash(mixer));
         for time in &self.clock {
             mixer.add(time.cast_unsigned());
         }

@@ -2,6 +2,7 @@
 
 use super::columns::{Columns, ProgramOrder};
 use super::custom::Defined;
+use super::event::Stamps;
 use super::lines::Lines;
 use super::names::Names;
 use super::{
@@ -27,6 +28,7 @@ pub struct Recorded {
     /// It is known that no two operations of a process have an instant in common, and that they stand in their order.
     pub(super) apart: bool,
     pub(super) replica_of: FxHashMap<OpId, ReplicaId>,
+    pub(super) stamps: Stamps,
     pub(super) hint_of: FxHashMap<OpId, i64>,
     pub(super) returned_of: FxHashMap<OpId, Value>,
     pub(super) until_of: FxHashMap<OpId, i64>,
@@ -48,6 +50,8 @@ pub struct Recorded {
     pub(super) log: Option<Arc<tribunal_versions::log::Log>>,
     /// And what a stream with a tail did.
     pub(super) stream: Option<Arc<tribunal_versions::stream::Stream>>,
+    /// The log of a protocol, or the schedule, that the operations stand for.
+    pub(super) protocol: Option<Arc<tribunal_protocols::Log>>,
     /// What the calls mean, where the data type is the user's.
     pub(super) custom: Option<Defined>,
     /// Writes that leave their keys without a value.

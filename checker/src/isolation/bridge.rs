@@ -3,16 +3,19 @@
 //! The levels know registers, lists and counters. What else people record is made of these ([`keys`]): an element of a set is a
 //! register that is there or not, and a look at a whole table reads each of its rows.
 
+mod counts;
 mod keys;
+mod kinds;
 mod lists;
 mod looks;
 mod recorded;
 
-pub(crate) use looks::has_cursors;
-pub(crate) use looks::has_looks;
+pub(crate) use counts::{counts_fit, has_counts};
+pub(crate) use looks::{Look, counted, has_cursors, has_looks, looked_at};
 
 use crate::history::{Datum, Function, History, KeyId, MicroOp, OpId, Outcome, Value};
-use keys::{Keys, Kind, State};
+use keys::{Keys, State};
+use kinds::Kind;
 use lists::Lists;
 use rustc_hash::FxHashSet;
 use thiserror::Error;
@@ -82,6 +85,13 @@ impl Bridge {
         }
         let mut builder = Builder::new();
         keys.begin(&mut builder);
+        let counts = counts::changes(history, &keys, &mut builder).map_err(|row| {
+            let advice = "read a row before you change it, or record \"start_ts\" and \"commit_ts\"";
+            NotTransactions::Other(format!(
+                "rows are counted, but it is not known how the writes to {} change the count; {advice}",
+                name_of(history, row.0)
+            ))
+        })?;
         let mut ops = Vec::with_capacity(history.len());
         // Each process's operations in its order, in the places that the input gives them.
         let mut next = vec![0; history.process_count()];
@@ -114,8 +124,15 @@ impl Bridge {
             let times = history.is_timed().then(|| (history.start(op), history.end(op)));
             builder.begin(process.0, outcome, times);
             ops.push(op);
-            for micro in history.micros(op) {
+            for (step, micro) in history.micros(op).enumerate() {
                 steps.push(&mut builder, op, micro)?;
+                if !counts.is_empty() {
+                    counts
+                        .get(&(op, step))
+                        .into_iter()
+                        .flatten()
+                        .for_each(|(count, by)| builder.add(count.0, *by));
+                }
             }
         }
         recorded::orders(history, &steps.keys, &ops, &mut builder)?;
@@ -264,6 +281,15 @@ impl Steps<'_> {
     ) -> Result<(), NotTransactions> {
         let history = self.history;
         let found = self.keys.found(found);
+        let look = looked_at(history, table).filter(|look| look.condition != looks::Condition::All);
+        let is_stray = |key: u32, value: Value| {
+            let is_known = (key as usize) < history.key_count();
+            look.as_ref().is_some_and(|look| {
+                is_known
+                    && history.values().get(value).is_some()
+                    && !self.keys.is_match(look, KeyId(key), value)
+            })
+        };
         for row in &*self.keys.rows(table) {
             let value = found.get(&*row.name).copied();
             match (self.keys.kind(KeyId(row.key)), value) {
@@ -281,6 +307,8 @@ impl Steps<'_> {
                     self.lists.read(history, builder, KeyId(row.key), value);
                 }
                 (Kind::List, None) => self.lists.read_nothing(builder, KeyId(row.key)),
+                // A stale entry of an index returns a row that does not match: no version of the table gives that.
+                (_, Some(value)) if is_stray(row.key, value) => builder.read(row.key, keys::STRANGER.bits()),
                 (_, Some(value)) => builder.read(row.key, value.bits()),
                 (_, None) => match row.state {
                     State::There => builder.miss(row.key, Value::NULL.bits()),

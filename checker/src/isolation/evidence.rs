@@ -88,6 +88,9 @@ pub(crate) fn explains(history: &History, level: Level, witnessed: &Witnessed) -
 pub(crate) fn refutes(history: &History, level: Level, refuted: &Refuted) -> Result<(), Fault> {
     let bridge = Bridge::new(history).map_err(|error| Fault::Refuted(error.to_string()))?;
     let places = places(&bridge);
+    if !super::bridge::counts_fit(history, level) {
+        return Err(Fault::Unverified("this level cannot check counts of rows".into()));
+    }
     let Some(own) = rename(&refuted.0, &|op| places.get(&op).copied()) else {
         return Err(Fault::Refuted("it names an operation that is no transaction of the history".into()));
     };

@@ -4,6 +4,7 @@ use super::{Guarantees, staleness};
 use crate::history::History;
 use std::fmt;
 use std::num::NonZeroU32;
+use tribunal_protocols::{Promise, Promises};
 use tribunal_transactions::level::Level;
 
 /// A consistency model, by name.
@@ -76,6 +77,8 @@ pub enum Model {
     DurableLinearizable,
     /// The same, but that each crash may take back the last operations, as far as no completed flush made them durable (ibid.).
     BufferedDurableLinearizable,
+    /// What a protocol promises of its messages, clocks, logs, leaders, schedules or timestamps.
+    Protocol(Promises),
 }
 
 impl Model {
@@ -170,6 +173,9 @@ impl Model {
             Self::TransientAtomic => "transient-atomic",
             Self::DurableLinearizable => "durable-linearizable",
             Self::BufferedDurableLinearizable => "buffered-durable-linearizable",
+            Self::Protocol(all) => {
+                all.iter().find(|&one| all == one.into()).map_or("promises", Promise::name)
+            }
         }
     }
 
@@ -210,7 +216,12 @@ impl Model {
         let synonym = || Self::SYNONYMS.iter().find(|(synonym, _)| *synonym == name).map(|&(_, model)| model);
         let set = || Guarantees::from_name(name).map(Self::Session);
         let level = || Level::from_name(name).map(Self::Isolation);
-        named.or_else(synonym).or_else(set).or_else(|| staleness::bounded(name)).or_else(level)
+        named
+            .or_else(synonym)
+            .or_else(set)
+            .or_else(|| staleness::bounded(name))
+            .or_else(level)
+            .or_else(|| Promises::from_name(name).map(Self::Protocol))
     }
 
     /// Whether it speaks of time: histories without times cannot be judged by it.
@@ -277,6 +288,7 @@ impl Model {
 impl fmt::Display for Model {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
+            Self::Protocol(promises) => promises.fmt(f),
             Self::KAtomic(Some(k)) => write!(f, "{}={k}", self.name()),
             Self::DeltaAtomic(Some(delta)) => write!(f, "{}={delta}", self.name()),
             _ => f.write_str(self.name()),

@@ -7,7 +7,7 @@
 
 use crate::history::{Function, History, OpId, Outcome};
 use crate::isolation::has_looks;
-use crate::model::{Condition, Model, implied};
+use crate::model::{Condition, Model, clocks, implied};
 
 /// Features of a recording, a bit each.
 const LOGS: u8 = 1;
@@ -16,6 +16,7 @@ const INSTALLED: u8 = 1 << 2;
 const LISTINGS: u8 = 1 << 3;
 const LEVELS: u8 = 1 << 4;
 const ODD_CAS: u8 = 1 << 5;
+const CLOCKS: u8 = 1 << 6;
 
 /// What a model makes of the features that a history has.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -38,6 +39,8 @@ pub struct Lattice {
     loses: bool,
     /// Some transactions look at all rows that match a condition.
     looks: bool,
+    /// Vector clocks count for these models. Any set of session guarantees is like all of them.
+    clocked: Vec<Model>,
 }
 
 impl Lattice {
@@ -64,6 +67,11 @@ impl Lattice {
             features: features.into_iter().filter(|feature| feature.1).fold(0, |all, (bit, _)| all | bit),
             loses: Model::BufferedDurableLinearizable.may_lose(history),
             looks: has_looks(history),
+            clocked: Model::NAMED
+                .iter()
+                .copied()
+                .filter(|&model| clocks::may_count(history, model) == Some(true))
+                .collect(),
         }
     }
 
@@ -77,8 +85,11 @@ impl Lattice {
             _ if in_time => (0, VERSIONS, LEVELS),
             _ => (0, 0, 0),
         };
+        let like =
+            if let Model::Session(_) = model { Model::Session(crate::model::Guarantees::ALL) } else { model };
+        let clocks = if self.clocked.contains(&like) { CLOCKS } else { 0 };
         let has = |feature: u8| feature & self.features;
-        Fingerprint { instead: has(instead), forbids: has(forbids), allows: has(allows) }
+        Fingerprint { instead: has(instead), forbids: has(forbids) | clocks, allows: has(allows) }
     }
 
     /// Whether a model looks at the versions that the history has.

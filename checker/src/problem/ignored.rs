@@ -4,7 +4,7 @@ use super::contains::Lattice;
 use super::levels::is_in_time;
 use crate::history::{Function, History, OpId};
 use crate::isolation::level_of;
-use crate::model::Model;
+use crate::model::{Model, clocks};
 use crate::spec::{Concern, Scope, SpecKind, concerns};
 
 /// How many operations the data type passes over: those on locks beside data, and on data beside locks.
@@ -26,7 +26,9 @@ pub(crate) fn notes(history: &History, model: Model, spec: SpecKind, count: usiz
     let of = lattice
         .into_iter()
         .flat_map(|lattice| [levels(history, model, &lattice), versions(history, model, &lattice)]);
-    of.chain([others(spec, count)]).flatten().collect()
+    of.chain([others(spec, count), vectors(history, model, spec), timestamps(history, model)])
+        .flatten()
+        .collect()
 }
 
 /// Whether something was not judged that people may take for judged.
@@ -37,6 +39,20 @@ fn others(spec: SpecKind, count: usize) -> Option<String> {
     };
     let operations = if count == 1 { "1 operation".into() } else { format!("{count} operations") };
     (count > 0).then(|| format!("ignored {operations} {what}: {how}"))
+}
+
+/// Whether vector clocks counted.
+fn vectors(history: &History, model: Model, spec: SpecKind) -> Option<String> {
+    history.has_vector_clocks().then(|| match clocks::counted(history, model) {
+        Some(Ok(_)) if spec == SpecKind::Register => "the vector clocks counted: what happened before an operation comes before it".into(),
+        Some(Err(why)) => format!("the vector clocks did not count, because {why}"),
+        _ => "vector clocks count only for sequential, the causal models and the session guarantees, of registers".into(),
+    })
+}
+
+fn timestamps(history: &History, model: Model) -> Option<String> {
+    (history.has_timestamps() && !matches!(model, Model::Protocol(_)))
+        .then(|| "start_ts and commit_ts count only for timestamped-snapshot-isolation, timestamped-serializable and their like".into())
 }
 
 /// Whether operations were held to what they were asked for.

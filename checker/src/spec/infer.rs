@@ -13,6 +13,9 @@ use crate::history::{Function, History, OpId, Value};
 /// # Errors
 /// If the header names an unknown type, or the functions belong to no one type.
 pub fn infer(history: &History) -> Result<SpecKind, SpecError> {
+    if history.is_protocol() {
+        return Ok(SpecKind::Protocol);
+    }
     if history.store().is_some() {
         return Ok(SpecKind::VersionedStore);
     }

@@ -36,6 +36,8 @@ macro_rules! kinds {
             Log,
             /// A type that the user of a history defines. Not among [`ALL`](Self::ALL): it means nothing without its definition.
             Custom,
+            /// `protocol`: events inside a system, see [`protocols`](tribunal_protocols). Not among [`ALL`](Self::ALL): it has no calls.
+            Protocol,
             $(#[doc = concat!("`", $word, "`: see its [`definition`](Self::definition).")] $named,)+
         }
 
@@ -61,7 +63,7 @@ macro_rules! kinds {
             /// Its name on command lines and in headers.
             #[must_use]
             pub fn name(self) -> &'static str {
-                match self { $(Self::$kind => $name,)+ $(Self::$named => $word,)+ Self::VersionedStore => VERSIONED.0, Self::Log => LOG.0, Self::Custom => CUSTOM.0 }
+                match self { $(Self::$kind => $name,)+ $(Self::$named => $word,)+ Self::VersionedStore => VERSIONED.0, Self::Log => LOG.0, Self::Protocol => PROTOCOL.0, Self::Custom => CUSTOM.0 }
             }
 
             /// Its name with an article, for sentences: "a queue", "an echo", "ids".
@@ -78,31 +80,31 @@ macro_rules! kinds {
             /// What it is, in one line.
             #[must_use]
             pub fn description(self) -> &'static str {
-                match self { $(Self::$kind => $description,)+ $(Self::$named => types::$module::DEFINITION.description,)+ Self::VersionedStore => VERSIONED.1, Self::Log => LOG.1, Self::Custom => CUSTOM.1 }
+                match self { $(Self::$kind => $description,)+ $(Self::$named => types::$module::DEFINITION.description,)+ Self::VersionedStore => VERSIONED.1, Self::Log => LOG.1, Self::Protocol => PROTOCOL.1, Self::Custom => CUSTOM.1 }
             }
 
             /// The functions it has.
             #[must_use]
             pub fn functions(self) -> &'static [Function] {
-                match self { $(Self::$kind => $file::FUNCTIONS,)+ Self::VersionedStore | Self::Log => multi_register::FUNCTIONS, Self::Custom $(| Self::$named)+ => Custom::FUNCTIONS }
+                match self { $(Self::$kind => $file::FUNCTIONS,)+ Self::VersionedStore | Self::Log | Self::Protocol => multi_register::FUNCTIONS, Self::Custom $(| Self::$named)+ => Custom::FUNCTIONS }
             }
 
             /// The table of its functions.
             #[must_use]
             pub fn table(self) -> &'static [Row] {
-                match self { $(Self::$kind => $file::ROWS,)+ Self::VersionedStore | Self::Log => multi_register::ROWS, Self::Custom $(| Self::$named)+ => &[] }
+                match self { $(Self::$kind => $file::ROWS,)+ Self::VersionedStore | Self::Log | Self::Protocol => multi_register::ROWS, Self::Custom $(| Self::$named)+ => &[] }
             }
 
             /// A consistent history of it, in the native format; empty for those that have a format of their own.
             #[must_use]
             pub fn example(self) -> &'static str {
-                match self { $(Self::$kind => $file::EXAMPLE,)+ $(Self::$named => types::$module::DEFINITION.examples[0].history,)+ Self::VersionedStore | Self::Log | Self::Custom => "" }
+                match self { $(Self::$kind => $file::EXAMPLE,)+ $(Self::$named => types::$module::DEFINITION.examples[0].history,)+ Self::VersionedStore | Self::Log | Self::Protocol | Self::Custom => "" }
             }
 
             /// What an object of it is in a history.
             #[must_use]
             pub fn scope(self) -> Scope {
-                match self { $(Self::$kind => Scope::$scope,)+ Self::VersionedStore | Self::Log => Scope::Whole, Self::Custom $(| Self::$named)+ => Custom::SCOPE }
+                match self { $(Self::$kind => Scope::$scope,)+ Self::VersionedStore | Self::Log | Self::Protocol => Scope::Whole, Self::Custom $(| Self::$named)+ => Custom::SCOPE }
             }
 
             /// An object of it in a history.
@@ -112,7 +114,7 @@ macro_rules! kinds {
             pub(crate) fn object(self, history: &History, object: Object) -> Result<AnySpec, SpecError> {
                 match self {
                     $(Self::$kind => $type::of_kind(self, history, object).map(AnySpec::$type),)+
-                    Self::VersionedStore | Self::Log => MultiRegister::of_object(history, object).map(AnySpec::MultiRegister),
+                    Self::VersionedStore | Self::Log | Self::Protocol => MultiRegister::of_object(history, object).map(AnySpec::MultiRegister),
                     Self::Custom => Custom::of_object(history, object).map(AnySpec::Custom),
                     $(Self::$named)|+ => Named::of_kind(self, history, object).map(AnySpec::Named),
                 }
@@ -125,7 +127,7 @@ macro_rules! kinds {
             pub(crate) fn operation(self, decoder: &mut Decoder<'_>, op: OpId) -> Result<AnyOp, SpecError> {
                 match self {
                     $(Self::$kind => $type::decode_as(self, decoder, op).map(|(op, ret)| AnyOp::$type(op, ret)),)+
-                    Self::VersionedStore | Self::Log => MultiRegister::decode(decoder, op).map(|(op, ret)| AnyOp::MultiRegister(op, ret)),
+                    Self::VersionedStore | Self::Log | Self::Protocol => MultiRegister::decode(decoder, op).map(|(op, ret)| AnyOp::MultiRegister(op, ret)),
                     Self::Custom => Custom::decode(decoder, op).map(|(op, ret)| AnyOp::Custom(op, ret)),
                     $(Self::$named)|+ => Named::decode_as(self, decoder, op).map(|(op, ret)| AnyOp::Named(op, ret)),
                 }
@@ -134,7 +136,7 @@ macro_rules! kinds {
             /// Calls the visitor with the type that implements it. One type may implement several: see
             /// [`RecordedSpec::of_kind`].
             pub fn visit<V: SpecVisitor>(self, visitor: V) -> V::Output {
-                match self { $(Self::$kind => visitor.visit::<$type>(),)+ Self::VersionedStore | Self::Log => visitor.visit::<MultiRegister>(), Self::Custom => visitor.visit::<Custom>(), $(Self::$named)|+ => visitor.visit::<Named>() }
+                match self { $(Self::$kind => visitor.visit::<$type>(),)+ Self::VersionedStore | Self::Log | Self::Protocol => visitor.visit::<MultiRegister>(), Self::Custom => visitor.visit::<Custom>(), $(Self::$named)|+ => visitor.visit::<Named>() }
             }
         }
     };
@@ -184,6 +186,9 @@ const VERSIONED: (&str, &str) =
 /// The name of a log like Kafka's, and what it is.
 const LOG: (&str, &str) = ("log", "partitions of records with offsets, which are sent and polled: Kafka");
 
+const PROTOCOL: (&str, &str) =
+    ("protocol", "events inside a system: messages, clocks, a write-ahead log, elections");
+
 /// The name of a type that is none of the built-in ones, and what it is.
 const CUSTOM: (&str, &str) = ("custom", "what its definition says");
 
@@ -207,7 +212,7 @@ impl SpecKind {
             .iter()
             .chain(Self::NAMED)
             .copied()
-            .chain([Self::VersionedStore, Self::Log, Self::Custom])
+            .chain([Self::VersionedStore, Self::Log, Self::Custom, Self::Protocol])
             .find(|kind| kind.name() == name)
     }
 }

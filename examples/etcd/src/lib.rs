@@ -9,6 +9,7 @@ pub use client::{Ask, Entry, Message, Told, ask, watch};
 pub use proxy::Proxy;
 pub use record::{Called, Seen, history};
 
+use std::fs::File;
 use std::io;
 use std::net::{SocketAddr, TcpListener};
 use std::path::{Path, PathBuf};
@@ -35,7 +36,7 @@ pub fn is_installed() -> bool {
 }
 
 impl Server {
-    /// Starts a server that keeps its files in `directory`.
+    /// Starts a server that keeps its files in `directory`, and its messages beside it, with the extension `log`.
     ///
     /// # Errors
     /// If it does not start.
@@ -99,6 +100,6 @@ fn spawn(directory: &Path, clients: SocketAddr, peers: SocketAddr) -> io::Result
         .args(["--initial-cluster", &format!("default={peers}"), "--data-dir"])
         .arg(directory)
         .stdout(Stdio::null())
-        .stderr(Stdio::null())
+        .stderr(File::options().create(true).append(true).open(directory.with_extension("log"))?)
         .spawn()
 }

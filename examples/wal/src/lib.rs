@@ -139,6 +139,28 @@ impl Store {
     }
 }
 
+/// The records of a log, and what the store recovers from them, in the words that `tribunal check` reads.
+///
+/// # Errors
+/// As [`Store::open`].
+pub fn print(path: &Path) -> io::Result<String> {
+    let (store, (_, records)) = (Store::open(path, Commit::Last)?, Log::open(path)?);
+    let (mut text, mut recovered) = (String::from("promises redo-only\n"), BTreeSet::new());
+    for record in records {
+        text += &match record {
+            Record::Commit(id) => format!("commit T{id}\n"),
+            Record::Write(id, key, value) => {
+                recovered.insert(format!(
+                    " {key}={}",
+                    store.values.get(&key).map_or("null".into(), u64::to_string)
+                ));
+                format!("update T{id} {key} {value}\n")
+            }
+        };
+    }
+    Ok(format!("{text}crash\nrecovered{}\n", String::from_iter(recovered)))
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

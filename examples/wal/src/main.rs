@@ -1,5 +1,7 @@
 //! The store as a process: `wal-store LOG last|first|later`. It prints the port of the loopback interface on which it listens, and
 //! answers lines: `write x=1 y=1`, `read x y`, `flush`, and `tear x=1 y=1`, which stops in the middle of a page and prints `torn`.
+//!
+//! `wal-store LOG print | tribunal check -` checks the log itself.
 
 use std::io::{self, BufRead, BufReader, Write};
 use std::net::{TcpListener, TcpStream};
@@ -10,8 +12,11 @@ use tribunal_example_wal::{Commit, Store};
 fn main() -> io::Result<()> {
     let arguments: Vec<String> = std::env::args().collect();
     let [_, log, commit] = &arguments[..] else {
-        return Err(io::Error::other("usage: wal-store LOG last|first|later"));
+        return Err(io::Error::other("usage: wal-store LOG last|first|later|print"));
     };
+    if commit == "print" {
+        return io::stdout().write_all(tribunal_example_wal::print(Path::new(log))?.as_bytes());
+    }
     let commit = Commit::from_name(commit).ok_or_else(|| io::Error::other("last, first or later"))?;
     let store = Arc::new(Mutex::new(Store::open(Path::new(log), commit)?));
     let listener = TcpListener::bind("127.0.0.1:0")?;

@@ -137,7 +137,7 @@ impl Recording {
 
 /// Clients write and read; one flushes; then the store dies with half a page on disk, comes back, and is read and written again.
 fn run(commit: Commit) -> History {
-    let log = PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join(format!("{}.log", commit.name()));
+    let log = log_of(commit);
     _ = std::fs::remove_file(&log);
     let mut server = Server::start(&log, commit).expect("a store");
     let recording = Recording::default();
@@ -182,6 +182,16 @@ fn run(commit: Commit) -> History {
     recording.history(crash)
 }
 
+fn log_of(commit: Commit) -> PathBuf {
+    PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join(format!("{}.log", commit.name()))
+}
+
+/// What is wrong with the log that a run left.
+fn violation(commit: Commit) -> Option<String> {
+    let printed = Command::new(env!("CARGO_BIN_EXE_wal-store")).arg(log_of(commit)).arg("print").output();
+    tribunal_example_protocols::violation(&printed.expect("it runs").stdout, "write-ahead+correct-recovery")
+}
+
 fn holds(history: &History, model: Model) -> bool {
     let limits = Limits { timeout: Some(Duration::from_secs(120)), ..Limits::default() };
     match check(history, &SpecKind::MultiRegister, model, &limits).expect("it can be judged") {
@@ -194,6 +204,7 @@ fn holds(history: &History, model: Model) -> bool {
 #[test]
 fn what_was_committed_is_there_whole_and_nothing_else_is() {
     let history = run(Commit::Last);
+    assert_eq!(violation(Commit::Last), None);
     for &model in Model::RECOVERY {
         assert!(holds(&history, model), "{model}");
     }
@@ -202,6 +213,7 @@ fn what_was_committed_is_there_whole_and_nothing_else_is() {
 #[test]
 fn a_commit_record_that_is_written_too_early_leaves_half_a_transaction() {
     let history = run(Commit::First);
+    assert!(violation(Commit::First).is_some_and(|text| text.contains("after its commit record")));
     for &model in Model::RECOVERY {
         assert!(!holds(&history, model), "{model}");
     }

@@ -8,6 +8,8 @@ use tribunal_checker::certificate::{
     Certificate, Edge, OneStep, ReadsFrom, Recovery, Refutation, Staleness, View, Why, Witness, rules,
 };
 use tribunal_checker::history::{History, OpId, Value};
+use tribunal_checker::model::{Model, clocks};
+use tribunal_protocols::{Promise, Violation};
 
 /// All fields of all kinds.
 #[derive(Deserialize)]
@@ -45,6 +47,11 @@ struct Raw<'a> {
     revision: i64,
     #[serde(default)]
     text: String,
+    promise: Option<String>,
+    events: Option<Vec<u32>>,
+    clocked: Option<String>,
+    #[serde(borrow)]
+    encoded: Option<&'a RawValue>,
 }
 
 #[derive(Deserialize)]
@@ -79,6 +86,17 @@ pub fn read(history: &History, json: &str) -> Result<Certificate, CertificateErr
         return found;
     }
     let raw: Raw<'_> = serde_json::from_str(json)?;
+    if let Some((model, inner)) = raw.clocked.as_deref().and_then(Model::from_name).zip(raw.encoded) {
+        let (encoded, _) = clocks::encode(history, model).ok_or(CertificateError::Shape)?;
+        return Ok(match read(&encoded, inner.get())? {
+            Certificate::Witness(witness) => {
+                Certificate::Witness(Witness::Clocked { model, encoded: Box::new(witness) })
+            }
+            Certificate::Refutation(refutation) => {
+                Certificate::Refutation(refutation.clocked(history, model))
+            }
+        });
+    }
     let reader = Reader { history };
     match &raw.kind {
         Some(kind) => reader.refutation(kind, &raw).map(Certificate::Refutation),
@@ -137,6 +155,16 @@ impl Reader<'_> {
                 longest: self.ops(&raw.longest)?,
                 exhausted: raw.exhausted,
             }),
+            "promise" => {
+                let promise =
+                    raw.promise.as_deref().and_then(Promise::from_name).ok_or_else(|| missing("promise"))?;
+                let events = raw.events.clone().ok_or_else(|| missing("events"))?;
+                let operations = self.history.ops_of_events(&events);
+                Ok(Refutation::Promise {
+                    violation: Violation { promise, events, text: raw.text.clone() },
+                    operations,
+                })
+            }
             "versions" => Ok(Refutation::Versions {
                 operations: self.ops(raw.operations.as_ref().ok_or_else(|| missing("operations"))?)?,
                 revision: raw.revision,

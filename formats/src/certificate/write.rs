@@ -30,6 +30,13 @@ pub fn write_witness(history: &History, witness: &Witness) -> String {
             },
         ]),
         Witness::FinalReads(reads) => object([("final_reads", ids(reads))]),
+        Witness::Clocked { model, encoded } => {
+            let of = tribunal_checker::model::clocks::encode(history, *model);
+            object([
+                ("clocked", text(model.name())),
+                ("encoded", write_witness(of.as_ref().map_or(history, |of| &of.0), encoded)),
+            ])
+        }
         Witness::Logs => object([("logs", "true".to_owned())]),
         Witness::Omitted => object([("omitted", "true".to_owned())]),
         Witness::Transactions(witnessed) => super::transactions::write_witness(witnessed),
@@ -72,6 +79,15 @@ pub fn write_refutation(refutation: &Refutation) -> String {
                 fields.push(("exhausted", "true".into()));
             }
             object(fields)
+        }
+        Refutation::Promise { violation, .. } => object([
+            ("kind", text("promise")),
+            ("promise", text(violation.promise.name())),
+            ("events", list(violation.events.iter())),
+            ("text", text(&violation.text)),
+        ]),
+        Refutation::Clocked { model, encoded, .. } => {
+            object([("clocked", text(model.name())), ("encoded", write_refutation(encoded))])
         }
         Refutation::Transactions(refuted) => super::transactions::write_refutation(refuted),
         Refutation::Versions { operations, revision, text: sentence } => object([

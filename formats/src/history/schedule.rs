@@ -1,111 +1,160 @@
 //! Schedules of database courses: `r1(A) w2(A) c2 w1(A) c1`.
 //!
-//! Transaction 1 reads A, 2 writes it and commits. There is one version of everything, so a read returns what was written last, and the
-//! order of the writes is that in which versions are installed: with it, `serializable` is what the courses call conflict-serializable.
+//! Transaction 1 reads A, 2 writes it and commits. The steps are kept as they stand, for the promises about schedules. For the isolation
+//! levels they are transactions, too: a read returns what was written last, and versions are installed in the order of the last writes.
 
 use crate::error::FormatError;
 use crate::input::Input;
-use crate::native;
-use crate::recording::{Sink, Source};
-use serde_json::{Value, json};
+use crate::recording::{Recording, Sink, Source};
+use rustc_hash::FxHashSet;
 use std::collections::BTreeMap;
+use tribunal_checker::history::{
+    Function, History, HistoryBuilder, KeyId, Micro, OpId, Operation, Outcome, Value,
+};
+use tribunal_protocols::{Action, Event, Log, NONE};
 
-/// What a transaction does in a schedule; an object may stand with its value, `r1[x=50]`.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-enum Step<'a> {
-    Read(&'a str, Option<&'a str>),
-    Write(&'a str, Option<&'a str>),
-    Commit,
-    Abort,
+/// What a transaction does in a schedule. An item may stand with its value, `r1[x=50]`.
+#[derive(Clone, Copy)]
+struct Step<'a> {
+    transaction: u32,
+    action: Action,
+    item: &'a str,
+    value: Option<&'a str>,
 }
 
-/// The transaction and what it does.
-fn step(word: &str) -> Option<(u32, Step<'_>)> {
-    let first = word.chars().next()?;
-    let (name, rest) = (first.to_ascii_lowercase(), &word[first.len_utf8()..]);
-    let digits = rest.bytes().take_while(u8::is_ascii_digit).count();
-    let number = rest[..digits].parse().ok()?;
-    let object = rest[digits..].strip_prefix(['(', '[']).and_then(|rest| rest.strip_suffix([')', ']']));
-    let object = object
-        .map(|object| object.split_once('=').map_or((object, None), |(name, value)| (name, Some(value))));
-    match (name, object, rest.len() == digits) {
-        ('r', Some((object, value)), _) => Some((number, Step::Read(object, value))),
-        ('w', Some((object, value)), _) => Some((number, Step::Write(object, value))),
-        ('c', None, true) => Some((number, Step::Commit)),
-        ('a', None, true) => Some((number, Step::Abort)),
-        _ => None,
-    }
+fn step(word: &str) -> Option<Step<'_>> {
+    let (name, rest) = word.split_at_checked(1)?;
+    let rest = rest.trim_start_matches('_');
+    let (number, rest) = rest.split_at(rest.bytes().take_while(u8::is_ascii_digit).count());
+    let inside = rest.strip_prefix(['(', '[']).and_then(|rest| rest.strip_suffix([')', ']']));
+    let (action, inside) = match (name, inside) {
+        ("r" | "R", Some(inside)) => (Action::Read, inside),
+        ("w" | "W", Some(inside)) => (Action::Write, inside),
+        ("c" | "C", _) if rest.is_empty() => (Action::Commit, ""),
+        ("a" | "A", _) if rest.is_empty() => (Action::Abort, ""),
+        _ => return None,
+    };
+    let (item, value) = inside.split_once('=').map_or((inside, None), |(item, value)| (item, Some(value)));
+    Some(Step { transaction: number.parse().ok()?, action, item, value })
 }
 
-fn typed(value: &str) -> Value {
-    value.parse::<i64>().map_or_else(|_| json!(value), |number| json!(number))
-}
-
-fn words(text: &str) -> impl Iterator<Item = &str> {
-    text.split([' ', ',', ';', '\t', '\r', '\n']).filter(|word| !word.is_empty())
+/// The steps of a line, without a comment and without a name such as `S1:` or `H =`.
+fn words(line: &str) -> impl Iterator<Item = &str> {
+    let line = if line.trim_start().starts_with('#') { "" } else { line };
+    let named = line
+        .split_once([':', '='])
+        .filter(|(name, _)| name.starts_with(['S', 'H']) && !name.contains(['(', '[']));
+    named
+        .map_or(line, |named| named.1)
+        .split([' ', ',', ';', '\t', '\r'])
+        .flat_map(|word| word.split_inclusive([')', ']']))
 }
 
 /// Whether a text is a schedule.
 pub(crate) fn is_schedule(head: &[u8]) -> bool {
-    let text = String::from_utf8_lossy(head);
-    let line = text.lines().find(|line| !line.trim().is_empty()).unwrap_or_default();
-    words(line).count() > 1 && words(line).all(|word| step(word).is_some())
+    let text = String::from_utf8_lossy(&head[..head.len().min(1 << 10)]);
+    text.lines().flat_map(words).take(2).filter_map(step).count() == 2
 }
 
-/// Reads the schedule that the input is.
+/// Reads the schedules of an input. A name in front of a line begins the next one.
 ///
 /// # Errors
-/// If a word is none of a schedule's.
+/// If the input cannot be read.
 pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -> Result<(), FormatError> {
-    // For each transaction its place, its steps, the place of the last one, and whether it was aborted.
-    let mut all: BTreeMap<u32, (usize, Vec<Value>, usize, bool)> = BTreeMap::new();
-    // For each object what was written, the last at the end.
-    let mut held: BTreeMap<String, Vec<(u32, Value)>> = BTreeMap::new();
-    let mut now = 0;
-    while let Some(line) = input.next_line()? {
-        for word in words(line.text(source.name)?) {
-            let Some((number, step)) = step(word) else {
-                let expected = "a step such as r1(A), w2(B), c1 or a2";
-                let error = FormatError::new(source.name, line.number, 0, word, expected);
-                _ = sink(source.recording("", Err(error)));
-                return Ok(());
+    let bytes = input.rest()?;
+    let text = String::from_utf8_lossy(&bytes);
+    let lines: Vec<(&str, u32)> =
+        text.lines().zip(1..).filter(|line| words(line.0).next().is_some()).collect();
+    for lines in lines.chunk_by(|_, next| !next.0.starts_with(['S', 'H'])) {
+        let read = |word, line: u32| {
+            let wrong = || {
+                FormatError::new(source.name, line.into(), 0, word, "a step such as r1(A), w2(B), c1 or a2")
             };
-            now += 1;
-            let (_, steps, last, aborted) =
-                all.entry(number).or_insert_with(|| (now, Vec::new(), now, false));
-            *last = now;
-            match step {
-                Step::Read(object, value) => {
-                    let last = || held.get(object)?.last().map(|write| write.1.clone());
-                    steps.push(json!(["r", object, value.map(typed).or_else(last)]));
-                }
-                Step::Write(object, value) => {
-                    let value = value.map_or(json!(now), typed);
-                    held.entry(object.to_owned()).or_default().push((number, value.clone()));
-                    steps.push(json!(["w", object, value]));
-                }
-                Step::Commit => {}
-                Step::Abort => {
-                    *aborted = true;
-                    held.values_mut().for_each(|held| held.retain(|write| write.0 != number));
-                }
-            }
+            step(word).map(|step| (step, line)).ok_or_else(wrong)
+        };
+        let steps: Result<Vec<_>, _> =
+            lines.iter().flat_map(|&(text, line)| words(text).map(move |word| read(word, line))).collect();
+        let has_values = steps.iter().flatten().any(|step| step.0.value.is_some());
+        let notes = Vec::from_iter(
+            has_values.then(|| "the values of a schedule count for isolation levels only".into()),
+        );
+        let name = lines[0]
+            .0
+            .split([':', '='])
+            .next()
+            .filter(|name| name.starts_with(['S', 'H']))
+            .unwrap_or_default();
+        let recording = source.recording(name.trim(), steps.and_then(|steps| history(&steps, source)));
+        if sink(Recording { notes, ..recording }).is_break() {
+            break;
         }
     }
-    let place = |number: u32| all.keys().position(|&other| other == number).unwrap_or_default();
-    let installed = held.iter().map(|(object, writes)| {
-        let mut order: Vec<usize> = writes.iter().map(|write| place(write.0)).collect();
-        order.dedup();
-        (object.clone(), json!(order))
-    });
-    let mut text =
-        json!({ "tribunal": 1, "versions": installed.collect::<serde_json::Map<_, _>>() }).to_string();
-    for (number, (first, steps, last, aborted)) in &all {
-        let outcome = if *aborted { "fail" } else { "ok" };
-        let line = json!({ "process": format!("T{number}"), "f": "txn", "value": steps, "start": first, "end": last, "outcome": outcome });
-        text = text + "\n" + &line.to_string();
+    Ok(())
+}
+
+#[derive(Clone, Default)]
+struct Transaction {
+    micros: Vec<Micro>,
+    /// The line and the number of its first step, and the number of its last.
+    first: Option<(u32, i64)>,
+    last: i64,
+    is_aborted: bool,
+}
+
+fn history(steps: &[(Step<'_>, u32)], source: &Source<'_>) -> Result<History, FormatError> {
+    let (mut builder, mut log) = (HistoryBuilder::new(), Log::default());
+    let mut numbers: Vec<u32> = steps.iter().map(|step| step.0.transaction).collect();
+    numbers.sort_unstable();
+    numbers.dedup();
+    numbers.iter().for_each(|number| _ = log.process(&format!("T{number}")));
+    let mut all = vec![Transaction::default(); numbers.len()];
+    let mut writes: BTreeMap<KeyId, Vec<(usize, Value)>> = BTreeMap::new();
+    for (&(step, line), now) in steps.iter().zip(1..) {
+        let (own, is_access) =
+            (numbers.partition_point(|&number| number < step.transaction), step.action.needs_subject());
+        let subject = if is_access { log.name(step.item) } else { NONE };
+        log.push(Event { subject, line, ..Event::new(step.action, own as u32) });
+        all[own].first.get_or_insert((line, now));
+        all[own].last = now;
+        all[own].is_aborted |= step.action == Action::Abort;
+        if !is_access {
+            continue;
+        }
+        let key = builder.key_text(step.item);
+        let value = step
+            .value
+            .map(|value| if let Ok(int) = value.parse() { builder.int(int) } else { builder.text(value) });
+        let writes = writes.entry(key).or_default();
+        while writes.pop_if(|write| all[write.0].is_aborted).is_some() {}
+        all[own].micros.push(if step.action == Action::Read {
+            Micro::new(
+                Function::Read,
+                key,
+                value.or(writes.last().map(|write| write.1)).unwrap_or(Value::NULL),
+            )
+        } else {
+            let value = value.unwrap_or_else(|| builder.int(now));
+            writes.push((own, value));
+            Micro::new(Function::Write, key, value)
+        });
     }
-    native::read(&mut Input::new(text.as_bytes(), source.name)?, source, sink)
+    for (key, writes) in writes {
+        let mut seen = FxHashSet::default();
+        let last = writes.iter().rev().filter(|write| !all[write.0].is_aborted && seen.insert(write.0));
+        let mut order: Vec<OpId> = last.map(|write| OpId::from_index(write.0)).collect();
+        order.reverse();
+        builder.set_version_order(key, order);
+    }
+    for (one, number) in all.iter().zip(0..) {
+        let (line, start) = one.first.unwrap_or_default();
+        let outcome = if one.is_aborted { Outcome::Fail } else { Outcome::Ok };
+        let plain =
+            Operation::new(builder.process_text(log.process_name(number)), Function::Txn, &one.micros);
+        let operation =
+            Operation { outcome, start: Some(start), end: Some(one.last), line: line.into(), ..plain };
+        builder.push(&operation).map_err(|error| FormatError::history(source.name, line.into(), error))?;
+    }
+    source.finish(builder).map(|history| if log.is_schedule() { history.with_protocol(log) } else { history })
 }
 
 #[cfg(test)]

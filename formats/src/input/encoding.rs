@@ -3,6 +3,8 @@
 //! A byte order mark tells it, or, where that is missing, a zero beside the first character: every text that is a history
 //! begins with ASCII, and no text holds zeros. What is UTF-8 pays for a look at its first bytes.
 
+use super::Position;
+use crate::error::{FormatError, found};
 use memchr::{memchr, memchr2};
 use std::io::{self, ErrorKind, Read};
 
@@ -242,4 +244,14 @@ impl<R: Read> Read for LineFeeds<R> {
         end_lines(&mut out[..length]);
         Ok(length)
     }
+}
+/// The error of bytes that are no text, of which `rest` is left.
+pub(crate) fn not_utf8(file: &str, at: Position, rest: &[u8]) -> FormatError {
+    let (bad, behind) = (rest.first().copied().unwrap_or_default(), rest.get(1..).unwrap_or_default());
+    FormatError::new(file, at.line, at.column, &format!("byte 0x{bad:02x}"), "UTF-8")
+        .kind(crate::error::ErrorKind::Encoding)
+        .help(format!(
+            "it stands before {}; a file in another encoding, such as Windows-1252, is to be saved as UTF-8",
+            found(behind)
+        ))
 }

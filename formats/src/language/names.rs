@@ -106,6 +106,9 @@ members! {
     Until = "until" | "expires" | "expiresat" | "expiry" | "leaseuntil" | "invisibleuntil",
     /// Which consistency it was asked for.
     Level = "level" | "consistency" | "consistencylevel" | "readconsistency" | "readlevel",
+    Clock = "clock" | "vectorclock" | "vclock" | "vc",
+    StartTs = "start_ts" | "startts" | "readts" | "snapshotts" | "readtimestamp",
+    CommitTs = "commit_ts" | "committs" | "committimestamp",
     Event = "event",
     Text = "text",
     Log = "log",
@@ -150,6 +153,9 @@ impl Member {
                 | Permits
                 | Until
                 | Level
+                | Self::Clock
+                | Self::StartTs
+                | Self::CommitTs
         )
     }
 }
@@ -347,7 +353,7 @@ pub(crate) fn is_missing(status: &str) -> bool {
 }
 
 /// The name without what does not count: small letters, digits and `initial_of`'s like.
-fn plain(name: &str) -> String {
+pub(crate) fn plain(name: &str) -> String {
     name.chars().filter(|c| !matches!(c, '_' | '-' | ' ' | ':')).flat_map(char::to_lowercase).collect()
 }
 

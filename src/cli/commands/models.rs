@@ -2,6 +2,7 @@
 
 mod about;
 mod levels;
+pub(super) mod promises;
 
 use super::Failure;
 use crate::cli::args::model_parser;
@@ -25,6 +26,7 @@ pub(super) fn run(args: &ModelsArgs, console: &mut Console<'_>) -> Result<Exit, 
     let look = Look::detect(console.stdout.is_terminal());
     let text = match args.name {
         Some(Model::Isolation(level)) => levels::explain(level, &look),
+        Some(Model::Protocol(all)) => promises::explain(all, &look),
         Some(model) => explain(model, &look),
         None => list(&look),
     };
@@ -64,6 +66,7 @@ fn list(look: &Look) -> String {
     }
     text.push_str("\nEach implies those below it, but for recoverable-linearizable and transient-atomic, of which neither implies the other;\nlinearizable implies durable-linearizable.\n");
     text.push_str(&levels::list(look));
+    text.push_str(&promises::list(look));
     text.push_str("\n`tribunal models NAME` explains one.\n");
     text
 }

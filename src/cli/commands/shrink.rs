@@ -161,7 +161,7 @@ impl Session<'_> {
         };
         self.tally.totals.histories += 1;
         self.tally.any_operation |= !history.is_empty();
-        let (model, begin) = (self.args.model, Instant::now());
+        let (model, begin) = (self.args.model.on(&history), Instant::now());
         let watchdog = Arc::clone(&self.watchdog);
         let _step = watchdog.meter().step(format_args!("shrinking {name}"), None, self.args.limits.timeout);
         let handle = self.watchdog.stop_handle();
@@ -178,6 +178,10 @@ impl Session<'_> {
         };
         let Judgement { spec, verdict, .. } = judgement;
         match verdict {
+            Verdict::Violated(Refutation::Promise { .. }) => {
+                self.error(&format!("{name}: a broken promise is not shrunk; `tribunal check` shows the few events that break it"));
+                Ok(())
+            }
             Verdict::Consistent(_) => {
                 self.tally.totals.consistent += 1;
                 self.say(&name, &format!("{model}: consistent: there is nothing to shrink"));
@@ -198,7 +202,10 @@ impl Session<'_> {
                 let options =
                     ShrinkOptions { check: Options { limits, ..check }, ..ShrinkOptions::default() };
                 let shrunk = shrink(&history, model, spec, &refutation, &options);
-                let steps = steps(&history, model, spec, &shrunk.operations, &options.check);
+                let is_plain = !matches!(refutation, Refutation::Clocked { .. });
+                let steps = is_plain
+                    .then(|| steps(&history, model, spec, &shrunk.operations, &options.check))
+                    .flatten();
                 let smallest = Smallest { part: Some(shrunk), steps };
                 self.tell(&name, &history, spec, &refutation, &smallest)?;
                 let Some(shrunk) = smallest.part else { return Ok(()) };

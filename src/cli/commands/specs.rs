@@ -62,6 +62,15 @@ pub(super) fn run(args: &SpecsArgs, console: &mut Console<'_>) -> Result<Exit, F
         return Ok(Exit::Good);
     }
     match &args.name {
+        Some(DataType::BuiltIn(spec @ SpecKind::Protocol)) => {
+            let promises =
+                super::models::promises::list(&crate::report::Look::detect(console.stdout.is_terminal()));
+            writeln!(
+                console.stdout,
+                "{spec}: {}\n{promises}\n`tribunal models NAME` has a log for each.",
+                spec.description()
+            )?;
+        }
         Some(DataType::BuiltIn(spec)) => match spec.definition() {
             Some(definition) => return by_name::built_in(*spec, definition, console),
             None => explain(*spec, console)?,

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use tribunal_checker::certificate::Edge;
 use tribunal_checker::history::{History, KeyId, NEVER, OpId};
+use tribunal_checker::protocols::figure::Figure;
 
 /// What to tell about a violation.
 #[derive(Clone, Default, PartialEq, Eq, Debug)]
@@ -30,6 +31,8 @@ pub(crate) struct Explanation {
     /// The way up to the violation, where one order tells it.
     pub(crate) walk: Option<Walk>,
     pub(crate) missed: Option<Missed>,
+    /// Of the log of a protocol: the picture of its events, which stands in the place of operations.
+    pub(crate) figure: Option<Figure>,
     /// The names and values of the ids on the operations' lines.
     pub(crate) ids: BTreeMap<OpId, Vec<(String, String)>>,
 }

@@ -1,7 +1,7 @@
 //! One history in detail: the models as a lattice, each violation, the whole history, the operations around.
 
 use super::cause::{Cause, cause};
-use super::{lattice, overview, timeline};
+use super::{figure, lattice, overview, timeline};
 use crate::report::explain::{correction, in_time, said};
 use crate::report::notation::count;
 use crate::report::notation::{clip, short, who};
@@ -18,12 +18,16 @@ pub(super) const CLIENTS: &str = "<!--clients-->";
 
 /// The details of a history.
 pub(super) fn details(outcomes: &[Outcome], history: &History) -> Markup {
+    let events = history.protocol().map(|log| figure::details(outcomes, log)).unwrap_or_default();
+    if history.is_protocol() {
+        return events;
+    }
     let mut violated: Vec<(&Outcome, Cause)> = Vec::new();
     // The weakest model says most: what violates it violates the stronger ones.
     let mut by_strength: Vec<&Outcome> = outcomes.iter().collect();
     by_strength.sort_by_key(|outcome| Model::NAMED.iter().position(|&model| model == outcome.model));
     for &outcome in by_strength.iter().rev() {
-        if let Some(explanation) = &outcome.explanation {
+        if let Some(explanation) = outcome.explanation.as_ref().filter(|told| told.figure.is_none()) {
             violated.push((outcome, cause(explanation, history)));
         }
     }
@@ -48,6 +52,7 @@ pub(super) fn details(outcomes: &[Outcome], history: &History) -> Markup {
         @if violated.len() > DRAWN {
             p .faint { (count(violated.len() - DRAWN, "further violated model")) " without a picture here." }
         }
+        (events)
         (maud::PreEscaped(CLIENTS))
         (overview::draw(history, violated.first().map(|violation| &violation.1)))
         @if !is_profile {

@@ -3,7 +3,7 @@
 //! As on the page, dark or light as the reader prefers, on a ground of its own, so that it can be read on any.
 
 use super::cause::cause;
-use super::timeline;
+use super::{figure, timeline};
 use crate::report::explain::Explanation;
 use tribunal_checker::history::History;
 
@@ -11,5 +11,8 @@ const STYLE: &str = concat!(include_str!("picture.css"), ".ground { fill: var(--
 
 /// The picture, in SVG.
 pub(crate) fn svg(history: &History, explanation: &Explanation) -> String {
+    if let Some(events) = &explanation.figure {
+        return figure::space_time(events, Some(STYLE)).into_string() + "\n";
+    }
     timeline::picture(history, &cause(explanation, history), Some(STYLE)).into_string() + "\n"
 }

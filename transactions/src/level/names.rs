@@ -64,7 +64,6 @@ const SHORT: &[(&str, &str)] = &[
     ("strong-serializable", "strict-serializable"),
     ("strong-session-transactional-causal", "transactional-causal"),
     ("consistent-view", "parallel-snapshot-isolation"),
-    ("conflict-serializable", "serializable"),
     ("pl-ss", "strict-serializable"),
     ("strong-session-pl-1", "strong-session-read-uncommitted"),
     ("strong-session-pl-2", "strong-session-read-committed"),

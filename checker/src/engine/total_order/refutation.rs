@@ -126,9 +126,7 @@ fn of_whole(part: &Part<'_>, window: &[OpId], has_head: bool, refutation: Refuta
         }
         Refutation::OneStep { read, .. } => (Vec::new(), Some(read), Vec::new(), true),
         // Levels of transactions are not judged by views.
-        Refutation::Cycle { .. } | Refutation::Transactions(_) | Refutation::Versions { .. } => {
-            (Vec::new(), None, Vec::new(), true)
-        }
+        _ => (Vec::new(), None, Vec::new(), true),
     };
     core.extend(window.iter().take(usize::from(has_head)));
     core.sort_unstable();

@@ -135,6 +135,10 @@ impl HistoryBuilder {
         self.returned_of.extend(other.returned_of.iter().map(|(&op, &of)| (moved(op), value(of))));
         self.until_of.extend(other.until_of.iter().map(|(&op, &until)| (moved(op), until)));
         self.open.absorb(&other.open, moved, value);
+        for (op, stamp) in (0..).map(OpId).zip(&other.stamps.0) {
+            *self.stamps.of_mut(moved(op)) =
+                crate::history::Stamp { clock: stamp.clock.map(&value), ..*stamp };
+        }
         self.hint_of.extend(other.hint_of.iter().map(|(&op, &hint)| (moved(op), hint)));
         self.level_of.extend(other.level_of.iter().map(|(&op, &level)| (moved(op), level)));
         self.versions_skip |= other.versions_skip;

@@ -62,6 +62,7 @@ impl HistoryBuilder {
             apart: false,
             replica_of: held.replica_of,
             hint_of: held.hint_of,
+            stamps: held.stamps,
             returned_of: held.returned_of,
             until_of: held.until_of,
             level_of: held.level_of,
@@ -85,6 +86,7 @@ impl HistoryBuilder {
             store: None,
             log: None,
             stream: None,
+            protocol: None,
             custom: None,
         });
         look(&history);
@@ -99,6 +101,7 @@ impl HistoryBuilder {
             replicas: history.replicas,
             replica_of: history.replica_of,
             hint_of: history.hint_of,
+            stamps: history.stamps,
             returned_of: history.returned_of,
             until_of: history.until_of,
             open: held.open,
@@ -140,6 +143,7 @@ impl HistoryBuilder {
         self.extras.clear();
         self.replica_of.clear();
         self.hint_of.clear();
+        self.stamps.0.clear();
         self.returned_of.clear();
         self.until_of.clear();
         self.open = Open::default();

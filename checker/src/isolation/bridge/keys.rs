@@ -11,7 +11,8 @@
 //!
 //! Extra keys have the numbers behind those of the history, in the order in which it speaks of them.
 
-use super::looks::{Condition, Look, cursors, looked_at};
+use super::kinds::{Kind, kinds};
+use super::looks::{Condition, Look, counted, cursors, looked_at};
 use crate::history::{Datum, Function, History, KeyId, Value};
 use rustc_hash::FxHashMap;
 use std::rc::Rc;
@@ -19,16 +20,6 @@ use tribunal_transactions::history::Builder;
 
 /// Stands for elements that only readers know.
 pub(super) const STRANGER: Value = Value::nameless(0);
-
-/// What a key is.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Kind {
-    Register,
-    List,
-    Counter,
-    Set,
-    Table,
-}
 
 /// A key of a table, by the name that it has there.
 #[derive(Clone, Debug)]
@@ -70,60 +61,10 @@ pub(super) struct Keys<'a> {
     written: Vec<bool>,
 }
 
-/// What is written to a key, and what reads of it return.
-#[derive(Clone, Copy, Default)]
-struct Uses {
-    appended: bool,
-    written: bool,
-    /// With a list.
-    written_whole: bool,
-    added_to: bool,
-    element: bool,
-    returned_list: bool,
-    returned_map: bool,
-    returned_other: bool,
-}
-
 impl<'a> Keys<'a> {
     pub(super) fn new(history: &'a History) -> Self {
-        let values = history.values();
         let cursors = cursors(history);
-        let mut uses = vec![Uses::default(); history.key_count()];
-        for op in history.ops() {
-            for micro in history.micros(op) {
-                let Some(mut key) = micro.key() else { continue };
-                if !cursors.is_empty() {
-                    key = cursors.get(&key).copied().unwrap_or(key);
-                }
-                let uses = &mut uses[key.index()];
-                match micro.function {
-                    Function::Append => uses.appended = true,
-                    Function::Write => {
-                        uses.written = true;
-                        uses.written_whole |= values.is_list(micro.value);
-                    }
-                    Function::Inc => uses.added_to = true,
-                    Function::Add | Function::Remove | Function::Contains => uses.element = true,
-                    _ if !micro.value.is_known() || micro.value == Value::NULL => {}
-                    _ if values.is_list(micro.value) => uses.returned_list = true,
-                    _ if values.is_map(micro.value) => uses.returned_map = true,
-                    _ => uses.returned_other = true,
-                }
-            }
-        }
-        let kind = |uses: &Uses| match uses {
-            Uses { element: true, .. } => Kind::Set,
-            Uses { added_to: true, .. } => Kind::Counter,
-            Uses { appended: true, .. } => Kind::List,
-            Uses { written: false, returned_list: true, .. } => Kind::List,
-            Uses {
-                written: true, written_whole: false, returned_list: true, returned_other: false, ..
-            } => Kind::Set,
-            Uses { written: false, returned_map: true, returned_other: false, .. } => Kind::Table,
-            _ => Kind::Register,
-        };
-        let mut kinds: Vec<Kind> = uses.iter().map(kind).collect();
-        let written = uses.iter().map(|uses| uses.written || uses.appended).collect();
+        let (mut kinds, written) = kinds(history, &cursors);
         let is_by_itself =
             |key: u32| kinds[key as usize] == Kind::Table && looked_at(history, KeyId(key)).is_none();
         let unrecorded = (0..history.key_count() as u32).any(is_by_itself);
@@ -226,7 +167,7 @@ impl<'a> Keys<'a> {
             let keys = (0..history.key_count() as u32).map(KeyId);
             for key in keys {
                 let is_row = !matches!(self.kind(key), Kind::Table | Kind::Set);
-                if !is_row || self.cursors.contains_key(&key) {
+                if !is_row || counted(history, key).is_some() || self.cursors.contains_key(&key) {
                     continue;
                 }
                 let key_name = history.values().get(history.key_name(key));
@@ -273,7 +214,7 @@ impl<'a> Keys<'a> {
         State::Now(state)
     }
 
-    fn is_match(&self, look: &Look, key: KeyId, value: Value) -> bool {
+    pub(super) fn is_match(&self, look: &Look, key: KeyId, value: Value) -> bool {
         let values = self.history.values();
         let key = values.get(self.history.key_name(key)).unwrap_or(Datum::Null);
         values.get(value).is_some_and(|value| look.matches(&key, &value))

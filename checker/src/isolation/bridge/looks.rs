@@ -6,6 +6,7 @@
 //! | `{"scan": T}` | the keys `[T, …]`: a table |
 //! | `{"scan": ["=", 2]}` | the keys that hold 2; see [`Condition`] |
 //! | `{"scan": {"table": T, "where": ["<", 9]}}` | those of a table |
+//! | `{"count": …}` | how many rows the same scan would return |
 //! | `{"cursor": K}` | the key K, read through a cursor |
 //!
 //! A look that did not return a row says that the row did not match. So whether it does is a register of its own, written with the row
@@ -38,10 +39,10 @@ pub(super) enum Condition {
 
 /// The rows that somebody looks at.
 #[derive(Clone, PartialEq, Debug)]
-pub(super) struct Look {
+pub(crate) struct Look {
     /// `null`: all keys.
     table: Datum,
-    pub condition: Condition,
+    pub(super) condition: Condition,
 }
 
 impl Condition {
@@ -149,7 +150,7 @@ impl Look {
     }
 
     /// The name that a key has among the rows; `None` if it is none of them.
-    pub(super) fn row(&self, key: &Datum) -> Option<Box<str>> {
+    pub(crate) fn row(&self, key: &Datum) -> Option<Box<str>> {
         let text = |datum: &Datum| match datum {
             Datum::Text(text) => text.clone(),
             other => other.to_string().into(),
@@ -165,7 +166,7 @@ impl Look {
     }
 
     /// Whether a row that holds this is returned.
-    pub(super) fn matches(&self, key: &Datum, value: &Datum) -> bool {
+    pub(crate) fn matches(&self, key: &Datum, value: &Datum) -> bool {
         let id = match key {
             Datum::List(parts) if self.table != Datum::Null && parts.len() == 2 => &parts[1],
             key => key,
@@ -175,8 +176,13 @@ impl Look {
 }
 
 /// What `{"scan": …}` looks at, if a key is such a name.
-pub(super) fn looked_at(history: &History, key: KeyId) -> Option<Look> {
+pub(crate) fn looked_at(history: &History, key: KeyId) -> Option<Look> {
     named(history, key, "scan").map(Look::read)
+}
+
+/// Which rows `{"count": …}` counts, if a key is such a name.
+pub(crate) fn counted(history: &History, key: KeyId) -> Option<Look> {
+    named(history, key, "count").map(Look::read)
 }
 
 /// For each key that stands for another one, read through a cursor, that one.
@@ -194,7 +200,8 @@ pub(super) fn cursors(history: &History) -> FxHashMap<KeyId, KeyId> {
 
 /// Whether a key's name says more than which key it is.
 pub(crate) fn has_looks(history: &History) -> bool {
-    (0..history.key_count() as u32).any(|key| named(history, KeyId(key), "scan").is_some())
+    (0..history.key_count() as u32)
+        .any(|key| ["scan", "count"].iter().any(|how| named(history, KeyId(key), how).is_some()))
         || has_cursors(history)
 }
 

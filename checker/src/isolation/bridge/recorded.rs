@@ -1,6 +1,7 @@
 //! The store's own order of versions, where transactions say which one they made, or the header says it.
 
-use super::keys::{Keys, Kind};
+use super::keys::Keys;
+use super::kinds::Kind;
 use super::{NotTransactions, name_of};
 use crate::history::{Function, History, KeyId, OpId, Outcome};
 use rustc_hash::FxHashMap;

@@ -65,7 +65,10 @@ impl Replicas {
     /// Whether there are replicas that satisfy the model: no more than it, but for single guarantees, of which they
     /// give all four.
     pub(in super::super) fn satisfy(model: Model) -> bool {
-        !model.is_one_view() && !model.is_stale_view() && !model.is_one_writer()
+        !model.is_one_view()
+            && !model.is_stale_view()
+            && !model.is_one_writer()
+            && !matches!(model, Model::Protocol(_))
     }
 
     pub(in super::super) fn new(options: &Generate) -> Self {

@@ -265,6 +265,12 @@ impl<'a> Mapper<'a> {
             kind => self.response(event, client.verb, process, outcome(kind), time),
         }?;
         let writes = matches!(client.verb, Verb::Is(Function::Write | Function::Put));
+        for name in crate::stamps::of_event(&mut self.builder, op, &|name| {
+            Some(event.tape().datum(event.bytes, event.node(name)?))
+        }) {
+            self.strangers.note(name.name(), 1);
+            self.source.doubt();
+        }
         for name in event.form.strangers() {
             self.strangers.note(name, 1);
             if usage::is_word(name) || name == usage::FINAL || writes && usage::is_version(name) {

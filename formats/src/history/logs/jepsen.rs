@@ -193,7 +193,10 @@ impl Reader {
             Datum::Null => return Ok(()),
             _ => return expected(),
         };
-        let group = *self.groups.get(&process).ok_or("a \"group\" here, or on an earlier subscribe of this client")?;
+        let group = *self
+            .groups
+            .get(&process)
+            .ok_or("a \"group\" here, or on an earlier subscribe of this client")?;
         for (partition, offset) in pairs {
             let partition = self.log.partition(partition);
             match (f, offset) {
@@ -244,7 +247,8 @@ impl Reader {
     /// The operation as one on registers: for pictures and lists.
     fn draw(&mut self, event: &Event, outcome: Outcome, start: i64, end: i64) -> Result<(), HistoryError> {
         let mut micros = Vec::new();
-        let alone = matches!(event.value, Datum::Map(_)).then(|| Datum::List(vec![Datum::Text(event.f.clone()), event.value.clone()]));
+        let alone = matches!(event.value, Datum::Map(_))
+            .then(|| Datum::List(vec![Datum::Text(event.f.clone()), event.value.clone()]));
         for step in list(&event.value).iter().chain(&alone) {
             match list(step) {
                 [Datum::Text(f), Datum::Map(of)] if f.starts_with("commit") => {

@@ -224,6 +224,11 @@ fn rest(history: &History, op: OpId, text: &mut String) -> Result<(), WriteError
     if let Some(replica) = history.replica(op) {
         member(history, text, "replica", history.replica_name(replica));
     }
+    let stamp = history.stamp(op);
+    stamp.clock.into_iter().for_each(|clock| member(history, text, "clock", clock));
+    for (name, timestamp) in [("start_ts", stamp.start), ("commit_ts", stamp.commit)] {
+        text.extend(timestamp.map(|timestamp| format!(",\"{name}\":\"{timestamp}\"")));
+    }
     if let Some(hint) = history.hint(op) {
         _ = write!(text, ",\"hint\":{hint}");
     }

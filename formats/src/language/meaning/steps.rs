@@ -15,6 +15,8 @@ pub(super) enum StepKind {
     Delete,
     /// Reads a table, or what matches a condition.
     Scan,
+    /// Counts the rows that a scan would return.
+    Count,
     /// Reads through a cursor.
     Cursor,
 }
@@ -26,7 +28,8 @@ pub(super) fn step_kind(name: &[u8]) -> Option<StepKind> {
         b"append" => StepKind::Is(Function::Append),
         b"inc" | b"add" => StepKind::Is(Function::Inc),
         b"d" | b"delete" => StepKind::Delete,
-        b"rp" | b"scan" => StepKind::Scan,
+        b"rp" | b"scan" | b"index" => StepKind::Scan,
+        b"count" => StepKind::Count,
         b"cursor" | b"fetch" => StepKind::Cursor,
         _ => return None,
     })
@@ -59,6 +62,7 @@ impl Words<'_> {
                 StepKind::Is(function) => (function, self.inner_key(key, builder)),
                 StepKind::Delete => (Function::Write, self.inner_key(key, builder)),
                 StepKind::Scan => (Function::Read, self.look("scan", &tape.datum(bytes, key), builder)),
+                StepKind::Count => (Function::Read, self.look("count", &tape.datum(bytes, key), builder)),
                 StepKind::Cursor => (Function::Read, self.look("cursor", &tape.datum(bytes, key), builder)),
             };
             let value = match value {

@@ -17,6 +17,14 @@ pub(crate) fn is_word(name: &str) -> bool {
 
 /// Gives members tribunal's names.
 pub(super) fn settle(rows: &mut [Told], notes: &mut Vec<String>) {
+    // Without a commit, `start_ts` is a word for a time; so is a `clock` that is no vector.
+    let has_commits = rows.iter().any(|row| row.get(Member::CommitTs).is_some());
+    for said in rows.iter_mut().flat_map(|row| &mut row.said) {
+        let is_vector = matches!(said.value, Datum::Map(_));
+        said.member.take_if(|member| {
+            *member == Member::StartTs && !has_commits || *member == Member::Clock && !is_vector
+        });
+    }
     let strange = rows.iter().filter(|row| row.is_operation()).flat_map(|row| &row.said);
     let strange: BTreeSet<Box<str>> =
         strange.filter(|said| said.member.is_none()).map(|said| said.name.clone()).collect();

@@ -184,7 +184,9 @@ impl Judge {
         #[cfg(test)]
         tests::trip(case.name, "judged");
         match &self.question {
-            Question::Models(models) => models.iter().map(|&model| self.check(case, model)).collect(),
+            Question::Models(models) => {
+                models.iter().map(|&model| self.check(case, model.on(case.history))).collect()
+            }
             Question::Profile { required } => self.profile(case, required),
         }
     }
@@ -198,7 +200,11 @@ impl Judge {
             Question::Profile { required } => Some(required),
         };
         let any = |all: bool, wanted: fn(&Outcome) -> bool| {
-            let counts = |model| all || required.is_none_or(|required| required.contains(model));
+            let counts = |model: &Model| {
+                all || required.is_none_or(|required| {
+                    required.iter().any(|&one| history.map_or(one, |of| one.on(of)) == *model)
+                })
+            };
             outcomes.iter().any(|outcome| counts(&outcome.model) && wanted(outcome))
         };
         let unfit = |outcome: &Outcome| matches!(outcome.answer, Answer::Inapplicable { reason, .. } if reason != NOTHING);

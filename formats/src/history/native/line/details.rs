@@ -5,7 +5,7 @@ use super::{Draft, Scratch};
 use crate::error::FormatError;
 use crate::json::{Scanner, Token};
 use crate::names::{self, Means};
-use crate::usage;
+use crate::{stamps, usage};
 use std::ops::Range;
 use tribunal_checker::history::{Function, OpId, OperationLevel};
 use tribunal_checker::spec::{Answer, answers};
@@ -19,6 +19,22 @@ impl Draft<'_> {
         }
         if row.has(Field::Level) {
             self.level(row, op)?;
+        }
+        for field in stamps::MEMBERS.into_iter().filter(|&field| row.has(field)) {
+            let is_set = self.followed.is_none() && stamps::set(&mut self.builder, op, field, row.get(field));
+            if !is_set {
+                self.strangers.note(field.name(), 1);
+            }
+            // It may be a word for a time.
+            if !is_set
+                || field == Field::StartTs
+                    && !row.has(Field::Start)
+                    && !row.has(Field::Type)
+                    && !row.has(Field::CommitTs)
+                    && op.0 == 0
+            {
+                self.source.doubt();
+            }
         }
         if row.has(Field::Replica) {
             let replica = row.value(Field::Replica, &mut self.builder)?;

@@ -93,7 +93,9 @@ pub(super) fn without_pretence(outcome: &mut Outcome, history: &History) {
         let message = "the history has no operations".to_owned();
         outcome.answer = Answer::Inapplicable { reason: NOTHING, message };
         outcome.vacuous = false;
-    } else if Substance::of(history).is_lacking(outcome.spec, outcome.model) {
+    } else if !matches!(outcome.model, Model::Protocol(_))
+        && Substance::of(history).is_lacking(outcome.spec, outcome.model)
+    {
         outcome.vacuous = true;
         outcome.notes.extend(without_results(history));
     }

@@ -1,0 +1,70 @@
+//! The door to what protocols promise: logs go to `tribunal_protocols`, transactions with timestamps to [`timestamps`].
+
+mod store;
+mod timestamps;
+
+use super::judgement::{CheckError, Judgement, Options};
+use crate::evidence::{Refutation, Witness};
+use crate::history::{History, OpId, Value};
+use crate::isolation::Stamped;
+use crate::limits::{Meter, Stop};
+use crate::model::Model;
+use crate::spec::SpecKind;
+use crate::verdict::{Unknown, Verdict};
+use tribunal_protocols::{Promises, Verdict as Found};
+
+/// As what a history is checked, where it is the log of a protocol or the model is a promise.
+pub(super) fn applies(history: &History, model: Model) -> Result<SpecKind, CheckError> {
+    let fits = match (model, history.protocol()) {
+        _ if history.is_protocol() && history.default_initial() != Value::NULL => {
+            Err("the log of a protocol says its initial values itself, in its first line".into())
+        }
+        (Model::Protocol(promises), Some(log)) => promises
+            .iter()
+            .try_for_each(|promise| tribunal_protocols::applies(log, promise).map_err(|unfit| unfit.0)),
+        (Model::Protocol(promises), None) if !history.has_timestamps() => {
+            Stamped::of(history, promises).map(drop)
+        }
+        (Model::Protocol(_), None) => Ok(()),
+        _ => Err(match Model::promises(history).map(Model::name).collect::<Vec<_>>().join(", ") {
+            names if names.is_empty() => {
+                "this log has no messages, vector clocks, updates, leaders or critical sections".into()
+            }
+            names => format!(
+                "{model} is about operations of clients, and this is the log of a protocol; ask for one of {names}"
+            ),
+        }),
+    };
+    fits.map_err(CheckError::Protocol)?;
+    Ok(if history.is_protocol() { SpecKind::Protocol } else { SpecKind::MultiRegister })
+}
+
+/// Checks promises that apply.
+pub(super) fn judge(
+    history: &History,
+    promises: Promises,
+    spec: SpecKind,
+    options: &Options,
+) -> Result<Judgement, CheckError> {
+    let meter = Meter::start(&options.limits);
+    let within = tribunal_protocols::Options { settle: options.settle, stop: &|| meter.check().is_err() };
+    let (report, method) = match history.protocol() {
+        Some(log) => (tribunal_protocols::check(log, promises, &within).map_err(|unfit| unfit.0), "replay"),
+        None => (Stamped::of(history, promises).map(|all| timestamps::check(&all, promises)), "timestamps"),
+    };
+    let report = report.map_err(CheckError::Protocol)?;
+    let verdict = match report.verdict {
+        Found::Consistent(order) if order.is_empty() => Verdict::Consistent(Witness::Logs),
+        Found::Consistent(order) => Verdict::Consistent(Witness::View(order.into_iter().map(OpId).collect())),
+        Found::Violated(violation) => Verdict::Violated(Refutation::Promise {
+            operations: history.ops_of_events(&violation.events),
+            violation,
+        }),
+        Found::Unknown => {
+            let reason = meter.check().err().unwrap_or(Stop::Interrupted);
+            Verdict::Unknown(Unknown { reason, progress: "not all promises were checked".into() })
+        }
+    };
+    let judgement = Judgement::new(Model::Protocol(promises), spec, verdict, method);
+    Ok(Judgement { vacuous: report.vacuous, notes: report.notes, ..judgement })
+}

@@ -1,0 +1,114 @@
+//! `select count(*)`: the number of rows that match is a counter, to which each write adds what it changes.
+//!
+//! That needs to know whether the row matched before the write. Without lost updates this is known if the transaction had read the
+//! row, or if all values that the row can have held agree, or if every other writer had read a later value than the first one.
+
+use super::keys::Keys;
+use super::kinds::Kind;
+use super::looks::{Look, counted};
+use crate::history::{Function, History, KeyId, OpId, Outcome, Value};
+use rustc_hash::FxHashMap;
+use tribunal_transactions::history::Builder;
+use tribunal_transactions::level::{Isolation, Level};
+
+/// What a transaction does to a row: what it had read there, and each write by its place among the steps.
+struct Writer {
+    op: OpId,
+    read: Option<Value>,
+    writes: Vec<(usize, Value)>,
+}
+
+/// For a step of a transaction: the counters that it changes, and by how much.
+pub(super) type Changes = FxHashMap<(OpId, usize), Vec<(KeyId, i64)>>;
+
+fn all_keys(history: &History) -> impl Iterator<Item = KeyId> + use<> {
+    (0..history.key_count() as u32).map(KeyId)
+}
+
+/// Whether some transaction counts rows.
+pub(crate) fn has_counts(history: &History) -> bool {
+    all_keys(history).any(|key| counted(history, key).is_some())
+}
+
+/// Whether the counter means at this level what the count means. Under snapshot isolation two writers of a counter must not overlap,
+/// which costs nothing only where writers read nothing.
+pub(crate) fn counts_fit(history: &History, level: Level) -> bool {
+    let does = |op, function| history.micros(op).any(|micro| micro.function == function);
+    !has_counts(history)
+        || level.isolation() == Isolation::Serializable
+        || level.isolation() == Isolation::Snapshot
+            && !history.ops().any(|op| does(op, Function::Read) && does(op, Function::Write))
+}
+
+/// Tells the builder what each count is at first, and finds what changes it. The error is a row of which that is not known.
+pub(super) fn changes(history: &History, keys: &Keys<'_>, builder: &mut Builder) -> Result<Changes, KeyId> {
+    let counts: Vec<(KeyId, Look)> =
+        all_keys(history).filter_map(|key| Some((key, counted(history, key)?))).collect();
+    let (mut changes, writers) =
+        (Changes::default(), if counts.is_empty() { Vec::new() } else { writers(history, keys) });
+    for (count, look) in &counts {
+        let mut initial = 0;
+        for row in all_keys(history).filter(|&key| {
+            keys.kind(key) != Kind::Table && !keys.meant(key).1 && counted(history, key).is_none()
+        }) {
+            if history.values().get(history.key_name(row)).is_none_or(|name| look.row(&name).is_none()) {
+                continue;
+            }
+            if keys.kind(row) != Kind::Register || history.values().is_map(history.default_initial()) {
+                return Err(row);
+            }
+            let (matches, first, writers) = (
+                |value| i64::from(keys.is_match(look, row, value)),
+                history.initial(row),
+                &writers[row.index()],
+            );
+            let flips =
+                |one: &Writer| one.writes.last().is_some_and(|write| matches(write.1) != matches(first));
+            let flippers = writers.iter().filter(|one| flips(one)).count();
+            let may_be_first = writers.iter().filter(|one| one.read.is_none_or(|read| read == first)).count();
+            initial += matches(first);
+            for writer in writers {
+                let is_known = flippers == usize::from(flips(writer)) || may_be_first == 1;
+                let mut before = matches(writer.read.or(is_known.then_some(first)).ok_or(row)?);
+                for &(step, value) in &writer.writes {
+                    let change = matches(value) - before;
+                    changes.entry((writer.op, step)).or_default().push((*count, change));
+                    before += change;
+                }
+            }
+        }
+        builder.initial_of(count.0, initial.cast_unsigned());
+    }
+    Ok(changes)
+}
+
+/// For each key the transactions that may have written it.
+fn writers(history: &History, keys: &Keys<'_>) -> Vec<Vec<Writer>> {
+    let (mut all, mut read): (Vec<Vec<Writer>>, _) =
+        (all_keys(history).map(|_| Vec::new()).collect(), FxHashMap::default());
+    for op in
+        history.ops().filter(|&op| history.outcome(op) != Outcome::Fail && history.answer(op) != Some(false))
+    {
+        read.clear();
+        for (step, micro) in history.micros(op).enumerate() {
+            let Some((key, _)) = micro.key().map(|key| keys.meant(key)) else { continue };
+            if micro.function == Function::Write {
+                match all[key.index()].last_mut().filter(|last| last.op == op) {
+                    Some(last) => last.writes.push((step, micro.value)),
+                    None => all[key.index()].push(Writer {
+                        op,
+                        read: read.get(&key).copied(),
+                        writes: vec![(step, micro.value)],
+                    }),
+                }
+            } else if micro.value.is_known() && history.outcome(op) == Outcome::Ok {
+                let found = keys.found(micro.value);
+                read.extend(
+                    keys.rows(key).iter().filter_map(|row| Some((KeyId(row.key), *found.get(&row.name)?))),
+                );
+                read.insert(key, micro.value);
+            }
+        }
+    }
+    all
+}

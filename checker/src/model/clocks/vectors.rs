@@ -1,0 +1,104 @@
+//! What happened before what, by the vector clocks of operations.
+
+use crate::history::{Datum, History, OpId, Outcome, ProcessId};
+use rustc_hash::FxHashMap;
+
+/// The order that vector clocks give the operations of a history.
+#[derive(Clone, Debug)]
+pub struct HappenedBefore {
+    /// All operations, each after those that happened before it.
+    pub order: Vec<OpId>,
+    sources: FxHashMap<OpId, Vec<OpId>>,
+}
+
+/// A count for some processes, sorted by process.
+type Vector = Vec<(ProcessId, i64)>;
+
+fn entry(vector: &Vector, process: ProcessId) -> i64 {
+    vector.binary_search_by_key(&process, |entry| entry.0).map_or(0, |at| vector[at].1)
+}
+
+impl HappenedBefore {
+    /// Reads the clocks of a history. Entries of processes without operations say nothing more, and are left out.
+    ///
+    /// # Errors
+    /// If they are no vector clocks of the clients: the text says where that shows.
+    pub fn of(history: &History) -> Result<Self, String> {
+        let processes = || (0..history.process_count()).map(ProcessId::from_index);
+        let place = |op: OpId| {
+            if history.line(op) > 0 {
+                format!("line {}", history.line(op))
+            } else {
+                format!("operation {op}")
+            }
+        };
+        let names: FxHashMap<_, _> =
+            processes().map(|one| (history.values().plain(history.process_name(one)), one)).collect();
+        let vector = |op: OpId| {
+            let Datum::Map(entries) = history.values().get(history.stamp(op).clock?)? else { return None };
+            let count = |count: &Datum| if let Datum::Int(count @ 1..) = count { Some(*count) } else { None };
+            let mut vector: Vector =
+                entries.iter().filter_map(|(name, of)| Some((*names.get(&**name)?, count(of)?))).collect();
+            vector.sort_unstable();
+            Some(vector)
+        };
+        let vectors: Vec<Vector> = history.ops().map(|op| vector(op).unwrap_or_default()).collect();
+        let count = |op: OpId, process| entry(&vectors[op.index()], process);
+        let knows = |later: OpId, earlier: OpId| {
+            count(later, history.process(earlier)) >= count(earlier, history.process(earlier))
+        };
+        let covers = |later: OpId, earlier: OpId| match !knows(earlier, later)
+            && vectors[earlier.index()].iter().all(|&(process, least)| count(later, process) >= least)
+        {
+            true => Ok(()),
+            false => Err(format!(
+                "the clock on {} is not above that on {}, which came before it",
+                place(later),
+                place(earlier)
+            )),
+        };
+        // What failed or may still happen comes before nothing.
+        let is_source = |op: &OpId| history.stamp(*op).clock.is_some() && history.outcome(*op) == Outcome::Ok;
+        let rows: Vec<Vec<OpId>> = processes()
+            .map(|one| history.program_order(one).iter().copied().filter(is_source).collect())
+            .collect();
+        let (mut sources, mut order) = (FxHashMap::default(), Vec::with_capacity(history.len()));
+        for own in processes() {
+            let (mut last, mut sum) = (None, 0_i128);
+            for &op in history.program_order(own) {
+                if history.stamp(op).clock.is_some() && history.outcome(op) != Outcome::Fail {
+                    if count(op, own) == 0 {
+                        return Err(format!("the clock on {} has no entry for its own process", place(op)));
+                    }
+                    let latest = |&(process, known): &(ProcessId, i64)| {
+                        let row = &rows[process.index()];
+                        row[..row.partition_point(|&other| count(other, process) <= known)]
+                            .last()
+                            .copied()
+                            .filter(|_| process != own)
+                    };
+                    let is_new = |&other: &OpId| last.is_none_or(|last| !knows(last, other));
+                    let news: Vec<OpId> =
+                        vectors[op.index()].iter().filter_map(latest).filter(is_new).collect();
+                    news.iter().chain(&last).try_for_each(|&earlier| covers(op, earlier))?;
+                    let is_direct =
+                        |&one: &OpId| !news.iter().any(|&other| other != one && knows(other, one));
+                    sources.extend(
+                        (!news.is_empty()).then(|| (op, news.iter().copied().filter(is_direct).collect())),
+                    );
+                    (last, sum) =
+                        (Some(op), vectors[op.index()].iter().map(|entry| i128::from(entry.1)).sum());
+                }
+                order.push((sum, order.len(), op));
+            }
+        }
+        order.sort_unstable();
+        Ok(Self { order: order.into_iter().map(|place| place.2).collect(), sources })
+    }
+
+    /// The operations of other processes that happened just before this one: with program order they give all the rest.
+    #[must_use]
+    pub fn sources(&self, op: OpId) -> &[OpId] {
+        self.sources.get(&op).map_or(&[], Vec::as_slice)
+    }
+}

@@ -1,0 +1,148 @@
+//! Events as JSON objects, in any layout, or as the rows of a table.
+
+use super::draft::Draft;
+use super::row::{Field, Row};
+use crate::error::FormatError;
+use crate::input::Input;
+use crate::json::{Scanner, Token};
+use crate::objects;
+use csv::{ReaderBuilder, StringRecord};
+use memchr::memchr;
+use tribunal_checker::spec::SpecKind;
+use tribunal_protocols::Action;
+
+/// So many bytes of JSON are taken at once.
+const CHUNK: usize = 64 << 10;
+
+/// What may stand between two objects.
+fn is_between(byte: u8) -> bool {
+    byte.is_ascii_whitespace() || b",[]".contains(&byte)
+}
+
+/// Whether a row shows that its input is the log of a protocol, or that it is none. Queues have `send`, too, but with a value.
+fn tells(row: &Row<'_>) -> Option<bool> {
+    let has_clock = row.has(Field::Clock) || row.has(Field::Vector);
+    match row.action() {
+        _ if row.has(Field::Spec) => Some(row.get(Field::Spec) == Token::Text(SpecKind::Protocol.name())),
+        _ if row.has(Field::Tribunal) || row.has(Field::History) => row.has(Field::Promises).then_some(true),
+        _ if row.get(Field::Event) == Token::Text("invoke") => Some(false),
+        Some(Action::Send | Action::Broadcast)
+            if !row.has(Field::Value) && (row.has(Field::Message) || has_clock) =>
+        {
+            Some(true)
+        }
+        Some(Action::Send | Action::Receive | Action::Local) if has_clock && !row.has(Field::End) => {
+            Some(true)
+        }
+        Some(Action::Receive) if row.has(Field::Message) && !row.has(Field::Value) => Some(true),
+        Some(Action::Deliver | Action::Enter | Action::Commit) if !row.has(Field::End) => Some(true),
+        Some(Action::Lead | Action::Act | Action::Request | Action::Recovered) => Some(true),
+        Some(Action::Update) if row.has(Field::Transaction) && row.get(Field::Old) != Token::Absent => {
+            Some(true)
+        }
+        Some(_) => None,
+        None if !has_clock || row.has(Field::Value) || row.has(Field::Key) => Some(false),
+        None => (!row.has(Field::F)).then_some(true),
+    }
+}
+
+/// Whether the first rows are events of a protocol.
+pub(super) fn begins(mut head: &[u8]) -> bool {
+    let mut told = None;
+    if !matches!(head, [b'{' | b'[', ..]) {
+        _ = table(head, &mut |row, _| {
+            told = tells(row);
+            told.is_none()
+        });
+    }
+    while let (None, Some(start)) = (told, head.iter().position(|&byte| !is_between(byte))) {
+        head = &head[start..];
+        let Some(length) = objects::extent(head).filter(|_| head[0] == b'{') else { break };
+        let mut row = Row::default();
+        _ = row.scan(&mut Scanner::new(std::str::from_utf8(&head[..length]).unwrap_or_default()));
+        (told, head) = (tells(&row), &head[length..]);
+    }
+    told == Some(true)
+}
+
+pub(super) fn read(input: &mut Input<'_>, draft: &mut Draft<'_, '_>) -> Result<(), FormatError> {
+    if matches!(input.peek(CHUNK)?.trim_ascii_start(), [] | [b'{' | b'[', ..]) {
+        return json(input, draft);
+    }
+    let bytes = input.rest()?;
+    let read = table(&bytes, &mut |row, record| {
+        let place = record.position().map_or((0, 0), |place| (place.line(), place.byte()));
+        // The reader stops between the two bytes that end a line.
+        let text = &bytes[place.1 as usize..];
+        let before =
+            text.iter().take_while(|byte| byte.is_ascii_whitespace()).filter(|&&byte| byte == b'\n').count();
+        draft.take(row, place.0 + before as u64, text.trim_ascii_start());
+        true
+    });
+    if let Err(line) = read {
+        let text = bytes.split(|&byte| byte == b'\n').nth(line as usize - 1).unwrap_or_default();
+        draft.refuse(
+            line,
+            text,
+            "events as JSON, or a table in UTF-8 with a cell for each column of its first row",
+        );
+    }
+    Ok(())
+}
+
+fn json(input: &mut Input<'_>, draft: &mut Draft<'_, '_>) -> Result<(), FormatError> {
+    while !draft.is_over && !input.peek(CHUNK)?.is_empty() {
+        let (bytes, mut line, mut at) = (input.bytes(), input.place().line, 0);
+        let text = std::str::from_utf8(bytes)
+            .unwrap_or_else(|_| bytes.utf8_chunks().next().map_or("", |chunk| chunk.valid()));
+        let fault = loop {
+            while let Some(&byte) = bytes.get(at).filter(|&&byte| is_between(byte)) {
+                (at, line) = (at + 1, line + u64::from(byte == b'\n'));
+            }
+            let (mut scanner, mut row) = (Scanner::new(&text[at..]), Row::default());
+            if let Err(fault) = row.scan(&mut scanner) {
+                break fault;
+            }
+            let object = &bytes[at..at + scanner.at()];
+            draft.take(&row, line, object);
+            (at, line) = (at + object.len(), line + memchr::memchr_iter(b'\n', object).count() as u64);
+        };
+        if at > 0 {
+            input.consume(at);
+            continue;
+        }
+        // The object is cut off by the end of the buffer, or it is wrong.
+        let error = fault.error(draft.source.name, line, 0, text);
+        let is_cut = memchr(b'\n', &bytes[fault.at.min(bytes.len())..]).is_none();
+        let is_torn = bytes[0] == b'{' && memchr(b'\n', bytes).is_none() && objects::extent(bytes).is_none();
+        if is_cut && input.more()? {
+            continue;
+        }
+        match input.next_line()?.map(|line| line.text(draft.source.name).map(drop)) {
+            _ if is_torn => draft.note(format!("line {line} is cut off, and was left out")),
+            Some(Err(no_text)) => draft.fail(no_text),
+            _ => draft.fail(error),
+        }
+    }
+    Ok(())
+}
+
+/// Hands on the rows of a table as long as they are wanted. The error is the line that is no row.
+fn table(bytes: &[u8], take: &mut dyn FnMut(&Row<'_>, &StringRecord) -> bool) -> Result<(), u64> {
+    let first = bytes.trim_ascii_start().split(|&byte| byte == b'\n').next().unwrap_or_default();
+    let separator = *first.iter().find(|byte| b",;\t|".contains(byte)).ok_or(1_u64)?;
+    let mut reader = ReaderBuilder::new().delimiter(separator).flexible(true).from_reader(bytes);
+    let line = |error: csv::Error| error.position().map_or(1, csv::Position::line);
+    let (names, mut record) = (reader.headers().map_err(line)?.clone(), StringRecord::new());
+    while reader.read_record(&mut record).map_err(line)? {
+        if record.iter().skip(names.len()).any(|cell| !cell.trim().is_empty()) {
+            return Err(record.position().map_or(1, csv::Position::line));
+        }
+        let mut row = Row::default();
+        names.iter().zip(&record).for_each(|(name, cell)| row.put(name.trim(), Token::of_cell(cell)));
+        if !record.as_slice().trim().is_empty() && record != names && !take(&row, &record) {
+            break;
+        }
+    }
+    Ok(())
+}

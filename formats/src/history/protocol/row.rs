@@ -1,0 +1,183 @@
+//! The members of one event, and what people call members and actions.
+
+use crate::json::{Fault, Scanner, Token};
+use crate::names::{Member, is_remark, plain};
+use tribunal_protocols::Action;
+
+/// A member that means something in the log of a protocol.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) enum Field {
+    Process,
+    Transaction,
+    F,
+    /// `event` or `type`: the action where there is no `f`, else a text.
+    Event,
+    Message,
+    Key,
+    To,
+    From,
+    Clock,
+    Vector,
+    Term,
+    Timestamp,
+    Time,
+    End,
+    Old,
+    Value,
+    Active,
+    Disk,
+    Outcome,
+    History,
+    Tribunal,
+    Spec,
+    Promises,
+    Processes,
+    Initial,
+    InitialOf,
+}
+
+impl Field {
+    #[inline]
+    fn exactly(name: &str) -> Option<Self> {
+        Some(match name {
+            "process" | "node" | "host" | "server" | "pid" => Self::Process,
+            "txn" | "tx" | "transaction" | "tid" | "txid" | "txnid" => Self::Transaction,
+            "f" | "op" | "action" => Self::F,
+            "event" | "type" | "kind" => Self::Event,
+            "message" | "msg" | "messageid" | "msgid" => Self::Message,
+            "key" | "item" | "page" | "lock" | "group" | "resource" | "shard" => Self::Key,
+            "to" | "dest" | "receiver" => Self::To,
+            "from" | "src" | "sender" => Self::From,
+            "clock" | "lamport" => Self::Clock,
+            "vector" | "vc" | "vclock" | "vectorclock" => Self::Vector,
+            "term" | "epoch" | "ballot" => Self::Term,
+            "timestamp" | "ts" => Self::Timestamp,
+            "time" | "start" => Self::Time,
+            "end" => Self::End,
+            "old" | "before" => Self::Old,
+            "value" | "new" | "after" | "values" | "state" => Self::Value,
+            "active" => Self::Active,
+            "disk" => Self::Disk,
+            "history" => Self::History,
+            "tribunal" => Self::Tribunal,
+            "spec" => Self::Spec,
+            "promises" => Self::Promises,
+            "processes" | "ring" => Self::Processes,
+            "initial" => Self::Initial,
+            "initialof" => Self::InitialOf,
+            _ => return None,
+        })
+    }
+
+    #[cold]
+    fn called(name: &str) -> Option<Self> {
+        Self::exactly(&plain(name)).or_else(|| match Member::called(name)? {
+            Member::Outcome | Member::Ok => Some(Self::Outcome),
+            member => Self::exactly(member.name()),
+        })
+    }
+}
+
+/// The action of that name.
+#[inline]
+pub(super) fn action(name: &str) -> Option<Action> {
+    let exactly = |name: &str| {
+        Some(match name {
+            "send" | "sent" => Action::Send,
+            "receive" | "received" | "recv" => Action::Receive,
+            "broadcast" | "bcast" | "multicast" => Action::Broadcast,
+            "deliver" | "delivered" => Action::Deliver,
+            "local" | "internal" | "tick" | "annotation" => Action::Local,
+            "crash" | "crashed" => Action::Crash,
+            "end" => Action::End,
+            "lead" | "leader" | "elected" | "becomeleader" | "becameleader" => Action::Lead,
+            "stepdown" | "resign" => Action::StepDown,
+            "act" => Action::Act,
+            "request" => Action::Request,
+            "enter" | "grant" | "granted" => Action::Enter,
+            "exit" | "leave" | "release" => Action::Exit,
+            "begin" | "start" => Action::Begin,
+            "update" => Action::Update,
+            "commit" => Action::Commit,
+            "abort" | "rollback" => Action::Abort,
+            "answer" => Action::Answer,
+            "force" | "fsync" => Action::Force,
+            "flush" | "output" => Action::Flush,
+            "checkpoint" | "ckpt" => Action::Checkpoint,
+            "disk" => Action::OnDisk,
+            "recovered" => Action::Recovered,
+            _ => return None,
+        })
+    };
+    exactly(name).or_else(|| exactly(&plain(name)))
+}
+
+/// The members of an event.
+#[derive(Clone, Default)]
+pub(super) struct Row<'a> {
+    tokens: [Token<'a>; Field::InitialOf as usize + 1],
+    /// The names that mean nothing here.
+    pub strangers: Vec<&'a str>,
+}
+
+impl<'a> Row<'a> {
+    pub(super) fn of(members: &[(Field, Token<'a>)]) -> Self {
+        let mut row = Self::default();
+        members.iter().for_each(|&(field, token)| row.tokens[field as usize] = token);
+        row
+    }
+
+    /// Takes the members of the JSON object that comes next.
+    #[inline]
+    pub(super) fn scan(&mut self, scanner: &mut Scanner<'a>) -> Result<(), Fault> {
+        scanner.expect(b'{', "a JSON object")?;
+        while !scanner.take(b'}') {
+            let name = scanner.name()?;
+            self.put(name, scanner.token_inline()?);
+            if !scanner.take(b',') {
+                return scanner.expect(b'}', "`,` or `}`");
+            }
+        }
+        Ok(())
+    }
+
+    #[inline]
+    pub(super) fn put(&mut self, name: &'a str, token: Token<'a>) {
+        match Field::exactly(name).or_else(|| Field::called(name)) {
+            _ if token == Token::Absent => {}
+            // The host of a process is a remark.
+            Some(field) if !self.has(field) || name == "process" => self.tokens[field as usize] = token,
+            _ if is_remark(name) => {}
+            _ => self.strangers.push(name),
+        }
+    }
+
+    #[inline]
+    pub(super) fn get(&self, field: Field) -> Token<'a> {
+        self.tokens[field as usize]
+    }
+
+    /// Whether a member is there, and not `null`.
+    #[inline]
+    pub(super) fn has(&self, field: Field) -> bool {
+        !matches!(self.get(field), Token::Absent | Token::Null)
+    }
+
+    /// The first of two members that is there.
+    #[inline]
+    pub(super) fn either(&self, first: Field, second: Field) -> Token<'a> {
+        self.get(if self.has(first) || !self.has(second) { first } else { second })
+    }
+
+    /// What happens, if that has a known name. Some names are known only beside a transaction.
+    #[inline]
+    pub(super) fn action(&self) -> Option<Action> {
+        match self.either(Field::F, Field::Event) {
+            Token::Text("write" | "set") if self.has(Field::Transaction) => Some(Action::Update),
+            Token::Text("ack" | "reply") if self.has(Field::Transaction) => Some(Action::Answer),
+            Token::Text("read") if self.has(Field::Transaction) => Some(Action::Local),
+            Token::Text(name) => action(name),
+            _ => None,
+        }
+    }
+}

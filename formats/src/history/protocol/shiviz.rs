@@ -1,0 +1,182 @@
+//! The logs of ShiViz and GoVector: events with a host and a vector clock.
+//!
+//! A first line may be a regular expression with the groups `host`, `clock` and `event`, and the second one an expression that parts
+//! executions. Without them, `HOST CLOCK` stands on one line and the event on the line beside it.
+
+use super::draft::Draft;
+use super::row::{Field, Row};
+use crate::error::FormatError;
+use crate::input::Input;
+use crate::json::Token;
+use regex_lite::{Regex, RegexBuilder};
+use rustc_hash::FxHashMap;
+use std::borrow::Cow;
+
+/// The expression that GoVector's logs come with. It is matched by hand, which is many times faster.
+const GOVECTOR: &str = r"(?<host>\S*) (?<clock>{.*})\n(?<event>.*)";
+
+struct Found<'a> {
+    line: u64,
+    host: &'a str,
+    clock: Cow<'a, str>,
+    event: &'a str,
+}
+
+/// `HOST CLOCK`, perhaps after a time.
+fn stamp(line: &str) -> Option<(&str, &str)> {
+    let (before, clock) = line.trim_end().split_at(line.find('{')?);
+    let host = before.strip_suffix(' ')?;
+    let (time, host) = host.split_once(' ').unwrap_or(("", host));
+    (!host.is_empty() && !host.contains(' ') && time.bytes().all(|byte| byte.is_ascii_digit()))
+        .then_some((host, clock))
+}
+
+/// What a clock says of its own host.
+fn own(host: &str, clock: &str) -> Option<i64> {
+    let mut members = Token::Raw(clock).object()?;
+    let entry = std::iter::from_fn(|| members.member().ok()?).find(|member| member.0 == host)?;
+    if let Token::Int(count) = entry.1 { Some(count) } else { None }
+}
+
+fn is_expression(line: &str) -> bool {
+    line.contains("<host>") && line.contains("<clock>") && line.contains("(?")
+}
+
+pub(super) fn begins(head: &[u8]) -> bool {
+    let mut lines =
+        head.split(|&byte| byte == b'\n').take(2).filter_map(|line| std::str::from_utf8(line).ok());
+    lines.any(|line| {
+        is_expression(line) || stamp(line).is_some_and(|(host, clock)| own(host, clock).is_some())
+    })
+}
+
+pub(super) fn read(input: &mut Input<'_>, draft: &mut Draft<'_, '_>) -> Result<(), FormatError> {
+    let bytes = input.rest()?;
+    let text = std::str::from_utf8(&bytes).map_or_else(|_| String::from_utf8_lossy(&bytes), Cow::Borrowed);
+    let text = if text.contains('\r') { text.replace("\r\n", "\n").into() } else { text };
+    let mut lines = text.trim_start().splitn(3, '\n');
+    let [first, second, rest] = [(); 3].map(|()| lines.next().unwrap_or_default());
+    let (expression, delimiter, mut log) =
+        if is_expression(first) { (first.trim(), second.trim(), rest) } else { (GOVECTOR, "", &*text) };
+    let mut line = 1 + newlines(&text[..text.len() - log.len()]);
+    let compiled = |pattern: &str, is_needed: bool| is_needed.then(|| compile(pattern)).transpose();
+    let (events, parts) =
+        match (compiled(expression, expression != GOVECTOR), compiled(delimiter, !delimiter.is_empty())) {
+            (Ok(events), Ok(parts)) if stamp(delimiter).is_none() => (events, parts),
+            (Err(error), _) => {
+                draft.refuse(
+                    1,
+                    first.as_bytes(),
+                    &format!("a regular expression without look-around ({error})"),
+                );
+                return Ok(());
+            }
+            _ => {
+                draft.refuse(
+                    2,
+                    second.as_bytes(),
+                    "an empty line, or a regular expression that parts executions",
+                );
+                return Ok(());
+            }
+        };
+    for number in 1.. {
+        let next = parts.as_ref().and_then(|parts| parts.captures(log)).filter(|next| !next[0].is_empty());
+        let end = next.as_ref().and_then(|next| next.get(0)).map_or(log.len()..log.len(), |all| all.range());
+        let found = match &events {
+            Some(events) => by_expression(&log[..end.start], line, events),
+            None => by_lines(&log[..end.start], line, is_expression(first)),
+        };
+        take(found, draft);
+        let Some(next) = next else { break };
+        draft.begin(&next.name("trace").map_or(number.to_string(), |name| name.as_str().into()));
+        (line, log) = (line + newlines(&log[..end.end]), &log[end.end..]);
+    }
+    Ok(())
+}
+
+fn newlines(text: &str) -> u64 {
+    memchr::memchr_iter(b'\n', text.as_bytes()).count() as u64
+}
+
+/// An expression of JavaScript, where a brace that counts nothing is a letter.
+fn compile(pattern: &str) -> Result<Regex, regex_lite::Error> {
+    let (mut ours, mut is_escaped) = (String::new(), false);
+    for (at, c) in pattern.char_indices() {
+        if c == '{' && !is_escaped && !pattern[at + 1..].starts_with(|c: char| c.is_ascii_digit()) {
+            ours.push('\\');
+        }
+        is_escaped = c == '\\' && !is_escaped;
+        ours.push(c);
+    }
+    RegexBuilder::new(&ours).multi_line(true).build()
+}
+
+/// The events, and how many lines belong to none.
+fn by_expression<'a>(log: &'a str, mut line: u64, events: &Regex) -> (Vec<Found<'a>>, usize) {
+    let (mut found, mut at, mut used) = (Vec::new(), 0, 0);
+    for groups in events.captures_iter(log) {
+        let (Some(host), Some(clock)) = (groups.name("host"), groups.name("clock")) else { continue };
+        (line, at) = (line + newlines(&log[at..clock.start()]), clock.start());
+        used += groups[0].lines().count();
+        // TLA+ prints the clock inside a text.
+        let clock = clock.as_str().trim();
+        let clock =
+            if clock.starts_with("{\\\"") { clock.replace("\\\"", "\"").into() } else { clock.into() };
+        found.push(Found {
+            line,
+            host: host.as_str(),
+            clock,
+            event: groups.name("event").map_or("", |event| event.as_str()),
+        });
+    }
+    (found, log.lines().filter(|line| !line.trim().is_empty()).count().saturating_sub(used))
+}
+
+/// The same for `HOST CLOCK` with the event on the next line, or on the line before if the log begins with an event.
+fn by_lines(log: &str, first: u64, is_govector: bool) -> (Vec<Found<'_>>, usize) {
+    let is_clock_first = is_govector || log.trim_start().lines().next().and_then(stamp).is_some();
+    let (mut lines, mut found, mut others, mut before) = (log.lines().zip(first..), Vec::new(), 0, None);
+    while let Some((text, line)) = lines.next() {
+        match stamp(text).filter(|_| is_clock_first || before.is_some()) {
+            Some((host, clock)) => {
+                let event = if is_clock_first { lines.next().map(|next| next.0) } else { before.take() };
+                found.push(Found { line, host, clock: clock.into(), event: event.unwrap_or_default() });
+            }
+            None => others += usize::from(before.replace(text).is_some_and(|text| !text.trim().is_empty())),
+        }
+    }
+    (found, others + usize::from(before.is_some_and(|text| !text.trim().is_empty())))
+}
+
+/// Threads of one host write their lines in any order, so its own entry gives the order of its events, as it does for ShiViz.
+fn take((mut found, others): (Vec<Found<'_>>, usize), draft: &mut Draft<'_, '_>) {
+    if others > 0 && !found.is_empty() {
+        draft.note(format!("lines that belong to no event: {others}"));
+    }
+    let (count, mut last) = (|one: &Found<'_>| own(one.host, &one.clock), FxHashMap::default());
+    if found
+        .iter()
+        .map(|one| (one.host, count(one)))
+        .any(|(host, count)| last.insert(host, count).flatten() > count)
+    {
+        draft.note(
+            "the events of a host were sorted by its own entry, because its lines are in another order"
+                .into(),
+        );
+        found.sort_by_cached_key(count);
+    }
+    for Found { line, host, clock, event } in &found {
+        let vector = Some(Token::of_cell(clock))
+            .filter(|vector| vector.object().is_some())
+            .unwrap_or(Token::Text(clock));
+        let (host, event) = (Token::Text(host), Token::Text(event.trim()));
+        let row = Row::of(&[
+            (Field::F, Token::Text("local")),
+            (Field::Process, host),
+            (Field::Event, event),
+            (Field::Clock, vector),
+        ]);
+        draft.take(&row, *line, clock.as_bytes());
+    }
+}

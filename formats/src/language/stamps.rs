@@ -1,0 +1,48 @@
+//! Logical times beside an operation: `clock`, `start_ts` and `commit_ts`.
+
+use crate::clock::Typed;
+use crate::json::Token;
+use crate::names::Member;
+use tribunal_checker::history::{Datum, HistoryBuilder, OpId, Timestamp};
+
+/// The members that hold them.
+pub(crate) const MEMBERS: [Member; 3] = [Member::Clock, Member::StartTs, Member::CommitTs];
+
+/// Records one of them. False if the value is no vector, or no timestamp.
+pub(crate) fn set(builder: &mut HistoryBuilder, op: OpId, member: Member, token: Token<'_>) -> bool {
+    if member == Member::Clock {
+        let vector = token.object().and_then(|_| token.value(builder).ok());
+        return vector.inspect(|_| builder.stamp_mut(op).clock = vector).is_some();
+    }
+    let whole = |number: i64| u64::try_from(number).ok().map(Timestamp::from);
+    let timestamp = match token {
+        // Stores say 0 where nothing was committed.
+        Token::Null => return true,
+        Token::Int(0) if member == Member::CommitTs => return true,
+        Token::Int(number) => whole(number),
+        // JSON's numbers do not keep so many digits: a fraction must be in quotes.
+        Token::Raw(number) if number.contains('.') => None,
+        Token::Text(text) | Token::Raw(text) => {
+            Timestamp::parse(text).or_else(|| match Typed::parse(text)? {
+                Typed::Date(nanoseconds) => whole(nanoseconds),
+                _ => None,
+            })
+        }
+        _ => None,
+    };
+    let stamp = builder.stamp_mut(op);
+    *(if member == Member::StartTs { &mut stamp.start } else { &mut stamp.commit }) = timestamp;
+    timestamp.is_some()
+}
+
+/// Records those that an event has. Gives the members that were not understood.
+#[inline]
+pub(crate) fn of_event(
+    builder: &mut HistoryBuilder,
+    op: OpId,
+    get: &impl Fn(Member) -> Option<Datum>,
+) -> impl Iterator<Item = Member> {
+    MEMBERS.into_iter().filter(move |&member| {
+        get(member).is_some_and(|value| !set(builder, op, member, Token::of_cell(&value.to_string())))
+    })
+}

@@ -1,0 +1,44 @@
+//! Logs of protocols, and logical times beside operations: from text to a verdict whose evidence is verified.
+
+mod clocks;
+mod counts;
+mod logs;
+mod timestamps;
+
+use proptest::prelude::*;
+use tribunal_checker::certificate::verify::{Verification, VerifyOptions, verify};
+use tribunal_checker::engine::{Options, check};
+use tribunal_checker::history::History;
+use tribunal_checker::model::Model;
+use tribunal_checker::verdict::Verdict;
+use tribunal_formats::{ReadOptions, certificate, read_bytes};
+
+fn config() -> ProptestConfig {
+    let cases = std::env::var("TRIBUNAL_CASES").map_or(300, |cases| cases.parse().expect("a number"));
+    ProptestConfig { failure_persistence: None, ..ProptestConfig::with_cases(cases) }
+}
+
+fn read(text: &str) -> Result<History, String> {
+    let recording =
+        read_bytes(text.as_bytes(), "test", &ReadOptions::new()).and_then(|mut all| all.remove(0).history);
+    recording.map_err(|error| error.to_string())
+}
+
+/// Whether a text satisfies a model. The evidence goes through JSON, and must not be refuted; that of a promise must be verified.
+fn verdict(text: &str, model: &str) -> Result<bool, String> {
+    let (history, model) = (read(text)?, Model::from_name(model).expect("a model"));
+    let judgement = check(&history, model, &Options::default()).map_err(|error| error.to_string())?;
+    let (holds, json) = match &judgement.verdict {
+        Verdict::Consistent(witness) => (true, certificate::write_witness(&history, witness)),
+        Verdict::Violated(refutation) => (false, certificate::write_refutation(refutation)),
+        Verdict::Unknown(unknown) => panic!("{model}: {unknown:?}\n{text}"),
+    };
+    let evidence = certificate::read(&history, &json).expect("it was just written");
+    match verify(&history, model, judgement.spec, &evidence, &VerifyOptions::default()) {
+        Ok(Verification::Verified) => Ok(holds),
+        Ok(Verification::Unverified(_)) if !holds && !matches!(judgement.model, Model::Protocol(_)) => {
+            Ok(holds)
+        }
+        other => panic!("{model}: {other:?}\n{json}\n{text}"),
+    }
+}

@@ -1,0 +1,121 @@
+//! Which promises fit a log, and which procedure checks each.
+
+use crate::log::{Action, Log, NONE};
+use crate::messages::{self, Messages};
+use crate::promise::{Promise, Promises, Topic};
+use crate::verdict::{Checked, Halt, Options, Report, Unfit, Verdict, Violation};
+use crate::{election, exclusion, schedule, wal};
+use rustc_hash::FxHashSet;
+
+/// Whether a log has the events that a promise is about.
+///
+/// # Errors
+/// If it has not: the text says what is missing.
+pub fn applies(log: &Log, promise: Promise) -> Result<(), Unfit> {
+    let (has, what) = match (promise, promise.topic()) {
+        (_, Topic::Delivery) => (log.has_messages(), "messages with names"),
+        (Promise::Vector, _) => (!log.vectors.is_empty(), "vector clocks"),
+        (Promise::BroadcastVector, _) => {
+            (!log.vectors.is_empty() && log.has_messages(), "messages with names and vector clocks")
+        }
+        (_, Topic::Clocks) => {
+            (!log.clocks.is_empty() && log.has_messages(), "messages with names and Lamport clocks")
+        }
+        (_, Topic::Recovery) => (log.has(Action::Update), "updates of a write-ahead log"),
+        (_, Topic::Election) => (log.has(Action::Lead) || log.has(Action::Act), "leaders"),
+        (Promise::RequestOrder, _) => (log.has(Action::Request), "requests"),
+        (_, Topic::Exclusion) => (log.has(Action::Enter), "processes that enter a critical section"),
+        (_, Topic::Schedule) => (log.is_schedule(), "steps such as r1(A) w2(A) c2"),
+        (_, Topic::Timestamps) => (false, "transactions with a \"commit_ts\""),
+    };
+    if has {
+        Ok(())
+    } else {
+        Err(Unfit(format!("{} is about {what}, and this history has none", promise.name())))
+    }
+}
+
+/// What a log is checked for if nobody says more: its claims, and what every protocol with such events promises.
+#[must_use]
+pub fn usual(log: &Log) -> Promises {
+    use Promise::{
+        AtMostOnce, Exclusion, Fencing, GrowingTerms, Lamport, OneLeader, Recovery, Vector, WriteAhead,
+    };
+    let is_usual = |promise: &Promise| match promise {
+        Vector if log.claims.contains(Promise::BroadcastVector) => false,
+        Fencing => log.has(Action::Act),
+        _ => applies(log, *promise).is_ok(),
+    };
+    let all =
+        [AtMostOnce, Lamport, Vector, WriteAhead, Recovery, OneLeader, GrowingTerms, Fencing, Exclusion];
+    all.into_iter().filter(is_usual).chain(log.claims.iter()).collect()
+}
+
+/// Checks whether a log keeps all of some promises. The [crate](crate) has an example.
+///
+/// # Errors
+/// If a promise does not [apply](applies), or an event lacks what the promise is about.
+///
+/// # Complexity
+/// O(n log n) for n events. Causal order, total order and vector clocks also grow with the number of processes. View
+/// serializability is NP-complete.
+pub fn check(log: &Log, promises: Promises, options: &Options<'_>) -> Result<Report, Unfit> {
+    promises.iter().try_for_each(|promise| applies(log, promise))?;
+    let mut run = Run { log, promises, options, messages: None, order: Vec::new(), notes: Vec::new() };
+    let mut vacuous = true;
+    let checked = promises.iter().try_for_each(|promise| {
+        vacuous &= !run.check(promise).map_err(|halt| (promise, halt))?;
+        Ok(())
+    });
+    vacuous &= checked.is_ok();
+    let verdict = match checked {
+        Ok(()) => Verdict::Consistent(run.order),
+        Err((promise, Halt::Broken(mut events, text))) => {
+            let mut seen = FxHashSet::from_iter([NONE]);
+            events.retain(|&event| seen.insert(event));
+            Verdict::Violated(Violation { promise, events, text })
+        }
+        Err((_, Halt::Stopped)) => Verdict::Unknown,
+        Err((_, Halt::Unfit(unfit))) => return Err(unfit),
+    };
+    let mut seen = FxHashSet::default();
+    run.notes.retain(|note| seen.insert(note.clone()));
+    Ok(Report { verdict, vacuous, notes: run.notes })
+}
+
+/// What the checks of several promises share.
+struct Run<'a> {
+    log: &'a Log,
+    promises: Promises,
+    options: &'a Options<'a>,
+    messages: Option<Messages<'a>>,
+    order: Vec<u32>,
+    notes: Vec<String>,
+}
+
+impl Run<'_> {
+    /// Checks one promise. Gives whether any event could have broken it.
+    fn check(&mut self, promise: Promise) -> Checked<bool> {
+        let (log, notes) = (self.log, &mut self.notes);
+        self.options.go_on()?;
+        match promise.topic() {
+            Topic::Delivery | Topic::Clocks => {
+                let messages = match &mut self.messages {
+                    Some(messages) => messages,
+                    none => none.insert(Messages::of(log, self.promises.contains(Promise::Uniform))?),
+                };
+                messages::check(messages, promise, self.options, notes)
+            }
+            Topic::Recovery => wal::check(log, promise, notes),
+            Topic::Election => election::check(log, promise, notes),
+            Topic::Exclusion => exclusion::check(log, promise, notes),
+            Topic::Schedule => {
+                if let Some(order) = schedule::check(log, promise, self.options, notes)? {
+                    self.order = order;
+                }
+                Ok(true)
+            }
+            Topic::Timestamps => unreachable!("it applies to no log"),
+        }
+    }
+}

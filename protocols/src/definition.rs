@@ -1,0 +1,70 @@
+//! Each promise as a formula: does this event break it?
+//!
+//! The formulas go through the whole log for one event, and use nothing that [`check`](crate::check()) computes. So a violation is
+//! verified at any size, and a short log by asking for every event.
+
+mod leaders;
+mod messages;
+mod schedule;
+mod wal;
+
+use crate::log::Log;
+use crate::promise::{Promise, Promises, Topic};
+use crate::verdict::Options;
+
+/// The most events of a log for which every event is asked.
+pub const ENUMERABLE: usize = 4_000;
+
+/// Whether these events break a promise, which is made together with others. `None` if they are of more than eight transactions whose
+/// serial orders would have to be tried.
+///
+/// # Complexity
+/// About linear in the log.
+#[must_use]
+pub fn breaks(
+    log: &Log,
+    promise: Promise,
+    with: Promises,
+    events: &[u32],
+    options: &Options<'_>,
+) -> Option<bool> {
+    let Some(&event) = events.first().filter(|_| events.iter().all(|event| log.ids().contains(event))) else {
+        return Some(false);
+    };
+    Some(match promise.topic() {
+        Topic::Delivery | Topic::Clocks => messages::Facts::of(log, with, options).breaks(promise, event),
+        Topic::Recovery => wal::breaks(log, promise, event),
+        Topic::Election | Topic::Exclusion => leaders::breaks(log, promise, event),
+        Topic::Schedule => return schedule::breaks(log, promise, events),
+        Topic::Timestamps => false,
+    })
+}
+
+/// Whether a log keeps all of some promises; `order` is the serial order of a schedule. `None` if it has more than [`ENUMERABLE`]
+/// events, or the work was stopped.
+#[must_use]
+pub fn keeps(log: &Log, promises: Promises, order: &[u32], options: &Options<'_>) -> Option<bool> {
+    if log.events.len() > ENUMERABLE {
+        return None;
+    }
+    let facts = messages::Facts::of(log, promises, options);
+    for promise in promises.iter() {
+        if matches!(promise, Promise::ConflictSerializable | Promise::ViewSerializable) {
+            if !schedule::is_equivalent(log, promise, order) {
+                return Some(false);
+            }
+            continue;
+        }
+        for event in log.ids() {
+            let is_broken = match promise.topic() {
+                _ if (options.stop)() => return None,
+                Topic::Delivery | Topic::Clocks => facts.breaks(promise, event),
+                _ => breaks(log, promise, promises, &[event], options)?,
+            };
+            if is_broken {
+                return Some(false);
+            }
+        }
+    }
+    Some(true)
+}

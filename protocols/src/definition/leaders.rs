@@ -1,0 +1,68 @@
+//! Elections and mutual exclusion, by pairs of events.
+
+use crate::log::Action::{self, Act, Crash, Enter, Exit, Lead, Request, StepDown};
+use crate::log::{Log, NONE};
+use crate::promise::Promise;
+use rustc_hash::FxHashMap;
+
+/// For each event the last one up to it that has this action, the same process and the same subject.
+fn last(log: &Log, action: Action) -> Vec<Option<u32>> {
+    let mut last = FxHashMap::default();
+    let of = |e: u32| {
+        last.extend((log[e].action == action).then_some(((log[e].process, log[e].subject), e)));
+        last.get(&(log[e].process, log[e].subject)).copied()
+    };
+    log.ids().map(of).collect()
+}
+
+/// What ends a request or a stay.
+fn end(log: &Log, e: u32) -> Option<u32> {
+    (e + 1..log.ids().end).find(|&a| match log[a].action {
+        Enter | Exit => (log[a].process, log[a].subject) == (log[e].process, log[e].subject),
+        action => action == Crash && [NONE, log[e].process].contains(&log[a].process),
+    })
+}
+
+pub(super) fn breaks(log: &Log, promise: Promise, e: u32) -> bool {
+    let others = |action| log.with(action).filter(|&a| a != e && log[a].subject == log[e].subject);
+    let before = |a: u32, b: u32| log.span(a).1 < log.span(b).0;
+    let is_open_at = |a: u32, b: u32| end(log, a).is_none_or(|end| before(b, end));
+    let is_own = |a: u32| log[a].process == log[e].process;
+    let is_earlier = |a: u32| before(a, e) || is_own(a) && a < e;
+    let leads = last(log, Lead);
+    let term = |a: u32| log.number(a).or_else(|| log.number(leads[a as usize]?));
+    let ranks = log.ranks();
+    let rank = |a: u32| ranks[log[a].process as usize];
+    match (promise, log[e].action) {
+        (Promise::OneLeader, Lead | Act) => {
+            others(Lead).chain(others(Act)).any(|a| term(a) == term(e) && !is_own(a))
+        }
+        (Promise::GrowingTerms, Lead) => others(Lead).any(|a| is_earlier(a) && term(a) >= term(e)),
+        (Promise::Fencing, Act) => {
+            others(Act).any(|a| is_earlier(a) && term(a) > term(e))
+                || leads[e as usize]
+                    .is_some_and(|lead| others(StepDown).any(|a| is_own(a) && lead < a && a < e))
+        }
+        (Promise::Exclusion, Enter) => others(Enter).any(|a| is_open_at(a, e) && is_open_at(e, a)),
+        (Promise::RequestOrder, Enter) => {
+            let requests = last(log, Request);
+            let key =
+                |a: u32| requests[a as usize].and_then(|r| Some((log.number(r).or(log.clock(r))?, rank(a))));
+            others(Enter).any(|a| before(e, a) && key(a).is_some() && key(a) < key(e))
+        }
+        (Promise::RingOrder, Enter) => {
+            let Some(last) = others(Enter).filter(|&a| before(a, e)).max_by_key(|&a| log.span(a)) else {
+                return false;
+            };
+            let size = ranks.len() as u32;
+            let distance = |to: u32| (to + size - rank(last) - 1) % size;
+            let waits = |q: u32| match log.has(Request) {
+                true => others(Request)
+                    .any(|r| log[r].process == q && before(r, e) && is_open_at(last, r) && is_open_at(r, e)),
+                false => log.with(Crash).all(|a| log[a].process != q || before(e, a)),
+            };
+            (0..size).any(|q| distance(ranks[q as usize]) < distance(rank(e)) && waits(q))
+        }
+        _ => false,
+    }
+}

@@ -1,0 +1,90 @@
+//! What a check is told, and what it answers.
+
+use crate::log::Log;
+use crate::promise::Promise;
+use std::fmt;
+
+/// How to check.
+#[derive(Clone, Copy)]
+pub struct Options<'a> {
+    /// A message counts as lost if the log goes on for so long after it was sent. With 0 only an [`End`](crate::Action::End) tells.
+    pub settle: i64,
+    /// Long work asks this now and then, and ends if it says true.
+    pub stop: &'a dyn Fn() -> bool,
+}
+
+impl Default for Options<'_> {
+    fn default() -> Self {
+        Self { settle: 0, stop: &|| false }
+    }
+}
+
+/// What a check found.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Report {
+    /// The verdict.
+    pub verdict: Verdict,
+    /// No event could have broken the promises.
+    pub vacuous: bool,
+    /// What a reader should know besides.
+    pub notes: Vec<String>,
+}
+
+/// Whether the promises were kept.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum Verdict {
+    /// They were. Where a schedule was asked to be serializable, these are its transactions in a serial order.
+    Consistent(Vec<u32>),
+    /// One was broken.
+    Violated(Violation),
+    /// [`Options::stop`] ended the check.
+    Unknown,
+}
+
+/// A broken promise.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Violation {
+    /// Which one.
+    pub promise: Promise,
+    /// The event that breaks it, then those that show why.
+    pub events: Vec<u32>,
+    /// What went wrong, without the last full stop.
+    pub text: String,
+}
+
+/// Why a log cannot be checked for a promise.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Unfit(pub String);
+
+impl fmt::Display for Unfit {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.0)
+    }
+}
+
+impl std::error::Error for Unfit {}
+
+/// What ends a check early.
+#[derive(Debug)]
+pub(crate) enum Halt {
+    Broken(Vec<u32>, String),
+    Unfit(Unfit),
+    Stopped,
+}
+
+pub(crate) type Checked<T = ()> = Result<T, Halt>;
+
+pub(crate) fn broken<T>(events: impl Into<Vec<u32>>, text: String) -> Checked<T> {
+    Err(Halt::Broken(events.into(), text))
+}
+
+/// An event says too little: `line 3: p sent m, but …`.
+pub(crate) fn unfit<T>(log: &Log, event: u32, but: &str) -> Checked<T> {
+    Err(Halt::Unfit(Unfit(format!("{}: {}, but {but}", log.place(event), log.did(event)))))
+}
+
+impl Options<'_> {
+    pub(crate) fn go_on(&self) -> Checked {
+        if (self.stop)() { Err(Halt::Stopped) } else { Ok(()) }
+    }
+}

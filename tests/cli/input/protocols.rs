@@ -1,0 +1,60 @@
+//! The logs of protocols, and vector clocks, in every command.
+
+use crate::ci::{valid, validator};
+use crate::support::{folder, holds, objects, run_in};
+use tribunal::checker::protocols::Promise;
+
+const WRITE_AND_READ: &str = r#"{"process":"a","f":"write","key":"x","value":1,"clock":{"a":1}}
+{"process":"b","f":"read","key":"x","value":1,"clock":{"a":2,"b":2}}
+"#;
+
+#[test]
+fn each_promise_is_checked_drawn_and_certified() {
+    let promises =
+        Promise::ALL.iter().map(|promise| (promise.name(), promise.about().example, promise.about().change));
+    let (validator, mut told) = (validator(), String::new());
+    for (name, right, change) in
+        promises.chain([("causal", WRITE_AND_READ, (r#"1,"clock":{"a":2"#, r#"null,"clock":{"a":2"#))])
+    {
+        let folder = folder(&[("right", right), ("wrong", &right.replacen(change.0, change.1, 1))]);
+        let run = |args: &[&str]| run_in(folder.path(), args);
+        for (file, other, code) in [("right", "wrong", 0), ("wrong", "right", 1)] {
+            let checked = run(&["check", "-m", name, "--format", "jsonl", file]);
+            let result = &objects(&checked.out)[0];
+            assert_eq!((checked.code, result["model"].as_str()), (code, Some(name)), "{result}");
+            valid(&validator, result);
+            std::fs::write(folder.path().join("evidence"), result["certificate"].to_string()).unwrap();
+            let certified = [file, other].map(|file| run(&["certify", "-m", name, file, "evidence"]).code);
+            assert_eq!(certified, [0, 1], "{result}");
+            assert_eq!(run(&["profile", "--require", name, file]).code, code, "{result}");
+        }
+        assert!(run(&["check", "-m", name, "--format", "html", "wrong"]).out.contains("<svg"), "{name}");
+        told += &run(&["check", "-m", name, "wrong"]).out;
+    }
+    holds("promises.txt", &told);
+}
+
+#[test]
+fn commands_that_do_not_take_a_log_say_so() {
+    let log = "{\"process\":\"<b>\\u001b[1m\",\"f\":\"deliver\",\"message\":\"<script>x\"}\n";
+    let folder = folder(&[("log", log), ("history", WRITE_AND_READ)]);
+    let run = |line: &str| run_in(folder.path(), &line.split(' ').collect::<Vec<_>>());
+    for (line, code, says) in [
+        ("check log", 1, "at-most-once: VIOLATED"),
+        ("check -m fifo log", 1, "fifo-delivery: VIOLATED"),
+        ("check --format html log", 1, "&lt;script&gt;x"),
+        ("check -m sequential log", 2, "ask for one of at-most-once"),
+        ("check -m write-ahead log", 2, "has none"),
+        ("check -m total-order history", 2, "has none"),
+        ("convert log", 2, "log of a protocol"),
+        ("shrink log", 2, "not shrunk"),
+        ("monitor -m total-order log", 2, "total-order"),
+        ("generate -m total-order", 2, "total-order"),
+    ] {
+        let ran = run(line);
+        let said = ran.out + &ran.err;
+        assert!(ran.code == code && said.contains(says), "{line}: {said}");
+        assert!(!said.contains("<script>x") || !line.contains("html"), "{line}");
+        assert!(!said.contains('\u{1b}'), "{line}");
+    }
+}
