@@ -72,7 +72,7 @@ fn misses(violation: &Violation) -> Vec<Step> {
         match (step.why, &step.because) {
             (Reason::Replaces, _) => {}
             (Reason::Version, Some(Because::Overwritten { reader, .. })) => {
-                (miss.from, miss.to) = (*reader, step.from)
+                (miss.from, miss.to) = (*reader, step.from);
             }
             _ => return None,
         }
