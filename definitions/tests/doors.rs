@@ -99,7 +99,7 @@ fn monitor_says_what_check_says_at_every_event() {
                 let (whole, _) = run(&["check", "-q", "-m", model, "-"], &text);
                 let (followed, said) = run(&["monitor", "-m", model, "-"], &text);
                 // What only the whole history tells is refused; and what is violated stays so, whatever comes then.
-                if whole == 2 || followed == 2 && said.contains("judged as it comes") {
+                if whole == 2 || followed == 2 && said.contains("checked as it comes") {
                     break;
                 }
                 if whole != followed {

@@ -72,7 +72,9 @@ pub(super) fn tell(
             // Several operations are needed to see it.
             operations.extend(&steps.telling);
             operations.extend(part.into_iter().flat_map(|part| part.operations.iter().copied()));
-            let (held, did) = (written(history, spec, &steps.holds(steps.behind)), did(history, misfit));
+            // An earlier state may allow the misfit, at the cost of another operation. The last one cannot.
+            operations.extend(changes(steps).last());
+            let (held, did) = (written(history, spec, &steps.holds(steps.order.len())), did(history, misfit));
             let sentence = match name(history, spec, misfit).filter(|_| is_whole && in_time) {
                 Some(name) if is_only_order(history, &ops, misfit) => {
                     format!("{did}, but by then {name} {held}")

@@ -128,7 +128,7 @@ fn words_are_understood_or_asked_about() {
 fn commands_that_cannot_take_these_types_say_so() {
     let call = "{\"process\":1,\"type\":\"invoke\",\"f\":\"size\"}\n";
     for (args, said) in [
-        (&["monitor", "--spec", "deque"][..], "check judges them"),
+        (&["monitor", "--spec", "deque"][..], "`tribunal check` takes them"),
         (&["convert", "--spec", "deque", "--format", "hist"], "jsonl only"),
     ] {
         let ran = run(args, call);

@@ -45,7 +45,8 @@ pub(super) fn instead(
         (_, _, [one]) if one == "nothing" => "should find nothing".into(),
         (_, _, [one]) => format!("should be {one}"),
         (_, _, [one, other]) => format!("should be {one} or {other}"),
-        (_, _, [one, other, ..]) => format!("should be {one}, {other} or {} more", possible.len() - 2),
+        (_, _, [some @ .., last]) if some.len() < FEW => format!("should be {} or {last}", some.join(", ")),
+        (_, _, [one, ..]) => format!("should be {one} or one of {} other values", possible.len() - 1),
         (Function::Acquire, None | Some(true), _) if is_held => {
             format!("held by {}", written(history, spec, &holders))
         }

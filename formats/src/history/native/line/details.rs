@@ -47,8 +47,8 @@ impl Draft<'_> {
         // Whether it counts is for the header to say: histories from before had any member of this name.
         if let Token::Int(version) = row.get(Field::Version) {
             if self.followed.is_some() && self.header.as_ref().is_some_and(|header| header.versions) {
-                let error = row.wrong(Field::Version, "no versions in a history that is judged as it comes");
-                return Err(error.help("check judges them when the history is whole"));
+                let error = row.wrong(Field::Version, "no versions in a history that is checked as it comes");
+                return Err(error.help("`tribunal check` takes them when the history is whole"));
             }
             self.builder.set_version(op, version);
         }
@@ -121,11 +121,11 @@ impl Draft<'_> {
             Some(Some(level)) if level != OperationLevel::Linearizable && self.followed.is_some() => {
                 let error = row.wrong(
                     Field::Level,
-                    "only linearizable operations in a history that is judged as it comes",
+                    "only linearizable operations in a history that is checked as it comes",
                 );
-                return Err(
-                    error.help("check judges operations of different levels when the history is whole")
-                );
+                return Err(error.help(
+                    "`tribunal check` takes operations of different levels when the history is whole",
+                ));
             }
             Some(Some(level)) => self.builder.set_level(op, level),
             Some(None) => {}
@@ -139,8 +139,8 @@ impl Draft<'_> {
     fn lease(&mut self, row: &Row<'_>, op: OpId) -> Result<(), FormatError> {
         let Some(until) = self.time(row, Field::Until)? else { return Ok(()) };
         if self.followed.is_some() {
-            let error = row.wrong(Field::Until, "no lease in a history that is judged as it comes");
-            return Err(error.help("check judges it when it is whole"));
+            let error = row.wrong(Field::Until, "no lease in a history that is checked as it comes");
+            return Err(error.help("`tribunal check` takes it when it is whole"));
         }
         match self.builder.function(op) {
             Function::Acquire | Function::Dequeue | Function::Write => self.builder.set_until(op, until),

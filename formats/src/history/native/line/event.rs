@@ -47,8 +47,8 @@ impl Draft<'_> {
         }
         if self.followed.is_some() && self.definition().is_some() {
             let error =
-                row.wrong(Field::F, "no calls of this data type in a history that is judged as it comes");
-            return Err(error.help("check judges them when the history is whole"));
+                row.wrong(Field::F, "no calls of this data type in a history that is checked as it comes");
+            return Err(error.help("`tribunal check` takes them when the history is whole"));
         }
         let op = match outcome {
             None => {
@@ -96,7 +96,7 @@ impl Draft<'_> {
             ..Operation::new(process, spelled.function, &scratch.micros)
         };
         if spelled.drains && self.followed.is_some() {
-            let error = row.wrong(Field::F, "no drain in a history that is judged as it comes");
+            let error = row.wrong(Field::F, "no drain in a history that is checked as it comes");
             return Err(error.help("record each value that it takes out as a dequeue of its own"));
         }
         let op = self.builder.invoke(&operation).map_err(|error| refused(row, error))?;
