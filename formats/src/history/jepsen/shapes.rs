@@ -156,6 +156,10 @@ impl Shape {
         let (mut at, mut left) = (1, ends);
         for (name, length) in layout.values() {
             let value = at + length..left.trailing_zeros() as usize;
+            // Without commas there are fewer ends than values.
+            if left == 0 || value.is_empty() {
+                return None;
+            }
             (at, left) = (value.end, left & left.wrapping_sub(1));
             let number = Digits::of(bytes, value.clone());
             match name {
