@@ -1,4 +1,4 @@
-//! Where it dies: linearizability of a register whose clients write the same five values again and again.
+//! Linearizability of a register whose clients write the same five values again and again.
 
 use super::arguments::Arguments;
 use super::case::series;

@@ -4,6 +4,7 @@ mod calls;
 mod check;
 mod convergence;
 mod finding;
+mod heuristic;
 mod isolation;
 mod judgement;
 mod labelling;

@@ -40,6 +40,9 @@ const LONG: &[(&str, &str)] = &[
     ("-n 40 -p 3 -k 2 --untimed -m processor --values 4", "processor"),
     ("-n 60 -p 3 -k 2 --values 4 --violation stale-read", "causal"),
     ("coarse -n 60 -p 3 --spec queue", "linearizable"),
+    ("-n 200 -p 10 --spec queue --untimed -m sequential", "sequential"),
+    ("-n 60 -p 10 --spec append-list --untimed -m sequential", "sequential"),
+    ("-n 100 -p 3 --values 4 --violation stale-read", "linearizable"),
     ("-n 60 -p 3 --spec bag", "linearizable"),
     ("-n 60 -p 3 --spec ids", "linearizable"),
     ("-n 20 -p 3 -k 2 --untimed -m causal --values 3", "causal"),
@@ -53,7 +56,10 @@ fn judged(text: &str, model: &str, without: &[&str]) -> (String, BTreeSet<&'stat
     let Ok(recorded) = &read[0].history else { return ("refused".into(), BTreeSet::new()) };
     let procedures = Procedures::without(without.iter().map(|&name| name.into()).collect());
     let model = Model::from_name(model).expect("a model");
-    let verdict = match procedures.during(|| answer(recorded, model, &Options::default())) {
+    // Without its procedure, a hard history would be searched for ever.
+    let mut options = Options::default();
+    options.limits.memory = (!without.is_empty()).then_some(1 << 21);
+    let verdict = match procedures.during(|| answer(recorded, model, &options)) {
         Ok(judgement) => match judgement.verdict {
             Verdict::Consistent(_) => "consistent",
             Verdict::Violated(_) => "violated",
@@ -132,6 +138,7 @@ fn each_procedure_can_be_left_out() {
                 "{model} without {name}: {said}, not {verdict}\n{text}"
             );
             assert!(!still.contains(name));
+            seen.lock().unwrap().extend(still);
         }
         seen.lock().unwrap().extend(asked);
     });

@@ -76,15 +76,19 @@ fn in_time(
 ) -> Result<Judgement, CheckError> {
     let own = (history.clone(), options.clone());
     let work = move || limits::within(&own.1.limits, || judge(&own.0, &own.1));
-    match limits::in_time(&options.limits, work) {
-        Ok(Ok(judged)) => judged,
+    let mut judgement = match limits::in_time(&options.limits, work) {
+        Ok(Ok(judged)) => judged?,
         Ok(Err(reason)) | Err(reason) => {
             let spec = options.spec.or_else(|| infer(history).ok()).unwrap_or(SpecKind::Register);
             let progress = format!("{} operations", history.len());
             let verdict = Verdict::Unknown(Unknown { reason, progress });
-            Ok(Judgement::new(model, spec, verdict, super::total_order::SEARCH))
+            Judgement::new(model, spec, verdict, super::total_order::SEARCH)
         }
-    }
+    };
+    let mut advice = super::heuristic::advice(history, model, judgement.spec, &judgement.verdict);
+    advice.retain(|note| !judgement.notes.contains(note));
+    judgement.notes.extend(advice);
+    Ok(judgement)
 }
 
 type Saved<'a> = Option<&'a Arc<SavedSearches>>;

@@ -1,7 +1,7 @@
 //! From a question about a level to a verdict.
 
 use super::judgement::{CheckError, Judgement, Options};
-use super::total_order;
+use super::{heuristic, total_order};
 use crate::evidence::{Refutation, Witness};
 use crate::history::{Function, History, Mixer, OpId, Outcome};
 use crate::isolation::{
@@ -53,13 +53,22 @@ pub(super) fn judge(
     let running = saved.map(|searches| (Running::begin(searches, name(history, model, spec)), &**searches));
     let search = Search { running, meter: &meter, held: AtomicUsize::new(0) };
     let memory = Some(&search as &dyn Memory);
+    let has_answer = |found: &Found| !matches!(found, Found::Unknown(_));
     let mut found = Found::Unknown(Ended::Work);
-    if trial.is_ambiguous() && history.is_timed() && !has_lists(history) {
+    if trial.is_ambiguous() || bridge.transactions.has_counters() {
         // Small histories would be told before anybody else is asked.
         let most = if cfg!(test) { 0 } else { 64 * history.len() as u64 + (1 << 16) };
-        found = trial.judge(level, Limits { work: Some(most), stop: Some(&stop), memory: None });
+        let limits = Limits { work: Some(most), stop: Some(&stop), memory: None };
+        found = search_by("search-of-transactions", has_answer, || trial.judge(level, limits));
+        if matches!(found, Found::Unknown(_))
+            && let Some(order) = heuristic::serial_order(&bridge.transactions, level.strength(), &meter)
+            && let Some(witness) = trial.witness_of(level, order)
+        {
+            found = Found::Consistent(witness);
+        }
         let strict = Level::new(Isolation::Serializable, Strength::RealTime);
         if found == Found::Unknown(Ended::Work)
+            && trial.is_ambiguous() && history.is_timed() && !has_lists(history)
             && let Some(transactions) =
                 ask_for_answer("transactions-in-time", || trial.suppose(|| in_time(history, &bridge.ops, &meter)))
             && level.implies(strict)
@@ -73,7 +82,6 @@ pub(super) fn judge(
         // Whoever gives a time gets it; without one, to guess what sums were made of would go on for years.
         let is_endless = bridge.transactions.has_counters() && options.limits.timeout.is_none();
         let limits = Limits { work: is_endless.then_some(GUESSES), stop: Some(&stop), memory };
-        let has_answer = |found: &Found| !matches!(found, Found::Unknown(_));
         found = search_by("search-of-transactions", has_answer, || trial.judge(level, limits));
     }
     let verdict = match found {

@@ -60,14 +60,19 @@ pub const PROCEDURES: &[Procedure] = &[
         "few clients at a time",
     ),
     procedure(
-        "windows",
-        "long registers, cut where it is known what they hold",
-        "moments at which only one value is possible",
-    ),
-    procedure(
         "greedy",
         "short registers, in one pass without a way back",
         "a history in which the first guess is right",
+    ),
+    procedure(
+        "sweep",
+        "registers whose values repeat, in one pass that keeps the best few choices",
+        "fewer than 128 operations in flight",
+    ),
+    procedure(
+        "windows",
+        "long registers, cut where it is known what they hold",
+        "moments at which only one value is possible",
     ),
     procedure(
         "reads-from-in-time",
@@ -80,12 +85,27 @@ pub const PROCEDURES: &[Procedure] = &[
         "nothing by itself: the search keeps values that are still to be read",
         "registers and containers",
     ),
+    procedure(
+        "local-search",
+        "registers, transactions, sets, queues and stacks, by moving operations until their order is legal",
+        "a consistent history",
+    ),
+    procedure(
+        "beam-search",
+        "accounts and lists, by extending the best few beginnings of an order",
+        "a consistent history",
+    ),
     search("search", "one order in real time"),
     procedure("linearization", "sequential consistency, of what is linearizable", "times"),
     procedure(
         "reads-from",
         "sequential consistency, by who read from whom",
         "registers whose values nearly never repeat",
+    ),
+    procedure(
+        "forced-orders",
+        "that queues, stacks, sets and lists are not sequentially consistent, by a cycle",
+        "a violation among values that are put in once",
     ),
     search("search-by-process", "one order that keeps that of each process"),
     procedure(

@@ -86,6 +86,20 @@ pub(super) fn judge(trial: &Trial<'_>, level: Level, budget: &Budget<'_>) -> Dec
     guess::judge(history, level, budget)
 }
 
+impl Trial<'_> {
+    /// The witness of a level that a serial order gives. The caller must have replayed the order: it explains all reads, and it keeps what the
+    /// strength of the level asks for. `None` if it contradicts the orders of versions that the store recorded, or a read is wrong by itself.
+    /// O(n log n).
+    #[must_use]
+    pub fn witness_of(&self, level: Level, order: Vec<u32>) -> Option<Witness> {
+        let is_right = self.sources.faults.is_empty() && keeps_recorded(self.history, &order);
+        is_right.then(|| match level.isolation() {
+            Isolation::ReadUncommitted => Witness { commit_order: order, reads_from: Vec::new() },
+            _ => witness(self.history, order),
+        })
+    }
+}
+
 /// These transactions cannot be explained together.
 fn core(level: Level, transactions: Vec<u32>) -> Violation {
     let anomaly = match level.isolation() {

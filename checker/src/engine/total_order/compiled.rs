@@ -8,12 +8,10 @@ use super::saving::Saving;
 use super::saving::traced::Traced;
 use crate::history::OpId;
 use crate::limits::{Meter, Stop};
-use crate::problem::interval;
 use crate::problem::transitions::optional::optional;
 use crate::problem::transitions::{Actions, actions};
-use crate::problem::{Item, Problem, hints};
+use crate::problem::{Problem, hints};
 use crate::spec::{Decoder, Machine, SpecError};
-use rustc_hash::FxHashMap;
 
 /// A part, ready to be searched.
 pub(super) struct Compiled {
@@ -27,18 +25,9 @@ impl Compiled {
     /// # Errors
     /// If an operation does not fit the data type.
     pub(super) fn new(part: &Part<'_>, decoder: &mut Decoder<'_>) -> Result<Self, SpecError> {
-        let Part { history, kind, model, ops, after, .. } = *part;
+        let Part { history, kind, .. } = *part;
         let mut actions = if part.is_in_doubt() { optional(kind) } else { actions(kind) };
-        let mut items = Vec::with_capacity(ops.len());
-        let touching: FxHashMap<OpId, u32> =
-            if after.is_empty() { FxHashMap::default() } else { ops.iter().copied().zip(0..).collect() };
-        for &op in ops {
-            let action = actions.number(decoder, op)?;
-            let (start, end) = interval(history, model, op);
-            let after = after.get(&op).and_then(|before| touching.get(before)).copied();
-            items.push(Item { op, action, start, end, after });
-        }
-        let mut problem = Problem::new(&items);
+        let mut problem = part.problem(&mut |op| actions.number(decoder, op))?;
         hints::guide(&mut problem, actions.observers(), |op| history.hint(op));
         Ok(Self { problem, actions })
     }

@@ -1,13 +1,15 @@
 //! A part of a history, what can be asked about it, and what is said.
 
 use super::by_data_type::Decision;
+use crate::engine::heuristic::Operations;
 use crate::evidence::Refutation;
 use crate::history::{History, Mixer, OpId};
 use crate::limits::Meter;
 use crate::model::Model;
 use crate::problem::prefixes::Prefix;
-use crate::spec::SpecKind;
-use rustc_hash::FxHashMap;
+use crate::problem::{Item, Problem, interval};
+use crate::spec::{SpecError, SpecKind};
+use rustc_hash::{FxHashMap, FxHashSet};
 
 /// Operations that can be judged by themselves, with all that any procedure needs to know of them.
 #[derive(Clone, Copy)]
@@ -25,6 +27,32 @@ impl Part<'_> {
     /// Whether an operation may have taken effect until an instant, or not at all: the complete search alone knows such.
     pub(super) fn is_in_doubt(&self) -> bool {
         self.history.has_latest() && self.ops.iter().any(|&op| self.history.is_doubtful(op))
+    }
+
+    /// Its calls and returns.
+    ///
+    /// # Errors
+    /// Those of `action`, which numbers what an operation does.
+    pub(super) fn problem(
+        &self,
+        action: &mut dyn FnMut(OpId) -> Result<u32, SpecError>,
+    ) -> Result<Problem, SpecError> {
+        let Self { history, model, ops, after, .. } = *self;
+        let mut items = Vec::with_capacity(ops.len());
+        let touching: FxHashMap<OpId, u32> =
+            if after.is_empty() { FxHashMap::default() } else { ops.iter().copied().zip(0..).collect() };
+        for &op in ops {
+            let action = action(op)?;
+            let (start, end) = interval(history, model, op);
+            let after = after.get(&op).and_then(|before| touching.get(before)).copied();
+            items.push(Item { op, action, start, end, after });
+        }
+        Ok(Problem::new(&items))
+    }
+
+    /// It, as the incomplete procedures take it.
+    pub(super) fn operations(&self) -> Operations<'_> {
+        Operations { history: self.history, kind: self.kind, ops: self.ops, meter: self.meter }
     }
 
     /// A number that a search of this part has in every run, and as good as never another one: `procedure` and `more` say which
@@ -45,6 +73,18 @@ impl Part<'_> {
         more.iter().for_each(|word| mixer.add(word.cast_unsigned()));
         mixer.sum()
     }
+}
+
+/// Whether nothing stands before what its process did first.
+pub(super) fn keeps_order(view: &[OpId], after: &FxHashMap<OpId, OpId>) -> bool {
+    let mut ahead: FxHashSet<OpId> = view.iter().filter_map(|op| after.get(op)).copied().collect();
+    // Those that are no part of the view say nothing.
+    let own: FxHashSet<OpId> = view.iter().copied().filter(|op| ahead.contains(op)).collect();
+    ahead.retain(|op| own.contains(op));
+    view.iter().all(|op| {
+        ahead.remove(op);
+        after.get(op).is_none_or(|before| !ahead.contains(before))
+    })
 }
 
 /// What is asked about a part.

@@ -3,10 +3,10 @@
 //! # Linearizable and strict: a part is an object
 //! 1. [`by_data_type`]: log-linear, and what it says is final. Nothing else is as fast; but each data type has its premises
 //!    (values that do not repeat, for most), and where they do not hold it says nothing.
-//! 2. [`windows`]: a long register is cut where it is known what it holds. What is left of the problem is many short
+//! 2. [`greedy`]: one pass over a short register. [`hard::sweep`]: one pass over any register, which keeps the best few choices.
+//!    Where it gets stuck, the last operations are judged alone.
+//! 3. [`windows`]: a long register is cut where it is known what it holds. What is left of the problem is many short
 //!    ones, side by side; in a window, values may be unique that are not in the history, so each begins at step 1.
-//! 3. [`greedy`]: one pass over a short register, without a way back. To make a search ready takes longer than it then
-//!    searches.
 //! 4. [`known_reads_from`]: where nearly each read can have read from one write alone, a choice draws all its consequences.
 //!    That decides transactions on several keys, in which the next search is lost.
 //! 5. [`interval_search`]: everything else. It is complete, and exponential in the operations in flight.
@@ -15,6 +15,8 @@
 //! 1. [`known_reads_from`], where program order stands for time.
 //! 2. [`chain_search`]: the complete search, over how far each process has come.
 //!
+//! Both complete searches get a short turn first. If that does not decide, [`hard`] asks the incomplete procedures before the long turn.
+//!
 //! # Budgets
 //! A [verdict](Ask::Verdict) may take whatever the limits allow; where several parts wait for theirs, they take
 //! [turns](super::turns). A caller that has another question to ask if this one is hard
@@ -22,10 +24,12 @@
 //! [view](Ask::View), and each search gets [`FEW`] steps, and some for each operation. Steps are counted, so what is
 //! found depends neither on the clock nor on the number of threads.
 
+mod hard;
+
 use super::answer::{Answer, DeadEnd};
 use super::compiled::Compiled;
 use super::interval_search::portfolio::Searched;
-use super::part::{Ask, Clue, Part};
+use super::part::{Ask, Clue, Part, keeps_order};
 use super::{by_data_type, chain_search, greedy, known_reads_from, thin_air, windows};
 use crate::engine::judgement::CheckError;
 use crate::history::{History, OpId};
@@ -35,11 +39,11 @@ use crate::model::Model;
 use crate::problem::interval;
 use crate::problem::leases::end_by_themselves;
 use crate::problem::parts;
-use crate::problem::prefixes::{Prefix, prefix, prefixes};
+use crate::problem::prefixes::{Prefix, prefixes};
 use crate::spec::{Decoder, SpecKind, kept, object_of};
 use crate::sync;
 use by_data_type::Decision;
-use rustc_hash::{FxHashMap, FxHashSet};
+use rustc_hash::FxHashMap;
 use std::cell::Cell;
 
 /// Steps of a search for callers that have another question to ask.
@@ -88,6 +92,17 @@ pub(super) fn decide(part: &Part<'_>, decoder: &mut Decoder<'_>, ask: Ask) -> Re
     if let Some(told) = directly(part, decoder, ask) {
         return Ok(Decided { told, method: DIRECT, steps: 0 });
     }
+    // Views are made over into certificates of weaker models. Those of short parts stay as a search gives them.
+    if ask != Ask::View
+        && let Some(view) = ask_for_answer("greedy", || greedy::view(part, decoder))
+    {
+        return Ok(Decided::by_search(Answer::Order(view), 0));
+    }
+    if (ask.wants_evidence() || part.ops.len() > SHORT)
+        && let Some(told) = hard::sweep(part, decoder, ask, violates)
+    {
+        return Ok(Decided::by_search(told, 0));
+    }
     if ask.wants_evidence() {
         let in_window = |decoder: &mut Decoder<'_>, ops: &[OpId]| {
             let window = Part { ops, ..*part };
@@ -103,14 +118,8 @@ pub(super) fn decide(part: &Part<'_>, decoder: &mut Decoder<'_>, ask: Ask) -> Re
     in_one_piece(part, decoder, ask)
 }
 
-/// Steps 3 to 5.
+/// Steps 4 and 5.
 fn in_one_piece(part: &Part<'_>, decoder: &mut Decoder<'_>, ask: Ask) -> Result<Decided, CheckError> {
-    // Views are made over into certificates of weaker models, which stay as they are: those of a search.
-    if ask != Ask::View
-        && let Some(view) = ask_for_answer("greedy", || greedy::view(part, decoder))
-    {
-        return Ok(Decided::by_search(Answer::Order(view), 0));
-    }
     let budget = budget(ask);
     if let Some(found) = ask_for_answer("reads-from-in-time", || known_reads_from::by_time(part, budget)) {
         let mut told = told(found);
@@ -127,11 +136,16 @@ fn in_one_piece(part: &Part<'_>, decoder: &mut Decoder<'_>, ask: Ask) -> Result<
 /// Step 5.
 fn in_one_search(part: &Part<'_>, decoder: &mut Decoder<'_>, ask: Ask) -> Result<Decided, CheckError> {
     let compiled = Compiled::new(part, decoder)?;
-    let has_answer = |decided: &Decided| !matches!(decided.told, Answer::Open(..));
-    Ok(search_by("search", has_answer, || match ask {
-        Ask::Verdict | Ask::Within(_) => Decided::by_search(search(part, &compiled, budget(ask)), 0),
-        _ => search_a_little(part, &compiled, ask),
-    }))
+    let is_answer = |told: &Answer<Clue>| !matches!(told, Answer::Open(..));
+    if !ask.wants_evidence() {
+        return Ok(search_by(
+            "search",
+            |decided: &Decided| is_answer(&decided.told),
+            || search_a_little(part, &compiled, ask),
+        ));
+    }
+    let complete = |budget| Ok(search_by("search", is_answer, || search(part, &compiled, budget)));
+    Ok(Decided::by_search(hard::around(part, budget(ask), &complete)?, 0))
 }
 
 /// What is told without a search; `None` = one must tell.
@@ -185,18 +199,6 @@ fn directly(part: &Part<'_>, decoder: &mut Decoder<'_>, ask: Ask) -> Option<Answ
     }
 }
 
-/// Whether nothing stands before what its process did first.
-fn keeps_order(view: &[OpId], after: &FxHashMap<OpId, OpId>) -> bool {
-    let mut ahead: FxHashSet<OpId> = view.iter().filter_map(|op| after.get(op)).copied().collect();
-    // Those that are no part of the view say nothing.
-    let own: FxHashSet<OpId> = view.iter().copied().filter(|op| ahead.contains(op)).collect();
-    ahead.retain(|op| own.contains(op));
-    view.iter().all(|op| {
-        ahead.remove(op);
-        after.get(op).is_none_or(|before| !ahead.contains(before))
-    })
-}
-
 /// What was called before an operation returned.
 fn prefixes_of(
     part: &Part<'_>,
@@ -212,7 +214,7 @@ fn prefixes_of(
 /// The complete search, until it has the answer or the budget is used up. While it cannot get past a return, the last
 /// operations before that are judged by themselves: most violations show there.
 fn search(part: &Part<'_>, compiled: &Compiled, budget: u64) -> Answer<Clue> {
-    let Part { history, kind, model, ops, meter, .. } = *part;
+    let Part { history, kind, ops, .. } = *part;
     // The cheapest refutation first, and the one that is easiest to believe.
     if let Some(thin_air) = thin_air::find(history, kind, ops) {
         return Answer::Conflict(Clue::Shown(thin_air));
@@ -220,18 +222,7 @@ fn search(part: &Part<'_>, compiled: &Compiled, budget: u64) -> Answer<Clue> {
     let problem = &compiled.problem;
     let refutation = Cell::new(None);
     let refute_early = |event: u32, effort: u64| {
-        let violation = total_order::Violation {
-            history,
-            kind,
-            model,
-            ops,
-            prefixes: vec![prefix(problem, event).0],
-            stuck: Some(problem.op[problem.event(event as usize).0 as usize]),
-            longest: Vec::new(),
-            violates: &|part, meter| violates(part, kind, model, meter),
-            meter,
-        };
-        let found = total_order::refute_suffix(violation, effort);
+        let found = hard::refute_before(part, problem, event, effort, violates);
         let is_right = found.is_some();
         refutation.set(found);
         is_right
@@ -278,15 +269,14 @@ pub(super) fn interleave(part: &Part<'_>, ask: Ask) -> Result<Answer<Clue>, Chec
     // Each choice where reads-from is known draws its consequences: it takes as long as several of the other search's.
     let budget = budget(ask);
     let choices = if budget == u64::MAX { budget } else { budget / 8 };
-    let outcome = match ask_for_answer("reads-from", || known_reads_from::by_process(part, choices)) {
-        Some(outcome) => outcome,
-        None => {
-            let has_answer =
-                |found: &Result<_, _>| matches!(found, Ok(Ok(Answer::Order(_) | Answer::Conflict(_))));
-            search_by("search-by-process", has_answer, || chain_search::interleave(part, budget))?
-        }
+    if let Some(outcome) = ask_for_answer("reads-from", || known_reads_from::by_process(part, choices)) {
+        return Ok(told(outcome));
+    }
+    let is_answer = |told: &Result<_, _>| matches!(told, Ok(Answer::Order(_) | Answer::Conflict(_)));
+    let complete = |budget| {
+        search_by("search-by-process", is_answer, || Ok(told(chain_search::interleave(part, budget)?)))
     };
-    Ok(told(outcome))
+    if ask.wants_evidence() { hard::around(part, budget, &complete) } else { complete(budget) }
 }
 
 /// What a search that respects the order of each process came to.

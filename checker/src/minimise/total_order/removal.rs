@@ -13,6 +13,9 @@ use crate::model::Model;
 use crate::spec::SpecKind;
 use rustc_hash::FxHashSet;
 
+/// So many steps may it take to find all that a few operations could have read.
+const CLOSURE: u64 = 1 << 10;
+
 /// The rules for some operations of a history.
 pub(crate) struct Removal<'a> {
     history: &'a History,
@@ -93,7 +96,8 @@ impl<'a> Removal<'a> {
         (!left.is_empty() && left.len() < operations.len()).then_some(left)
     }
 
-    /// The least part of `operations` that holds `seeds` and all that they could have read; `None` where only beginnings
+    /// The least part of `operations` that holds `seeds` and all that they could have read, or, if that is large, the seeds
+    /// that need nothing else; `None` where only beginnings
     /// are sound, or it takes more steps than `effort` has left.
     pub(crate) fn closed(
         &self,
@@ -114,7 +118,14 @@ impl<'a> Removal<'a> {
         if self.kind != SpecKind::Register {
             return None;
         }
-        let members = self.sources.closure(seeds, effort)?;
+        let seeds: Vec<OpId> = seeds.collect();
+        // Where values repeat, a read that no seed shields brings in all earlier writes of its value. It is better left out.
+        let allowed = (*effort).min(CLOSURE + 16 * seeds.len() as u64);
+        let mut left = allowed;
+        let closure = self.sources.closure(seeds.iter().copied(), &mut left);
+        *effort -= allowed - left;
+        let members =
+            closure.or_else(|| Some(self.sources.supported(seeds, effort)?.into_iter().collect()))?;
         Some(operations.iter().copied().filter(|op| members.contains(op)).collect())
     }
 

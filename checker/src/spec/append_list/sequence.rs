@@ -77,7 +77,7 @@ impl Sequence {
     }
 
     /// The elements of a list; none of a string.
-    pub(in crate::spec) fn elements(&self) -> &[Element] {
+    pub(crate) fn elements(&self) -> &[Element] {
         if let Content::List(elements) = &self.0 { elements } else { &[] }
     }
 

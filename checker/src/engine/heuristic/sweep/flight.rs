@@ -1,0 +1,325 @@
+//! The operations of a register that are in flight, and the ways in which one that returns can take effect.
+
+use crate::problem::{NONE, Problem, number};
+
+/// What an operation does. Values are numbers.
+#[derive(Clone, Copy)]
+pub(super) enum Does {
+    Read(u32),
+    /// It finds any other value.
+    Differs(u32),
+    Write(u32),
+    Swap(u32, u32),
+}
+
+impl Does {
+    /// What the register holds after it, if it is legal.
+    pub(super) fn after(self, holds: u32) -> Option<u32> {
+        match self {
+            Self::Read(value) => (holds == value).then_some(holds),
+            Self::Differs(value) => (holds != value).then_some(holds),
+            Self::Write(value) => Some(value),
+            Self::Swap(old, new) => (holds == old).then_some(new),
+        }
+    }
+}
+
+/// A set of slots. It is one integer, because the pass does little else than intersect, count and compare such sets.
+type Slots = u128;
+const SLOTS: usize = Slots::BITS as usize;
+
+/// The two moments at which an operation can take effect.
+const NOW: usize = 0;
+const HIDDEN: usize = 1;
+
+/// So many compare-and-sets in a row are placed for the sake of another operation.
+const CHAIN: usize = 3;
+
+/// A beam of this width tries unlikely ways too, but not many more than so many for each configuration.
+const WIDE: usize = 32;
+const WAYS: usize = 64;
+
+/// What is known after some events.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Config {
+    cost: i32,
+    /// Called and not placed.
+    waiting: Slots,
+    /// What the register holds now, and directly before the last write.
+    holds: [u32; 2],
+    /// Those that were waiting at the last write.
+    early: Slots,
+    /// The last entry of the trail, and the slots with their moments that are not in it yet.
+    last: u32,
+    count: u8,
+    fresh: [u8; 2 * CHAIN + 2],
+}
+
+impl Config {
+    pub(super) const FIRST: Self = Self {
+        cost: 0,
+        waiting: 0,
+        holds: [0; 2],
+        early: 0,
+        last: NONE,
+        count: 0,
+        fresh: [0; 2 * CHAIN + 2],
+    };
+
+    fn available(&self, moment: usize) -> Slots {
+        if moment == NOW { self.waiting } else { self.waiting & self.early }
+    }
+}
+
+/// `item << 1 | moment`, and the entry before it.
+pub(super) type Entry = (u32, u32);
+
+/// See the module. Operations of unknown outcome take turns in the slots that the others leave, so only the latest of them are remembered.
+pub(super) struct Flight<'a> {
+    problem: &'a Problem,
+    does: &'a [Does],
+    items: [u32; SLOTS],
+    /// The operations of unknown outcome that have been called.
+    optional: Vec<u32>,
+    certain: Slots,
+    reads: Slots,
+    differs: Slots,
+    writes: Slots,
+    swaps: Slots,
+    /// For each value those that compare the register with it, and those that leave it.
+    compares: Vec<Slots>,
+    leaves: Vec<Slots>,
+}
+
+impl<'a> Flight<'a> {
+    /// `None` if too many operations are in flight at once.
+    pub(super) fn new(problem: &'a Problem, does: &'a [Does], values: usize) -> Option<Self> {
+        (problem.width < SLOTS).then(|| Self {
+            problem,
+            does,
+            items: [NONE; SLOTS],
+            optional: Vec::new(),
+            certain: (1 << problem.width) - 1,
+            reads: 0,
+            differs: 0,
+            writes: 0,
+            swaps: 0,
+            compares: vec![0; values],
+            leaves: vec![0; values],
+        })
+    }
+
+    /// Gives a slot to an item, or to [`NONE`].
+    fn assign(&mut self, slot: usize, item: u32) {
+        let bit = 1 << slot;
+        for item in [std::mem::replace(&mut self.items[slot], item), item] {
+            let (kind, compared, left) = match self.does.get(item as usize) {
+                Some(&Does::Read(value)) => (&mut self.reads, value, NONE),
+                Some(&Does::Differs(value)) => (&mut self.differs, value, NONE),
+                Some(&Does::Write(value)) => (&mut self.writes, NONE, value),
+                Some(&Does::Swap(old, new)) => (&mut self.swaps, old, new),
+                None => continue,
+            };
+            *kind ^= bit;
+            if let Some(slots) = self.compares.get_mut(compared as usize) {
+                *slots ^= bit;
+            }
+            if let Some(slots) = self.leaves.get_mut(left as usize) {
+                *slots ^= bit;
+            }
+        }
+    }
+
+    fn next_optional_slot(&self) -> usize {
+        self.problem.width + self.optional.len() % (SLOTS - self.problem.width)
+    }
+
+    pub(super) fn call(&mut self, item: u32, beam: &mut [Config]) {
+        let mut slot = self.problem.slot[item as usize] as usize;
+        if self.problem.deadline[item as usize] == NONE {
+            slot = self.next_optional_slot();
+            self.optional.push(item);
+        }
+        self.assign(slot, item);
+        for config in beam {
+            config.waiting = (config.waiting | 1 << slot) & !self.served_by(config.holds[NOW]);
+            config.early &= !(1 << slot);
+        }
+    }
+
+    /// Takes the last event back.
+    pub(super) fn undo(&mut self, item: u32, is_return: bool) {
+        if self.problem.deadline[item as usize] != NONE {
+            return self
+                .assign(self.problem.slot[item as usize] as usize, if is_return { item } else { NONE });
+        }
+        self.optional.pop();
+        let before = self.optional.len().checked_sub(SLOTS - self.problem.width);
+        self.assign(self.next_optional_slot(), before.map_or(NONE, |before| self.optional[before]));
+    }
+
+    /// An item returns. The beam becomes the best configurations in which it has taken effect.
+    pub(super) fn finish(
+        &mut self,
+        item: u32,
+        beam: &mut Vec<Config>,
+        next: &mut Vec<Config>,
+        width: usize,
+        trail: &mut Vec<Entry>,
+    ) {
+        let slot = self.problem.slot[item as usize] as usize;
+        if beam.iter().any(|config| config.waiting >> slot & 1 == 1) {
+            next.clear();
+            // The best come first, so it is the worst that are left out where there are too many ways.
+            for config in beam.drain(..) {
+                if next.len() > WAYS * width {
+                    break;
+                }
+                self.branch(config, slot, width >= WIDE, next);
+            }
+            for config in next.iter_mut() {
+                let count = |slots: Slots| {
+                    if slots == 0 { 0 } else { (config.waiting & slots).count_ones().cast_signed() }
+                };
+                config.early &= config.waiting;
+                config.cost = 2 * count(self.reads) + 3 * count(self.swaps & self.certain)
+                    - 2 * count(self.writes)
+                    - 6 * count((self.writes | self.swaps) & !self.certain);
+            }
+            next.sort_unstable();
+            for config in next.iter_mut() {
+                if beam.len() == width {
+                    break;
+                }
+                if beam.iter().rev().take(32).any(|better| self.covers(better, config)) {
+                    continue;
+                }
+                for &fresh in &config.fresh[..usize::from(std::mem::take(&mut config.count))] {
+                    trail
+                        .push((self.items[usize::from(fresh >> 1)] << 1 | u32::from(fresh & 1), config.last));
+                    config.last = number(trail.len() - 1);
+                }
+                beam.push(*config);
+            }
+        }
+        self.assign(slot, NONE);
+    }
+
+    /// Whether a configuration can do nearly all that another can, so that the beam had better keep a third.
+    fn covers(&self, better: &Config, worse: &Config) -> bool {
+        let duties = self.reads | self.differs | self.swaps & self.certain;
+        better.holds[NOW] == worse.holds[NOW]
+            && (self.swaps == 0 || better.holds[HIDDEN] == worse.holds[HIDDEN])
+            && better.waiting & !worse.waiting & (duties | self.certain & !better.early) == 0
+            && worse.waiting & !better.waiting & (self.writes | self.swaps) == 0
+            && worse.early & better.waiting & !better.early == 0
+    }
+
+    /// Adds the ways to go on from a configuration in which the slot has taken effect.
+    fn branch(&self, config: Config, slot: usize, is_wide: bool, out: &mut Vec<Config>) {
+        if config.waiting >> slot & 1 == 0 {
+            return out.push(config);
+        }
+        for moment in [NOW, HIDDEN] {
+            if config.available(moment) >> slot & 1 == 1 {
+                self.serve(config, slot, moment, CHAIN, out);
+            }
+            // This may be the last chance for a compare-and-set that fits. A narrow beam tries only the most urgent one.
+            let mut fitting = self.swaps
+                & self.certain
+                & self.compares[config.holds[moment] as usize]
+                & config.available(moment);
+            while usize::from(config.count) < CHAIN
+                && (is_wide || moment == HIDDEN)
+                && let Some(swap) = self.soonest(fitting)
+            {
+                let mut swapped = config;
+                self.place(&mut swapped, swap, moment);
+                self.branch(swapped, slot, is_wide, out);
+                fitting &= if is_wide { !self.leaves[swapped.holds[moment] as usize] } else { 0 };
+            }
+        }
+    }
+
+    /// Adds the ways to let a slot take effect at a moment, after at most so many compare-and-sets and a write.
+    fn serve(&self, mut config: Config, slot: usize, moment: usize, chain: usize, out: &mut Vec<Config>) {
+        let does = self.does[self.items[slot] as usize];
+        if does.after(config.holds[moment]).is_some() {
+            self.place(&mut config, slot, moment);
+            return out.push(config);
+        }
+        config.waiting &= !(1 << slot);
+        let sources = match does {
+            Does::Differs(value) => !self.leaves[value as usize],
+            Does::Read(value) | Does::Swap(value, _) | Does::Write(value) => self.leaves[value as usize],
+        };
+        let mut sources =
+            sources & config.available(moment) & (self.writes | if chain > 0 { self.swaps } else { 0 });
+        let from = out.len();
+        // Of those that do the same, the one that returns first is tried.
+        while let Some(source) = self.soonest(sources) {
+            if self.certain >> source & 1 == 0 && out.len() > from + 1 {
+                break;
+            }
+            self.serve(config, source, moment, chain.saturating_sub(1), out);
+            sources &= !match self.does[self.items[source] as usize] {
+                Does::Swap(old, new) => self.compares[old as usize] & self.leaves[new as usize],
+                Does::Write(value) | Does::Read(value) | Does::Differs(value) => {
+                    self.writes & self.leaves[value as usize]
+                }
+            };
+        }
+        out[from..].iter_mut().for_each(|config| self.place(config, slot, moment));
+    }
+
+    /// Lets a slot take effect, which must be legal, and with it the reads that fit then.
+    fn place(&self, config: &mut Config, slot: usize, moment: usize) {
+        config.waiting &= !(1 << slot);
+        let does = self.does[self.items[slot] as usize];
+        let (Does::Write(value) | Does::Swap(_, value)) = does else { return };
+        if moment == NOW && matches!(does, Does::Write(_)) {
+            (config.holds[HIDDEN], config.early) = (config.holds[NOW], config.waiting);
+        }
+        config.holds[moment] = value;
+        config.waiting &= !(self.served_by(value) & config.available(moment));
+        config.fresh[usize::from(config.count)] = (slot << 1 | moment) as u8;
+        config.count += 1;
+    }
+
+    fn served_by(&self, value: u32) -> Slots {
+        let compares = self.compares[value as usize];
+        self.reads & compares | self.differs & !compares
+    }
+
+    /// The slot whose item returns first, or was called first.
+    fn soonest(&self, mut slots: Slots) -> Option<usize> {
+        if slots & self.certain != 0 {
+            slots &= self.certain;
+        }
+        let members = std::iter::from_fn(|| {
+            let slot = slots.trailing_zeros() as usize;
+            slots &= slots.checked_sub(1)?;
+            Some(slot)
+        });
+        members.min_by_key(|&slot| (self.problem.deadline[self.items[slot] as usize], self.items[slot]))
+    }
+
+    /// The items that changed the register on the way to a configuration, in their order.
+    pub(super) fn writes(&self, config: &Config, trail: &[Entry]) -> Vec<u32> {
+        let (mut order, mut hidden, mut at) = (Vec::new(), Vec::new(), config.last);
+        while let Some(&(entry, before)) = trail.get(at as usize) {
+            let item = entry >> 1;
+            if entry as usize & 1 == HIDDEN {
+                hidden.push(item);
+            } else {
+                order.push(item);
+                if matches!(self.does[item as usize], Does::Write(_)) {
+                    order.append(&mut hidden);
+                }
+            }
+            at = before;
+        }
+        order.reverse();
+        order
+    }
+}

@@ -1,0 +1,129 @@
+//! Histories in which the complete searches are lost. The generator knows the verdict, and the verifier checks the evidence.
+
+use rayon::prelude::*;
+use serde_json::Value;
+use tribunal::Model;
+use tribunal::checker::certificate::Certificate;
+use tribunal::checker::certificate::verify::{Verification, VerifyOptions, verify};
+use tribunal::checker::engine::{Options, check};
+use tribunal::checker::history::History;
+use tribunal::checker::limits::Procedures;
+use tribunal::checker::verdict::Verdict;
+use tribunal::formats::{ReadOptions, read_bytes};
+
+fn generated(options: &str) -> Vec<Value> {
+    let (mut text, mut errors) = (Vec::new(), Vec::new());
+    let args = ["tribunal", "generate"].into_iter().chain(options.split(' '));
+    let code = tribunal::cli::run(args, std::io::empty(), &mut text, &mut errors);
+    assert_eq!(code, 0, "{options}: {}", String::from_utf8_lossy(&errors));
+    serde_json::Deserializer::from_slice(&text).into_iter().map(Result::unwrap).collect()
+}
+
+fn history(lines: &[Value]) -> History {
+    read(&lines.iter().map(Value::to_string).collect::<Vec<_>>().join("\n"))
+}
+
+fn read(text: &str) -> History {
+    read_bytes(text.as_bytes(), "case", &ReadOptions::new()).unwrap().remove(0).history.unwrap()
+}
+
+/// Whether a model holds. The procedure must have an answer, and the evidence must be verified.
+fn holds(name: &str, history: &History, model: &str, procedure: &str) -> bool {
+    let model = Model::from_name(model).unwrap();
+    let (mut options, procedures) = (Options::default(), Procedures::without(Vec::new()));
+    options.limits.memory = Some(1 << 25);
+    let judgement = procedures.during(|| check(history, model, &options)).unwrap();
+    let certificate = match judgement.verdict {
+        Verdict::Consistent(witness) => Certificate::Witness(witness),
+        Verdict::Violated(refutation) => Certificate::Refutation(refutation),
+        Verdict::Unknown(unknown) => panic!("{name}, {model}: {unknown:?}"),
+    };
+    let verified = verify(history, model, judgement.spec, &certificate, &VerifyOptions::default());
+    assert_eq!(verified, Ok(Verification::Verified), "{name}, {model}");
+    assert!(
+        procedures.asked().iter().any(|asked| asked.name == procedure && asked.answers > 0),
+        "{name}, {model}"
+    );
+    matches!(certificate, Certificate::Witness(_))
+}
+
+#[test]
+fn few_values_and_many_clients() {
+    let cases = [
+        ("-n 3000 -p 40 --values 5 --cas 0.3 --mismatches --info 0.1", "linearizable", "sweep"),
+        ("-n 20000 -p 15 --values 5 --violation stale-read", "linearizable", "sweep"),
+        ("-n 300 -p 15 -k 4 --values 5 --cas 0.2 --untimed", "sequential", "local-search"),
+        ("-n 300 -p 15 --spec queue --values 5 --info 0.02 --untimed", "sequential", "local-search"),
+        ("-n 300 -p 10 --spec stack --untimed", "sequential", "local-search"),
+        ("-n 300 -p 10 --spec set --untimed", "sequential", "local-search"),
+        ("-n 300 -p 10 --spec append-list --untimed", "sequential", "beam-search"),
+        (
+            "-n 300 -p 10 --spec queue -m sequential --violation swapped-removals",
+            "sequential",
+            "forced-orders",
+        ),
+        (
+            "-n 300 -p 15 -k 5 --values 4 --info 0.05 -m strict-serializable",
+            "strict-serializable",
+            "local-search",
+        ),
+        ("-n 300 -p 15 -k 5 --values 3 -m serializable", "snapshot-isolation", "local-search"),
+    ];
+    cases.par_iter().for_each(|(options, model, procedure)| {
+        let mut lines = generated(options);
+        if options.contains("--untimed") {
+            // The order of the lines would give the solution away.
+            lines.sort_by_key(|line| line["process"].as_i64());
+        }
+        assert_eq!(
+            holds(options, &history(&lines), model, procedure),
+            !options.contains("--violation"),
+            "{options}"
+        );
+    });
+}
+
+#[test]
+fn a_bank_with_unknown_outcomes_at_several_levels() {
+    // As Jepsen records it, so the first balances are not known. EDN needs no commas.
+    let mut events = Vec::new();
+    for line in &generated("-n 600 -p 12 --spec bank --info 0.05")[1..] {
+        let (function, start) = (line["f"].as_str().unwrap(), line["start"].as_i64().unwrap());
+        let colon = if function == "transfer" { ":" } else { "" };
+        let value = line["value"].as_object().map_or("nil".into(), |map| {
+            let pairs: Vec<String> = map.iter().map(|(key, value)| format!("{colon}{key} {value}")).collect();
+            format!("{{{}}}", pairs.join(" "))
+        });
+        let call = (start, "invoke", if function == "read" { "nil" } else { &value });
+        let answer =
+            (line["end"].as_i64().unwrap_or(start), line["outcome"].as_str().unwrap_or("ok"), &*value);
+        for (time, kind, value) in [call, answer] {
+            events.push((
+                time,
+                format!(
+                    "{{:type :{kind} :f :{function} :value {value} :process {} :time {time}}}\n",
+                    line["process"]
+                ),
+            ));
+        }
+    }
+    events.sort_by_key(|event| event.0);
+    let bank = read(&events.into_iter().map(|event| event.1).collect::<String>());
+    ["strict-serializable", "snapshot-isolation", "read-committed"]
+        .par_iter()
+        .for_each(|level| assert!(holds("bank", &bank, level, "beam-search")));
+}
+
+#[test]
+fn an_unknown_result_says_what_to_record() {
+    let notes = |generate: &str, memory| {
+        let mut options = Options::default();
+        options.limits.memory = memory;
+        check(&history(&generated(generate)), Model::Sequential, &options).unwrap().notes.join("\n")
+    };
+    let repeated = notes("-n 100 --spec queue --values 3", Some(1));
+    assert!(repeated.contains("values repeat") && !repeated.contains("no times"), "{repeated}");
+    let untimed = notes("-n 100 --spec queue --untimed", Some(1));
+    assert!(!untimed.contains("values repeat") && untimed.contains("no times"), "{untimed}");
+    assert_eq!(notes("-n 100 --spec queue --values 3", None), "");
+}
