@@ -85,7 +85,15 @@ impl Answers<'_> {
                 let last = of_found().map(|op| history.end(op)).min().unwrap_or(i64::MAX);
                 Box::new(move |op| history.start(op) <= last)
             }
-            SpecKind::Stack | SpecKind::Register => {
+            SpecKind::Register => {
+                // Only a write that had ended before the read began has certainly replaced the earlier ones.
+                let replaces =
+                    |op: &&OpId| history.end(**op) < history.start(misfit) && !history.changed_nothing(**op);
+                let first =
+                    puts.iter().filter(replaces).map(|&op| history.start(op)).max().unwrap_or(i64::MIN);
+                Box::new(move |op| history.end(op) >= first)
+            }
+            SpecKind::Stack => {
                 let first = of_found().map(|op| history.start(op)).max().unwrap_or(i64::MIN);
                 Box::new(move |op| history.end(op) >= first)
             }

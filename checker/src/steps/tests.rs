@@ -31,6 +31,14 @@ fn what_overlaps_leaves_a_choice() {
 }
 
 #[test]
+fn a_write_beside_the_read_rules_out_no_value() {
+    let text = "A: W(x)1@0-9 R(x)7@30-35\nB: W(x)2@0-9\nC: W(x)3@31-34";
+    let mut possible = told(text, Model::Linearizable, SpecKind::Register).unwrap().possible.unwrap();
+    possible.sort_unstable();
+    assert_eq!(possible, ["1", "2", "3"]);
+}
+
+#[test]
 fn the_first_violation_is_told() {
     // The part that was found shows the second one.
     let history = history("A: W(x)1@0-9 R(x)2@10-20 R(x)3@30-40");
