@@ -190,12 +190,36 @@ pub(super) fn serial_order(
         }
         lines.push(transaction);
     }
+    guess_first_balances(history, &steps, &mut cells, meter);
     let meaning = Meaning::Cells(cells);
     let order = match strength {
         Strength::RealTime => find(&steps, &meaning, u64::MAX, meter).ok(),
         _ => find_by_process(&steps, &lines, &meaning, strength, u64::MAX, meter),
     };
     Some(order?.into_iter().map(|step| lines[step as usize]).collect())
+}
+
+/// Counters whose first values were not recorded may have held anything, so any transfers may lie before the first read. That is too many
+/// choices. Tests mostly share the total out evenly, or give it all to one account. A guess is kept if a short search gets well under way with it.
+fn guess_first_balances(history: &transactions::History, steps: &[Step], cells: &mut Cells, meter: &Meter) {
+    const UNDER_WAY: usize = 100;
+    let free = history.free();
+    let Some(&richest) = free.iter().max_by_key(|&&key| history.initial(key).cast_signed()) else { return };
+    let total = free.iter().fold(0_u64, |total, &key| total.wrapping_add(history.initial(key)));
+    for share in [total / free.len() as u64, 0] {
+        for &key in &free {
+            let rest = if key == richest { total - share * free.len() as u64 } else { 0 };
+            cells.initial[key as usize] = Some(share + rest);
+        }
+        let effort = &mut Effort::new(1 << 19, meter);
+        let is_found = ask_for_answer("beam-search", || beam::search(steps, cells, effort)).is_some();
+        if is_found || effort.best.0 < steps.len().saturating_sub(UNDER_WAY) {
+            return;
+        }
+    }
+    for key in free {
+        cells.initial[key as usize] = None;
+    }
 }
 
 /// An order that need not respect time. A search needs a guess of when steps happened, so each guess is tried briefly, and the best two at length.
