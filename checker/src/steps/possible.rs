@@ -79,6 +79,8 @@ impl Answers<'_> {
             _ => takes.into_iter().filter(|&op| history.outcome(op) == Outcome::Ok).map(value).collect(),
         };
         let of_found = || puts.iter().copied().filter(|&op| found.contains(&value(op)));
+        // A value that was put in beside the take may have come too late to hide the others.
+        let certain = || of_found().filter(|&op| history.end(op) < history.start(misfit));
         let is_rival: Box<dyn Fn(OpId) -> bool> = match spec {
             _ if is_open || !history.is_timed() => Box::new(|_| true),
             SpecKind::Queue | SpecKind::BoundedQueue => {
@@ -94,11 +96,11 @@ impl Answers<'_> {
                 Box::new(move |op| history.end(op) >= first)
             }
             SpecKind::Stack => {
-                let first = of_found().map(|op| history.start(op)).max().unwrap_or(i64::MIN);
+                let first = certain().map(|op| history.start(op)).max().unwrap_or(i64::MIN);
                 Box::new(move |op| history.end(op) >= first)
             }
             SpecKind::PriorityQueue => {
-                let greatest = found.iter().filter_map(|&value| history.values().get(value)).max();
+                let greatest = certain().filter_map(|op| history.values().get(value(op))).max();
                 Box::new(move |op| history.values().get(value(op)) > greatest)
             }
             _ => Box::new(|_| true),
