@@ -21,14 +21,20 @@ Calls = Iterator[dict[str, Any]]
 
 
 def chance(share: float) -> bool:
+    """True in this share of the cases."""
     return random.random() < share
 
 
 def versions(step: int = 1, lost: float = 0, own_words: bool = False) -> Calls:
+    """Conditional writes and reads of one key."""
     value, version = 0, 0
     for new in count(1):
         if version and chance(0.5):
-            yield {"f": "get", "value": value, "version": version} if own_words else {"f": "read", "result": [value, version]}
+            yield (
+                {"f": "get", "value": value, "version": version}
+                if own_words
+                else {"f": "read", "result": [value, version]}
+            )
             continue
         expected, is_lost = version if chance(0.6) else max(0, version - step), chance(lost)
         done = expected == version and not (is_lost and chance(0.5))
@@ -37,10 +43,17 @@ def versions(step: int = 1, lost: float = 0, own_words: bool = False) -> Calls:
         if own_words:
             yield {"f": "put", "value": new, "version": expected, "err": "OK" if done else "ErrVersion"}
         else:
-            yield {"f": "write-if", "value": [new, expected], **({"outcome": "info"} if is_lost else {"result": done})}
+            yield {
+                "f": "write-if",
+                "value": [new, expected],
+                **({"outcome": "info"} if is_lost else {"result": done}),
+            }
+        if done and step > 1:
+            yield {"f": "read", "result": [value, version]}
 
 
 def line(length: int, both_ends: bool) -> Calls:
+    """A deque of about this length."""
     held: deque[int] = deque()
     for new in count(1):
         other_end = both_ends and chance(0.5)
@@ -52,33 +65,48 @@ def line(length: int, both_ends: bool) -> Calls:
             held.insert(0 if other_end else len(held), new)
             yield {"f": "push-front" if other_end else "push-back", "value": new}
         else:
-            yield {"f": "pop-back", "result": held.pop()} if other_end else {"f": "pop-front", "result": held.popleft()}
+            yield (
+                {"f": "pop-back", "result": held.pop()}
+                if other_end
+                else {"f": "pop-front", "result": held.popleft()}
+            )
 
 
 def messages(is_group: bool) -> Calls:
+    """A queue of about 1,000 messages that delivers again."""
     held: deque[int] = deque()
     for new in count(1):
-        if not held or chance(0.7 if len(held) < 5 else 0.3):
+        if not held or chance(0.7 if len(held) < 1000 else 0.3):
             held.append(new)
             yield {"f": "send", "value": new}
             continue
-        yield {"f": "receive", "result": held[0]}
+        who = new % CLIENTS
+        yield {"f": "receive", "process": who, "result": held[0]}
         if chance(0.8):
-            yield {"f": "delete" if is_group else "ack", "value": held.popleft()}
+            yield {"f": "delete" if is_group else "ack", "process": who, "value": held.popleft()}
         elif not is_group:
-            yield {"f": "requeue", "value": held[0]}
+            yield {"f": "requeue", "process": who, "value": held[0]}
 
 
 def store(keys: int, ranges: float) -> Calls:
+    """A map, with this share of counts and scans."""
     held: dict[int, int] = {}
     for new in count(1):
         key = random.randrange(keys)
         inside = [other for other in range(key, key + 10) if other in held]
         if chance(ranges):
             yield {"f": "count", "result": len(held)}
-            yield {"f": "scan", "value": [key, key + 10], "result": [[other, held[other]] for other in inside]}
+            yield {
+                "f": "scan",
+                "value": [key, key + 10],
+                "result": [[other, held[other]] for other in inside],
+            }
         elif chance(ranges / 5):
-            yield {"f": "delete-range", "value": [key, key + 10], "result": len([held.pop(other) for other in inside])}
+            yield {
+                "f": "delete-range",
+                "value": [key, key + 10],
+                "result": len([held.pop(other) for other in inside]),
+            }
         elif chance(0.4):
             yield {"f": "get", "key": key, "result": held.get(key)}
         elif chance(0.2):
@@ -92,6 +120,7 @@ def store(keys: int, ranges: float) -> Calls:
 
 
 def fields() -> Calls:
+    """A hash of ten counters."""
     held = [0] * 10
     while True:
         field = random.randrange(10)
@@ -101,6 +130,7 @@ def fields() -> Calls:
 
 
 def elements() -> Calls:
+    """A set that is counted."""
     held: set[int] = set()
     while True:
         element = random.randrange(1000)
@@ -111,6 +141,7 @@ def elements() -> Calls:
 
 
 def locks() -> Calls:
+    """Four readers, of which one upgrades."""
     while True:
         first, *others = random.sample(range(CLIENTS), 4)
         yield from ({"f": "read-lock", "process": reader} for reader in [first, *others])
@@ -119,12 +150,14 @@ def locks() -> Calls:
 
 
 def rounds() -> Calls:
+    """A barrier of four parties."""
     for moment in count(0, 40):
         parties = enumerate(random.sample(range(CLIENTS), 4))
         yield from ({"f": "await", "process": who, "result": index, "at": moment} for index, who in parties)
 
 
 def counts() -> Calls:
+    """A latch that is counted down."""
     for left in count(CALLS - 1, -1):
         yield from [{"f": "count-down"}, {"f": "count", "result": left}]
 
@@ -151,6 +184,7 @@ CASES: dict[str, Callable[[], Calls]] = {
 
 
 def write(case: str, right: Path, wrong: Path) -> None:
+    """Writes the two histories of a case."""
     random.seed(1)
     spec = case.split(".")[0]
     header = {"tribunal": 1, "spec": spec, "initial": {"barrier": 4, "latch": CALLS}.get(spec)}
@@ -160,7 +194,10 @@ def write(case: str, right: Path, wrong: Path) -> None:
         moment = 100 + call.pop("at", 10 * number)
         client = call.setdefault("process", min(last, key=lambda client: last[client]["end"]))
         last[client]["end"] = min(last[client]["end"], moment - 2)
-        call.update(start=max(last[client]["end"] + 1, moment - random.randrange(40)), end=moment + random.randrange(40))
+        call.update(
+            start=max(last[client]["end"] + 1, moment - random.randrange(40)),
+            end=moment + random.randrange(40),
+        )
         last[client] = call
         calls.append(call)
     right.write_text("".join(json.dumps(one, separators=(",", ":")) + "\n" for one in [header, *calls]))
@@ -180,6 +217,7 @@ def write(case: str, right: Path, wrong: Path) -> None:
 
 
 def main() -> None:
+    """Prints the times of each case."""
     program, folder, *cases = sys.argv[1:]
     for case in cases or CASES:
         right, wrong = (Path(folder) / f"{case}.{name}.jsonl" for name in ["right", "wrong"])
@@ -188,7 +226,9 @@ def main() -> None:
         cells = []
         for file in [right, wrong]:
             began = time.perf_counter()
-            code = subprocess.run([program, "check", "-q", "--timeout", "3s", file], check=False).returncode
+            code = subprocess.run(
+                [program, "check", "-q", "--timeout", "10s", file], capture_output=True, check=False
+            ).returncode
             cells.append(f"{time.perf_counter() - began:5.2f} s (exit {code})")
         print(f"{case:30}", *cells, flush=True)
 

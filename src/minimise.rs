@@ -15,6 +15,9 @@ use tribunal_checker::steps::{Steps, steps};
 const EFFORT: u64 = 200_000;
 const EFFORT_EACH: u64 = 4;
 
+/// More operations make a long history.
+const LONG: usize = 5_000;
+
 /// Bytes that the search of a part may take for its tables, besides so many for each operation of the history. Searches that
 /// are long are large, so this bounds their steps, and the same history is told in the same way on every machine.
 const TABLES: u64 = 16 << 20;
@@ -62,6 +65,14 @@ pub(crate) fn smallest(
     let memory = Some(limits.memory.map_or(tables, |most| most.min(tables)));
     let limits = Limits { memory, ..limits.clone() };
     let check = Options { spec: Some(spec), settle, limits };
+    // Of these types a sound part keeps every earlier change, so a long history has no small one to look for.
+    if let Refutation::Core { stuck: Some(stuck), exhausted: true, .. } = refutation
+        && spec.definition().is_some()
+        && history.len() > LONG
+        && model != Model::Sequential
+    {
+        return Smallest { part: None, steps: steps(history, model, spec, &[*stuck], &check) };
+    }
     let effort = EFFORT + EFFORT_EACH * history.len() as u64;
     let options = ShrinkOptions { check, effort };
     let shrunk = shrink(history, model, spec, refutation, &options);

@@ -16,6 +16,7 @@
 //! That of some checks of the object's operations.
 
 mod course;
+mod named;
 mod possible;
 
 pub use course::{Held, course};
@@ -52,7 +53,9 @@ pub struct Steps {
     pub possible: Option<Vec<String>>,
     /// The operations that made its answer right, and wrong again, and the last that changed the object before it; in their order.
     pub telling: Vec<OpId>,
-    /// Of a call that goes by name: what it may answer at the places that this order leaves it. Empty where it must wait.
+    /// Its answer fits no state from this step on. If that is later than `behind`, it competes with the step before.
+    pub unfit: usize,
+    /// Of a call that goes by name: what it may answer from there on. Empty where it must wait.
     pub answers: Vec<String>,
     kind: SpecKind,
     history: History,
@@ -176,7 +179,12 @@ fn first_wrong(history: &History, part: &[OpId], model: Model, options: &Options
             Verdict::Unknown(_) => return None,
         }
     }
-    Some(answered[wrong])
+    // Of a call that waits, the second half is the one that must not have happened.
+    let call = |op: OpId| (history.process(op), history.start(op), history.end(op));
+    let half = answered
+        .iter()
+        .rfind(|&&op| options.spec == Some(SpecKind::Barrier) && call(op) == call(answered[wrong]));
+    Some(half.copied().unwrap_or(answered[wrong]))
 }
 
 /// What was done to one object up to an answer.
@@ -262,7 +270,8 @@ impl<'a> Scene<'a> {
             actions.push(self.spec.operation(&mut decoder, own(op)?).ok()?);
         }
         let wrong = self.spec.operation(&mut decoder, misfit).ok()?;
-        let states = replay(&machine, &actions)?;
+        let mut states = replay(&machine, &actions)?;
+        named::focus(&machine, &wrong, &mut states);
         let whole = self.whole;
         let precedes = |op: &OpId| match model {
             Model::Sequential => whole.process(*op) == whole.process(self.misfit) && *op < self.misfit,
@@ -290,22 +299,22 @@ impl<'a> Scene<'a> {
         } else {
             Vec::new()
         };
-        let mut answers = Vec::new();
-        for state in states[behind..].iter().take(LONG) {
-            if let (AnySpec::Named(named), AnyState::Named(state), AnyOp::Named(op, _)) =
-                (&machine, state, &wrong)
-            {
-                answers.extend(
-                    named
-                        .answers(state, op)
-                        .into_iter()
-                        .filter(|one| !answers.contains(one))
-                        .collect::<Vec<_>>(),
-                );
-            }
-        }
+        let unfit = (behind..states.len()).rfind(|&at| fits(&states[at])).map_or(behind, |at| at + 1);
+        let answers = named::answers(&machine, &wrong, &states[unfit..]);
         let (kind, misfit) = (self.spec, self.misfit);
-        Some(Steps { order, moments, misfit, behind, possible, telling, answers, kind, history, states })
+        Some(Steps {
+            order,
+            moments,
+            misfit,
+            behind,
+            possible,
+            telling,
+            unfit,
+            answers,
+            kind,
+            history,
+            states,
+        })
     }
 }
 

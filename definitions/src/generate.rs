@@ -7,6 +7,7 @@ mod random;
 mod times;
 mod transactions;
 
+pub use named::longer;
 pub use random::Random;
 pub use times::one_by_one;
 pub use transactions::transactions;
@@ -39,7 +40,7 @@ pub const SPECS: &[&str] = &[
 ];
 
 /// Which features a history has.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Default, Debug)]
 struct Features {
     levels: bool,
     leases: bool,
@@ -72,7 +73,7 @@ pub fn history(random: &mut Random, spec: &str) -> String {
         honest: random.one(&[60, 85, 95, 100]),
     };
     if crate::named::NAMED.contains(&spec) {
-        return named::history(random, spec, features);
+        return named::history(random, spec, features, 0);
     }
     let mut header = Map::from_iter([("tribunal".into(), json!(1)), ("spec".into(), json!(spec))]);
     if let Some(initial) = initial(random, spec, features) {

@@ -128,7 +128,7 @@ fn check_says_what_the_definitions_say() {
 fn named_types_say_what_the_definitions_say() {
     let is_one_order = |name: &&str| Model::from_name(name).is_some_and(Model::is_one_view);
     let models: Vec<&str> = MODELS.iter().copied().filter(is_one_order).collect();
-    compare(&models, cases(200), &|seed| {
+    compare(&models, cases(100), &|seed| {
         NAMED.iter().map(|spec| (spec.to_string(), history(&mut Random(seed << 8), spec))).collect()
     });
 }

@@ -1,7 +1,7 @@
 //! No answer depends on one procedure: without any of them a verdict stays as it is, or becomes unknown.
 
 use rayon::prelude::*;
-use serde_json::Value;
+use serde_json::{Value, json};
 use std::collections::BTreeSet;
 use std::sync::Mutex;
 use tribunal::Model;
@@ -10,7 +10,8 @@ use tribunal::checker::limits::Procedures;
 use tribunal::checker::verdict::Verdict;
 use tribunal::formats::{ReadOptions, read_bytes};
 use tribunal_definitions::differences::{Differences, cases};
-use tribunal_definitions::generate::{Random, SPECS, history, transactions};
+use tribunal_definitions::generate::{Random, SPECS, history, longer, transactions};
+use tribunal_definitions::named::NAMED;
 use tribunal_definitions::record::History;
 use tribunal_definitions::satisfies;
 
@@ -114,6 +115,64 @@ fn short_histories_get_the_verdict_of_the_definitions() {
 }
 
 #[test]
+fn named_types_get_the_verdict_of_the_complete_search() {
+    let (differences, verdicts) = (Differences::default(), Mutex::new(BTreeSet::new()));
+    (0..cases(40)).into_par_iter().for_each(|seed| {
+        for spec in NAMED {
+            let text = longer(&mut Random(seed << 8), spec);
+            let (expected, _) = judged(&text, "linearizable", &["direct-deque", "direct-calls"]);
+            for without in [&[][..], &["direct-deque"]] {
+                let (said, asked) = judged(&text, "linearizable", without);
+                if said != expected {
+                    differences.add(format!("{spec} without {without:?}: {said}"), &text);
+                }
+                verdicts.lock().unwrap().extend((!asked.contains("search")).then_some((spec, said)));
+            }
+        }
+    });
+    differences.tell(|_, text| text.to_owned());
+    let verdicts = verdicts.into_inner().unwrap();
+    assert_eq!(
+        verdicts.len(),
+        2 * NAMED.len(),
+        "each type gets both verdicts without a search: {verdicts:?}"
+    );
+}
+
+/// A search keeps both orders of each two pushes that overlap, and tries each write of unknown outcome again and again.
+#[test]
+fn long_queues_and_lost_writes_need_no_search() {
+    let queue = |at: i64| match (at - 300, at % 3) {
+        (..0, _) => json!({ "f": "push-back", "value": at }),
+        (since, 0) => json!({ "f": "push-back", "value": 300 + since / 3 }),
+        (since, 1) => json!({ "f": "pop-front", "result": since / 3 }),
+        _ => json!({ "f": "size", "result": 300 }),
+    };
+    let versions = |at: i64| match at % 3 {
+        2 => json!({ "f": "read", "result": [at - 1 - at % 2, at / 3 + 1] }),
+        _ => json!({ "f": "write-if", "value": [at, at / 3], "outcome": "info" }),
+    };
+    let cases: [(_, &dyn Fn(i64) -> Value, _); 2] =
+        [("deque", &queue, 1_801), ("versioned-register", &versions, 1_802)];
+    for (spec, call, wrong) in cases {
+        for verdict in ["consistent", "violated"] {
+            let mut random = Random(7);
+            let line = |at: i64| {
+                let mut line = call(if at == wrong && verdict == "violated" { at + 300 } else { at });
+                line["process"] = json!(at % 8);
+                line["start"] = json!(10 * at + random.below(30));
+                line["end"] = json!(10 * at + 30 + random.below(30));
+                format!("{line}\n")
+            };
+            let text = format!("{}\n", json!({ "tribunal": 1, "spec": spec }))
+                + &(0..2_000).map(line).collect::<String>();
+            let (said, asked) = judged(&text, "linearizable", &[]);
+            assert!(said == verdict && !asked.contains("search"), "{spec}: {said} by {asked:?}");
+        }
+    }
+}
+
+#[test]
 fn each_procedure_can_be_left_out() {
     let generated = |(asked, model): &(&str, &'static str)| {
         let is_coarse = asked.starts_with("coarse ");
@@ -126,7 +185,8 @@ fn each_procedure_can_be_left_out() {
         (if is_coarse { coarse(&text) } else { text }, *model)
     };
     let seen = Mutex::new(BTreeSet::new());
-    LONG.par_iter().map(generated).for_each(|(text, model)| {
+    let named = ["deque", "latch"].map(|spec| (longer(&mut Random(1), spec), "linearizable"));
+    LONG.par_iter().map(generated).chain(named).for_each(|(text, model)| {
         let (verdict, asked) = judged(&text, model, &[]);
         assert!(["consistent", "violated"].contains(&verdict.as_str()), "{model} {verdict}\n{text}");
         for &name in

@@ -139,7 +139,10 @@ impl ReadArgs {
             Some(of) => of.give(history),
             // What promises no order shows once the type is known.
             None if matches!(self.order, Some(OrderArg::None)) => match infer(&history) {
-                Ok(SpecKind::Queue) => history.with_spec(SpecKind::Bag.name()),
+                // A bag lacks the calls of the other two. That error is better than a verdict about order.
+                Ok(SpecKind::Queue | SpecKind::Deque | SpecKind::WorkQueue) => {
+                    history.with_spec(SpecKind::Bag.name())
+                }
                 Ok(SpecKind::PriorityQueue) if has_pairs(&history) => {
                     history.with_spec(SpecKind::PriorityBag.name())
                 }

@@ -64,6 +64,9 @@ pub(crate) fn short(history: &History, op: OpId, longest: usize) -> String {
 
 /// A call of a user's own data type: `take(3) → 5`.
 fn call(history: &History, op: OpId, longest: usize) -> Option<String> {
+    if let Some(named) = tribunal_checker::spec::named::describe(history, op, &|text| embed(text, longest)) {
+        return Some(named);
+    }
     let call = history.custom_call(op)?;
     let result = history.custom_result(op);
     let text = |datum: &Datum| match datum {

@@ -296,7 +296,7 @@ pub fn applies(history: &History, model: Model, options: &Options) -> Result<Spe
         return super::isolation::applies(history, left, options);
     }
     let spec = judged_as(options.spec.map_or_else(|| infer(history), Ok)?, model == Model::Eventual);
-    if options.spec.is_some() {
+    if options.spec.is_some() || history.declared_spec().is_some() && history.has(Function::Call) {
         has_functions(history, spec)?;
     }
     if spec == SpecKind::MultiRegister && (!model.is_one_view() || has_lists(history)) {
@@ -317,7 +317,8 @@ pub fn applies(history: &History, model: Model, options: &Options) -> Result<Spe
 fn has_functions(history: &History, spec: SpecKind) -> Result<(), CheckError> {
     let is_strange =
         |function: &Function| concerns(spec, *function) == Concern::Unknown && history.has(*function);
-    let strange: Vec<Function> = Function::ALL.iter().copied().filter(is_strange).collect();
+    let strange: Vec<Function> =
+        Function::ALL.iter().copied().chain([Function::Call]).filter(is_strange).collect();
     let is_one =
         |op: &OpId| history.outcome(*op) != Outcome::Fail && strange.contains(&history.function(*op));
     match history.ops().filter(|_| !strange.is_empty()).find(is_one) {

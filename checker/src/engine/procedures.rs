@@ -46,6 +46,12 @@ pub const PROCEDURES: &[Procedure] = &[
     ),
     procedure("direct-bag", "bags and at-least-once deliveries, value by value", "each value put in once"),
     procedure("direct-ids", "generated ids", "nothing"),
+    procedure(
+        "direct-deque",
+        "deques, work queues and message groups, by repairing an order",
+        "each value put in once, and known results of what takes",
+    ),
+    procedure("direct-calls", "types whose calls go by name, in one pass", "few states at a time"),
     procedure("direct-queue", "queues, by four forbidden patterns", "each value put in once"),
     procedure("direct-stack", "stacks, from the bottom up", "each value put in once"),
     procedure("direct-list", "lists that grow, as registers of their contents", "pieces that differ"),

@@ -72,7 +72,7 @@ macro_rules! kinds {
                 let name = self.name();
                 match self {
                     Self::Ids | Self::GrowingIds => name.into(),
-                    _ if name.starts_with(['a', 'e', 'i', 'o']) => format!("an {name}"),
+                    _ if self == Self::RwLock || name.starts_with(['a', 'e', 'i', 'o']) => format!("an {name}"),
                     _ => format!("a {name}"),
                 }
             }

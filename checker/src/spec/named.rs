@@ -24,7 +24,7 @@ mod recorded;
 mod returns;
 mod table;
 pub(super) mod types;
-mod value;
+pub(crate) mod value;
 
 pub(crate) use call::Invocation;
 pub use call::{Call, Parameter};
@@ -42,7 +42,7 @@ use call::{Effect, Step};
 #[derive(Clone, Debug)]
 pub(crate) struct Named {
     pub(crate) definition: &'static Definition,
-    given: Datum,
+    pub(crate) given: Datum,
     initial: Table,
 }
 
@@ -56,12 +56,14 @@ impl Named {
         found: &mut dyn FnMut(&Datum, Table),
     ) {
         let call = self.definition.row(op.row);
-        let mut run =
-            |state: &Table| (call.step)(&mut Step { state, given: &self.given, call, op, result, found });
-        run(state);
-        if let Some(state) = (self.definition.by_itself)(state, op) {
-            run(&state);
-        }
+        (self.definition.around)(&mut Step { state, given: &self.given, call, op, result, found });
+    }
+
+    /// The one part of the object that a call works on; `None`: all of it.
+    pub(crate) fn part_of<'a>(&self, op: &'a Invocation) -> Option<&'a Datum> {
+        let mut arguments = self.definition.row(op.row).arguments(&op.argument);
+        let part = arguments.find(|(parameter, _)| parameter.name == self.definition.part);
+        Some(part.map_or(&op.key, |(_, value)| value)).filter(|part| **part != Datum::Null)
     }
 
     /// What a call may answer in a state, for people.

@@ -61,16 +61,28 @@ fn initial(spec: &str) -> Value {
     }
 }
 
+/// A history that is too long to be enumerated, to compare procedures with each other.
+#[must_use]
+pub fn longer(random: &mut Random, spec: &str) -> String {
+    let features = Features { unknown: random.chance(40), coarse: random.chance(30), ..Features::default() };
+    history(random, spec, features, 20)
+}
+
 /// The lines of a history. A lie is an answer from a state that the object had before, or a change that is lost.
-pub(super) fn history(random: &mut Random, spec: &str, features: Features) -> String {
+pub(super) fn history(random: &mut Random, spec: &str, features: Features, more: i64) -> String {
     let header = json!({ "tribunal": 1, "spec": spec, "initial": pick(random, &initial(spec)) });
-    let (all, two_keys, is_unique) = (calls(spec), random.chance(20), spec == "deque" && random.chance(60));
+    let (all, two_keys, is_unique) = (
+        calls(spec),
+        random.chance(20),
+        ["deque", "work-queue", "message-group"].contains(&spec) && random.chance(70),
+    );
     // A few calls meet each other more often than all.
     let all: Vec<&str> = all.split(' ').collect();
     let calls: Vec<&str> = (0..4 + random.below(8)).map(|_| random.one(&all)).collect();
     let mut states: BTreeMap<String, Vec<Value>> = BTreeMap::new();
     let (mut lines, mut free, mut names, mut clock) = (Vec::<Map<_, _>>::new(), [0; 3], [0, 1, 2], 1);
-    for number in 0..3 + random.below(if spec == "barrier" { 3 } else { 6 }) {
+    let mut received: [Vec<Value>; 3] = Default::default();
+    for number in 0..3 + more + random.below(if spec == "barrier" { 3 } else { 6 }) {
         let (client, call) = (random.below(3) as usize, random.one(&calls));
         let (f, letters) = call.split_once(':').unwrap_or((call, ""));
         let start = (clock + 2 - random.below(7)).max(free[client] + 1);
@@ -80,6 +92,10 @@ pub(super) fn history(random: &mut Random, spec: &str, features: Features) -> St
         let values: Value =
             letters.trim_start_matches('[').chars().map(|letter| argument(random, letter)).collect();
         match letters {
+            "v" | "[vy" if is_unique && !f.starts_with("push") && f != "send" => {
+                let Some(message) = received[client].pop() else { continue };
+                line["value"] = if f == "nack" { json!([message, values[1]]) } else { message };
+            }
             "v" if is_unique => line["value"] = json!(10 + number),
             _ if letters.starts_with('[') => line["value"] = values,
             _ if !values[0].is_null() || f == "delete-if" => line["value"] = values[0].clone(),
@@ -97,19 +113,25 @@ pub(super) fn history(random: &mut Random, spec: &str, features: Features) -> St
         let past = states
             .entry(known.ops[0].key.clone())
             .or_insert_with(|| vec![beginning(spec, &header["initial"])]);
-        let held =
-            if random.chance(features.honest - 15) { past[past.len() - 1].clone() } else { random.one(past) };
+        let held = if random.chance(if more > 0 { 95 } else { features.honest - 15 }) {
+            past[past.len() - 1].clone()
+        } else {
+            random.one(&past[past.len().saturating_sub(4)..])
+        };
         let possible = outcomes(&known, &held, &known.ops[0]);
         if possible.is_empty() {
             continue;
         }
         let (answer, after) = random.one(&possible);
         past.push(after);
+        if f.starts_with("receive") && !answer.is_null() {
+            received[client].extend(answer.as_array().cloned().unwrap_or_else(|| vec![answer.clone()]));
+        }
         let is_void = ["set", "set-expiring", "send", "count-down", "count-up"].contains(&f)
             || (spec, f) == ("message-group", "delete");
         let may_be_silent =
             ["pop-front", "receive", "ack", "delete", "increment", "add", "get", "drain"].contains(&f);
-        if features.unknown && random.chance(20) {
+        if features.unknown && random.chance(if more > 0 { 6 } else { 20 }) {
             line["outcome"] = pick(random, &json!(["info", "info", "fail"]));
             names[client] += 3;
         } else if !(is_void || features.unanswered && may_be_silent && random.chance(40)) {

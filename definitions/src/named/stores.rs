@@ -129,7 +129,11 @@ pub(super) fn map(held: &Value, f: &str, line: &Value, end: i64) -> Outcomes {
         })
     };
     let may_be_gone = held["until"].as_i64().is_some_and(|until| until <= end);
-    [held].into_iter().chain(may_be_gone.then_some(&gone)).filter_map(one).collect()
+    let is_gone = held["is"].is_null() && !held["until"].is_null();
+    let without = one(&gone).filter(|_| may_be_gone).map(|(answer, after)| {
+        (answer, if after == gone { json!({ "is": null, "until": held["until"] }) } else { after })
+    });
+    one(held).filter(|_| !is_gone).into_iter().chain(without).collect()
 }
 
 /// Its keys are texts.

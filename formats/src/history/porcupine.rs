@@ -147,9 +147,9 @@ impl Operations {
             let expected = Cell { name: "expected_version", ..input.remove(at) };
             cells.extend(input.into_iter().filter(|cell| !(reads && is(cell, Member::Value))));
             if reads {
-                cells.extend(output)
+                cells.extend(output);
             } else {
-                cells.extend([expected, *error])
+                cells.extend([expected, *error]);
             }
             return Ok(cells);
         }

@@ -229,6 +229,7 @@ impl Usage {
         let mut notes = Vec::new();
         clients::settle(&mut self.rows, may_be_nameless, &mut notes);
         members::settle(&mut self.rows, &mut notes);
+        start::newest_last(&mut self.rows, &mut notes);
         let ops = pairs(&self.rows);
         let kind = named::settle(&mut self.rows, &ops, spec, header, &mut notes)
             .map_err(|wrong| (wrong, ErrorKind::Call))?;

@@ -1,5 +1,7 @@
 //! Why a call of a user's own data type does not fit: what the definition says of the state that the longest order leaves.
 
+pub(super) mod named;
+
 use super::Reason;
 use crate::report::notation::{clip, did};
 use std::collections::HashSet;

@@ -135,3 +135,11 @@ pub(super) fn tally(history: &History, ops: &[OpId], what: &str) -> String {
         }
     }
 }
+
+/// Whether no two operations overlap, up to the misfit.
+pub(super) fn is_only_order(history: &History, ops: &[OpId], misfit: OpId) -> bool {
+    let mut spans: Vec<(i64, i64)> = ops.iter().map(|&op| (history.start(op), history.end(op))).collect();
+    spans.retain(|span| span.0 <= history.end(misfit));
+    spans.sort_unstable();
+    spans.windows(2).all(|two| two[0].1 < two[1].0)
+}

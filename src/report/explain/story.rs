@@ -6,6 +6,7 @@
 mod instead;
 pub(super) mod view;
 
+use super::object::is_only_order;
 use super::{Explanation, Lane, Missed, Part, Reason, SHOWN, Walk, cases, custom, spans};
 use crate::report::notation::{did, embed, found, object};
 use tribunal_checker::certificate::Edge;
@@ -38,6 +39,7 @@ pub(super) fn tell(
     let ops = on_object(history, spec, misfit);
     let reason = match spec {
         SpecKind::Custom => custom::reason(history, misfit, &changes(steps)),
+        _ if spec.definition().is_some() => custom::named::reason(history, model, spec, steps, &ops),
         _ => {
             let about: Vec<OpId> = steps
                 .telling
@@ -186,14 +188,6 @@ fn on_object(history: &History, spec: SpecKind, op: OpId) -> Vec<OpId> {
     history.ops().filter(|&op| kept(history, spec, op) && object_of(history, spec, op) == object).collect()
 }
 
-/// Whether no two operations overlap, up to the misfit.
-fn is_only_order(history: &History, ops: &[OpId], misfit: OpId) -> bool {
-    let mut spans: Vec<(i64, i64)> = ops.iter().map(|&op| (history.start(op), history.end(op))).collect();
-    spans.retain(|span| span.0 <= history.end(misfit));
-    spans.sort_unstable();
-    spans.windows(2).all(|two| two[0].1 < two[1].0)
-}
-
 /// Whether the operation is about values that come and go one by one, unlike a sum or the holder of a lock.
 fn is_by_value(history: &History, spec: SpecKind, op: OpId) -> bool {
     matches!(spec, SpecKind::Register | SpecKind::Set)
@@ -211,6 +205,9 @@ fn changes(steps: &Steps) -> Vec<OpId> {
 /// Why the misfit does not fit, where a simple reason tells it; in the ids of the whole.
 fn reason(history: &History, model: Model, spec: SpecKind, misfit: OpId, about: &[OpId]) -> Option<Reason> {
     let mut ops = on_object(history, spec, misfit);
+    if spec.definition().is_some() {
+        return custom::named::in_queue(history, model, spec, misfit, &ops);
+    }
     if ops.len() > LONG && is_by_value(history, spec, misfit) {
         let values = |op: OpId| history.micros(op).map(|micro| micro.value);
         let told: Vec<Value> = about.iter().chain([&misfit]).flat_map(|&op| values(op)).collect();

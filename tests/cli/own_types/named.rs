@@ -125,11 +125,28 @@ fn words_are_understood_or_asked_about() {
 }
 
 #[test]
+fn reports_say_what_a_call_should_have_found() {
+    let example = |kind: SpecKind, at: usize| kind.definition().unwrap().examples[at].history;
+    for (history, said) in [
+        (example(SpecKind::VersionedRegister, 1), "refused, but by then the key held a at version 1"),
+        (example(SpecKind::VersionedRegister, 2), "too, and after that the key held y at version 1"),
+        (example(SpecKind::Deque, 1), "pop-back() → 7 too, and after that the right answer was nothing"),
+        (example(SpecKind::OrderedMap, 1), "the right answer was 1 or 2"),
+        (example(SpecKind::RwLock, 1), "the lock was held by P1:read"),
+        (example(SpecKind::Barrier, 1), "too few parties had arrived"),
+    ] {
+        let report = run(&["check"], history).out;
+        assert!(report.split_whitespace().collect::<Vec<_>>().join(" ").contains(said), "{report}");
+    }
+}
+
+#[test]
 fn commands_that_cannot_take_these_types_say_so() {
-    let call = "{\"process\":1,\"type\":\"invoke\",\"f\":\"size\"}\n";
+    let call = "{\"process\":1,\"type\":\"invoke\",\"f\":\"peek-front\"}\n";
     for (args, said) in [
         (&["monitor", "--spec", "deque"][..], "`tribunal check` takes them"),
         (&["convert", "--spec", "deque", "--format", "hist"], "jsonl only"),
+        (&["check", "--order", "none"], "which a bag does not have"),
     ] {
         let ran = run(args, call);
         assert!(ran.code == 2 && format!("{}{}", ran.out, ran.err).contains(said), "{}{}", ran.out, ran.err);

@@ -17,11 +17,11 @@ mod counter;
 mod identifiers;
 mod locks;
 mod mutex;
+mod named;
 mod pairing;
 mod priority_queue;
 mod queue;
 mod register;
-mod semaphore;
 mod set;
 mod stack;
 mod sums;
@@ -80,6 +80,9 @@ pub(crate) fn decide(
         _ => {}
     }
     let line = Timeline::new(history, model, ops)?;
+    if kind.definition().is_some() {
+        return named::decide(decoder, kind, &line, after, meter);
+    }
     let after: FxHashMap<OpId, OpId> = match after.is_empty() {
         true => FxHashMap::default(),
         false => ops.iter().filter_map(|&op| Some((op, *after.get(&op)?))).collect(),

@@ -1,6 +1,6 @@
 //! What the file of a data type says.
 
-use super::call::{Call, Invocation};
+use super::call::{Call, Step};
 use super::table::Table;
 use super::value::plain;
 use crate::history::Datum;
@@ -33,8 +33,10 @@ pub struct Definition {
     pub(crate) picture: fn(&Table) -> Vec<String>,
     /// It matters who calls.
     pub(super) asks_process: bool,
-    /// The state that the object may have gone to by itself before a call.
-    pub(super) by_itself: fn(&Table, &Invocation) -> Option<Table>,
+    /// The argument that names a part of the object, such as a field. Calls on different parts, or on different keys, must commute.
+    pub(super) part: &'static str,
+    /// Runs a call. An object that may change by itself runs it in each state that it may have gone to.
+    pub(super) around: fn(&mut Step<'_>),
     /// Whether a call that changes nothing may still settle, with this answer, something that the state had left open.
     pub(super) learns: fn(&Datum) -> bool,
 }
@@ -53,7 +55,8 @@ impl Definition {
         initial: |given| (*given == Datum::Null).then(Table::default),
         picture: |state| state.iter().map(|(_, value)| plain(value)).collect(),
         asks_process: false,
-        by_itself: |_, _| None,
+        part: "",
+        around: |step| (step.call.step)(step),
         learns: |_| false,
     };
 

@@ -18,6 +18,8 @@ mod prelude {
     pub(super) use crate::history::Datum;
     pub(super) use crate::spec::named::call::Effect::{Changes, Looks, Tries, Waits};
     pub(super) use crate::spec::named::table::Table;
-    pub(super) use crate::spec::named::value::{int, items, member, normal, number, pair, plain, same};
+    pub(super) use crate::spec::named::value::{
+        client, int, items, member, normal, number, pair, plain, same,
+    };
     pub(super) use crate::spec::named::{Call, Definition, Example, Parameter, Returns, call::Step};
 }

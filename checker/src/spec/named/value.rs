@@ -20,7 +20,7 @@ pub(crate) fn normal(value: &Datum) -> Datum {
 }
 
 /// The integer that a value is or spells.
-pub(super) fn number(value: &Datum) -> Option<i64> {
+pub(crate) fn number(value: &Datum) -> Option<i64> {
     match value {
         Datum::Int(number) => Some(*number),
         Datum::Text(text) => text.parse().ok().filter(|number: &i64| number.to_string() == **text),
@@ -29,30 +29,35 @@ pub(super) fn number(value: &Datum) -> Option<i64> {
 }
 
 /// A length as a value.
-pub(super) fn int(length: usize) -> Datum {
+pub(crate) fn int(length: usize) -> Datum {
     Datum::Int(length as i64)
 }
 
 /// A member of an object.
-pub(super) fn member<'a>(object: &'a Datum, name: &str) -> Option<&'a Datum> {
+pub(crate) fn member<'a>(object: &'a Datum, name: &str) -> Option<&'a Datum> {
     let Datum::Map(members) = object else { return None };
     members.iter().find(|member| *member.0 == *name).map(|member| &member.1)
 }
 
 /// A list of two.
-pub(super) fn pair(first: &Datum, second: &Datum) -> Datum {
+pub(crate) fn pair(first: &Datum, second: &Datum) -> Datum {
     Datum::List(vec![first.clone(), second.clone()])
 }
 
 /// The items of a list; other values have none.
-pub(super) fn items(list: &Datum) -> &[Datum] {
+pub(crate) fn items(list: &Datum) -> &[Datum] {
     if let Datum::List(items) = list { items } else { &[] }
 }
 
 /// A value for people: a text stands without its quotes.
-pub(super) fn plain(value: &Datum) -> String {
+pub(crate) fn plain(value: &Datum) -> String {
     match value {
         Datum::Text(text) if !text.is_empty() => text.to_string(),
         other => other.to_string(),
     }
+}
+
+/// A process as reports name it.
+pub(crate) fn client(process: &Datum) -> String {
+    if let Datum::Int(number) = process { format!("P{number}") } else { plain(process) }
 }

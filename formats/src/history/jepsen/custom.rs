@@ -1,7 +1,7 @@
 //! Events of a data type that the user defines: the call's value is its argument, the answer's value its result.
 
 use super::event::{Event, Name};
-use super::mapper::{Keys, Mapper, clock};
+use super::mapper::{Keys, Mapper};
 use crate::error::FormatError;
 use tribunal_checker::history::{
     Function, OpId, Operation, Outcome, ProcessId, Response, Value, custom_call,
@@ -24,10 +24,10 @@ impl Mapper<'_> {
         self.definition()?.call(&self.builder.values().plain(name))
     }
 
-    /// Notes when what a call of a built-in type did may end.
-    fn with_until(&mut self, event: &Event<'_>, op: OpId) -> OpId {
-        if let Some(until) = self.definition().and_then(|_| clock(event, Name::Until)) {
-            self.builder.set_until(op, until);
+    /// Notes when what a call of a built-in type did may end, and which consistency it was asked for.
+    fn with_details(&mut self, event: &Event<'_>, op: OpId) -> OpId {
+        if self.definition().is_some() {
+            self.beside(event, op);
         }
         op
     }
@@ -62,7 +62,7 @@ impl Mapper<'_> {
             ..Operation::new(process, Function::Call, &micros)
         };
         let op = self.builder.invoke(&call).map_err(|error| self.refused(event, error))?;
-        Ok(self.with_until(event, op))
+        Ok(self.with_details(event, op))
     }
 
     /// Answers the call that the process has in flight.
@@ -102,7 +102,7 @@ impl Mapper<'_> {
             line: event.place.line,
         };
         let op = self.builder.respond(&response).map_err(|error| self.refused(event, error))?;
-        Ok(self.with_until(event, op))
+        Ok(self.with_details(event, op))
     }
 
     /// The value of a member; null where it is not there.

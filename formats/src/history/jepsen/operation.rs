@@ -89,7 +89,7 @@ impl Mapper<'_> {
     }
 
     /// Which consistency an operation was asked for, and when what it did may end by itself.
-    fn beside(&mut self, event: &Event<'_>, op: OpId) {
+    pub(super) fn beside(&mut self, event: &Event<'_>, op: OpId) {
         if let Some(field) = event.field(Name::Level) {
             let text = event.text(field).and_then(|text| std::str::from_utf8(text).ok());
             match text.and_then(names::level) {
@@ -97,8 +97,10 @@ impl Mapper<'_> {
                 None => self.strangers.note(Name::Level.name(), 1),
             }
         }
-        let leased =
-            matches!(self.builder.function(op), Function::Acquire | Function::Dequeue | Function::Write);
+        let leased = matches!(
+            self.builder.function(op),
+            Function::Acquire | Function::Dequeue | Function::Write | Function::Call
+        );
         if let Some(until) = clock(event, Name::Until).filter(|_| leased) {
             self.builder.set_until(op, until);
         }

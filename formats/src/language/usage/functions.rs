@@ -100,8 +100,13 @@ pub(super) fn settle(rows: &mut [Told], ops: &[Op], spec: Option<&str>, notes: &
     notes.push(format!("functions were read by what the others are: {}", taken.join(", ")));
 }
 
-/// Whether a data type of [`SpecKind::ALL`] may have all these functions.
+/// Whether these functions are left to the data types of [`SpecKind::ALL`].
 pub(super) fn have_a_type(names: &BTreeSet<String>, spec: Option<&str>) -> bool {
+    // Tribunal's own names mean what they say, even where they are of two types: that stays an error.
+    if names.iter().all(|name| Function::from_name(name).is_some_and(|function| function != Function::Expire))
+    {
+        return true;
+    }
     let meant = meanings(names, spec, &|| false);
     let has = |kind: SpecKind, name: &String| {
         let functions = match Verb::called(meant.get(name).copied().unwrap_or(name)) {

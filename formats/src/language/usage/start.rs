@@ -7,7 +7,6 @@ use tribunal_checker::history::{Datum, Function, HistoryBuilder, Outcome};
 
 /// Puts the missing calls in front; true if there are any.
 pub(super) fn complete(rows: &mut Vec<Told>, notes: &mut Vec<String>) -> bool {
-    newest_last(rows, notes);
     let (mut open, mut known, mut missing) = (BTreeSet::new(), BTreeSet::new(), Vec::new());
     for row in rows.iter() {
         let process = row.get(Member::Process).cloned();
@@ -70,7 +69,7 @@ pub(super) fn complete(rows: &mut Vec<Told>, notes: &mut Vec<String>) -> bool {
 }
 
 /// Lists may stand the newest first: then the first event is an answer, and younger than the last.
-fn newest_last(rows: &mut [Told], notes: &mut Vec<String>) {
+pub(super) fn newest_last(rows: &mut [Told], notes: &mut Vec<String>) {
     let events = || rows.iter().filter(|row| row.get(Member::Type).is_some());
     let place = |row: &Told| match row.get(Member::Index).or(row.get(Member::Time)) {
         Some(place @ (Datum::Int(_) | Datum::Float(_))) => Some(place.clone()),

@@ -25,8 +25,10 @@
 //! # Complexity
 //! O(n log n + nk), where at most k operations are under way at a time.
 
+mod semaphore;
+
 use super::timeline::Timeline;
-use super::{Decision, mutex, semaphore, stuck};
+use super::{Decision, mutex, stuck};
 use crate::history::{Function, History, OpId, Value};
 use crate::sort;
 use crate::spec::{

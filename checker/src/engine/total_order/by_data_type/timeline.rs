@@ -68,7 +68,7 @@ impl Flying {
 }
 
 /// The operations of a part ("items"), numbered in the order of their calls. Ranks begin at 1.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(crate) struct Timeline {
     pub op: Vec<OpId>,
     /// The rank of each item's call: ascending.

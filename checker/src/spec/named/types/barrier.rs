@@ -12,8 +12,8 @@ pub(in crate::spec) static DEFINITION: Definition = Definition {
     initial: |given| matches!(given, Datum::Int(1..)).then(Table::default),
     picture: |state| {
         let show = |(cell, _)| match items(cell) {
-            [what, who] if what == WAITS => Some(format!("{}:waits", plain(who))),
-            [what, who] if what == FREE => Some(format!("{}:may-leave", plain(who))),
+            [what, who] if what == WAITS => Some(format!("{}:waits", client(who))),
+            [what, who] if what == FREE => Some(format!("{}:may-leave", client(who))),
             _ => None,
         };
         state.iter().filter_map(show).collect()

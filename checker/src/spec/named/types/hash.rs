@@ -8,6 +8,7 @@ pub(in crate::spec) static DEFINITION: Definition = Definition {
     starts_with: ordered_map::STARTS_WITH,
     initial: ordered_map::initial,
     picture: ordered_map::picture,
+    part: "field",
     calls: &[&[
         Call::new("hget", Looks, Returns::Value, map::get)
             .with(&[FIELD])
@@ -39,7 +40,7 @@ pub(in crate::spec) static DEFINITION: Definition = Definition {
         Call::new("hkeys", Looks, Returns::Set, ordered_map::scan).means("tells all fields"),
         Call::new("hlen", Looks, Returns::Number, ordered_map::count).means("tells how many there are"),
         Call::new("del", Tries, Returns::YesOrNo, |step| {
-            step.only_if(!step.state.is_empty(), |_| Table::default())
+            step.only_if(!step.state.is_empty(), |_| Table::default());
         })
         .means("removes all fields, and tells whether there were any")
         .also("delete unlink"),

@@ -14,10 +14,16 @@ pub(in crate::spec) static DEFINITION: Definition = Definition {
     picture: |state| {
         state
             .iter()
-            .map(|(cell, value)| if cell == EXPIRES { "(expires)".into() } else { plain(value) })
+            .map(|(cell, value)| {
+                if cell == EXPIRES {
+                    if state.len() == 2 { "(expires)" } else { "nothing (expired)" }.into()
+                } else {
+                    plain(value)
+                }
+            })
             .collect()
     },
-    by_itself: |state, op| (number(state.get(EXPIRES)?)? <= op.end).then(Table::default),
+    around,
     learns: |answer| matches!(answer, Datum::Null | Datum::Bool(false)),
     calls: &[
         CALLS,
@@ -193,6 +199,22 @@ pub(super) fn add(step: &mut Step<'_>, sign: i64) {
     let old = if *old == Datum::Null { Some(0) } else { number(old) };
     if let Some(sum) = old.and_then(|old| old.checked_add(amount.checked_mul(sign)?)) {
         step.may(&Datum::Int(sum), |state| state.with(cell.clone(), Datum::Int(sum)));
+    }
+}
+
+/// Runs a call on the value, and without it if it may have expired. A key that is gone keeps its time, because no call that returned
+/// earlier can find it so.
+fn around(step: &mut Step<'_>) {
+    let until = step.state.get(EXPIRES).and_then(number);
+    if until.is_none() || step.state.len() == 2 {
+        (step.call.step)(step);
+    }
+    if until.is_some_and(|until| until <= step.op.end) {
+        let Step { state, given, call, op, result, ref mut found } = *step;
+        let found = &mut |answer: &Datum, after: Table| {
+            found(answer, if after.is_empty() { state.without(&Datum::Null) } else { after });
+        };
+        (call.step)(&mut Step { state: &Table::default(), given, call, op, result, found });
     }
 }
 

@@ -12,6 +12,7 @@ pub(in crate::spec) static DEFINITION: Definition = Definition {
         matches!(given, Datum::Null | Datum::List(_)).then(|| elements.collect())
     },
     picture: |state| state.iter().map(|(element, _)| plain(element)).collect(),
+    part: "value",
     calls: &[
         &[
             Call::new("add", Tries, Returns::YesOrNo, add)

@@ -9,7 +9,7 @@ pub(in crate::spec) static DEFINITION: Definition = Definition {
     picture: |state| {
         let show = |(cell, _)| {
             let (who, mode) = hold(cell);
-            format!("{}:{}", plain(who), ["read", "upgradable", "write"][mode as usize])
+            format!("{}:{}", client(who), ["read", "upgradable", "write"][mode as usize])
         };
         state.iter().map(show).collect()
     },

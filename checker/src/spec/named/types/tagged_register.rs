@@ -106,9 +106,9 @@ fn on_condition(step: &mut Step<'_>, creates: bool, then: fn(&mut Step<'_>, &Tab
     let wants_missing = *expected == Datum::Null || number(expected) == Some(0);
     let Some((_, tag)) = now(step.state) else {
         return if wants_missing && creates {
-            then(step, step.state)
+            then(step, step.state);
         } else {
-            step.finds(&answer(step, false, &Datum::Null))
+            step.finds(&answer(step, false, &Datum::Null));
         };
     };
     if matches!(expected, Datum::Text(any) if **any == *"*") {

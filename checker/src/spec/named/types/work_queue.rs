@@ -31,7 +31,7 @@ pub(in crate::spec) static DEFINITION: Definition = Definition {
             .with(&[Parameter::VALUE])
             .means("gives a delivered message back"),
         Call::new("nack", Tries, Returns::YesOrNo, |step| {
-            settle(step, *step.argument("requeue") != Datum::Bool(false))
+            settle(step, *step.argument("requeue") != Datum::Bool(false));
         })
         .with(&[
             Parameter::VALUE,
@@ -92,7 +92,7 @@ fn receive(step: &mut Step<'_>) {
     if given_back.peek().is_none() {
         match step.state.range(0..length(step.state)).next() {
             Some((_, message)) => {
-                step.may(message, |state| state.cut(0..1).add(&pair(OUT, &normal(message)), 1))
+                step.may(message, |state| state.cut(0..1).add(&pair(OUT, &normal(message)), 1));
             }
             None => step.finds(&Datum::Null),
         }

@@ -203,7 +203,7 @@ impl Heard<'_> {
                 (Some(Outcome::Fail), _) => self.outcome = Outcome::Fail,
                 // Too many requests, or no right to ask: that says nothing about the object.
                 (_, Some(Tells::No)) if code.is_some_and(|code| code != 409 && code != 412) => {
-                    self.outcome = Outcome::Fail
+                    self.outcome = Outcome::Fail;
                 }
                 (_, Some(tells @ (Tells::No | Tells::Nothing))) => self.tells = Some(tells),
                 // An error that says no more leaves the outcome open.

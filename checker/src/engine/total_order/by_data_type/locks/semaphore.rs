@@ -25,8 +25,8 @@
 //! # Complexity
 //! O(n log k), where at most k operations are under way at a time.
 
-use super::timeline::Timeline;
-use super::{Decision, stuck};
+use super::super::timeline::Timeline;
+use super::super::{Decision, stuck};
 use crate::spec::{Decoder, Object, RecordedSpec, Semaphore, SemaphoreOp, object_of};
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;

@@ -1,0 +1,294 @@
+//! Long deques and queues whose values differ.
+//!
+//! # Problem
+//! The order of two pushes that overlap shows only when their values come out. A search over states keeps both orders until then, so it
+//! is exponential in the length of the queue.
+//!
+//! # Algorithm
+//! A [sweep](super::sweep) finds an order in which only the sizes are right. A replay finds where a call shows a value `v` while another
+//! value `u` is nearer to that end. Each such place gives a clause: `u` and `v` went in the other way round, or `u` was out by then, or not
+//! in yet. Parts that the times forbid are dropped. The last part of a clause must hold; otherwise one part is wished for, with a
+//! weight that grows while the clause stays false (Morris' breakout method). The operations around each false clause are swept again.
+//!
+//! # Why it is correct
+//! Sizes and clauses hold in every legal order. So there is none if a clause is empty, or if a sweep of all operations gets stuck. An order is
+//! replayed by the definition of the type before it is believed. The procedure is not complete: it ends when it makes no progress.
+//!
+//! # Complexity
+//! A round is linear. There are at most [`ROUNDS`] of them.
+
+mod moves;
+
+use super::NONE;
+use super::call::Call;
+use super::sweep::{MUST, Sweep, Swept, World};
+use crate::spec::{Named, SequentialSpec, SpecKind};
+use moves::Moves;
+use rustc_hash::{FxBuildHasher, FxHashSet};
+use std::collections::VecDeque;
+use std::hash::BuildHasher;
+use std::ops::Range;
+
+const ROUNDS: usize = 2_000;
+/// So many rounds may pass without fewer false clauses.
+const PATIENCE: usize = 100;
+/// Configurations for each operation. They are cheap here.
+const EFFORT: u64 = 4_000;
+/// So many operations on both sides of a false clause are swept with it, and more as its weight grows.
+const MARGIN: usize = 4;
+
+/// Pairs of operations, of which at least one comes in this order.
+struct Clause {
+    pairs: Vec<(u32, u32)>,
+    /// The pair that is wished for, and how much.
+    wished: usize,
+    weight: u32,
+    /// The call that shows a value, and the others that the clause is about.
+    about: [u32; 4],
+}
+
+struct Repair<'a> {
+    all: Moves,
+    sweep: Sweep<'a>,
+    order: Vec<u32>,
+    /// The place of each operation in the order.
+    place: Vec<usize>,
+    clauses: Vec<Clause>,
+    known: FxHashSet<Vec<(u32, u32)>>,
+    /// The calls that clear, each with the latest return up to it.
+    clears: Vec<(u32, u32)>,
+}
+
+pub(super) fn decide(kind: SpecKind, spec: &Named, calls: &[Call], sweep: Sweep<'_>) -> Swept {
+    let Sweep { line, meter, wishes, .. } = sweep;
+    let Some(all) = Moves::new(kind, spec, calls, line) else { return Swept::Open };
+    let is_impossible =
+        |pair: &&(u32, u32)| pair.0 == pair.1 || line.ret[pair.1 as usize] < line.call[pair.0 as usize];
+    if let Some(&(first, then)) = all
+        .orders
+        .iter()
+        .filter(is_impossible)
+        .min_by_key(|pair| line.ret[pair.0 as usize].max(line.ret[pair.1 as usize]))
+    {
+        // A look that comes after its value was taken is the wrong one of the two.
+        return Swept::Stuck(if all.moves[first as usize].shows { first } else { then }, vec![first, then]);
+    }
+    if !all.is_exact {
+        return Swept::Open;
+    }
+    // A push or a requeue of unknown outcome has happened when its value is seen.
+    let mut line = line.clone();
+    for &(first, then) in all.orders.iter().filter(|pair| calls[pair.0 as usize].is_lost) {
+        let first = first as usize;
+        line.ret[first] = line.ret[first].min(line.ret[then as usize]);
+    }
+    // The other calls of unknown outcome are taken not to have happened.
+    let is_left_out: Vec<bool> = line.ret.iter().map(|&ret| ret == NONE).collect();
+    let is_exact = !is_left_out.contains(&true);
+    let mut sweep = Sweep::new(&line, meter);
+    for (then, wishes) in wishes.into_iter().enumerate() {
+        sweep.wishes[then].extend(wishes.into_iter().filter(|wish| !calls[wish.0 as usize].is_lost));
+    }
+    for &(first, then) in
+        all.orders.iter().filter(|pair| line.ret[pair.0 as usize] > line.call[pair.1 as usize])
+    {
+        sweep.wishes[then as usize].push((first, MUST));
+    }
+    let (order, mut latest): (Vec<u32>, _) =
+        ((0..calls.len() as u32).filter(|&item| !is_left_out[item as usize]).collect(), 0);
+    let clears = order.iter().filter(|&&item| all.moves[item as usize].clears).map(|&item| {
+        latest = latest.max(line.ret[item as usize]);
+        (item, latest)
+    });
+    let (clears, place) = (clears.collect(), vec![0; calls.len()]);
+    let mut repair =
+        Repair { all, sweep, order, place, clauses: Vec::new(), known: FxHashSet::default(), clears };
+    if let Err(swept) = repair.run() {
+        return if is_exact { swept } else { Swept::Open };
+    }
+    let replayed = repair.order.iter().try_fold(spec.initial(), |state, &item| {
+        let (call, mut after) = (&calls[item as usize], None);
+        spec.run(&state, &call.op, call.result.as_ref(), &mut |_, state| after = Some(state));
+        after
+    });
+    replayed.map_or(Swept::Open, |_| Swept::Order(repair.order))
+}
+
+impl Repair<'_> {
+    fn run(&mut self) -> Result<(), Swept> {
+        let (whole, initial) = (0..self.order.len(), (self.all.initial.into(), 0));
+        self.reorder(whole.clone(), initial)?;
+        let (mut fewest, mut since) = (usize::MAX, 0);
+        for round in 0..ROUNDS {
+            self.replay();
+            let windows = self.wish()?;
+            if windows.is_empty() {
+                return Ok(());
+            }
+            let size = windows.len() + windows.iter().map(Range::len).sum::<usize>();
+            if size < fewest {
+                (fewest, since) = (size, round);
+            } else if round - since > PATIENCE.min(self.order.len()) {
+                break;
+            }
+            let (mut state, mut done) = (initial, 0);
+            for window in windows {
+                let before = self.after(done..window.start, state);
+                (state, done) = (self.after(window.clone(), before), window.end);
+                if self.reorder(window.clone(), before).is_err() || self.after(window, before) != state {
+                    self.reorder(whole.clone(), initial)?;
+                    break;
+                }
+            }
+        }
+        Err(Swept::Open)
+    }
+
+    fn after(&self, places: Range<usize>, mut state: (i64, i64)) -> (i64, i64) {
+        self.order[places]
+            .iter()
+            .for_each(|&item| self.all.step(&{ state }, item, &mut |after| state = after));
+        state
+    }
+
+    /// Sweeps the operations at these places again.
+    fn reorder(&mut self, places: Range<usize>, state: (i64, i64)) -> Result<(), Swept> {
+        match self.sweep.run(&self.all, state, &self.order[places.clone()], EFFORT) {
+            Swept::Order(order) => self.order[places.clone()].copy_from_slice(&order),
+            other => return Err(other),
+        }
+        places.for_each(|place| self.place[self.order[place] as usize] = place);
+        Ok(())
+    }
+
+    /// Adds a clause for each value that is not where a call shows it. It ends at a clause that the times leave empty.
+    fn replay(&mut self) {
+        let mut held: VecDeque<u32> = (0..self.all.initial).collect();
+        let (mut cleared_by, mut passed) = (vec![NONE; self.all.put_by.len()], Vec::new());
+        for &item in &self.order {
+            let of = &self.all.moves[item as usize];
+            match of.puts {
+                Some(value) if of.at_back => held.push_back(value),
+                Some(value) => held.push_front(value),
+                None if of.clears => held.drain(..).for_each(|value| cleared_by[value as usize] = item),
+                None => {}
+            }
+            let from_end = |len: usize| (0..len).map(move |at| if of.at_back { len - 1 - at } else { at });
+            let mut ahead = from_end(held.len()).map(|at| held[at]);
+            passed.clear();
+            for &value in of.values.iter().filter(|_| of.shows) {
+                let (put, clear) = (self.all.put_by[value as usize], cleared_by[value as usize]);
+                let found = if clear != NONE {
+                    vec![self.clause(vec![(clear, put), (item, clear)], [item, put, clear, NONE])]
+                } else {
+                    let at = passed.iter().position(|&other| other == value);
+                    match at {
+                        Some(at) => _ = passed.remove(at),
+                        None => passed.extend(ahead.by_ref().take_while(|&other| other != value)),
+                    }
+                    passed[..at.unwrap_or(passed.len())]
+                        .iter()
+                        .map(|&other| self.in_the_way(item, value, other))
+                        .collect()
+                };
+                for clause in found.into_iter().filter(|clause| self.known.insert(clause.pairs.clone())) {
+                    let is_empty = clause.pairs.is_empty();
+                    self.clauses.push(clause);
+                    if is_empty {
+                        return;
+                    }
+                }
+            }
+            for value in of.values.iter().filter(|_| of.takes) {
+                if let Some(at) = from_end(held.len()).find(|&at| held[at] == *value) {
+                    held.remove(at);
+                }
+            }
+        }
+    }
+
+    /// The clause that `other` is not nearer to the end than `value` when a call shows that.
+    fn in_the_way(&self, item: u32, value: u32, other: u32) -> Clause {
+        let (line, at_back) =
+            (self.sweep.line, |item: u32| self.all.moves.get(item as usize).map(|of| of.at_back));
+        let (own, put, taken) = (
+            self.all.put_by[value as usize],
+            self.all.put_by[other as usize],
+            self.all.taken_by[other as usize],
+        );
+        let mut pairs = vec![(taken, item), (item, put)];
+        if at_back(own) == at_back(put) {
+            pairs.insert(0, if at_back(own) == at_back(item) { (put, own) } else { (own, put) });
+        }
+        let since = line.call.get(put as usize).copied().unwrap_or(0);
+        let clears = &self.clears[self.clears.partition_point(|clear| clear.1 < since)..];
+        for &(clear, _) in
+            clears.iter().take_while(|clear| line.call[clear.0 as usize] < line.ret[item as usize])
+        {
+            pairs.push(if self.place[clear as usize] > self.place[item as usize] {
+                (clear, item)
+            } else {
+                (put, clear)
+            });
+        }
+        self.clause(pairs, [item, own, put, taken])
+    }
+
+    fn clause(&self, mut pairs: Vec<(u32, u32)>, about: [u32; 4]) -> Clause {
+        let line = self.sweep.line;
+        pairs.retain(|&(a, b)| {
+            a != b
+                && [a, b].iter().all(|&item| item != NONE && line.ret[item as usize] != NONE)
+                && line.call[a as usize] < line.ret[b as usize]
+        });
+        Clause { pairs, wished: 0, weight: 0, about }
+    }
+
+    /// Turns the clauses into wishes, and tells the places around the false ones.
+    fn wish(&mut self) -> Result<Vec<Range<usize>>, Swept> {
+        let (wishes, place) = (&mut self.sweep.wishes, &self.place);
+        let holds = |&(first, then): &(u32, u32)| place[first as usize] < place[then as usize];
+        let mut windows = Vec::new();
+        for Clause { pairs, wished, weight, about } in &mut self.clauses {
+            if let Some(&(first, then)) = pairs.get(*wished).filter(|_| *weight > 0) {
+                if holds(&(first, then)) {
+                    continue;
+                }
+                let own = &mut wishes[then as usize];
+                own.swap_remove(
+                    own.iter().position(|wish| *wish == (first, *weight)).expect("it was wished for"),
+                );
+            }
+            pairs.retain(|&(first, then)| !wishes[first as usize].contains(&(then, MUST)));
+            if pairs.is_empty() {
+                return Err(Swept::Stuck(
+                    about[0],
+                    about.iter().copied().filter(|&item| item != NONE).collect(),
+                ));
+            }
+            let margin = MARGIN + (*weight as usize).min(10 * MARGIN);
+            // Without noise, clauses that hinder each other would take turns for ever.
+            let noise = FxBuildHasher.hash_one((*weight, *about, *weight)) as usize >> 8 & 0xffff;
+            *wished =
+                pairs.iter().position(holds).unwrap_or(if *weight == 0 { 0 } else { noise % pairs.len() });
+            *weight = if pairs.len() == 1 { MUST } else { *weight + 1 + (noise >> 14) as u32 };
+            let (first, then) = pairs[*wished];
+            wishes[then as usize].push((first, *weight));
+            if !holds(&(first, then)) {
+                // What must hold gets more room, because all is swept again if it does not fit.
+                let margin = if *weight == MUST { margin + 3 * MARGIN } else { margin };
+                windows.push(
+                    place[then as usize].saturating_sub(margin)
+                        ..self.order.len().min(place[first as usize] + 1 + margin),
+                );
+            }
+        }
+        windows.sort_by_key(|window| window.start);
+        windows.dedup_by(|next, joined| {
+            let meets = next.start < joined.end;
+            joined.end = if meets { joined.end.max(next.end) } else { joined.end };
+            meets
+        });
+        Ok(windows)
+    }
+}

@@ -1,0 +1,300 @@
+//! One pass over calls and returns that keeps every configuration which is still possible.
+//!
+//! # Algorithm
+//! Just-in-time linearization (Lowe, "Testing for linearizability"), breadth first. A configuration is a state, and which operations in
+//! flight are placed. When an operation returns, each configuration places operations until that one is among them. Unlike the complete
+//! search it numbers no states and keeps no old ones, which is what large states and unique calls need.
+//!
+//! An operation may wish for others to come before it. A wish that is not kept has a cost, and of equal configurations the cheapest stays.
+//!
+//! # Why it is correct
+//! Two rules leave choices out. An operation that changes nothing is placed as soon as it is legal and costs nothing, because that takes
+//! nothing from any other. And an operation waits if it commutes with all that the returning one depends on, because it can be placed
+//! directly behind that one instead. Where there are more than [`WIDTH`] configurations some are dropped; then only an order is an answer.
+//!
+//! # Complexity
+//! Linear in the operations; the caller says how many configurations each may take.
+
+use super::Timeline;
+use super::config::{Config, Configs, slots};
+use crate::limits::Meter;
+use hashbrown::HashTable;
+use std::hash::Hash;
+
+/// The cost of a wish that must be kept.
+pub(super) const MUST: u32 = u32::MAX;
+/// So many configurations go on from one step.
+const WIDTH: usize = 512;
+/// A crowded moment may take the effort of so many operations ahead.
+const SLACK: u64 = 500;
+/// So many operations before one that is stuck are named with it.
+const NAMED: usize = 4;
+/// In the place of a slot: the operation has not been called yet.
+const AHEAD: u8 = 254;
+/// It has returned, or is no part of this sweep.
+const OVER: u8 = 255;
+
+/// What operations do. They are the items of a timeline.
+pub(super) trait World {
+    type State: Clone + Eq + Hash;
+
+    /// Calls `next` with each state that an operation may leave.
+    fn step(&self, state: &Self::State, item: u32, next: &mut dyn FnMut(Self::State));
+
+    /// Whether it leaves a state as it is, or narrows down what that allows.
+    fn is_quiet(&self, item: u32) -> bool;
+
+    /// Whether it hinders no other operation, although it changes the state.
+    fn is_harmless(&self, _: u32) -> bool {
+        false
+    }
+
+    /// Operations on different parts commute. `None`: it works on all parts.
+    fn part(&self, item: u32) -> Option<u64>;
+
+    /// Two ascending lists of the operations of unknown outcome that may change a state, each with whether its use must be remembered.
+    fn lost(&self, _: &Self::State) -> [&[(u32, bool)]; 2] {
+        [&[]; 2]
+    }
+}
+
+/// What a sweep came to.
+pub(super) enum Swept {
+    Order(Vec<u32>),
+    /// There is no order: an operation that cannot be placed, and those around it.
+    Stuck(u32, Vec<u32>),
+    Open,
+}
+
+/// Sweeps over the operations of a timeline, or over some of them.
+pub(super) struct Sweep<'a> {
+    pub line: &'a Timeline,
+    pub meter: &'a Meter,
+    /// For each operation those that it wishes before itself, and what it costs if one is not.
+    pub wishes: Vec<Vec<(u32, u32)>>,
+    slot_of: Vec<u8>,
+    in_slot: [u32; 128],
+    /// The slots that are taken, and those of quiet or harmless operations.
+    flying: u128,
+    quiet: u128,
+    /// Placed operations, each with the place of the one before it.
+    trail: Vec<(u32, u32)>,
+    is_exact: bool,
+    /// How many more configurations may be made.
+    credit: u64,
+}
+
+impl<'a> Sweep<'a> {
+    pub(super) fn new(line: &'a Timeline, meter: &'a Meter) -> Self {
+        let (wishes, slot_of) = (vec![Vec::new(); line.op.len()], vec![OVER; line.op.len()]);
+        Self {
+            line,
+            meter,
+            wishes,
+            slot_of,
+            in_slot: [0; 128],
+            flying: 0,
+            quiet: 0,
+            trail: Vec::new(),
+            is_exact: true,
+            credit: 0,
+        }
+    }
+
+    /// The cheapest order of some operations, which all have happened, with at most `effort` configurations for each.
+    pub(super) fn run<W: World>(&mut self, world: &W, state: W::State, items: &[u32], effort: u64) -> Swept {
+        items.iter().for_each(|&item| self.slot_of[item as usize] = AHEAD);
+        (self.flying, self.quiet, self.is_exact, self.credit, self.trail) =
+            (0, 0, true, SLACK * effort, vec![(0, 0)]);
+        let swept = self.pass(world, state, items, effort);
+        items.iter().for_each(|&item| self.slot_of[item as usize] = OVER);
+        swept.unwrap_or(Swept::Open)
+    }
+
+    fn pass<W: World>(&mut self, world: &W, state: W::State, items: &[u32], effort: u64) -> Option<Swept> {
+        let line = self.line;
+        let mut events: Vec<(u32, u32)> = [&line.call, &line.ret]
+            .iter()
+            .flat_map(|ranks| items.iter().map(|&item| (ranks[item as usize], item)))
+            .collect();
+        events.sort();
+        let mut frontier = vec![Config { state, placed: 0, used: Vec::new(), cost: 0, last: 0 }];
+        let (mut seen, mut served) = (Configs { all: Vec::new(), table: HashTable::new() }, Vec::new());
+        for (count, (rank, item)) in events.into_iter().enumerate() {
+            if count % 64 == 0 {
+                self.meter.check().ok()?;
+            }
+            if self.slot_of[item as usize] == AHEAD {
+                let slot = slots(!self.flying).next()?;
+                (self.slot_of[item as usize], self.in_slot[slot]) = (slot as u8, item);
+                self.flying |= 1 << slot;
+                self.quiet = self.quiet & !(1 << slot)
+                    | u128::from(world.is_quiet(item) || world.is_harmless(item)) << slot;
+                self.credit += effort;
+                frontier.iter_mut().for_each(|config| self.place_quiet(world, config, 1 << slot));
+                continue;
+            }
+            let (due, last) = (1 << self.slot_of[item as usize], frontier[0].last);
+            if frontier.iter().any(|config| config.placed & due == 0) {
+                self.serve(world, (rank, due), &mut frontier, &mut seen, &mut served)?;
+            }
+            if frontier.is_empty() {
+                let around = self.order(last).filter(|&other| !world.is_quiet(other)).take(NAMED);
+                return self.is_exact.then(|| Swept::Stuck(item, around.chain([item]).collect()));
+            }
+            frontier.iter_mut().for_each(|config| config.placed &= !due);
+            self.flying &= !due;
+            self.slot_of[item as usize] = OVER;
+        }
+        let mut order: Vec<u32> = self.order(frontier[0].last).collect();
+        order.reverse();
+        Some(Swept::Order(order))
+    }
+
+    /// The operations that a configuration has placed, the last first.
+    fn order(&self, last: u32) -> impl Iterator<Item = u32> {
+        let places = std::iter::successors(Some(last), |&at| Some(self.trail[at as usize].1));
+        places.take_while(|&at| at != 0).map(|at| self.trail[at as usize].0)
+    }
+
+    /// Replaces the configurations by those that follow from them and have the slot `due` placed, the cheapest first.
+    fn serve<W: World>(
+        &mut self,
+        world: &W,
+        (rank, due): (u32, u128),
+        layer: &mut Vec<Config<W::State>>,
+        seen: &mut Configs<W::State>,
+        served: &mut Vec<Config<W::State>>,
+    ) -> Option<()> {
+        let line = self.line;
+        while !layer.is_empty() {
+            served.extend(layer.extract_if(.., |config| config.placed & due != 0));
+            for at in self.admit(layer, seen) {
+                let config = &seen.all[at];
+                let flying = slots(self.relevant(world, config.placed, due));
+                for slot in flying {
+                    self.place(world, config, self.in_slot[slot], false, layer)?;
+                }
+                for lost in world.lost(&config.state) {
+                    let called = lost.iter().take_while(|lost| line.call[lost.0 as usize] < rank);
+                    for &(item, is_remembered) in called.filter(|lost| !config.used.contains(&lost.0)) {
+                        self.place(world, config, item, is_remembered, layer)?;
+                    }
+                }
+            }
+        }
+        seen.clear();
+        if served.len() > 1 {
+            self.admit(served, seen);
+            served.append(&mut seen.all);
+            seen.clear();
+        }
+        layer.append(served);
+        Some(())
+    }
+
+    /// Moves the best configurations that are new to those that were seen, and tells their places there.
+    fn admit<S: Eq + Hash>(
+        &mut self,
+        layer: &mut Vec<Config<S>>,
+        seen: &mut Configs<S>,
+    ) -> std::ops::Range<usize> {
+        layer.sort_by_key(|config| {
+            (config.cost, config.used.len(), (self.quiet & !config.placed).count_ones())
+        });
+        let first = seen.all.len();
+        for config in layer.drain(..) {
+            if seen.add(config) && seen.all.len() - first == WIDTH {
+                self.is_exact = false;
+                break;
+            }
+        }
+        first..seen.all.len()
+    }
+
+    /// The open slots that may have to be placed before the one that is due, with that one.
+    fn relevant(&self, world: &impl World, placed: u128, due: u128) -> u128 {
+        let (open, part) = (self.flying & !placed, |slot: usize| world.part(self.in_slot[slot]));
+        if slots(open).any(|slot| part(slot).is_none()) {
+            return open;
+        }
+        let (mut found, mut asked) = (due, 0);
+        while let Some(slot) = slots(found & !asked).next() {
+            asked |= 1 << slot;
+            let wishes = &self.wishes[self.in_slot[slot] as usize];
+            let is_tied = |&other: &usize| {
+                part(other) == part(slot) || wishes.iter().any(|wish| wish.0 == self.in_slot[other])
+            };
+            found = slots(open & !found).filter(is_tied).fold(found, |found, other| found | 1 << other);
+        }
+        found
+    }
+
+    /// What it costs to place an operation now.
+    fn cost(&self, placed: u128, item: u32) -> u32 {
+        let is_broken = |wish: &&(u32, u32)| match self.slot_of[wish.0 as usize] {
+            OVER => false,
+            AHEAD => true,
+            slot => placed >> slot & 1 == 0,
+        };
+        self.wishes[item as usize].iter().filter(is_broken).fold(0, |sum, wish| sum.saturating_add(wish.1))
+    }
+
+    /// Adds the configurations in which one more operation is placed; `None` if the credit is used up.
+    fn place<W: World>(
+        &mut self,
+        world: &W,
+        config: &Config<W::State>,
+        item: u32,
+        is_remembered: bool,
+        next: &mut Vec<Config<W::State>>,
+    ) -> Option<()> {
+        let (cost, first) = (self.cost(config.placed, item), next.len());
+        let own = 1_u128.checked_shl(self.slot_of[item as usize].into()).unwrap_or(0);
+        if cost != MUST {
+            world.step(&config.state, item, &mut |state| {
+                if own != 0 || state != config.state {
+                    let used = config.used.iter().copied().chain(is_remembered.then_some(item)).collect();
+                    next.push(Config {
+                        state,
+                        placed: config.placed | own,
+                        used,
+                        cost: config.cost.saturating_add(cost),
+                        last: config.last,
+                    });
+                }
+            });
+        }
+        for config in &mut next[first..] {
+            self.note(config, item);
+            self.place_quiet(world, config, self.flying);
+        }
+        let work = (next.len() - first) * (1 + config.used.len() / 16) + usize::from(own == 0);
+        self.credit = self.credit.checked_sub(work as u64).filter(|_| self.trail.len() < 1 << 28)?;
+        Some(())
+    }
+
+    /// Places those of these slots that leave the state as it is or are harmless, and cost nothing.
+    fn place_quiet<W: World>(&mut self, world: &W, config: &mut Config<W::State>, among: u128) {
+        for slot in slots(among & self.quiet & !config.placed) {
+            let (item, mut after) = (self.in_slot[slot], None);
+            if self.cost(config.placed, item) == 0 {
+                world.step(&config.state, item, &mut |state| {
+                    if state == config.state || world.is_harmless(item) {
+                        after = Some(state);
+                    }
+                });
+            }
+            if let Some(after) = after {
+                config.state = after;
+                config.placed |= 1 << slot;
+                self.note(config, item);
+            }
+        }
+    }
+
+    fn note<S>(&mut self, config: &mut Config<S>, item: u32) {
+        self.trail.push((item, config.last));
+        config.last = self.trail.len() as u32 - 1;
+    }
+}
