@@ -68,6 +68,9 @@ impl Case {
             ("processes".into(), record.processes.to_string()),
             ("keys".into(), record.keys.to_string()),
         ];
+        if record.spec.as_deref() == Some("protocol") {
+            facts.truncate(2);
+        }
         facts.extend(record.spec.clone().map(|spec| ("spec".into(), spec)));
         Self {
             history: record.history.clone(),

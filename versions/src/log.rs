@@ -29,7 +29,7 @@ mod judge;
 mod refute;
 
 pub use anomaly::{Anomaly, Finding};
-pub use judge::{judge, unseen};
+pub use judge::{judge, survey, unseen};
 pub use refute::refute;
 
 #[cfg(test)]
@@ -170,6 +170,7 @@ impl Log {
     ///
     /// # Panics
     /// If there are not so many.
+    #[inline]
     #[must_use]
     pub fn operation(&self, number: usize) -> Operation<'_> {
         let row = &self.rows[number];

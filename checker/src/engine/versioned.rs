@@ -10,7 +10,7 @@ use crate::model::Model;
 use crate::problem::versions;
 use crate::spec::SpecKind;
 use crate::verdict::{Unknown, Verdict};
-use tribunal_versions::log::{Log, judge as judge_offsets, unseen};
+use tribunal_versions::log::{Log, survey};
 use tribunal_versions::stream::{self, Stream};
 use tribunal_versions::{Doubt, Limits, Verdict as Found, judge as judge_store};
 
@@ -26,7 +26,7 @@ pub(super) fn applies(history: &History, model: Model, options: &Options) -> Res
 
 /// Judges a log by its offsets: they are the evidence for a yes.
 pub(super) fn judge_log(log: &Log, model: Model) -> Judgement {
-    let findings = judge_offsets(log);
+    let (findings, unseen) = survey(log);
     let verdict = match findings.first() {
         None => Verdict::Consistent(Witness::Logs),
         Some(worst) => Verdict::Violated(Refutation::Versions {
@@ -36,7 +36,7 @@ pub(super) fn judge_log(log: &Log, model: Model) -> Judgement {
         }),
     };
     let vacuous = !log.has_fetched_offsets() && (0..log.len()).all(|op| log.operation(op).polled.is_empty());
-    let unseen = if vacuous { 0 } else { unseen(log) };
+    let unseen = if vacuous { 0 } else { unseen };
     let notes = (unseen > 0).then(|| {
         let records = if unseen == 1 { "1 acknowledged record was".into() } else { format!("{unseen} acknowledged records were") };
         format!("{records} never polled, at the ends of partitions: they may be lost; let consumers poll to the end")

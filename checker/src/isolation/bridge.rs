@@ -92,6 +92,7 @@ impl Bridge {
                 name_of(history, row.0)
             ))
         })?;
+        let unread = if counts.is_empty() { Default::default() } else { counts::unread(history, &keys) };
         let mut ops = Vec::with_capacity(history.len());
         // Each process's operations in its order, in the places that the input gives them.
         let mut next = vec![0; history.process_count()];
@@ -125,7 +126,9 @@ impl Bridge {
             builder.begin(process.0, outcome, times);
             ops.push(op);
             for (step, micro) in history.micros(op).enumerate() {
-                steps.push(&mut builder, op, micro)?;
+                if micro.key().is_none_or(|key| unread.get(key.index()).is_none_or(|unread| !*unread)) {
+                    steps.push(&mut builder, op, micro)?;
+                }
                 if !counts.is_empty() {
                     counts
                         .get(&(op, step))

@@ -3,6 +3,7 @@
 //! Each reader takes its input apart into [rows](row::Row), and [`draft`] makes events of them.
 
 mod aof;
+mod cell;
 mod draft;
 mod lines;
 mod raft;

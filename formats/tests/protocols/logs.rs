@@ -47,7 +47,7 @@ fn other_forms_are_read() {
         (array, "[1,1]", "[0,1]"),
         (json, "{\"x\":\"b\"}", "{\"x\":\"a\"}"),
         (json, "{\"x\":\"a\"}", "{\"x\":\"c\"}"),
-        ("Node;Event;Term;Time\na;elected;1;2\nb;elected;2;2.5\n", "2.5", "1.5"),
+        ("Node;Event;Term;Time\na;elected;1;2\nb;elected;2.0;2.5\n", "2.5", "1.5"),
     ] {
         assert_eq!(verdict(text, "linearizable"), Ok(true), "{text}");
         assert_eq!(verdict(&text.replacen(right, wrong, 1), "linearizable"), Ok(false), "{text}");

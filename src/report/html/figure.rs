@@ -114,7 +114,11 @@ pub(super) fn space_time(figure: &Figure, style: Option<&str>) -> Markup {
             @for (at, mark) in figure.marks.iter().enumerate() {
                 @let (x, y) = spot(at);
                 (painted(color(mark, OP_LINE), &html! {
-                    @for from in mark.from.iter().map(|&from| spot(from)) { (arrow(from, (x.midpoint(from.0), y.midpoint(from.1)), (x, y), 6.0)) }
+                    @for from in mark.from.iter().map(|&from| spot(from)) {
+                        // A straight arrow across other lanes may run through an event there.
+                        @let sag = if (x - from.0).abs() > step { 0.7 * ROW } else { 0.0 };
+                        (arrow(from, (x.midpoint(from.0), y.midpoint(from.1) + sag), (x, y), 6.0))
+                    }
                     circle cx=(x) cy=(y) r="5" {}
                 }))
                 (painted(color(mark, INK), &html! {

@@ -94,6 +94,18 @@ fn moved(history: &History, op: OpId) -> Option<String> {
 /// A step of a transaction.
 pub(crate) fn micro_did(history: &History, micro: MicroOp) -> String {
     let key = micro.key().map_or(Value::NULL, |key| history.key_name(key));
+    if let Some(Datum::Map(look)) = history.values().get(key)
+        && let [(how, rows)] = &look[..]
+        && ["scan", "count"].contains(&&**how)
+    {
+        let rows = if *rows == Datum::Null {
+            "all rows".into()
+        } else {
+            format!("the rows {}", embed(&rows.to_string(), LONGEST))
+        };
+        let did = if &**how == "scan" { "scanned" } else { "counted" };
+        return format!("{did} {rows} and found {}", value(history, micro.value, LONGEST));
+    }
     let key = value(history, key, LONGEST);
     let of = if micro.value == Value::NULL { "nothing".into() } else { value(history, micro.value, LONGEST) };
     match micro.function {

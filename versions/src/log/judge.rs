@@ -46,6 +46,12 @@ impl Findings {
 /// The anomalies of a log, each kind once, the gravest first; none if it is correct.
 #[must_use]
 pub fn judge(log: &Log) -> Vec<Finding> {
+    survey(log).0
+}
+
+/// What [`judge`] and [`unseen`] give, from one look at the offsets.
+#[must_use]
+pub fn survey(log: &Log) -> (Vec<Finding>, usize) {
     let mut findings = Findings::default();
     let known = offsets(log, &mut findings);
     for number in 0..log.len() {
@@ -77,14 +83,17 @@ pub fn judge(log: &Log) -> Vec<Finding> {
         let anomaly = if cycle.times { Anomaly::RealtimeCycle } else { Anomaly::Cycle };
         findings.add(anomaly, &cycle.operations, cycle.record, None);
     }
-    findings.0.into_values().collect()
+    (findings.0.into_values().collect(), behind(log, &known))
 }
 
 /// How many acknowledged records stand behind the last one that was polled of their partitions: nobody knows whether consumers would have
 /// got them.
 #[must_use]
 pub fn unseen(log: &Log) -> usize {
-    let known = offsets(log, &mut Findings::default());
+    behind(log, &offsets(log, &mut Findings::default()))
+}
+
+fn behind(log: &Log, known: &Known) -> usize {
     let operations =
         (0..log.len()).map(|number| log.operation(number)).filter(|one| one.outcome == Outcome::Ok);
     let behind = |record: &&Record| {
@@ -106,6 +115,8 @@ fn offsets(log: &Log, findings: &mut Findings) -> Known {
     // (partition, offset, value, operation).
     let mut all: Vec<(Partition, i64, Value, usize)> = Vec::new();
     let mut perhaps = Vec::new();
+    sends.reserve(log.sent.len());
+    counts.reserve(log.sent.len());
     for number in 0..log.len() {
         let operation = log.operation(number);
         for record in operation.sent {
@@ -142,6 +153,7 @@ fn offsets(log: &Log, findings: &mut Findings) -> Known {
     all.extend(perhaps.into_iter().filter(|&(partition, _, value, _)| polled.contains(&(partition, value))));
     all.sort_unstable();
     let mut places: FxHashMap<Item, usize> = FxHashMap::default();
+    places.reserve(counts.len());
     let mut last = FxHashMap::default();
     let mut place = 0;
     for (i, &(partition, offset, value, number)) in all.iter().enumerate() {
@@ -192,7 +204,11 @@ fn reads(known: &Known, number: usize, operation: &Operation<'_>, findings: &mut
             }
         }
         let mut last: FxHashMap<Partition, Value> = FxHashMap::default();
-        for &record in operation.polled.iter().filter(|record| !rebalanced.contains(&record.partition)) {
+        for &record in operation
+            .polled
+            .iter()
+            .filter(|record| operation.polled.len() > 1 && !rebalanced.contains(&record.partition))
+        {
             if let Some(before) = last.insert(record.partition, record.value) {
                 match known.step(record.partition, before, record.value) {
                     Step::Next => {}
@@ -205,7 +221,7 @@ fn reads(known: &Known, number: usize, operation: &Operation<'_>, findings: &mut
         }
     }
     let mut last: FxHashMap<Partition, Value> = FxHashMap::default();
-    for &record in operation.sent {
+    for &record in operation.sent.iter().filter(|_| operation.sent.len() > 1) {
         if let Some(before) = last.insert(record.partition, record.value)
             && known.step(record.partition, before, record.value) == Step::Back
         {
@@ -247,6 +263,7 @@ struct Client {
 
 /// What one client did after the other.
 fn consumers(log: &Log, known: &Known, findings: &mut Findings) {
+    let mut seen: FxHashSet<Partition> = FxHashSet::default();
     let mut clients: FxHashMap<i64, Client> = FxHashMap::default();
     for number in 0..log.len() {
         let operation = log.operation(number);
@@ -271,7 +288,7 @@ fn consumers(log: &Log, known: &Known, findings: &mut Findings) {
             }
             Position::Kept => {}
         }
-        let mut seen: FxHashSet<Partition> = FxHashSet::default();
+        seen.clear();
         for &record in
             operation.polled.iter().filter(|record| !client.subscribed && seen.insert(record.partition))
         {

@@ -5,7 +5,7 @@ use crate::evidence::{Certificate, Refutation, Witness};
 use crate::history::{Datum, Function, History, KeyId, Value};
 use crate::isolation::{Committed, Stamped};
 use crate::limits::{Meter, ask};
-use crate::model::{Model, clocks};
+use crate::model::{Guarantees, Model, clocks};
 use crate::spec::SpecKind;
 use tribunal_protocols::definition::{self, ENUMERABLE};
 use tribunal_protocols::{Options, Promise, Promises, applies};
@@ -21,6 +21,14 @@ pub(super) fn check(
     if history.is_protocol() || matches!(model, Model::Protocol(_)) {
         return Some(Ok(of_promises(history, model, certificate, options)));
     }
+    // All four guarantees imply each of them.
+    let model = match (model, certificate) {
+        (
+            Model::Session(_),
+            Certificate::Witness(Witness::Clocked { model: all @ Model::Session(Guarantees::ALL), .. }),
+        ) => *all,
+        _ => model,
+    };
     let (encoded, by) = clocks::encode(history, model).filter(|_| spec == SpecKind::Register)?;
     let inner = match certificate {
         Certificate::Witness(Witness::Clocked { encoded, .. }) => Certificate::Witness((**encoded).clone()),

@@ -96,6 +96,22 @@ fn replay(store: &Store<'_>, by_snapshot: bool) -> Checked {
             if !is_read {
                 own.push((key, micro.value));
             } else if let Err((writer, did, right)) = store.read(key, micro.value, seen, &own) {
+                let wrote = |other: &&Committed| {
+                    all.steps(other.op).any(|step| {
+                        (step.0, step.1.function, step.1.value) == (key, Function::Write, micro.value)
+                    })
+                };
+                if let Some(late) =
+                    all.committed[seen..].iter().filter(|other| other.op != one.op).find(wrote)
+                    && !all.committed[..seen].iter().any(|other| wrote(&other))
+                {
+                    let what = format!(
+                        "{did} at timestamp {when}, but the one {} committed that only at {}",
+                        place(history, late.op),
+                        late.commit
+                    );
+                    return fault(history, one.op, Some(late.op), &what);
+                }
                 let by = writer.map_or(String::new(), |by| {
                     format!(", as the one {} left it at {}", place(history, by.op), by.commit)
                 });

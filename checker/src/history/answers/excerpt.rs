@@ -26,6 +26,16 @@ impl History {
                     Some(Datum::List(items)) => {
                         items.iter().all(|item| self.values().find(item).is_some_and(is_there))
                     }
+                    // The rows of a scan were written under their own keys.
+                    Some(Datum::Map(rows)) if self.values().is_map(self.key_name(key)) => {
+                        rows.iter().all(|(name, row)| {
+                            let key = self
+                                .values()
+                                .find(&Datum::Text(name.clone()))
+                                .and_then(|name| self.find_key(name));
+                            key.zip(self.values().find(row)).is_some_and(|put| puts.contains(&put))
+                        })
+                    }
                     _ => false,
                 }
         };

@@ -6,7 +6,8 @@
 use super::keys::Keys;
 use super::kinds::Kind;
 use super::looks::{Look, counted};
-use crate::history::{Function, History, KeyId, OpId, Outcome, Value};
+use crate::history::{Function, History, KeyId, MicroOp, OpId, Outcome, Value};
+use bitvec::vec::BitVec;
 use rustc_hash::FxHashMap;
 use tribunal_transactions::history::Builder;
 use tribunal_transactions::level::{Isolation, Level};
@@ -80,6 +81,18 @@ pub(super) fn changes(history: &History, keys: &Keys<'_>, builder: &mut Builder)
         builder.initial_of(count.0, initial.cast_unsigned());
     }
     Ok(changes)
+}
+
+/// The keys that nobody reads, by name or in a scan. Their writes matter for the counts alone, and a search need not remember them.
+pub(super) fn unread(history: &History, keys: &Keys<'_>) -> BitVec {
+    let is_plain = |key| keys.kind(key) != Kind::Table && !keys.meant(key).1;
+    let may_drop =
+        all_keys(history).all(is_plain) && !history.has_versions() && !history.has_version_orders();
+    let mut unread = BitVec::repeat(may_drop, history.key_count());
+    let others =
+        history.ops().flat_map(|op| history.micros(op)).filter(|micro| micro.function != Function::Write);
+    others.filter_map(MicroOp::key).for_each(|key| unread.set(key.index(), false));
+    unread
 }
 
 /// For each key the transactions that may have written it.

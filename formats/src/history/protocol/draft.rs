@@ -1,14 +1,14 @@
 //! From rows to the events of a log.
 
+use super::cell::{elements, name, value, whole};
 use super::row::{Field, Row};
 use crate::clock::{Timed, Typed, Unit};
 use crate::error::{ErrorKind, FormatError, found};
-use crate::json::{self, Token};
+use crate::json::Token;
 use crate::names::{Strangers, Verb};
 use crate::recording::{Recording, Sink, Source};
-use std::borrow::Cow;
 use std::collections::BTreeSet;
-use tribunal_checker::history::{Datum, History};
+use tribunal_checker::history::History;
 use tribunal_protocols::{Action, Event, Log, NONE, Promises};
 
 /// On an error: what was expected.
@@ -94,33 +94,6 @@ impl<'a, 's> Draft<'a, 's> {
         let recording = Recording { notes, ..self.source.recording(&name, history) };
         self.is_over = self.is_over || (self.sink)(recording).is_break();
     }
-}
-
-/// A name: a text as it is, anything else as JSON.
-#[inline]
-fn name(token: Token<'_>) -> Option<Cow<'_, str>> {
-    match token {
-        Token::Absent | Token::Null => None,
-        Token::Text(text) => Some(text.into()),
-        _ => token.text().ok().flatten().or_else(|| value(token).map(Cow::Owned)),
-    }
-}
-
-/// A value as JSON, in one spelling.
-fn value(token: Token<'_>) -> Option<String> {
-    Some(match token {
-        Token::Absent => return None,
-        Token::Null => "null".into(),
-        Token::Bool(bool) => bool.to_string(),
-        Token::Int(int) => int.to_string(),
-        Token::Text(text) => Datum::text(text).to_string(),
-        Token::Raw(raw) => json::datum(raw).map_or_else(|_| raw.into(), |datum| datum.to_string()),
-    })
-}
-
-/// The elements of a list; anything else is a list of one.
-fn elements(token: Token<'_>) -> Vec<Token<'_>> {
-    token.array().map_or_else(|| vec![token], |mut all| std::iter::from_fn(|| all.element().ok()?).collect())
 }
 
 impl Open {
@@ -291,7 +264,7 @@ impl Open {
 
     #[inline]
     fn clock(&mut self, token: Token<'_>) -> Expected {
-        match token {
+        match whole(token) {
             Token::Absent | Token::Null => {}
             Token::Int(clock) => self.log.set_clock(clock),
             _ => return self.vector(token),
@@ -336,7 +309,7 @@ impl Open {
             }
             _ => (row.get(Field::Term), row.either(Field::Time, Field::Timestamp)),
         };
-        match number {
+        match whole(number) {
             Token::Absent | Token::Null => {}
             Token::Int(number) => self.log.set_number(number),
             _ => return Err("an integer as the term, or as the timestamp of a request"),

@@ -95,9 +95,11 @@ fn json(input: &mut Input<'_>, draft: &mut Draft<'_, '_>) -> Result<(), FormatEr
         let (bytes, mut line, mut at) = (input.bytes(), input.place().line, 0);
         let text = std::str::from_utf8(bytes)
             .unwrap_or_else(|_| bytes.utf8_chunks().next().map_or("", |chunk| chunk.valid()));
+        let mut ends = memchr::memchr_iter(b'\n', bytes).peekable();
         let fault = loop {
-            while let Some(&byte) = bytes.get(at).filter(|&&byte| is_between(byte)) {
-                (at, line) = (at + 1, line + u64::from(byte == b'\n'));
+            at += bytes[at..].iter().take_while(|&&byte| is_between(byte)).count();
+            while ends.next_if(|&end| end < at).is_some() {
+                line += 1;
             }
             let (mut scanner, mut row) = (Scanner::new(&text[at..]), Row::default());
             if let Err(fault) = row.scan(&mut scanner) {
@@ -105,7 +107,7 @@ fn json(input: &mut Input<'_>, draft: &mut Draft<'_, '_>) -> Result<(), FormatEr
             }
             let object = &bytes[at..at + scanner.at()];
             draft.take(&row, line, object);
-            (at, line) = (at + object.len(), line + memchr::memchr_iter(b'\n', object).count() as u64);
+            at += object.len();
         };
         if at > 0 {
             input.consume(at);

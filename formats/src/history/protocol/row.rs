@@ -141,7 +141,7 @@ impl<'a> Row<'a> {
         Ok(())
     }
 
-    #[inline]
+    #[inline(always)]
     pub(super) fn put(&mut self, name: &'a str, token: Token<'a>) {
         match Field::exactly(name).or_else(|| Field::called(name)) {
             _ if token == Token::Absent => {}

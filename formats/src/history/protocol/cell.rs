@@ -1,0 +1,47 @@
+//! What one member of a row says.
+
+use crate::clock::Typed;
+use crate::json::{self, Token};
+use std::borrow::Cow;
+use tribunal_checker::history::Datum;
+
+/// A name: a text as it is, anything else as JSON.
+#[inline]
+pub(super) fn name(token: Token<'_>) -> Option<Cow<'_, str>> {
+    match token {
+        Token::Absent | Token::Null => None,
+        Token::Text(text) => Some(text.into()),
+        _ => token.text().ok().flatten().or_else(|| value(token).map(Cow::Owned)),
+    }
+}
+
+/// A value as JSON, in one spelling.
+pub(super) fn value(token: Token<'_>) -> Option<String> {
+    Some(match token {
+        Token::Absent => return None,
+        Token::Null => "null".into(),
+        Token::Bool(bool) => bool.to_string(),
+        Token::Int(int) => int.to_string(),
+        Token::Text(text) => Datum::text(text).to_string(),
+        Token::Raw(raw) => json::datum(raw).map_or_else(|_| raw.into(), |datum| datum.to_string()),
+    })
+}
+
+/// The elements of a list; anything else is a list of one.
+pub(super) fn elements(token: Token<'_>) -> Vec<Token<'_>> {
+    token.array().map_or_else(|| vec![token], |mut all| std::iter::from_fn(|| all.element().ok()?).collect())
+}
+
+/// An integer, also where a program wrote it in quotes or with a point.
+#[inline]
+pub(super) fn whole(token: Token<'_>) -> Token<'_> {
+    match token {
+        Token::Text(text) | Token::Raw(text) if text.starts_with(|c: char| c.is_ascii_digit()) => {
+            match Typed::parse(text) {
+                Some(Typed::Whole(number) | Typed::Fraction(number, 0)) => Token::Int(number),
+                _ => token,
+            }
+        }
+        _ => token,
+    }
+}
