@@ -13,10 +13,12 @@ Lines = Iterator[str]
 
 
 def line(**members: object) -> str:
+    """Write one event as JSON."""
     return json.dumps(members, separators=(",", ":"))
 
 
 def messages() -> Lines:
+    """Let eight processes send to each other, with Lamport clocks."""
     for n in range(1_000_000):
         to = (n * 3 + n // 8) % 8
         yield f'{{"process":"p{n % 8}","f":"send","message":"m{n}","to":"p{to}","clock":{2 * n}}}'
@@ -24,6 +26,7 @@ def messages() -> Lines:
 
 
 def broadcasts() -> Lines:
+    """Let five processes deliver every broadcast."""
     for n in range(200_000):
         yield f'{{"process":{n % 5},"f":"broadcast","message":{n}}}'
         yield from (f'{{"process":{p},"f":"deliver","message":{n}}}' for p in range(5))
@@ -35,38 +38,47 @@ def vector(n: int) -> str:
 
 
 def govector() -> Lines:
+    """Hand one message round, in the form of GoVector."""
     return (f"p{n % 4} {vector(n)}\nhands it on" for n in range(1_000_000))
 
 
 def clocks() -> Lines:
+    """Write and read ten keys while a message goes round."""
     for n in range(100_000):
         f = "read" if n % 3 else "write"
         yield f'{{"process":"p{n % 4}","f":"{f}","key":{n // 3 % 10},"value":{n // 3},"clock":{vector(n)}}}'
 
 
 def wal() -> Lines:
+    """Commit one update after the other, crash, and recover."""
     for n in range(50_000):
         yield from (line(f="update", txn=n, key=n % 100, new=n), line(f="commit", txn=n))
     yield from (line(f="crash"), line(f="recovered", value={key: 49_900 + key for key in range(100)}))
 
 
 def schedule() -> Lines:
+    """Interleave each transaction with the next."""
     return (f"r{n}(x{n % 97}) w{n}(x{n % 89}) r{n + 1}(y) c{n}" for n in range(25_000))
 
 
 def transactions() -> Lines:
+    """Read and write five values, with the timestamps of the store."""
     for n in range(100_000):
         steps = [["r", (n - 1) % 100, (n - 1) % 5 if n else None], ["w", n % 100, n % 5]]
-        yield line(process=n % 10, f="txn", value=steps, start=n, end=n + 5, start_ts=2 * n, commit_ts=2 * n + 1)
+        yield line(
+            process=n % 10, f="txn", value=steps, start=n, end=n + 5, start_ts=2 * n, commit_ts=2 * n + 1
+        )
 
 
 def counts() -> Lines:
+    """Count the rows after each insert."""
     for n in range(100_000):
         step = ["count", None, n // 2 + 1] if n % 2 else ["w", n, 1]
         yield line(process=n % 10, f="txn", value=[step], start=n, end=n + 5)
 
 
 def exactly_once() -> Lines:
+    """Copy each record to another partition, and commit its offset."""
     yield line(tribunal=1, spec="log")
     for n in range(50_000):
         yield line(process=0, f="send", key="in", value=n, offset=n, start=4 * n, end=4 * n + 1)
@@ -81,13 +93,18 @@ CASES: list[tuple[str, Callable[[], Lines], list[str]]] = [
     ("100,000 reads and writes with vector clocks", clocks, ["causal", "read-your-writes"]),
     ("100,000 records of a write-ahead log", wal, ["write-ahead+recovery"]),
     ("100,000 steps of a schedule", schedule, ["conflict-serializable+strict"]),
-    ("100,000 transactions", transactions, ["timestamped-snapshot-isolation", "timestamped-strict-serializable"]),
+    (
+        "100,000 transactions",
+        transactions,
+        ["timestamped-snapshot-isolation", "timestamped-strict-serializable"],
+    ),
     ("100,000 inserts and counts", counts, ["strict-serializable"]),
     ("100,000 sends and transactions with offsets", exactly_once, ["linearizable"]),
 ]
 
 
 def main(program: str, runs: str = "30") -> None:
+    """Print the table."""
     print("| log | `-m` | median, s | slowest, s |\n| --- | --- | --- | --- |")
     with tempfile.TemporaryDirectory() as folder:
         for title, make, models in CASES:
@@ -97,9 +114,13 @@ def main(program: str, runs: str = "30") -> None:
                 times = []
                 for _ in range(int(runs)):
                     begin = time.perf_counter()
-                    subprocess.run([program, "check", "-m", model, path], check=True, stdout=subprocess.DEVNULL)
+                    subprocess.run(
+                        [program, "check", "-m", model, path], check=True, stdout=subprocess.DEVNULL
+                    )
                     times.append(time.perf_counter() - begin)
-                print(f"| {title} | `{model}` | {statistics.median(times):.2f} | {max(times):.2f} |", flush=True)
+                print(
+                    f"| {title} | `{model}` | {statistics.median(times):.2f} | {max(times):.2f} |", flush=True
+                )
 
 
 if __name__ == "__main__":
