@@ -17,6 +17,7 @@ const TREE: &[&str] = &[
     // Ours.
     "tribunal",
     "tribunal-checker",
+    "tribunal-protocols",
     "tribunal-transactions",
     // What is left open between transactions is tried by a SAT solver.
     "batsat",

@@ -106,7 +106,7 @@ fn undo_only(fates: &Fates<'_>) -> Checked<bool> {
             Action::OnDisk => drop(found.insert(item, event)),
             Action::Crash => {
                 (crash, has_checkpoint, disk, safe) =
-                    (event, false, std::mem::take(&mut found), FxHashSet::default())
+                    (event, false, std::mem::take(&mut found), FxHashSet::default());
             }
             Action::Checkpoint => has_checkpoint = true,
             Action::Flush if !disk.contains_key(&item) => drop(safe.insert(item)),

@@ -5,7 +5,7 @@ use crate::evidence::Witness;
 use crate::history::{Function, History, OpId, Outcome};
 use crate::isolation::{counts_fit, has_lists, level_of};
 use crate::limits::{self, Limits, Meter, SavedSearches, Stop, ask_for_answer};
-use crate::model::{Model, clocks};
+use crate::model::{Guarantees, Model, clocks};
 use crate::problem::crashes::{Timeless, after_crashes};
 use crate::problem::{ignored, levels, versions};
 use crate::spec::{Concern, Decoder, SpecKind, as_register, concerns, converges, infer, judged_as};
@@ -100,10 +100,8 @@ fn checked(
     saved: Saved<'_>,
 ) -> Result<Judgement, CheckError> {
     let model = model.on(history);
-    let judged = match clocks::encode(history, model)
-        .filter(|_| applies(history, model, options) == Ok(SpecKind::Register))
-    {
-        Some(encoded) => judge_with_clocks(history, model, &encoded, options, saved),
+    let judged = match judge_with_clocks(history, model, options, saved) {
+        Some(judgement) => Ok(judgement),
         None => judged(history, model, options, saved),
     };
     if let Some(fault) = history.custom_fault() {
@@ -176,38 +174,39 @@ fn judged(
     })
 }
 
-/// Checks a history in which vector clocks count, by its encoding.
+/// Checks a history by its encoding, if its vector clocks count.
 fn judge_with_clocks(
     history: &History,
     model: Model,
-    (encoded, by): &(History, Model),
     options: &Options,
     saved: Saved<'_>,
-) -> Result<Judgement, CheckError> {
-    let found = judged(encoded, *by, &Options { spec: Some(SpecKind::Register), ..options.clone() }, saved)?;
-    let verdict = match found.verdict {
-        Verdict::Consistent(witness) => {
-            Verdict::Consistent(Witness::Clocked { model, encoded: Box::new(witness) })
-        }
-        Verdict::Violated(refutation) => {
-            // What shows without the clocks is easier to understand. These checks are cheap, or get a cheap one first.
-            let weaker = if model.is_one_view() { Model::CausalConvergent } else { model };
-            let plain = |model| {
-                judged(history, model, options, None)
-                    .ok()
-                    .filter(|plain| matches!(plain.verdict, Verdict::Violated(_)))
-            };
-            match plain(weaker)
-                .filter(|_| !model.needs_times())
-                .and_then(|found| if weaker == model { Some(found) } else { plain(model) })
-            {
-                Some(plain) => return Ok(plain),
-                None => Verdict::Violated(refutation.clocked(history, model)),
+) -> Option<Judgement> {
+    clocks::may_count(history, model)
+        .filter(|_| applies(history, model, options) == Ok(SpecKind::Register))?;
+    let with = |asked: Model| {
+        let (encoded, by) = clocks::encode(history, asked)?;
+        let options = Options { spec: Some(SpecKind::Register), ..options.clone() };
+        let found = judged(&encoded, by, &options, saved).ok()?;
+        let verdict = match found.verdict {
+            Verdict::Consistent(witness) => {
+                Verdict::Consistent(Witness::Clocked { model: asked, encoded: Box::new(witness) })
             }
-        }
-        unknown => unknown,
+            Verdict::Violated(refutation) => Verdict::Violated(refutation.clocked(history, asked)),
+            unknown => unknown,
+        };
+        Some(Judgement { model, verdict, ..found })
     };
-    Ok(Judgement { model, verdict, ..found })
+    let is_violated = |found: &Judgement| matches!(found.verdict, Verdict::Violated(_));
+    // All four guarantees have a much smaller encoding than any single one.
+    let first = if let Model::Session(_) = model { Model::Session(Guarantees::ALL) } else { model };
+    let found = with(first)?;
+    if !is_violated(&found) {
+        return Some(found);
+    }
+    // What shows without the clocks is easier to understand. One order of everything would be a search, though.
+    let plain =
+        (!model.is_one_view()).then(|| judged(history, model, options, None).ok().filter(is_violated));
+    plain.flatten().or_else(|| if first == model { Some(found) } else { with(model) })
 }
 
 /// Judges a history of a system that crashes, once crashes have ended what was under way.

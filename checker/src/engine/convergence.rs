@@ -108,7 +108,11 @@ fn told(history: &History, spec: SpecKind, missing: &[Missing], lost: bool) -> O
     if count > NAMED {
         named.push(format!("and {} more", count - NAMED));
     }
-    let what = if lost { "gone to the end" } else { "missing for a while, and came back" };
+    let what = if lost {
+        "still missing at the last read (--settle gives replicas more time)"
+    } else {
+        "missing for a while, and came back"
+    };
     let noun = if spec == SpecKind::Set { "element" } else { "value" };
     let (s, were) = if count == 1 { ("", "was") } else { ("s", "were") };
     (count > 0).then(|| format!("{count} {noun}{s} {were} {what}: {}{unit}", named.join(", ")))

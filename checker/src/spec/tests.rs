@@ -114,9 +114,6 @@ fn record(kind: SpecKind, choices: &[(u8, i64)]) -> (Script, Script) {
     let mut script = Script::new();
     // The function and its right answer, then a wrong one, of the observation that ends the history.
     let (observe, right, wrong) = match kind {
-        _ => {
-            unreachable!("they have no functions of their own")
-        }
         SpecKind::Echo => {
             let echo = |script: Script, (sent, answer): (i64, i64)| {
                 script.returned(F::Echo, int(sent), &int(answer))
@@ -299,6 +296,7 @@ fn record(kind: SpecKind, choices: &[(u8, i64)]) -> (Script, Script) {
             let right = script.clone().sync(0, F::Acquire, false);
             return (right.clone(), right.sync(1, F::Acquire, false));
         }
+        _ => unreachable!("they have no functions of their own"),
     };
     (script.clone().op(observe, right), script.op(observe, wrong))
 }

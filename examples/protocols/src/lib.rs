@@ -121,7 +121,7 @@ pub fn critical_section(earlier_first: bool) -> Vec<Value> {
             for _ in 0..2 * (PROCESSES - 1) {
                 match node.deliver(node.inbox.recv().expect("each asks and agrees")) {
                     (from, Some(theirs)) if ((theirs, from) < (timestamp, node.me)) == earlier_first => {
-                        node.send(Some(from), &None)
+                        node.send(Some(from), &None);
                     }
                     (from, request) => deferred.extend(request.map(|_| from)),
                 }

@@ -44,7 +44,7 @@ fn run(plans: &[Plan], has_scans: bool, errs: bool) -> String {
         match fault {
             0 | 1 if at > 0 => {
                 (line["outcome"], line["process"], line["commit_ts"]) =
-                    (json!("info"), json!(at + 9), Value::Null)
+                    (json!("info"), json!(at + 9), Value::Null);
             }
             2 => line["outcome"] = json!("fail"),
             3 if errs => line["commit_ts"] = json!(2 * at + 10),

@@ -30,7 +30,7 @@ pub(super) fn check(messages: &Messages<'_>, promise: Promise, options: &Options
         if has_clock(event) {
             match is_vector {
                 true => {
-                    vector(log, event, sources, promise == Promise::Vector || action.sends(), &mut counts)?
+                    vector(log, event, sources, promise == Promise::Vector || action.sends(), &mut counts)?;
                 }
                 false => lamport(log, event, sources, promise == Promise::ExactLamport)?,
             }

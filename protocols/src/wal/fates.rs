@@ -36,7 +36,7 @@ impl<'a> Fates<'a> {
             let (action, item) = (log[event].action, log[event].subject);
             match action {
                 Action::Crash => {
-                    (running, updated, has_crashed) = (FxHashMap::default(), FxHashMap::default(), true)
+                    (running, updated, has_crashed) = (FxHashMap::default(), FxHashMap::default(), true);
                 }
                 Action::Flush => fates.links[event as usize] = updated.get(&item).copied().unwrap_or(NONE),
                 Action::OnDisk | Action::Recovered if !has_crashed || !updated.is_empty() => {

@@ -161,6 +161,9 @@ impl Scene<'_> {
     /// What a transaction should have read that missed a write: `x should be 3`.
     fn newer(&self, missed: &Step) -> String {
         let written = self.cell(missed.to, missed.key, true);
+        if self.change(missed).is_none() {
+            return format!("should have seen {written}");
+        }
         written.split_once(" = ").map_or_else(
             || format!("should have seen {written}"),
             |(key, value)| match self.change(missed).map(|micro| micro.function) {
@@ -222,6 +225,12 @@ impl Scene<'_> {
         };
         let found = self.cell_where(reader, key, false, &is_wrong);
         match (anomaly, with) {
+            // It came with a scan or a whole set.
+            (Anomaly::ThinAir, _)
+                if !history.micros(OpId(reader)).any(|micro| micro.key().map(|key| key.0) == key) =>
+            {
+                format!("{me} got {found}, but nobody wrote anything there that this read could return")
+            }
             (Anomaly::ThinAir, _) => format!("{me} read {found}, which nobody wrote"),
             (Anomaly::AbortedRead, [writer, ..]) => {
                 format!("{me} read {found} from {}, which was aborted", self.name(*writer))

@@ -164,7 +164,7 @@ fn fetched(
             commits.iter().map(|one| (end(one.operation), one.operation)).collect();
         ends.sort_unstable();
         (1..ends.len()).for_each(|at| {
-            ends[at].1 = std::cmp::max_by_key(ends[at - 1].1, ends[at].1, |&number| start(number))
+            ends[at].1 = std::cmp::max_by_key(ends[at - 1].1, ends[at].1, |&number| start(number));
         });
         ends
     };

@@ -226,10 +226,14 @@ impl<'a> Store<'a> {
                 return wrong(name, format!("found row {name:?} = {}", shown(value)));
             }
         }
-        let is_missed = |(name, row): &(&Box<str>, &KeyId)| {
-            rows.binary_search_by(|found| found.0.cmp(name)).is_err() && !may_be(**row, 0)
+        let is_missed = |name: &str, row: KeyId| {
+            rows.binary_search_by(|found| str::cmp(&found.0, name)).is_err() && !may_be(row, 0)
         };
-        let missed = if rows.len() as i64 == most { None } else { table.rows.iter().find(is_missed) };
+        let missed = if rows.len() as i64 == most {
+            None
+        } else {
+            table.rows.iter().find(|(name, row)| is_missed(name, **row))
+        };
         missed.map_or(Ok(()), |(name, _)| wrong(name, format!("did not find row {name:?}")))
     }
 }

@@ -80,13 +80,13 @@ fn rows(line: &str, take: &mut dyn FnMut(&Row<'_>)) -> Expected {
         };
         match (action(first), rest) {
             (None, _) if *first == "initial" => {
-                row(&[(Field::Tribunal, "1"), (Field::InitialOf, &items(record, rest)?)])
+                row(&[(Field::Tribunal, "1"), (Field::InitialOf, &items(record, rest)?)]);
             }
             (None, [names]) if *first == "promises" => {
-                row(&[(Field::Tribunal, "1"), (Field::Promises, names)])
+                row(&[(Field::Tribunal, "1"), (Field::Promises, names)]);
             }
             (Some(Action::Begin | Action::Commit | Action::Abort | Action::Answer), [by]) => {
-                row(&[(Field::Transaction, by)])
+                row(&[(Field::Transaction, by)]);
             }
             (Some(Action::Update), [by, item, old @ .., new])
                 if old.len() < 2 && record.contains([' ', '\t']) | is_bracketed =>
@@ -100,10 +100,10 @@ fn rows(line: &str, take: &mut dyn FnMut(&Row<'_>)) -> Expected {
             }
             (Some(Action::Force | Action::Crash | Action::Checkpoint), []) => row(&[]),
             (Some(Action::Checkpoint), _) => {
-                row(&[(Field::Active, &format!("[{}]", as_json(rest).join(",")))])
+                row(&[(Field::Active, &format!("[{}]", as_json(rest).join(",")))]);
             }
             (Some(Action::Flush), [log]) if log.eq_ignore_ascii_case("log") => {
-                take(&Row::of(&[(Field::F, Token::Text("force"))]))
+                take(&Row::of(&[(Field::F, Token::Text("force"))]));
             }
             (Some(Action::Flush), [_, ..]) => rest.iter().for_each(|item| row(&[(Field::Key, item)])),
             (Some(Action::OnDisk | Action::Recovered), _) => row(&[(Field::Value, &items(record, rest)?)]),

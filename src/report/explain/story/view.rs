@@ -37,7 +37,7 @@ pub(in crate::report::explain) fn add(
             || matches!(model, Model::Eventual | Model::Strict));
     let (name, mut held) = match spec {
         SpecKind::Register | SpecKind::MultiRegister if is_txn || !by_time => {
-            (format!("{name} for {}", who(history, read)), known(history, &told, &order, read, key))
+            (format!("{} should see {name}", who(history, read)), known(history, &told, &order, read, key))
         }
         _ if is_txn || !by_time => return told,
         SpecKind::Counter => (format!("added to {name}"), answered(history, &order, key)),

@@ -27,7 +27,7 @@ fn run(mut seed: u64, bug: Bug) -> Log {
     let sent: Vec<Record> = (0..8).map(|offset| record(&mut builder, input, offset)).collect();
     builder.push(&Operation { process: 9, sent: &sent, ..Operation::default() });
     (0..2).for_each(|process| {
-        _ = builder.push(&Operation { process, position: Position::Joined(group), ..Operation::default() })
+        _ = builder.push(&Operation { process, position: Position::Joined(group), ..Operation::default() });
     });
     let (mut next, mut visible) = (None, Vec::new());
     for step in 1..8 {

@@ -74,6 +74,8 @@ fn dialect(word: &str, has: &dyn Fn(&str) -> bool) -> Option<&'static str> {
     // C++'s queue has push, pop and front.
     let pops_front = is_java || any("front enqueue");
     Some(match word {
+        // Beside `enqueue` it could mean either end, so it names no call.
+        "push" if has("enqueue") => "",
         "push" if is_java => "push-front",
         "push" => "push-back",
         "pop" if pops_front => "pop-front",
