@@ -28,10 +28,9 @@ const tribunal = (...args) =>
 const listed = (command) =>
   [...tribunal(command).matchAll(/^([a-z0-9-]+) {2,}(\S.*)$/gm)].map(([, name, about]) => ({ name, about }));
 
-/** The indented lines at the end of what the program says about a data type. */
+/** The first history that the program shows for a data type. */
 const example = (spec) =>
-  tribunal("specs", spec).split("A history:\n")[1].split("\n").filter((line) => line.startsWith("    "))
-    .map((line) => line.slice(4) + "\n").join("");
+  tribunal("specs", spec).split(/A history:\n|^Right: .*\n/m)[1].match(/(^ {4}.*\n)+/m)[0].replace(/^ {4}/gm, "");
 
 const models = listed("models");
 const specs = listed("specs");
@@ -84,7 +83,7 @@ const examples = [
     examples: specs.map(({ name, about }) => ({
       title: `${name}: ${about}`,
       name: `${name}.jsonl`,
-      model: name === "multi-register" ? "serializable" : name.endsWith("-register") && name !== "cas-register" ? "causal" : "linearizable",
+      model: name === "multi-register" ? "serializable" : ["lww-register", "mv-register"].includes(name) ? "causal" : "linearizable",
       text: example(name),
     })),
   },
