@@ -114,13 +114,17 @@ def main(program: str, runs: str = "30") -> None:
                 times = []
                 for _ in range(int(runs)):
                     begin = time.perf_counter()
-                    subprocess.run(
-                        [program, "check", "-m", model, path], check=True, stdout=subprocess.DEVNULL
-                    )
+                    command = [program, "check", "--timeout", "10s", "-m", model, str(path)]
+                    code = subprocess.run(command, check=False, stdout=subprocess.DEVNULL).returncode
+                    if code:
+                        print(f"| {title} | `{model}` | exit code {code} | |", flush=True)
+                        break
                     times.append(time.perf_counter() - begin)
-                print(
-                    f"| {title} | `{model}` | {statistics.median(times):.2f} | {max(times):.2f} |", flush=True
-                )
+                else:
+                    print(
+                        f"| {title} | `{model}` | {statistics.median(times):.2f} | {max(times):.2f} |",
+                        flush=True,
+                    )
 
 
 if __name__ == "__main__":

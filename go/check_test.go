@@ -2,6 +2,7 @@ package tribunal_test
 
 import (
 	"bytes"
+	"fmt"
 	"os"
 	"os/exec"
 	"strings"
@@ -16,14 +17,18 @@ const (
 	stale = `{"process":1,"f":"read","key":"x","value":null,"start":30,"end":40}` + "\n"
 )
 
-// search gives a history that no search is ever done with.
+// search gives a history whose search takes long: many overlapping enqueues of few values.
 func search(t *testing.T) *bytes.Reader {
 	t.Helper()
 	needProgram(t)
-	history, err := exec.Command(program, "generate", "--spec=queue", "--model=sequential", "--values=3",
-		"--operations=2000", "--processes=30", "--untimed").Output()
-	if err != nil {
-		t.Fatal(err)
+	line := `{"process":%d,"f":%q,"value":%d,"start":%d,"end":%d}` + "\n"
+	history := []byte(`{"tribunal":1,"spec":"queue","initial":[99]}` + "\n")
+	history = fmt.Appendf(history, line, 100, "dequeue", 99, 901, 902)
+	for i := 0; i < 60; i++ {
+		history = fmt.Appendf(history, line, i, "enqueue", i%20, i, 900)
+	}
+	for i := 0; i < 60; i++ {
+		history = fmt.Appendf(history, line, 100+i%12, "dequeue", (i*7+i/20)%20, 1000+4*i, 1040+4*i)
 	}
 	return bytes.NewReader(history)
 }
@@ -55,7 +60,7 @@ func TestNoVerdictIsNoPass(t *testing.T) {
 		history, told string
 		options       []string
 	}{
-		"empty":            {"", "nothing to check", nil},
+		"empty":            {"", "the history has no operations", nil},
 		"unreadable":       {"write x", "no format fits", nil},
 		"nothing to break": {write, "no result could have been wrong", nil},
 		"wrong option":     {write + stale, "--modle", []string{"--modle=sequential"}},
@@ -73,13 +78,13 @@ func TestNoVerdictIsNoPass(t *testing.T) {
 }
 
 func TestTimeIsUp(t *testing.T) {
-	results, err := tribunal.Results(search(t), "--model=sequential", "--timeout=100ms")
+	results, err := tribunal.Results(search(t), "--timeout=100ms")
 	if err == nil || !strings.Contains(err.Error(), "unknown") || len(results) != 1 || results[0].Reason != "timeout" {
 		t.Errorf("%v %v", results, err)
 	}
 	test := &probe{t: t, deadline: time.Now().Add(time.Second)}
 	t.Setenv("TRIBUNAL_REPORT_DIR", t.TempDir())
-	tribunal.Check(test, search(t), "--model=sequential")
+	tribunal.Check(test, search(t))
 	if !strings.Contains(test.failure, "UNKNOWN: interrupted") {
 		t.Errorf("the test is about to end: %s", test.failure)
 	}

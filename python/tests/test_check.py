@@ -214,13 +214,20 @@ def test_other_threads_go_on():
 
 
 def test_an_interrupt_ends_a_check():
-    """A hard history: one register, few values, many clients."""
     import _thread
     import signal
 
     # A shell has its background jobs ignore it.
     before = signal.signal(signal.SIGINT, signal.default_int_handler)
-    hard = tribunal.generate(100_000, processes=60, values="5", cas=0.3, seed=3).to_jsonl().encode()
+    # Many overlapping enqueues of few values, into a queue that does not start empty.
+    calls = [(100, "dequeue", 99, 901, 902)] + [(i, "enqueue", i % 20, i, 900) for i in range(60)]
+    calls += [
+        (100 + i % 12, "dequeue", (i * 7 + i // 20) % 20, 1000 + 4 * i, 1040 + 4 * i) for i in range(60)
+    ]
+    line = '{"process":%d,"f":"%s","value":%d,"start":%d,"end":%d}\n'
+    hard = (
+        '{"tribunal":1,"spec":"queue","initial":[99]}\n' + "".join(line % call for call in calls)
+    ).encode()
     timer = threading.Timer(1.0, _thread.interrupt_main)
     begin = time.monotonic()
     timer.start()

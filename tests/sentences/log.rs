@@ -48,7 +48,7 @@ fn the_state_in_the_sentence_does_not_allow_the_operation() {
 {"process":1,"f":"pop-back","value":7,"start":10,"end":20}
 {"process":2,"f":"pop-front","value":7,"start":12,"end":25}"#;
     let out = run_in(folder(&[("h", both_ends)]).path(), &["check", "--spec", "deque", "h"]).out;
-    assert!(out.contains("held nothing"), "{out}");
+    assert!(out.contains("after that the right answer was\n  nothing."), "{out}");
 }
 
 #[test]

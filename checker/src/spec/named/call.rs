@@ -135,7 +135,7 @@ impl Call {
 pub struct Parameter {
     /// Its name. A member of a line that has this name gives it.
     pub name: &'static str,
-    /// Other names of such a member, as in [`Call::also`].
+    /// Other names of such a member, in the form of the other names of a [`Call`].
     pub also: &'static str,
     /// What it must be.
     pub what: &'static str,
