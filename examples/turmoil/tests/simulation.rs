@@ -1,5 +1,6 @@
 //! The store in a simulated network that partitions, with replicas and a client that crash: the same on every run.
 
+use std::cell::Cell;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::time::Duration;
 use tribunal::spec::{Registers, RegistersOp, RegistersRet};
@@ -11,9 +12,13 @@ type Store = Registers<String, u64>;
 const CLIENTS: u64 = 4;
 const ROUNDS: u64 = 40;
 
+thread_local! {
+    /// The time of the current step. `turmoil::sim_elapsed` mixes in the machine's clock while a crashed host drops its calls.
+    static ELAPSED: Cell<Duration> = const { Cell::new(Duration::ZERO) };
+}
+
 fn simulated() -> i64 {
-    let elapsed = turmoil::sim_elapsed().unwrap_or_default();
-    i64::try_from(elapsed.as_nanos()).unwrap_or(i64::MAX)
+    i64::try_from(ELAPSED.get().as_nanos()).unwrap_or(i64::MAX)
 }
 
 async fn client(
@@ -50,6 +55,7 @@ fn run(reads: Reads, seed: u64) -> Calls<Store> {
         .simulation_duration(Duration::from_secs(60))
         .max_message_latency(Duration::from_millis(25))
         .build();
+    ELAPSED.set(Duration::ZERO);
     let recorder = Recorder::<Store>::new(simulated);
     for name in REPLICAS {
         let disk = Disk::default();
@@ -67,6 +73,7 @@ fn run(reads: Reads, seed: u64) -> Calls<Store> {
 
     let mut partition = None;
     for step in 0.. {
+        ELAPSED.set(sim.elapsed());
         match step {
             200 => {
                 sim.partition("n1", "c1");
