@@ -52,10 +52,10 @@ pub(crate) fn could_tell_more(history: &Result<History, FormatError>) -> bool {
     match history {
         Err(error) => matches!(error.kind, ErrorKind::Content | ErrorKind::History(_)),
         Ok(history) => {
-            history.declared_spec().is_none() && infer(history).is_err()
-                || history.lock_count() > 0
-                    && history.has(Function::Expire)
-                    && !history.has(Function::Acquire)
+            let keys_expire = || {
+                history.lock_count() > 0 && history.has(Function::Expire) && !history.has(Function::Acquire)
+            };
+            history.declared_spec().is_none() && (infer(history).is_err() || keys_expire())
                 || says_nothing(history)
                 || is_of_elements(history)
                 || reads_texts(history)
