@@ -120,7 +120,7 @@ fn named_types_get_the_verdict_of_the_complete_search() {
     (0..cases(40)).into_par_iter().for_each(|seed| {
         for spec in NAMED {
             let text = longer(&mut Random(seed << 8), spec);
-            let (expected, _) = judged(&text, "linearizable", &["direct-deque", "direct-calls"]);
+            let (expected, _) = judged(&text, "linearizable", &["ties", "direct-calls"]);
             for without in [&[][..], &["direct-deque"]] {
                 let (said, asked) = judged(&text, "linearizable", without);
                 if said != expected {

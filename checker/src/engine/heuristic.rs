@@ -91,13 +91,9 @@ impl Operations<'_> {
 
     /// Whether forced orders show that there is no such order, and the work that it took. See [`forced::refute`].
     pub(super) fn is_refuted(self, derives: bool, patience: u64) -> (bool, u64) {
-        if !matches!(self.kind, SpecKind::Queue | SpecKind::Stack | SpecKind::Set | SpecKind::AppendList) {
-            return (false, 0);
-        }
         let ((ops, steps), mut effort) = (self.by_process(), Effort::new(patience, self.meter));
-        let refuted = ask_for_answer("forced-orders", || {
-            forced::refute(&steps, &self.meaning(&ops)?, derives, &mut effort)
-        });
+        let refuted =
+            self.meaning(&ops).and_then(|meaning| forced::refute(&steps, &meaning, derives, &mut effort));
         (refuted.is_some(), effort.work)
     }
 
@@ -190,12 +186,14 @@ pub(super) fn serial_order(
         }
         lines.push(transaction);
     }
-    guess_first_balances(history, &steps, &mut cells, meter);
-    let meaning = Meaning::Cells(cells);
-    let order = match strength {
-        Strength::RealTime => find(&steps, &meaning, u64::MAX, meter).ok(),
-        _ => find_by_process(&steps, &lines, &meaning, strength, u64::MAX, meter),
-    };
+    let order = ask_for_answer(if cells.has_sums() { "beam-search" } else { "local-search" }, || {
+        guess_first_balances(history, &steps, &mut cells, meter);
+        let meaning = Meaning::Cells(cells);
+        match strength {
+            Strength::RealTime => find(&steps, &meaning, u64::MAX, meter).ok(),
+            _ => find_by_process(&steps, &lines, &meaning, strength, u64::MAX, meter),
+        }
+    });
     Some(order?.into_iter().map(|step| lines[step as usize]).collect())
 }
 
@@ -212,7 +210,7 @@ fn guess_first_balances(history: &transactions::History, steps: &[Step], cells: 
             cells.initial[key as usize] = Some(share + rest);
         }
         let effort = &mut Effort::new(1 << 19, meter);
-        let is_found = ask_for_answer("beam-search", || beam::search(steps, cells, effort)).is_some();
+        let is_found = beam::search(steps, cells, effort).is_some();
         if is_found || effort.best.0 < steps.len().saturating_sub(UNDER_WAY) {
             return;
         }
@@ -272,18 +270,8 @@ fn find(steps: &[Step], meaning: &Meaning, patience: u64, meter: &Meter) -> Resu
     for attempt in 0..ATTEMPTS {
         let effort = &mut Effort::new(patience / 2, meter);
         let order = match world {
-            Some(world) => ask_for_answer("beam-search", || beam::search(steps, world, effort)),
-            None => ask_for_answer("local-search", || {
-                let mut layout = Layout::new(steps, patience + attempt)?;
-                let conflicts: &mut dyn Conflicts = match meaning {
-                    Meaning::Cells(cells) => &mut Registers::new(cells, &mut layout)?,
-                    Meaning::Containers { does, is_stack } => {
-                        &mut Containers::new(does, *is_stack, &mut layout, effort)?
-                    }
-                    Meaning::Lists(_) => return None,
-                };
-                layout.search(conflicts, effort)
-            }),
+            Some(world) => beam::search(steps, world, effort),
+            None => search_locally(steps, meaning, patience + attempt, effort),
         };
         let is_legal = |order: &Vec<u32>| !matches!(meaning, Meaning::Cells(cells) if !cells.replays(order));
         if let Some(order) = order.filter(|order| steps::is_allowed(steps, order) && is_legal(order)) {
@@ -295,4 +283,14 @@ fn find(steps: &[Step], meaning: &Meaning, patience: u64, meter: &Meter) -> Resu
         }
     }
     Err(nearest)
+}
+
+fn search_locally(steps: &[Step], meaning: &Meaning, seed: u64, effort: &mut Effort<'_>) -> Option<Vec<u32>> {
+    let mut layout = Layout::new(steps, seed)?;
+    let conflicts: &mut dyn Conflicts = match meaning {
+        Meaning::Cells(cells) => &mut Registers::new(cells, &mut layout)?,
+        Meaning::Containers { does, is_stack } => &mut Containers::new(does, *is_stack, &mut layout, effort)?,
+        Meaning::Lists(_) => return None,
+    };
+    layout.search(conflicts, effort)
 }

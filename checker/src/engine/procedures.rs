@@ -1,6 +1,6 @@
 //! The procedures that the engine asks, by name: for people who want to know how an answer came about, or what it takes without one of them.
 //!
-//! In which order they are asked, and why, stand where they are asked: `total_order/strategy.rs`, `registers/decide.rs`, `isolation.rs`.
+//! The tables in `total_order/strategy.rs` and `reads_from/strategy.rs` say when each is asked. `isolation.rs` does so for transactions.
 
 /// A procedure that answers some questions, and leaves the others to those behind it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -31,6 +31,7 @@ pub const PROCEDURES: &[Procedure] = &[
         "linearizable registers, without a view",
         "small numbers, each written once, and no compare-and-set",
     ),
+    procedure("thin-air", "that a value was read which nobody wrote", "such a value"),
     procedure(
         "ties",
         "one order, where a clock is so coarse that operations touch",

@@ -9,6 +9,7 @@ mod nearly;
 pub(crate) mod saturation;
 pub(crate) mod search;
 mod session_logs;
+mod strategy;
 pub(crate) mod stronger;
 mod write_orders;
 

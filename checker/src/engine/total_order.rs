@@ -170,7 +170,7 @@ fn find_known(history: &History, model: Model, kind: SpecKind, meter: &Meter) ->
     let view = |decoder: &mut Decoder<'_>, part: usize| {
         let part = Part { history, kind, model, ops: parts.get(part), after: &parts.after, meter };
         match strategy::decide(&part, decoder, Ask::View) {
-            Ok(Decided { told: Answer::Order(view), .. }) => Ok(view),
+            Ok(Decided { answer: Answer::Order(view), .. }) => Ok(view),
             _ => Err(()),
         }
     };

@@ -13,6 +13,7 @@ pub struct Procedures {
     without: Vec<String>,
     asked: Mutex<Vec<Asked>>,
     running: Mutex<Vec<&'static str>>,
+    passed: Mutex<Vec<(&'static str, &'static str)>>,
 }
 
 /// A procedure that was asked.
@@ -62,6 +63,15 @@ impl Procedures {
     #[must_use]
     pub fn asked(&self) -> Vec<Asked> {
         self.asked.lock().unwrap_or_else(PoisonError::into_inner).clone()
+    }
+
+    /// The procedures that were never asked, each with the first premise that it lacked.
+    #[must_use]
+    pub fn passed(&self) -> Vec<(&'static str, &'static str)> {
+        let (asked, mut passed) =
+            (self.asked(), self.passed.lock().unwrap_or_else(PoisonError::into_inner).clone());
+        passed.retain(|(name, _)| asked.iter().all(|asked| asked.name != *name));
+        passed
     }
 
     /// The procedure that began last among those that run now.
@@ -126,6 +136,16 @@ pub(crate) fn is_used(name: &'static str) -> bool {
     is_used
 }
 
-fn is_left_out(name: &str) -> bool {
+/// Notes why a procedure is not asked.
+pub(crate) fn pass(name: &'static str, why: &'static str) {
+    let Some(procedures) = procedures() else { return };
+    let mut passed = procedures.passed.lock().unwrap_or_else(PoisonError::into_inner);
+    if passed.iter().all(|passed| passed.0 != name) {
+        passed.push((name, why));
+    }
+}
+
+/// Whether the user has turned a procedure off.
+pub(crate) fn is_left_out(name: &str) -> bool {
     procedures().is_some_and(|procedures| procedures.without.iter().any(|without| without == name))
 }

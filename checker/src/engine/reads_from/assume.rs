@@ -61,7 +61,7 @@ pub(crate) fn decide(
     meter: &Meter,
 ) -> Result<Option<Finding>, Stop> {
     let width = registers.chains.len();
-    if registers.cas > 0 || width.saturating_mul(width.max(registers.len())) > ROOM {
+    if width.saturating_mul(width.max(registers.len())) > ROOM {
         return Ok(None);
     }
     let runs = Runs::new(registers);

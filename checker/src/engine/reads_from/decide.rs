@@ -7,36 +7,21 @@
 //! - The *client-centric guarantees* are read off the replicas' [logs](super::session_logs), if there are any.
 //!
 //! # All others
-//! 1. A value that nothing wrote: no order of any kind explains it.
-//! 2. [`stronger`](super::stronger), if the question is a hard one: most recorded histories come from systems that are
-//!    better than the model asks for, and one view makes a witness of every weaker model. It has a small budget.
-//! 3. [`by_key`](super::by_key), if the model judges each key by itself: the hard keys apart from one another. Each
-//!    goes on below.
-//! 4. [`saturation`], where it is known who wrote what was read: forced orders, until nothing is new. It is polynomial,
-//!    and decides most models.
-//! 5. [`write_orders`](super::write_orders), for processor where values repeat: orders of the writes are guessed and mended, with a
-//!    small budget.
-//! 6. [`assume`](super::assume), where values repeat: sources are assumed for the reads that leave them open, judged by
-//!    step 4, and given up where they contradict one another.
-//! 7. [`search`], for all that is left: complete, exponential, and for histories of some thousand operations at most.
+//! No order of any kind explains a value that nobody wrote. If there is none, the [table](super::strategy) says which procedure is asked.
 //!
 //! Procedures name the operations from which a violation follows; here a [small core](minimise::registers) is made of
 //! them, once.
 
-use super::saturation;
-use super::search;
+use super::{saturation, strategy};
 use crate::engine::finding::Finding;
 use crate::engine::scope::Scope;
 use crate::evidence::{OneStep, Refutation, Witness};
 use crate::history::{OpId, Outcome};
-use crate::limits::{Meter, Stop, search_by, try_ask};
+use crate::limits::{Meter, Stop};
 use crate::minimise;
 use crate::model::{Guarantees, Model};
 use crate::problem::reads_from::Registers;
 use rustc_hash::FxHashSet;
-
-/// So many operations are searched at once, whatever else they satisfy.
-const SMALL: usize = 24;
 
 /// Judges a history of registers by a model that is not one view of everything.
 ///
@@ -57,7 +42,7 @@ pub(crate) fn decide(scope: Scope<'_>, meter: &Meter) -> Result<Finding, Stop> {
     let registers = scope.registers(meter)?;
     let mut finding = match registers.sources.thin_air.first() {
         Some(&read) => Finding::one_step(OneStep::ThinAir, registers.op(read), Vec::new(), "values"),
-        None => judge(scope, &registers, meter)?,
+        None => strategy::decide(scope, &registers, meter)?,
     };
     finding = certain(scope, &registers, finding);
     finding = with_core(scope, finding, meter)?;
@@ -110,42 +95,4 @@ pub(crate) fn with_core(scope: Scope<'_>, finding: Finding, meter: &Meter) -> Re
 /// Only whether it holds.
 pub(crate) fn verdict(scope: Scope<'_>, meter: &Meter) -> Result<bool, Stop> {
     Ok(decide(Scope { evidence: false, ..scope }, meter)?.evidence.is_ok())
-}
-
-fn judge(scope: Scope<'_>, registers: &Registers, meter: &Meter) -> Result<Finding, Stop> {
-    let known = registers.sources.open.is_empty();
-    // What the polynomial procedures do not settle.
-    let hard = !known
-        || scope.model == Model::Processor
-        || registers.cas > 0 && matches!(scope.model, Model::Causal | Model::Fifo | Model::Slow);
-    if registers.len() > SMALL
-        && hard
-        && let Some(finding) = try_ask("stronger-model", || super::stronger::holds(scope, meter))?
-    {
-        return Ok(finding);
-    }
-    if super::by_key::is_local(scope.model) {
-        return super::by_key::decide(scope, registers, meter, alone);
-    }
-    alone(scope, registers, meter)
-}
-
-/// Judges registers that cannot be taken apart, or not any more.
-///
-/// # Errors
-/// The limit that was reached.
-fn alone(scope: Scope<'_>, registers: &Registers, meter: &Meter) -> Result<Finding, Stop> {
-    let known = registers.sources.open.is_empty();
-    let found = if known {
-        try_ask("saturation", || saturation::decide(scope, registers, meter))?
-    } else if registers.len() > SMALL {
-        match try_ask("write-orders", || super::write_orders::holds(scope, meter))? {
-            None => try_ask("assumed-sources", || super::assume::decide(scope, registers, meter))?,
-            found => found,
-        }
-    } else {
-        None
-    };
-    let search = || search_by("search-of-views", Result::is_ok, || search::decide(scope, registers, meter));
-    found.map_or_else(search, Ok)
 }

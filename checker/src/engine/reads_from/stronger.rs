@@ -25,6 +25,7 @@ use crate::evidence::Witness;
 use crate::limits::{Meter, Stop, try_ask};
 use crate::model::Model;
 use crate::problem::contains::Lattice;
+use crate::problem::reads_from::Registers;
 use crate::spec::SpecKind;
 
 const METHOD: &str = "search";
@@ -33,11 +34,8 @@ const METHOD: &str = "search";
 ///
 /// # Errors
 /// The limit that was reached.
-pub(crate) fn holds(scope: Scope<'_>, meter: &Meter) -> Result<Option<Finding>, Stop> {
+pub(crate) fn holds(scope: Scope<'_>, _: &Registers, meter: &Meter) -> Result<Option<Finding>, Stop> {
     let (history, kind) = (scope.history, SpecKind::Register);
-    if scope.keep.is_some() {
-        return Ok(None);
-    }
     let lattice = Lattice::of(history);
     for model in [Model::Linearizable, Model::Sequential] {
         if !lattice.implies(model, scope.model) || model.needs_times() && !history.is_timed() {

@@ -29,7 +29,7 @@ use crate::engine::scope::Scope;
 use crate::evidence::{View, Witness};
 use crate::history::{History, OpId, Outcome, ProcessId, Value};
 use crate::limits::{Meter, Stop};
-use crate::model::Model;
+use crate::problem::reads_from::Registers;
 use crate::sort;
 use replay::{Replay, Write};
 
@@ -50,10 +50,7 @@ const NONE: u32 = u32::MAX;
 ///
 /// # Errors
 /// The limit that was reached.
-pub(super) fn holds(scope: Scope<'_>, meter: &Meter) -> Result<Option<Finding>, Stop> {
-    if scope.model != Model::Processor || scope.keep.is_some() || scope.history.has_latest() {
-        return Ok(None);
-    }
+pub(super) fn holds(scope: Scope<'_>, _: &Registers, meter: &Meter) -> Result<Option<Finding>, Stop> {
     let Some(mut orders) = Orders::new(scope.history) else { return Ok(None) };
     if !orders.mend(meter)? {
         return Ok(None);
@@ -336,12 +333,14 @@ mod tests {
     use super::*;
     use crate::certificate::verify::{Verification, VerifyOptions, verify};
     use crate::evidence::Certificate;
+    use crate::model::Model;
     use crate::spec::SpecKind;
     use crate::testing::{Registers, cases, history, registers};
     use proptest::prelude::*;
 
     fn explained(history: &History) -> bool {
-        let found = holds(Scope::new(history, Model::Processor), &Meter::unlimited()).expect("no limits");
+        let (scope, meter) = (Scope::new(history, Model::Processor), &Meter::unlimited());
+        let found = holds(scope, &scope.registers(meter).expect("no limits"), meter).expect("no limits");
         let Some(Finding { evidence: Ok(witness), .. }) = found else { return false };
         let certificate = Certificate::Witness(witness);
         let options = VerifyOptions::default();

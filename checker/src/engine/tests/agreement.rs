@@ -242,7 +242,8 @@ proptest! {
     #[test]
     fn stronger_models_settle_weaker_ones(history in registers(Registers { syncs: true, ..Registers::default() })) {
         for model in judged() {
-            let found = crate::engine::reads_from::stronger::holds(Scope::new(&history, model), &Meter::unlimited());
+            let (scope, meter) = (Scope::new(&history, model), &Meter::unlimited());
+            let found = crate::engine::reads_from::stronger::holds(scope, &scope.registers(meter).expect("no limits"), meter);
             let Some(finding) = found.expect("there is no limit") else { continue };
             let naive = judge(&history, model, &NaiveOptions::default());
             prop_assert!(naive.expect("a verdict").is_consistent(), "{model}\n{}", show(&history));

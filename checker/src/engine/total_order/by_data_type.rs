@@ -29,35 +29,16 @@ mod timeline;
 pub(super) mod touching;
 mod values;
 
+use crate::engine::total_order::answer::{Answer, Clue};
 use crate::evidence::{ENUMERABLE, Refutation};
 use crate::history::OpId;
-use crate::limits::{Meter, ask_for_answer};
+use crate::limits::Meter;
 use crate::model::Model;
 use crate::problem::leases::is_given;
 use crate::spec::{Decoder, SpecKind};
 pub(crate) use register::{Clusters, accepts};
 use rustc_hash::FxHashMap;
 pub(crate) use timeline::{NONE, Timeline};
-
-/// What a monitor says.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub(crate) enum Decision {
-    /// There is a view: this one.
-    View(Vec<OpId>),
-    /// There is none, and this proves it.
-    Refuted(Refutation),
-    /// There may be none: these operations conflict, together with the removals whose results were lost ([`assumed`]).
-    Doubt(Vec<OpId>),
-    /// There is none, and operations up to the return of `stuck` show it. What proves it is for the caller to find.
-    Stuck {
-        /// Of the operations in conflict, the one that returns last.
-        stuck: OpId,
-        /// The operations in conflict.
-        conflict: Vec<OpId>,
-        /// All operations on what they conflict about.
-        within: Vec<OpId>,
-    },
-}
 
 /// Decides a part that is one object; `None` = a search must. `after` has the operations that program order puts directly behind
 /// others which they touch.
@@ -71,7 +52,7 @@ pub(crate) fn decide(
     ops: &[OpId],
     after: &FxHashMap<OpId, OpId>,
     meter: &Meter,
-) -> Option<Decision> {
+) -> Option<Answer> {
     let history = decoder.history();
     match kind {
         SpecKind::MultiRegister => return None,
@@ -95,7 +76,7 @@ pub(crate) fn decide(
         SpecKind::Mutex | SpecKind::ReentrantMutex => ops.to_vec(),
         // Without the ties: what is violated then is violated.
         _ => match by(decoder, kind, &line, meter)? {
-            Decision::View(view) => view,
+            Answer::Order(view) => view,
             violation => return Some(violation),
         },
     };
@@ -117,7 +98,7 @@ fn joined(
     after: &FxHashMap<OpId, OpId>,
     ranks: &FxHashMap<OpId, u32>,
     meter: &Meter,
-) -> Option<Decision> {
+) -> Option<Answer> {
     // A lock that is taken and given back at one instant hinders no other such pair.
     let history = decoder.history();
     let says_more = |&op: &OpId| history.returned(op).is_known() || history.was_refused(op);
@@ -126,32 +107,15 @@ fn joined(
         let line = Timeline::tied(decoder.history(), model, ops, after, ranks)?;
         // A view that respects more than was recorded is a view; that there is none says nothing then.
         let is_right =
-            |found: &Decision| line.exact || any_order && !line.late || matches!(found, Decision::View(_));
+            |found: &Answer| line.exact || any_order && !line.late || matches!(found, Answer::Order(_));
         by(decoder, kind, &line, meter).filter(is_right)
     };
     decide(decoder, ranks)
         .or_else(|| decide(decoder, &ranks.iter().map(|(&op, &rank)| (op, u32::MAX - rank)).collect()))
 }
 
-/// The monitor of a data type.
-fn by(decoder: &mut Decoder<'_>, kind: SpecKind, line: &Timeline, meter: &Meter) -> Option<Decision> {
-    let name = match kind {
-        SpecKind::Register => "direct-register",
-        SpecKind::Counter => "direct-counter",
-        SpecKind::Set => "direct-set",
-        SpecKind::Mutex | SpecKind::ReentrantMutex | SpecKind::Semaphore => "direct-lock",
-        SpecKind::Bag | SpecKind::AtLeastOnce => "direct-bag",
-        SpecKind::Ids | SpecKind::GrowingIds => "direct-ids",
-        SpecKind::Queue => "direct-queue",
-        SpecKind::Stack => "direct-stack",
-        SpecKind::AppendList => "direct-list",
-        SpecKind::PriorityQueue => "direct-priority-queue",
-        _ => return by_type(decoder, kind, line, meter),
-    };
-    ask_for_answer(name, || by_type(decoder, kind, line, meter))
-}
-
-fn by_type(decoder: &mut Decoder<'_>, kind: SpecKind, line: &Timeline, meter: &Meter) -> Option<Decision> {
+/// The procedure of a data type.
+fn by(decoder: &mut Decoder<'_>, kind: SpecKind, line: &Timeline, meter: &Meter) -> Option<Answer> {
     match kind {
         SpecKind::Register => register::decide(decoder, line),
         SpecKind::Counter if line.op.iter().any(|&op| decoder.history().returned(op).is_known()) => {
@@ -165,7 +129,7 @@ fn by_type(decoder: &mut Decoder<'_>, kind: SpecKind, line: &Timeline, meter: &M
         SpecKind::Bag | SpecKind::AtLeastOnce => {
             let leased = line.op.iter().any(|&op| is_given(decoder.history(), op));
             // What a delivery that lapsed gives back may mend any conflict: a search finds the evidence.
-            bag::decide(decoder, kind, line).filter(|found| !leased || matches!(found, Decision::View(_)))
+            bag::decide(decoder, kind, line).filter(|found| !leased || matches!(found, Answer::Order(_)))
         }
         SpecKind::Ids | SpecKind::GrowingIds => identifiers::decide(decoder, kind, line),
         SpecKind::Queue => queue::decide(decoder, line, meter),
@@ -177,8 +141,12 @@ fn by_type(decoder: &mut Decoder<'_>, kind: SpecKind, line: &Timeline, meter: &M
 }
 
 /// The violation that these items show, of which `last` returns last.
-fn stuck(line: &Timeline, last: u32, conflict: &[u32]) -> Decision {
-    Decision::Stuck { stuck: line.op[last as usize], conflict: line.ops(conflict), within: line.op.clone() }
+fn stuck(line: &Timeline, last: u32, conflict: &[u32]) -> Answer {
+    Answer::Conflict(Clue::Conflicting {
+        stuck: line.op[last as usize],
+        conflict: line.ops(conflict),
+        within: line.op.clone(),
+    })
 }
 
 /// The core that items are which violate the model by themselves, and hold all that could mend it.

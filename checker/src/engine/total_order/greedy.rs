@@ -26,10 +26,10 @@
 use super::part::Part;
 use crate::history::{OpId, Value};
 use crate::problem::interval;
-use crate::spec::{Decoder, RecordedSpec, Register, RegisterOp, RegisterRet, SpecKind, object_of};
+use crate::spec::{Decoder, RecordedSpec, Register, RegisterOp, RegisterRet, object_of};
 
 /// A longer part holds a surprise somewhere.
-const LONG: usize = 1 << 9;
+pub(super) const LONG: usize = 1 << 9;
 
 /// With more operations in flight a guess is rarely right.
 const CROWD: usize = 64;
@@ -37,12 +37,9 @@ const CROWD: usize = 64;
 /// So many calls and returns are looked ahead.
 const AHEAD: usize = 64;
 
-/// A view of a part, if the first guess is one.
+/// A view of a register whose times do not touch, if the first guess is one.
 pub(super) fn view(part: &Part<'_>, decoder: &mut Decoder<'_>) -> Option<Vec<OpId>> {
-    let Part { kind, model, ops, after, .. } = *part;
-    if kind != SpecKind::Register || !after.is_empty() || ops.len() > LONG {
-        return None;
-    }
+    let Part { kind, model, ops, .. } = *part;
     let holds = object_of(decoder.history(), kind, *ops.first()?)?.initial(decoder.history());
     let (mut calls, mut events) = (Vec::with_capacity(ops.len()), Vec::with_capacity(2 * ops.len()));
     for (&op, place) in ops.iter().zip(0_u32..) {
@@ -240,7 +237,7 @@ mod tests {
     use crate::limits::Meter;
     use crate::model::Model;
     use crate::problem::parts::split;
-    use crate::spec::kept;
+    use crate::spec::{SpecKind, kept};
     use crate::testing::{Registers, history, registers};
     use proptest::prelude::*;
 
@@ -250,7 +247,8 @@ mod tests {
         let parts = split(history, MODEL, &|op| kept(history, SpecKind::Register, op));
         let (kind, after, meter) = (SpecKind::Register, &parts.after, &Meter::unlimited());
         let part = |ops| Part { history, kind, model: MODEL, ops, after, meter };
-        let view = (parts.len() == 1).then(|| view(&part(parts.get(0)), &mut Decoder::new(history)))??;
+        let view = (parts.len() == 1 && after.is_empty())
+            .then(|| view(&part(parts.get(0)), &mut Decoder::new(history)))??;
         let certificate = Certificate::Witness(Witness::View(view.clone()));
         let verified = verify(history, MODEL, SpecKind::Register, &certificate, &VerifyOptions::default());
         assert_eq!(verified, Ok(Verification::Verified), "{view:?}\n{history:#?}");

@@ -20,9 +20,9 @@
 mod search;
 pub(super) mod versions;
 
-use super::answer::Answer;
+use super::answer::{Answer, Clue};
 use super::known_reads_from;
-use super::part::{Ask, Clue, Part};
+use super::part::{Ask, Part};
 use super::refutation::refute;
 use super::strategy::{self, FEW};
 use crate::engine::judgement::CheckError;
@@ -109,16 +109,16 @@ fn group_told(
     decoder: &mut Decoder<'_>,
     ask: Ask,
     meter: &Meter,
-) -> Result<Answer<Clue>, CheckError> {
+) -> Result<Answer, CheckError> {
     let after = &groups.parts.after;
     let whole = |ops| Part { history, kind, model: MODEL, ops, after, meter };
     if groups.is_strong(group) {
         let part = whole(groups.parts.get(groups.of(group)[0] as usize));
-        return Ok(strategy::decide(&part, decoder, ask)?.told);
+        return Ok(strategy::decide(&part, decoder, ask)?.answer);
     }
     let mut views = Vec::new();
     for &part in groups.of(group) {
-        match strategy::decide(&whole(groups.parts.get(part as usize)), decoder, Ask::View)?.told {
+        match strategy::decide(&whole(groups.parts.get(part as usize)), decoder, Ask::View)?.answer {
             Answer::Order(view) => views.push(view),
             _ => break,
         }
@@ -134,7 +134,7 @@ fn group_told(
         Some(outcome) => outcome,
         None => search::interleave(&part, decoder, budget, None)?,
     };
-    Ok(strategy::told(outcome))
+    Ok(strategy::of_search(outcome))
 }
 
 /// A small core. What time says of strong operations alone must not be used to leave any out: the rules of program order do.

@@ -28,7 +28,7 @@ pub(crate) fn order(history: &History, meter: &Meter) -> Option<Vec<OpId>> {
         let mut ops = parts.get(part).to_vec();
         for _ in 0..=MOST {
             let of = Part { history, kind, model, ops: &ops, after: &parts.after, meter };
-            let clue = match strategy::decide(&of, decoder, Ask::Within(FEW)).map_err(|_| ())?.told {
+            let clue = match strategy::decide(&of, decoder, Ask::Within(FEW)).map_err(|_| ())?.answer {
                 Answer::Order(view) => return Ok(view),
                 Answer::Conflict(clue) => clue,
                 _ => return Err(()),

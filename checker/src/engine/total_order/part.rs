@@ -1,12 +1,9 @@
-//! A part of a history, what can be asked about it, and what is said.
+//! A part of a history, and what can be asked about it.
 
-use super::by_data_type::Decision;
 use crate::engine::heuristic::Operations;
-use crate::evidence::Refutation;
 use crate::history::{History, Mixer, OpId};
 use crate::limits::Meter;
 use crate::model::Model;
-use crate::problem::prefixes::Prefix;
 use crate::problem::{Item, Problem, interval};
 use crate::spec::{SpecError, SpecKind};
 use rustc_hash::{FxHashMap, FxHashSet};
@@ -105,28 +102,4 @@ impl Ask {
     pub(super) fn wants_evidence(self) -> bool {
         matches!(self, Self::Verdict | Self::Within(_))
     }
-}
-
-/// What a procedure knows of a violation when it ends. [`refute`](super::refutation::refute) makes evidence of it.
-pub(super) enum Clue {
-    /// Evidence.
-    Shown(Refutation),
-    /// What a direct procedure says against it.
-    Decided(Decision),
-    /// A search got stuck.
-    Stuck {
-        /// The operation that could not be placed.
-        op: Option<OpId>,
-        /// What was called up to there, and up to later moments.
-        prefixes: Vec<Prefix>,
-        /// The longest order that it found.
-        longest: Vec<OpId>,
-    },
-    /// A window of a longer part shows it.
-    Window {
-        ops: Vec<OpId>,
-        /// It begins with the write that the window before ended with.
-        has_head: bool,
-        clue: Box<Clue>,
-    },
 }

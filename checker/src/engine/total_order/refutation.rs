@@ -1,9 +1,9 @@
 //! From what a procedure knows of a violation to evidence: a small core wherever one can be had.
 
-use super::by_data_type::Decision;
+use super::answer::Clue;
 use super::compiled::Compiled;
 use super::interval_search::portfolio::{NO_EARLY_REFUTATION, Searched};
-use super::part::{Clue, Part};
+use super::part::Part;
 use super::strategy::{FEW, violates};
 use crate::engine::judgement::CheckError;
 use crate::evidence::{ENUMERABLE, Refutation};
@@ -25,7 +25,14 @@ pub(super) fn refute(
 ) -> Result<Refutation, CheckError> {
     match clue {
         Clue::Shown(refutation) => Ok(refutation),
-        Clue::Decided(decision) => decided(part, decoder, decision),
+        Clue::Core(refutation) => with_stuck(part, decoder, refutation),
+        Clue::Doubt(operations) => {
+            let exhausted = operations.len() > ENUMERABLE;
+            with_stuck(part, decoder, conflict(None, operations, exhausted))
+        }
+        Clue::Conflicting { stuck, conflict, within } => {
+            until(&Part { ops: &within, ..*part }, decoder, stuck, conflict)
+        }
         Clue::Stuck { op, prefixes, longest } => Ok(small(part, prefixes, op, longest)),
         Clue::Window { ops, has_head, clue } => {
             let refutation = refute(&Part { ops: &ops, ..*part }, decoder, *clue)?;
@@ -50,34 +57,29 @@ fn small(part: &Part<'_>, prefixes: Vec<Prefix>, stuck: Option<OpId>, longest: V
     })
 }
 
-fn decided(part: &Part<'_>, decoder: &mut Decoder<'_>, decision: Decision) -> Result<Refutation, CheckError> {
-    match decision {
-        Decision::Refuted(refutation) => with_stuck(part, decoder, refutation),
-        Decision::Doubt(operations) => {
-            let exhausted = operations.len() > ENUMERABLE;
-            with_stuck(part, decoder, conflict(None, operations, exhausted))
-        }
-        Decision::Stuck { stuck, conflict: operations, within } => {
-            if matches!(part.kind, SpecKind::Queue | SpecKind::Stack | SpecKind::PriorityQueue) {
-                return Ok(small(&Part { ops: &within, ..*part }, Vec::new(), Some(stuck), Vec::new()));
-            }
-            let interval = |op| interval(part.history, part.model, op);
-            let until = interval(stuck).1;
-            let is_early = |op| until.is_none_or(|until| interval(op).0 <= until);
-            let changing = within.iter().filter(|&&op| changes(part.history, op) && is_early(op)).count();
-            if changing > ENUMERABLE {
-                return Ok(conflict(Some(stuck), operations, true));
-            }
-            // So few operations lead to the violation that it can be enumerated.
-            let within = Part { ops: &within, ..*part };
-            let Compiled { problem, .. } = Compiled::new(&within, decoder)?;
-            let item = problem.op.iter().position(|&op| op == stuck).unwrap_or(0);
-            let last = problem.events.len().saturating_sub(1) as u32;
-            let prefixes = prefixes(&problem, problem.deadline[item].min(last));
-            Ok(small(&within, prefixes, Some(stuck), Vec::new()))
-        }
-        Decision::View(_) => unreachable!("a view is no violation"),
+/// The evidence for operations in conflict, of which `stuck` returns last.
+fn until(
+    part: &Part<'_>,
+    decoder: &mut Decoder<'_>,
+    stuck: OpId,
+    operations: Vec<OpId>,
+) -> Result<Refutation, CheckError> {
+    if matches!(part.kind, SpecKind::Queue | SpecKind::Stack | SpecKind::PriorityQueue) {
+        return Ok(small(part, Vec::new(), Some(stuck), Vec::new()));
     }
+    let interval = |op| interval(part.history, part.model, op);
+    let until = interval(stuck).1;
+    let is_early = |op| until.is_none_or(|until| interval(op).0 <= until);
+    let changing = part.ops.iter().filter(|&&op| changes(part.history, op) && is_early(op)).count();
+    if changing > ENUMERABLE {
+        return Ok(conflict(Some(stuck), operations, true));
+    }
+    // So few operations lead to the violation that it can be enumerated.
+    let Compiled { problem, .. } = Compiled::new(part, decoder)?;
+    let item = problem.op.iter().position(|&op| op == stuck).unwrap_or(0);
+    let last = problem.events.len().saturating_sub(1) as u32;
+    let prefixes = prefixes(&problem, problem.deadline[item].min(last));
+    Ok(small(part, prefixes, Some(stuck), Vec::new()))
 }
 
 /// A core told from the operation on which a search would get stuck: to a reader that explains most.

@@ -1,289 +1,153 @@
-//! Which procedure decides a part, within which budget, and why in this order.
+//! Which procedure decides a part, within which budget, and why in this order: two tables, and one loop that asks their rows.
 //!
-//! # Linearizable and strict: a part is an object
-//! 1. [`by_data_type`]: log-linear, and what it says is final. Nothing else is as fast; but each data type has its premises
-//!    (values that do not repeat, for most), and where they do not hold it says nothing.
-//! 2. [`greedy`]: one pass over a short register. [`hard::sweep`]: one pass over any register, which keeps the best few choices.
-//!    Where it gets stuck, the last operations are judged alone.
-//! 3. [`windows`]: a long register is cut where it is known what it holds. What is left of the problem is many short
-//!    ones, side by side; in a window, values may be unique that are not in the history, so each begins at step 1.
-//! 4. [`known_reads_from`]: where nearly each read can have read from one write alone, a choice draws all its consequences.
-//!    That decides transactions on several keys, in which the next search is lost.
-//! 5. [`interval_search`]: everything else. It is complete, and exponential in the operations in flight.
-//!
-//! # Sequential: a part is a component, which shares no object with the others
-//! 1. [`known_reads_from`], where program order stands for time.
-//! 2. [`chain_search`]: the complete search, over how far each process has come.
-//!
-//! Both complete searches get a short turn first. If that does not decide, [`hard`] asks the incomplete procedures before the long turn.
+//! [`IN_TIME`] decides linearizable and strict; a part is an object there. [`BY_PROCESS`] decides sequential; a part is a component
+//! there, which shares no object with the others. Cheap procedures come first. The complete search comes last and always has an answer,
+//! unless a limit or its budget ends it. [`premises`] has the conditions of the rows, and [`rows`] has their functions.
 //!
 //! # Budgets
-//! A [verdict](Ask::Verdict) may take whatever the limits allow; where several parts wait for theirs, they take
-//! [turns](super::turns). A caller that has another question to ask if this one is hard
-//! (is a smaller part still violated? does a stronger model hold?) asks for [existence](Ask::Existence) or a
-//! [view](Ask::View), and each search gets [`FEW`] steps, and some for each operation. Steps are counted, so what is
-//! found depends neither on the clock nor on the number of threads.
+//! A [verdict](Ask::Verdict) may take whatever the limits allow. Where several parts wait for theirs, they take [turns](super::turns).
+//! Some callers have another question to ask if this one is hard: is a smaller part still violated? Does a stronger model hold? They ask
+//! for [existence](Ask::Existence) or a [view](Ask::View), and each search gets [`FEW`] steps, and some for each operation. Steps are
+//! counted, so the result depends neither on the clock nor on the number of threads.
 
-mod hard;
+mod premises;
+mod question;
+mod rows;
 
-use super::answer::{Answer, DeadEnd};
-use super::compiled::Compiled;
-use super::interval_search::portfolio::Searched;
-use super::part::{Ask, Clue, Part, keeps_order};
-use super::{by_data_type, chain_search, greedy, known_reads_from, thin_air, windows};
+use super::answer::Answer;
+use super::chain_search;
+use super::part::{Ask, Part};
 use crate::engine::judgement::CheckError;
 use crate::history::{History, OpId};
-use crate::limits::{Meter, Stop, ask_for_answer, search_by, try_ask};
-use crate::minimise::total_order;
+use crate::limits::{Meter, Stop, ask_for_answer, is_left_out, pass, search_by};
 use crate::model::Model;
-use crate::problem::interval;
-use crate::problem::leases::end_by_themselves;
-use crate::problem::parts;
-use crate::problem::prefixes::{Prefix, prefixes};
-use crate::spec::{Decoder, SpecKind, kept, object_of};
+use crate::problem::{interval, parts};
+use crate::spec::SpecKind::{
+    AppendList, AtLeastOnce, Bag, Bank, Counter, GrowingIds, Ids, MultiRegister, Mutex, PriorityQueue, Queue,
+    ReentrantMutex, Register, Semaphore, Set, Stack,
+};
+use crate::spec::{Decoder, SpecKind, kept};
 use crate::sync;
-use by_data_type::Decision;
+use premises::{
+    CERTAIN, EVIDENCE, FIXED_ORDER, LONG, NO_TIES, NOT_FOR_VIEW, ONE_OBJECT, PATIENT, Premise, SHORT,
+    SMALL_PART, TIES, WHOLE, WORTH_A_PASS,
+};
+use question::{Budget, Question};
+pub(super) use question::{Decided, FEW};
+pub(super) use rows::of_search;
 use rustc_hash::FxHashMap;
-use std::cell::Cell;
-
-/// Steps of a search for callers that have another question to ask.
-pub(super) const FEW: u64 = 20_000;
-/// What an operation takes where reads-from is known, in steps of the other searches.
-const KNOWN: u64 = 16;
-/// A part of so many operations is searched in no time.
-const SHORT: usize = if cfg!(test) { 8 } else { 40 };
 
 /// By which procedure a part was decided, as reports name it.
 pub(crate) const DIRECT: &str = "monitor";
 /// The other ones.
 pub(crate) const SEARCH: &str = "search";
 
-/// What a part came to.
-pub(super) struct Decided {
-    pub told: Answer<Clue>,
-    pub method: &'static str,
-    /// About so many steps of searches were taken.
-    pub steps: u64,
+/// A procedure, and when it is asked.
+struct Row {
+    /// Its name in [`PROCEDURES`](crate::engine::PROCEDURES).
+    name: &'static str,
+    types: fn(SpecKind) -> bool,
+    premises: &'static [Premise],
+    budget: Budget,
+    /// `None` passes the question on to the next row.
+    decide: fn(&mut Question<'_, '_>, u64) -> Result<Option<Answer>, CheckError>,
 }
 
-impl Decided {
-    fn by_search(told: Answer<Clue>, steps: u64) -> Self {
-        Self { told, method: SEARCH, steps }
-    }
+macro_rules! row {
+    ($name:literal, if $types:expr, [$($premise:ident),*], $budget:ident, $decide:ident) => {
+        Row { name: $name, types: $types, premises: &[$($premise),*], budget: Budget::$budget, decide: rows::$decide }
+    };
+    ($name:literal, $types:pat, $($rest:tt)*) => { row!($name, if |kind| matches!(kind, $types), $($rest)*) };
 }
 
-/// How many steps a search may take.
-fn budget(ask: Ask) -> u64 {
-    match ask {
-        Ask::Verdict => u64::MAX,
-        Ask::Within(budget) => budget,
-        _ => FEW,
-    }
-}
+/// Name, data types, premises, budget, function.
+#[rustfmt::skip]
+const IN_TIME: &[Row] = &[
+    // Log-linear and final. Most of them pass where values repeat.
+    row!("thin-air",              MultiRegister, [CERTAIN],                          Direct, thin_air),
+    row!("ties",                  _,             [CERTAIN, TIES, FIXED_ORDER],       Direct, ties),
+    row!("direct-register",       Register,      [CERTAIN, ONE_OBJECT],              Direct, direct),
+    row!("direct-counter",        Counter,       [CERTAIN, ONE_OBJECT],              Direct, direct),
+    row!("direct-set",            Set,           [CERTAIN, ONE_OBJECT],              Direct, direct),
+    row!("direct-queue",          Queue,         [CERTAIN, ONE_OBJECT, FIXED_ORDER], Direct, direct),
+    row!("direct-stack",          Stack,         [CERTAIN, ONE_OBJECT],              Direct, direct),
+    row!("direct-list",           AppendList,    [CERTAIN, ONE_OBJECT],              Direct, direct),
+    row!("direct-priority-queue", PriorityQueue, [CERTAIN, ONE_OBJECT],              Direct, direct),
+    row!("direct-lock",  Mutex | ReentrantMutex | Semaphore,    [CERTAIN, ONE_OBJECT], Direct, direct),
+    row!("direct-bag",   Bag | AtLeastOnce,                     [CERTAIN, ONE_OBJECT], Direct, direct),
+    row!("direct-ids",   Ids | GrowingIds,                      [CERTAIN, ONE_OBJECT], Direct, direct),
+    row!("direct-calls", if |kind| kind.definition().is_some(), [CERTAIN, ONE_OBJECT], Direct, direct),
+    // One pass over a register whose values repeat.
+    row!("greedy",  Register, [CERTAIN, WHOLE, NO_TIES, SMALL_PART, NOT_FOR_VIEW], OnePass, greedy),
+    row!("sweep",   Register, [CERTAIN, WHOLE, ONE_OBJECT, WORTH_A_PASS],          OnePass, sweep),
+    // In a window, values may be unique that repeat in the history. So each window begins at the top of this table.
+    row!("windows", Register, [CERTAIN, WHOLE, NO_TIES, LONG, EVIDENCE],           OnePass, windows),
+    // This decides transactions on several keys, in which the complete search is lost.
+    row!("reads-from-in-time", Register | MultiRegister, [CERTAIN], Asked, reads_from_in_time),
+    // A short turn of the complete search decides most histories before the incomplete searches are tried.
+    row!("search",       Register | MultiRegister | Bank, [CERTAIN, EVIDENCE, PATIENT], ShortTurn, search),
+    row!("local-search", Register | MultiRegister,        [CERTAIN, EVIDENCE, PATIENT], Patience,  guess),
+    row!("beam-search",  Bank,                            [CERTAIN, EVIDENCE, PATIENT], Patience,  guess),
+    row!("search",       _,                               [],                           Last,      search),
+];
 
-/// Decides a part of a history by linearizable or strict: see the module.
+/// The same for sequential.
+#[rustfmt::skip]
+const BY_PROCESS: &[Row] = &[
+    row!("thin-air",   _,                        [EVIDENCE], OnePass, thin_air),
+    row!("reads-from", Register | MultiRegister, [],         Eighth,  reads_from),
+    row!("search-by-process", Register | MultiRegister | Bank | Set | Queue | Stack | AppendList,
+                                                                          [CERTAIN, EVIDENCE, PATIENT], ShortTurn, chains),
+    row!("forced-orders", Set | Queue | Stack | AppendList,               [CERTAIN, EVIDENCE, PATIENT], Patience,  forced),
+    row!("local-search",  Register | MultiRegister | Set | Queue | Stack, [CERTAIN, EVIDENCE, PATIENT], Patience,  guess),
+    row!("beam-search",   Bank | AppendList,                              [CERTAIN, EVIDENCE, PATIENT], Patience,  guess),
+    row!("search-by-process", _,                                          [],                           Last,      chains),
+];
+
+/// Decides a part of a history by linearizable or strict.
 ///
 /// # Errors
 /// If the history does not fit the data type.
 pub(super) fn decide(part: &Part<'_>, decoder: &mut Decoder<'_>, ask: Ask) -> Result<Decided, CheckError> {
-    if part.is_in_doubt() {
-        return in_one_search(part, decoder, ask);
-    }
-    if let Some(told) = directly(part, decoder, ask) {
-        return Ok(Decided { told, method: DIRECT, steps: 0 });
-    }
-    // Views are made over into certificates of weaker models. Those of short parts stay as a search gives them.
-    if ask != Ask::View
-        && let Some(view) = ask_for_answer("greedy", || greedy::view(part, decoder))
-    {
-        return Ok(Decided::by_search(Answer::Order(view), 0));
-    }
-    if (ask.wants_evidence() || part.ops.len() > SHORT)
-        && let Some(told) = hard::sweep(part, decoder, ask, violates)
-    {
-        return Ok(Decided::by_search(told, 0));
-    }
-    if ask.wants_evidence() {
-        let in_window = |decoder: &mut Decoder<'_>, ops: &[OpId]| {
-            let window = Part { ops, ..*part };
-            match directly(&window, decoder, ask) {
-                Some(told) => Ok(told),
-                None => in_one_piece(&window, decoder, ask).map(|decided| decided.told),
-            }
-        };
-        if let Some(told) = try_ask("windows", || windows::decide(part, &in_window))? {
-            return Ok(Decided::by_search(told, 0));
-        }
-    }
-    in_one_piece(part, decoder, ask)
+    in_time(&mut Question::new(part, decoder, ask, (in_time, violates)))
 }
 
-/// Steps 4 and 5.
-fn in_one_piece(part: &Part<'_>, decoder: &mut Decoder<'_>, ask: Ask) -> Result<Decided, CheckError> {
-    let budget = budget(ask);
-    if let Some(found) = ask_for_answer("reads-from-in-time", || known_reads_from::by_time(part, budget)) {
-        let mut told = told(found);
-        if let Answer::Conflict(Clue::Stuck { op, prefixes, .. }) = &mut told
-            && ask.wants_evidence()
-        {
-            *prefixes = prefixes_of(part, decoder, *op)?;
-        }
-        return Ok(Decided::by_search(told, KNOWN * part.ops.len() as u64));
-    }
-    in_one_search(part, decoder, ask)
+fn in_time(question: &mut Question<'_, '_>) -> Result<Decided, CheckError> {
+    ask_rows(IN_TIME, question)
 }
 
-/// Step 5.
-fn in_one_search(part: &Part<'_>, decoder: &mut Decoder<'_>, ask: Ask) -> Result<Decided, CheckError> {
-    let compiled = Compiled::new(part, decoder)?;
-    let is_answer = |told: &Answer<Clue>| !matches!(told, Answer::Open(..));
-    if !ask.wants_evidence() {
-        return Ok(search_by(
-            "search",
-            |decided: &Decided| is_answer(&decided.told),
-            || search_a_little(part, &compiled, ask),
-        ));
-    }
-    let complete = |budget| Ok(search_by("search", is_answer, || search(part, &compiled, budget)));
-    Ok(Decided::by_search(hard::around(part, budget(ask), &complete)?, 0))
-}
-
-/// What is told without a search; `None` = one must tell.
-fn directly(part: &Part<'_>, decoder: &mut Decoder<'_>, ask: Ask) -> Option<Answer<Clue>> {
-    let Part { history, kind, model, ops, after, meter } = *part;
-    // What comes back to the front of a queue is nothing that its procedures know.
-    if kind == SpecKind::Queue && end_by_themselves(history) {
-        return None;
-    }
-    let bytes = ops.len() * by_data_type::BYTES;
-    let nothing = |stop| Some(Answer::Open(stop, "nothing done yet".into()));
-    if let Err(stop) = meter.check() {
-        return nothing(stop);
-    }
-    if let Err(stop) = meter.charge(bytes) {
-        meter.refund(bytes);
-        return nothing(stop);
-    }
-    // A transaction that contradicts itself is told before anything is built on it.
-    if kind == SpecKind::MultiRegister
-        && let Some(torn) = thin_air::find(history, kind, ops)
-    {
-        meter.refund(bytes);
-        return Some(Answer::Conflict(Clue::Shown(torn)));
-    }
-    let touches = !after.is_empty() && ops.iter().any(|op| after.contains_key(op));
-    let mut decision = if touches {
-        ask_for_answer("ties", || by_data_type::touching::decide(decoder, model, kind, ops, after, meter))
-    } else {
-        None
-    };
-    if decision.is_none() {
-        // That may join several objects.
-        let object = |op: &OpId| object_of(history, kind, *op);
-        let is_joined = touches && ops.iter().any(|op| object(op) != object(&ops[0]));
-        decision =
-            if is_joined { None } else { by_data_type::decide(decoder, model, kind, ops, after, meter) };
-    }
-    meter.refund(bytes);
-    match decision? {
-        Decision::View(view) if touches && !keeps_order(&view, after) => None,
-        Decision::View(view) => Some(Answer::Order(view)),
-        // Short ones are searched: that finds a core which can be verified.
-        Decision::Doubt(_) if !ask.wants_evidence() || ops.len() <= SHORT => None,
-        Decision::Doubt(doubted) => {
-            let doubted_part = history.subset(&doubted, &[]);
-            let is_right = violates(&doubted_part, kind, model, meter).0 == Some(true);
-            is_right.then_some(Answer::Conflict(Clue::Decided(Decision::Doubt(doubted))))
-        }
-        decision => Some(Answer::Conflict(Clue::Decided(decision))),
-    }
-}
-
-/// What was called before an operation returned.
-fn prefixes_of(
-    part: &Part<'_>,
-    decoder: &mut Decoder<'_>,
-    stuck: Option<OpId>,
-) -> Result<Vec<Prefix>, CheckError> {
-    let Compiled { problem, .. } = Compiled::new(part, decoder)?;
-    let last = problem.events.len().saturating_sub(1) as u32;
-    let item = stuck.and_then(|stuck| problem.op.iter().position(|&op| op == stuck));
-    Ok(prefixes(&problem, item.map_or(last, |item| problem.deadline[item].min(last))))
-}
-
-/// The complete search, until it has the answer or the budget is used up. While it cannot get past a return, the last
-/// operations before that are judged by themselves: most violations show there.
-fn search(part: &Part<'_>, compiled: &Compiled, budget: u64) -> Answer<Clue> {
-    let Part { history, kind, ops, .. } = *part;
-    // The cheapest refutation first, and the one that is easiest to believe.
-    if let Some(thin_air) = thin_air::find(history, kind, ops) {
-        return Answer::Conflict(Clue::Shown(thin_air));
-    }
-    let problem = &compiled.problem;
-    let refutation = Cell::new(None);
-    let refute_early = |event: u32, effort: u64| {
-        let found = hard::refute_before(part, problem, event, effort, violates);
-        let is_right = found.is_some();
-        refutation.set(found);
-        is_right
-    };
-    match compiled.solve_saving(part, &refute_early, budget) {
-        Ok(Searched::Found(view)) => Answer::Order(view),
-        Ok(Searched::Stuck { op, event, longest, .. }) => Answer::Conflict(match refutation.take() {
-            Some(core) => Clue::Shown(total_order::with_longest(core, longest)),
-            None => Clue::Stuck { op: Some(op), prefixes: prefixes(problem, event), longest },
-        }),
-        Err((stop, progress)) => Answer::Open(stop, progress),
-    }
-}
-
-/// The complete search within a budget.
-fn search_a_little(part: &Part<'_>, compiled: &Compiled, ask: Ask) -> Decided {
-    let budget = 4 * compiled.problem.events.len() as u64 + FEW;
-    let nothing = |stop| Answer::Open(stop, String::new());
-    if ask == Ask::View {
-        let view = compiled.find(budget, part.meter);
-        let told =
-            view.map_or_else(nothing, |view| view.map_or_else(|| nothing(Stop::Budget), Answer::Order));
-        return Decided::by_search(told, budget);
-    }
-    let stuck = || Clue::Stuck { op: None, prefixes: Vec::new(), longest: Vec::new() };
-    match compiled.exists(budget, part.meter) {
-        Ok((Some(true), steps)) => Decided::by_search(Answer::Order(Vec::new()), steps),
-        Ok((Some(false), steps)) => Decided::by_search(Answer::Conflict(stuck()), steps),
-        Ok((None, steps)) => Decided::by_search(nothing(Stop::Budget), steps),
-        Err(stop) => Decided::by_search(nothing(stop), budget),
-    }
-}
-
-/// Decides a component by sequential: see the module.
+/// Decides a component by sequential.
 ///
 /// # Errors
 /// If the history does not fit the data type.
-pub(super) fn interleave(part: &Part<'_>, ask: Ask) -> Result<Answer<Clue>, CheckError> {
-    if ask.wants_evidence()
-        && let Some(thin_air) = thin_air::find(part.history, part.kind, part.ops)
-    {
-        return Ok(Answer::Conflict(Clue::Shown(thin_air)));
-    }
-    // Each choice where reads-from is known draws its consequences: it takes as long as several of the other search's.
-    let budget = budget(ask);
-    let choices = if budget == u64::MAX { budget } else { budget / 8 };
-    if let Some(outcome) = ask_for_answer("reads-from", || known_reads_from::by_process(part, choices)) {
-        return Ok(told(outcome));
-    }
-    let is_answer = |told: &Result<_, _>| matches!(told, Ok(Answer::Order(_) | Answer::Conflict(_)));
-    let complete = |budget| {
-        search_by("search-by-process", is_answer, || Ok(told(chain_search::interleave(part, budget)?)))
-    };
-    if ask.wants_evidence() { hard::around(part, budget, &complete) } else { complete(budget) }
+pub(super) fn interleave(part: &Part<'_>, ask: Ask) -> Result<Answer, CheckError> {
+    let decoder = &mut Decoder::new(part.history);
+    Ok(ask_rows(BY_PROCESS, &mut Question::new(part, decoder, ask, (in_time, violates)))?.answer)
 }
 
-/// What a search that respects the order of each process came to.
-pub(super) fn told(outcome: Result<Answer<DeadEnd>, Stop>) -> Answer<Clue> {
-    outcome
-        .unwrap_or_else(|reason| Answer::Open(reason, "before the search of a view began".into()))
-        .map_conflict(|DeadEnd { op, longest }| Clue::Stuck { op, prefixes: Vec::new(), longest })
+/// Asks one row after the other, until one has an answer.
+fn ask_rows(table: &[Row], question: &mut Question<'_, '_>) -> Result<Decided, CheckError> {
+    let (kind, has_answer) =
+        (question.part.kind, |found: &_| matches!(found, Ok(Some(Answer::Order(_) | Answer::Conflict(_)))));
+    for row in table.iter().filter(|row| (row.types)(kind)) {
+        if row.budget != Budget::Last && is_left_out(row.name) {
+            continue;
+        }
+        if let Some(premise) = row.premises.iter().find(|premise| !(premise.holds)(question)) {
+            pass(row.name, premise.otherwise);
+            continue;
+        }
+        let budget = question.steps_for(row.budget);
+        match search_by(row.name, has_answer, || (row.decide)(question, budget))? {
+            Some(Answer::Open(Stop::Budget, _)) if row.budget == Budget::ShortTurn => {}
+            Some(answer) => {
+                let method = if row.budget == Budget::Direct { DIRECT } else { SEARCH };
+                return Ok(Decided { answer, method, steps: question.steps });
+            }
+            None => {}
+        }
+    }
+    unreachable!("the last row of a table has no premises, and always answers")
 }
 
 /// One view of everything that respects time and program order, if few steps find one: most recordings are better than
@@ -301,7 +165,7 @@ fn linearized(history: &History, kind: SpecKind, meter: &Meter) -> Option<Vec<Op
     let view = |decoder: &mut Decoder<'_>, part: usize| {
         let part = Part { history, kind, model, ops: parts.get(part), after: &parts.after, meter };
         match decide(&part, decoder, Ask::View) {
-            Ok(Decided { told: Answer::Order(view), .. }) => Ok(view),
+            Ok(Decided { answer: Answer::Order(view), .. }) => Ok(view),
             _ => Err(()),
         }
     };
@@ -338,7 +202,7 @@ pub(super) fn violates(
         let part = Part { history, kind, model, ops: parts.get(part), after: &parts.after, meter };
         let Ok(decided) = decide(&part, &mut decoder, Ask::Existence) else { return (None, steps) };
         steps += decided.steps;
-        match decided.told {
+        match decided.answer {
             Answer::Order(_) => {}
             Answer::Conflict(_) => return (Some(true), steps),
             Answer::Open(..) => return (None, steps),

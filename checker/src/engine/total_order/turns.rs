@@ -16,7 +16,7 @@
 //! of them together.
 
 use super::answer::Answer;
-use super::part::{Ask, Clue, Part};
+use super::part::{Ask, Part};
 use super::strategy::{self, SEARCH};
 use super::{chain_search, refutation, thin_air};
 use crate::engine::judgement::CheckError;
@@ -120,7 +120,7 @@ fn decide(
     ask: Ask,
 ) -> Result<(Judged, &'static str), CheckError> {
     let decided = strategy::decide(part, decoder, ask)?;
-    Ok((told(part, decoder, number, decided.told)?, decided.method))
+    Ok((told(part, decoder, number, decided.answer)?, decided.method))
 }
 
 /// What transactions did that are all about one key: operations on a register.
@@ -186,7 +186,7 @@ fn told(
     part: &Part<'_>,
     decoder: &mut Decoder<'_>,
     number: usize,
-    told: Answer<Clue>,
+    told: Answer,
 ) -> Result<Judged, CheckError> {
     Ok(match told {
         Answer::Order(view) => Answer::Order((number, view)),

@@ -27,8 +27,8 @@
 //! # Complexity
 //! O(n log n), and that of the windows. Memory of searches: that of the windows under way.
 
-use super::answer::Answer;
-use super::part::{Clue, Part};
+use super::answer::{Answer, Clue};
+use super::part::Part;
 use super::thin_air;
 use crate::engine::judgement::CheckError;
 use crate::history::{Function, History, OpId, Outcome};
@@ -36,36 +36,32 @@ use crate::limits::Stop;
 use crate::model::Model;
 use crate::problem::interval;
 use crate::sort;
-use crate::spec::{Decoder, SpecKind};
+use crate::spec::Decoder;
 use crate::sync;
 use std::ops::Range;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
 /// The fewest operations of a window: smaller ones cost more to prepare than to judge.
 #[cfg(not(test))]
-const LEAST: usize = 1 << 9;
+pub(super) const LEAST: usize = 1 << 9;
 #[cfg(test)]
-const LEAST: usize = 4;
+pub(super) const LEAST: usize = 4;
 
 /// What judges a window.
-type Judge<'a> = &'a (dyn Fn(&mut Decoder<'_>, &[OpId]) -> Result<Answer<Clue>, CheckError> + Sync);
+type Judge<'a> = &'a (dyn Fn(&mut Decoder<'_>, &[OpId]) -> Result<Answer, CheckError> + Sync);
 
-/// What becomes of a part that can be cut; `None` = it cannot.
+/// The answer for a register whose times do not touch; `None` if it cannot be cut.
 ///
 /// # Errors
 /// If the history does not fit the data type.
-pub(super) fn decide(part: &Part<'_>, judge: Judge<'_>) -> Result<Option<Answer<Clue>>, CheckError> {
-    let Part { history, kind, model, ops, after, .. } = *part;
-    let cuts = matches!(model, Model::Linearizable | Model::Strict) && after.is_empty();
-    if kind != SpecKind::Register || !cuts || ops.len() < 2 * LEAST {
-        return Ok(None);
-    }
+pub(super) fn decide(part: &Part<'_>, judge: Judge<'_>) -> Result<Option<Answer>, CheckError> {
+    let Part { history, kind, model, ops, .. } = *part;
     let (ops_of, windows) = cut(history, model, ops);
     if windows.len() < 2 || thin_air::find(history, kind, ops).is_some() {
         return Ok(None);
     }
     let violated = AtomicUsize::new(usize::MAX);
-    let judge = |decoder: &mut Decoder<'_>, place: usize| -> Result<Answer<Clue>, CheckError> {
+    let judge = |decoder: &mut Decoder<'_>, place: usize| -> Result<Answer, CheckError> {
         if violated.load(Ordering::Relaxed) < place {
             return Ok(Answer::Open(Stop::Budget, String::new()));
         }
@@ -75,7 +71,7 @@ pub(super) fn decide(part: &Part<'_>, judge: Judge<'_>) -> Result<Option<Answer<
         }
         Ok(told)
     };
-    let told: Vec<Answer<Clue>> = sync::try_map_with(windows.len(), || Decoder::new(history), judge)?;
+    let told: Vec<Answer> = sync::try_map_with(windows.len(), || Decoder::new(history), judge)?;
     let (mut view, mut open) = (Vec::with_capacity(ops.len()), None);
     for (place, (told, window)) in told.into_iter().zip(&windows).enumerate() {
         match told {

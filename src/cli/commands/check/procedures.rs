@@ -47,6 +47,10 @@ impl ProcedureArgs {
             judgement
                 .notes
                 .extend(procedures.asked().iter().map(|asked| format!("{model}: {}", told(asked))));
+            let passed = procedures.passed().into_iter();
+            judgement
+                .notes
+                .extend(passed.map(|(name, why)| format!("{model}: {name}: not asked, because {why}")));
         }
         Ok(judgement)
     }

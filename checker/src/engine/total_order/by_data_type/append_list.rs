@@ -37,8 +37,9 @@ mod contents;
 mod ways;
 
 use super::register::{Cluster, Clusters, involved, view};
+use super::stuck;
 use super::timeline::{NONE, Timeline};
-use super::{Decision, stuck};
+use crate::engine::total_order::answer::Answer;
 use crate::history::{Function, OpId, Value};
 use crate::spec::{
     AppendList, AppendListOp, Decoder, Element, Object, Piece, RecordedSpec, Sequence, object_of,
@@ -75,7 +76,7 @@ struct Class {
 type Seen = Option<(usize, usize)>;
 
 /// Decides a list or string; `None` where pieces cannot be told apart.
-pub(super) fn decide(decoder: &mut Decoder<'_>, line: &Timeline) -> Option<Decision> {
+pub(super) fn decide(decoder: &mut Decoder<'_>, line: &Timeline) -> Option<Answer> {
     let object = line.op.first().and_then(|&op| object_of(decoder.history(), AppendList::KIND, op));
     let initial = AppendList::of_object(decoder.history(), object.unwrap_or(Object::Whole)).ok()?.initial;
     if initial != Sequence::default() {
@@ -157,7 +158,7 @@ fn judge<P: Pieces>(
     changes: &Changes,
     classes: &[Class],
     pieces: P,
-) -> Option<Decision> {
+) -> Option<Answer> {
     let mut contents = Contents::new(pieces, classes);
     let (mut free, mut reads) = (Vec::new(), Vec::new());
     let mut known: FxHashMap<Value, Seen> = FxHashMap::default();
@@ -188,7 +189,7 @@ fn judge<P: Pieces>(
     let mut conflicts = Vec::new();
     while let Some(append) = ways.next() {
         match one_way(line, changes, &contents, &append, &reads, &free) {
-            Ok(view) => return Some(Decision::View(view)),
+            Ok(view) => return Some(Answer::Order(view)),
             Err(conflict) => conflicts.extend(conflict),
         }
     }
@@ -239,7 +240,7 @@ fn one_way<P: Pieces>(
 }
 
 /// The violation that these items show.
-fn refused(line: &Timeline, conflict: &[u32]) -> Decision {
+fn refused(line: &Timeline, conflict: &[u32]) -> Answer {
     let returns = |item: &&u32| (!line.is_pending(**item)).then(|| line.ret[**item as usize]);
     let last = conflict.iter().max_by_key(returns).copied().unwrap_or(0);
     stuck(line, last, conflict)

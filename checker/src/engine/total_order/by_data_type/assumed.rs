@@ -17,7 +17,7 @@
 //! If what is assumed is in conflict, there is no view if what is certain is in conflict by itself. Else
 //! [`pairing`](super::pairing) tells for queues and stacks, unless there are too many clients. Then, and for priority queues,
 //! other assumptions are tried: [`repair`] pairs equal values otherwise; a value that stood in the way leaves earlier. After
-//! that, a search must tell, of the values in conflict first ([`Decision::Doubt`]).
+//! that, a search must tell, of the values in conflict first ([`Clue::Doubt`]).
 //!
 //! # Why it is correct
 //! A view of what is assumed is a view of what was recorded. Where no value repeats, the times by which values must
@@ -35,8 +35,9 @@ mod repeated;
 
 use super::container::{Container, conflict};
 use super::pairing::{self, Found};
+use super::stuck;
 use super::timeline::{NONE, Timeline};
-use super::{Decision, stuck};
+use crate::engine::total_order::answer::{Answer, Clue};
 use crate::evidence::Refutation;
 use crate::history::{Function, History, OpId, Outcome, Value};
 use crate::limits::{Meter, ask_for_answer};
@@ -51,7 +52,7 @@ const AGAIN: u32 = 1 << 21;
 const AGAIN_IF_REPEATED: u32 = 1 << 19;
 
 /// Judges a container as it was recorded.
-type Judge = fn(&mut Decoder<'_>, &Container, &Timeline) -> Option<Decision>;
+type Judge = fn(&mut Decoder<'_>, &Container, &Timeline) -> Option<Answer>;
 /// Tells for each value by when it must have left.
 pub(super) type Until = fn(&mut Decoder<'_>, &Container, &Timeline) -> Option<Vec<u32>>;
 
@@ -64,7 +65,7 @@ pub(super) fn decide(
     by_when: Until,
     judge: Judge,
     meter: &Meter,
-) -> Option<Decision> {
+) -> Option<Answer> {
     let (mut container, removes) = Container::new(decoder, kind, line)?;
     if let Err(violation) = repeated::pair(kind, line, &mut container, &removes) {
         return Some(violation);
@@ -85,7 +86,7 @@ pub(super) fn decide(
         Err(view) => return Some(view),
     };
     match judge(decoder, &certain, line) {
-        None | Some(Decision::View(_)) => {}
+        None | Some(Answer::Order(_)) => {}
         violation => return violation,
     }
     match ask_for_answer("pairing", || pairing::pair(decoder, kind, line, meter)) {
@@ -139,10 +140,10 @@ pub(super) fn paired(
 }
 
 /// The operations in conflict; the error is a decision that names none.
-fn conflicting(decision: Decision) -> Result<Vec<OpId>, Decision> {
+fn conflicting(decision: Answer) -> Result<Vec<OpId>, Answer> {
     match decision {
-        Decision::Refuted(Refutation::Core { operations, .. }) => Ok(operations),
-        Decision::Stuck { conflict, .. } => Ok(conflict),
+        Answer::Conflict(Clue::Core(Refutation::Core { operations, .. })) => Ok(operations),
+        Answer::Conflict(Clue::Conflicting { conflict, .. }) => Ok(conflict),
         decision => Err(decision),
     }
 }
@@ -164,7 +165,7 @@ fn blocking(container: &Container, line: &Timeline, conflict: &[OpId]) -> Option
 }
 
 /// Operations that conflict if what was assumed is true, with all on their values, and all removals that were lost.
-fn doubt(history: &History, line: &Timeline, conflict: &[OpId]) -> Decision {
+fn doubt(history: &History, line: &Timeline, conflict: &[OpId]) -> Answer {
     let removes =
         |op: OpId| matches!(history.function(op), Function::Dequeue | Function::Pop | Function::Poll);
     let is_lost = |op: OpId| history.outcome(op) == Outcome::Info && removes(op);
@@ -173,14 +174,14 @@ fn doubt(history: &History, line: &Timeline, conflict: &[OpId]) -> Decision {
     let belongs = |&op: &OpId| {
         is_lost(op) || conflict.contains(&op) || value(op) != Value::NULL && about.contains(&value(op))
     };
-    Decision::Doubt(line.op.iter().copied().filter(belongs).collect())
+    Answer::Conflict(Clue::Doubt(line.op.iter().copied().filter(belongs).collect()))
 }
 
 /// Assumes who took what, given by when each value must have left.
 ///
 /// # Errors
 /// The violation, if more values must have left than were taken.
-pub(super) fn assume(container: &mut Container, line: &Timeline, until: &[u32]) -> Result<(), Decision> {
+pub(super) fn assume(container: &mut Container, line: &Timeline, until: &[u32]) -> Result<(), Answer> {
     if container.lost.is_empty() {
         return Ok(());
     }
@@ -206,7 +207,7 @@ pub(super) fn assume(container: &mut Container, line: &Timeline, until: &[u32]) 
 
 /// The violation that so many values must have left, each by the return of an operation, and fewer removals than that can
 /// have taken them.
-fn too_many(container: &Container, line: &Timeline, leaving: &[(u32, usize)]) -> Decision {
+fn too_many(container: &Container, line: &Timeline, leaving: &[(u32, usize)]) -> Answer {
     let returns: FxHashSet<u32> = leaving.iter().map(|&(until, _)| until).collect();
     let shows = |item: u32| returns.contains(&returned(line, item));
     let witnesses = container.entries.iter().filter(|entry| shows(entry.remove));

@@ -33,10 +33,10 @@
 //! # Complexity
 //! O(n log n).
 
-use super::Decision;
 use super::assumed::{assume, deadline::unless_empty};
 use super::container::{Container, Entry, conflict, thin_air};
 use super::timeline::{NONE, Timeline};
+use crate::engine::total_order::answer::Answer;
 use crate::history::{Function, Value};
 use crate::sort;
 use crate::spec::{Decoder, Object, SpecKind, object_of};
@@ -56,7 +56,7 @@ struct Deeds {
 }
 
 /// Decides a bag, or a queue that delivers at least once.
-pub(super) fn decide(decoder: &mut Decoder<'_>, kind: SpecKind, line: &Timeline) -> Option<Decision> {
+pub(super) fn decide(decoder: &mut Decoder<'_>, kind: SpecKind, line: &Timeline) -> Option<Answer> {
     let deeds = deeds(decoder, kind, line)?;
     let (mut entries, mut values, mut again) = (Vec::new(), Vec::new(), Vec::new());
     let mut repeats = false;
@@ -96,7 +96,7 @@ pub(super) fn decide(decoder: &mut Decoder<'_>, kind: SpecKind, line: &Timeline)
             return Some(bag.covered(line, item, None, line.call[item as usize], &all));
         }
     };
-    Some(Decision::View(line.ops(&view(&bag, line, &cells, &again, &deeds.acks))))
+    Some(Answer::Order(line.ops(&view(&bag, line, &cells, &again, &deeds.acks))))
 }
 
 fn deeds(decoder: &Decoder<'_>, kind: SpecKind, line: &Timeline) -> Option<Deeds> {

@@ -1,7 +1,8 @@
 //! What queues, stacks and priority queues have in common: insertions, each of which one removal takes at most.
 
 use super::timeline::{NONE, Timeline};
-use super::{Decision, core, stuck};
+use super::{core, stuck};
+use crate::engine::total_order::answer::{Answer, Clue};
 use crate::evidence::{ENUMERABLE, OneStep, Refutation};
 use crate::history::{Function, Value};
 use crate::spec::{Decoder, Object, SpecKind, object_of};
@@ -33,9 +34,9 @@ pub(super) struct Container {
 }
 
 /// The violation that a value came out that never went in.
-pub(super) fn thin_air(line: &Timeline, remove: u32) -> Decision {
+pub(super) fn thin_air(line: &Timeline, remove: u32) -> Answer {
     let read = line.op[remove as usize];
-    Decision::Refuted(Refutation::OneStep { kind: OneStep::ThinAir, read, with: Vec::new() })
+    Answer::Conflict(Clue::Core(Refutation::OneStep { kind: OneStep::ThinAir, read, with: Vec::new() }))
 }
 
 impl Container {
@@ -160,7 +161,7 @@ impl Container {
         own: Option<u32>,
         from: u32,
         among: &[u32],
-    ) -> Decision {
+    ) -> Answer {
         let mut items = if own.is_some() { self.items(own) } else { vec![item] };
         let mut cell = from;
         while cell < line.ret[item as usize] && items.len() <= ENUMERABLE {
@@ -177,6 +178,10 @@ impl Container {
 }
 
 /// The violation that these items show: all operations on their values, so that nothing that was left out could repair it.
-pub(super) fn conflict(line: &Timeline, last: u32, items: Vec<u32>) -> Decision {
-    if items.len() <= ENUMERABLE { Decision::Refuted(core(line, items)) } else { stuck(line, last, &items) }
+pub(super) fn conflict(line: &Timeline, last: u32, items: Vec<u32>) -> Answer {
+    if items.len() <= ENUMERABLE {
+        Answer::Conflict(Clue::Core(core(line, items)))
+    } else {
+        stuck(line, last, &items)
+    }
 }

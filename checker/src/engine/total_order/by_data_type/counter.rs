@@ -31,8 +31,9 @@
 
 mod amounts;
 
+use super::stuck;
 use super::timeline::{NONE, Timeline};
-use super::{Decision, stuck};
+use crate::engine::total_order::answer::Answer;
 use crate::history::OpId;
 use crate::limits::Meter;
 use crate::spec::{Counter, CounterOp, CounterRet, Decoder, Object, RecordedSpec, object_of};
@@ -45,7 +46,7 @@ const INCREMENT: u32 = NONE;
 const FREE: u32 = NONE - 1;
 
 /// Decides a counter; `None` where increments are not by one, and that takes too much.
-pub(super) fn decide(decoder: &mut Decoder<'_>, line: &Timeline, meter: &Meter) -> Option<Decision> {
+pub(super) fn decide(decoder: &mut Decoder<'_>, line: &Timeline, meter: &Meter) -> Option<Answer> {
     let reads = match Reads::new(decoder, line) {
         Some(Ok(reads)) => reads,
         Some(Err(beyond)) => return Some(stuck(line, beyond, &[beyond])),
@@ -62,7 +63,7 @@ pub(super) fn decide(decoder: &mut Decoder<'_>, line: &Timeline, meter: &Meter) 
     Some(match pass.run() {
         Ok(()) => {
             let view = reads.put_between(&pass.taken);
-            Decision::View(line.ops(&line.with_free(view, &reads.free)))
+            Answer::Order(line.ops(&line.with_free(view, &reads.free)))
         }
         Err((last, conflict)) => stuck(line, last, &conflict),
     })

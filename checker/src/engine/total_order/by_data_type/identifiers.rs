@@ -19,15 +19,15 @@
 //! # Complexity
 //! O(n log n).
 
-use super::Decision;
 use super::container::conflict;
 use super::timeline::{NONE, Timeline};
+use crate::engine::total_order::answer::Answer;
 use crate::history::{Datum, Value};
 use crate::sort;
 use crate::spec::{Decoder, Object, SpecKind, object_of};
 
 /// Decides identifiers; `None` where some were taken at first, or a result is missing of an operation that happened.
-pub(super) fn decide(decoder: &mut Decoder<'_>, kind: SpecKind, line: &Timeline) -> Option<Decision> {
+pub(super) fn decide(decoder: &mut Decoder<'_>, kind: SpecKind, line: &Timeline) -> Option<Answer> {
     let history = decoder.history();
     let object = line.op.first().and_then(|&op| object_of(history, kind, op));
     if object.unwrap_or(Object::Whole).initial(history) != Value::NULL {
@@ -51,7 +51,7 @@ pub(super) fn decide(decoder: &mut Decoder<'_>, kind: SpecKind, line: &Timeline)
     }
     if kind == SpecKind::Ids {
         sort::by_key(&mut given, |(_, item)| item);
-        return Some(Decision::View(given.into_iter().map(|(_, item)| line.op[item as usize]).collect()));
+        return Some(Answer::Order(given.into_iter().map(|(_, item)| line.op[item as usize]).collect()));
     }
     let items = ascending(decoder, given)?;
     let mut latest = NONE;
@@ -63,7 +63,7 @@ pub(super) fn decide(decoder: &mut Decoder<'_>, kind: SpecKind, line: &Timeline)
             return Some(conflict(line, latest, vec![item, latest]));
         }
     }
-    Some(Decision::View(line.ops(&items)))
+    Some(Answer::Order(line.ops(&items)))
 }
 
 /// The items in the order of their identifiers.

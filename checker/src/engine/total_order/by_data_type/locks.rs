@@ -28,7 +28,8 @@
 mod semaphore;
 
 use super::timeline::Timeline;
-use super::{Decision, mutex, stuck};
+use super::{mutex, stuck};
+use crate::engine::total_order::answer::Answer;
 use crate::history::{Function, History, OpId, Value};
 use crate::sort;
 use crate::spec::{
@@ -36,7 +37,7 @@ use crate::spec::{
 };
 
 /// Decides a lock or semaphore; `None` where the pass finds no view and nothing is certain.
-pub(super) fn decide(decoder: &mut Decoder<'_>, kind: SpecKind, line: &Timeline) -> Option<Decision> {
+pub(super) fn decide(decoder: &mut Decoder<'_>, kind: SpecKind, line: &Timeline) -> Option<Answer> {
     let history = decoder.history();
     let is_plain = |&op: &OpId| {
         !history.was_refused(op)
@@ -53,7 +54,7 @@ pub(super) fn decide(decoder: &mut Decoder<'_>, kind: SpecKind, line: &Timeline)
         let taken = |&item: &u32| !history.was_refused(line.op[item as usize]);
         let items: Vec<u32> = (0..line.len()).filter(taken).collect();
         match plain(decoder, kind, &line.part(&items)) {
-            Some(Decision::View(_)) | None => {}
+            Some(Answer::Order(_)) | None => {}
             violation => return violation,
         }
         // Several may hold permits at a time: what a semaphore answers says nothing of their order.
@@ -64,10 +65,10 @@ pub(super) fn decide(decoder: &mut Decoder<'_>, kind: SpecKind, line: &Timeline)
         }
     }
     let view = Pass::new(decoder, kind, line)?.run()?;
-    Some(Decision::View(line.ops(&view)))
+    Some(Answer::Order(line.ops(&view)))
 }
 
-fn plain(decoder: &mut Decoder<'_>, kind: SpecKind, line: &Timeline) -> Option<Decision> {
+fn plain(decoder: &mut Decoder<'_>, kind: SpecKind, line: &Timeline) -> Option<Answer> {
     match kind {
         SpecKind::Semaphore => semaphore::decide(decoder, line),
         _ => mutex::decide(decoder, line),

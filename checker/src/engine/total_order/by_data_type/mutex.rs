@@ -25,14 +25,15 @@
 //! # Complexity
 //! O(n log n), times the number of those who hold a lock together.
 
+use super::stuck;
 use super::timeline::Timeline;
-use super::{Decision, stuck};
+use crate::engine::total_order::answer::Answer;
 use crate::history::History;
 use crate::spec::{Decoder, Mutex, MutexOp, Object, RecordedSpec, SequentialSpec, object_of};
 use rustc_hash::FxHashMap;
 
 /// Decides a lock; `None` where a process goes on after a pending operation.
-pub(super) fn decide(decoder: &mut Decoder<'_>, line: &Timeline) -> Option<Decision> {
+pub(super) fn decide(decoder: &mut Decoder<'_>, line: &Timeline) -> Option<Answer> {
     let history = decoder.history();
     let object = line.op.first().and_then(|&op| object_of(history, Mutex::KIND, op));
     Mutex::of_object(history, object.unwrap_or(Object::Whole)).ok()?;
@@ -65,7 +66,7 @@ pub(super) fn decide(decoder: &mut Decoder<'_>, line: &Timeline) -> Option<Decis
             }
         }
     }
-    Some(Decision::View(line.ops(&view)))
+    Some(Answer::Order(line.ops(&view)))
 }
 
 /// Whether a process has operations after a pending one.

@@ -9,7 +9,8 @@ mod queue;
 mod sweep;
 mod versions;
 
-use super::{Decision, NONE, Timeline, stuck};
+use super::{NONE, Timeline, stuck};
+use crate::engine::total_order::answer::Answer;
 use crate::history::{Datum, OpId};
 use crate::limits::{self, Meter, ask_for_answer};
 use crate::spec::named::Table;
@@ -30,7 +31,7 @@ pub(super) fn decide(
     line: &Timeline,
     after: &FxHashMap<OpId, OpId>,
     meter: &Meter,
-) -> Option<Decision> {
+) -> Option<Answer> {
     let history = decoder.history();
     let spec = Named::of_kind(kind, history, object_of(history, kind, *line.op.first()?)?).ok()?;
     let mut calls = Vec::with_capacity(line.op.len());
@@ -59,7 +60,7 @@ pub(super) fn decide(
         sweep
     };
     let decision = |swept: Swept| match swept {
-        Swept::Order(order) => Some(Decision::View(line.ops(&order))),
+        Swept::Order(order) => Some(Answer::Order(line.ops(&order))),
         Swept::Stuck(last, conflict) => Some(stuck(line, last, &conflict)),
         Swept::Open => None,
     };
@@ -69,12 +70,10 @@ pub(super) fn decide(
     {
         return Some(decided);
     }
-    ask_for_answer("direct-calls", || {
-        let world = Defined { spec: &spec, calls: &calls, lost: Lost::new(kind, &spec, &calls) };
-        let certain: Vec<u32> =
-            (0..).zip(&calls).filter(|(_, call)| !call.is_lost).map(|(item, _)| item).collect();
-        decision(sweep().run(&world, spec.initial(), &certain, EFFORT))
-    })
+    let world = Defined { spec: &spec, calls: &calls, lost: Lost::new(kind, &spec, &calls) };
+    let certain: Vec<u32> =
+        (0..).zip(&calls).filter(|(_, call)| !call.is_lost).map(|(item, _)| item).collect();
+    decision(sweep().run(&world, spec.initial(), &certain, EFFORT))
 }
 
 /// An object as its definition has it.

@@ -38,10 +38,10 @@
 //! # References
 //! Lee, Mathur: Efficient Decrease-and-Conquer Linearizability Monitoring, OOPSLA 2025 (priority queues).
 
-use super::Decision;
 use super::assumed::{self, deadline};
 use super::container::{Container, Entry};
 use super::timeline::{NONE, Timeline};
+use crate::engine::total_order::answer::Answer;
 use crate::limits::Meter;
 use crate::spec::{Decoder, PriorityQueue, PriorityQueueOp, RecordedSpec, SpecKind};
 
@@ -52,14 +52,14 @@ const LATE: u32 = u32::MAX;
 const NEAR: usize = 64;
 
 /// Decides a priority queue; `None` where the result of a poll that happened is unknown.
-pub(super) fn decide(decoder: &mut Decoder<'_>, line: &Timeline, meter: &Meter) -> Option<Decision> {
+pub(super) fn decide(decoder: &mut Decoder<'_>, line: &Timeline, meter: &Meter) -> Option<Answer> {
     let until = |decoder: &mut Decoder<'_>, queue: &Container, line: &Timeline| {
         Some(deadline::priority_queue(queue, line, &descending(decoder, queue, line)?))
     };
     assumed::decide(decoder, SpecKind::PriorityQueue, line, until, judge, meter)
 }
 
-fn judge(decoder: &mut Decoder<'_>, queue: &Container, line: &Timeline) -> Option<Decision> {
+fn judge(decoder: &mut Decoder<'_>, queue: &Container, line: &Timeline) -> Option<Answer> {
     let descending = descending(decoder, queue, line)?;
     let mut moments = Moments::of_all(queue, line);
     let mut gaps = Gaps::new(line.end);
@@ -107,7 +107,7 @@ fn judge(decoder: &mut Decoder<'_>, queue: &Container, line: &Timeline) -> Optio
         placed.push((cell, EMPTY, item));
     }
     placed.sort_unstable();
-    Some(Decision::View(placed.iter().map(|&(.., item)| line.op[item as usize]).collect()))
+    Some(Answer::Order(placed.iter().map(|&(.., item)| line.op[item as usize]).collect()))
 }
 
 /// All that is asked about a value, side by side: values are taken in an order that has nothing to do with time, so each

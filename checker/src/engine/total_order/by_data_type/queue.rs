@@ -46,10 +46,10 @@
 
 mod order;
 
-use super::Decision;
 use super::assumed::{self, deadline};
 use super::container::{Container, conflict};
 use super::timeline::{NONE, Timeline};
+use crate::engine::total_order::answer::Answer;
 use crate::limits::Meter;
 use crate::sort;
 use crate::spec::{Decoder, SpecKind};
@@ -67,12 +67,12 @@ struct Span {
 }
 
 /// Decides a queue; `None` where the result of a dequeue that happened is unknown.
-pub(super) fn decide(decoder: &mut Decoder<'_>, line: &Timeline, meter: &Meter) -> Option<Decision> {
+pub(super) fn decide(decoder: &mut Decoder<'_>, line: &Timeline, meter: &Meter) -> Option<Answer> {
     let until: assumed::Until = |_, queue, line| Some(deadline::queue(queue, line));
     assumed::decide(decoder, SpecKind::Queue, line, until, judge, meter)
 }
 
-pub(super) fn judge(_: &mut Decoder<'_>, queue: &Container, line: &Timeline) -> Option<Decision> {
+pub(super) fn judge(_: &mut Decoder<'_>, queue: &Container, line: &Timeline) -> Option<Answer> {
     let cells = match queue.empty_cells(line) {
         Ok(cells) => cells,
         Err(item) => {
@@ -84,7 +84,7 @@ pub(super) fn judge(_: &mut Decoder<'_>, queue: &Container, line: &Timeline) -> 
     cuts.dedup();
     let spans: Vec<Span> = (0..queue.entries.len()).map(|entry| span(queue, entry, line, &cuts)).collect();
     match order::order(&spans, !cuts.is_empty()) {
-        Some(order) => Some(Decision::View(line.ops(&moments(queue, &spans, &order, &cells, &cuts)))),
+        Some(order) => Some(Answer::Order(line.ops(&moments(queue, &spans, &order, &cells, &cuts)))),
         None => overtaken(queue, &spans, line),
     }
 }
@@ -149,7 +149,7 @@ fn moments(queue: &Container, spans: &[Span], order: &[u32], cells: &[(u32, u32)
 }
 
 /// The third pattern: a value that overtook another.
-fn overtaken(queue: &Container, spans: &[Span], line: &Timeline) -> Option<Decision> {
+fn overtaken(queue: &Container, spans: &[Span], line: &Timeline) -> Option<Answer> {
     let by_return = sort::sorted(0..spans.len() as u32, |entry| spans[entry as usize].enqueue_return);
     let (mut returned, mut latest): (_, Option<u32>) = (by_return.into_iter().peekable(), None);
     for (late, span) in spans.iter().enumerate() {

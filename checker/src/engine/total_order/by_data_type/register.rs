@@ -48,8 +48,8 @@ mod clusters;
 mod conflict;
 mod order;
 
-use super::Decision;
 use super::timeline::Timeline;
+use crate::engine::total_order::answer::{Answer, Clue};
 use crate::history::{Function, History, OpId};
 use crate::spec::Decoder;
 pub(crate) use accepted::accepts;
@@ -68,12 +68,12 @@ pub(super) fn repeats(history: &History, ops: &[OpId]) -> bool {
 }
 
 /// Decides a register; `None` where values repeat or a `cas` answered "mismatch".
-pub(super) fn decide(decoder: &mut Decoder<'_>, line: &Timeline) -> Option<Decision> {
+pub(super) fn decide(decoder: &mut Decoder<'_>, line: &Timeline) -> Option<Answer> {
     let clusters = Clusters::new(decoder, line)?;
     Some(match view(&clusters, line) {
-        Ok(view) => Decision::View(line.ops(&line.with_free(view, &clusters.free))),
+        Ok(view) => Answer::Order(line.ops(&line.with_free(view, &clusters.free))),
         Err(conflict) => {
-            Decision::Refuted(conflict::refutation(decoder.history(), &clusters, line, &conflict))
+            Answer::Conflict(Clue::Core(conflict::refutation(decoder.history(), &clusters, line, &conflict)))
         }
     })
 }

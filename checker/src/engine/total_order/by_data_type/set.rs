@@ -28,8 +28,8 @@
 //! # Complexity
 //! O(n log n).
 
-use super::Decision;
 use super::timeline::Timeline;
+use crate::engine::total_order::answer::{Answer, Clue};
 use crate::history::Value;
 use crate::sort;
 use crate::spec::{Decoder, Element, Object, RecordedSpec, Set, SetOp, SetRet, object_of};
@@ -45,7 +45,7 @@ struct Need {
 }
 
 /// Decides a set; `None` where the whole set is read, or an answer is missing of an operation that happened.
-pub(super) fn decide(decoder: &mut Decoder<'_>, line: &Timeline) -> Option<Decision> {
+pub(super) fn decide(decoder: &mut Decoder<'_>, line: &Timeline) -> Option<Answer> {
     let object = line.op.first().and_then(|&op| object_of(decoder.history(), Set::KIND, op));
     let mut initial = Set::of_object(decoder.history(), object.unwrap_or(Object::Whole)).ok()?.initial;
     initial.sort_unstable();
@@ -72,12 +72,7 @@ pub(super) fn decide(decoder: &mut Decoder<'_>, line: &Timeline) -> Option<Decis
 }
 
 /// Decides element by element. Of several violations the one with the fewest operations is told.
-fn all_elements(
-    line: &Timeline,
-    needs: &[Need],
-    by_element: &[(Value, u32)],
-    initial: &[Element],
-) -> Decision {
+fn all_elements(line: &Timeline, needs: &[Need], by_element: &[(Value, u32)], initial: &[Element]) -> Answer {
     let mut pass = Pass {
         line,
         needs,
@@ -99,11 +94,11 @@ fn all_elements(
     if let Some((stuck, group)) = violated {
         let stuck = line.op[stuck as usize];
         let within = group.iter().map(|&(_, item)| line.op[item as usize]).collect();
-        return Decision::Stuck { stuck, conflict: vec![stuck], within };
+        return Answer::Conflict(Clue::Conflicting { stuck, conflict: vec![stuck], within });
     }
     // Stable: what an element places at one moment keeps its order.
     sort::by_key(&mut pass.placed, |(moment, _)| moment);
-    Decision::View(pass.placed.iter().map(|&(_, item)| line.op[item as usize]).collect())
+    Answer::Order(pass.placed.iter().map(|&(_, item)| line.op[item as usize]).collect())
 }
 
 struct Pass<'a> {

@@ -40,10 +40,10 @@
 mod components;
 mod cover;
 
-use super::Decision;
 use super::assumed::{self, deadline};
 use super::container::{Container, Entry, conflict};
 use super::timeline::{NONE, Timeline};
+use crate::engine::total_order::answer::Answer;
 use crate::limits::Meter;
 use crate::sort;
 use crate::spec::{Decoder, SpecKind};
@@ -71,12 +71,12 @@ const PUSH: u8 = 2;
 const AT_ONCE: u8 = 3;
 
 /// Decides a stack; `None` where the result of a pop that happened is unknown.
-pub(super) fn decide(decoder: &mut Decoder<'_>, line: &Timeline, meter: &Meter) -> Option<Decision> {
+pub(super) fn decide(decoder: &mut Decoder<'_>, line: &Timeline, meter: &Meter) -> Option<Answer> {
     let until: assumed::Until = |_, stack, line| Some(deadline::stack(stack, line));
     assumed::decide(decoder, SpecKind::Stack, line, until, judge, meter)
 }
 
-pub(super) fn judge(_: &mut Decoder<'_>, stack: &Container, line: &Timeline) -> Option<Decision> {
+pub(super) fn judge(_: &mut Decoder<'_>, stack: &Container, line: &Timeline) -> Option<Answer> {
     let mut placed: Vec<Placed> = Vec::with_capacity(line.op.len());
     let values = values(stack, line, &mut placed);
     if let Err(item) = place_empty(stack, line, &values, &mut placed) {
@@ -95,7 +95,7 @@ pub(super) fn judge(_: &mut Decoder<'_>, stack: &Container, line: &Timeline) -> 
         }
     }
     placed.sort_unstable();
-    Some(Decision::View(placed.iter().map(|&(.., item)| line.op[item as usize]).collect()))
+    Some(Answer::Order(placed.iter().map(|&(.., item)| line.op[item as usize]).collect()))
 }
 
 /// The values that are certainly inside somewhere, in the order of their beginnings; places the others.
@@ -145,7 +145,7 @@ fn place_empty(
 }
 
 /// The violation that a component without a bottom is.
-fn no_bottom(stack: &Container, line: &Timeline, values: &[Value], members: &[u32]) -> Decision {
+fn no_bottom(stack: &Container, line: &Timeline, values: &[Value], members: &[u32]) -> Answer {
     let items = stack.items(members.iter().map(|&value| values[value as usize].entry));
     let returning = items.iter().copied().filter(|&item| !line.is_pending(item));
     let last = returning.max_by_key(|&item| line.ret[item as usize]).unwrap_or(0);

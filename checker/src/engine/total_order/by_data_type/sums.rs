@@ -22,15 +22,16 @@
 //! # Complexity
 //! O(n log n).
 
+use super::stuck;
 use super::timeline::{NONE, Timeline};
-use super::{Decision, stuck};
+use crate::engine::total_order::answer::Answer;
 use crate::spec::{Counter, CounterOp, CounterRet, Decoder, Object, RecordedSpec, object_of};
 
 /// What an operation saw, whether it read, its call and itself: the order of the view.
 type Seen = (i128, bool, u32);
 
 /// Decides a counter whose increments answer; `None` where one does not, or takes something away.
-pub(super) fn decide(decoder: &mut Decoder<'_>, line: &Timeline) -> Option<Decision> {
+pub(super) fn decide(decoder: &mut Decoder<'_>, line: &Timeline) -> Option<Answer> {
     let object = line.op.first().and_then(|&op| object_of(decoder.history(), Counter::KIND, op));
     let initial = Counter::of_object(decoder.history(), object.unwrap_or(Object::Whole)).ok()?.initial;
     let (mut seen, mut free): (Vec<Seen>, _) = (Vec::with_capacity(line.op.len()), Vec::new());
@@ -66,12 +67,12 @@ pub(super) fn decide(decoder: &mut Decoder<'_>, line: &Timeline) -> Option<Decis
         latest = if latest == NONE { item } else { latest.max(item) };
     }
     let view = seen.into_iter().map(|(.., item)| item).collect();
-    Some(Decision::View(line.ops(&line.with_free(view, &free))))
+    Some(Answer::Order(line.ops(&line.with_free(view, &free))))
 }
 
 /// That nothing comes between two operations although something must. Whatever began before the second one had returned could, so all
 /// of that must have answered.
-fn lacking(line: &Timeline, item: u32, before: u32) -> Decision {
+fn lacking(line: &Timeline, item: u32, before: u32) -> Answer {
     let until = line.ret[item as usize];
     let early = (0..line.len()).filter(|&other| line.call[other as usize] < until);
     let last = early.max_by_key(|&other| line.ret[other as usize]).unwrap_or(item);

@@ -26,8 +26,9 @@
 //! O(n log n), and a step of the data type for each operation, as often as step 4 comes about: mostly once or twice, [`ROUNDS`] at most.
 
 use super::timeline::Timeline;
-use super::{Decision, by, ranks};
+use super::{by, ranks};
 use crate::bits::{has, with};
+use crate::engine::total_order::answer::{Answer, Clue};
 use crate::history::OpId;
 use crate::limits::{Charged, Meter};
 use crate::model::Model;
@@ -57,7 +58,7 @@ pub(crate) fn decide(
     ops: &[OpId],
     after: &FxHashMap<OpId, OpId>,
     meter: &Meter,
-) -> Option<Decision> {
+) -> Option<Answer> {
     let history = decoder.history();
     // What a process holds is told by the order of its operations: without that, there is nothing to ask.
     if matches!(kind, SpecKind::Mutex | SpecKind::ReentrantMutex) {
@@ -76,8 +77,8 @@ pub(crate) fn decide(
     let mut views = Vec::with_capacity(objects.len());
     for Own { ops, .. } in &objects {
         match super::decide(decoder, model, kind, ops, &FxHashMap::default(), meter)? {
-            Decision::View(view) => views.push(view),
-            Decision::Doubt(_) => return None,
+            Answer::Order(view) => views.push(view),
+            Answer::Conflict(Clue::Doubt(_)) => return None,
             violation => return Some(violation),
         }
     }
@@ -94,7 +95,7 @@ pub(crate) fn decide(
             mend(decoder, kind, &mut view, &stretches, after, meter)?
         };
         if left.is_empty() {
-            return Some(Decision::View(view));
+            return Some(Answer::Order(view));
         }
         // Pairs that are in the wrong order; if their objects respect that already, all pairs at those moments.
         let mut changed = vec![false; objects.len()];
@@ -148,9 +149,11 @@ impl Own {
             *work = work.checked_sub(self.ops.len())?;
             let line = Timeline::tied(history, model, &self.ops, &self.pairs, ranks)?;
             let conflict = match by(decoder, kind, &line, meter)? {
-                Decision::View(view) => return Some(view),
-                Decision::Refuted(refutation) => refutation.named(),
-                Decision::Doubt(conflict) | Decision::Stuck { conflict, .. } => conflict,
+                Answer::Order(view) => return Some(view),
+                Answer::Conflict(Clue::Core(refutation)) => refutation.named(),
+                Answer::Conflict(Clue::Doubt(conflict))
+                | Answer::Conflict(Clue::Conflicting { conflict, .. }) => conflict,
+                _ => return None,
             };
             // One of them ended at the instant at which another one began, and its client's pair stood first.
             let mut changed = false;

@@ -177,7 +177,7 @@ fn at_instants(
     let judge = |decoder: &mut Decoder<'_>, part: usize| {
         let ops = objects.get(part);
         let part = Part { history: settled, kind, model: MODEL, ops, after, meter };
-        let told = strategy::decide(&part, decoder, Ask::Verdict)?.told;
+        let told = strategy::decide(&part, decoder, Ask::Verdict)?.answer;
         Ok::<_, CheckError>(match told {
             Answer::Order(view) => Some(Ok(view)),
             Answer::Conflict(clue) if is_plain(history, parts, ops) => {

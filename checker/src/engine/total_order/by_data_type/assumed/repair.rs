@@ -5,10 +5,10 @@
 //! first, until nothing is in conflict among these values any more. Values that were repaired together once stay
 //! together, so that none is repaired for ever.
 
-use super::super::Decision;
 use super::super::container::{Container, Entry};
 use super::super::timeline::{NONE, Timeline};
 use super::Judge;
+use crate::engine::total_order::answer::Answer;
 use crate::history::{OpId, Value};
 use crate::spec::Decoder;
 use rustc_hash::FxHashSet;
@@ -58,7 +58,7 @@ impl Repaired {
             next += 1;
             self.compared += places.len() * places.len();
             set(&mut some, &choice);
-            if next > 1 && matches!(judge(decoder, &some, &part), Some(Decision::View(_))) {
+            if next > 1 && matches!(judge(decoder, &some, &part), Some(Answer::Order(_))) {
                 for (&place, &remove) in places.iter().zip(&choice) {
                     container.entries[place].remove = items.get(remove as usize).copied().unwrap_or(NONE);
                 }

@@ -12,10 +12,10 @@
 //! # Complexity
 //! O(n log n).
 
-use super::super::Decision;
 use super::super::container::{Container, Entry, conflict, thin_air};
 use super::super::timeline::{NONE, Timeline};
 use super::super::values::Numbering;
+use crate::engine::total_order::answer::Answer;
 use crate::history::Value;
 use crate::spec::SpecKind;
 use rustc_hash::FxHashSet;
@@ -31,7 +31,7 @@ pub(super) fn pair(
     line: &Timeline,
     container: &mut Container,
     removes: &[(Value, u32)],
-) -> Result<(), Decision> {
+) -> Result<(), Answer> {
     let Container { values, entries, repeated, .. } = container;
     match Numbering::new(values.iter().copied().zip(0..).collect()) {
         Some(numbering) => pair_unique(line, &numbering, removes, entries)?,
@@ -47,7 +47,7 @@ fn pair_unique(
     numbering: &Numbering,
     removes: &[(Value, u32)],
     entries: &mut [Entry],
-) -> Result<(), Decision> {
+) -> Result<(), Answer> {
     for &(value, remove) in removes {
         let entry = numbering.get(value);
         if entry == NONE {
@@ -74,7 +74,7 @@ fn pair_repeated(
     values: &[Value],
     removes: &[(Value, u32)],
     entries: &mut [Entry],
-) -> Result<FxHashSet<Value>, Decision> {
+) -> Result<FxHashSet<Value>, Answer> {
     let mut inserted: Vec<(Value, u32)> = values.iter().copied().zip(0..).collect();
     inserted.sort_unstable();
     let mut removed: Vec<(Value, u32, u32)> =

@@ -35,9 +35,9 @@
 
 mod unknown;
 
-use super::super::Decision;
 use super::super::timeline::{NONE, Timeline};
 use crate::bits::{has, members, with, without};
+use crate::engine::total_order::answer::Answer;
 use crate::engine::total_order::interval_search::trail::{START, Trail};
 use crate::history::OpId;
 use crate::limits::{Charged, Meter, Stop};
@@ -61,7 +61,7 @@ const SLOTS: usize = 64;
 const SELECT: usize = 16;
 
 /// Decides a counter; `None` if that takes too much.
-pub(super) fn decide(line: &Timeline, does: &[Does], meter: &Meter) -> Option<Decision> {
+pub(super) fn decide(line: &Timeline, does: &[Does], meter: &Meter) -> Option<Answer> {
     let adds = |item: u32| match does[item as usize] {
         Does::Add(amount) if line.is_pending(item) => Some(amount),
         _ => None,
@@ -77,7 +77,7 @@ pub(super) fn decide(line: &Timeline, does: &[Does], meter: &Meter) -> Option<De
             None => {}
         }
         if let Some(view) = pass.view() {
-            return Some(Decision::View(view));
+            return Some(Answer::Order(view));
         }
     }
     None
@@ -383,7 +383,7 @@ mod tests {
             let options = NaiveOptions { spec: Some(kind), ..NaiveOptions::default() };
             let is_consistent = judge(&history, model, &options).expect("it fits").is_consistent();
             match decide(&line, &does, &Meter::unlimited()) {
-                Some(Decision::View(view)) => {
+                Some(Answer::Order(view)) => {
                     let certificate = Certificate::Witness(Witness::View(view));
                     let verified = verify(&history, model, kind, &certificate, &VerifyOptions::default());
                     prop_assert_eq!(verified, Ok(Verification::Verified), "{:?}", history);

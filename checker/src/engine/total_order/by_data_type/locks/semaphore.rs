@@ -25,8 +25,9 @@
 //! # Complexity
 //! O(n log k), where at most k operations are under way at a time.
 
+use super::super::stuck;
 use super::super::timeline::Timeline;
-use super::super::{Decision, stuck};
+use crate::engine::total_order::answer::Answer;
 use crate::spec::{Decoder, Object, RecordedSpec, Semaphore, SemaphoreOp, object_of};
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
@@ -35,7 +36,7 @@ use std::collections::BinaryHeap;
 type Waiting = BinaryHeap<Reverse<(u32, u32)>>;
 
 /// Decides a semaphore.
-pub(super) fn decide(decoder: &mut Decoder<'_>, line: &Timeline) -> Option<Decision> {
+pub(super) fn decide(decoder: &mut Decoder<'_>, line: &Timeline) -> Option<Answer> {
     let object = line.op.first().and_then(|&op| object_of(decoder.history(), Semaphore::KIND, op));
     let permits = Semaphore::of_object(decoder.history(), object.unwrap_or(Object::Whole)).ok()?.permits;
     let mut acquires = Vec::with_capacity(line.op.len());
@@ -68,5 +69,5 @@ pub(super) fn decide(decoder: &mut Decoder<'_>, line: &Timeline) -> Option<Decis
         same.pop();
         view.push(item);
     }
-    Some(Decision::View(line.ops(&view)))
+    Some(Answer::Order(line.ops(&view)))
 }

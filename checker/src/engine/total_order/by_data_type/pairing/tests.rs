@@ -1,7 +1,8 @@
 use super::super::timeline::Timeline;
-use super::super::{Decision, assumed, queue, stack};
+use super::super::{assumed, queue, stack};
 use super::{Found, pair};
 use crate::certificate::verify::{Verification, VerifyOptions, verify};
+use crate::engine::total_order::answer::Answer;
 use crate::evidence::{Certificate, Witness};
 use crate::history::{Function, History, HistoryBuilder, Micro, OpId, Operation, Outcome, Value};
 use crate::limits::Meter;
@@ -82,7 +83,7 @@ fn agrees(kind: SpecKind, history: &History) -> Result<(), TestCaseError> {
             let container = assumed::paired(&decoder, kind, &line, &pairs).expect("it fits");
             let by = if kind == SpecKind::Queue { queue::judge } else { stack::judge };
             let decision = by(&mut decoder, &container, &line);
-            let Some(Decision::View(view)) = decision else {
+            let Some(Answer::Order(view)) = decision else {
                 return Err(TestCaseError::fail(format!("{pairs:?} {decision:?} {history:?}")));
             };
             let certificate = Certificate::Witness(Witness::View(view));

@@ -1,0 +1,70 @@
+//! The conditions under which a row is asked. `check --trace` names the first one that does not hold.
+
+use super::question::{Budget, Question};
+use crate::engine::total_order::part::{Ask, Part};
+use crate::engine::total_order::{greedy, windows};
+use crate::history::OpId;
+use crate::problem::leases::end_by_themselves;
+use crate::spec::{SpecKind, object_of};
+
+/// A part of so many operations is searched in no time.
+pub(super) const SHORT: usize = if cfg!(test) { 8 } else { 40 };
+
+/// A condition.
+pub(super) struct Premise {
+    pub holds: fn(&Question<'_, '_>) -> bool,
+    /// What is the case if it does not hold.
+    pub otherwise: &'static str,
+}
+
+pub(super) const CERTAIN: Premise =
+    Premise { holds: |asked| !asked.is_in_doubt, otherwise: "a crash has cut off an operation" };
+
+pub(super) const TIES: Premise = Premise { holds: |asked| asked.has_ties, otherwise: "no times touch" };
+
+pub(super) const NO_TIES: Premise =
+    Premise { holds: |asked| asked.part.after.is_empty(), otherwise: "times touch" };
+
+pub(super) const ONE_OBJECT: Premise = Premise {
+    holds: |asked| {
+        let Part { history, kind, ops, .. } = *asked.part;
+        let object = |op: &OpId| object_of(history, kind, *op);
+        !asked.has_ties || ops.iter().all(|op| object(op) == object(&ops[0]))
+    },
+    otherwise: "times that touch join several objects",
+};
+
+pub(super) const FIXED_ORDER: Premise = Premise {
+    holds: |asked| asked.part.kind != SpecKind::Queue || !end_by_themselves(asked.part.history),
+    otherwise: "values come back to the front of the queue",
+};
+
+pub(super) const WHOLE: Premise =
+    Premise { holds: |asked| !asked.is_window, otherwise: "the part is a window" };
+
+pub(super) const SMALL_PART: Premise = Premise {
+    holds: |asked| asked.part.ops.len() <= greedy::LONG,
+    otherwise: "the object has too many operations",
+};
+
+pub(super) const LONG: Premise = Premise {
+    holds: |asked| asked.part.ops.len() >= 2 * windows::LEAST,
+    otherwise: "the object has few operations",
+};
+
+pub(super) const WORTH_A_PASS: Premise = Premise {
+    holds: |asked| asked.ask.wants_evidence() || asked.part.ops.len() > SHORT,
+    otherwise: "the object has few operations",
+};
+
+/// Views become certificates of weaker models. Stored results have the views of the search for short parts.
+pub(super) const NOT_FOR_VIEW: Premise =
+    Premise { holds: |asked| asked.ask != Ask::View, otherwise: "a weaker model asks for the order" };
+
+pub(super) const EVIDENCE: Premise =
+    Premise { holds: |asked| asked.ask.wants_evidence(), otherwise: "only a quick answer is asked for" };
+
+pub(super) const PATIENT: Premise = Premise {
+    holds: |asked| asked.steps_for(Budget::Asked) > asked.steps_for(Budget::ShortTurn),
+    otherwise: "the turn of this object is too short",
+};

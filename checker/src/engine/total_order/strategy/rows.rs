@@ -1,0 +1,220 @@
+//! The functions of the rows. Each calls one procedure, and makes an [`Answer`] of what it finds.
+
+use super::premises::SHORT;
+use super::question::{FEW, Question, Violates, WORK};
+use crate::engine::heuristic::{self, Operations};
+use crate::engine::judgement::CheckError;
+use crate::engine::total_order::answer::{Answer, Clue, DeadEnd};
+use crate::engine::total_order::compiled::Compiled;
+use crate::engine::total_order::interval_search::portfolio::Searched;
+use crate::engine::total_order::part::{Ask, Part, keeps_order};
+use crate::engine::total_order::{self, by_data_type, chain_search, known_reads_from};
+use crate::evidence::Refutation;
+use crate::history::{History, OpId};
+use crate::limits::{Meter, Stop};
+use crate::minimise::total_order::{Violation, refute, refute_suffix, with_longest};
+use crate::model::Model;
+use crate::problem::Problem;
+use crate::problem::prefixes::{prefix, prefixes};
+use crate::spec::{Decoder, kept};
+use std::cell::Cell;
+
+/// What an operation takes where reads-from is known, in steps of the other searches.
+const KNOWN: u64 = 16;
+/// The complete search is quick to refute a shorter register, and tells more about it.
+const LONG: usize = 1_000;
+
+type Passes = Result<Option<Answer>, CheckError>;
+
+pub(super) fn thin_air(asked: &mut Question<'_, '_>, _: u64) -> Passes {
+    let Part { history, kind, ops, .. } = *asked.part;
+    Ok(total_order::thin_air::find(history, kind, ops).map(|shown| Answer::Conflict(Clue::Shown(shown))))
+}
+
+pub(super) fn ties(asked: &mut Question<'_, '_>, _: u64) -> Passes {
+    let Part { kind, model, ops, after, meter, .. } = *asked.part;
+    Ok(confirmed(asked, |decoder| by_data_type::touching::decide(decoder, model, kind, ops, after, meter)))
+}
+
+pub(super) fn direct(asked: &mut Question<'_, '_>, _: u64) -> Passes {
+    let Part { kind, model, ops, after, meter, .. } = *asked.part;
+    Ok(confirmed(asked, |decoder| by_data_type::decide(decoder, model, kind, ops, after, meter)))
+}
+
+/// The answer of a direct procedure, if the memory allows to ask it and what it has assumed holds.
+fn confirmed(
+    asked: &mut Question<'_, '_>,
+    decide: impl FnOnce(&mut Decoder<'_>) -> Option<Answer>,
+) -> Option<Answer> {
+    let Part { history, kind, model, ops, after, meter } = *asked.part;
+    let bytes = ops.len() * by_data_type::BYTES;
+    let answer = meter.charge(bytes).and_then(|()| meter.check()).map(|()| decide(asked.decoder));
+    meter.refund(bytes);
+    answer.unwrap_or_else(|stop| Some(Answer::Open(stop, "nothing done yet".into()))).filter(|answer| {
+        match answer {
+            Answer::Order(view) => !asked.has_ties || keeps_order(view, after),
+            // Short parts are searched, because that finds a core which can be verified.
+            Answer::Conflict(Clue::Doubt(doubted)) => {
+                asked.ask.wants_evidence()
+                    && ops.len() > SHORT
+                    && (asked.violates)(&history.subset(doubted, &[]), kind, model, meter).0 == Some(true)
+            }
+            _ => true,
+        }
+    })
+}
+
+pub(super) fn greedy(asked: &mut Question<'_, '_>, _: u64) -> Passes {
+    Ok(total_order::greedy::view(asked.part, asked.decoder).map(Answer::Order))
+}
+
+pub(super) fn sweep(asked: &mut Question<'_, '_>, _: u64) -> Passes {
+    let (part, ask, violates) = (asked.part, asked.ask, asked.violates);
+    let Part { history, kind, ops, after, meter, .. } = *part;
+    let problem = part.problem(&mut |_| Ok(0))?;
+    let widest = if ask == Ask::Existence { 0 } else { (ops.len() / 16).min(1 << 10) };
+    let refutes = |event| {
+        (ask.wants_evidence() && ops.len() > LONG).then_some(())?;
+        total_order::thin_air::find(history, kind, ops)
+            .or_else(|| refute_before(part, &problem, event, u64::MAX, violates))
+    };
+    Ok(heuristic::sweep(&problem, asked.decoder, (widest, meter), refutes).and_then(|found| match found {
+        Ok(view) => (after.is_empty() || keeps_order(&view, after)).then_some(Answer::Order(view)),
+        Err(refutation) => Some(Answer::Conflict(Clue::Shown(refutation))),
+    }))
+}
+
+pub(super) fn windows(asked: &mut Question<'_, '_>, _: u64) -> Passes {
+    let (part, ask, decide, violates) = (asked.part, asked.ask, asked.decide, asked.violates);
+    total_order::windows::decide(part, &|decoder, ops| {
+        let window = Part { ops, ..*part };
+        let mut question = Question::new(&window, decoder, ask, (decide, violates));
+        question.is_window = true;
+        Ok(decide(&mut question)?.answer)
+    })
+}
+
+pub(super) fn reads_from_in_time(asked: &mut Question<'_, '_>, budget: u64) -> Passes {
+    let mut answer = known_reads_from::by_time(asked.part, budget).map(of_search);
+    if let Some(Answer::Conflict(Clue::Stuck { op: stuck, prefixes: called, .. })) = &mut answer
+        && asked.ask.wants_evidence()
+    {
+        let problem = &asked.compiled()?.problem;
+        let last = problem.events.len().saturating_sub(1) as u32;
+        let item = stuck.and_then(|stuck| problem.op.iter().position(|&op| op == stuck));
+        *called = prefixes(problem, item.map_or(last, |item| problem.deadline[item].min(last)));
+    }
+    asked.steps += answer.as_ref().map_or(0, |_| KNOWN * asked.part.ops.len() as u64);
+    Ok(answer)
+}
+
+pub(super) fn reads_from(asked: &mut Question<'_, '_>, budget: u64) -> Passes {
+    Ok(known_reads_from::by_process(asked.part, budget).map(of_search))
+}
+
+pub(super) fn chains(asked: &mut Question<'_, '_>, budget: u64) -> Passes {
+    Ok(Some(of_search(chain_search::interleave(asked.part, budget)?)))
+}
+
+/// The answer of a search that respects the order of each process.
+pub(in crate::engine::total_order) fn of_search(outcome: Result<Answer<DeadEnd>, Stop>) -> Answer {
+    outcome
+        .unwrap_or_else(|reason| Answer::Open(reason, "before the search of a view began".into()))
+        .map_conflict(|DeadEnd { op, longest }| Clue::Stuck { op, prefixes: Vec::new(), longest })
+}
+
+/// The complete search in real time. While it cannot get past a return, the last operations before that are checked alone, because
+/// most violations show there.
+pub(super) fn search(asked: &mut Question<'_, '_>, budget: u64) -> Passes {
+    let (part, ask, violates) = (asked.part, asked.ask, asked.violates);
+    if !ask.wants_evidence() {
+        let (answer, steps) = search_a_little(part, asked.compiled()?, ask);
+        asked.steps += steps;
+        return Ok(Some(answer));
+    }
+    // An operation that does not fit the data type is an error, whatever else is wrong.
+    asked.compiled()?;
+    // This refutation is the cheapest, and the easiest to believe.
+    if let shown @ Some(_) = thin_air(asked, budget)? {
+        return Ok(shown);
+    }
+    let (compiled, refutation) = (asked.compiled()?, Cell::new(None));
+    let refute_early = |event: u32, effort: u64| {
+        let found = refute_before(part, &compiled.problem, event, effort, violates);
+        let is_right = found.is_some();
+        refutation.set(found);
+        is_right
+    };
+    Ok(Some(match compiled.solve_saving(part, &refute_early, budget) {
+        Ok(Searched::Found(view)) => Answer::Order(view),
+        Ok(Searched::Stuck { op, event, longest, .. }) => Answer::Conflict(match refutation.take() {
+            Some(core) => Clue::Shown(with_longest(core, longest)),
+            None => Clue::Stuck { op: Some(op), prefixes: prefixes(&compiled.problem, event), longest },
+        }),
+        Err((stop, progress)) => Answer::Open(stop, progress),
+    }))
+}
+
+/// The complete search for a quick answer, and the steps that it took.
+fn search_a_little(part: &Part<'_>, compiled: &Compiled, ask: Ask) -> (Answer, u64) {
+    let budget = 4 * compiled.problem.events.len() as u64 + FEW;
+    let nothing = |stop| Answer::Open(stop, String::new());
+    if ask == Ask::View {
+        let view = compiled.find(budget, part.meter).and_then(|view| view.ok_or(Stop::Budget));
+        return (view.map_or_else(nothing, Answer::Order), budget);
+    }
+    let stuck = || Clue::Stuck { op: None, prefixes: Vec::new(), longest: Vec::new() };
+    match compiled.exists(budget, part.meter) {
+        Ok((Some(true), steps)) => (Answer::Order(Vec::new()), steps),
+        Ok((Some(false), steps)) => (Answer::Conflict(stuck()), steps),
+        Ok((None, steps)) => (nothing(Stop::Budget), steps),
+        Err(stop) => (nothing(stop), budget),
+    }
+}
+
+/// A violation among the last operations before a return, if so many steps find one.
+fn refute_before(
+    part: &Part<'_>,
+    problem: &Problem,
+    event: u32,
+    effort: u64,
+    violates: Violates,
+) -> Option<Refutation> {
+    let Part { history, kind, model, ops, meter, .. } = *part;
+    let (prefixes, stuck) =
+        (vec![prefix(problem, event).0], Some(problem.op[problem.event(event as usize).0 as usize]));
+    let violates = &|part: &History, meter: &Meter| violates(part, kind, model, meter);
+    refute_suffix(
+        Violation { history, kind, model, ops, prefixes, stuck, longest: Vec::new(), violates, meter },
+        effort,
+    )
+}
+
+/// Local search or beam search: the data type says which.
+pub(super) fn guess(asked: &mut Question<'_, '_>, patience: u64) -> Passes {
+    let (part, operations) = (asked.part, asked.part.operations());
+    let order = match part.model {
+        Model::Sequential => operations.order_by_process(patience),
+        model => operations.order_in_time(model, part.after, patience),
+    };
+    Ok(order.map(Answer::Order))
+}
+
+/// Forced orders check the smaller parts too, because a search would be lost in most of them.
+pub(super) fn forced(asked: &mut Question<'_, '_>, patience: u64) -> Passes {
+    let Part { history, kind, model, ops, meter, .. } = *asked.part;
+    if !asked.part.operations().is_refuted(true, patience.saturating_mul(4).min(1 << 30)).0 {
+        return Ok(None);
+    }
+    // Derived orders give long proofs, even where there is a short one.
+    let derives = !asked.part.operations().is_refuted(false, 1 << 26).0;
+    let violates = &|history: &History, meter: &Meter| {
+        let ops: Vec<OpId> = history.ops().filter(|&op| kept(history, kind, op)).collect();
+        let (is_refuted, work) = Operations { history, kind, ops: &ops, meter }.is_refuted(derives, 1 << 26);
+        (is_refuted.then_some(true), work / (4 * WORK))
+    };
+    let (prefixes, longest) = (Vec::new(), Vec::new());
+    let core =
+        refute(Violation { history, kind, model, ops, prefixes, stuck: None, longest, violates, meter });
+    Ok(Some(Answer::Conflict(Clue::Shown(core))))
+}
