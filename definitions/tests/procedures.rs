@@ -22,7 +22,7 @@ const LEVELS: &[&str] = &["strong-serializable", "serializable", "snapshot-isola
 const LONG: &[(&str, &str)] = &[
     ("-n 200 -p 3", "linearizable"),
     ("-n 200 -p 3 --values 4", "linearizable"),
-    ("-n 400 -p 3 --values 3 --busy 0.3", "linearizable"),
+    ("-n 1200 -p 3 --values 3 --busy 0.3", "linearizable"),
     ("-n 100 -p 3 --values 3 --cas 0.3 --mismatches --info 0.05", "linearizable"),
     ("-n 100 -p 3 --spec queue", "linearizable"),
     ("-n 60 -p 3 --spec queue --values 5", "linearizable"),

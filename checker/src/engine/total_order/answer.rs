@@ -71,3 +71,15 @@ pub(crate) enum Clue {
         clue: Box<Clue>,
     },
 }
+
+impl Clue {
+    /// The operations that it blames.
+    pub(crate) fn named(self) -> Vec<OpId> {
+        match self {
+            Self::Shown(refutation) | Self::Core(refutation) => refutation.named(),
+            Self::Doubt(conflict) | Self::Conflicting { conflict, .. } => conflict,
+            Self::Stuck { op, .. } => op.into_iter().collect(),
+            Self::Window { clue, .. } => clue.named(),
+        }
+    }
+}

@@ -150,10 +150,8 @@ impl Own {
             let line = Timeline::tied(history, model, &self.ops, &self.pairs, ranks)?;
             let conflict = match by(decoder, kind, &line, meter)? {
                 Answer::Order(view) => return Some(view),
-                Answer::Conflict(Clue::Core(refutation)) => refutation.named(),
-                Answer::Conflict(Clue::Doubt(conflict))
-                | Answer::Conflict(Clue::Conflicting { conflict, .. }) => conflict,
-                _ => return None,
+                Answer::Conflict(clue) => clue.named(),
+                Answer::Open(..) => return None,
             };
             // One of them ended at the instant at which another one began, and its client's pair stood first.
             let mut changed = false;
