@@ -24,17 +24,17 @@ use decide::decide;
 use session_logs::lost_read;
 use std::sync::Arc;
 
-/// As which data type a model that is not one view of everything judges a history: as registers.
+/// The data type that a model without one view of everything uses to check a history: registers.
 ///
 /// # Errors
-/// If the history is not one of registers, or says less than the model needs.
+/// If the history is not about registers, or lacks data that the model needs.
 pub(super) fn applies(
     history: &History,
     model: Model,
     spec: SpecKind,
     options: &Options,
 ) -> Result<SpecKind, CheckError> {
-    // Nothing but locks, and it is not said that they are what matters: models of synchronisation judge them, too.
+    // The history has only locks, and no data type was named. Models of synchronisation check such histories, too.
     let named = options.spec.is_some() || history.declared_spec().is_some() || !model.is_synchronised();
     let spec = if spec.scope() == ObjectScope::Lock && !named { SpecKind::Register } else { spec };
     if spec != SpecKind::Register {
@@ -49,7 +49,7 @@ pub(super) fn applies(
     }
 }
 
-/// Judges a history of registers by a model that is not one view of everything.
+/// Checks a history of registers against a model that is not one view of everything.
 ///
 /// # Errors
 /// If an operation does not fit.

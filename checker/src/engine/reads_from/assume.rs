@@ -1,11 +1,11 @@
-//! Registers whose values repeat, at scale: assumes who wrote what was read, and learns from what contradicts it.
+//! Large register histories whose values repeat: assumes a source for each read, and learns from contradictions.
 //!
-//! Problem: a value that was written several times may have been read from any of its writes. If it were known from
-//! which, the model would be decided by [saturation](super::saturation).
+//! Problem: a value that was written several times may have been read from any of its writes. If the source were known,
+//! [saturation](super::saturation) would decide the model.
 //!
-//! Algorithm: a [sweep](sweep) finds the reads that have one possible source. For the others it assumes one, the most
-//! harmless; then the whole history is judged as if that were known. A contradiction names operations, of which as few
-//! as can be are kept: the assumptions among them cannot all be true, and [the last of them is given up](nogoods).
+//! Algorithm: a [sweep](sweep) finds the reads that have one possible source. For each other read it assumes the most harmless
+//! source. Then the whole history is checked as if the sources were known. A contradiction names operations, which are reduced to
+//! as few as possible. The assumptions among them cannot all be true, so [the last of them is given up](nogoods).
 //!
 //! ```text
 //! P   W(x)1 ── W(x)2
@@ -13,11 +13,11 @@
 //! R   W(x)1              so it read from R
 //! ```
 //!
-//! Correct: a witness is one whatever it was assumed from. Each conflict is checked: the operations that it names
-//! violate the model by themselves, with what they are assumed to have read; putting others back mends nothing. So
-//! where no assumption is left, the history is violated. It ends, but perhaps not soon (the problem is NP-complete).
+//! Correct: a witness is valid whatever assumptions led to it. Each conflict is checked: its operations violate the model by
+//! themselves, with their assumed sources, and adding other operations cannot repair that. So if no assumption is left, the
+//! history is violated. The search terminates, but perhaps not soon (the problem is NP-complete).
 //!
-//! Complexity: that of the saturation for each assumption that is judged; recorded histories need few.
+//! Complexity: that of the saturation for each assumption that is checked. Recorded histories need few.
 
 mod clocks;
 mod estimate;
@@ -42,13 +42,13 @@ use std::ops::ControlFlow;
 
 const METHOD: &str = "search";
 
-/// So many counters are kept for the clocks at most.
+/// The maximum number of counters kept for the clocks.
 const ROOM: usize = 1 << 28;
 
-/// A conflict of more operations is taken as it is.
+/// A conflict with more operations than this is not shrunk.
 const SHRINKABLE: usize = 100;
 
-/// How many assumptions are judged where another search can take over.
+/// How many assumptions are checked if another search can take over.
 const PATIENCE: u32 = 200;
 
 /// A verdict on a history with open reads, if one is found. For slow and cache it must be of one key.
@@ -81,7 +81,7 @@ pub(crate) fn decide(
     let open = sweep.order.iter().copied().filter(|&node| known[node as usize] == UNKNOWN).collect();
     let assuming = Assuming::new(scope, registers, (known, open), meter);
     if scope.model.is_synchronised() {
-        // In which order processes synchronised is what the other reads tell.
+        // The other reads show in which order the processes synchronised.
         match assuming.without_open()? {
             Some(Finding { evidence: Ok(Witness::Synchronised { sync_order, .. }), .. }) => {
                 sweep.before = Some(saturation::happens_before(scope, registers, &sync_order, meter)?);
@@ -92,7 +92,7 @@ pub(crate) fn decide(
     assuming.decide(&sweep)
 }
 
-/// What the processes know for certain, and probably; and on what they agree.
+/// What the processes certainly know, what they probably know, and what they agree on.
 fn manner(model: Model) -> (Knows, Knows, Agree) {
     match model {
         Model::Causal => (Knows::Causes, Knows::Causes, Agree::Each),
@@ -109,9 +109,9 @@ struct Assuming<'a> {
     registers: &'a Registers,
     /// What each node reads from, where that is certain.
     known: Vec<u32>,
-    /// The reads for which it is not, in the order of the sweep.
+    /// The reads whose source is not certain, in the order of the sweep.
     open: Vec<u32>,
-    /// The places of these.
+    /// The place of each of these reads.
     places: FxHashMap<u32, usize>,
     node_of: FxHashMap<OpId, u32>,
     meter: &'a Meter,
@@ -135,7 +135,7 @@ impl<'a> Assuming<'a> {
         let before = before.and_then(|state| Learnt::read(&state));
         let mut learnt = before.unwrap_or_else(|| Learnt::new(self.open.len()));
         loop {
-            // A round that a limit ends begins again.
+            // A round that is stopped by a limit starts again.
             let known = search.as_ref().map(|_| learnt.clone());
             let ended = self.round(sweep, &mut learnt);
             if let (Some((running, searches)), Some(known)) = (&search, known)
@@ -149,7 +149,7 @@ impl<'a> Assuming<'a> {
         }
     }
 
-    /// A number that this search has in every run, and as good as never another one.
+    /// An id for this search: the same in every run, and almost certainly different for any other search.
     fn name(&self) -> u128 {
         let mut name = Mixer::new();
         name.add_bytes(&self.scope.history.fingerprint().to_le_bytes());
@@ -158,10 +158,10 @@ impl<'a> Assuming<'a> {
         name.sum()
     }
 
-    /// Judges what is assumed now, and learns from what contradicts it; `Break` with a verdict, or without one.
+    /// Checks the current assumptions, and learns from contradictions. `Break` ends the search, with or without a verdict.
     fn round(&self, sweep: &Sweep<'_>, learnt: &mut Learnt) -> Result<ControlFlow<Option<Finding>>, Stop> {
         let Self { scope, registers, open, meter, places, .. } = self;
-        // What contradicts an assumption must be named even if the evidence does not matter.
+        // The operations that contradict an assumption are needed even if the evidence does not matter.
         let naming = Scope { evidence: true, ..*scope };
         let Learnt { nogoods, met, last, rounds } = learnt;
         let choices = |place: usize| {
@@ -200,7 +200,7 @@ impl<'a> Assuming<'a> {
                 conflict.iter().filter_map(|node| places.get(node).copied()).collect();
             blamed.sort_unstable();
             if !blamed.iter().all(|&place| nogoods.allows(place, source(place))) {
-                // One of them is to be assumed anew already.
+                // One of them already needs a new assumption.
                 continue;
             }
             met.extend(registers.ops(&conflict));
@@ -219,7 +219,7 @@ impl<'a> Assuming<'a> {
         Ok(ControlFlow::Continue(()))
     }
 
-    /// What the reads say whose values tell their sources.
+    /// Checks only the reads whose values identify their sources.
     fn without_open(&self) -> Result<Option<Finding>, Stop> {
         let registers = self.registers;
         let sources: Vec<u32> = registers.nodes().map(|node| registers.source(node)).collect();
@@ -228,8 +228,8 @@ impl<'a> Assuming<'a> {
         saturation::decide(self.scope, &part, self.meter)
     }
 
-    /// Of these nodes and what they read from, as few as can be that violate the model by themselves; `None` if they do
-    /// not.
+    /// Reduces these nodes and their sources to as few as possible that violate the model by themselves. `None` if they do not
+    /// violate it.
     fn conflict(&self, sources: &[u32], mut nodes: Vec<u32>) -> Result<Option<Vec<u32>>, Stop> {
         let read: Vec<u32> =
             nodes.iter().map(|&node| sources[node as usize]).filter(|&node| node < UNKNOWN).collect();
@@ -253,7 +253,7 @@ impl<'a> Assuming<'a> {
         Ok(Some(nodes))
     }
 
-    /// What may end the holds that begin with some of these nodes.
+    /// The operations that may end the holds that some of these nodes begin.
     fn releases(&self, nodes: &[u32]) -> Vec<u32> {
         let (registers, history) = (self.registers, self.scope.history);
         let is = |node: u32, function| {

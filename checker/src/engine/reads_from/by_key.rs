@@ -1,11 +1,10 @@
-//! Models that judge each key by itself: the hard keys apart from the others.
+//! Models that check each key by itself: separates the hard keys from the others.
 //!
-//! A key is hard where a value was written more than once and read, or, for slow, where there is a cas. The other keys
-//! are judged together, by [saturation](super::saturation); then each hard one alone.
+//! A key is hard if a value was written more than once and read, or, for slow, if it has a cas. The other keys are checked
+//! together, by [saturation](super::saturation). Then each hard key is checked alone.
 //!
-//! Correct: cache and slow are about the operations on one key at a time. So are monotonic reads and reading one's
-//! writes, for what they force is an order of writes to one key; orders of different keys can be put one behind the
-//! other.
+//! Correct: cache and slow are about the operations on one key at a time. So are monotonic reads and read-your-writes, because
+//! they force only an order of the writes to one key. The orders of different keys can be concatenated.
 
 use crate::engine::finding::Finding;
 use crate::engine::scope::Scope;
@@ -16,7 +15,7 @@ use crate::problem::reads_from::{Kind, Parts, Registers};
 use crate::sort;
 use crate::sync;
 
-/// Whether a model judges each key by itself.
+/// Whether a model checks each key by itself.
 pub(crate) fn is_local(model: Model) -> bool {
     match model {
         Model::Cache | Model::Slow => true,
@@ -25,10 +24,10 @@ pub(crate) fn is_local(model: Model) -> bool {
     }
 }
 
-/// What judges registers that are not taken apart.
+/// A function that checks registers without splitting them.
 type Alone = fn(Scope<'_>, &Registers, &Meter) -> Result<Finding, Stop>;
 
-/// Judges registers by a model that judges each key by itself.
+/// Checks registers against a model that checks each key by itself.
 ///
 /// # Errors
 /// The limit that was reached.
@@ -73,7 +72,7 @@ pub(crate) fn decide(
     Ok(finding)
 }
 
-/// Puts the witness of another key behind one of other keys.
+/// Appends the witness of another key to a witness.
 fn add(all: &mut Witness, more: Witness) {
     match (&mut *all, more) {
         (Witness::Views(all), Witness::Views(more)) => all.extend(more),

@@ -1,5 +1,5 @@
-//! Which procedure judges a history of registers, and why in this order: for models that ask for several orders, or for
-//! less than one.
+//! Which procedures check a history of registers, and why in this order. This covers the models that ask for several orders, or
+//! for less than one.
 //!
 //! # By model
 //! - *eventual* is one [scan](super::eventual); *regular* and *safe* are decided [write by
@@ -7,10 +7,11 @@
 //! - The *client-centric guarantees* are read off the replicas' [logs](super::session_logs), if there are any.
 //!
 //! # All others
-//! No order of any kind explains a value that nobody wrote. If there is none, the [table](super::strategy) says which procedure is asked.
+//! No order of any kind explains a value that nobody wrote. If there is no such value, the [table](super::strategy) selects the
+//! procedure.
 //!
-//! Procedures name the operations from which a violation follows; here a [small core](minimise::registers) is made of
-//! them, once.
+//! Procedures name the operations from which a violation follows. This module reduces them to a [small
+//! core](minimise::registers), once.
 
 use super::{saturation, strategy};
 use crate::engine::finding::Finding;
@@ -23,7 +24,7 @@ use crate::model::{Guarantees, Model};
 use crate::problem::reads_from::Registers;
 use rustc_hash::FxHashSet;
 
-/// Judges a history of registers by a model that is not one view of everything.
+/// Checks a history of registers against a model that is not one view of everything.
 ///
 /// # Errors
 /// The limit that was reached.
@@ -49,7 +50,7 @@ pub(crate) fn decide(scope: Scope<'_>, meter: &Meter) -> Result<Finding, Stop> {
     if let (Ok(Witness::Synchronised { sync_order, .. }), true) = (&finding.evidence, scope.evidence) {
         finding.labelling = saturation::labelled(scope, &registers, sync_order, meter)?;
     }
-    // What clients see never violates it; a cas, or a value from nowhere, can.
+    // What clients observe never violates it. Only a cas, or a value that nobody wrote, can.
     finding.vacuous |= scope.model == Model::Session(Guarantees::MONOTONIC_WRITES)
         && registers.cas == 0
         && finding.evidence.is_ok();
@@ -57,8 +58,8 @@ pub(crate) fn decide(scope: Scope<'_>, meter: &Meter) -> Result<Finding, Stop> {
     Ok(finding)
 }
 
-/// A violation that one operation shows by itself is none if it is a cas of unknown outcome: then it must have happened
-/// because of those that read from it.
+/// A cas of unknown outcome does not show a violation by itself. The operations that read from it are needed to show that it
+/// happened.
 fn certain(scope: Scope<'_>, registers: &Registers, finding: Finding) -> Finding {
     let Err(Refutation::OneStep { read, with, .. }) = &finding.evidence else { return finding };
     if scope.history.outcome(*read) == Outcome::Ok {
@@ -92,7 +93,7 @@ pub(crate) fn with_core(scope: Scope<'_>, finding: Finding, meter: &Meter) -> Re
     Ok(Finding { evidence: Err(refutation), suspected: false, ..finding })
 }
 
-/// Only whether it holds.
+/// Returns only whether the model holds.
 pub(crate) fn verdict(scope: Scope<'_>, meter: &Meter) -> Result<bool, Stop> {
     Ok(decide(Scope { evidence: false, ..scope }, meter)?.evidence.is_ok())
 }

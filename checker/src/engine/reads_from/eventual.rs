@@ -1,9 +1,9 @@
 //! eventual: once the writes to a key have ended, every process reads the same value of it.
 //!
-//! Problem: reads are of written values or of the initial one; and for each key the *final reads* (each process's last
-//! read of it, if it started after every write to the key had ended, plus the settle time) return one value, a written
-//! one if there was a write. A process whose last read has no recorded result has no final read: that one may have returned
-//! anything.
+//! Problem: every read must return a written value or the initial one. For each key the *final reads* must return the same value,
+//! and a written one if there was a write. A final read is a process's last read of the key, if it started after every write to
+//! the key had ended, plus the settle time. A process whose last read has no recorded result has no final read, because that read
+//! may have returned anything.
 //!
 //! ```text
 //! W(x)1  ├──┤
@@ -12,11 +12,11 @@
 //! R(x)2               ├──┤
 //! ```
 //!
-//! Algorithm: an `info` write that happened never ended, so a key that has one that can have happened has no final reads:
-//! to suppose that it happened is always best. An `info` cas can have happened if its old value was written, or is the
-//! initial one. What is left is one scan for the ends and one for the reads.
+//! Algorithm: an `info` write that happened never ended, so its key has no final reads. So if it can have happened, it is always
+//! best to assume that it did. An `info` cas can have happened if its old value was written, or is the initial one. After that,
+//! one scan finds the ends and another checks the reads.
 //!
-//! Complexity: linear, but for circles of `info` cas.
+//! Complexity: linear, except with cycles of `info` cas.
 
 use crate::engine::finding::Finding;
 use crate::engine::scope::Scope;
@@ -26,14 +26,14 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 const METHOD: &str = "scan";
 
-/// Judges a history with times.
+/// Checks a history with times.
 pub(crate) fn decide(scope: Scope<'_>) -> Finding {
     let history = scope.history;
     let ops: Vec<OpId> = history.ops().filter(|&op| scope.keeps(op) && takes_part(history, op)).collect();
     let (possible, values) = possible(history, &ops);
     let unread = |op: &&OpId| history.outcome(**op) == Outcome::Ok && !explained(history, &values, **op);
     if let Some(&read) = ops.iter().find(unread) {
-        // Only an `info` cas that cannot have happened writes the value: that takes the key's operations to see.
+        // Only an `info` cas that cannot have happened writes the value. The key's operations are needed to show that.
         let by_cas = ops.iter().any(|&op| op != read && writes(history, op) && same_value(history, op, read));
         return if by_cas {
             Finding::suspects(vec![read], METHOD)
@@ -101,7 +101,7 @@ fn possible(history: &History, ops: &[OpId]) -> (Vec<OpId>, Writers) {
     }
 }
 
-/// Whether what an operation read, if it read, was written by another one, or is the initial value.
+/// Whether the value that an operation read (if any) was written by another operation, or is the initial value.
 fn explained(history: &History, writers: &Writers, op: OpId) -> bool {
     let micro = history.micro(op);
     let Some(key) = micro.key().filter(|_| reads(history, op)) else { return true };

@@ -1,20 +1,20 @@
-//! Odd use of locks, pointed out by operation: it is judged as the models say, but rarely meant.
+//! Points out operations that use locks in an odd way. They are checked as the models say, but are rarely intended.
 
 use crate::history::{Function, History, KeyId, LockId, MicroOp, OpId, Outcome, ProcessId};
 use crate::model::Model;
 use rustc_hash::{FxHashMap, FxHashSet};
 
-/// The most notes of one kind.
+/// The maximum number of notes of one kind.
 const MOST: usize = 4;
 
-/// What the report says about the locks of a history that weak, release or entry judges.
+/// Notes for the report about the locks of a history that is checked against weak, release or entry.
 pub(crate) fn notes(history: &History, model: Model) -> Vec<String> {
     let (mut without, mut again, mut kept) = (Vec::new(), Vec::new(), Vec::new());
     for process in (0..history.process_count()).map(ProcessId::from_index) {
         let mut held: FxHashMap<LockId, OpId> = FxHashMap::default();
         for &op in history.program_order(process) {
             let Some(lock) = history.micros(op).next().and_then(MicroOp::lock) else { continue };
-            // Of others it is not known whether they took effect.
+            // It is not known whether the other operations took effect.
             if history.outcome(op) != Outcome::Ok {
                 continue;
             }

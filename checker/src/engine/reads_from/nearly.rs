@@ -1,13 +1,13 @@
-//! Registers of which all but a few reads are linearizable: every process sees the writes in that order, and some later.
+//! Registers that are linearizable except for a few reads: every process sees the writes in that order, but some see them later.
 //!
 //! # Problem
-//! A history has one stale read. Is it causal, or processor consistent? Where values repeat that is hard to tell, although
-//! nearly all of it is explained by [one order](crate::engine::total_order::nearly).
+//! A history has one stale read. Is it causal, or processor consistent? If values repeat, that is hard to decide, although [one
+//! order](crate::engine::total_order::nearly) explains nearly all of the history.
 //!
 //! # Algorithm
-//! The operations are replayed in that order. Each process knows some writes to each key, the first ones; what it reads is
-//! the last of them. It learns as late as it can: a read learns the first write of its value from there on, with all that the
-//! writer knew when it wrote. A read that the order leaves out comes when its process gets there.
+//! The operations are replayed in that order. Each process knows a prefix of the writes to each key, and reads the last write of
+//! that prefix. It learns as late as it can: a read learns the first write of its value from there on, with all that the writer
+//! knew when it wrote. A read that the order leaves out is replayed when its process reaches it.
 //!
 //! ```text
 //! order    W(x)1   W(x)2   W(y)1   R(y)1 by P   R(x)1 by P, left out:
@@ -15,10 +15,10 @@
 //! ```
 //!
 //! # Why it is correct
-//! What a process knows is closed: with a write come the earlier ones to its key, and all that their writers knew. So each
-//! process's view is what it learnt, in the order in which it did, and its reads are right. All views have the same order of
-//! the writes to each key, and keep to what caused what: that is causal and processor at once, and the given order of the writes
-//! is an arbitration. If a read finds no write of its value, nothing is said.
+//! The knowledge of a process is closed: with a write it knows the earlier writes to that key, and all that their writers knew.
+//! So each process's view is the writes in the order in which it learnt them, and its reads are right. All views have the same
+//! order of the writes to each key, and respect causality. That is both causal and processor consistency, and the given order of
+//! the writes is an arbitration. If a read finds no write of its value, there is no verdict.
 //!
 //! # Complexity
 //! O(n k) for n operations on k keys.
@@ -35,10 +35,10 @@ use rustc_hash::FxHashMap;
 
 const METHOD: &str = "search";
 
-/// More counters are not kept.
+/// The maximum number of counters.
 const ROOM: usize = 1 << 26;
 
-/// That a history satisfies a model of registers, if it follows from an order of nearly everything.
+/// Finds that a history satisfies a model of registers, if that follows from an order of nearly all operations.
 ///
 /// # Errors
 /// The limit that was reached.
@@ -70,7 +70,7 @@ pub(crate) fn holds(scope: Scope<'_>, meter: &Meter) -> Result<Option<Finding>, 
     Ok(witness.map(|witness| Finding::holds(witness, METHOD)))
 }
 
-/// What a process did: a write of its own, or a read; and how many writes to each key it knew then.
+/// A write or read of a process, and how many writes to each key the process knew then.
 struct Moment {
     op: OpId,
     knew: Box<[u32]>,
@@ -107,11 +107,11 @@ impl<'a> Replay<'a> {
         }
     }
 
-    /// Replays an order, and what it leaves out; `None` where a read finds nothing.
+    /// Replays an order and the operations that it leaves out. `None` if a read finds no write.
     fn run(mut self, order: &[OpId]) -> Option<Self> {
         for &op in order {
             let process = self.history.process(op);
-            // Reads that the order leaves out come before it; so may operations that do not matter.
+            // Reads that the order leaves out come before this operation. Operations that do not matter may, too.
             loop {
                 let next = *self.history.program_order(process).get(self.next[process.index()])?;
                 self.next[process.index()] += 1;
@@ -181,7 +181,7 @@ impl<'a> Replay<'a> {
         self.sources.clone()
     }
 
-    /// For each process that reads what it learnt, in the order in which it did; `None` if that is too long.
+    /// For each process that reads: the writes in the order in which it learnt them. `None` if that is too long.
     fn views(&self, order: &[OpId]) -> Option<Vec<View>> {
         let writes: Vec<(OpId, usize, u32)> = {
             let mut count = vec![0; self.writes.len()];
@@ -203,7 +203,7 @@ impl<'a> Replay<'a> {
             if entries > MOST_ENTRIES {
                 return None;
             }
-            // When each write was learnt: the first moment at which so many of its key were known.
+            // When each write was learnt: the first moment at which enough writes to its key were known.
             let learnt = |&(op, key, place): &(OpId, usize, u32)| {
                 (did.partition_point(|moment| moment.knew[key] < place), op)
             };
@@ -255,7 +255,7 @@ mod tests {
 
     #[test]
     fn one_stale_read_is_no_harm() {
-        // Linearizable but for the last read, of a value that was written again and again.
+        // Linearizable except for the last read, whose value was written many times.
         let writes = "P: W(x)1@1-2 W(x)2@3-4 W(x)1@5-6 W(x)2@7-8 W(y)1@9-10";
         let text = |last: &str| format!("{writes}\nQ: R(y)1@11-12 R(x){last}@13-14");
         assert_eq!(explained(&history(&text("2"))), MODELS.len());

@@ -30,7 +30,7 @@ pub(crate) use slow::slow;
 pub(crate) use synchronised::{happens_before, labelled, synchronised};
 pub(crate) use views::{causal, conflicts, fifo};
 
-/// What the polynomial procedures find where every source is known; `None` where they do not tell.
+/// The result of the polynomial procedures if every source is known. `None` if they cannot decide.
 ///
 /// # Errors
 /// The limit that was reached.
@@ -57,9 +57,9 @@ pub(crate) fn decide(
     }
 }
 
-/// Any set of the guarantees: all four are causal-convergent (the writes that a read sees then are those of its causal past,
-/// and a cas is a read and a write in both), and an arbitration for all four is one for each of its subsets. Only where that
-/// fails does a smaller set need a search of its own.
+/// Checks any set of the guarantees. All four together equal causal-convergent: a read then sees the writes of its causal past,
+/// and a cas is a read and a write in both. An arbitration for all four is also one for each subset. A smaller set needs its own
+/// search only if that check fails.
 fn guarantees(registers: &Registers, set: Guarantees, meter: &Meter) -> Result<Option<Finding>, Stop> {
     let finding = convergent(registers, &mut Runs::new(registers), meter)?;
     Ok(Some(finding).filter(|finding| set == Guarantees::ALL || finding.evidence.is_ok()))

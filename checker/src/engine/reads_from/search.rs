@@ -1,8 +1,8 @@
 //! Complete search, where a value was written more than once or the saturation does not close.
 //!
-//! Each model is a set of rules over partial orders that are kept transitively closed (dense: for the histories, or the
-//! parts of them, for which nothing better is known), and candidates of readers. Rules run until nothing changes; then the
-//! search asks the reader with the fewest candidates, or which of two writes came first.
+//! Each model is a set of rules over partial orders and over the candidates of readers. The orders are kept transitively closed.
+//! They are dense, so this is only for histories, or parts of them, for which no better method is known. Rules run until nothing
+//! changes. Then the search branches on the reader with the fewest candidates, or on which of two writes came first.
 
 mod branching;
 mod joint;
@@ -27,7 +27,7 @@ use crate::problem::reads_from::Registers;
 
 const METHOD: &str = "search";
 
-/// Judges any history of registers by a model that is not one view of everything.
+/// Checks any history of registers against a model that is not one view of everything.
 ///
 /// # Errors
 /// The limit that was reached.

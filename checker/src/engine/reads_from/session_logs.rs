@@ -1,10 +1,10 @@
 //! The client-centric guarantees in a history that records replicas: read off their logs, as Terry et al. (PDIS 1994)
 //! define them.
 //!
-//! Problem: DB(S, r) is what replica S had applied when it answered the read r; what r depends on is the last write to
-//! its key in there. A read must return what it depends on, or the initial value. Then: read-your-writes, the earlier
-//! writes of the process are in DB(S, r); monotonic-reads, so is what its earlier reads depended on; monotonic-writes,
-//! every log that names a write names the earlier writes of its process before it; writes-follow-reads, and what the
+//! Problem: DB(S, r) is what replica S had applied when it answered the read r. The read depends on the last write to its key in
+//! DB(S, r). It must return that write's value, or the initial value. Read-your-writes: the earlier writes of the process are in
+//! DB(S, r). Monotonic-reads: the writes that its earlier reads depended on are in DB(S, r). Monotonic-writes: every log that
+//! names a write names the earlier writes of its process before it. Writes-follow-reads: the same holds for the writes that the
 //! earlier reads of its process depended on. A cas is a read and then a write.
 //!
 //! ```text
@@ -12,8 +12,8 @@
 //! P          r at S, behind b  DB(S, r) is a and b: r returns the last of them to its key
 //! ```
 //!
-//! Algorithm: a log is a sequence, and DB(S, r) a beginning of it. So one pass over each process suffices, which keeps, for
-//! each replica, the last place in its log of what must be there (infinite if something is missing).
+//! Algorithm: a log is a sequence, and DB(S, r) is a prefix of it. So one pass over each process is enough. For each replica, the
+//! pass keeps the last place in its log of a required write (infinite if one is missing).
 //!
 //! Complexity: O(n R) time for R replicas, O(n R) words.
 
@@ -45,7 +45,7 @@ pub(crate) fn decide(scope: Scope<'_>, set: Guarantees) -> Finding {
     Finding::holds(Witness::Logs, METHOD)
 }
 
-/// A successful cas or a read of which the answer is known.
+/// A successful cas, or a read whose result is known.
 fn is_read(history: &History, op: OpId) -> bool {
     let effect = history.effect(op);
     effect.certain && effect.found.is_some()
@@ -65,7 +65,7 @@ struct Log {
     of_key: FxHashMap<KeyId, Vec<(usize, OpId)>>,
 }
 
-/// What must be in each replica: the last place in its log, and whose.
+/// For each replica, the last place in its log of a required write, and the operation there.
 type Needs = Vec<Option<(usize, OpId)>>;
 
 struct Logs<'a> {

@@ -38,7 +38,7 @@ const THEN: &[Row] = &[
 /// A condition. `check --trace` names the first one that does not hold.
 struct Premise {
     holds: fn(Scope<'_>, &Registers) -> bool,
-    /// What is the case if it does not hold.
+    /// The message for when it does not hold.
     otherwise: &'static str,
 }
 

@@ -1,18 +1,17 @@
 //! One view of everything, where a model asks for less.
 //!
 //! # Problem
-//! Some questions are hard: who wrote a value that was written twice, which of two writes came first for all processes.
-//! But most recorded histories come from systems that are better than the model asks for.
+//! Some questions are hard: which write was read if a value was written twice, or which of two writes came first for all
+//! processes. But most recorded histories come from systems that are better than the model asks for.
 //!
 //! # Algorithm
-//! Before such a question is searched for, a stronger model with one view is tried within a small budget: linearizable
-//! where times were recorded, then an order of [nearly everything](super::nearly), then sequential. Its view, cut down, is
-//! the witness.
+//! Before searching for the answer, we try a stronger model with one view, within a small budget: linearizable if times were
+//! recorded, then an order of [nearly everything](super::nearly), then sequential. Its view, cut down, is the witness.
 //!
 //! # Why it is correct
-//! The stronger model implies the asked one for this history, by the lattice; a test holds that the witness is
-//! verified. Where the stronger one is violated, or not decided within the budget, nothing is said. Budgets are counted
-//! in steps, not by the clock.
+//! By the lattice, the stronger model implies the requested one for this history. A test checks that the witness is verified. If
+//! the stronger model is violated, or not decided within the budget, there is no verdict. Budgets are counted in steps, not by
+//! the clock.
 //!
 //! # Complexity
 //! O(n log n), and the budget.
@@ -30,7 +29,7 @@ use crate::spec::SpecKind;
 
 const METHOD: &str = "search";
 
-/// That a history satisfies the model, if it satisfies a stronger one and that is told quickly.
+/// Finds that a history satisfies the model, if a quick check shows that it satisfies a stronger one.
 ///
 /// # Errors
 /// The limit that was reached.

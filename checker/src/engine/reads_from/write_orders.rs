@@ -1,13 +1,14 @@
-//! Processor consistency where values repeat: a guess at the order of each key's writes, mended read by read.
+//! Processor consistency where values repeat: a guess at the order of each key's writes, repaired read by read.
 //!
 //! # Problem
-//! Which order of the writes to each key lets every process see what it read? There are very many, and sources of reads are no help
-//! where the same value is written again and again.
+//! Which order of the writes to each key lets every process see what it read? There are very many orders, and the sources of
+//! reads are no help if the same value is written again and again.
 //!
 //! # Algorithm
-//! With the orders given, a process is replayed in one pass: it learns as few writes as it can, always the first ones of a key, and with
-//! each all that its writer wrote before. A read that finds its value nowhere fails. We begin with the order in which the writes ended,
-//! and move writes of the wanted value about, near the place where a read failed, as long as fewer reads fail.
+//! Given the orders, a process is replayed in one pass. It learns as few writes as it can, always a prefix of a key's writes.
+//! With each write it learns all that its writer wrote before. A read fails if it finds its value nowhere. We begin with the
+//! order in which the writes ended. Then we move writes of the wanted value, near the place where a read failed, as long as fewer
+//! reads fail.
 //!
 //! ```text
 //! order of x     1   2   1   3                     R(x)3, R(x)2: the second fails
@@ -15,9 +16,9 @@
 //! ```
 //!
 //! # Why it is correct
-//! Of two sets of known writes of which one holds the other, the smaller leaves all that the larger leaves: so the replay fails only if
-//! these orders allow no view. Where no read fails each process has a view, with all writes in program order, and the same order of a
-//! key's in all of them: that is processor consistency. Otherwise nothing is said.
+//! If one set of known writes contains another, the smaller set allows every continuation that the larger one allows. So the
+//! replay fails only if these orders allow no view. If no read fails, each process has a view with all writes in program order,
+//! and all views have the same order of each key's writes. That is processor consistency. Otherwise there is no verdict.
 //!
 //! # Complexity
 //! O(n p) for a replay of n operations by p processes; at most [`STEPS`] in all.
@@ -35,18 +36,18 @@ use replay::{Replay, Write};
 
 const METHOD: &str = "search";
 
-/// Writes that all replays together may learn.
+/// The number of writes that all replays together may learn.
 const STEPS: usize = 30_000_000;
 /// How far from the place where a read failed the writes of its value are looked for.
 const NEAR: usize = 16;
 /// How far a write is moved.
 const FAR: usize = 8;
-/// Times in a row that a move may change nothing.
+/// How many moves in a row may bring no improvement.
 const IDLE: usize = 200;
 
 const NONE: u32 = u32::MAX;
 
-/// That a history is processor consistent, if orders are found that show it.
+/// Finds that a history is processor consistent, if it finds orders that show it.
 ///
 /// # Errors
 /// The limit that was reached.
@@ -180,7 +181,7 @@ impl Orders {
                 _ if is_better => idle = 0,
                 _ if idle == IDLE => return Ok(false),
                 None => idle += 1,
-                // As good as before, and perhaps not where the way ends.
+                // This move is no worse than before, and may lead out of a dead end.
                 Some((from, to, now)) => {
                     self.shift(wanted.key, from, to);
                     (failed, idle) = (now, idle + 1);
@@ -189,7 +190,7 @@ impl Orders {
         }
     }
 
-    /// The moves that may help a read: of which place, to which.
+    /// The moves that may help a read, as (from, to) places.
     fn moves(&self, Failed { key, value, known, .. }: Failed) -> Vec<(usize, usize)> {
         let order = &self.order[key];
         let near = known.saturating_sub(NEAR)..order.len().min(known + NEAR);
@@ -215,7 +216,7 @@ impl Orders {
         }
     }
 
-    /// What fails now, if that is no more than `most`; the process that matters most goes first.
+    /// The reads that fail now, if there are no more than `most`. The process that matters most goes first.
     fn retry(&mut self, failed: &[Vec<Failed>], first: usize, most: usize) -> Option<Vec<Vec<Failed>>> {
         let mut now = failed.to_vec();
         now[first] = self.failures(first)?;
@@ -249,7 +250,7 @@ impl Orders {
         for step in steps {
             match *step {
                 Step::Write(write) => {
-                    // What must come before an own write may have to come behind it, too: then there is no view at all.
+                    // A write that must come before an own write may also have to come after it. Then there is no view at all.
                     done = write + 1;
                     replay.learn(write, writes, order, place, (id.0, done)).then_some(())?;
                 }

@@ -12,18 +12,18 @@ pub(super) enum Knows {
     Program,
     /// What it reads from, and what came before it in its process or was written to the same key.
     Keys,
-    /// Only what happens before, if that is told, and its own writes.
+    /// Only what happens before, if that is given, and its own writes.
     Told,
 }
 
-/// A clock for each chain: for each chain the node below which the one knows all of the other.
+/// A clock for each chain. For each other chain it holds the node below which this chain knows all nodes.
 pub(super) struct Clocks<'a> {
     registers: &'a Registers,
     knows: Knows,
     before: Option<&'a HappensBefore>,
     width: usize,
     now: Vec<u32>,
-    /// Clocks as they were: what writes teach, and what a process knew when it last looked at a key.
+    /// Earlier clocks: what writes teach, and what a process knew when it last looked at a key.
     rows: Vec<u32>,
     /// The row that holds each chain's clock now, or [`NONE`].
     row_now: Vec<u32>,
@@ -64,13 +64,13 @@ impl<'a> Clocks<'a> {
         self.now[chain * self.width + other]
     }
 
-    /// Comes to a node, which is next of its chain.
+    /// Advances to a node, which is the next one of its chain.
     pub(super) fn reach(&mut self, node: u32) {
         let chain = self.registers.chains.of(node);
         self.now[chain * self.width + chain] = node;
     }
 
-    /// What happens before a node, if that is told.
+    /// Learns what happens before a node, if that is given.
     pub(super) fn hear(&mut self, node: u32) {
         if let Some(before) = self.before {
             let chain = self.registers.chains.of(node);
@@ -79,7 +79,7 @@ impl<'a> Clocks<'a> {
         }
     }
 
-    /// The write that its chain has come to.
+    /// Records the write that its chain has reached.
     pub(super) fn write(&mut self, write: u32) {
         let (chain, key) = (self.registers.chains.of(write), self.registers.key(write) as usize);
         match self.knows {
@@ -112,7 +112,7 @@ impl<'a> Clocks<'a> {
         (self.rows.len() / self.width) as u32
     }
 
-    /// The row of what a chain knows now; its own operations aside.
+    /// The row of what a chain knows now, apart from its own operations.
     pub(super) fn row(&mut self, chain: usize) -> u32 {
         if self.knows == Knows::Told {
             return NONE;
@@ -166,7 +166,7 @@ impl<'a> Clocks<'a> {
     }
 }
 
-/// Joins a clock, the first of these, into another.
+/// Joins the clock `from` into the clock `into`.
 fn join(into: &mut [u32], from: &[u32]) {
     for (into, &from) in into.iter_mut().zip(from) {
         *into = (*into).max(from);

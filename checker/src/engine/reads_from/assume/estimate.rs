@@ -1,13 +1,12 @@
-//! Who probably wrote what was read, where several may have.
+//! Estimates the source of a read that has several possible sources.
 //!
-//! The operations are met in an order like that in which they happened, and each process has a clock of what it knows:
-//! for causal models what is in its causal past, for those with a view for each process the writes that its view must
-//! hold. An open read takes the source that teaches its process least: first one that it knows and that is not
-//! overwritten there. Where all processes agree on one order of the writes, it is assumed to be the order in which they
-//! are met.
+//! The operations are visited roughly in the order in which they happened. Each process has a clock of what it knows. For causal
+//! models that is its causal past. For models with a view for each process, it is the writes that its view must hold. An open
+//! read takes the source that teaches its process least, preferably a write that the process knows and does not know to be
+//! overwritten. If all processes agree on one order of the writes, that is assumed to be the order of the visits.
 //!
-//! The same sweep, without assuming anything, finds reads with one possible source: all others are overwritten by
-//! something that the reader knows, or come after it.
+//! The same sweep, without assumptions, finds reads with one possible source: all other writes come after the read, or are
+//! overwritten by a write that the reader knows.
 //!
 //! Complexity: O(n k) for the clocks of n operations and k chains, and O(k²) for each open read.
 
@@ -19,7 +18,7 @@ use crate::limits::{Meter, Stop};
 use crate::problem::reads_from::{INITIAL, Kind, NONE, Registers, Runs, UNKNOWN};
 use rustc_hash::FxHashMap;
 
-/// On what order of writes the processes agree.
+/// Which order of writes the processes agree on.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Agree {
     /// On none.
@@ -30,7 +29,7 @@ pub(super) enum Agree {
     All,
 }
 
-/// How good a source is, the least first: in which way, how much it teaches, and how long ago it was.
+/// The cost of a source (lower is better): its kind, how much it teaches, and its age.
 type Cost = (u8, u64, u32);
 
 /// What sweeps have in common.
@@ -43,7 +42,7 @@ pub(super) struct Sweep<'a> {
     /// What probably happens before each operation.
     pub(super) before: Option<HappensBefore>,
     pub(super) agree: Agree,
-    /// The nodes in the order in which they are met, and the place of each.
+    /// The nodes in the order of their visits, and the place of each.
     pub(super) order: Vec<u32>,
     place: Vec<u32>,
     /// For each class of writers its chains, each with its part of the class.
@@ -52,13 +51,13 @@ pub(super) struct Sweep<'a> {
     open: Vec<bool>,
 }
 
-/// What is to be assumed anew.
+/// The input for a new round of assumptions.
 #[derive(Clone, Copy)]
 pub(super) struct Assumed<'a> {
     pub(super) nogoods: &'a Nogoods,
     /// The place of each open read.
     pub(super) places: &'a FxHashMap<u32, usize>,
-    /// What was assumed the last time, and still is where there is no doubt.
+    /// The previous assumptions. They are kept where there is no doubt.
     pub(super) last: Option<&'a [u32]>,
 }
 
@@ -101,8 +100,8 @@ impl<'a> Sweep<'a> {
         Self { registers, runs, certain, likely, before: None, agree, order, place, groups, open }
     }
 
-    /// Assumes a source for each open read that `known` does not tell, if there are `nogoods`; else finds out which
-    /// have one.
+    /// With `nogoods`, assumes a source for each open read that has none in `known`. Without, finds the reads that have only one
+    /// source.
     ///
     /// # Errors
     /// The limit that was reached.
@@ -154,16 +153,16 @@ impl<'a> Sweep<'a> {
 struct State<'a, 'b> {
     sweep: &'b Sweep<'a>,
     clocks: Clocks<'b>,
-    /// Whether what was written last is the best, because nothing teaches anything.
+    /// Whether the latest write is the best source, because no write teaches anything.
     nearest: bool,
-    /// By chain and key: the write that its last operation on it was about, and the row of what it knew then.
+    /// By chain and key: the write that the chain's last operation on the key was about, and the row of what the chain knew then.
     saw: FxHashMap<(usize, u32), (u32, u32)>,
     hints: Vec<u32>,
     sources: Vec<u32>,
 }
 
 impl State<'_, '_> {
-    /// Meets a node; false if it is a read without a source.
+    /// Visits a node. Returns false if it is a read without a source.
     fn meet(&mut self, node: u32, nogoods: Option<Assumed<'_>>) -> bool {
         let registers = self.sweep.registers;
         let (chain, key) = (registers.chains.of(node), registers.key(node));
@@ -200,7 +199,7 @@ impl State<'_, '_> {
         true
     }
 
-    /// A chain's view of a key has come to a write.
+    /// Records that a chain's view of a key has reached a write.
     fn look(&mut self, chain: usize, key: u32, write: u32) {
         if self.sweep.agree == Agree::Each && self.sweep.open[key as usize] {
             let row = self.clocks.row(chain);
@@ -299,7 +298,7 @@ impl State<'_, '_> {
         best.0.map_or(NONE, |best| best.1)
     }
 
-    /// In which way a write of another chain that the reader knows would do, and how much it teaches.
+    /// For a known write of another chain: which kind of source it would be for the reader, and how much it teaches.
     fn known(&mut self, reading: Reading, other: usize, write: u32) -> (u8, u64) {
         let Reading { chain, saw, newest, .. } = reading;
         let place = self.sweep.place[write as usize];
@@ -353,7 +352,7 @@ impl State<'_, '_> {
     }
 }
 
-/// A read that is to take a source.
+/// A read that needs a source.
 #[derive(Clone, Copy)]
 struct Reading {
     chain: usize,
@@ -366,7 +365,7 @@ struct Reading {
 }
 
 impl Reading {
-    /// How long ago a write was; what is to come is further than anything.
+    /// The age of a write. A future write counts as older than any past one.
     fn ago(self, sweep: &Sweep<'_>, write: u32) -> u32 {
         let then = sweep.place[write as usize];
         if then < self.now { self.now - then } else { u32::MAX / 2 + (then - self.now) }

@@ -1,4 +1,4 @@
-//! What the rounds so far have learnt: all that the next one, in this run or another, needs to know.
+//! What the rounds so far have learnt. It is all that the next round needs, in this run or another.
 
 use super::nogoods::Nogoods;
 use crate::engine::total_order::{Reader, Writer};
@@ -15,7 +15,7 @@ pub(super) struct Learnt {
 }
 
 impl Learnt {
-    /// Nothing yet about so many open reads.
+    /// The initial state for this many open reads.
     pub(super) fn new(reads: usize) -> Self {
         Self { nogoods: Nogoods::new(reads), met: Vec::new(), last: None, rounds: 0 }
     }

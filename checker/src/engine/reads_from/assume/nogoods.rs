@@ -2,13 +2,12 @@
 //!
 //! Problem: some assumptions contradict one another; which one is to be given up?
 //!
-//! Algorithm: dynamic backtracking (Ginsberg, JAIR 1993) in a fixed order of the reads. The last read of a conflict
-//! gives up its source, *because of* the others. A read that has nothing left makes a new conflict of all its reasons.
-//! When a read gives up its source, what followed from it for later reads is forgotten.
+//! Algorithm: dynamic backtracking (Ginsberg, JAIR 1993) in a fixed order of the reads. The last read of a conflict gives up its
+//! source, *because of* the others. If a read has no source left, all its reasons form a new conflict. When a read gives up its
+//! source, the consequences for later reads are forgotten.
 //!
-//! Correct: each reason is a fact as long as the reads that it names keep their sources. A conflict of no read at all:
-//! no choice works. It ends, because with each step the reads up to some place have lost a source, and those before it
-//! none won.
+//! Correct: each reason is a fact as long as the reads that it names keep their sources. A conflict without any read means that
+//! no choice works. The search terminates, because in each step some read loses a source, and no read before it gains one.
 
 use crate::engine::total_order::{Reader, Writer};
 
@@ -20,7 +19,7 @@ pub(super) struct Nogoods {
 }
 
 impl Nogoods {
-    /// None about so many reads.
+    /// An empty set for this many reads.
     pub(super) fn new(reads: usize) -> Self {
         Self { out: vec![Vec::new(); reads] }
     }
@@ -44,8 +43,8 @@ impl Nogoods {
         self.out[read].iter().all(|&(out, _)| out != source)
     }
 
-    /// The reads at these places, ascending, cannot all have the sources that they have. False if no choice is left.
-    /// `choices` tells how many sources a read had at first.
+    /// Learns that the reads at these places (ascending) cannot all keep their sources. Returns false if no choice is left.
+    /// `choices` gives the number of sources that a read had at first.
     pub(super) fn learn(
         &mut self,
         mut conflict: Vec<usize>,

@@ -1,16 +1,16 @@
 //! An order in which the operations of a history probably happened.
 //!
-//! That of the input, as far as it keeps to program order and, if asked for, to what was read from what.
+//! It is the order of the input, as far as that respects program order and, on request, reads-from.
 //!
-//! Complexity: O(n log k) for n operations and k chains, but for cycles.
+//! Complexity: O(n log k) for n operations and k chains, except with cycles.
 
 use crate::problem::reads_from::{NONE, Registers, UNKNOWN};
 use rustc_hash::FxHashMap;
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 
-/// The nodes, each after those before it in program order, else as in the input; with `causes` each after what it reads
-/// from, unless they form a cycle.
+/// The nodes in program order, and otherwise in the order of the input. With `causes`, each node also comes after its source,
+/// unless that forms a cycle.
 pub(super) fn met(registers: &Registers, causes: bool) -> Vec<u32> {
     let chains = &registers.chains;
     let mut cursor: Vec<u32> = (0..chains.len()).map(|chain| chains.range(chain).start).collect();
@@ -23,7 +23,7 @@ pub(super) fn met(registers: &Registers, causes: bool) -> Vec<u32> {
     let (mut order, mut cycle) = (Vec::with_capacity(registers.len()), false);
     while order.len() < registers.len() {
         let Some(Reverse((_, chain))) = ready.pop() else {
-            // What waits is part of a cycle or waits for one: the first goes on.
+            // Every waiting node is in a cycle or waits for one. Continue with the first.
             ready.extend(
                 waiting.drain().flat_map(|(_, chains)| chains).filter_map(|chain| head(chain, &cursor)),
             );

@@ -2,19 +2,19 @@
 //!
 //! Problem: for each key, one view of its operations that respects program order.
 //!
-//! Algorithm: in a view of one key, a write is followed by its readers and then by the next write: a *block*. A cas's
-//! block comes directly behind the block of the write it reads from, so these are glued together; the initial value's
-//! block comes first. Program order between two operations orders their blocks, or must agree with the order inside
-//! them. The view exists iff the graph of the glued blocks has no cycle; a topological order is the view. All keys are
-//! one graph, for no edge joins two of them.
+//! Algorithm: in a view of one key, a write is followed by its readers and then by the next write. This is a *block*. A cas's
+//! block comes directly after the block of the write it reads from, so the two are glued together. The initial value's block
+//! comes first. Program order between two operations orders their blocks, or must agree with the order inside a block. The view
+//! exists iff the graph of the glued blocks has no cycle, and a topological order is the view. All keys share one graph, because
+//! no edge joins two keys.
 //!
 //! ```text
 //! P   W(x)1 ── R(x)2          the block of 1 comes before the block of 2
 //! Q   W(x)2 ── R(x)1          and that before this one: a cycle
 //! ```
 //!
-//! Correct: within a block the readers may take any order that extends program order, and neighbours in program order
-//! on a key give all the edges that matter, the others follow.
+//! Correct: within a block the readers may take any order that extends program order. Neighbours in program order on a key give
+//! all the edges that matter, and the other edges follow from them.
 //!
 //! Complexity: linear.
 
@@ -44,13 +44,13 @@ pub(crate) fn cache(registers: &Registers, meter: &Meter) -> Result<Finding, Sto
 
 /// Why there is no view.
 enum Broken {
-    /// Two cas that read one write, or cas that read one another in a circle.
+    /// Two cas that read one write, or cas that read one another in a cycle.
     Cas(Vec<u32>),
-    /// A read of the initial value behind an operation of a later block.
+    /// A read of the initial value after an operation of a later block.
     Initial { before: u32, read: u32 },
     /// Program order against the order inside a block.
     Inside { before: u32, after: u32 },
-    /// Neighbours in program order, the blocks of which form a cycle.
+    /// Neighbours in program order whose blocks form a cycle.
     Cycle(Vec<(u32, u32)>),
 }
 
@@ -120,7 +120,7 @@ impl Blocks {
         }
     }
 
-    /// The heads in the order of the views, key by key mixed.
+    /// The heads in the order of the views, with the keys mixed.
     fn sort(&self, registers: &Registers) -> Result<Vec<u32>, Broken> {
         let pairs = neighbours(registers);
         let mut edges = Vec::new();
@@ -208,7 +208,7 @@ fn neighbours(registers: &Registers) -> Vec<(u32, u32)> {
     pairs
 }
 
-/// The circle of cas that a node leads to.
+/// The cycle of cas that a node leads to.
 fn circle(registers: &Registers, mut node: u32) -> Vec<u32> {
     let mut seen = Vec::new();
     while node < UNKNOWN && !seen.contains(&node) {

@@ -4,11 +4,11 @@
 //! of all writes that contains the causal order co and in which it is the last (causal-convergent)?
 //!
 //! Algorithm: one sweep with vector clocks. For a read r of key x from w, every other write w' to x in r's past must be
-//! arbitrated before w: a *conflict edge* w' → w. Of each chain only its last write to x in the past matters, the
-//! earlier ones are before it; and none that is in the past of w, for co orders those two already. A read of the
-//! initial value with any write to x in its past breaks both models at once. Then causal-convergent holds iff
-//! co ∪ conflict edges has no cycle: a topological order of it is the arbitration. That implies causal-weak; where it
-//! fails, causal-weak holds iff no conflict edge w' → w has w co w': a second sweep looks only at those pairs.
+//! arbitrated before w: a *conflict edge* w' → w. In each chain only the last write to x in the past matters, because the earlier
+//! ones are before it. A write in the past of w does not matter, because co orders those two already. A read of the initial value
+//! with any write to x in its past breaks both models at once. Then causal-convergent holds iff co ∪ conflict edges has no cycle,
+//! and a topological order of it is the arbitration. That implies causal-weak. If it fails, causal-weak holds iff no conflict
+//! edge w' → w has w co w'. A second sweep looks only at those pairs.
 //!
 //! ```text
 //! P   W(x)1 ─┐
@@ -179,7 +179,7 @@ fn overwritten(
     if edges.is_empty() {
         return Ok(None);
     }
-    // By the later write, the clock of which the sweep has in hand when it gets there.
+    // Index by the later write, because the sweep has its clock when it gets there.
     let flipped: Vec<_> = edges.iter().map(|&(later, source)| (source, later)).collect();
     let sources = InEdges::new(registers.len(), &flipped);
     let mut found = None;

@@ -1,14 +1,14 @@
-//! Orders that cannot all hold, and which of them to turn.
+//! Orders that cannot all hold, and which of them to turn (reverse).
 //!
-//! Problem: something is to be put in order (synchronisation operations, the writes to each key). One order is tried, and
-//! conflicts come back: each a *clause*, pairs of which at least one must be turned. Which turns satisfy all clauses?
+//! Problem: some operations must be ordered (synchronisation operations, or the writes to each key). Trying one order yields
+//! conflicts. Each conflict is a *clause*: a set of pairs of which at least one must be turned. Which turns satisfy all clauses?
 //!
-//! Algorithm: the shortest clauses first, each satisfied by the cheapest turn that no other clause has ruled out. A
-//! turn that did not help, or that clauses ask to be taken back, costs twice as much the next time. Clauses are never
-//! forgotten, so that the orders that are tried do not go in circles. (The idea is that of lazy satisfiability modulo
-//! theories, with a greedy solver: recorded histories tell nearly which order it is.)
+//! Algorithm: take the shortest clauses first, and satisfy each by the cheapest turn that no other clause has ruled out. A turn
+//! costs twice as much the next time if it did not help, or if clauses ask to undo it. Clauses are never forgotten, so the search
+//! does not go in circles. (This is the idea of lazy satisfiability modulo theories, with a greedy solver, because recorded
+//! histories nearly give the right order.)
 //!
-//! Correct: a clause is a fact, and what satisfies them all is checked by the caller. Not complete.
+//! Correct: a clause is a fact, and the caller checks any order that satisfies all clauses. Not complete.
 //!
 //! Complexity: O(c log c) for c literals and each attempt.
 
@@ -22,7 +22,7 @@ pub(super) type Pair = (u32, u32);
 /// How often turns are chosen anew where clauses seem to contradict one another.
 const ATTEMPTS: usize = 40;
 
-/// How often failures double the cost of a turn at most.
+/// The maximum number of times that failures double the cost of a turn.
 const DEAREST: u32 = 40;
 
 /// A pair of a clause.
@@ -46,9 +46,9 @@ pub(super) struct Clauses {
 }
 
 impl Clauses {
-    /// Orders to wish for, ascending, that satisfy the clauses as far as can be, and have no cycle with what is forced:
-    /// edges over vertices, of which the first are those of `nodes`, ascending. `literal` tells of a wish what stands
-    /// against it.
+    /// Returns orders to wish for, ascending. They satisfy the clauses as far as possible, and form no cycle with the forced
+    /// edges. These edges are over vertices, and the first vertices stand for `nodes`, ascending. `literal` gives the literal
+    /// that opposes a wish.
     ///
     /// # Errors
     /// If a limit is reached.
@@ -86,7 +86,7 @@ impl Clauses {
             if attempt < ATTEMPTS {
                 self.solve();
             } else if !given_up {
-                // What is forced has a cycle by itself.
+                // The forced edges have a cycle by themselves.
                 return Ok(Vec::new());
             }
         }
@@ -97,7 +97,7 @@ impl Clauses {
         clause.sort_unstable();
         clause.dedup();
         if !self.known.insert(clause.iter().map(|literal| literal.holds).collect()) {
-            // It was to be satisfied already, and was not.
+            // This clause should already have been satisfied, but was not.
             for literal in &clause {
                 for pair in [literal.holds, literal.instead] {
                     if self.wishes.contains(&pair) {
@@ -112,7 +112,7 @@ impl Clauses {
         any
     }
 
-    /// The same about other numbers.
+    /// The same clauses with renumbered nodes.
     pub(super) fn renamed(self, name: impl Fn(u32) -> u32) -> Self {
         let pair = |(a, b): Pair| (name(a), name(b));
         let literal =
@@ -125,7 +125,7 @@ impl Clauses {
         renamed
     }
 
-    /// Learns what others know.
+    /// Adds what `others` has learnt.
     pub(super) fn extend(&mut self, others: Self) {
         for clause in others.all {
             self.add(clause);
@@ -133,7 +133,7 @@ impl Clauses {
         self.failures.extend(others.failures);
     }
 
-    /// Chooses turns that satisfy the clauses, as far as can be.
+    /// Chooses turns that satisfy the clauses, as far as possible.
     fn solve(&mut self) {
         self.all.sort_unstable_by(|a, b| (a.len(), a).cmp(&(b.len(), b)));
         for _ in 0..ATTEMPTS {

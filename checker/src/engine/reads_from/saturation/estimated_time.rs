@@ -1,14 +1,15 @@
 //! When an operation probably took effect.
 //!
-//! Where an order is to be found, the first that is tried follows these moments: the fewer operations are the wrong way
-//! round, the less there is to mend. Nothing depends on them but how long that takes.
+//! The first order that a search tries follows these moments. The fewer operations are in the wrong order, the less there is to
+//! repair. The moments affect only how long that takes.
 
 use crate::engine::scope::Scope;
 use crate::history::Function;
 use crate::problem::reads_from::Registers;
 
-/// A release at its start; an acquire, which may have waited long, at its end; any other between. Without times an
-/// operation goes on, by the order of the input, until its process's next. Moments grow along a process.
+/// A release takes effect at its start. An acquire may have waited long, so it takes effect at its end. Other operations lie in
+/// between. Without times, an operation lasts until the next one of its process, in the order of the input. Moments grow along a
+/// process.
 pub(super) fn estimated_time(scope: Scope<'_>, registers: &Registers, node: u32) -> i64 {
     let (history, op) = (scope.history, registers.op(node));
     let (start, end) = if history.is_timed() {

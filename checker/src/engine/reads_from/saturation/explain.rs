@@ -1,8 +1,8 @@
 //! Refutations out of cycles: every edge with its reason.
 //!
-//! A conflict edge w' → w holds because some read r from w has w' in its past: the reason is the path from w' to r, step
-//! by step along program order or reads-from. Neither the readers nor the paths are kept while a history is judged:
-//! they are looked up once a violation is known.
+//! A conflict edge w' → w holds because some read r from w has w' in its past. The reason is the path from w' to r, step by step
+//! along program order or reads-from. The readers and the paths are not stored during a check. They are looked up once a
+//! violation is known.
 
 use crate::engine::finding::Finding;
 use crate::evidence::{Edge, Refutation, Why, rules};
@@ -29,7 +29,7 @@ impl From<Halt> for Early {
     }
 }
 
-/// The refutation that a cycle of program order, reads-from and conflict edges is.
+/// Turns a cycle of program order, reads-from and conflict edges into a refutation.
 pub(super) fn causal(
     registers: &Registers,
     hops: &[Hop],
@@ -123,14 +123,14 @@ pub(super) fn reads_initial(registers: &Registers, path: &[u32], method: &'stati
     Finding::broken(Refutation::Cycle { edges, lemmas: Vec::new() }, method)
 }
 
-/// A write in a process's view, and the operation of the process by which it is there.
+/// A write in a process's view, and the operation of the process that brought it there.
 #[derive(Clone, Copy)]
 pub(super) struct InView {
     pub(super) write: u32,
     pub(super) by: u32,
 }
 
-/// A read goes back to `source`, which was in the process's view when that had come to `now`.
+/// A read goes back to `source`, which was already in the process's view when the view reached `now`.
 pub(super) fn going_back(
     registers: &Registers,
     source: InView,

@@ -1,10 +1,10 @@
 //! Happens-before of weak, release and entry from an order of the synchronisation operations, as clocks.
 //!
-//! Algorithm: the synchronisation operations in their order; each process has a clock of what it has heard of (for each
-//! chain the node below which everything happens before), each lock (or all syncs, or everything) a clock of what was
-//! handed over there. A releasing operation adds its process's clock and its process's own past to what was handed
-//! over; an acquiring one takes it. For entry a process has a clock for each lock, and an operation looks at that of its
-//! key's guard. Operations on keys are shown in program order, each before its process's next synchronisation.
+//! Algorithm: visit the synchronisation operations in their order. Each process has a clock of what it has heard of (for each
+//! chain, the node below which everything happens before). Each lock (or all syncs, or everything) has a clock of what was handed
+//! over there. A releasing operation adds its process's clock and its process's own past to that clock, and an acquiring
+//! operation takes it. For entry, a process has a clock for each lock, and an operation uses the clock of its key's guard.
+//! Operations on keys are visited in program order, each before its process's next synchronisation.
 //!
 //! ```text
 //! P   W(x)1 ── Rel(L) ─┐      hands over that W(x)1 has happened
@@ -47,7 +47,7 @@ struct Making<'a> {
     heard: FxHashMap<(u32, u32), Clock>,
     /// What was handed over, by lock.
     handed: FxHashMap<u32, Vec<u32>>,
-    /// Through which clock the operations on each key hear.
+    /// For each key, the clock that its operations use.
     through: Vec<u32>,
     cursor: Vec<u32>,
     made: HappensBefore,
@@ -82,7 +82,7 @@ pub(super) fn role(model: Model, function: Function, lock: u32) -> Option<Role> 
     Some(Role { through, place, takes, gives })
 }
 
-/// Through which clock an operation on a key hears, by key: entry has one for each guard.
+/// For each key, the clock that its operations use. Entry has one clock for each guard.
 pub(super) fn clocks_of_keys(scope: Scope<'_>) -> Vec<u32> {
     let guard = |key| scope.history.guard_or_default(KeyId::from_index(key)).map_or(NONE, |lock| lock.0);
     let through = |key| if scope.model == Model::Entry { guard(key) } else { COMMON };
@@ -127,7 +127,7 @@ impl HappensBefore {
         Ok(making.made)
     }
 
-    /// For each chain the node below which everything happens before this one; its own process's past is not told.
+    /// For each chain, the node below which everything happens before this node. The past of its own process is not included.
     #[inline]
     pub(in crate::engine) fn before(&self, node: u32) -> &[u32] {
         let row = self.row_of[node as usize] as usize;
@@ -222,7 +222,7 @@ fn heard<'m>(
     }
 }
 
-/// Joins a clock into another; whether that grew.
+/// Joins a clock into another. Returns whether that one grew.
 fn join(into: &mut [u32], from: &[u32]) -> bool {
     let mut grew = false;
     for (into, &from) in into.iter_mut().zip(from) {

@@ -3,13 +3,13 @@
 //! Problem: process p's view holds all writes and p's reads; it must extend an order B (program order for fifo, the
 //! causal order for causal) in which p's operations are a chain, and each read must read from its known write.
 //!
-//! Algorithm: the least order H that contains B and, for each read r of p from w and each other write w' to its key, has
-//! w' → w whenever w' H r. In H all that matters of a write is how early it is: its *level*, the first of p's operations
-//! that it is before (or is). So H is kept as p's own vectors F(i): for each chain, the end of what is before p's i-th
-//! operation. A rule w' → w says that level(w') ≤ level(w): what is before w' goes into the vector at the level of w, and
-//! into the later ones. Vectors only grow, a read is looked at again when its vector grew or its write's level fell: a
-//! fixpoint. An own operation inside its own vector is a cycle. The other cycles lie within one level, where they
-//! must pass through writes that p reads from: these few are sorted topologically, by B and the rules.
+//! Algorithm: compute the least order H that contains B and, for each read r of p from w and each other write w' to its key, has
+//! w' → w whenever w' H r. In H only the *level* of a write matters: the first of p's operations that the write precedes or is.
+//! So H is kept as p's own vectors F(i): for each chain, the end of what is before p's i-th operation. A rule w' → w says that
+//! level(w') ≤ level(w): everything before w' goes into the vector at the level of w, and into the later ones. Vectors only grow.
+//! A read is examined again when its vector grew or its write's level fell, until a fixpoint is reached. An own operation inside
+//! its own vector is a cycle. The other cycles lie within one level, where they must pass through writes that p reads from. These
+//! few writes are sorted topologically, by B and the rules.
 //!
 //! ```text
 //! q   W(x)3 ── W(y)2
@@ -22,8 +22,8 @@
 //! read sees the last write of its key, because all others before it are at most at its write's level and before it.
 //! (The saturation is that of Bouajjani et al. 2017, CyclicHB and WriteHBInitRead; the levels are ours.)
 //!
-//! Complexity: O(m k) memory for the m operations of p and k chains, once for each thread; O(m k) time for the vectors
-//! and the first look at every read, and O(k) for each time that a vector grows, which few do in recorded histories.
+//! Complexity: O(m k) memory for the m operations of p and k chains, once for each thread. O(m k) time for the vectors and the
+//! first look at every read, and O(k) each time a vector grows, which is rare in recorded histories.
 
 mod targets;
 
@@ -43,8 +43,8 @@ pub(super) enum Broken {
     Level(Vec<Blocked>),
 }
 
-/// A step of a cycle within a level: `write` must come before the source of the read with this index, and after (or it
-/// is) the source of the next step.
+/// A step of a cycle within a level. `write` must come before the source of the read with this index. It also comes after the
+/// source of the next step, or is that source.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) struct Blocked {
     pub(super) source: u32,
@@ -60,7 +60,7 @@ pub(super) struct Growth {
     pub(super) level: u32,
 }
 
-/// The view of one process in the making. Own operations go by their index in the process's chain.
+/// The view of one process while it is built. Own operations are identified by their index in the process's chain.
 pub(super) struct Levels<'a> {
     registers: &'a Registers,
     runs: &'a Runs,
@@ -150,7 +150,7 @@ impl<'a> Levels<'a> {
         }
     }
 
-    /// The first own operation that has the write before it or is it; a write known at `index` or earlier.
+    /// The first own operation that is the write or has the write before it. The write must be known at `index` or earlier.
     fn level(&self, write: u32, index: u32) -> u32 {
         let chain = self.registers.chains.of(write);
         if chain == self.chain {
@@ -254,7 +254,7 @@ impl<'a> Levels<'a> {
             }
             *cell = end;
             self.enqueue(index);
-            // The level of the writes between has fallen: their readers' rules say more now.
+            // The level of the writes in between has fallen, so the rules of their readers force more now.
             let from = self.by_source.partition_point(|&(source, _)| source < old);
             for at in from..self.by_source.len() {
                 let (source, reader) = self.by_source[at];

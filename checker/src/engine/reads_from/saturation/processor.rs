@@ -1,17 +1,17 @@
 //! processor where reads-from is known and there is no cas, at scale.
 //!
-//! Problem: every process has a view of all writes and its own reads, and all views have the same order of the writes to
-//! each key. Which order, may be NP-hard to say.
+//! Problem: every process has a view of all writes and its own reads, and all views have the same order of the writes to each
+//! key. Finding that order may be NP-hard.
 //!
-//! Algorithm: fifo and cache are implied, so what violates one of them violates this. Else orders of the writes to each
-//! key are tried, and mended: they extend what every process says by what it reads and writes of a key in turn, and
-//! otherwise the order of the [moments](super::estimated_time) at which the writes probably took effect. Given the
-//! orders, the [views](views) exist or show conflicts, each an impossible conjunction of orders of two writes to a key:
-//! a [clause](super::clauses), of which one must be turned the next time. Long histories are mended [slice by
-//! slice](slices) first.
+//! Algorithm: processor implies fifo and cache, so a violation of either is a violation of processor. Otherwise we try orders of
+//! the writes to each key, and repair them. The orders extend the sequence in which each process reads and writes a key. Apart
+//! from that they follow the [moments](super::estimated_time) at which the writes probably took effect. Given the orders, the
+//! [views](views) exist or show conflicts. Each conflict is an impossible conjunction of orders of two writes to a key: a
+//! [clause](super::clauses). One of its orders must be turned the next time. Long histories are repaired [slice by slice](slices)
+//! first.
 //!
-//! Correct: orders with views are a witness by the definition. Not complete: it gives up when many orders in turn have not
-//! less conflicts than the best; the complete search is asked then, if the history is small enough for it.
+//! Correct: orders with views are a witness by the definition. Not complete: it gives up when many orders in a row have no fewer
+//! conflicts than the best. The complete search then takes over, if the history is small enough.
 //!
 //! Complexity: O(n k) time for each attempt with n operations and k chains, O(n k) memory.
 
@@ -68,8 +68,8 @@ pub(crate) fn processor(
     Ok(views.map(|views| Finding::holds(views.map_or(Witness::Omitted, Witness::Views), METHOD)))
 }
 
-/// Tries orders of the writes, and mends them: the views, if an order is found and they are not too long. What is against
-/// orders is kept in the clauses.
+/// Tries orders of the writes, and repairs them. Returns the views, if an order is found and they are not too long. Conflicts are
+/// kept in the clauses.
 fn mend(
     scope: Scope<'_>,
     registers: &Registers,
@@ -89,7 +89,7 @@ fn mend(
         let edges: Vec<Pair> = forced_pairs.iter().copied().chain(wishes).collect();
         let orders = sorted(registers, &runs, moments, &edges);
         if orders.iter().map(Vec::len).sum::<usize>() < writes {
-            // Some contradict one another: what cache forces, never.
+            // Some edges contradict one another. The edges that cache forces never do.
             return Ok(None);
         }
         let conflicts = match Shared::new(registers, &orders, meter)? {
@@ -123,7 +123,7 @@ fn literal(moments: &[i64], (a, b): Pair) -> Literal {
     Literal { cost: distance.max(1), holds: (a, b), instead: (b, a) }
 }
 
-/// The orders of two writes to a key that all views must have: what a process reads or writes of a key in turn.
+/// The orders of two writes to a key that all views must have: those that one process reads or writes one after the other.
 fn forced(registers: &Registers) -> Vec<Pair> {
     let mut edges = Vec::new();
     let mut last = vec![NONE; registers.keys];

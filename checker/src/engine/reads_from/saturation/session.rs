@@ -1,7 +1,7 @@
 //! The four guarantees alone, and some pairs of them, where reads-from is known.
 //!
-//! Problem: one order ar of the writes such that each read's source is the last write to its key in the read's visible
-//! set, the least that the guarantees allow.
+//! Problem: find one order ar of the writes such that each read's source is the last write to its key in the read's visible set.
+//! That set is the least one that the guarantees allow.
 //!
 //! Algorithm: for these sets of guarantees everything that ar must contain is a linear number of edges; it exists iff
 //! they have no cycle. An edge to the source of a read r of key x:
@@ -69,7 +69,7 @@ pub(crate) fn session(registers: &Registers, set: Guarantees, meter: &Meter) -> 
     Ok(Finding::suspects(registers.ops(&nodes), METHOD))
 }
 
-/// The edges in the making. Node `len + i` stands for what led up to node `i`.
+/// The edges while they are built. Node `len + i` stands for what led up to node `i`.
 struct Build<'a> {
     registers: &'a Registers,
     set: Guarantees,
@@ -78,7 +78,7 @@ struct Build<'a> {
     because: Vec<u32>,
     /// By key, for the chain at hand: the last read, the last write, and the own write that was read last.
     last: Vec<Last>,
-    /// For each write the one before it of its chain to its key, or [`NONE`]; kept for read-your-writes.
+    /// For each write, the previous write of its chain to its key, or [`NONE`]. Kept for read-your-writes.
     previous: Vec<u32>,
 }
 
@@ -117,7 +117,7 @@ impl<'a> Build<'a> {
         len + node
     }
 
-    /// The edges of a chain's operations; the nodes that show a violation if one read is enough for it.
+    /// Adds the edges of a chain's operations. If one read is enough to show a violation, returns the nodes that show it.
     fn chain(&mut self, chain: usize) -> Result<(), Vec<u32>> {
         let registers = self.registers;
         let parent = registers.chains.parent(chain);
@@ -220,7 +220,7 @@ impl<'a> Build<'a> {
         self.own(chain, node, last)
     }
 
-    /// A read of an own write: the others before the read are before it.
+    /// Handles a read of an own write: the other own writes before the read come before that write.
     fn own(&mut self, chain: usize, node: u32, last: Last) -> Result<(), Vec<u32>> {
         let registers = self.registers;
         let (key, source) = (registers.key(node), registers.source(node));

@@ -3,10 +3,10 @@
 //! Problem: for each process p and key x, a view of all writes to x and p's reads of x that respects program order among
 //! the operations on x.
 //!
-//! Algorithm: p's operations on x in order, with the latest write that the view has reached (`now`) and, for each chain,
-//! how far its writes to x are in the view already. A read of `now` is fine. A read of a write that is not in yet takes
-//! that chain's writes up to it into the view. A read of a write that is in, but is not `now`, goes back: violated. So
-//! does a read of the initial value once anything is in.
+//! Algorithm: visit p's operations on x in order. Keep the latest write that the view has reached (`now`) and, for each chain,
+//! how many of its writes to x are in the view already. A read of `now` is fine. A read of a write that is not in the view yet
+//! adds that chain's writes up to it. A read of a write that is in the view, but is not `now`, goes back, which is a violation.
+//! So is a read of the initial value once any write is in the view.
 //!
 //! ```text
 //! Q   W(x)1 ── W(x)2
@@ -17,7 +17,7 @@
 //! then w is before w' (it was in when p read or wrote w') and w' before w: a cycle. Otherwise the view just
 //! described is legal; the writes that are never in come last.
 //!
-//! Complexity: linear, but for sorting each process's operations by key.
+//! Complexity: linear, except for sorting each process's operations by key.
 
 use super::explain::{self, InView};
 use crate::engine::finding::{Finding, MOST_ENTRIES};
@@ -68,11 +68,11 @@ pub(crate) fn slow(
 /// A read that goes back.
 #[derive(Clone, Copy)]
 enum Back {
-    /// It reads the initial value after `write` is in, which `by` shows: the write itself or an earlier own read.
+    /// It reads the initial value after `write` is in the view. `by` shows that: it is the write itself or an earlier own read.
     Initial { read: u32, write: u32, by: u32 },
     /// It reads a write of its own that comes later.
     Future { read: u32 },
-    /// It reads a write that was in (by `by`) before the view came to `now` (by a read of it or itself).
+    /// It reads a write that `by` brought into the view before the view reached `now` (by that write or by a read of it).
     Older { read: u32, by: u32, now: InView },
 }
 
@@ -82,10 +82,10 @@ struct Step {
     takes: Option<(usize, u32)>,
 }
 
-/// How far the chains are in, for one process and key at a time.
+/// How much of each chain is in the view, for one process and key at a time.
 struct Scan<'a> {
     chains: &'a Chains,
-    /// The end of what is in, by chain, and the own operation that took it in; valid if the stamp is the current one.
+    /// By chain: the end of the part in the view, and the own operation that added it. Valid if the stamp is the current one.
     inside: Vec<(u32, u32, u32)>,
     stamp: u32,
 }
@@ -166,7 +166,7 @@ impl<'a> Scan<'a> {
     /// The view in full.
     fn order(&self, registers: &Registers, runs: &Runs, key: u32, steps: &[Step]) -> Vec<u32> {
         let all: Vec<usize> = runs.of_key(key).collect();
-        // Of each chain's writes to the key a beginning is placed.
+        // A prefix of each chain's writes to the key is placed.
         let mut placed = vec![0; all.len()];
         let mut order = Vec::new();
         let mut place_run = |order: &mut Vec<u32>, chain: usize, end: u32| {

@@ -2,15 +2,14 @@
 //!
 //! Problem: an order of the synchronisation operations, and for each key one of the writes to it, that explain all reads.
 //!
-//! Algorithm: given the order of the synchronisation operations, happens-before is known, and with it what each [order
-//! of writes](arbitration) must contain: the history is consistent by that order iff this has no cycle (and no
-//! operation reads what comes later, or the initial value too late). The order itself has to be found. One that the
-//! input suggests is [built](build), and [repaired](repair) where it does not explain the reads. If that fails, what
-//! every order must contain is derived, by rounds: the [forced](forced) order makes some operations happen before
-//! others for [certain](known), that forces orders of writes, those say what must [not](constraints) happen before
-//! what, and that forces orders of synchronisation operations. A contradiction is a violation, [explained](explain) by
-//! the operations from which it follows. When little more follows, and again when nothing does, an order that extends
-//! what is necessary is built and mended.
+//! Algorithm: given the order of the synchronisation operations, happens-before is known, and so is what each [order of
+//! writes](arbitration) must contain. The history is consistent by that order iff this has no cycle (and no operation reads a
+//! later write, or reads the initial value too late). The order itself has to be found. We [build](build) one that the input
+//! suggests, and [repair](repair) it where it does not explain the reads. If that fails, we derive in rounds what every order
+//! must contain. The [forced](forced) order makes some operations happen before others for [certain](known). That forces orders
+//! of writes. These say which operations must [not](constraints) happen before which, and that forces orders of synchronisation
+//! operations. A contradiction is a violation, [explained](explain) by the operations from which it follows. When a round adds
+//! little, and again when it adds nothing, we build and repair an order that extends the necessary one.
 //!
 //! ```text
 //! P   Acq(L) W(x)1 Rel(L) ─┐
@@ -19,9 +18,9 @@
 //! P                        └→ Acq(L) W(x)1 Rel(L)     so this order is forced
 //! ```
 //!
-//! Correct: a witness is one by the definition; what is necessary holds in every order that the definition may choose, so a
-//! contradiction refutes them all. Not complete: where no order that was tried explains the reads, another might (which one
-//! may be NP-hard to say), and the complete search is asked, if the history is small enough for it.
+//! Correct: a witness is valid by the definition. The necessary order holds in every order that the definition may choose, so a
+//! contradiction refutes them all. Not complete: if none of the tried orders explains the reads, another might (finding it may be
+//! NP-hard). The complete search then takes over, if the history is small enough.
 //!
 //! Complexity: O(n k) time for k chains and each round; memory for the clocks and the edges that happens-before does not
 //! imply.
@@ -59,7 +58,7 @@ use syncs::Syncs;
 
 const METHOD: &str = "clocks";
 
-/// When a round finds fewer orders than one in so many that are known, an order is built and tried.
+/// When a round finds at most one new order per this many known ones, an order is built and tried.
 const LITTLE: usize = 8;
 
 /// A verdict of weak, release or entry, if one good order of the synchronisation operations gives a witness or none can.
@@ -107,7 +106,7 @@ impl Saturation<'_> {
             };
             let known = edges.len();
             edges.extend(new);
-            // Where little follows any more, and at the end: perhaps an order is there to be had.
+            // When a round adds little, and at the end, try to build an order.
             let little = (edges.len() - known) * LITTLE <= known;
             if little && tried.is_none() || known == edges.len() && tried != Some(known) {
                 tried = Some(edges.len());
@@ -122,7 +121,7 @@ impl Saturation<'_> {
         }
     }
 
-    /// What follows from these orders in one round and is not known.
+    /// The new orders that follow from these in one round.
     fn round(&self, edges: &[Edge], round: usize) -> Result<Result<Vec<Edge>, Contradiction>, Stop> {
         let Self { scope, registers, readers, syncs, meter } = *self;
         let order = match Forced::new(scope, registers, syncs, edges, meter)? {
@@ -145,7 +144,7 @@ impl Saturation<'_> {
         Ok(outcome)
     }
 
-    /// What comes of mending an order that contains what is forced.
+    /// The result of repairing an order that contains the forced edges.
     fn mended(&self, objects: &Objects, edges: &[Edge]) -> Result<Option<Finding>, Stop> {
         Ok(match self.repair(objects, edges)? {
             Repaired::Order(order, orders) => Some(self.holds(&order, &orders)),

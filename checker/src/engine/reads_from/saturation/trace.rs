@@ -1,9 +1,9 @@
-//! From which operations it follows that a process has no view.
+//! Finds the operations that show that a process has no view.
 //!
-//! The saturation is run again and writes down every growth of the vectors. Then, from what broke backwards: that a
-//! write is before an own operation follows from the order that the view extends, or from a growth, for which the same
-//! is asked of the growth's write and of the read's source at an earlier time. The operations met on the way are enough
-//! to derive the violation again: rules never need the absence of an operation.
+//! The saturation runs again and logs every growth of the vectors. Then we work backwards from the contradiction. A write is
+//! before an own operation because of the order that the view extends, or because of a growth. For a growth we ask the same
+//! question, at an earlier time, about the growth's write and about the read's source. The operations visited on the way are
+//! enough to derive the violation again, because rules never need the absence of an operation.
 
 use super::explain;
 use super::levels::{Broken, Growth, Levels};
@@ -71,7 +71,7 @@ impl Trace<'_> {
         }
     }
 
-    /// The operations on a way from one node to another in the order that views extend.
+    /// The operations on a path from one node to another in the order that views extend.
     fn path(&mut self, from: u32, to: u32) {
         self.met.extend([from, to]);
         if let (Before::Causal(..), true) = (self.before, from != to) {
@@ -142,7 +142,7 @@ impl Trace<'_> {
         }
     }
 
-    /// The nodes met, with the sources of those that read.
+    /// The visited nodes, with the sources of the reads among them.
     fn close(mut self) -> Vec<u32> {
         let mut at = 0;
         while let Some(&node) = self.met.get(at) {

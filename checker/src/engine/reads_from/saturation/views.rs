@@ -64,8 +64,8 @@ pub(crate) fn causal(
     Ok(finding)
 }
 
-/// For each process without a view the operations from which that follows, as nodes. By fifo, or with `causes` by causal,
-/// the causal order of which must have no cycle.
+/// For each process without a view, the nodes from which that follows. The model is fifo, or causal if `causes` is set. Then the
+/// causal order must have no cycle.
 ///
 /// # Errors
 /// The limit that was reached.
@@ -138,7 +138,7 @@ fn witness(
     sync::try_map(readers.len(), view).map(Some)
 }
 
-/// The evidence that a process has no view: the operations from which it follows, as few as can be.
+/// The evidence that a process has no view: as few operations as possible from which that follows.
 fn refute(
     scope: Scope<'_>,
     registers: &Registers,

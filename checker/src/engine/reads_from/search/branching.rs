@@ -1,15 +1,15 @@
 //! Depth-first search with propagation, in parallel.
 //!
-//! A problem keeps its state in a [`Trailed`]. It is made as definite as its rules make it (*propagation*); then it
-//! names a question and all possible answers, of which each excludes the others; they are tried one after the other.
-//! Complete: a question's answers exhaust the possibilities. Terminates: every answer makes the state more definite.
-//! The stack is explicit. No state is met twice, so there is nothing to remember of those that failed.
+//! A problem keeps its state in a [`Trailed`]. Its rules make the state as definite as they can (*propagation*). Then the problem
+//! names a question and all possible answers, which exclude one another. They are tried one after the other. Complete: a
+//! question's answers exhaust the possibilities. Terminates: every answer makes the state more definite. The stack is explicit.
+//! No state is visited twice, so failed states need not be remembered.
 //!
-//! Where the time is up, conclusions end in a contradiction that is none: so the clock is asked before one is believed.
+//! When the time is up, propagation ends in a false contradiction. So the clock is checked before a contradiction is accepted.
 //!
-//! A search that takes long begins anew, with the answers to its first questions shared out among the threads. What
-//! counts is the first answer with a solution, not the fastest: the solution is the same at any number of threads. One that is to be
-//! gone on with in another run keeps a [journal](super::journal).
+//! A search that takes long restarts, and shares out the answers to its first questions among the threads. The first answer with
+//! a solution wins, not the fastest, so the solution is the same for any number of threads. A search that must be resumable in
+//! another run keeps a [journal](super::journal).
 
 use super::journal::{Journal, Page, Place};
 use super::part::Part;
@@ -35,7 +35,7 @@ pub(super) trait Problem: Clone + Send + Sync {
     /// The operations that it is about.
     fn part(&self) -> &Part<'_>;
 
-    /// Says what is asked about them, as far as the state does not show it.
+    /// Describes what is asked about these operations, as far as the state does not show it.
     fn describe(&self, name: &mut Mixer);
 
     /// Applies every rule once; false if what follows is a contradiction.
@@ -64,7 +64,7 @@ pub(super) trait Problem: Clone + Send + Sync {
         self.choose(store, answer)
     }
 
-    /// What the reader with the fewest candidates may read; none if that is known of all.
+    /// The possible sources of the reader with the fewest candidates. Empty if all sources are known.
     fn sources(&self, store: &Trailed) -> Vec<Choice> {
         let Some((reader, candidates)) = self.part().open_reader(store) else { return Vec::new() };
         candidates.into_iter().map(|candidate| Choice::Source { reader, candidate }).collect()
@@ -82,7 +82,7 @@ pub(super) trait Problem: Clone + Send + Sync {
     }
 }
 
-/// Questions of a search before it is shared out.
+/// How many questions a search asks before it is shared out.
 const ALONE: usize = if cfg!(test) { 2 } else { 200 };
 
 /// Questions in a row whose answers are shared out.
@@ -107,7 +107,7 @@ pub(super) fn search<P: Problem>(problem: &mut P, store: &mut Trailed, meter: &M
     Ok(found.map(|(solved, at)| (*problem, *store) = (solved, at)).is_some())
 }
 
-/// A number that the search for this has in every run, and as good as never another one.
+/// An id for the search of this problem: the same in every run, and almost certainly different for any other search.
 fn name<P: Problem>(problem: &P, store: &Trailed) -> u128 {
     let mut name = Mixer::new();
     problem.describe(&mut name);
@@ -139,12 +139,12 @@ impl Turn<'_> {
     }
 }
 
-/// An answer's place among those to a question: of a few nodes each.
+/// An answer's index among the answers to a question. Each answer is about a few nodes.
 fn number(answer: usize) -> u32 {
     u32::try_from(answer).unwrap_or(u32::MAX)
 }
 
-/// The first solution, the answers to some questions tried at the same time.
+/// Finds the first solution, trying the answers to some questions in parallel.
 fn share<P: Problem>(
     problem: &mut P,
     store: &mut Trailed,
@@ -185,14 +185,14 @@ fn share<P: Problem>(
             }
             found
         };
-        // What is found or refused ends the search for all that is behind it.
+        // A solution or an error ends the search for all later answers.
         let tried = sync::find_first(answers.len(), |own| attempt(own).transpose());
         tried.transpose()?
     } else {
         None
     };
     if found.is_none() {
-        // A limit may be the reason, or a solution that somebody else has found.
+        // The reason may be a limit, or a solution that another thread has found.
         meter.check()?;
         if let Some(journal) = journal.filter(|_| !turn.is_some_and(Turn::is_moot)) {
             journal.refute(&place());
@@ -210,10 +210,11 @@ struct Asked {
     at: usize,
 }
 
-/// What a search has to do with others: whether an answer before it has made it moot, and where it goes on from and what it writes down.
+/// A search's link to the others: whether an earlier answer has made it unnecessary, where it resumes, and where it saves its
+/// progress.
 type Shared<'a> = (&'a Turn<'a>, Option<(Place, Page<'a>)>);
 
-/// Searches on this thread; `None` if that takes more questions, or another answer has made it moot.
+/// Searches on this thread. `None` if that needs more questions, or another answer has made the search unnecessary.
 fn alone<P: Problem>(
     problem: &mut P,
     store: &mut Trailed,
@@ -258,7 +259,7 @@ fn alone<P: Problem>(
             if let Err(stop) = meter.check() {
                 break Err(stop);
             }
-            // What was written down led here, or it was of another search.
+            // The saved place led here, or it belonged to another search.
             before = Place::new().into_iter();
             loop {
                 let Some(asked) = open.last_mut() else { break 'search Ok(Some(false)) };

@@ -19,7 +19,7 @@ struct Space {
     order: Order,
     /// Its operations: all writes and cas, and the process's reads.
     members: Vec<u64>,
-    /// Of these, those that read. For causal each has the candidates that it has everywhere.
+    /// The operations among them that read. For causal, each has the same candidates in all views.
     readers: Vec<Reader>,
     found: Vec<usize>,
 }
@@ -119,7 +119,7 @@ impl Joint<'_> {
         self.spaces.iter().all(|space| include(part, store, co, &space.order, |_| None))
     }
 
-    /// What one view says of two writes to a key, all say.
+    /// If one view orders two writes to a key, all views order them that way.
     fn agree(&self, store: &mut Trailed) -> bool {
         let part = &self.part;
         for from in &self.spaces {

@@ -1,59 +1,59 @@
-//! How far a search has come: what another run needs to go on from there.
+//! The progress of a search: what another run needs to resume it.
 //!
-//! The answers to a question are tried in order, and no state is met twice. So the answers that are being tried, one for each open question,
-//! say all that there is to say: what stands before them has no solution.
+//! The answers to a question are tried in order, and no state is visited twice. So the current answers, one for each open
+//! question, describe the whole progress: all earlier answers have no solution.
 //!
 //! ```text
 //!   first question    ✗ ✗ ● ·      its third answer is being tried,
 //!   the next one          ✗ ● ·    and of the question that comes up then the second
 //! ```
 //!
-//! Where the answers to the first questions are shared out, each search behind them has a place of its own. A place that is older than
-//! its search is true all the same: so threads write theirs down when they come by, and nobody waits for anybody.
+//! If the answers to the first questions are shared out, each search below them has its own place. An outdated place is still
+//! valid. So each thread saves its place when it gets to it, and no thread waits for another.
 
 use crate::engine::total_order::{Reader, Writer};
 use crate::limits::{Running, SavedSearches};
 use crate::sync::Mutex;
 use std::collections::BTreeMap;
 
-/// Of some questions, each of which came up with the answer to the one before, the answers that are being tried.
+/// The current answers to a sequence of questions, each of which arose from the answer to the one before.
 pub(super) type Place = Vec<u32>;
 
 /// See the module.
 pub(super) struct Journal<'a> {
     searches: &'a SavedSearches,
     name: u128,
-    /// For the answers that were shared out, where the search behind them is; `None`: it has found nothing.
+    /// For the answers that were shared out, the place of the search below them; `None` = it has found nothing.
     places: Mutex<BTreeMap<Place, Option<Place>>>,
 }
 
 impl<'a> Journal<'a> {
-    /// Of the search of that name, with what runs before this one knew.
+    /// Opens the journal of the search with that name, with the progress of earlier runs.
     pub(super) fn open(searches: &'a SavedSearches, name: u128) -> Self {
         let before = Running::begin(searches, name).before(searches);
         let places = before.and_then(|state| read(&state)).unwrap_or_default();
         Self { searches, name, places: Mutex::new(places) }
     }
 
-    /// Whether nothing is to be found behind these answers.
+    /// Whether it is known that there is no solution below these answers.
     pub(super) fn is_refuted(&self, behind: &[u32]) -> bool {
         matches!(self.places.lock().get(behind), Some(None))
     }
 
-    /// Nothing is to be found behind these answers, nor behind any that follow them.
+    /// Records that there is no solution below these answers, nor below any that extend them.
     pub(super) fn refute(&self, behind: &[u32]) {
         let mut places = self.places.lock();
         places.retain(|place, _| !place.starts_with(behind));
         places.insert(behind.to_vec(), None);
     }
 
-    /// A search behind these answers begins: where it goes on, and what it writes down from now on.
+    /// Begins a search below these answers. Returns where it resumes, and the page for its further progress.
     pub(super) fn begin(&self, behind: Place) -> (Place, Page<'_>) {
         let place = self.places.lock().get(&behind).cloned().flatten().unwrap_or_default();
         (place, Page { journal: self, behind, running: Running::begin(self.searches, self.name) })
     }
 
-    /// Leaves all of it for another run.
+    /// Saves everything for another run.
     pub(super) fn keep(&self) {
         Running::begin(self.searches, self.name).save(self.searches, || self.bytes());
     }
@@ -70,7 +70,7 @@ impl<'a> Journal<'a> {
     }
 }
 
-/// What one search, behind answers that were shared out, writes down.
+/// The saved progress of one search below answers that were shared out.
 pub(super) struct Page<'a> {
     journal: &'a Journal<'a>,
     behind: Place,
@@ -78,13 +78,13 @@ pub(super) struct Page<'a> {
 }
 
 impl Page<'_> {
-    /// Whether somebody wants to know where the search is.
+    /// Whether the search is asked to save its place.
     #[inline]
     pub(super) fn is_asked(&self) -> bool {
         self.running.is_asked(self.journal.searches)
     }
 
-    /// The search is there.
+    /// Records the place of the search.
     pub(super) fn write(&self, place: Place) {
         self.journal.places.lock().insert(self.behind.clone(), Some(place));
         self.running.save(self.journal.searches, || self.journal.bytes());

@@ -73,13 +73,13 @@ pub(super) struct Part<'a> {
     pub(super) writes: Vec<Vec<u64>>,
     /// What reads, in the order of the nodes.
     pub(super) readers: Vec<Reader>,
-    /// Where the set of operations begins that are known to have happened.
+    /// Where the set of operations known to have happened begins in the store.
     pub(super) alive: usize,
     pub(super) words: usize,
 }
 
 impl<'a> Part<'a> {
-    /// The nodes that `member` names, those known to have happened that `happened` names.
+    /// The nodes that `member` selects. `happened` selects those that are known to have happened.
     ///
     /// # Errors
     /// If they are too many to search.
@@ -211,7 +211,7 @@ impl<'a> Part<'a> {
         rivals
     }
 
-    /// A reader's only candidate happened.
+    /// Records that a reader's only candidate happened.
     pub(super) fn settle(&self, store: &mut Trailed, reader: &Reader) {
         if let Some(source) = reader.source(store)
             && source != Reader::INITIAL
@@ -231,7 +231,7 @@ impl<'a> Part<'a> {
             .all(|reader| !store.is_over() && (!self.is_alive(store, reader.node) || rule(store, reader)))
     }
 
-    /// The reader with the fewest candidates of those with several, and its answers; only among readers that happened.
+    /// Among the readers that happened and have several candidates, the one with the fewest, and its answers.
     pub(super) fn open_reader(&self, store: &Trailed) -> Option<(usize, Vec<usize>)> {
         let open = self.readers.iter().enumerate().filter(|(_, reader)| self.is_alive(store, reader.node));
         let counted = open.map(|(at, reader)| (reader.count(store), at)).filter(|&(count, _)| count > 1);

@@ -1,8 +1,8 @@
 //! causal-weak and causal-convergent: one causal order, and perhaps an arbitration.
 //!
-//! A candidate w of a reader r goes if r co w, or w co w' co r for another write w' to the key; with arbitration ar also if
-//! w ar w' and w' co r. If w is all that is left, then w co r, and every other w' co r has w' ar w. When every reader has
-//! one candidate and co (and ar, which contains it) has no cycle, any linear extension of ar is an arbitration.
+//! A candidate w of a reader r is ruled out if r co w, or w co w' co r for another write w' to the key. With arbitration ar, it
+//! is also ruled out if w ar w' and w' co r. If only w is left, then w co r, and every other w' co r has w' ar w. When every
+//! reader has one candidate and co (and ar, which contains it) has no cycle, any linear extension of ar is an arbitration.
 
 use super::branching::{Problem, search};
 use super::order::Order;

@@ -2,7 +2,7 @@
 //!
 //! In a view H, for a reader r of key x and the other writes W to x that happened:
 //!
-//! - a candidate w goes if r H w, or w H w' H r for some w' in W; the initial value goes if any w' H r;
+//! - a candidate w is ruled out if r H w, or w H w' H r for some w' in W; the initial value is ruled out if any w' H r;
 //! - if w is all that is left, then w H r; and for each other w' in W: w' H r gives w' H w, and w H w' gives r H w';
 //! - if the initial value is all that is left, then r H w' for all w' in W.
 //!
@@ -67,7 +67,7 @@ pub(super) fn greedy(
     view: &[u64],
 ) -> Option<Vec<usize>> {
     let mut source = vec![None; part.len()];
-    // How many readers of each write are to come, of the initial values by key.
+    // The number of remaining readers of each write, and of each key's initial value.
     let mut pending = vec![0_u32; part.len()];
     let mut pending_initial = vec![0_u32; part.writes.len()];
     for reader in readers.iter().filter(|reader| bits(view)[reader.node]) {
@@ -159,7 +159,7 @@ pub(super) fn open_pair(
 pub(super) fn extension(store: &Trailed, order: &Order, set: &[u64]) -> Vec<usize> {
     let mut nodes: Vec<(u32, usize)> =
         ones(set).map(|node| (size(&common(order.before(store, node), set)), node)).collect();
-    // In a transitive order, what is before another has fewer before it.
+    // In a transitive order, an earlier node has fewer predecessors than a later one.
     nodes.sort_unstable();
     nodes.into_iter().map(|(_, node)| node).collect()
 }

@@ -43,7 +43,7 @@ struct Session<'a> {
     guarantees: Guarantees,
     part: Part<'a>,
     ar: Order,
-    /// vis(node) begins at `vis + node * words`; of readers alone.
+    /// vis(node) begins at `vis + node * words`. Only readers have one.
     vis: usize,
 }
 
@@ -88,7 +88,7 @@ impl Session<'_> {
         }
     }
 
-    /// What is seen wherever a write is seen, and before it in ar.
+    /// The writes that are seen wherever this write is seen, and are before it in ar.
     fn needs(&self, store: &Trailed, write: usize) -> Vec<u64> {
         let part = &self.part;
         let mut needs = vec![0; part.words];

@@ -1,9 +1,9 @@
 //! weak, release and entry: an order of the synchronisation operations, happens-before from it, arbitration by key.
 //!
-//! The state: a partial order T of the synchronisation operations, happens-before hb as far as T tells it, an order ar of
-//! the writes (in which only pairs on one key mean anything), and the candidates of the readers. T grows by the
-//! exclusion of holds: of two holds of a lock, one of them exclusive, one is over before the other begins. When T is
-//! total where it matters and every reader has one candidate, any linear extensions of T and of ar are a witness.
+//! The state: a partial order T of the synchronisation operations, happens-before hb as far as T determines it, an order ar of
+//! the writes (in which only pairs on one key mean anything), and the candidates of the readers. T grows by the exclusion of
+//! holds: of two holds of a lock, one of them exclusive, one is over before the other begins. When T is total where it matters
+//! and every reader has one candidate, any linear extensions of T and of ar are a witness.
 
 mod holds;
 
@@ -30,7 +30,7 @@ pub(super) fn synchronised(
     meter: &Meter,
 ) -> Result<Option<Witness>, Stop> {
     let mut dead: Vec<u32> = Vec::new();
-    // An acquire or sync that may have happened only forbids; a release that may have happened also frees.
+    // An acquire or sync that may have happened only adds constraints. A release that may have happened also frees a lock.
     let history = scope.history;
     let unsure: Vec<u32> = registers
         .nodes()
@@ -77,7 +77,7 @@ fn with(
     let hb = Order::new(&mut store, part.len(), meter)?;
     let ar = Order::new(&mut store, part.len(), meter)?;
     let syncs: Vec<usize> = (0..part.len()).filter(|&at| sync(at)).collect();
-    // Times order what program order does not, so the union must be closed.
+    // Times add orders that program order does not have, so the union must be closed transitively.
     for &a in &syncs {
         meter.check()?;
         for &b in &syncs {
@@ -97,7 +97,7 @@ fn with(
     Ok(Some(problem.witness(&store)))
 }
 
-/// Adds a pair that is there already with all that follows from it.
+/// Adds everything that follows from a pair that is already in the order.
 fn reclose(order: &Order, store: &mut Trailed, a: usize, b: usize) -> bool {
     let later: Vec<usize> = ones(order.after(store, b)).collect();
     let earlier: Vec<usize> = ones(order.before(store, a)).collect();
@@ -113,7 +113,7 @@ struct Synchronised<'a> {
     hb: Order,
     ar: Order,
     syncs: Vec<usize>,
-    /// Releases of unknown outcome that happened: program order does not tell which hold they end.
+    /// Releases of unknown outcome that happened. Program order does not show which hold they end.
     late: Vec<usize>,
     /// The guard of each key of the history.
     guards: Vec<Option<LockId>>,
@@ -208,7 +208,7 @@ impl Synchronised<'_> {
         true
     }
 
-    /// Before a node for certain: in happens-before or in its own process.
+    /// Whether `a` is certainly before `b`: in happens-before or in their own process.
     fn before(&self, store: &Trailed, a: usize, b: usize) -> bool {
         self.hb.has(store, a, b) || self.part.ordered(a, b)
     }
@@ -302,7 +302,7 @@ impl Problem for Synchronised<'_> {
 
     fn question(&mut self, store: &Trailed) -> Vec<Choice> {
         let order = |from: usize, to: usize| Choice::Before { order: 0, from, to };
-        // First which process held a lock first, then which synchronised with which, then what was read.
+        // First ask which process held a lock first, then which operations synchronised, then what was read.
         if let Some((a, b)) = self.open_late(store) {
             return vec![order(a, b), order(b, a)];
         }

@@ -1,4 +1,4 @@
-//! Words that can be put back: the state of a search, with a trail instead of copies.
+//! Words whose changes can be undone: the state of a search, with a trail instead of copies.
 
 use crate::bits::{bits, with, without};
 use crate::history::Mixer;
@@ -22,19 +22,19 @@ impl Trailed {
         Self { watch: meter.watch(), ..Self::default() }
     }
 
-    /// Whether a limit of time is reached: what is in the store then is not complete.
+    /// Whether a time limit is reached. Then the contents of the store are not complete.
     pub(super) fn is_over(&self) -> bool {
         self.watch.over().is_some()
     }
 
-    /// So many words of zeros; where they begin.
+    /// Allocates this many words of zeros, and returns where they begin.
     pub(super) fn alloc(&mut self, words: usize) -> usize {
         let start = self.cells.len();
         self.cells.resize(start + words, 0);
         start
     }
 
-    /// The same for a relation, which may be larger than the memory that is left.
+    /// Like `alloc`, for a relation, which may be larger than the memory that is left.
     ///
     /// # Errors
     /// The limit that is reached.

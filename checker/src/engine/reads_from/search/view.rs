@@ -9,8 +9,8 @@ use crate::history::Mixer;
 use crate::limits::{Meter, Stop};
 use crate::problem::reads_from::Registers;
 
-/// A legal order of the operations that `member` names (and of those among them that may have happened, `happened`
-/// not naming them, the ones it needs), in program order: nodes, or `None` if there is none.
+/// A legal order of the nodes that `member` selects, in program order, or `None` if there is none. Nodes that `happened` does not
+/// select may or may not have happened. The order contains only those that it needs.
 ///
 /// # Errors
 /// The limit that was reached.

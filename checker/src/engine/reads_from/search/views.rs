@@ -1,4 +1,4 @@
-//! fifo, slow and cache: views that are independent of one another, but for what happened.
+//! fifo, slow and cache: views that are independent of one another, except that they agree on which operations happened.
 //!
 //! A cas of unknown outcome is in all views or in none, and takes part in each; so it is decided first, for all views
 //! together. A plain write of unknown outcome that only some views need goes to the end of the others: nothing comes
@@ -94,7 +94,7 @@ fn together(registers: &Registers, wanted: &[Wanted], meter: &Meter) -> Result<O
     }
 }
 
-/// The wanted views, where `state` tells of some operations whether they happened.
+/// The wanted views, where `state` says for some operations whether they happened.
 fn with(
     registers: &Registers,
     wanted: &[Wanted],
@@ -120,7 +120,7 @@ fn with(
     Ok(Some(complete(registers, wanted, orders)))
 }
 
-/// Puts what some views needed at the end of the others.
+/// Appends the operations that only some views needed to the other views.
 fn complete(registers: &Registers, wanted: &[Wanted], orders: Vec<Vec<u32>>) -> Vec<View> {
     let optional = &registers.sources.optional;
     let mut happened: Vec<u32> =

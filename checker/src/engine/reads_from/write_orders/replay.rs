@@ -13,14 +13,14 @@ pub(super) struct Write {
     pub before: u32,
 }
 
-/// What the process that is replayed knows.
+/// The knowledge of the process that is replayed.
 #[derive(Default)]
 pub(super) struct Replay {
     /// How many writes of each key.
     pub known: Vec<u32>,
     /// The writes in the order in which it learnt them.
     pub learnt: Vec<u32>,
-    /// The writes that are needed, each for the sake of the one below.
+    /// A stack of needed writes. Each one is needed by the one below it.
     needed: Vec<u32>,
     /// The round in which each write was needed.
     asked: Vec<u32>,
@@ -29,7 +29,7 @@ pub(super) struct Replay {
 }
 
 impl Replay {
-    /// For so many writes.
+    /// An empty state for this many writes.
     pub(super) fn of(writes: usize) -> Self {
         Self { asked: vec![0; writes], ..Self::default() }
     }
@@ -71,7 +71,7 @@ impl Replay {
                 self.needed.pop();
                 continue;
             };
-            // What is needed twice, and not known in between, is needed by itself.
+            // A write that is needed twice, and was not learnt in between, depends on itself.
             if self.asked[next as usize] == self.round {
                 return false;
             }

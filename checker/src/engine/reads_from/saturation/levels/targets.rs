@@ -9,7 +9,7 @@ use crate::problem::reads_from::UNKNOWN;
 struct Target {
     level: u32,
     source: u32,
-    /// Of the last own read of it.
+    /// The index of the last own read of it.
     index: u32,
 }
 
@@ -76,7 +76,7 @@ impl Levels<'_> {
         }
     }
 
-    /// A chain the first target of which must come before this one, and why.
+    /// A chain whose first target must come before this one, and why.
     fn blocker(
         &mut self,
         Target { level, source, index }: Target,

@@ -1,15 +1,14 @@
-//! What is against orders of the writes, learnt from slices of a long history.
+//! Clauses about the order of the writes, learnt from slices of a long history.
 //!
-//! Problem: each order that is tried costs a look at the whole history, and mending takes many: one conflict hides the
-//! next. But what hides it is near.
+//! Problem: each order that is tried costs a pass over the whole history, and a repair takes many tries, because one conflict
+//! hides the next. But those two conflicts are close together.
 //!
-//! Algorithm: the operations that the input has near each other are a history of their own, without reads from writes
-//! elsewhere. Each such slice is mended by itself, and what was learnt there is known when the whole history's turn
-//! comes.
+//! Algorithm: operations that are close together in the input form a history of their own, without reads from writes elsewhere.
+//! Each such slice is repaired by itself. The repair of the whole history then starts with what the slices have taught.
 //!
 //! Correct: orders that are impossible for some operations are impossible for all.
 //!
-//! Complexity: that of mending a slice, for each.
+//! Complexity: that of one repair for each slice.
 
 use super::mend;
 use crate::engine::reads_from::saturation::clauses::Clauses;
@@ -21,13 +20,13 @@ use crate::sync;
 /// How a history is cut.
 #[derive(Clone, Copy)]
 pub(super) struct Slice {
-    /// So many operations are a slice.
+    /// The number of operations in a slice.
     pub(super) length: usize,
-    /// So many more, before and behind, are looked at with them.
+    /// The number of extra operations that are included before and after a slice.
     pub(super) margin: usize,
 }
 
-/// What slices teach; nothing if the history is hardly longer.
+/// The clauses learnt from slices. There are none if the history is hardly longer than a slice.
 ///
 /// # Errors
 /// If a limit is reached.
@@ -81,7 +80,7 @@ mod tests {
     use crate::model::Model;
     use crate::testing::Draft;
 
-    /// In each slice x's 1 seems to be older than its 2, and cannot be: R saw it after what Q wrote behind 2.
+    /// In each slice x's 1 seems to be older than its 2, but cannot be: R saw it after a write that Q made after 2.
     #[test]
     fn each_slice_teaches_what_it_shows() {
         let mut draft = Draft::default();

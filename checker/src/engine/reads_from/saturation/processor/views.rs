@@ -1,10 +1,9 @@
 //! The views of all processes, given the order of the writes to each key.
 //!
-//! Algorithm: program order of the writes and the given orders make one order B that every view contains. Each write has a
-//! vector of what is before it in B. What a process's view must hold when it comes to an operation is the union of what is
-//! before (or is) the writes that it wrote or read from so far: closed under B, so a vector too. The view exists iff no
-//! read finds the successor of the write that it reads from there already, and no operation finds a later write of its own
-//! process.
+//! Algorithm: program order of the writes and the given orders make one order B that every view contains. Each write has a vector
+//! of what is before it in B. At each operation, a process's view must hold the writes that the process wrote or read from so
+//! far, and everything before them. This set is closed under B, so it is a vector too. The view exists iff no read finds the
+//! successor of its source already in the set, and no operation finds a later write of its own process there.
 //!
 //! ```text
 //! the order of x: 1, 2
@@ -12,12 +11,12 @@
 //! P   R(y)1 ── R(x)1          y=1 brings x=2 into the view, the successor of x=1: there is no view
 //! ```
 //!
-//! Correct: what a read finds must be there. Conversely, put in what is missing before each operation, in an order that
-//! extends B, then the operation: a read sees the last write to its key that is there, which is its own, as no
-//! successor is.
+//! Correct: the writes in that set must be in the view. Conversely, before each operation add the missing writes, in an order
+//! that extends B, and then add the operation. A read sees the last write to its key so far. That is its source, because no
+//! successor has been added.
 //!
-//! Complexity: O(n k) time and memory for n operations and k chains, in steps of vector operations; a walk through the
-//! writes between for each conflict.
+//! Complexity: O(n k) time and memory for n operations and k chains, in vector operations. Each conflict also costs a walk
+//! through the writes in between.
 
 use crate::engine::finding::MOST_ENTRIES;
 use crate::engine::reads_from::saturation::clauses::Pair;
@@ -32,10 +31,10 @@ use std::collections::VecDeque;
 /// Orders of writes to a key that cannot hold together.
 pub(super) type Conflict = Vec<Pair>;
 
-/// How many writes are met on the way from one write to another: beyond that a conflict is not told.
+/// How many writes are visited on the way from one write to another. Beyond that, a conflict is not reported.
 const FAR: usize = 1 << 13;
 
-/// How many conflicts of one process are told.
+/// How many conflicts of one process are reported.
 const MOST: usize = 1 << 12;
 
 /// What all views share.
@@ -57,7 +56,7 @@ pub(super) struct Shared<'a> {
 }
 
 impl<'a> Shared<'a> {
-    /// What is before each write; or cycles, each a conflict.
+    /// Computes what is before each write, or returns cycles, each of which is a conflict.
     ///
     /// # Errors
     /// If a limit is reached.
@@ -141,7 +140,7 @@ impl<'a> Shared<'a> {
         (0..self.width).map(|chain| self.registers.chains.range(chain).start).collect()
     }
 
-    /// What is against the views: nothing if all exist.
+    /// The conflicts that prevent views. There are none if all views exist.
     ///
     /// # Errors
     /// If a limit is reached.
@@ -185,7 +184,7 @@ impl<'a> Shared<'a> {
         conflicts
     }
 
-    /// Of the writes that a process came to, an early one that has `found` before it: the last ones have.
+    /// Among the writes that a process reached, an early one that has `found` before it. The last ones do have it.
     fn first_with(&self, because: &[u32], found: u32) -> Option<u32> {
         const MISSES: usize = 32;
         let (mut first, mut misses) = (None, 0);
@@ -202,7 +201,7 @@ impl<'a> Shared<'a> {
         first
     }
 
-    /// The writes on a shortest way from one to another.
+    /// The writes on a shortest path from one write to another.
     fn path(&self, from: u32, to: u32) -> Option<Vec<u32>> {
         let mut next = FxHashMap::default();
         next.insert(to, to);
@@ -275,7 +274,8 @@ impl<'a> Shared<'a> {
     }
 }
 
-/// The orders of writes to one key that a way along program order and neighbours of a key takes, each as long as it goes.
+/// The orders of writes to one key on a path along program order and neighbours of a key. Each pair spans as much of the path as
+/// it can.
 fn pairs(registers: &Registers, own: &[u32], path: &[u32]) -> Conflict {
     let mut pairs = Vec::new();
     let mut start = 0;

@@ -1,8 +1,8 @@
 //! What the order of the writes to each key must contain, given happens-before.
 //!
-//! Write → later write in happens-before or program order, and w' → w for a read of w that has w' before it; of each
-//! chain only the last write before matters. All of it is forced where happens-before is; and if it has no cycle, and
-//! no operation reads what comes later or the initial value too late, any order that extends it is an arbitration.
+//! There is an edge write → later write in happens-before or program order, and an edge w' → w for a read of w that has w' before
+//! it. In each chain only the last such write matters. These edges are forced if happens-before is forced. If they have no cycle,
+//! and no operation reads a later write or reads the initial value too late, any order that extends them is an arbitration.
 
 use crate::engine::reads_from::saturation::happens_before::HappensBefore;
 use crate::limits::{Meter, Stop};
@@ -72,7 +72,7 @@ impl Arbitration {
     }
 }
 
-/// Tells what happens-before forces on the writes to one key.
+/// Computes the edges that happens-before forces on the writes to one key.
 struct Forced<'a> {
     registers: &'a Registers,
     runs: &'a Runs,
@@ -92,7 +92,7 @@ impl<'a> Forced<'a> {
         self.runs.last_below_from(run, &mut self.hints[run - self.of_key.start], bound)
     }
 
-    /// The edges of one operation on the key, or why it cannot be.
+    /// Adds the edges of one operation on the key, or returns why the operation is impossible.
     fn visit(&mut self, readers: &InEdges, before: &HappensBefore, node: u32) -> Option<Conflict> {
         let registers = self.registers;
         let chains = &registers.chains;
@@ -115,7 +115,7 @@ impl<'a> Forced<'a> {
             if kind.reads() && write != source && !before.holds(chains, write, source) {
                 self.edges.push((write, source));
             }
-            // What is before the process's previous write to the key is before this one by that.
+            // A write that is before the process's previous write to the key is already before this one.
             if kind.writes() && previous.is_none_or(|previous| !before.holds(chains, write, previous)) {
                 self.edges.push((write, node));
             }

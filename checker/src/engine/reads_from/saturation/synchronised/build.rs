@@ -1,10 +1,10 @@
-//! An order of the synchronisation operations that extends what is forced, holds excluding one another.
+//! An order of the synchronisation operations that extends the forced order and respects the mutual exclusion of holds.
 //!
-//! Whatever may come next, the earliest [moment] first. An acquire whose lock is taken waits for a release. Besides what is
-//! forced there are wishes: orders that conflicts ask for. They are kept as long as an operation can go on, for they may
-//! contradict one another.
+//! Of the operations that may come next, the one with the earliest [moment] goes first. An acquire whose lock is taken waits for
+//! a release. Besides the forced order there are wishes: orders that conflicts ask for. Wishes may contradict one another, so
+//! they are kept only as long as some operation can proceed.
 //!
-//! Complexity: O(e log s) for e edges among s operations, but that every release wakes all who wait for its lock.
+//! Complexity: O(e log s) for e edges among s operations, except that every release wakes all operations that wait for its lock.
 
 use super::forced::{Edge, graph};
 use super::locks::step;
@@ -70,12 +70,12 @@ struct Next<'a> {
     /// How many of each still point at a vertex.
     missing: Vec<u32>,
     wished: Vec<u32>,
-    /// Ranks at which nothing points any more; and those at which only wishes do. The earliest first.
+    /// Ranks with no incoming edges left, and ranks with only wishes left. The earliest comes first.
     ready: BinaryHeap<Reverse<(Moment, usize)>>,
     hoping: BinaryHeap<Reverse<(Moment, usize)>>,
 }
 
-/// When an operation probably took effect; what took effect together goes by its id.
+/// When an operation probably took effect. Ties are broken by id.
 type Moment = (i64, OpId);
 
 impl<'a> Next<'a> {
@@ -110,7 +110,7 @@ impl<'a> Next<'a> {
         next
     }
 
-    /// Nothing that is forced comes before this rank any more.
+    /// This rank has no forced predecessor left.
     fn push(&mut self, rank: usize) {
         let node = self.syncs.nodes[rank];
         let moment = (estimated_time(self.scope, self.registers, node), self.registers.op(node));
@@ -122,7 +122,7 @@ impl<'a> Next<'a> {
         self.ready.pop().or_else(|| self.hoping.pop()).map(|Reverse((_, rank))| rank)
     }
 
-    /// What came after this rank waits for it no longer.
+    /// The successors of this rank no longer wait for it.
     fn done(&mut self, rank: usize) {
         #[expect(clippy::cast_possible_truncation, reason = "ranks have 32 bits")]
         let mut done = vec![rank as u32];

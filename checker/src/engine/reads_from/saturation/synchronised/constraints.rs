@@ -1,10 +1,10 @@
 //! What must not happen before what, and the orders of synchronisation operations that follow from it.
 //!
-//! Rules. Where the order of the writes to a key must put w before w', neither w nor a read of w may have w' before it; w
-//! may not have a read of it before it; a read of the initial value may have no write before it. So each operation has
-//! for each chain a *limit*: the first of its operations that must not happen before it. A taking synchronisation
-//! operation has the least limits of what comes after it in its process. One that hands over what is at or beyond a limit
-//! comes after it, therefore; and if both are of holds that exclude each other, so does the whole hold.
+//! Rules. If the order of the writes to a key must put w before w', neither w nor a read of w may have w' before it. Also, w may
+//! not have a read of w before it, and a read of the initial value may have no write before it. So each operation has a *limit*
+//! for each chain: the first operation of that chain that must not happen before it. A taking synchronisation operation has the
+//! least limits of the later operations of its process. So an operation that hands over anything at or beyond a limit must come
+//! after it. If the two belong to holds that exclude each other, the whole hold must come after it.
 //!
 //! Complexity: O((n + e) k) for e edges of the arbitration, O(k) look-ups for each synchronisation operation.
 
@@ -84,7 +84,7 @@ impl Constraints {
         *limit = (*limit).min(by);
     }
 
-    /// Of each chain and key the last read of the initial value is enough.
+    /// For each chain and key the last read of the initial value is enough.
     fn initial(&mut self, registers: &Registers, row_of: impl Fn(u32) -> u32) {
         let mut last: FxHashMap<(usize, u32), u32> = FxHashMap::default();
         for node in registers.nodes().filter(|&node| registers.source(node) == INITIAL) {
@@ -101,7 +101,7 @@ impl Constraints {
         }
     }
 
-    /// What a later row of a chain must not contain, its earlier rows must not.
+    /// If a later row of a chain must not contain a node, its earlier rows must not either.
     fn carry_back(&mut self, registers: &Registers, syncs: &Syncs, known: &Known) {
         let width = self.width;
         for chain in 0..registers.chains.len() {
@@ -119,7 +119,7 @@ impl Constraints {
         }
     }
 
-    /// The orders that follow and are not known.
+    /// The new orders that follow.
     pub(super) fn edges(
         &self,
         registers: &Registers,
@@ -148,7 +148,7 @@ impl Constraints {
                 }
             }
         }
-        // An order that the process's next one implies need not be told twice.
+        // An order need not be added if the process's next order implies it.
         sort::by_key(&mut edges, |edge| Reverse(edge.from));
         sort::by_key(&mut edges, |edge| chains.of(edge.from));
         sort::by_key(&mut edges, |edge| edge.to);
@@ -197,7 +197,7 @@ pub(super) fn exclusion(registers: &Registers, syncs: &Syncs, order: &Forced, ro
     edges
 }
 
-/// What excludes a hold that never ends comes before it.
+/// If a hold never ends, all holds that exclude it come before it.
 pub(super) fn unreleased(registers: &Registers, syncs: &Syncs) -> Vec<Edge> {
     let mut edges = Vec::new();
     for (rank, &acquire) in syncs.nodes.iter().enumerate() {

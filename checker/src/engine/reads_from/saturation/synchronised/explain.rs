@@ -1,8 +1,8 @@
-//! From which operations it follows that no order of the synchronisation operations explains the reads.
+//! Finds the operations that show that no order of the synchronisation operations explains the reads.
 //!
-//! Every forced order was found in a round, from those of earlier rounds. From the contradiction backwards: the clocks of
-//! a round are computed again from the edges before it, and tell why each order that is asked about holds; that asks
-//! about edges of earlier rounds. The operations met on the way are enough to derive the contradiction again: rules never
+//! Every forced order was found in a round, from those of earlier rounds. We work backwards from the contradiction. The clocks of
+//! a round are computed again from the edges before it. They show why each order in question holds, which raises questions about
+//! edges of earlier rounds. The operations visited on the way are enough to derive the contradiction again, because rules never
 //! need the absence of an operation.
 //!
 //! Complexity: the rounds once more, and for each order that is asked about a pass over the history.
@@ -101,12 +101,12 @@ struct Inquiry<'a> {
     case: &'a Saturation<'a>,
     edges: &'a [Edge],
     met: FxHashSet<u32>,
-    /// Edges whose reasons are still to be told, by round.
+    /// Edges that still need an explanation, by round.
     asked: BTreeMap<usize, BTreeSet<usize>>,
 }
 
 impl Inquiry<'_> {
-    /// A node takes part, with the other end of its hold.
+    /// Adds a node, and the other end of its hold.
     fn meet(&mut self, node: u32) {
         let Saturation { registers, syncs, .. } = *self.case;
         if self.met.insert(node)
@@ -117,7 +117,7 @@ impl Inquiry<'_> {
         }
     }
 
-    /// The edge between two synchronisation operations, if it is one of a round before.
+    /// Asks about the edge between two synchronisation operations, if it is from an earlier round.
     fn ask(&mut self, from: u32, to: u32, before: usize) {
         let is = |edge: &Edge| edge.from == from && edge.to == to && edge.round < before;
         if let Some(at) = self.edges.iter().position(is) {
@@ -237,7 +237,7 @@ impl Inquiry<'_> {
         }
     }
 
-    /// Why what is before the giving operation in its process must not be before what is after the taking one.
+    /// Why the operations before `give` in its process must not be before the operations after `take`.
     fn limit(&mut self, then: &Then, take: u32, give: u32) {
         let Saturation { scope, registers, readers, syncs, .. } = *self.case;
         let chains = &registers.chains;
@@ -292,7 +292,8 @@ impl Inquiry<'_> {
     }
 }
 
-/// For each write that must come before one of these nodes, the next on a shortest way there; these lead to themselves.
+/// For each write that must come before one of these nodes, the next write on a shortest path there. These nodes map to
+/// themselves.
 fn towards(registers: &Registers, before: &InEdges, nodes: std::ops::Range<u32>) -> FxHashMap<u32, u32> {
     let mut layer: Vec<u32> = nodes.filter(|&node| registers.kind(node).writes()).collect();
     let mut next: FxHashMap<u32, u32> = layer.iter().map(|&write| (write, write)).collect();

@@ -1,8 +1,8 @@
 //! The order of the synchronisation operations as far as it is forced: program order, real time, and edges that follow
 //! from what was read and from the exclusion of holds.
 //!
-//! Real time is told to the order through *moments*: one after each end, in their order; an operation comes after the
-//! last moment before its start. So it takes as many edges as there are operations.
+//! Real time enters the order through *moments*. There is one moment after each end, and the moments are in order. An operation
+//! comes after the last moment before its start. So real time takes as many edges as there are operations.
 //!
 //! Complexity: O(s k) time and memory for s operations and k chains, and one vector operation an edge.
 
@@ -15,7 +15,7 @@ use crate::sort;
 /// Why one synchronisation operation comes before another in every order.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Reason {
-    /// Were this giving operation before this taking one, something would happen before what must not know of it.
+    /// If this giving operation were before this taking one, an operation would happen before one that must not know of it.
     Limit { take: u32, give: u32 },
     /// The hold that begins with this acquire excludes one that is still to end, or begins, after it.
     Exclusion { acquire: u32, before: u32 },

@@ -8,8 +8,8 @@ use crate::limits::{Meter, Stop};
 use crate::problem::reads_from::{Kind, NONE, Registers};
 use rustc_hash::FxHashMap;
 
-/// Whether a history is properly labelled by this order of its synchronisation operations; `None` where
-/// operations of unknown outcome make that hard to say.
+/// Whether a history is properly labelled by this order of its synchronisation operations. `None` if operations of unknown
+/// outcome make that hard to decide.
 ///
 /// # Errors
 /// If there is no room.
@@ -44,9 +44,9 @@ pub(crate) fn happens_before(
     HappensBefore::new(scope, registers, &syncs, meter)
 }
 
-/// Whether the history is properly labelled: of two operations on one key, one of them a write, each time one happens
-/// before the other. The operations are met in an order that extends happens-before, so it is enough to look back: at
-/// each chain's last write to the key, and for a write also at its last read.
+/// Whether the history is properly labelled: of any two operations on one key, one of them a write, one happens before the other.
+/// The operations are visited in an order that extends happens-before. So it is enough to look back at each chain's last write to
+/// the key, and for a write also at each chain's last read.
 fn label(registers: &Registers, before: &HappensBefore) -> Labelling {
     let mut last: FxHashMap<u32, Vec<(usize, u32, u32)>> = FxHashMap::default();
     for &node in &before.order {

@@ -23,7 +23,7 @@ impl Lock {
     }
 }
 
-/// Takes or gives back a lock; false if it is not to be had.
+/// Takes or releases a lock. Returns false if the lock is not available.
 pub(super) fn step(
     scope: Scope<'_>,
     registers: &Registers,

@@ -1,8 +1,8 @@
 //! When, in an order of the synchronisation operations, a process first hands an operation over, and when it last took
 //! something before it.
 //!
-//! What happens before an operation of another process was handed over before that process last took something: a
-//! necessary condition for a look-up, and of weak and entry a sufficient one.
+//! If an operation happens before an operation of another process, it was handed over before that process last took something.
+//! This condition takes one look-up. It is necessary, and for weak and entry also sufficient.
 
 use super::syncs::Syncs;
 use crate::engine::reads_from::saturation::happens_before::{COMMON, clocks_of_keys};
@@ -13,7 +13,7 @@ use rustc_hash::FxHashMap;
 /// Places in an order of the synchronisation operations, counted from 1, by node.
 pub(super) struct Moments(Vec<Moment>);
 
-/// Of an operation on a key.
+/// The moments of an operation on a key.
 #[derive(Clone, Copy)]
 pub(super) struct Moment {
     /// When it is handed over first; [`NONE`]: never.
@@ -23,7 +23,7 @@ pub(super) struct Moment {
 }
 
 impl Moments {
-    /// The moments by an order, which is told as the place of each rank.
+    /// The moments for an order, which is given as the place of each rank.
     pub(super) fn new(scope: Scope<'_>, registers: &Registers, syncs: &Syncs, place: &[u32]) -> Self {
         let through = clocks_of_keys(scope);
         let through = |node: u32| through[registers.key(node) as usize];

@@ -1,13 +1,12 @@
 //! What an order of the synchronisation operations means for each key: an order of its writes, or conflicts.
 //!
-//! Keys are independent once happens-before is known, so they are judged in parallel. Of conflicts as many are found as
-//! have no write in common: the caller, which mends the order of the synchronisation operations, wants to know of all
-//! places at once.
+//! Keys are independent once happens-before is known, so they are checked in parallel. It finds as many conflicts as it can that
+//! share no write, because the caller repairs the order of the synchronisation operations and wants all places at once.
 //!
-//! Algorithm: begin with the *likely* order of the writes, that of the moments at which they probably took effect. What
-//! an operation knows must come before the write that it reads from, or is; look for the last in the likely order that
-//! it knows. If that comes too late, all writes between the two are a *region*, and regions that share a write are one.
-//! Only there are the orders that happens-before forces looked for, and the writes sorted by them.
+//! Algorithm: begin with the *likely* order of the writes, which follows the moments at which they probably took effect. A write
+//! that an operation knows must be its source, or come before its source. Find the last write in the likely order that the
+//! operation knows. If that write comes too late, all writes between the two form a *region*. Regions that share a write are
+//! merged. Only inside regions do we look for the orders that happens-before forces, and sort the writes by them.
 //!
 //! ```text
 //! likely order    w1   w2   w3   w4   w5
@@ -15,14 +14,12 @@
 //! a read of            w2        ┊ knows w4: too late. w2 … w4 are a region: happens-before must put w4 before w2
 //! ```
 //!
-//! Correct: outside of regions the likely order is as it must be. And a cycle of forced orders lies in one region:
-//! wherever it goes forward in the likely order, it must come back, by an order that made a region of all that it leaps
-//! over.
+//! Correct: outside of regions the likely order is already right. A cycle of forced orders lies in one region: wherever it goes
+//! forward in the likely order, it must come back, and the order that leads back made a region of all writes that it jumps over.
 //!
-//! To find the last write that an operation knows takes one look: writes are sorted by the [moment](Moments) at which
-//! their processes hand them over, and what happens before an operation lies in front of the moment at which its
-//! process last took something. Only where the last of all those comes too late must the clocks say whether it is
-//! known.
+//! Finding the last write that an operation knows takes one look-up. Writes are sorted by the [moment](Moments) at which their
+//! processes hand them over. Everything that happens before an operation lies before the moment at which its process last took
+//! something. Only if the last of those writes comes too late do we ask the clocks whether it is known.
 //!
 //! Complexity: O(n log n) time for n operations where the likely order is nearly right, else O(n k) for k chains.
 
@@ -51,7 +48,7 @@ pub(super) struct Objects {
     place: Vec<u32>,
 }
 
-/// An operation on a key: what is looked at each time lies together.
+/// An operation on a key. The data that each pass needs is stored together.
 #[derive(Clone, Copy)]
 struct Step {
     node: u32,
@@ -68,7 +65,7 @@ pub(super) type Orders = Vec<Vec<u32>>;
 /// A bound for the cycles of one key.
 const MOST: usize = 1 << 10;
 
-/// What is judged: happens-before by one order of the synchronisation operations.
+/// The input of a check: happens-before by one order of the synchronisation operations.
 #[derive(Clone, Copy)]
 pub(super) struct Given<'a> {
     pub(super) registers: &'a Registers,
@@ -116,7 +113,7 @@ impl Objects {
         Self { runs, steps, start, likely, place }
     }
 
-    /// The orders of the writes, or what is against them.
+    /// The orders of the writes, or the conflicts that prevent them.
     ///
     /// # Errors
     /// If a limit is reached.
@@ -200,7 +197,7 @@ struct Shown {
     write: u32,
     chain: u32,
     place: u32,
-    /// The last place of those handed over until then.
+    /// The last place among the writes handed over until then.
     farthest: u32,
 }
 
@@ -233,8 +230,8 @@ impl Judging<'_> {
         }
     }
 
-    /// The first place that an operation speaks of, and the last that must come before that or is it; or why the operation
-    /// cannot be. `previous` is the place of its process's last write to the key.
+    /// The first place that an operation refers to, and the last place that must come before that one or be it. Or the reason why
+    /// the operation is impossible. `previous` is the place of its process's last write to the key.
     fn visit(&self, step: Step, moment: Moment, previous: u32) -> Result<(u32, u32), Conflict> {
         let Given { registers, before, .. } = self.given;
         let read = step.node;
@@ -310,7 +307,7 @@ impl Judging<'_> {
     }
 }
 
-/// The regions, given how far one goes that begins at each place.
+/// The regions, given how far the region that begins at each place reaches.
 fn regions(reach: &[u32]) -> Vec<Range<u32>> {
     let mut regions: Vec<Range<u32>> = Vec::new();
     for (at, &last) in (0..).zip(reach).filter(|&(at, &last)| last > at) {
@@ -336,7 +333,7 @@ mod tests {
         assert_eq!(regions(&[0, 2, 4, 3, 4, 6, 6, 7]), [1..5, 5..7]);
     }
 
-    /// Whether there are orders is told by all that is forced, too, without likely orders and regions.
+    /// The full set of forced orders also decides whether orders exist, without likely orders and regions.
     #[test]
     fn judges_as_the_forced_orders_do() {
         let mut state = 1_u64;

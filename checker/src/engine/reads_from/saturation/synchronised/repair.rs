@@ -1,16 +1,16 @@
-//! An order of the synchronisation operations that explains the reads, by mending one that nearly does.
+//! Finds an order of the synchronisation operations that explains the reads, by repairing one that nearly does.
 //!
-//! Problem: which order does, may be NP-hard to say. But recorded histories tell it nearly: the order of the input is wrong
-//! only between operations that were under way together.
+//! Problem: finding such an order may be NP-hard. But recorded histories nearly give it: the order of the input is wrong only
+//! between concurrent operations.
 //!
-//! Algorithm: build an order, and find the [conflicts](super::objects) between what then happens before and what was
-//! read. A conflict is an impossible conjunction of *links*: this giving operation comes before that taking one. One
-//! link of each must go: that is a [clause](super::super::clauses), and costs the less the nearer the input has them.
-//! What is chosen are *wishes* when the next order is built.
+//! Algorithm: build an order, and find the [conflicts](super::objects) between its happens-before and the reads. A conflict is an
+//! impossible conjunction of *links*. A link says that a giving operation comes before a taking one. One link of each conflict
+//! must go, which is a [clause](super::super::clauses). The closer its two operations are in the input, the less it costs to turn
+//! a link. The chosen turns become *wishes* when the next order is built.
 //!
-//! Correct: an order without conflicts is one by the definition, whatever led to it. And if no link of a conflict can go,
-//! because of program order and real time, no order explains the reads: a violation. Not complete: it gives up when many
-//! orders in turn have not less conflicts than the best.
+//! Correct: an order without conflicts is valid by the definition, however it was found. If program order and real time fix every
+//! link of a conflict, no order explains the reads, which is a violation. Not complete: it gives up when many orders in a row
+//! have no fewer conflicts than the best.
 //!
 //! Complexity: for each order that is tried, one vector operation for each synchronisation operation, and O(n k) time for n
 //! operations and k chains.
@@ -34,14 +34,14 @@ use rustc_hash::FxHashMap;
 /// How many orders are tried in a row without fewer conflicts than the best.
 const PATIENCE: usize = 12;
 
-/// How many synchronisation operations, for each chain, word may take from one operation to another to be followed.
+/// How far news of one operation is followed on its way to another, in synchronisation operations for each chain.
 const REACH: usize = 32;
 
-/// What comes of an order that was to be mended.
+/// The result of repairing an order.
 pub(super) enum Repaired {
     /// It explains the reads, with these orders of the writes to each key.
     Order(Vec<u32>, Orders),
-    /// None does: it follows from these nodes.
+    /// No order explains the reads. That follows from these nodes.
     Impossible(Vec<u32>),
     /// None was found.
     Unknown,
@@ -51,7 +51,7 @@ pub(super) enum Repaired {
 type Link = (u32, u32);
 
 impl Saturation<'_> {
-    /// Builds an order of the synchronisation operations and mends it, keeping to what is forced.
+    /// Builds an order of the synchronisation operations and repairs it, respecting the forced edges.
     ///
     /// # Errors
     /// If a limit is reached.
@@ -111,7 +111,7 @@ impl Saturation<'_> {
         Ok(Repaired::Unknown)
     }
 
-    /// A conflict of processes with themselves: cheap to find, and no order of the synchronisation operations mends it.
+    /// A conflict of processes with themselves. It is cheap to find, and no order of the synchronisation operations repairs it.
     fn alone(&self, objects: &Objects) -> Result<Option<Vec<u32>>, Stop> {
         let Self { scope, registers, syncs, meter, .. } = *self;
         let before = HappensBefore::new(scope, registers, &[], meter)?;
@@ -146,8 +146,8 @@ impl Saturation<'_> {
         }
     }
 
-    /// The links by which one operation on a key happens before another; none within a process. `None` if they are too
-    /// many to tell: then no single one matters.
+    /// The links by which one operation on a key happens before another; none within a process. `None` if there are too many to
+    /// list, because then no single link matters.
     fn links(&self, order: &[usize], place: &[u32], a: u32, b: u32) -> Option<Vec<Link>> {
         let Self { scope, registers, syncs, .. } = *self;
         let chains = &registers.chains;
@@ -158,7 +158,7 @@ impl Saturation<'_> {
         if scope.model == Model::Release {
             return self.relayed(order, place, a, b);
         }
-        // The first that gives behind the one, and the last that takes before the other, are enough.
+        // It is enough to use the first giving operation after `a` and the last taking operation before `b`.
         let lock = clock_of_key(self, b);
         let give = syncs
             .gives
@@ -173,13 +173,13 @@ impl Saturation<'_> {
         give.zip(take).map(|link| vec![link])
     }
 
-    /// The links by which word of `a` came to `b` first, from lock to lock.
+    /// The links by which news of `a` first reached `b`, from lock to lock.
     fn relayed(&self, order: &[usize], place: &[u32], a: u32, b: u32) -> Option<Vec<Link>> {
         let Self { registers, syncs, .. } = *self;
         let chains = &registers.chains;
         let (from, to) = (chains.of(a), chains.of(b));
         let start = syncs.nodes.partition_point(|&sync| sync < a);
-        // By chain the link by which it knows; by place who told it there first.
+        // For each chain, the link by which it knows. For each place, the operation that first brought the news there.
         let mut knows: FxHashMap<usize, Link> = FxHashMap::default();
         let mut told: FxHashMap<u32, u32> = FxHashMap::default();
         let reach = REACH * chains.len().max(REACH);
@@ -210,7 +210,7 @@ impl Saturation<'_> {
         Some(links)
     }
 
-    /// What takes part in a conflict, holds with both ends.
+    /// The nodes that take part in a conflict, with both ends of each hold.
     fn nodes(&self, pairs: &[(u32, u32)], links: &[Link]) -> Vec<u32> {
         let syncs = self.syncs;
         let mut nodes: Vec<u32> = pairs.iter().chain(links).flat_map(|&(a, b)| [a, b]).collect();
@@ -228,7 +228,7 @@ fn clock_of_key(case: &Saturation<'_>, node: u32) -> u32 {
 }
 
 impl Saturation<'_> {
-    /// The clause that one of these links must go; those left out that real time holds.
+    /// The clause that one of these links must go. Links that real time fixes are left out.
     fn clause(&self, links: &[Link]) -> Vec<Literal> {
         let Self { scope, registers, syncs, .. } = *self;
         let history = scope.history;
@@ -246,7 +246,7 @@ impl Saturation<'_> {
         Literal { cost: at(holds.1).saturating_sub(at(holds.0)).max(1), holds, instead }
     }
 
-    /// The order against a wish: of whole holds, if it is about such.
+    /// The opposite of a wish. It orders whole holds if the wish is about holds.
     fn against(&self, (from, to): Link) -> Link {
         let syncs = self.syncs;
         let partner = |sync: u32| syncs.partner(syncs.rank(sync));

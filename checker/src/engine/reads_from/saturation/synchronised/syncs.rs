@@ -12,14 +12,14 @@ pub(super) struct Syncs {
     pub(super) nodes: Vec<u32>,
     /// By rank: what it does for happens-before.
     pub(super) roles: Vec<Option<Role>>,
-    /// By rank: of an acquire the node of the release that ends its hold, of a release that of the acquire whose hold it
-    /// ends, [`NONE`] where there is none.
+    /// By rank: for an acquire, the node of the release that ends its hold. For a release, the node of the acquire whose hold it
+    /// ends. [`NONE`] if there is none.
     partner: Vec<u32>,
     /// By rank: whether it acquires in shared mode.
     shared: Vec<bool>,
     /// By rank: the lock that it acquires, or [`NONE`].
     acquired: Vec<u32>,
-    /// Those that hand over, by the place where they do.
+    /// The operations that hand over, by the place where they do so.
     pub(super) gives: Lists,
     /// All acquires, and the exclusive ones, by lock.
     acquires: Lists,
@@ -144,7 +144,7 @@ impl Syncs {
         self.shared[rank]
     }
 
-    /// For each chain that has any, the acquires of a lock that exclude one of this kind by another process.
+    /// For each chain that has any, the acquires of a lock that exclude another process's acquire of this kind.
     pub(super) fn excluded(&self, lock: u32, shared: bool) -> impl Iterator<Item = (usize, &[u32])> {
         if shared { &self.exclusive } else { &self.acquires }.of(lock)
     }

@@ -22,7 +22,7 @@ impl Synchronised<'_> {
         a.lock == b.lock && (a.exclusive || b.exclusive || a.process == b.process)
     }
 
-    /// `first` cannot be over before `second` begins, as far as the total order tells.
+    /// Whether the total order so far shows that `first` cannot be over before `second` begins.
     fn cannot_precede(&self, store: &Trailed, first: &Hold, second: &Hold) -> bool {
         first
             .release
