@@ -1,4 +1,4 @@
-//! Decides: a history, a model, limits → a verdict with its evidence.
+//! The engine: it takes a history, a model and limits, and returns a verdict with its evidence.
 
 mod calls;
 mod check;

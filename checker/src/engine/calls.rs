@@ -1,4 +1,4 @@
-//! Histories of types of one's own: calls with typed operations and results, judged by a typed specification.
+//! Histories of user-defined types: calls with typed operations and results, checked against a typed specification.
 
 mod hinted;
 mod recovery;
@@ -24,11 +24,11 @@ use thiserror::Error;
 /// What one client did and saw.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Call<Op, Ret> {
-    /// Who called: calls of one process are in program order.
+    /// The calling process. Calls of one process are in program order.
     pub process: u64,
     /// The function with its arguments.
     pub op: Op,
-    /// The result; `None` = not known. Ignored for `info`: what such a call answered is not known.
+    /// The result; `None` = not known. Ignored for `info`, because the result of such a call is not known.
     pub ret: Option<Ret>,
     /// Whether it took effect.
     pub outcome: Outcome,
@@ -38,7 +38,7 @@ pub struct Call<Op, Ret> {
     pub end: i64,
 }
 
-/// Why calls cannot be judged. Numbers are indices of the calls.
+/// Why calls cannot be checked. Numbers are indices of the calls.
 #[derive(Clone, PartialEq, Eq, Debug, Error)]
 #[non_exhaustive]
 pub enum CallError {
@@ -65,7 +65,7 @@ pub enum CallError {
         /// Their process.
         process: u64,
     },
-    /// The model is about registers, and the specification does not say that it is of such.
+    /// The model is about registers, but the specification does not declare any.
     #[error(
         "{model} is about registers, and this specification does not say which ones its calls read and write: tell \
          by `SequentialSpec::registers` (or `Plain::registers`), or ask for strict, linearizable or sequential"
@@ -74,7 +74,7 @@ pub enum CallError {
         /// The model.
         model: Model,
     },
-    /// Calls were asked for different levels of consistency, and the specification does not say that it is of registers.
+    /// Calls have different consistency levels, but the specification does not declare registers.
     #[error(
         "some calls were asked for less than linearizable, which works for registers only: tell which ones the calls read and write \
          by `SequentialSpec::registers` (or `Plain::registers`)"
@@ -89,15 +89,15 @@ pub enum CallError {
         /// The model.
         model: Model,
     },
-    /// The specification gives more or fewer calls on registers than there are calls.
+    /// The specification returns more or fewer register calls than there are calls.
     #[error("`SequentialSpec::registers` must give one call on a register for each of {calls}, not {found}")]
     Miscounted {
         /// How many calls there are.
         calls: usize,
-        /// How many it gives.
+        /// How many the specification returns.
         found: usize,
     },
-    /// It is not known what an `ok` compare-and-set answered.
+    /// The result of an `ok` compare-and-set is not known.
     #[error(
         "call {call} is a compare-and-set that took effect, but not known is whether it found the old value: record \
          its answer, or the call as of unknown outcome"
@@ -106,10 +106,10 @@ pub enum CallError {
         /// The call.
         call: usize,
     },
-    /// The calls, as calls on registers, are no history.
+    /// The calls, converted to register calls, are not a valid history.
     #[error(transparent)]
     History(#[from] HistoryError),
-    /// The calls, as calls on registers, cannot be judged.
+    /// The calls, converted to register calls, cannot be checked.
     #[error(transparent)]
     Check(#[from] CheckError),
     /// More calls than operation ids.
@@ -120,9 +120,9 @@ pub enum CallError {
     },
 }
 
-/// Judges calls by a specification and a model: strict, linearizable and sequential any calls, the others those of which
-/// the specification says that they are calls on [registers](SequentialSpec::registers). The models of systems that crash
-/// ask for linearizability as long as there is no crash; with one see [`check_calls_after`].
+/// Checks calls against a specification and a model. Strict, linearizable and sequential accept any calls. The other models need
+/// a specification that declares them as calls on [registers](SequentialSpec::registers). Without a crash, the crash models mean
+/// linearizability. For histories with crashes see [`check_calls_after`].
 ///
 /// Operation ids in the verdict are indices into `calls`. A violation of a one-view model names the call that cannot be
 /// placed, the longest order of calls found before it, and the calls up to it; it is not shrunk.
@@ -131,8 +131,8 @@ pub enum CallError {
 /// If a call is malformed, two `ok` calls of one process overlap, or the model is not about the calls' data type.
 ///
 /// # Complexity
-/// As the engine's search; NP-complete in general. Calls are judged part by part where
-/// [`SequentialSpec::partition`] gives every one of them a part and the model is local.
+/// That of the engine's search; NP-complete in general. Calls are checked part by part if [`SequentialSpec::partition`] assigns a
+/// part to each of them and the model is local.
 ///
 /// # Examples
 /// ```

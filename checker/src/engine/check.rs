@@ -1,4 +1,4 @@
-//! The door of the engine: a history, a model and options in, a judgement out.
+//! The entry point of the engine: it takes a history, a model and options, and returns a judgement.
 
 use super::judgement::{CheckError, Judgement, Options};
 use crate::evidence::Witness;
@@ -13,22 +13,22 @@ use crate::verdict::{Unknown, Verdict};
 use rayon::ThreadPoolBuilder;
 use std::sync::Arc;
 
-/// Judges a history by a model.
+/// Checks a history against a model.
 ///
 /// # Errors
-/// If it cannot be judged: no times where the model needs them, or operations that do not fit the data type.
+/// If it cannot be checked: the model needs times and there are none, or operations do not fit the data type.
 pub fn check(history: &History, model: Model, options: &Options) -> Result<Judgement, CheckError> {
     in_time(history, model, options, move |history, options| checked(history, model, options, None))
 }
 
-/// As [`check`], for those who ask for the answer alone: a consistent history may come with [`Witness::Omitted`], and
-/// sooner.
+/// Like [`check`], for callers that need only the answer. For a consistent history it may return sooner, with
+/// [`Witness::Omitted`].
 ///
 /// # Errors
 /// As [`check`].
 ///
 /// # Complexity
-/// O(n) where registers are written small numbers, each once.
+/// O(n) if the values written to registers are small numbers, each written once.
 pub fn answer(history: &History, model: Model, options: &Options) -> Result<Judgement, CheckError> {
     in_time(history, model, options, move |history, options| answered(history, model, options))
 }
@@ -49,8 +49,8 @@ fn answered(history: &History, model: Model, options: &Options) -> Result<Judgem
     checked(history, model, options, None)
 }
 
-/// As [`check`]; long searches go on from what `saved` has of them, and leave there what they know when a limit ends them or somebody
-/// [asks](SavedSearches::ask).
+/// Like [`check`], but long searches continue from their state in `saved`. They store their state there when they reach a limit
+/// or when the caller [asks](SavedSearches::ask).
 ///
 /// The judgement is the one that [`check`] gives.
 ///
@@ -66,8 +66,8 @@ pub fn resume(
     in_time(history, model, options, move |history, options| checked(history, model, options, Some(&saved)))
 }
 
-/// Judges, and gives an answer soon after a limit, whatever the procedures do: each works inside of this, on a history that nobody
-/// else gives it.
+/// Runs the check, and returns soon after a limit is reached, whatever the procedures do. Every procedure runs inside this
+/// function, and gets its history only from here.
 fn in_time(
     history: &History,
     model: Model,
@@ -203,13 +203,13 @@ fn judge_with_clocks(
     if !is_violated(&found) {
         return Some(found);
     }
-    // What shows without the clocks is easier to understand. One order of everything would be a search, though.
+    // A violation that shows without the clocks is easier to understand. But one order of everything would need a search.
     let plain =
         (!model.is_one_view()).then(|| judged(history, model, options, None).ok().filter(is_violated));
     plain.flatten().or_else(|| if first == model { Some(found) } else { with(model) })
 }
 
-/// Judges a history of a system that crashes, once crashes have ended what was under way.
+/// Checks a history of a system that crashes, after the crashes have ended the pending operations.
 fn judge_after_crashes(
     history: &History,
     model: Model,
@@ -237,10 +237,10 @@ fn judge_after_crashes(
     Ok(judgement)
 }
 
-/// Judges transactions of which crashes ended some.
+/// Checks transactions, some of which were ended by crashes.
 fn judge_transactions(history: &History, spec: SpecKind, options: &Options) -> Result<Judgement, CheckError> {
     let doubtful: Vec<OpId> = history.ops().filter(|&op| history.is_doubtful(op)).collect();
-    // With any time to take effect in, they are consistent if anything is.
+    // Give them unlimited time to take effect. If that is not consistent, no other choice is.
     let free = history.supposing(doubtful.iter().map(|&op| (op, None)));
     let mut judgement = check(&free, Model::Linearizable, options)?;
     if !matches!(judgement.verdict, Verdict::Consistent(_)) {
@@ -266,7 +266,7 @@ fn judge_transactions(history: &History, spec: SpecKind, options: &Options) -> R
     Ok(judgement)
 }
 
-/// As which data type a model judges a history, if it can.
+/// The data type that a model uses to check a history, if the model applies.
 ///
 /// # Errors
 /// If the model does not apply, or the history fits no data type.
@@ -283,7 +283,7 @@ pub fn applies(history: &History, model: Model, options: &Options) -> Result<Spe
             && applies(history, Model::Sequential, options) == Ok(SpecKind::Register);
         return if by_clocks { Ok(SpecKind::Register) } else { Err(CheckError::NoTimes { model }) };
     }
-    // Crashes are in the intervals of the operations: what is left is linearizable.
+    // Crashes are part of the operations' intervals now, so the model that is left is linearizable.
     let left = match model.is_recovery() && !model.may_lose(history) {
         true => Model::Linearizable,
         false => model,
@@ -312,7 +312,8 @@ pub fn applies(history: &History, model: Model, options: &Options) -> Result<Spe
     }
 }
 
-/// Whether a data type that somebody has named has what the operations do: procedures that look at values alone would not notice.
+/// Whether an explicitly named data type has the functions that the operations use. Procedures that look only at values would not
+/// notice a mismatch.
 fn has_functions(history: &History, spec: SpecKind) -> Result<(), CheckError> {
     let is_strange =
         |function: &Function| concerns(spec, *function) == Concern::Unknown && history.has(*function);
@@ -326,8 +327,8 @@ fn has_functions(history: &History, spec: SpecKind) -> Result<(), CheckError> {
     }
 }
 
-/// Runs a check in a pool of as many threads as the limits say; in the pool at hand where they say nothing, or where the
-/// system gives no threads.
+/// Runs a check in a pool with the number of threads that the limits set. Uses the current pool if they set none, or if the
+/// system cannot create threads.
 pub(super) fn on_threads<T: Send>(limits: &Limits, check: impl FnOnce() -> T + Send) -> T {
     let threads = limits.threads.filter(|&threads| threads != rayon::current_num_threads());
     match threads.map(|threads| ThreadPoolBuilder::new().num_threads(threads).build()) {

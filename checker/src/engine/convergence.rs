@@ -1,13 +1,13 @@
-//! eventual, for data types other than registers: what only converges.
+//! eventual, for data types other than registers: objects that promise only to converge.
 //!
 //! # Problem
-//! A replicated set, counter or register promises no order: only that what was done is there in the end, everywhere. What was lost, what had
-//! gone and came back, and for how long?
+//! A replicated set, counter or register promises no order, only that every change reaches every replica in the end. Which
+//! changes were lost? Which disappeared and came back, and for how long?
 //!
 //! # Definition
-//! An operation observes something (an element of a set, the sum of a counter). A process's last observation of it is *final* if it
-//! began when everything that certainly changed it had ended, and `settle` later. Final observations show what the changes demand:
-//! see [`set`], [`counter`] and [`written`]. And no observation shows what nobody had begun to do by then.
+//! An operation observes something (an element of a set, the sum of a counter). A process's last observation of it is *final* if
+//! it began `settle` after all operations that certainly changed it had ended. Final observations must show what the changes
+//! demand: see [`set`], [`counter`] and [`written`]. And no observation may show a change that had not begun by then.
 //!
 //! Every rule is about single observations, so there is nothing to search.
 
@@ -24,7 +24,7 @@ use crate::sort;
 use crate::spec::{SpecError, SpecKind, kept};
 use crate::verdict::{Unknown, Verdict};
 
-/// What was found out.
+/// The findings.
 #[derive(Default)]
 struct Found {
     finals: Vec<OpId>,
@@ -59,7 +59,7 @@ impl From<SpecError> for Halt {
     }
 }
 
-/// Judges a history with times.
+/// Checks a history with times.
 ///
 /// # Errors
 /// If an operation does not fit.
@@ -90,10 +90,10 @@ pub(super) fn judge(history: &History, spec: SpecKind, options: &Options) -> Res
     Ok(Judgement { vacuous, missing: found.missing, notes, ..judgement })
 }
 
-/// So many elements are named.
+/// The number of elements that are named.
 const NAMED: usize = 5;
 
-/// What was lost, or missing for a while, in words.
+/// Describes the elements that were lost, or missing for a while.
 fn told(history: &History, spec: SpecKind, missing: &[Missing], lost: bool) -> Option<String> {
     let of_kind = || missing.iter().filter(move |missing| missing.lost == lost);
     // Places in a list of events have no unit.
@@ -129,7 +129,7 @@ fn by_key(history: &History, spec: SpecKind) -> Vec<Vec<OpId>> {
     keys
 }
 
-/// Each process's operations on a key that look, the last first.
+/// A process's observing operations on a key, the last first.
 fn looks(history: &History, key: KeyId, process: ProcessId) -> impl Iterator<Item = OpId> + '_ {
     let looks = move |op: &OpId| {
         matches!(history.function(*op), Function::Read | Function::Contains)

@@ -1,10 +1,10 @@
-//! What a procedure has found out.
+//! The result of a procedure.
 
 use super::labelling::Labelling;
 use crate::evidence::{OneStep, Refutation, Staleness, Witness};
 use crate::history::OpId;
 
-/// How many entries the views of a witness may have together: beyond that they are not written down.
+/// The maximum total number of entries in the views of a witness. Longer views are omitted.
 pub(crate) const MOST_ENTRIES: usize = 1 << 22;
 
 /// An answer with its evidence, before it becomes a judgement.
@@ -12,17 +12,17 @@ pub(crate) const MOST_ENTRIES: usize = 1 << 22;
 pub(crate) struct Finding {
     /// The evidence: of consistency, or of violation.
     pub(crate) evidence: Result<Witness, Refutation>,
-    /// The refutation merely names operations from which the violation follows: a core is still to be made of them.
+    /// The refutation only lists operations from which the violation follows. They must still be reduced to a core.
     pub(crate) suspected: bool,
     /// The procedure that found it.
     pub(crate) method: &'static str,
-    /// Holds for lack of anything to judge.
+    /// Holds because there is nothing to check.
     pub(crate) vacuous: bool,
     /// weak, release, entry: whether the history is properly labelled.
     pub(crate) labelling: Option<Labelling>,
     /// k-atomic, delta-atomic: the least bound.
     pub(crate) staleness: Option<Staleness>,
-    /// What the reader of the report should know besides.
+    /// Further notes for the reader of the report.
     pub(crate) notes: Vec<String>,
 }
 
@@ -53,8 +53,8 @@ impl Finding {
         }
     }
 
-    /// Violated, as follows from these operations and what they read from. The procedures say no more than that;
-    /// [`decide`](super::reads_from::decide) makes a small core of it where evidence matters.
+    /// Violated, as follows from these operations and their sources. The procedures report only that.
+    /// [`decide`](super::reads_from::decide) reduces it to a small core if evidence is needed.
     pub(crate) fn suspects(operations: Vec<OpId>, method: &'static str) -> Self {
         Self { suspected: true, ..Self::broken(Refutation::core(operations, true), method) }
     }

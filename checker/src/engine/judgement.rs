@@ -1,4 +1,4 @@
-//! What a check is asked, and what it answers.
+//! The options and the result of a check.
 
 use super::labelling::Labelling;
 use crate::evidence::{Staleness, Witness};
@@ -17,11 +17,11 @@ pub struct Options {
     pub spec: Option<SpecKind>,
     /// eventual: how long after the last write's end a read must start to be final, in the history's clock.
     pub settle: i64,
-    /// What it may spend.
+    /// The resource limits.
     pub limits: Limits,
 }
 
-/// What a check says of one history and one model.
+/// The result of checking one history against one model.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub struct Judgement {
@@ -33,34 +33,34 @@ pub struct Judgement {
     pub verdict: Verdict,
     /// The procedure that found it.
     pub method: &'static str,
-    /// Holds for lack of anything to judge.
+    /// Holds because there is nothing to check.
     pub vacuous: bool,
     /// weak, release, entry: whether the history is properly labelled, by the witness.
     pub labelling: Option<Labelling>,
     /// k-atomic, delta-atomic: the least bound that the history keeps, if it is consistent.
     pub staleness: Option<Staleness>,
-    /// eventual, of sets: what was missing that had been put in, the lost first, then those that were missing longest.
+    /// eventual, for sets: elements that were added but missing. Lost ones come first, then those that were missing longest.
     pub missing: Vec<Missing>,
-    /// What the reader of the report should know besides: operations set aside, odd lock use.
+    /// Further notes for the reader of the report: operations set aside, odd lock use.
     pub notes: Vec<String>,
 }
 
-/// For how long something was missing that had been there, or should have been.
+/// How long something was missing that had been there, or should have been.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub struct Missing {
-    /// What had put it there.
+    /// The operation that had put it there.
     pub change: OpId,
     /// The last observation that lacks it.
     pub read: OpId,
-    /// How long after it was known to be there that one began, in the history's clock.
+    /// The time from when it was known to be there to the start of that observation, in the history's clock.
     pub time: i64,
     /// Nobody has seen it since.
     pub lost: bool,
 }
 
 impl Judgement {
-    /// The same, but for a witness, which may be long.
+    /// A copy without the witness, which may be long.
     #[must_use]
     pub fn without_witness(&self) -> Self {
         let verdict = match &self.verdict {
@@ -71,7 +71,7 @@ impl Judgement {
         Self { verdict, missing, notes, ..*self }
     }
 
-    /// A verdict with nothing to say besides.
+    /// A judgement with a verdict and no further details.
     pub(super) fn new(model: Model, spec: SpecKind, verdict: Verdict, method: &'static str) -> Self {
         Self {
             model,
@@ -87,11 +87,11 @@ impl Judgement {
     }
 }
 
-/// Why a history cannot be judged by a model.
+/// Why a history cannot be checked against a model.
 #[derive(Clone, PartialEq, Eq, Debug, Error)]
 #[non_exhaustive]
 pub enum CheckError {
-    /// The model speaks of time and the history has none.
+    /// The model needs times, and the history has none.
     #[error("{}", unfit::no_times(.model))]
     NoTimes {
         /// The model.
@@ -116,7 +116,7 @@ pub enum CheckError {
         /// The data type.
         spec: SpecKind,
     },
-    /// The model is about reads through cursors, and the history tells of none.
+    /// The model is about reads through cursors, and the history records none.
     #[error("{model} is about reads through cursors, and no read is marked as one; ask for read-committed")]
     NoCursors {
         /// The model.
@@ -133,7 +133,7 @@ pub enum CheckError {
     /// The transactions contradict each other.
     #[error(transparent)]
     Transactions(#[from] NotTransactions),
-    /// The model is about crashes, and nobody knows when one of them came.
+    /// The model is about crashes, and the time of a crash is not known.
     #[error(
         "{model} asks when a crash came, but one has no time; give it one ({{\"event\":\"crash\",\"time\":T}}), or ask for linearizable"
     )]
@@ -164,13 +164,13 @@ pub enum CheckError {
         /// The model.
         model: Model,
     },
-    /// The recording of a versioned store leaves something open that its answers cannot tell.
+    /// The recording of a versioned store leaves a question open that its answers cannot settle.
     #[error("{0}")]
     Versions(tribunal_versions::Doubt),
     /// The model is about registers with one writer each.
     #[error(transparent)]
     NotOneWriter(#[from] NotOneWriter),
-    /// The definition of the history's own data type is at fault.
+    /// The definition of the history's own data type has an error.
     #[error("{0}")]
     Definition(String),
     /// The history does not fit the data type.

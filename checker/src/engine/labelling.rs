@@ -1,12 +1,12 @@
-//! Whether a history is properly labelled: no two operations on one key, one of them a write, are unordered by the
-//! happens-before that weak, release or entry builds from the witness's order of synchronisation, and, within one
-//! process, by program order. Else: which two race.
+//! Checks whether a history is properly labelled, and else finds two operations that race. It is properly labelled if any two
+//! operations on one key, one of them a write, are ordered: by the happens-before that weak, release or entry builds from the
+//! witness's order of synchronisation, or, within one process, by program order.
 //!
 //! Reference: Gharachorloo et al. 1990; data-race-free programs as in Adve & Hill 1990.
 
 use crate::history::OpId;
 
-/// Whether synchronisation orders all that conflicts.
+/// Whether synchronisation orders all conflicting operations.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Labelling {
     /// It does: the history is properly labelled.

@@ -1,8 +1,8 @@
 //! Every model's verdict on one history.
 //!
-//! Models are judged cheapest first; a verdict that follows from the lattice is not computed again: what satisfies a
-//! model satisfies all that it implies, and what violates one violates all that imply it. Where the evidence is asked for,
-//! that of the model from which a verdict follows is turned into its own ([`weaken`](super::weaken)).
+//! Models are checked cheapest first. A verdict that follows from the lattice is not computed again: a history that satisfies a
+//! model satisfies all weaker ones, and a history that violates a model violates all stronger ones. If evidence for such a
+//! verdict is requested, it is converted from the evidence of the model that was checked ([`weaken`](super::weaken)).
 
 use super::check::{applies, check};
 use super::judgement::{CheckError, Judgement, Options};
@@ -26,7 +26,7 @@ pub enum Answer {
     Breaks,
     /// A limit was reached first.
     Unknown(Unknown),
-    /// The model does not apply: why.
+    /// The model does not apply, for this reason.
     Inapplicable(CheckError),
 }
 
@@ -37,9 +37,9 @@ pub struct Entry {
     pub model: Model,
     /// The answer.
     pub answer: Answer,
-    /// The model from whose verdict it follows, if it was not judged itself.
+    /// The model from whose verdict this one follows, if this model was not checked itself.
     pub because: Option<Model>,
-    /// The judgement with its evidence, if it was.
+    /// The judgement with its evidence, if the model was checked.
     pub judgement: Option<Judgement>,
     /// How long that took.
     pub elapsed: Duration,
@@ -50,14 +50,14 @@ pub struct Entry {
 pub struct Profile {
     /// In the order of [`Model::NAMED`], then of [`Model::RECOVERY`], then the other models that were asked for.
     pub entries: Vec<Entry>,
-    /// The models that hold and that no other one that holds implies.
+    /// The strongest models that hold: no other model that holds implies them.
     pub strongest: Vec<Model>,
-    /// The models that break and that imply no other one that breaks.
+    /// The weakest models that are violated: they imply no other violated model.
     pub weakest: Vec<Model>,
 }
 
-/// The order of judging: linear procedures, then polynomial ones, then searches; of those that cost the same, what
-/// implies more first.
+/// The order of the checks: linear procedures, then polynomial ones, then searches. At equal cost, the model that implies more
+/// comes first.
 const ORDER: &[Model] = &[
     Model::Eventual,
     Model::CausalConvergent,
@@ -84,8 +84,8 @@ const ORDER: &[Model] = &[
     Model::Entry,
 ];
 
-/// Judges a history by every named model, those of systems that crash where it records crashes, and by `others`: sets of
-/// guarantees. The limits are for each model.
+/// Checks a history against every named model, against the crash models if it records crashes, and against `others` (sets of
+/// guarantees). The limits apply to each model separately.
 ///
 /// # Errors
 /// If the history does not fit its data type.
@@ -107,7 +107,7 @@ pub fn profile(history: &History, others: &[Model], options: &Options) -> Result
     profile_by(history, others, options, &mut |model| check(history, model, options))
 }
 
-/// [`profile`], where `judge` judges one model: the caller can give each one limits of its own.
+/// Like [`profile`], but `judge` checks each model, so the caller can give each one its own limits.
 ///
 /// # Errors
 /// If the history does not fit its data type.
@@ -119,10 +119,10 @@ pub fn profile_by(
 ) -> Result<Profile, CheckError> {
     let lattice = Lattice::of(history);
     let mut entries: Vec<Entry> = Vec::new();
-    // Of transactions the strongest level first: most histories satisfy it, and then all others.
+    // For transactions, check the strongest level first. Most histories satisfy it, and so all others.
     let transactions = has_transactions(history);
     let levels = Model::levels().filter(|_| transactions);
-    // What a crash leaves shows where there was one.
+    // The crash models are shown only if there was a crash.
     let crashed = crashes::are_there(history);
     let recovery = Model::RECOVERY.iter().copied().filter(|_| crashed);
     let named = ORDER.iter().copied().filter(|&model| !history.is_protocol() && model.on(history) == model);
@@ -161,7 +161,7 @@ pub fn profile_by(
     sort::by(&mut entries, |a, b| place(a.model).cmp(&place(b.model)));
     let with = |answer: &Answer| -> Vec<Model> {
         let named = entries.iter().filter(|entry| entry.answer == *answer).map(|entry| entry.model);
-        // Of transactions the older names say nothing more.
+        // For transactions the older model names add nothing.
         named
             .filter(|model| !transactions || matches!(model, Model::Isolation(_) | Model::Protocol(_)))
             .collect()
@@ -179,10 +179,10 @@ pub fn profile_by(
     Ok(Profile { entries, strongest, weakest })
 }
 
-/// The entry of an older model that means a level which has been judged.
+/// The entry of an older model that means the same as a level that has been checked.
 fn same(history: &History, model: Model, entries: &[Entry], lattice: &Lattice) -> Option<Entry> {
     let level = Model::Isolation(meant_by(history, model)?);
-    // One order of everything may judge what a level sets aside.
+    // A model with one order of everything may check things that a level sets aside.
     if level_of(history, model).is_none() && lattice.fingerprint(model) != lattice.fingerprint(level) {
         return None;
     }
@@ -199,9 +199,9 @@ impl Profile {
         self.entries.iter().find(|entry| entry.model == model)
     }
 
-    /// Evidence for a model's verdict. Where the verdict follows from another one, it is that one's evidence, made over:
-    /// a witness becomes one of the weaker model, a refutation is handed on as it is, and whether it is one of the
-    /// stronger model too [`verify`](crate::certificate::verify::verify) must tell.
+    /// Evidence for a model's verdict. If the verdict follows from another model, that model's evidence is used. A witness is
+    /// converted into one of the weaker model. A refutation is returned unchanged, and
+    /// [`verify`](crate::certificate::verify::verify) must decide whether it also refutes the stronger model.
     #[must_use]
     pub fn evidence(&self, history: &History, model: Model) -> Option<Certificate> {
         let entry = self.entry(model)?;

@@ -1,4 +1,5 @@
-//! The door to what protocols promise: logs go to `tribunal_protocols`, transactions with timestamps to [`timestamps`].
+//! The entry point for the promises of protocols: logs go to `tribunal_protocols`, transactions with timestamps to
+//! [`timestamps`].
 
 mod store;
 mod timestamps;
@@ -13,7 +14,7 @@ use crate::spec::SpecKind;
 use crate::verdict::{Unknown, Verdict};
 use tribunal_protocols::{Promises, Verdict as Found};
 
-/// As what a history is checked, where it is the log of a protocol or the model is a promise.
+/// The data type used to check a history, if the history is the log of a protocol or the model is a promise.
 pub(super) fn applies(history: &History, model: Model) -> Result<SpecKind, CheckError> {
     let fits = match (model, history.protocol()) {
         _ if history.is_protocol() && history.default_initial() != Value::NULL => {

@@ -1,4 +1,4 @@
-//! What is judged: a history or a part of it, by a model.
+//! The subject of a check: a history or a part of it, and a model.
 
 use super::judgement::CheckError;
 use crate::history::{History, OpId};
@@ -17,7 +17,7 @@ pub(crate) struct Scope<'a> {
     pub(crate) keep: Option<&'a FxHashSet<OpId>>,
     /// eventual: how long after the last write's end a read must start to be final.
     pub(crate) settle: i64,
-    /// Whether the evidence matters: without, a verdict may come with empty evidence.
+    /// Whether the evidence matters. If not, a verdict may come with empty evidence.
     pub(crate) evidence: bool,
 }
 

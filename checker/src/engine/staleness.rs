@@ -1,9 +1,9 @@
 //! How stale reads are: k-atomic, delta-atomic, regular, safe.
 //!
-//! The first two ask for one view in which reads may be stale, and for the least bound that will do; [`versions`] counts
-//! writes, [`delta`] time. Some bound will do iff no read returns what nothing wrote, or what was written only later
-//! ([`impossible`]): but for a cas, which is never stale, and for instants at which operations of one process touch.
-//! [`one_writer`] has the other two.
+//! The first two ask for one view in which reads may be stale, and for the least bound that is enough. [`versions`] counts
+//! writes, and [`delta`] measures time. Such a bound exists iff no read returns a value that was never written, or was written
+//! only later ([`impossible`]). The exceptions are a cas, which is never stale, and instants at which operations of one process
+//! touch. [`one_writer`] checks the other two models.
 
 mod delta;
 mod impossible;
@@ -25,7 +25,7 @@ use crate::verdict::{Unknown, Verdict};
 
 pub(crate) use one_writer::decide as decide_one_writer;
 
-/// What is found out: evidence of consistency with the least bound, or of violation.
+/// The result: evidence of consistency with the least bound, or evidence of a violation.
 type Found = Result<(Witness, Staleness), Refutation>;
 
 /// The limit that was reached, and what is known of the least bound.
@@ -47,7 +47,7 @@ impl Question<'_> {
     }
 }
 
-/// Judges a history of registers by k-atomic or delta-atomic.
+/// Checks a history of registers against k-atomic or delta-atomic.
 ///
 /// # Errors
 /// If an operation does not fit.
@@ -91,7 +91,7 @@ fn answer(question: Question<'_>, model: Model) -> (Result<Found, Stopped>, &'st
 #[cfg(test)]
 mod tests;
 
-/// Whether an operation takes part: it may have happened, and is no read without a result.
+/// Whether an operation takes part: it may have happened, and is not a read without a result.
 fn takes_part(history: &History, op: OpId) -> bool {
     crate::spec::kept(history, SpecKind::Register, op)
 }

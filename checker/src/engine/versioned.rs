@@ -1,5 +1,5 @@
-//! Answers that carry versions. Stores that number their changes have a crate of their own, which judges them along these; of other
-//! types the versions settle the order before anything is searched.
+//! Answers that carry versions. Stores that number their changes have their own crate, which checks them along these numbers. For
+//! other types the versions settle the order before any search.
 
 use super::judgement::{CheckError, Judgement, Options};
 use super::total_order::{self, Versioned};
@@ -14,7 +14,8 @@ use tribunal_versions::log::{Log, survey};
 use tribunal_versions::stream::{self, Stream};
 use tribunal_versions::{Doubt, Limits, Verdict as Found, judge as judge_store};
 
-/// As what a model judges a history whose answers say their order; what was asked for is an error if it does not.
+/// The data type that a model uses to check a history whose answers give their order. It is an error if the requested model or
+/// type does not apply.
 pub(super) fn applies(history: &History, model: Model, options: &Options) -> Result<SpecKind, CheckError> {
     let own = if history.store().is_some() { SpecKind::VersionedStore } else { SpecKind::Log };
     match options.spec {
@@ -24,7 +25,7 @@ pub(super) fn applies(history: &History, model: Model, options: &Options) -> Res
     }
 }
 
-/// Judges a log by its offsets: they are the evidence for a yes.
+/// Checks a log by its offsets. They are the evidence if it is consistent.
 pub(super) fn judge_log(log: &Log, model: Model) -> Judgement {
     let (findings, unseen) = survey(log);
     let verdict = match findings.first() {
@@ -48,7 +49,7 @@ pub(super) fn judge_log(log: &Log, model: Model) -> Judgement {
     }
 }
 
-/// Judges a stream with a tail.
+/// Checks a stream with a tail.
 pub(super) fn judge_stream(stream: &Stream, history: &History, model: Model, options: &Options) -> Judgement {
     let meter = Meter::start(&options.limits);
     let limits = Limits { stop: &|| meter.check().is_err(), ..Limits::default() };
@@ -78,7 +79,7 @@ fn stream_name(history: &History) -> String {
     name.filter(|name| name != "stream").map_or_else(String::new, |name| format!("stream {name}: "))
 }
 
-/// Judges a history of a versioned store.
+/// Checks a history of a versioned store.
 pub(super) fn judge(
     store: &tribunal_versions::History,
     history: &History,
@@ -105,8 +106,8 @@ pub(super) fn judge(
     Ok(Judgement { vacuous, ..Judgement::new(model, SpecKind::VersionedStore, verdict, "versions") })
 }
 
-/// Judges a history by linearizable, strict or sequential, where operations have versions, or values that end by themselves were written
-/// again.
+/// Checks a history against linearizable, strict or sequential, if operations have versions, or if values that expire were
+/// written again.
 ///
 /// # Errors
 /// If it does not fit the data type.

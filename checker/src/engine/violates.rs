@@ -14,10 +14,10 @@ use crate::problem::{levels, versions};
 use crate::spec::SpecKind;
 use crate::verdict::Verdict;
 
-/// Whether a history violates a model; `None` where it cannot be judged, or a limit was reached first.
+/// Whether a history violates a model; `None` if it cannot be checked, or a limit was reached first.
 ///
-/// First with a budget that is counted in steps, so that the answer does not depend on the clock; only where that is not
-/// enough, a whole check under the limits.
+/// It first tries a budget that is counted in steps, so that the answer does not depend on the clock. Only if that is not enough
+/// does it run a whole check under the limits.
 ///
 /// # Complexity
 /// That of a verdict. No certificate is made.

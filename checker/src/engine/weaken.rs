@@ -1,8 +1,8 @@
-//! Witnesses of a model made over into witnesses of a model that it implies.
+//! Converts witnesses of a model into witnesses of a model that it implies.
 //!
-//! Each conversion is the proof of an implication, step by step: one view of everything, cut down to what a process sees,
-//! is that process's view; the last write before a read in it is what it reads from; its writes are an arbitration. The
-//! lattice says which pairs are asked for; a pair without a conversion gives nothing.
+//! Each conversion follows the proof of an implication, step by step. One view of everything, cut down to what a process sees, is
+//! that process's view. The last write before a read in that view is the read's source, and the view's writes are an arbitration.
+//! The lattice says which pairs are asked for. A pair without a conversion gives nothing.
 //!
 //! Complexity: O(n log n) and the length of the result.
 
@@ -48,7 +48,7 @@ pub(super) fn weaken(history: &History, witness: &Witness, from: Model, to: Mode
     })
 }
 
-/// Views without what was seen by processes that had crashed: it is not known that they saw it.
+/// Views without the observations of processes that had crashed, because it is not known that they saw those values.
 fn after_crashes(history: &History, witness: &Witness, to: Model) -> Option<Witness> {
     let spec = infer(history).ok()?;
     let (crashed, _) = crate::problem::crashes::after_crashes(history, to, spec).ok()?;
@@ -77,7 +77,7 @@ fn writes(history: &History, op: OpId) -> bool {
     history.effect(op).left.is_some()
 }
 
-/// A cas, or a read that tells something.
+/// A cas, or a read with a result.
 fn reads(history: &History, op: OpId) -> bool {
     history.effect(op).found.is_some()
 }
@@ -86,8 +86,8 @@ fn key(history: &History, op: OpId) -> Option<KeyId> {
     history.micro(op).key()
 }
 
-/// One order of everything in a witness of a one-view model, and of the syncs, which that model ignores: what
-/// extends its views, program order, and real time if it is `timed`.
+/// One order of everything from a witness of a one-view model, including the syncs, which that model ignores. It extends the
+/// views, program order, and real time if `timed` is set.
 fn single(history: &History, witness: &Witness, timed: bool) -> Option<Vec<OpId>> {
     let views: Vec<&[OpId]> = match witness {
         Witness::View(order) => vec![order],
@@ -254,7 +254,7 @@ fn of_views(history: &History, given: &[View], by_key: bool, to: Model) -> Optio
     })
 }
 
-/// Views by key from views by process that agree on the writes to each key: each read stands behind as many of them as
+/// Views by key, from views by process that agree on the writes to each key. Each read comes after as many writes to its key as
 /// in its process's view.
 fn merged(history: &History, views: &[View]) -> Vec<View> {
     let mut writes_of: BTreeMap<KeyId, Vec<OpId>> = BTreeMap::new();
@@ -285,8 +285,8 @@ fn merged(history: &History, views: &[View]) -> Vec<View> {
     writes_of.into_iter().map(merge).filter(read).collect()
 }
 
-/// A witness of the guarantees that a coherent memory gives: the keys' orders one behind the other, and then the writes
-/// to keys that are not read.
+/// A witness of the guarantees that a coherent memory gives: the keys' orders one after the other, and then the writes to keys
+/// that are not read.
 fn of_keys(history: &History, views: &[View]) -> Witness {
     let all: Vec<OpId> = views.iter().flat_map(|view| view.order.iter().copied()).collect();
     let mut arbitration: Vec<OpId> = all.iter().copied().filter(|&op| writes(history, op)).collect();

@@ -1,10 +1,10 @@
 //! The order that the system itself reports, tried before any search.
 //!
-//! Problem: many systems tell where an operation stands (a revision, an offset); searching for an order that is known
-//! is a waste. Algorithm: sort the calls by their hints, and replay that order. Soundness: the order is believed only if
-//! it is a view of the model, checked here step by step: legal, in program order, and for linearizability in real time.
-//! Completeness is not wanted: anything else is left to the search. Complexity: O(n log n), and n steps of the
-//! specification for each state that a non-deterministic type may be in, of which there may be [`STATES`].
+//! Problem: many systems report the position of an operation (a revision, an offset), and searching for a known order is a waste.
+//! Algorithm: sort the calls by their hints, and replay that order. Soundness: the order is accepted only if it is a view of the
+//! model. The replay checks each step: it must be legal, in program order, and for linearizability in real-time order.
+//! Completeness is not a goal: all other cases go to the search. Complexity: O(n log n), and n steps of the specification for
+//! each state that a non-deterministic type may be in (at most [`STATES`] states).
 
 use super::Call;
 use crate::history::{OpId, Outcome};
@@ -16,8 +16,8 @@ use rustc_hash::FxHashMap;
 /// How many states are followed at a time.
 const STATES: usize = 64;
 
-/// The order of the hints, if every `ok` call has one and the order is a view. `order`: the calls that may have taken
-/// effect, by process, in program order. Calls of unknown outcome without a hint are taken not to have happened.
+/// The order of the hints, if every `ok` call has one and the order is a view. `order` lists the calls that may have taken
+/// effect, by process, in program order. A call of unknown outcome without a hint is assumed not to have happened.
 pub(super) fn view<S: SequentialSpec>(
     spec: &S,
     calls: &[Call<S::Op, S::Ret>],
@@ -33,7 +33,7 @@ pub(super) fn view<S: SequentialSpec>(
         let Call { op, outcome, start, .. } = &calls[call as usize];
         let ret = calls[call as usize].ret.as_ref().filter(|_| *outcome == Outcome::Ok);
         match spec.order_hint(op, ret) {
-            // An observer stands behind the change that it has seen.
+            // An observer comes after the change that it has seen.
             Some(hint) => hinted.push((hint, spec.observes(op, ret), *start, call)),
             None if *outcome == Outcome::Ok => return None,
             None => {}

@@ -1,14 +1,14 @@
 //! Typed calls of a system that crashes.
 //!
-//! Problem: a call that a crash cut off took effect by some instant, which the model names, or never. Algorithm: it becomes a call that
-//! returned by then with an unknown answer, of a type whose operations may also do nothing; what is left is linearizability.
+//! Problem: a call that a crash cut off took effect by an instant that the model defines, or never. Algorithm: treat it as a call
+//! that returned by then with an unknown result, on a type whose operations may also do nothing. Then check linearizability.
 //!
 //! ```text
 //! P  ├── push 1 ──╳            ├── pop ──┤
 //!    ├─ push 1, or nothing ─┤               persistent-atomic: before the process calls again
 //! ```
 //!
-//! Complexity: O(n log n), and the engine's.
+//! Complexity: O(n log n), plus that of the engine.
 
 use super::{Call, CallError, check_calls, register_history_after};
 use crate::engine::check::check;
@@ -22,23 +22,23 @@ use crate::verdict::Verdict;
 use rustc_hash::FxHashMap;
 use std::fmt;
 
-/// A crash, on the clock of the calls: whatever it ends and had not returned is of unknown outcome.
+/// A crash, on the clock of the calls. The calls that it ends before they return have an unknown outcome.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct CallCrash {
-    /// When it came.
+    /// The time of the crash.
     pub time: i64,
     /// The process that it ended; `None` = all.
     pub process: Option<u64>,
 }
 
-/// How many states are followed at a time to tell what happened.
+/// How many states are followed at a time to find out what happened.
 const STATES: usize = 1 << 12;
 
-/// Judges the calls of a system that crashed: as [`check_calls`], which knows of no crash and judges by linearizability then.
-/// A process that a crash ended may call again.
+/// Checks the calls of a system that crashed. It works like [`check_calls`], which knows of no crashes and so checks
+/// linearizability. A process that a crash ended may call again.
 ///
 /// # Errors
-/// As [`check_calls`]; buffered-durable linearizability is judged of [registers](SequentialSpec::registers) alone.
+/// As [`check_calls`]. Buffered-durable linearizability can be checked only for [registers](SequentialSpec::registers).
 ///
 /// # Complexity
 /// As [`check_calls`].
@@ -102,7 +102,7 @@ pub fn check_calls_after<S: SequentialSpec>(
         let (spec, limits) = (Some(SpecKind::Register), limits.clone());
         return Ok(check(&history, model, &Options { spec, limits, ..Options::default() })?.verdict);
     }
-    // What is wrong with the calls as they are is told of them.
+    // Report errors in terms of the original calls.
     super::program_order(calls)?;
     let after = calls_after(spec, calls, crashes, model);
     let spec = Attempts(spec);
@@ -114,7 +114,7 @@ pub fn check_calls_after<S: SequentialSpec>(
     })
 }
 
-/// An operation, or, where a crash cut it off, perhaps nothing.
+/// An operation that may have done nothing if a crash cut it off.
 #[derive(Clone, PartialEq, Eq, Hash)]
 pub struct Attempt<Op> {
     op: Op,
@@ -123,7 +123,7 @@ pub struct Attempt<Op> {
 }
 
 impl<Op: fmt::Debug> fmt::Debug for Attempt<Op> {
-    /// As the operation.
+    /// Formats like the operation itself.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         self.op.fmt(f)
     }
@@ -172,11 +172,11 @@ impl<S: SequentialSpec> SequentialSpec for Attempts<'_, S> {
 }
 
 impl<S: SequentialSpec> Attempts<'_, S> {
-    /// Of a view the calls that did something, in one of the ways in which it can have gone.
+    /// The calls of a view that had an effect, in one of its possible executions.
     #[must_use]
     pub fn happened(&self, calls: &[Call<Attempt<S::Op>, S::Ret>], view: &[OpId]) -> Vec<OpId> {
         let mut now = vec![self.initial()];
-        // For each state after each call: from which state before it came, and whether by doing something.
+        // For each state after each call: the state that it came from, and whether the call had an effect.
         let mut ways: Vec<Vec<(usize, bool)>> = Vec::with_capacity(view.len());
         let mut after = Vec::new();
         for op in view {
@@ -217,8 +217,8 @@ impl<S: SequentialSpec> Attempts<'_, S> {
     }
 }
 
-/// The calls as linearizability judges them, one for one: those that a crash cut off are over when the model says so. Buffered-durable
-/// linearizability is none of these models.
+/// Converts the calls, one for one, for a linearizability check: a call that a crash cut off ends when the model says so. This
+/// does not cover buffered-durable linearizability.
 #[must_use]
 pub fn calls_after<S: SequentialSpec>(
     spec: &S,
@@ -240,7 +240,7 @@ pub fn calls_after<S: SequentialSpec>(
     let mut of_process: FxHashMap<u64, Vec<_>> = FxHashMap::default();
     calls.iter().for_each(|call| of_process.entry(call.process).or_default().push(call));
     of_process.values_mut().for_each(|calls| calls.sort_by_key(|call| call.start));
-    // When the doubt about a call ends; `None` = never.
+    // The time after which a call can no longer take effect; `None` = no limit.
     let over = |call: &Call<S::Op, S::Ret>, crash: i64| {
         let own = &of_process[&call.process];
         let mut later = own[own.partition_point(|other| other.start < crash)..].iter();

@@ -1,8 +1,8 @@
 //! Typed calls as a history of registers, for the models that are about registers alone.
 //!
-//! The specification says which register each call reads or writes; the history has the calls in their order, so an
-//! operation's id is its call's index. What differs by `Eq` differs in the history: keys and values are numbered before
-//! they get names.
+//! The specification says which register each call reads or writes. The history keeps the calls in their order, so an operation's
+//! id is its call's index. Keys and values are numbered before they get names, so those that differ by `Eq` also differ in the
+//! history.
 
 use super::{Call, CallCrash, CallError};
 use crate::history::{
@@ -13,11 +13,10 @@ use crate::model::Model;
 use crate::spec::{RegisterCall, RegisterCalls, RegisterName, SequentialSpec, SpecKind, TransactionStep};
 use rustc_hash::FxHashMap;
 
-/// The calls as a history of registers, as a model that is about them sees it. Operation ids are indices of the calls.
+/// The calls as a history of registers, as a register model sees it. Operation ids are indices of the calls.
 ///
 /// # Errors
-/// If the specification is none of registers, a call is malformed, or the model is about synchronisation and there is
-/// none.
+/// If the specification declares no registers, a call is malformed, or the model is about synchronisation and there is none.
 ///
 /// # Complexity
 /// O(n log n) for n calls.
@@ -29,7 +28,7 @@ pub fn register_history<S: SequentialSpec>(
     register_history_after(spec, calls, &[], model)
 }
 
-/// The same of a system that crashed.
+/// Like [`register_history`], for a system that crashed.
 ///
 /// # Errors
 /// As [`register_history`].
@@ -96,7 +95,7 @@ fn named(builder: &mut HistoryBuilder, process: u64) -> ProcessId {
     }
 }
 
-/// As which data type such a history is judged.
+/// The data type used to check such a history.
 #[must_use]
 pub fn register_kind(history: &History) -> SpecKind {
     if history.has(Function::Txn) { SpecKind::MultiRegister } else { SpecKind::Register }
@@ -125,7 +124,7 @@ impl Names {
         if let Some(initial) = values.first_mut() {
             *initial = Value::NULL;
         }
-        // The lock that guards a key is called as the key is.
+        // The lock that guards a key has the name of that key.
         let mut locks = FxHashMap::default();
         let guards = |call: &RegisterCall<u32, u32>| match call {
             RegisterCall::Acquire { key, .. } | RegisterCall::Release { key } => Some(*key),

@@ -1,5 +1,5 @@
-//! Versions of typed calls: where the system itself says that each stands. They settle the order before anything is searched, as those
-//! of recorded histories do.
+//! Versions of typed calls: the position of each call as the system reports it. As in recorded histories, they settle the order
+//! before any search.
 
 use super::Call;
 use crate::history::versions::{Claim, Interval, Unplaced, settle};
@@ -19,15 +19,16 @@ pub struct VersionClash {
 /// Calls with the operations and results of a specification.
 type CallsOf<S> = Vec<Call<<S as SequentialSpec>::Op, <S as SequentialSpec>::Ret>>;
 
-/// The calls as their versions have them: those that returned take effect at instants, in the order of the versions; whatever order explains
-/// them, explains the calls as they were, and agrees with all versions. `None` where a call that returned has no version: then there is
-/// nothing to settle.
+/// The calls, rewritten by their versions: each call that returned takes effect at one instant, in the order of the versions. Any
+/// order that explains the new calls also explains the original ones, and agrees with all versions. `None` if a call that
+/// returned has no version, because then there is nothing to settle.
 ///
-/// Each write makes one version of its part of the object ([`SequentialSpec::partition`]), or of all parts together; reads saw everything up to
-/// theirs. None is skipped unless a call of unknown outcome can have made it, or `skips` says that the system leaves numbers out.
+/// Each write makes one version of its part of the object ([`SequentialSpec::partition`]), or of all parts together. A read saw
+/// everything up to its version. No version is skipped, unless a call of unknown outcome can have made it or `skips` says that
+/// the system leaves numbers out.
 ///
 /// # Errors
-/// If two calls made the same version, versions go back in real time, or nobody can have made one.
+/// If two calls made the same version, versions go back in real time, or no call can have made a version.
 ///
 /// # Complexity
 /// O(n log n).

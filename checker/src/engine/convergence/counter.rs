@@ -1,14 +1,14 @@
 //! Counters that converge, in both directions.
 //!
 //! # Rules
-//! 1. No read leaves the range of what was begun by then: the initial number, with everything that takes away, to the same with
-//!    everything that adds.
-//! 2. A final read returns the initial number, with every increment that happened for certain, and any of those of unknown outcome
-//!    that had begun when it ended.
-//! 3. Where no outcome is unknown that is one number, so final reads agree.
+//! 1. Every read is in the range of the changes begun by then: from the initial number with all decrements to the initial number
+//!    with all increments.
+//! 2. A final read returns the initial number, plus every increment that certainly happened, plus any of the increments of
+//!    unknown outcome that had begun when the read ended.
+//! 3. If no outcome is unknown, that is a single number, so final reads agree.
 //!
 //! # Complexity
-//! O(n log n), and the number of sums that increments of unknown outcome can make: few, where they add the same amounts.
+//! O(n log n), plus the number of sums that increments of unknown outcome can make. That is small if they add the same amounts.
 
 use super::{Broken, Found, Halt, by_key, looks, processes};
 use crate::evidence::OneStep;
@@ -37,7 +37,7 @@ pub(super) fn judge(history: &History, settle: i64, meter: &Meter, found: &mut F
     Ok(())
 }
 
-/// So many sums are tried.
+/// The maximum number of sums to try.
 const MOST: usize = 1 << 24;
 
 /// One counter.
@@ -81,7 +81,7 @@ impl One<'_> {
         let ended = ended.map(|ended| i128::from(ended) + i128::from(settle));
         let sum = |sum: i128, change: &(OpId, i128)| sum.saturating_add(change.1);
         let total = self.changes.iter().filter(|change| certain(change.0)).fold(self.initial, sum);
-        // By how many of unknown outcome had begun.
+        // Indexed by the number of increments of unknown outcome that had begun.
         let mut sums: BTreeMap<usize, Vec<i128>> = BTreeMap::new();
         for process in processes(history) {
             let Some(read) = looks(history, self.key, process).next() else { continue };
@@ -106,7 +106,7 @@ impl One<'_> {
         Ok(())
     }
 
-    /// What those of some increments can add together whose outcome is unknown, ascending.
+    /// The possible sums of those given increments whose outcome is unknown, ascending.
     fn doubtful(&self, changes: &[&(OpId, i128)], meter: &Meter) -> Result<Vec<i128>, Stop> {
         let mut amounts: BTreeMap<i128, i128> = BTreeMap::new();
         for &&(op, amount) in changes {

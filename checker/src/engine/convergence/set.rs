@@ -1,20 +1,22 @@
 //! Sets that converge: each element by itself.
 //!
 //! # Rules
-//! 1. What is seen was there at first, or somebody had begun to add it by then. A list that was read has no element twice.
-//! 2. A final observation shows an element that was added for certain (or was there at first) if nobody ever removed it, or if it was
-//!    added when all removals had ended.
-//! 3. It does not show one that somebody found and removed when all that added it had ended.
-//! 4. Where neither is so, all final observations agree, unless a change of unknown outcome may come late.
+//! 1. An element that is seen was there at first, or an addition of it had begun by then. A list that was read has no element
+//!    twice.
+//! 2. A final observation shows an element that was certainly added (or was there at first) if nobody ever removed it, or if it
+//!    was added after all removals had ended.
+//! 3. It does not show an element that a removal found and removed after all its additions had ended.
+//! 4. If neither rule applies, all final observations agree, unless a change of unknown outcome may come late.
 //!
-//! So it is for grow-only sets and broadcasts, for sets in which additions win, and for those in which the last writer does.
+//! These rules hold for grow-only sets, broadcasts, add-wins sets and last-writer-wins sets.
 //!
 //! # How long it was missing
 //! An element that nobody removes is known to be there when its addition has ended, or somebody has seen it. Each later read that
 //! lacks it is stale; if the last one does, it is lost.
 //!
 //! # Complexity
-//! Linear in the lists that were read, and in elements for each process; for what was missing, a bit for each element and read.
+//! Linear in the lists that were read, and in the elements for each process. Finding missing elements takes one bit for each
+//! element and read.
 
 use super::{Broken, Found, Halt, by_key, looks, processes};
 use crate::engine::judgement::Missing;
@@ -33,14 +35,14 @@ struct Changes {
     /// Additions and removals that happened for certain.
     adds: Vec<OpId>,
     removes: Vec<OpId>,
-    /// Something of unknown outcome may have added it, or removed it.
+    /// An operation of unknown outcome may have added it, or removed it.
     may_add: bool,
     may_remove: bool,
-    /// The earliest start of anything that adds it.
+    /// The earliest start of an operation that adds it.
     begun: Option<i64>,
 }
 
-/// What each process saw last: of single elements, and of the whole before that.
+/// Each process's last observations: of single elements, and of the whole set before them.
 #[derive(Default)]
 struct Last<'a> {
     asked: FxHashMap<Element, Vec<(ProcessId, OpId)>>,
@@ -48,7 +50,7 @@ struct Last<'a> {
 }
 
 impl Last<'_> {
-    /// What each process saw last of an element: the operation, and whether it was there.
+    /// Each process's last observation of an element: the operation, and whether the element was there.
     fn of(&self, history: &History, element: &Element) -> impl Iterator<Item = (OpId, bool)> {
         let asked = self.asked.get(element).map_or(&[][..], Vec::as_slice);
         let own = |process: ProcessId| asked.iter().any(|&(other, _)| other == process);
@@ -90,7 +92,7 @@ impl Changes {
         if self.may_add || self.may_remove { Must::Nothing } else { Must::Agree }
     }
 
-    /// When everything that certainly changed it had ended.
+    /// The time when all operations that certainly changed it had ended.
     fn ended(&self, history: &History) -> Option<i64> {
         self.adds.iter().chain(&self.removes).map(|&op| history.end(op)).max()
     }
@@ -98,7 +100,7 @@ impl Changes {
 
 pub(super) fn judge(history: &History, settle: i64, meter: &Meter, found: &mut Found) -> Result<(), Halt> {
     let mut decoder = Decoder::new(history);
-    // Whatever does not fit is an error, whichever model asks.
+    // An operation that does not fit the data type is an error, for every model.
     for ops in by_key(history, SpecKind::Set) {
         for &op in &ops {
             Set::decode(&mut decoder, op)?;
@@ -246,7 +248,7 @@ impl One<'_> {
         Ok(())
     }
 
-    /// What was missing that had been added, and for how long.
+    /// Finds the elements that were added but missing, and for how long.
     fn missing(&self, meter: &Meter, found: &mut Found) -> Result<(), Halt> {
         let history = self.history;
         let only_added =
@@ -268,7 +270,7 @@ impl One<'_> {
         }
         let mut open: Vec<(&Element, (i64, OpId))> = known.into_iter().collect();
         sort::by(&mut open, |a, b| a.0.cmp(b.0));
-        // From the last read back: what all later ones showed.
+        // Going back from the last read: the elements that all later reads showed.
         let mut seen_later = FxHashSet::default();
         for read in order {
             meter.check()?;

@@ -1,4 +1,4 @@
-//! The scan against the rules as the definition writes them, and against small figures.
+//! Tests the scan against the rules of the definition, and on small examples.
 
 use crate::certificate::verify::{Verification, VerifyOptions, verify};
 use crate::engine::{Judgement, Options, check};
@@ -24,7 +24,7 @@ proptest! {
     ) {
         let options = NaiveOptions { spec: Some(kind), settle, ..NaiveOptions::default() };
         let naive = match judge(&history, Model::Eventual, &options) {
-            // Every order of the writes to a key is tried, and all that each may have heard of.
+            // The definition tries every order of the writes to a key, and everything that each write may have heard of.
             Err(NaiveError::TooLarge { .. }) => return Ok(()),
             verdict => verdict.expect("it fits").is_consistent(),
         };
@@ -42,7 +42,8 @@ proptest! {
     }
 }
 
-/// `P add 1 0-5; Q read 1,2 6-7`: process, function, value, interval; `!` behind the value: answered "yes"; without end: unknown.
+/// `P add 1 0-5; Q read 1,2 6-7`: process, function, value, interval. `!` after the value means the answer "yes". An interval
+/// without an end means an unknown outcome.
 fn history(text: &str) -> History {
     let mut builder = HistoryBuilder::new();
     for operation in text.split(';') {
@@ -84,7 +85,7 @@ fn registers_with_replicas() {
         (LwwRegister, "P write 1 0-5; Q write 2 1-4; P read -1 6-7; Q read -1 6-7", None),
         (LwwRegister, "P write 1 0-1; Q write 2 2-3; P read -1 6-7", Some(OneStep::Lost)),
         (LwwRegister, "P write 1 0-5; Q write 2 1-4; P read -1 6-7; Q read -2 6-7", Some(OneStep::Diverged)),
-        // The one of unknown outcome may still be on its way.
+        // The write of unknown outcome may still be on its way.
         (LwwRegister, "P write 1 0-5; R write 2 1-; P read -1 6-7; Q read -2 6-7", None),
         (LwwRegister, "P read -1 0-1; P write 1 2-3", Some(OneStep::ThinAir)),
         (MvRegister, "P write 1 0-1; Q write 2 2-3; P read 1,2 6-7; Q read 2,1 6-7", None),
@@ -119,7 +120,7 @@ fn each_rule_by_itself() {
         ("P add 1 0-1; Q read , 2-3", Some(OneStep::Lost)),
         ("P add 1 0-; Q read , 2-3", None),
         ("P add 1 0-1; P remove 1! 2-3; Q read 1 4-5", Some(OneStep::Returned)),
-        // Nobody says that it was found.
+        // The removal does not say that it found the element.
         ("P add 1 0-1; P remove 1 2-3; Q read 1 4-5", None),
         ("P add 1 0-3; R remove 1! 1-4; Q read 1 5-6; P read , 5-6", Some(OneStep::Diverged)),
         ("P remove 1 0-1; P add 1 2-3; Q read , 5-6", Some(OneStep::Lost)),

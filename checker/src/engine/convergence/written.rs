@@ -1,14 +1,15 @@
-//! Registers that converge: the last writer wins, or what was written side by side is kept.
+//! Registers that converge: the last writer wins, or concurrent writes are all kept.
 //!
 //! # Definition
-//! A write takes effect at one moment between its start and its end, and in the end everywhere. Of two writes the later one wins; where
-//! both are kept, it replaces the earlier one if its replica had heard of it, and may else stand beside it.
+//! A write takes effect at one moment between its start and its end, and in the end everywhere. Of two writes the later one wins.
+//! If the register keeps concurrent writes, the later one replaces the earlier one if its replica had heard of it. Otherwise both
+//! may stay.
 //!
 //! # Rules
-//! 1. Nobody sees a value before somebody had begun to write it.
-//! 2. A final read shows a last write: none that it does not show began after all those had ended that it shows.
-//! 3. All final reads show the same. One that shows a value of unknown outcome may be ahead of the others; and where several values are
-//!    kept, such a write may have replaced some for one reader only.
+//! 1. No read sees a value before a write of it has begun.
+//! 2. A final read shows a last write: no write that it omits began after all the writes that it shows had ended.
+//! 3. All final reads show the same. A read that shows a value of unknown outcome may be ahead of the others. If several values
+//!    are kept, such a write may have replaced some of them for one reader only.
 //!
 //! ```text
 //! W(x)1 ├──┤                       the moments of both writes can stand in either order: all read 1, or all read 2
@@ -17,11 +18,12 @@
 //! ```
 //!
 //! # Why they are enough
-//! Let a final read show `S`, and `m` the one of `S` that ended last. By rule 2 there are moments with `m` behind everything that is not
-//! in `S`; so `m` wins, or may have heard of all that is missing.
+//! Let a final read show `S`, and let `m` be the write in `S` that ended last. By rule 2 the moments can be chosen so that `m`
+//! comes after every write that is not in `S`. So `m` wins, or may have heard of all the missing writes.
 //!
 //! # How long a write was missing
-//! It is known to be there when it has ended. A later read is stale if all that it shows had ended before that write began.
+//! A write is known to be there when it has ended. A later read is stale if all writes that it shows had ended before that write
+//! began.
 //!
 //! # Complexity
 //! O(n log n), and linear in the lists that were read.
@@ -35,7 +37,7 @@ use crate::sort;
 use crate::spec::{Decoder, SpecKind, values_shown};
 use rustc_hash::{FxHashMap, FxHashSet};
 
-/// Whoever writes a value.
+/// The writes of one value.
 #[derive(Clone, Copy, Debug)]
 struct Writers {
     /// The earliest start.
@@ -46,7 +48,7 @@ struct Writers {
     doubtful: i64,
 }
 
-/// Before and behind everything.
+/// Earlier and later than all times.
 const BEFORE: i64 = i64::MIN;
 const NEVER: i64 = i64::MAX;
 
@@ -78,7 +80,7 @@ pub(super) fn judge(
     for ops in by_key(history, spec) {
         let Some(key) = ops.first().and_then(|&op| history.micro(op).key()) else { continue };
         meter.check()?;
-        // Whatever does not fit is an error, whichever model asks.
+        // An operation that does not fit the data type is an error, for every model.
         ops.iter().try_for_each(|&op| spec.operation(&mut decoder, op).map(drop))?;
         let one = One::new(history, key, spec == SpecKind::LwwRegister, &ops);
         one.nothing_from_nowhere()?;
@@ -130,7 +132,7 @@ impl<'a> One<'a> {
         }
     }
 
-    /// When the last write that a read shows had ended: never, if one of unknown outcome may be it.
+    /// The end of the last write that a read shows. It is "never" if that may be a write of unknown outcome.
     fn ended(&self, (op, values): &Shown) -> i64 {
         let of_value = |value: &Value| match self.writers.get(value) {
             Some(of) if of.doubtful <= self.history.end(*op) => NEVER,
@@ -174,13 +176,13 @@ impl<'a> One<'a> {
         Ok(())
     }
 
-    /// Which writes were not seen when they had ended, and for how long.
+    /// Finds the writes that were not seen after they had ended, and for how long.
     fn missing(&self, found: &mut Found) {
         let history = self.history;
         let mut ended: Vec<(i64, i64, OpId)> =
             self.writes.iter().map(|&(start, op)| (history.end(op), start, op)).collect();
         ended.sort_unstable();
-        // The write that began last among the first so many.
+        // For each prefix, the write that began last.
         let mut newest: Vec<(i64, OpId)> = Vec::with_capacity(ended.len());
         for &(_, start, op) in &ended {
             newest.push(newest.last().map_or((start, op), |&last| last.max((start, op))));

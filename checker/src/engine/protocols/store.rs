@@ -18,12 +18,12 @@ struct Version {
 /// The rows of a scan or a count.
 struct Table {
     rows: BTreeMap<Box<str>, KeyId>,
-    /// How many rows match after so many transactions, but for those that a transaction of unknown outcome wrote.
+    /// The number of matching rows after a given number of transactions, except rows that a transaction of unknown outcome wrote.
     counts: Vec<(usize, i64)>,
     open: Vec<KeyId>,
 }
 
-/// A read that is wrong: who wrote what it should find, what it did, and what it should find.
+/// A wrong read: the writer of the expected value, what the read did, and what it should have found.
 type Misread = (Option<Committed>, String, String);
 
 pub(super) struct Store<'a> {
@@ -33,7 +33,7 @@ pub(super) struct Store<'a> {
     tables: FxHashMap<KeyId, Table>,
 }
 
-/// So many characters of a value stand in a sentence.
+/// The number of characters of a value that a message shows.
 const SHOWN: usize = 60;
 
 fn shown(datum: &Datum) -> String {
@@ -111,7 +111,7 @@ impl<'a> Store<'a> {
         })
     }
 
-    /// What a register holds for a transaction that sees so many others, after its own writes.
+    /// The value of a register for a transaction that sees `seen` other transactions, after its own writes.
     fn held(&self, key: KeyId, seen: usize, own: &[(KeyId, Value)]) -> Value {
         let own = own.iter().rfind(|write| write.0 == key).map(|write| write.1);
         own.or_else(|| Some(self.seen(key, seen).last()?.value))
@@ -184,7 +184,7 @@ impl<'a> Store<'a> {
         ))
     }
 
-    /// A count is looked up. A scan is right if each of its rows is, and it has as many as there are.
+    /// A count is looked up. A scan is right if each of its rows is right and it has the right number of rows.
     fn rows(&self, key: KeyId, found: Datum, seen: usize, own: &[(KeyId, Value)]) -> Result<(), Misread> {
         let (table, (look, is_count)) = (&self.tables[&key], &self.all.looks[&key]);
         let mine: FxHashSet<KeyId> =

@@ -127,7 +127,7 @@ fn replay(store: &Store<'_>, by_snapshot: bool) -> Checked {
     Ok(())
 }
 
-/// What begins after a transaction has ended stands after it: in the serial order, or with both its timestamps.
+/// A transaction that begins after another has ended must come after it: in the serial order, or with both its timestamps.
 fn in_time(all: &Stamped<'_>, is_serial: bool) -> Checked {
     let history = all.history;
     let mut turns = vec![0; history.len()];

@@ -1,13 +1,12 @@
 //! delta-atomic: how much earlier reads must start for the history to be linearizable.
 //!
 //! # Algorithm
-//! Where a key's clusters are known ([`Zones`]), the zone algebra of linearizability tells. With `f` the least return
-//! of a cluster and `s` the greatest call, reads' calls moved by Δ, two clusters are in conflict iff `f1 < s2` and `f2
-//! < s1`: this is what "two forward zones overlap, or one covers a backward zone" comes to. Moving reads makes `s`
-//! smaller, down to the write's own call, and leaves `f`: so whether there is a conflict is monotone in Δ, and
-//! bisection over whole numbers finds the least one exactly. Nothing is sorted again for a question: clusters stay in
-//! the order of `f`; a cluster is in conflict with one before it iff the greatest `s` of those with `f` below its own
-//! `s` is above its `f`.
+//! If a key's clusters are known ([`Zones`]), the zone algebra of linearizability decides. Let `f` be the least return of a
+//! cluster and `s` its greatest call, with the calls of reads moved by Δ. Two clusters are in conflict iff `f1 < s2` and `f2 <
+//! s1`. This is equivalent to "two forward zones overlap, or one covers a backward zone". Moving reads makes `s` smaller, down to
+//! the write's own call, and does not change `f`. So the existence of a conflict is monotone in Δ, and bisection over whole
+//! numbers finds the least Δ exactly. No step of the bisection sorts again, because clusters stay in the order of `f`. A cluster
+//! is in conflict with an earlier one iff the greatest `s` of the clusters with `f` below its own `s` is above its `f`.
 //!
 //! ```text
 //! W(1)  ├──┤
@@ -16,14 +15,14 @@
 //!                ◄───               to come before W(2) the read must start so much earlier: Δ
 //! ```
 //!
-//! Other keys are bisected, too, each question being linearizability with moved reads. Moving reads more only takes orders
-//! away, so that is monotone as well. A key is asked only whether it does with what the others need already.
+//! Other keys are bisected, too. Each step checks linearizability with moved reads. Moving reads further only removes order
+//! constraints, so that is monotone as well. For each key we ask only whether the Δ that the other keys already need is enough.
 //!
 //! The witness is the view of linearizability at the least Δ.
 //!
 //! # Complexity
-//! O(n log n), and O(c log c) for each of at most 64 questions about c clusters; elsewhere at most 64 times
-//! linearizability.
+//! O(n log n), and O(c log c) for each of at most 64 bisection steps over c clusters. Other keys take at most 64 linearizability
+//! checks.
 //!
 //! # Reference
 //! Golab, Li, Shah: Analyzing Consistency Properties for Fun and Profit, PODC 2011.
@@ -41,7 +40,7 @@ use crate::spec::SpecKind;
 use crate::sync;
 use crate::verdict::Verdict;
 
-/// Judges by delta-atomic; `None` = any Δ will do.
+/// Checks delta-atomic; `None` = any Δ is allowed.
 pub(super) fn judge(question: Question<'_>, bound: Option<u64>) -> (Result<Found, Stopped>, &'static str) {
     let history = question.history;
     let parts = split(history, Model::DeltaAtomic(Some(0)), &|op| takes_part(history, op));
@@ -81,7 +80,7 @@ fn whole(question: Question<'_>, bound: Option<u64>, easy: u64, hard: &[&[OpId]]
     at(question, least)
 }
 
-/// Whether the history is linearizable with reads moved so far.
+/// Whether the history is linearizable with reads moved by `delta`.
 fn holds(question: Question<'_>, delta: u64) -> Result<bool, Stop> {
     let model = Model::DeltaAtomic(Some(delta));
     question.meter.check()?;
@@ -99,7 +98,7 @@ fn holds(question: Question<'_>, delta: u64) -> Result<bool, Stop> {
     }
 }
 
-/// What linearizability says with reads moved so far.
+/// The result of the linearizability check with reads moved by `delta`.
 fn at(question: Question<'_>, delta: u64) -> Result<Found, Stopped> {
     let bound = Staleness::Time(delta);
     let (verdict, _) = total_order::decide(
@@ -145,7 +144,7 @@ struct Times {
 }
 
 impl Times {
-    /// The greatest call, reads being moved.
+    /// The greatest call, with reads moved.
     fn last_call(&self, delta: u64) -> i64 {
         self.call.max(self.last_read.saturating_sub_unsigned(delta))
     }
@@ -156,7 +155,7 @@ fn of_zones(history: &History, zones: &Zones) -> u64 {
     let mut all = times(history, zones);
     sort::by_key(&mut all, |times| times.first_return);
     let first = all.iter().map(|times| times.first_return).find(|&end| end > i64::MIN).unwrap_or(i64::MAX);
-    // What makes every zone but the initial one backward, and ends that before any other begins.
+    // A Δ that makes every zone but the initial one backward, and ends the initial one before any other begins.
     let most = |times: &Times| {
         let end = if times.first_return == i64::MIN { first } else { times.first_return };
         if times.last_read > end { times.last_read.abs_diff(end) } else { 0 }

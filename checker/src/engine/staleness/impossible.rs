@@ -1,4 +1,4 @@
-//! Reads that no staleness excuses: of what nothing wrote, or of what was written only after the read.
+//! Reads that no staleness can explain: their value was never written, or was written only after the read.
 //!
 //! O(n), two words a written value.
 

@@ -1,8 +1,8 @@
-//! The least number that will do, where every greater one does, too.
+//! Finds the least number that satisfies a condition, if every greater number satisfies it too.
 
 use crate::limits::Stop;
 
-/// What is known when a limit is reached: the least number that may do, and one that does.
+/// What is known when a limit is reached: the least number that may satisfy it, and one that does.
 type Known = (u64, Option<u64>);
 
 /// The least number from `low` to `high` that `holds`; `None` if `high` does not. `low` is asked first.

@@ -1,10 +1,10 @@
 //! regular and safe: registers that one process writes.
 //!
 //! # Algorithm
-//! The `ok` writes to a key are in the writer's program order, so their starts and ends ascend: those before a read are
-//! a beginning of them, those that overlap it follow. Whether one of these writes a value is a look into the places of
-//! its writes. A write of unknown outcome has no end, so it overlaps every read that ends after its start; to suppose
-//! that all of them happened is always best, for they never put a read in the wrong.
+//! The `ok` writes to a key are in the writer's program order, so their starts and ends ascend. The writes before a read are a
+//! prefix of them, and the writes that overlap it come next. To see whether one of these writes a value, we look up the places of
+//! that value's writes. A write of unknown outcome has no end, so it overlaps every read that ends after its start. It is always
+//! best to assume that all such writes happened, because they never make a read wrong.
 //!
 //! ```text
 //! writer   ├W(1)┤    ├───W(2)───┤
@@ -12,7 +12,7 @@
 //! reader                            ├──┤     2
 //! ```
 //!
-//! safe: what overlaps a read frees it: then any value will do that is written at some time, or the initial one.
+//! safe: a read that overlaps a write may return any value that is written at some time, or the initial one.
 //!
 //! # Complexity
 //! O(n log n).
@@ -55,7 +55,7 @@ struct Book<'a> {
     values: FxHashMap<(KeyId, Value), OfValue>,
 }
 
-/// Judges a history in which each key has one writer.
+/// Checks a history in which each key has one writer.
 pub(crate) fn decide(scope: Scope<'_>) -> Finding {
     let history = scope.history;
     let book = Book::of(scope);
@@ -143,7 +143,7 @@ impl<'a> Book<'a> {
             true => before,
             false => writes.certain.partition_point(|&write| history.start(write) <= end),
         };
-        // Begun when the read ended, but not by its own process after it.
+        // The write had begun when the read ended, and does not follow the read in the same process.
         let is_open = |unknown: Option<(OpId, usize)>| {
             let begun = |&(write, place): &(OpId, usize)| {
                 history.start(write) <= end && (!is_own || place < read_place)

@@ -1,11 +1,10 @@
 //! k-atomicity as points in time, where the clusters of a key are known.
 //!
 //! # Problem
-//! Let `f` be the least return of a cluster and `s` its greatest call. A view gives every write a point between its
-//! call and `f`, and every such choice of points is one of a view: each read stands at its call, or right behind its
-//! write where that has the later point. That respects time: a read's point is no later than its end, for both are. So
-//! a history is k-atomic iff points can be chosen such that at most k − 1 other writes have theirs between each write's
-//! point and its `s`.
+//! Let `f` be the least return of a cluster and `s` its greatest call. A view gives every write a point between its call and `f`.
+//! Conversely, every such choice of points gives a view: each read stands at its call, or right after its write if that has the
+//! later point. That respects time, because neither point is later than the read's end. So a history is k-atomic iff points can
+//! be chosen such that at most k − 1 other writes have theirs between each write's point and its `s`.
 //!
 //! ```text
 //! W(1)  ├──┤ f
@@ -15,10 +14,10 @@
 //! ```
 //!
 //! # Algorithm
-//! *At least*: a write called after `f1` whose own `f` is before `s1` is between for certain. *At most*: some ways to
-//! choose points, counted. The order of the lower ends of zones is one, with a zone that lies inside another's put
-//! right behind it where it may wait so long: it is the view of linearizability where there is one. Mostly the two
-//! numbers meet; if not, the caller searches between them.
+//! *At least*: a write called after `f1` whose own `f` is before `s1` is certainly in between. *At most*: try some ways to choose
+//! points, and count. One way is the order of the lower ends of zones, where a zone inside another zone is put right after it if
+//! it may wait that long. This is the view of linearizability, if there is one. Mostly the two numbers meet. If not, the caller
+//! searches between them.
 //!
 //! # Complexity
 //! O(c log c) for c clusters.
@@ -30,13 +29,13 @@ use crate::sort;
 
 /// What is known of the least k of a key.
 pub(super) struct Known {
-    /// It is no less.
+    /// A lower bound.
     pub least: u32,
     /// The place of a cluster among the zones that shows it.
     pub shown_by: usize,
-    /// It is no more.
+    /// An upper bound.
     pub most: u32,
-    /// Points that keep that.
+    /// Points that achieve the upper bound.
     pub points: Vec<u64>,
 }
 
@@ -71,8 +70,8 @@ fn early_end(zone: &Zone) -> u64 {
     2 * u64::from(zone.first_return.min(zone.last_call))
 }
 
-/// A bound from writes that are between for certain: their clusters begin after a cluster's first return and have returned
-/// before its last call. And the place of a cluster that shows it.
+/// A bound from writes that are certainly in between: their clusters begin after a cluster's first return and have returned
+/// before its last call. Also returns the place of a cluster that shows the bound.
 fn at_least(zones: &[Zone]) -> (u32, usize) {
     let mut by_call = sort::sorted(0..zones.len() as u32, |zone| zones[zone as usize].call);
     let mut returns: Vec<u32> = zones.iter().map(|zone| zone.first_return).collect();
@@ -120,7 +119,7 @@ impl Tree {
     }
 }
 
-/// The writes that a cluster's write is followed by for certain before its last call; as many as `wanted`.
+/// Up to `wanted` writes that certainly come after a cluster's write and before its last call.
 pub(super) fn between(zones: &[Zone], place: usize, wanted: usize) -> Vec<u32> {
     let of = &zones[place];
     let is_between = |zone: &&Zone| {
@@ -129,7 +128,7 @@ pub(super) fn between(zones: &[Zone], place: usize, wanted: usize) -> Vec<u32> {
     zones.iter().filter(is_between).take(wanted).map(|zone| zone.cluster).collect()
 }
 
-/// The k that points keep.
+/// The k that these points achieve.
 fn behind(zones: &[Zone], points: &[u64]) -> u32 {
     let order = sort::sorted(0..zones.len() as u32, |zone| points[zone as usize]);
     let sorted: Vec<u64> = order.iter().map(|&zone| points[zone as usize]).collect();
@@ -140,8 +139,8 @@ fn behind(zones: &[Zone], points: &[u64]) -> u32 {
     order.iter().enumerate().map(behind).max().unwrap_or(1)
 }
 
-/// Lower ends, but what would lie inside a forward zone waits until right behind it, if it may; else it goes where fewer
-/// forward zones are.
+/// Points at the lower ends. A point that would lie inside a forward zone waits until right after it, if it may. Otherwise it
+/// goes where there are fewer forward zones.
 fn waiting(zones: &[Zone]) -> Vec<u64> {
     let mut forward: Vec<(u32, u32)> = zones
         .iter()
@@ -199,7 +198,7 @@ pub(super) fn view(history: &History, zones: &Zones, points: &[u64]) -> Vec<OpId
             }
             continue;
         }
-        // Right behind its write, or at its call.
+        // Right after its write, or at its call.
         let (point, place) = if cluster == NONE { (0, 0) } else { of_cluster[cluster as usize] };
         keyed.push((if point >= at { (point, place, at) } else { (at, 0, at) }, op));
     }

@@ -64,7 +64,7 @@ fn all_agree(history: &History) -> Result<(), TestCaseError> {
     Ok(())
 }
 
-/// Whatever will do, more will do, too, from the least on; and the least of all is linearizable.
+/// Every bound from the least one upwards holds, and the smallest possible bound means linearizable.
 fn monotone(history: &History) -> Result<(), TestCaseError> {
     let least = PLAIN.map(|model| judged(history, model).staleness);
     for bound in 1..6 {
@@ -178,7 +178,7 @@ proptest! {
                 [Model::Linearizable, Model::Regular, Model::Safe].map(|model| holds(history, model));
             prop_assert!(!linearizable || regular, "{:#?}", history);
             prop_assert!(!regular || safe, "{:#?}", history);
-            // What a regular register returns has been written, so some Δ will do.
+            // A regular register returns only written values, so some Δ is enough.
             prop_assert!(!regular || holds(history, Model::DeltaAtomic(None)), "{:#?}", history);
         }
     }
@@ -197,7 +197,7 @@ fn registers_with_several_writers_are_neither_regular_nor_safe() {
 
 #[test]
 fn limits_leave_what_is_known() {
-    // Four writes in any order, read one after the other: nothing lies between for certain.
+    // Four writes in any order, read one after the other: no write is certainly in between.
     let mut text = String::from("A: W(x)1@1-5\nB: W(x)2@1-5\nC: W(x)3@1-5\nD: W(x)1@1-5\n");
     text.push_str("E: R(x)1@8-20\nF: R(x)2@9-20\nG: R(x)3@10-20");
     let crossed = history(&text);

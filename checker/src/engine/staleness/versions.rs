@@ -1,10 +1,10 @@
-//! k-atomic: of how many last writes a read returns one.
+//! k-atomic: each read returns one of the last k writes. This module finds the least k.
 //!
 //! # Algorithm
-//! Keys are independent, and the staler one decides. Where the clusters of a key are known, [`points`] bounds its least
-//! k from both sides. The greatest lower bound of all keys is the first candidate; a key whose upper bound is above it
-//! is searched ([`window`]), and the candidate grows until there is a view. So keys are searched only for what the
-//! others do not need anyway, and most never.
+//! Keys are independent, and the stalest one decides. If the clusters of a key are known, [`points`] bounds its least k from both
+//! sides. The greatest lower bound of all keys is the first candidate. A key whose upper bound is above it is searched
+//! ([`window`]), and the candidate grows until there is a view. So a key is searched only if it may need more than the others,
+//! and most keys are never searched.
 //!
 //! ```text
 //! W(1)  ├──┤
@@ -12,7 +12,8 @@
 //! R(1)              ├──┤       the last value but one: k is 2
 //! ```
 //!
-//! A cas must find the last value, so with one there may be no k at all: a register that remembers every value tells first.
+//! A cas must find the last value, so with a cas there may be no k at all. A register that remembers every value checks that
+//! first.
 //!
 //! # Complexity
 //! O(n log n) where the bounds meet; else that of the searches, for each candidate. Whether a history is 2-atomic is
@@ -31,11 +32,11 @@ use std::num::NonZeroU32;
 /// What is known of a part.
 struct Part<'a> {
     ops: &'a [OpId],
-    /// Its least k is no less.
+    /// A lower bound of its least k.
     least: u32,
-    /// Its least k is no more.
+    /// An upper bound of its least k.
     most: u32,
-    /// A view that keeps `most`, if there is one yet.
+    /// A view that achieves `most`, if there is one yet.
     view: Option<Vec<OpId>>,
     /// A read that shows `least`, its source left out.
     shown: Option<(OpId, Vec<OpId>)>,
@@ -45,7 +46,7 @@ struct Part<'a> {
     easy: bool,
 }
 
-/// Judges by k-atomic; `None` = any k will do.
+/// Checks k-atomic; `None` = any k is allowed.
 pub(super) fn judge(
     question: Question<'_>,
     bound: Option<NonZeroU32>,
@@ -161,7 +162,7 @@ fn settle(
     }
 }
 
-/// Each part's view, with its key if it has one alone.
+/// Each part's view, with its key if it has only one.
 fn by_key(history: &History, views: Vec<Vec<OpId>>) -> Vec<View> {
     let key = |op: OpId| history.micro(op).key();
     let view = |order: Vec<OpId>| {

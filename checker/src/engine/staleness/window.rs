@@ -31,7 +31,7 @@ struct Windows {
 }
 
 impl SequentialSpec for Windows {
-    /// For each register its values, the last one first; where all are remembered, the others sorted, each once.
+    /// For each register its values, the last one first. If all values are remembered, the others are sorted, without duplicates.
     type State = Vec<Vec<Value>>;
     /// The register, and what is done to it.
     type Op = (u32, RegisterOp);
@@ -178,7 +178,7 @@ pub(super) fn decide(
     }
 }
 
-/// Whether a history has no view (`None` where a small budget does not tell), and the steps that it took.
+/// Whether a history has no view (`None` if a small budget is not enough), and the steps that the check took.
 fn is_violated(history: &History, k: Option<u32>, meter: &Meter) -> (Option<bool>, u64) {
     let parts = split(history, Model::Linearizable, &|op| takes_part(history, op));
     let mut steps = 0;

@@ -1,8 +1,8 @@
 //! The clusters of a key, for keys where nothing is left to choose but the order.
 //!
-//! A *cluster* is a write and the reads of its value ([`Clusters`]); the initial value's has no write. Its write takes
-//! effect between its call and `first_return`, the least return in the cluster. Keys where values repeat, with a cas,
-//! or with operations of one process that touch, have none: the search must decide.
+//! A *cluster* is a write and the reads of its value ([`Clusters`]). The cluster of the initial value has no write. A cluster's
+//! write takes effect between its call and `first_return`, the least return in the cluster. A key has no clusters if its values
+//! repeat, it has a cas, or operations of one process touch. Then the search must decide.
 
 use super::may_write;
 use crate::engine::total_order::by_data_type::{Clusters, NONE, Timeline};

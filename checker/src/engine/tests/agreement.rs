@@ -238,7 +238,7 @@ fn clocks_agree_with_search() {
 proptest! {
     #![proptest_config(ProptestConfig::with_cases(cases()))]
 
-    /// What a stronger model says of a weaker one is true, and its view makes a witness.
+    /// A verdict that a stronger model gives for a weaker one is right, and its view makes a witness.
     #[test]
     fn stronger_models_settle_weaker_ones(history in registers(Registers { syncs: true, ..Registers::default() })) {
         for model in judged() {
@@ -254,7 +254,7 @@ proptest! {
     }
 }
 
-/// What is assumed of open reads leads to the definition's verdict, or to none, and to evidence that is not refuted.
+/// Assumptions about open reads lead to the definition's verdict, or to none, and to evidence that is not refuted.
 #[test]
 fn assumptions_agree_with_the_definition() {
     let recipe =
@@ -296,7 +296,7 @@ fn assumptions_agree_with_the_definition() {
     assert!(one_model || decided.iter().all(|&times| times > 100), "{decided:?}");
 }
 
-/// A verdict like the definition's, and evidence that the verifier does not refute; how much it verified.
+/// Checks that the verdict is the definition's and that the verifier does not refute the evidence. Returns how much it verified.
 fn agrees(history: &History, model: Model) -> Option<bool> {
     let spec = Some(SpecKind::Register);
     let naive = judge(history, model, &NaiveOptions { spec, ..NaiveOptions::default() });

@@ -1,4 +1,4 @@
-//! Operations of different levels: the engine against the definition, and small figures.
+//! Operations of different levels: the engine against the definition, and small examples.
 
 use crate::certificate::verify::{Verification, VerifyOptions, verify};
 use crate::engine::{Options, check};
@@ -12,7 +12,7 @@ use crate::testing::{Registers, cases, history, of_kind, registers};
 use crate::verdict::Verdict;
 use proptest::prelude::*;
 
-/// Levels for the operations of a history: mostly what changes something is strong.
+/// Assigns levels to the operations of a history. Operations that change something are mostly strong.
 fn with_levels(history: History, levels: &[u8]) -> History {
     let level = |op: OpId| {
         let number = levels.get(op.index()).copied().unwrap_or(0);
@@ -28,7 +28,7 @@ fn levels() -> impl Strategy<Value = Vec<u8>> {
     prop::collection::vec(any::<u8>(), 10)
 }
 
-/// The engine says what the definition does, and what it shows is right.
+/// The engine agrees with the definition, and its evidence is right.
 fn agree(history: &History, kind: SpecKind) -> Result<(), TestCaseError> {
     let model = Model::Linearizable;
     let options = NaiveOptions { spec: Some(kind), ..NaiveOptions::default() };
@@ -77,7 +77,7 @@ proptest! {
     }
 }
 
-/// What one reader sees after two writes, by what it was promised.
+/// What one reader may see after two writes, for each level.
 #[test]
 fn each_level_by_itself() {
     use OperationLevel::{Eventual, Linearizable, MonotonicReads, Sequential};
@@ -90,11 +90,11 @@ fn each_level_by_itself() {
     for (text, weakest) in [
         // Up to date.
         ("A: W(x)1@0-1 W(x)2@2-3\nB: R(x)2@4-5", Linearizable),
-        // Behind, but not behind itself.
+        // Stale, but never older than its own earlier read.
         ("A: W(x)1@0-1 W(x)2@2-3\nB: R(x)1@4-5 R(x)2@6-7", Sequential),
-        // Behind its own write.
+        // Older than its own write.
         ("A: W(x)1@0-1\nB: W(x)2@2-3 R(x)1@4-5", MonotonicReads),
-        // Behind what it had read.
+        // Older than what it had read.
         ("A: W(x)1@0-1 W(x)2@2-3\nB: R(x)2@4-5 R(x)1@6-7", Eventual),
     ] {
         for &level in OperationLevel::ALL {

@@ -1,6 +1,6 @@
 //! Systems that crash: the engine against the definitions, enumerated, and its certificates against their verifier.
 //!
-//! `TRIBUNAL_CASES` sets how many histories a data type.
+//! `TRIBUNAL_CASES` sets the number of histories for each data type.
 
 use crate::certificate::verify::{Verification, VerifyOptions, verify};
 use crate::engine::{Options, check};
@@ -13,7 +13,7 @@ use crate::testing::{cases, crashing};
 use crate::verdict::Verdict;
 use rayon::prelude::*;
 
-/// The history for a person.
+/// The history as readable text.
 fn text(history: &History) -> String {
     let line = |op: OpId| {
         let values: Vec<_> = history.micros(op).map(|micro| history.values().display(micro.value)).collect();
@@ -44,7 +44,7 @@ fn holds(history: &History, kind: SpecKind, model: Model, seed: u64) -> bool {
     consistent
 }
 
-/// Judges random histories of a data type; how many satisfy each model.
+/// Checks random histories of a data type, and counts how many satisfy each model.
 fn agree(kind: SpecKind) {
     let cases = u64::from(cases(250));
     let judged = (0..cases).into_par_iter().map(|seed| {
@@ -124,8 +124,8 @@ fn semaphore() {
     agree(SpecKind::Semaphore);
 }
 
-/// Histories of which one in ten thousand is like them: a crash between operations of one process that touch, transactions
-/// that read before it, violations whose evidence needs what others put there.
+/// Cases that occur in one of ten thousand histories: a crash between operations of one process that touch, transactions that
+/// read before the crash, and violations whose evidence needs what other operations wrote.
 #[test]
 fn rare_ones() {
     let seeds: [(SpecKind, &[u64]); 5] = [

@@ -1,4 +1,4 @@
-//! Checks that are ended and gone on with give what undisturbed ones give.
+//! Checks that are interrupted and resumed give the same results as uninterrupted ones.
 
 use super::agreement::{Random, Recipe, random};
 use crate::engine::{Options, check, resume};
@@ -11,7 +11,7 @@ use crate::testing::{cases, crashing};
 use std::sync::Arc;
 use std::time::Duration;
 
-/// Ends a check a few times, early or late, and goes on with it; whether it left anything to go on with.
+/// Interrupts a check a few times, early or late, and resumes it. Returns whether it saved anything to resume from.
 fn disturb(history: &History, model: Model, options: &Options, seed: u64) -> bool {
     let expected = check(history, model, options).unwrap();
     let mut searches = Arc::new(SavedSearches::default());
@@ -19,7 +19,7 @@ fn disturb(history: &History, model: Model, options: &Options, seed: u64) -> boo
         let timeout = Some(Duration::from_micros(seed * 31 % 97 * round * 3));
         let limits = Limits { timeout, ..Limits::default() };
         let _ = resume(history, model, &Options { limits, ..options.clone() }, &searches);
-        // Another run knows the bytes alone.
+        // Another run has only the saved bytes.
         searches = Arc::new(searches.states().into_iter().collect());
     }
     assert_eq!(resume(history, model, options, &searches).unwrap(), expected, "{model} seed {seed}");
@@ -47,7 +47,7 @@ fn a_check_that_was_ended_gives_the_same() {
     assert!(saved > 0, "no search took long enough");
 }
 
-/// The procedures for several orders, and for transactions, where values repeat: supposed sources, and the search.
+/// The procedures for several orders, and for transactions, where values repeat: assumed sources, and the search.
 #[test]
 fn a_check_of_several_orders_that_was_ended_gives_the_same() {
     let level = |name| Model::Isolation(Level::from_name(name).unwrap());
@@ -72,6 +72,6 @@ fn a_check_of_several_orders_that_was_ended_gives_the_same() {
             *saved += usize::from(disturb(&history, model, &Options::default(), seed));
         }
     }
-    // Few transactions are soon judged.
+    // A few transactions are checked quickly.
     assert!(saved[..7].iter().all(|&saved| saved > 0), "a search left nothing: {saved:?}");
 }
