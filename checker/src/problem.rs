@@ -1,10 +1,10 @@
-//! What a history asks of whoever judges it by a model: a plain problem.
+//! Turns a history and a model into a plain problem for the procedures.
 //!
-//! A recording has features: crashes, levels, versions, leases. Here, and nowhere else in the engine, they are read; what comes out is
-//! one of two plain problems, and the procedures know nothing else.
+//! A recording has features: crashes, levels, versions, leases. This module is the only place in the engine that reads them. The
+//! result is one of two plain problems, and the procedures know nothing else.
 //!
-//! **One order of everything.** Each operation has a [transition](transitions), a [window](interval) in which it takes effect, and what it
-//! [comes after](chains). One that need not have happened has no end, or a last instant.
+//! **One order of everything.** Each operation has a [transition](transitions), a [window](interval) in which it takes effect,
+//! and the operations that it [comes after](chains). An operation that may not have happened has no end, or has a last instant.
 //!
 //! | recorded | earliest | latest | certain | comes after | file |
 //! | --- | --- | --- | --- | --- | --- |
@@ -15,12 +15,12 @@
 //! | a version | start | end | yes | lower versions of its object | [`versions`] |
 //! | a lease that ended | its `until` | its `until` | yes | the operation whose lease it was | [`leases`] |
 //!
-//! The problem is a history again, whose times are windows: its columns are what the procedures run over, and nothing is copied where no
-//! feature asks for it.
+//! The problem is again a history, whose times are windows. The procedures run over its columns, and nothing is copied unless a
+//! feature requires it.
 //!
 //! **Who read from whom.** The weaker models ask for several orders, which depend on that: [`reads_from`].
 //!
-//! [`contains`] tells whether a solution of one problem solves another one: whether a verdict may be handed on.
+//! [`contains`] decides whether a solution of one problem solves another one, so that a verdict may be reused.
 
 pub(crate) mod chains;
 pub(crate) mod contains;

@@ -1,7 +1,7 @@
-//! What each operation comes after, as counters: how many of each chain stand before it.
+//! The predecessors of each operation, as counters: how many operations of each chain come before it.
 //!
-//! What an operation comes after is closed under the order of the chains, whatever it is for: time, its process, what that had found out,
-//! or the end of a lease. So it is a vector.
+//! The predecessors of an operation are closed under the order of the chains, whatever their reason is: time, its process, what
+//! that process had found out, or the end of a lease. So they form a vector.
 
 use super::leases::ended_by;
 use super::levels::{After, after};
@@ -9,13 +9,13 @@ use super::number;
 use crate::history::{History, OpId, Outcome};
 use rustc_hash::FxHashMap;
 
-/// Operations of which each comes after the one before it.
+/// Chains of operations, in which each operation comes after the previous one.
 pub(crate) struct Chains<'a> {
     history: &'a History,
     pub(crate) chains: Vec<Vec<OpId>>,
-    /// What need not have happened.
+    /// The operations that may not have happened.
     pub(crate) open: Vec<OpId>,
-    /// For each chain the latest end among its first so many.
+    /// For each chain, the latest end in each of its prefixes.
     ends: Vec<Vec<i64>>,
     /// The chain and place of each operation that certainly happened.
     place: FxHashMap<OpId, (u32, u32)>,
@@ -81,7 +81,7 @@ impl<'a> Chains<'a> {
         self.ends = self.chains.iter().map(latest).collect();
     }
 
-    /// How many of each chain an operation comes after.
+    /// How many operations of each chain come before an operation.
     pub(crate) fn before(&self, op: OpId) -> Vec<u32> {
         let history = self.history;
         let mut before = vec![0_u32; self.chains.len()];
@@ -103,7 +103,7 @@ impl<'a> Chains<'a> {
             let count = &mut before[chain as usize];
             *count = (*count).max(last.map_or(0, |last| number(last) + 1));
         }
-        // What ends by itself comes after what it ends.
+        // An expiry comes after the operation whose lease it ends.
         if let Some(&(chain, place)) = ended_by(history, op).and_then(|ended| self.place.get(&ended)) {
             before[chain as usize] = before[chain as usize].max(place + 1);
         }

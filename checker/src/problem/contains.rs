@@ -1,9 +1,9 @@
-//! Whether a verdict by one model is one by another, for one history.
+//! Whether, for one history, a verdict by one model is also a verdict by another.
 //!
 //! # Rule
-//! It is if the other one's constraints are among those of the first, and both look at the same operations. The first is what the
-//! [models](crate::model) say of each other; the second depends on what was recorded, for not every model looks at every feature. So each
-//! model has a [`Fingerprint`] of the history: which evidence it takes, what it lets pass.
+//! It is if the second model's constraints are among those of the first, and both look at the same operations. The
+//! [models](crate::model) define the first condition. The second depends on what was recorded, because not every model looks at
+//! every feature. So each model has a [`Fingerprint`] of the history: which evidence it uses, and what it lets pass.
 
 use crate::history::{Function, History, OpId, Outcome};
 use crate::isolation::has_looks;
@@ -18,14 +18,14 @@ const LEVELS: u8 = 1 << 4;
 const ODD_CAS: u8 = 1 << 5;
 const CLOCKS: u8 = 1 << 6;
 
-/// What a model makes of the features that a history has.
+/// How a model treats the features that a history has.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) struct Fingerprint {
-    /// What else was recorded is judged in the place of the operations' own order.
+    /// Features that are checked instead of the operations' own order.
     instead: u8,
-    /// What forbids orders that it would allow.
+    /// Features that forbid orders that the model would allow.
     forbids: u8,
-    /// What allows orders that it would forbid.
+    /// Features that allow orders that the model would forbid.
     allows: u8,
 }
 
@@ -44,7 +44,7 @@ pub struct Lattice {
 }
 
 impl Lattice {
-    /// Those for a history.
+    /// The implications for a history.
     #[must_use]
     pub fn of(history: &History) -> Self {
         let all =
@@ -75,7 +75,7 @@ impl Lattice {
         }
     }
 
-    /// What a model makes of the history.
+    /// How a model treats the history.
     pub(crate) fn fingerprint(&self, model: Model) -> Fingerprint {
         let in_time = model.is_in_real_time() && !(self.loses && model == Model::BufferedDurableLinearizable);
         let (instead, forbids, allows) = match model {
@@ -105,7 +105,7 @@ impl Lattice {
     /// Whether the history, if it satisfies the one model, must satisfy the other; no model implies itself.
     #[must_use]
     pub fn implies(&self, stronger: Model, weaker: Model) -> bool {
-        // Levels differ in phantoms only where somebody looks for them.
+        // Levels differ in phantoms only if some transaction looks for them.
         let stronger = match stronger {
             Model::Isolation(level) if !self.looks => Model::Isolation(level.of_items()),
             model => model,

@@ -1,4 +1,4 @@
-//! The models of systems that crash: what a history is once crashes have ended what was under way.
+//! The models of systems that crash: what a history becomes once crashes have ended its pending operations.
 //!
 //! # Problem
 //! A crash leaves an operation that had not returned in doubt. The models differ in how long it may still take effect: until the crash,
@@ -17,14 +17,14 @@ use crate::spec::{Concern, Object, SpecKind, concerns, object_of};
 use rustc_hash::{FxHashMap, FxHashSet};
 use std::borrow::Cow;
 
-/// Nobody knows when a crash came.
+/// The time of a crash is not known.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) struct Timeless;
 
 /// A history as a model of systems that crash sees it, and what the reader of the report should know.
 ///
 /// # Errors
-/// [`Timeless`], if nobody knows when a crash came.
+/// [`Timeless`], if the time of a crash is not known.
 pub(crate) fn after_crashes<'a>(
     history: &'a History,
     model: Model,
@@ -65,18 +65,18 @@ pub(crate) fn are_there(history: &History) -> bool {
     history.crashes().next().is_some()
 }
 
-/// What crashes did to a history, for those who explain a violation.
+/// What crashes did to a history, for code that explains a violation.
 #[derive(Clone, Debug)]
 pub struct Crashed {
-    /// The history as linearizability judges it: operations that a crash ended, and that were seen, are over by the latest
-    /// instant that the model leaves them.
+    /// The history as the linearizability check sees it. Operations that a crash ended, and that were seen, end at the latest
+    /// instant that the model allows.
     pub history: History,
     /// The operations that a crash ended, and when it came.
     pub ended: Vec<(OpId, i64)>,
 }
 
-/// What crashes did to a history, as a model of systems that crash sees it; `None` if they ended nothing, or the model is
-/// another one. Buffered-durable linearizability is no linearizability of any history, so there is none for it.
+/// What crashes did to a history, as a model of systems that crash sees it. `None` if they ended nothing, or for any other model.
+/// Also `None` for buffered-durable linearizability, because it cannot be expressed as linearizability of any history.
 ///
 /// # Complexity
 /// O(n log n).
@@ -93,7 +93,7 @@ pub fn crashed(history: &History, model: Model, spec: SpecKind) -> Option<Crashe
     Some(Crashed { history: after, ended })
 }
 
-/// When crashes came, by whom they end; ascending.
+/// The times of crashes, ascending, grouped by what they end.
 #[derive(Default)]
 struct Crashes {
     all: Vec<i64>,
@@ -131,7 +131,7 @@ impl Crashes {
         (first < history.end(op)).then_some(first)
     }
 
-    /// Crashes that say nothing, for want of what they name.
+    /// Notes about crashes that have no effect, because the history lacks what they name.
     fn notes(&self, history: &History, model: Model) -> Vec<String> {
         let mut notes = Vec::new();
         if self.is_empty() {
@@ -192,7 +192,7 @@ impl<'a> Later<'a> {
         later
     }
 
-    /// The moment that ends the doubt about an operation that a crash ended; `None` = there is none.
+    /// The moment after which an operation that a crash ended can no longer take effect; `None` = there is none.
     fn first(&self, op: OpId, crash: i64) -> Option<i64> {
         let history = self.history;
         let next = |object| {
@@ -219,7 +219,7 @@ fn objects_of(history: &History, spec: SpecKind, op: OpId) -> Vec<Option<Object>
     keys.into_iter().map(|key| Some(Object::Key(key))).collect()
 }
 
-/// Whether an operation changed something, as far as its record tells.
+/// Whether an operation changed something, as far as its record shows.
 fn may_change(history: &History, spec: SpecKind, op: OpId) -> bool {
     history.outcome(op) != Outcome::Fail
         && concerns(spec, history.function(op)) == Concern::Judged

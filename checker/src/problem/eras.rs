@@ -3,16 +3,16 @@
 use crate::history::{Function, History, OpId, Outcome, ProcessId};
 use rustc_hash::FxHashMap;
 
-/// What lies between two crashes, and ends with the second.
+/// The time between two crashes. It ends with the second.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Era {
-    /// When the crash before came; the beginning of time for the first.
+    /// The time of the previous crash; the beginning of time for the first era.
     pub begins: i64,
     /// When the crash came.
     pub crash: i64,
-    /// At how many instants crashes came that are one with it: nothing starts or ends between them.
+    /// The number of crash instants that count as this one crash, because nothing starts or ends between them.
     pub instants: usize,
-    /// The latest start of a flush that was complete by then: what had ended before is durable.
+    /// The latest start of a flush that was complete by then. Operations that had ended before it are durable.
     pub flushed: i64,
 }
 
@@ -56,8 +56,8 @@ fn flushes(history: &History) -> impl Iterator<Item = OpId> + '_ {
     history.ops().filter(|&op| history.function(op) == Function::Sync && history.outcome(op) == Outcome::Ok)
 }
 
-/// Operations that ended at the very instant at which a flush of their process began that made them durable, and no other did: by
-/// operation the first crash that must not take them back.
+/// Operations that are durable only because of a flush of their own process that began at the very instant at which they ended.
+/// Maps each operation to the first crash that must not take it back.
 pub(crate) fn just_flushed(history: &History, eras: &[Era]) -> FxHashMap<OpId, usize> {
     let mut found = FxHashMap::default();
     if eras.is_empty() {

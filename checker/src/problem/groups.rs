@@ -1,4 +1,5 @@
-//! Parts of a history that must be judged together: a process whose operations follow its own order joins what it works on.
+//! Parts of a history that must be checked together. A process whose operations follow its own order joins the objects that it
+//! works on.
 
 use super::levels::{After, after};
 use super::parts::{Parts, Union};

@@ -1,18 +1,18 @@
 //! What is tried first where the system itself says in which order things happened.
 //!
 //! # Problem
-//! Many systems tell where an operation stands: a revision, an offset, a log index. Where the search depth first has a
+//! Many systems report the position of an operation: a revision, an offset, a log index. When the depth-first search has a
 //! choice, that is better advice than which operation returns first.
 //!
 //! # Algorithm
-//! Operations are wished for in the order of their hints, what looks behind what it may have seen. A wish is due when
-//! the first operation from there on returns, so that operations with and without hints can be compared. The search
-//! places the first of equal operations to return first; so equal operations change their places in the order in the
+//! Operations are wished for in the order of their hints, with an observer after the changes that it may have seen. A wish is due
+//! when the first operation from there on returns, so that operations with and without hints can be compared. Among equal
+//! operations, the search places the one that returns first. So equal operations swap their places in the wished order in the
 //! same way.
 //!
 //! # Why it is correct
-//! Wishes sort the choices of [`depth`](crate::engine::total_order::interval_search::depth), and take none away: hints never
-//! decide. If they are right, each choice is, and the search is linear.
+//! Wishes sort the choices of [`depth`](crate::engine::total_order::interval_search::depth), and take none away, so hints never
+//! decide. If the hints are right, each choice is right, and the search is linear.
 //!
 //! # Complexity
 //! O(n log n); nothing without hints.
@@ -24,7 +24,7 @@ use rustc_hash::FxHashMap;
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 
-/// Equal operations: those to be called yet, last first, with their calls; and those called, by their returns.
+/// Equal operations: those not called yet (last first, with their calls), and those already called (by their returns).
 #[derive(Default)]
 struct Equal {
     ahead: Vec<(u32, u32)>,

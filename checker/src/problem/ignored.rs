@@ -1,4 +1,4 @@
-//! What a model does not look at, although somebody recorded it: said with the verdict, or people would take it for judged.
+//! Recorded data that a model does not look at. It is reported with the verdict, or people would assume that it was checked.
 
 use super::contains::Lattice;
 use super::levels::is_in_time;
@@ -7,9 +7,9 @@ use crate::isolation::level_of;
 use crate::model::{Model, clocks};
 use crate::spec::{Concern, Scope, SpecKind, concerns};
 
-/// How many operations the data type passes over: those on locks beside data, and on data beside locks.
+/// How many operations the data type skips: lock operations in a history of data, and data operations in a history of locks.
 pub(crate) fn count(history: &History, model: Model, spec: SpecKind) -> usize {
-    // These judge what synchronises.
+    // These models check synchronisation.
     let is_free = matches!(model, Model::Weak | Model::Release | Model::Entry) || spec == SpecKind::Custom;
     if is_free || history.is_picture() || history.lock_count() == 0 && spec.scope() != Scope::Lock {
         return 0;
@@ -20,7 +20,7 @@ pub(crate) fn count(history: &History, model: Model, spec: SpecKind) -> usize {
     history.ops().filter(is_other).count()
 }
 
-/// Sentences about `count` operations that the data type passes over, about levels, and about versions.
+/// Notes about the `count` operations that the data type skips, about levels, and about versions.
 pub(crate) fn notes(history: &History, model: Model, spec: SpecKind, count: usize) -> Vec<String> {
     let lattice = (history.has_levels() || history.has_versions()).then(|| Lattice::of(history));
     let of = lattice
@@ -31,7 +31,7 @@ pub(crate) fn notes(history: &History, model: Model, spec: SpecKind, count: usiz
         .collect()
 }
 
-/// Whether something was not judged that people may take for judged.
+/// A note if something was not checked that people may assume was checked.
 fn others(spec: SpecKind, count: usize) -> Option<String> {
     let (what, how) = match spec.scope() == Scope::Lock {
         true => ("not on a lock", "--spec names another data type"),
@@ -55,7 +55,7 @@ fn timestamps(history: &History, model: Model) -> Option<String> {
         .then(|| "start_ts and commit_ts count only for timestamped-snapshot-isolation, timestamped-serializable and their like".into())
 }
 
-/// Whether operations were held to what they were asked for.
+/// Whether operations were checked against their requested levels.
 fn levels(history: &History, model: Model, lattice: &Lattice) -> Option<String> {
     let weaker = |&op: &OpId| !is_in_time(history, op);
     let count = if history.has_levels() { history.ops().filter(weaker).count() } else { 0 };

@@ -1,4 +1,4 @@
-//! Leases: what ends by itself comes after the operation whose lease it was, although no process does both.
+//! Leases: an expiry comes after the operation whose lease it ends, although no process does both.
 
 use crate::history::{History, OpId, Outcome};
 
@@ -15,12 +15,12 @@ pub(crate) fn ends(history: &History) -> impl Iterator<Item = (OpId, OpId)> + '_
         .filter_map(|end| Some((end, ended_by(history, end)?)))
 }
 
-/// Whether something ends by itself.
+/// Whether anything in the history expires.
 pub(crate) fn end_by_themselves(history: &History) -> bool {
     history.has_leases()
 }
 
-/// Whether something that an operation does may end by itself.
+/// Whether the effect of an operation may expire.
 pub(crate) fn is_given(history: &History, op: OpId) -> bool {
     history.until(op).is_some()
 }

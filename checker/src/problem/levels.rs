@@ -1,4 +1,4 @@
-//! Levels: operations that were asked for less than linearizable, and so come after less.
+//! Levels: operations that requested less than linearizable, and so have fewer predecessors.
 
 use crate::history::{History, OpId, OperationLevel};
 use crate::isolation::level_of;
@@ -43,7 +43,7 @@ pub(crate) fn count(history: &History, model: Model) -> bool {
     model == Model::Linearizable && history.has_levels()
 }
 
-/// The isolation level by which a model judges a history, if it does so.
+/// The isolation level by which a model checks a history, if there is one.
 pub(crate) fn isolation(history: &History, model: Model) -> Option<Level> {
     level_of(history, model).filter(|_| !count(history, model))
 }

@@ -1,4 +1,4 @@
-//! Splits a history into parts that can be judged by themselves: by key or lock, for the local models.
+//! Splits a history into parts that can be checked separately: by key or lock, for the local models.
 //!
 //! Linearizability is local (Herlihy & Wing 1990, theorem 1): a history is linearizable iff for each object its part is.
 //! The proof needs that program order follows from real time, which fails where an operation starts at the very instant
@@ -19,7 +19,7 @@ pub(crate) struct Parts {
     ops: Vec<OpId>,
     /// Where each part begins.
     begin: Vec<u32>,
-    /// What program order puts directly before an operation although their intervals touch.
+    /// For an operation, its direct predecessor in program order, if their intervals touch.
     pub after: FxHashMap<OpId, OpId>,
 }
 
@@ -50,7 +50,7 @@ pub(crate) fn split(history: &History, model: Model, kept: &(dyn Fn(OpId) -> boo
         })
     };
     let ops: Vec<OpId> = history.ops().filter(|&op| kept(op)).collect();
-    // Where all are kept, nobody need ask again.
+    // If all operations are kept, there is no need to ask again.
     let all: &(dyn Fn(OpId) -> bool + Sync) = &|_| true;
     let kept = if ops.len() == history.len() { all } else { kept };
     if joined.len() == 1 {
@@ -97,8 +97,8 @@ pub(crate) fn split(history: &History, model: Model, kept: &(dyn Fn(OpId) -> boo
 
 /// One view from views of parts: each operation at the earliest moment that its part's order and its call allow.
 ///
-/// Respects real time: an operation's moment is no later than its end, since its part's order respects the intervals; so
-/// of two operations of which one ends before the other starts, the first has the earlier moment.
+/// This respects real time. An operation's moment is no later than its end, because its part's order respects the intervals. So
+/// if one operation ends before another starts, it has the earlier moment.
 pub(crate) fn merge(views: &[Vec<OpId>], start: impl Fn(OpId) -> i64) -> Vec<OpId> {
     let mut moments = Vec::new();
     for (part, view) in views.iter().enumerate() {
@@ -126,13 +126,13 @@ fn touching(history: &History, model: Model, kept: &dyn Fn(OpId) -> bool) -> FxH
             {
                 after.insert(op, before);
             }
-            // Nothing comes after what a crash ended, known to have happened or not.
+            // Nothing comes after an operation that a crash ended, even if it is known to have happened.
             if history.outcome(op) == Outcome::Ok && history.latest(op).is_none() {
                 last = Some(op);
             }
         }
     }
-    // What ends by itself comes after what it ends.
+    // An expiry comes after the operation whose lease it ends.
     after.extend(leases::ends(history).filter(|&(op, before)| {
         kept(before) && kept(op) && interval(history, model, before).1 >= Some(interval(history, model, op).0)
     }));

@@ -1,9 +1,9 @@
-//! Prefixes of a problem: what was called up to an event.
+//! Prefixes of a problem: the operations called up to an event.
 
 use super::{NONE, Problem};
 use crate::history::OpId;
 
-/// Operations, and those of them whose results are cut off, as a prefix of the history leaves them.
+/// The operations in a prefix of the history, and those among them whose results are cut off.
 pub(crate) type Prefix = (Vec<OpId>, Vec<OpId>);
 
 /// Prefixes that may be violated by themselves: up to an event, up to the returns of what is in flight there, and so on.

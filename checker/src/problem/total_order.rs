@@ -18,11 +18,11 @@ pub(crate) struct Item {
     pub start: i64,
     /// See `start`.
     pub end: Option<i64>,
-    /// The item (by index) that program order puts before it although their intervals touch.
+    /// The item (by index) that comes before it in program order although their intervals touch.
     pub after: Option<u32>,
 }
 
-/// Operations that may take effect or not, alike in function, argument and what must come before them.
+/// Operations that may or may not take effect, with the same function, argument and required predecessor.
 #[derive(Clone, Debug)]
 pub(crate) struct Class {
     pub action: u32,
@@ -43,7 +43,7 @@ pub(crate) struct Problem {
     pub deadline: Vec<u32>,
     /// The slot of an item while it is in flight; the class of one that has no return.
     pub slot: Vec<u32>,
-    /// For few items only: what program order puts before them although the intervals touch.
+    /// For a few items only: their predecessor in program order, although the intervals touch.
     pub after: FxHashMap<u32, u32>,
     /// Both ends of `after`: swapping one of them with an equal operation would not be harmless.
     pub tied: FxHashSet<u32>,

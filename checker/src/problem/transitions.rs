@@ -26,9 +26,9 @@ struct OneObject<S: RecordedSpec> {
     part: Vec<u32>,
 }
 
-/// The actions of a part of any data type. The searches know no other thing of the type, so they are compiled once.
+/// The actions of a part of any data type. The searches know nothing else about the type, so they are compiled once.
 pub(crate) trait Actions {
-    /// The number of the action that an operation is.
+    /// The number of an operation's action.
     ///
     /// # Errors
     /// If it does not fit the data type.

@@ -1,7 +1,7 @@
-//! Versions: the system itself says where an operation stands.
+//! Versions: the system itself reports the position of an operation.
 //!
-//! Where each one that succeeded has a version, they [settle](History::settled) the order before anything is searched. Else an order must
-//! agree with what was [counted](super::transitions::counted).
+//! If every successful operation has a version, the versions [settle](History::settled) the order before any search. Otherwise an
+//! order must agree with what was [counted](super::transitions::counted).
 
 use super::leases::end_by_themselves;
 use super::transitions::counted::Count;
@@ -9,8 +9,8 @@ use crate::evidence::Refutation;
 use crate::history::{Clash, Function, History, MicroOp, OpId, Value};
 use crate::model::Model;
 
-/// Whether a model looks at versions or at values that end by themselves and were written again: then an order must agree with more than
-/// the data type.
+/// Whether a model looks at versions, or at expiring values that were written again. Then an order must agree with more than the
+/// data type.
 pub(crate) fn are_judged(history: &History, model: Model) -> bool {
     count(history, model)
         || matches!(model, Model::Linearizable | Model::Strict | Model::Sequential)
@@ -23,7 +23,7 @@ pub(crate) fn count(history: &History, model: Model) -> bool {
     model == Model::Linearizable && history.has_versions()
 }
 
-/// What the versions of a history may count; nobody says which it is.
+/// The things that the versions of a history may count. The history does not say which it is.
 pub(crate) fn counts(history: &History, model: Model) -> &'static [Count] {
     let joint = || history.ops().any(|op| matches!(history.function(op), Function::Txn | Function::Keys));
     match count(history, model) {
@@ -33,7 +33,7 @@ pub(crate) fn counts(history: &History, model: Model) -> &'static [Count] {
     }
 }
 
-/// That an operation does not fit in an order that agrees with the versions.
+/// The refutation that an operation does not fit in any order that agrees with the versions.
 pub(crate) fn unfit(history: &History, op: OpId) -> Refutation {
     let what = name(history, op);
     Refutation::Versions {
@@ -43,7 +43,7 @@ pub(crate) fn unfit(history: &History, op: OpId) -> Refutation {
     }
 }
 
-/// An operation, for a sentence.
+/// Describes an operation for a message.
 fn name(history: &History, op: OpId) -> String {
     let process = history.values().plain(history.process_name(history.process(op)));
     let letter = if process.starts_with(|first: char| first.is_ascii_digit()) { "P" } else { "" };
@@ -54,7 +54,8 @@ fn name(history: &History, op: OpId) -> String {
     format!("{letter}{process}'s {}{} (operation {op})", history.function(op), object.unwrap_or_default())
 }
 
-/// A history whose versions settle its order, as they have it; what contradicts them is a violation. `None` where they do not.
+/// The history in the order that its versions settle, or a violation if something contradicts them. `None` if they do not settle
+/// the order.
 pub(crate) fn settled(history: &History) -> Option<Result<History, Refutation>> {
     Some(history.settled()?.map_err(|clash| {
         let name = |op: OpId| name(history, op);

@@ -1,12 +1,12 @@
-//! When an operation takes effect, as the models that speak of time see it.
+//! When an operation takes effect, in the models that use time.
 
 use crate::history::{Function, History, OpId, Outcome};
 use crate::model::Model;
 
 /// The interval that a one-view model with real time gives to an operation; `None` = no end.
 ///
-/// One that a crash ended has an end, too, by which it took effect if it did: whether that is so of an operation is for
-/// [`History::is_doubtful`] to say.
+/// An operation that a crash ended also has an end: if it took effect, it did so by then. [`History::is_doubtful`] says whether
+/// an operation is of this kind.
 #[inline]
 pub(crate) fn interval(history: &History, model: Model, op: OpId) -> (i64, Option<i64>) {
     let start = match model {

@@ -1,7 +1,7 @@
 //! Chains: the pieces of program order.
 //!
-//! A process's operations are one chain, except its `info` operations that something follows: program order puts the
-//! earlier operations before such a one and nothing after it, so it is a chain of its own, behind a `parent`.
+//! A process's operations form one chain, except for `info` operations that are not its last. Program order puts the earlier
+//! operations before such an operation and nothing after it. So it is a chain of its own, after a `parent`.
 
 use super::NONE;
 use crate::history::ProcessId;

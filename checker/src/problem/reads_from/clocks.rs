@@ -2,13 +2,13 @@
 //!
 //! Problem: for each read, what was in its causal past, and what in the past of the write that it read.
 //!
-//! Algorithm: walk the chains in an order that extends po ∪ rf and keep one clock a chain: for each chain the node below
-//! which everything is in the past. A read joins the clock of the write it reads from. The clock of a write is kept
-//! (a *row*) until its last reader has been visited; writes between which the chain learns nothing share one row, and
-//! a row is a copy only if something reads from such a write.
+//! Algorithm: walk the chains in an order that extends po ∪ rf, and keep one clock for each chain. A clock holds, for each chain,
+//! the node below which everything is in the past. A read joins the clock of the write it reads from. The clock of a write is
+//! kept (as a *row*) until its last reader has been visited. Writes share one row if the chain learns nothing between them. A row
+//! is copied only if something reads from such a write.
 //!
-//! Complexity: O(n) steps and one vector operation for each read that learns something; as many rows live as there are
-//! writes with readers to come, at most one for each read that learns something.
+//! Complexity: O(n) steps and one vector operation for each read that learns something. There are as many live rows as writes
+//! with remaining readers, and at most one for each read that learns something.
 
 use super::walk::{Stuck, walk};
 use super::{Chains, NONE, Registers, UNKNOWN};
@@ -41,7 +41,7 @@ pub(crate) struct Seen<'a> {
     pub(crate) node: u32,
     /// For each chain the node below which all is in the causal past of `node`; for its own chain that is `node` itself.
     pub(crate) past: &'a [u32],
-    /// The write that it reads from and the same for that (of its own chain: at most that write); `None` if there is
+    /// The write that it reads from, and that write's past (for the write's own chain: at most that write); `None` if there is
     /// none.
     pub(crate) source: Option<(u32, &'a [u32])>,
     /// Whether the chain knows more than at its last node, besides that node.
@@ -114,15 +114,15 @@ struct Sweep<'a, V> {
     chains: &'a Chains,
     meter: &'a Meter,
     visit: V,
-    /// The clock of each chain, one behind the other.
+    /// The clock of each chain, one after the other.
     clocks: Vec<u32>,
     /// The row that holds each chain's clock now, or [`NONE`].
     row_now: Vec<u32>,
-    /// The row of each write whose readers are to come, or [`NONE`].
+    /// The row of each write with remaining readers, or [`NONE`].
     row_of: Vec<u32>,
-    /// How many readers of each write, and children of each parent, are to come.
+    /// The number of remaining readers of each write, and of remaining children of each parent.
     readers: Vec<u32>,
-    /// How many users each row has: writes with readers to come, and the chain while it is its row.
+    /// The number of users of each row: writes with remaining readers, and the chain while this is its current row.
     users: Vec<u32>,
     pool: Pool,
     steps: u32,
@@ -179,8 +179,8 @@ impl<'a, E, V: FnMut(Seen<'_>) -> Result<(), E>> Sweep<'a, V> {
         Ok(())
     }
 
-    /// A chain with a parent starts with the parent's past and the parent: the row that was kept for it, for the
-    /// parent's chain may have gone on since.
+    /// A chain with a parent starts with the parent and the parent's past. It uses the row that was kept for it, because the
+    /// parent's chain may have advanced since.
     fn inherit(&mut self, chain: usize) {
         let parent = self.chains.parent(chain);
         if parent == NONE {
@@ -193,7 +193,7 @@ impl<'a, E, V: FnMut(Seen<'_>) -> Result<(), E>> Sweep<'a, V> {
         self.forget(parent, row);
     }
 
-    /// One reader less of a node.
+    /// Records that a node has one reader fewer.
     fn forget(&mut self, node: u32, row: u32) {
         self.readers[node as usize] -= 1;
         if self.readers[node as usize] == 0 {

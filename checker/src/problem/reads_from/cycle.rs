@@ -2,9 +2,9 @@
 //!
 //! Problem: program order and more edges have a cycle; show one that a person can follow.
 //!
-//! Algorithm: the heads of the stuck chains block one another; that gives one cycle. From each of its heads, breadth-first
-//! backwards, a step along an edge counting one and a step along program order nothing, until the head is met again.
-//! The shortest of these is the answer.
+//! Algorithm: the heads of the stuck chains block one another, which gives one cycle. From each of its heads, search
+//! breadth-first backwards until that head is reached again. A step along an edge costs one, and a step along program order costs
+//! nothing. The shortest of these cycles is the answer.
 //!
 //! Correct: every cycle lies among the nodes that were not visited, so no others are looked at. Not always the shortest
 //! of all cycles, but a shortest one through an operation at which the walk got stuck. Deterministic.
@@ -91,8 +91,8 @@ pub(crate) fn short_path(
     Some(path)
 }
 
-/// The edges of a shortest path from the goal, or from a later node of its chain, to `target`, with fewer than `bound`
-/// edges; the goal and the target may be one node, then it is a cycle.
+/// The edges of a shortest path from the goal, or from a later node of its chain, to `target`, with fewer than `bound` edges. If
+/// the goal and the target are the same node, the path is a cycle.
 fn through(
     chains: &Chains,
     cursor: &[u32],

@@ -6,15 +6,15 @@ use rustc_hash::{FxHashMap, FxHashSet};
 /// How many nodes of a cycle are tried for a shorter one.
 const TRIES: usize = 24;
 
-/// The nodes `0..nodes` in an order that extends the edges, or a cycle: nodes, each with an edge to the next, the last
-/// to the first. Deterministic. Linear; a cycle costs a search through what could not be ordered for each of up to a
-/// fixed number of its nodes.
+/// The nodes `0..nodes` in an order that extends the edges, or a cycle. In a cycle each node has an edge to the next, and the
+/// last to the first. Deterministic. Linear, but a cycle costs one search through the unordered nodes for each of up to a fixed
+/// number of its nodes.
 pub(crate) fn topological(nodes: usize, edges: &[(u32, u32)]) -> Result<Vec<u32>, Vec<u32>> {
     acyclic(nodes, edges, 1).map_err(|mut cycles| cycles.pop().unwrap_or_default())
 }
 
-/// As [`topological`], but instead of one cycle up to `most`, no two of which share a node: all that are to be had without
-/// a node of those before.
+/// Like [`topological`], but returns up to `most` cycles, no two of which share a node. It finds cycles until none is left that
+/// avoids the nodes of the earlier ones.
 pub(crate) fn acyclic(nodes: usize, edges: &[(u32, u32)], most: usize) -> Result<Vec<u32>, Vec<Vec<u32>>> {
     let flipped: Vec<_> = edges.iter().map(|&(from, to)| (to, from)).collect();
     let outgoing = InEdges::new(nodes, &flipped);
@@ -30,7 +30,7 @@ pub(crate) fn acyclic(nodes: usize, edges: &[(u32, u32)], most: usize) -> Result
         while let Some(&node) = order.get(at) {
             at += 1;
             for &to in outgoing.of(node) {
-                // Nodes of a cycle that was found miss nothing any more.
+                // Nodes of a cycle that was found no longer wait for any predecessor.
                 if missing[to as usize] > 0 {
                     missing[to as usize] -= 1;
                     if missing[to as usize] == 0 {

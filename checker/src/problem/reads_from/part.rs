@@ -1,25 +1,25 @@
-//! Some nodes of a history as registers of their own, and registers whose open reads are taken to have read something.
+//! Some nodes of a history as registers of their own, and registers with assumed sources for their open reads.
 
 use super::draft::Kind;
 use super::{Chains, NONE, Registers, Sources, UNKNOWN};
 
-/// Takes parts out of one history; what it needs for that is kept from part to part.
+/// Takes parts out of one history, and reuses its working data from part to part.
 pub(crate) struct Parts<'a> {
     registers: &'a Registers,
-    /// What each node reads from; not always what the values tell.
+    /// The source of each node. It is not always the one that the values indicate.
     sources: &'a [u32],
     /// The number of each node in the part at hand, or [`NONE`].
     number: Vec<u32>,
 }
 
 impl<'a> Parts<'a> {
-    /// Parts of these registers, in which each node reads from what is told here.
+    /// Parts of these registers, in which each node reads from the given source.
     pub(crate) fn new(registers: &'a Registers, sources: &'a [u32]) -> Self {
         Self { registers, sources, number: vec![NONE; registers.len()] }
     }
 
-    /// The registers of some nodes, ascending. What a node among them reads from must be among them, too; where that is
-    /// [`UNKNOWN`], all that it may be. Node `i` of the part is `nodes[i]`.
+    /// The registers of some nodes, ascending. The source of each node must be among them, too. If the source is [`UNKNOWN`], all
+    /// its possible sources must be. Node `i` of the part is `nodes[i]`.
     ///
     /// # Complexity
     /// Linear in the part, and in what its open reads may have read from.
@@ -74,7 +74,7 @@ impl<'a> Parts<'a> {
 }
 
 impl Registers {
-    /// The same operations where it is known what each reads from.
+    /// The same operations, with a known source for each.
     pub(crate) fn with_sources(&self, sources: Vec<u32>) -> Self {
         debug_assert!(!sources.contains(&UNKNOWN));
         Self {

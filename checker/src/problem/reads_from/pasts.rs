@@ -4,7 +4,7 @@ use super::clocks::{Halt, Seen, sweep};
 use super::{Chains, NONE, Registers};
 use crate::limits::Meter;
 
-/// The causal past of every node: one row of a counter a chain for each read that learned something.
+/// The causal past of every node: for each read that learned something, one row with a counter for each chain.
 #[derive(Debug)]
 pub(crate) struct Pasts {
     width: usize,

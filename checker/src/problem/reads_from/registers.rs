@@ -1,7 +1,7 @@
 //! The operations of a register history that count, as dense columns.
 //!
-//! Failed operations are dropped, `info` reads too: they tell nothing. A mismatched `cas` is set aside with a note. An
-//! `info` write stays only if something may have read from it: one that was not read can be left out of any witness, for
+//! Failed operations and `info` reads are dropped, because they show nothing. A mismatched `cas` is set aside with a note. An
+//! `info` write stays only if something may have read from it. A write that was not read can be left out of any witness, because
 //! no view, visible set or arbitration needs it.
 
 use super::draft::{Draft, Kind};
@@ -19,7 +19,7 @@ pub(crate) struct Registers {
     pub(crate) op: Vec<OpId>,
     /// What each node does.
     pub(crate) kind: Vec<Kind>,
-    /// The key of each node; of a synchronisation the lock.
+    /// The key of each node, or the lock of a synchronisation operation.
     pub(crate) key: Vec<u32>,
     /// What each node reads from.
     pub(crate) sources: Sources,
@@ -32,7 +32,7 @@ pub(crate) struct Registers {
 }
 
 impl Registers {
-    /// Reads them out of a history, those that `keep` names; with synchronisation operations if asked.
+    /// Extracts the operations that `keep` selects from a history, with synchronisation operations on request.
     ///
     /// # Errors
     /// The limit that was reached.
@@ -162,7 +162,7 @@ fn plain(draft: &Draft) -> (Option<Vec<u32>>, Chains) {
     (None, Chains::new(lengths))
 }
 
-/// Drops the rows that are not kept and moves `info` rows that something follows to chains of their own at the end.
+/// Drops the rows that are not kept. Moves `info` rows that are not last in their process to chains of their own at the end.
 #[expect(clippy::cast_possible_truncation, reason = "a history has fewer than 2^32 operations")]
 fn renumber(draft: &Draft, kept: &[bool]) -> (Option<Vec<u32>>, Chains) {
     let (mut order, mut alone, mut lengths) = (Vec::new(), Vec::new(), Vec::new());

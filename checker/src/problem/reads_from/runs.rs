@@ -125,7 +125,7 @@ impl Runs {
         last.map(|last| slice[last])
     }
 
-    /// The same without remembering, for threads that share the runs; `hint` is the caller's.
+    /// Like `last_below`, but stores nothing, for threads that share the runs. The caller keeps `hint`.
     #[inline]
     pub(crate) fn last_below_from(&self, run: usize, hint: &mut u32, bound: u32) -> Option<u32> {
         let slice = self.of_run(run);

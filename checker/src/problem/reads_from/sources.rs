@@ -1,7 +1,7 @@
-//! Reads-from, as far as the values tell it.
+//! Reads-from, as far as the values determine it.
 //!
-//! A value of a key has *writers*: the writes and cas of that value, and the initial value where it is equal. A read
-//! whose value has exactly one writer reads from it; one with none is thin air; one with several is open, and the
+//! A value of a key has *writers*: the writes and cas of that value, and the initial value if it is equal. A read whose value has
+//! exactly one writer reads from it. A read with no writer is a thin-air read. A read with several writers is open, and the
 //! search decides. A cas never reads from itself.
 
 use super::draft::{Draft, Kind};
@@ -119,8 +119,7 @@ pub(super) struct Resolved {
     pub(super) kept: Vec<bool>,
 }
 
-/// A value of a key, and the first row that writes it. It is found without a look at the history, which is far away in
-/// memory.
+/// A value of a key, and the first row that writes it. Looking it up does not touch the history, which is far away in memory.
 #[derive(Clone, Copy, Debug)]
 struct Head {
     value: Value,
@@ -128,7 +127,7 @@ struct Head {
     row: u32,
 }
 
-/// The writers of every value: for each its first row, the others linked behind it.
+/// The writers of every value: its first row, with the others linked after it.
 struct Table {
     heads: HashTable<Head>,
     /// The next writer of the same value; empty while no value repeats.
@@ -226,7 +225,7 @@ fn keep(draft: &Draft, sources: &mut Sources) -> Vec<bool> {
     }
     let mut info = draft.info.clone();
     info.resize(draft.op.len(), false);
-    // What reads for certain: what happened for certain and reads. Whatever it must read from happened for certain too.
+    // The certain readers are the rows that certainly happened and read. A row that they must read from certainly happened too.
     let mut certain: Vec<bool> = info.iter().map(|info| !info).collect();
     let mut todo: Vec<u32> = (0..).zip(&certain).filter_map(|(row, &is)| is.then_some(row)).collect();
     while let Some(row) = todo.pop() {

@@ -1,12 +1,13 @@
-//! What operations say beside what their data type judges, for searches that know only states and actions.
+//! Versions and leases, which the data type does not check, for searches that know only states and actions.
 //!
 //! # Problem
-//! An answer may carry a version: the number of the change that it made, or that it saw. What has no answer counts all the same, if it
-//! happened. And a value may end by itself, but only if the write that was given that lease is the last one.
+//! An answer may carry a version: the number of the change that it made, or that it saw. An operation without an answer still
+//! counts, if it happened. And a value may expire, but only if the write that got that lease is the last one.
 //!
 //! # Algorithm
-//! A state is one of the objects, and notes: how far the system has counted, each key by itself or all together, and for each key which lease
-//! its value has. An action is possible where the notes fit. What is the first to say a version may say any.
+//! A state is a state of the objects plus notes. The notes hold how far the system has counted (for each key, or for all
+//! together), and the lease of each key's value. An action is possible if it fits the notes. The first operation to report a
+//! version may report any.
 
 use super::{Actions, actions, number};
 use crate::history::{Function, History, KeyId, LockId, OpId, Outcome, Value};
@@ -35,7 +36,7 @@ pub(crate) enum Count {
 enum Makes {
     No,
     Yes,
-    /// Its record does not tell: if it changes something.
+    /// Its record does not say. It makes one if it changes something.
     Perhaps,
 }
 
@@ -137,7 +138,7 @@ impl Actions for Counted {
     }
 }
 
-/// Whether an operation makes a version, as far as its record tells.
+/// Whether an operation makes a version, as far as its record shows.
 fn makes(history: &History, op: OpId) -> Makes {
     let says = |said: bool| if said { Makes::Yes } else { Makes::Perhaps };
     if history.changed_nothing(op) {
@@ -145,13 +146,13 @@ fn makes(history: &History, op: OpId) -> Makes {
     }
     let is_answered = history.outcome(op) == Outcome::Ok;
     match history.function(op) {
-        // One without an answer has matched.
+        // An `ok` cas without a recorded answer has matched.
         Function::Cas => says(is_answered),
         Function::Add | Function::Remove => says(is_answered && history.answer(op).is_some()),
         Function::Dequeue | Function::Pop | Function::Poll => {
             says(is_answered && history.micro(op).value != Value::ABSENT)
         }
-        // An attempt of unknown outcome may have been none.
+        // An attempt of unknown outcome may have had no effect.
         Function::Acquire | Function::Release | Function::Transfer => says(is_answered),
         Function::Expire => Makes::Perhaps,
         _ => Makes::Yes,
@@ -229,7 +230,8 @@ fn object(history: &History, op: OpId) -> Object {
     history.micros(op).next().map(|micro| (micro.key(), micro.lock()))
 }
 
-/// How far the system has counted after an operation: at least so far, where it skips numbers. `None` if it says something else.
+/// How far the system has counted after an operation (a lower bound if it skips numbers). `None` if the operation's version
+/// contradicts the count.
 fn next(counted: Option<i64>, version: Option<i64>, made: bool, skips: bool) -> Option<Option<i64>> {
     let least = counted.map(|counted| counted.saturating_add(i64::from(made)));
     match (least, version) {
@@ -238,7 +240,7 @@ fn next(counted: Option<i64>, version: Option<i64>, made: bool, skips: bool) -> 
     }
 }
 
-/// Whether in an order each value that ends by itself is the one that was given that lease.
+/// Whether, in an order, each value that expires is the one that got that lease.
 pub(crate) fn keeps_leases(history: &History, order: &[OpId]) -> bool {
     if !history.has_leases() {
         return true;

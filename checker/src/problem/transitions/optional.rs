@@ -5,10 +5,10 @@
 //! and operations that never return, and so may take effect for ever.
 //!
 //! # Algorithm
-//! The operation returns at that moment, and may do what it does or nothing.
+//! The operation returns at that moment, and may either take effect or do nothing.
 //!
 //! # Why it is correct
-//! An order in which it does nothing is one without it, and the other way round.
+//! An order in which it does nothing is equivalent to an order without it.
 
 use super::{Actions, actions, number};
 use crate::history::OpId;
@@ -29,7 +29,7 @@ struct Optional {
     observer: Vec<bool>,
 }
 
-/// An action, and whether it may as well do nothing.
+/// An action, and whether it may also do nothing.
 type Choice = (u32, bool);
 
 impl Actions for Optional {
@@ -63,7 +63,7 @@ struct Chooses<'a> {
 }
 
 impl Chooses<'_> {
-    /// The action, if it does what it does.
+    /// The action for the case that it takes effect.
     fn certain(&self, action: u32) -> Option<u32> {
         let (action, may_idle) = self.list[action as usize];
         (!may_idle).then_some(action)
