@@ -1,11 +1,10 @@
-//! Linearizability in log-linear time, where no value is written twice; a container also takes some that are inserted
-//! again.
+//! Linearizability in log-linear time if no value is written twice. Containers also allow some values to be inserted again.
 //!
-//! A search tries orders; a monitor knows what an order must look like. Each data type has one, in a file of its own,
-//! which opens with why it is right. A monitor says nothing (`None`) where its premises do not hold: values that
-//! repeat, results that were lost where they matter. The search decides then.
-//! Containers make assumptions instead ([`assumed`]); where these fail, all that can matter is tried ([`pairing`]). What a
-//! monitor says is final, and comes with a view or with the operations that conflict.
+//! A search tries orders, but a monitor knows what an order must look like. Each data type has a monitor in its own file, which
+//! starts with the reason why it is correct. A monitor gives no answer (`None`) if its premises do not hold: values repeat, or
+//! results that matter were lost. Then the search decides. Containers make assumptions instead ([`assumed`]). If these fail, all
+//! choices that can matter are tried ([`pairing`]). A monitor's answer is final, and comes with a view or with the operations
+//! that conflict.
 //!
 //! Linearizable and strict are one problem here: they differ in the intervals of the operations only.
 
@@ -40,11 +39,11 @@ pub(crate) use register::{Clusters, accepts};
 use rustc_hash::FxHashMap;
 pub(crate) use timeline::{NONE, Timeline};
 
-/// Decides a part that is one object; `None` = a search must. `after` has the operations that program order puts directly behind
-/// others which they touch.
+/// Decides a part that is one object; `None` means that a search must decide. `after` has the operations that program order puts
+/// directly after others which they touch.
 ///
 /// # Complexity
-/// O(n log n) time, some dozens of bytes an operation.
+/// O(n log n) time, and a few dozen bytes per operation.
 pub(crate) fn decide(
     decoder: &mut Decoder<'_>,
     model: Model,
@@ -56,7 +55,7 @@ pub(crate) fn decide(
     let history = decoder.history();
     match kind {
         SpecKind::MultiRegister => return None,
-        // Most registers whose values repeat show it at once.
+        // If the values of a register repeat, the first operations usually show it.
         SpecKind::Register if register::repeats(history, &ops[..ops.len().min(32)]) => return None,
         _ => {}
     }
@@ -72,9 +71,9 @@ pub(crate) fn decide(
         return by(decoder, kind, &line, meter);
     }
     let view = match kind {
-        // What a process holds is told by the order of its operations: without that, there is nothing to ask.
+        // The order of a process's operations determines which locks it holds. Without that order there is nothing to check.
         SpecKind::Mutex | SpecKind::ReentrantMutex => ops.to_vec(),
-        // Without the ties: what is violated then is violated.
+        // Ignores the ties: a violation without them is also a violation with them.
         _ => match by(decoder, kind, &line, meter)? {
             Answer::Order(view) => view,
             violation => return Some(violation),
@@ -83,13 +82,13 @@ pub(crate) fn decide(
     joined(decoder, model, kind, ops, &after, &ranks(&view, &after), meter)
 }
 
-/// The places in a view of operations that come directly behind others.
+/// The positions in a view of the operations that come directly after others.
 fn ranks(view: &[OpId], after: &FxHashMap<OpId, OpId>) -> FxHashMap<OpId, u32> {
     view.iter().copied().zip(0..).filter(|(op, _)| after.contains_key(op)).collect()
 }
 
-/// Decides one object that also respects some pairs of operations, each named by the later one, in the order of these ranks, and the
-/// other way round; `None` if that tells nothing.
+/// Decides one object and also respects some pairs of operations, each named by its later operation. Tries the pairs in the order
+/// of these ranks, and in reverse. Returns `None` if that gives no answer.
 fn joined(
     decoder: &mut Decoder<'_>,
     model: Model,
@@ -99,13 +98,13 @@ fn joined(
     ranks: &FxHashMap<OpId, u32>,
     meter: &Meter,
 ) -> Option<Answer> {
-    // A lock that is taken and given back at one instant hinders no other such pair.
+    // A lock that is acquired and released at one instant does not block another such pair.
     let history = decoder.history();
     let says_more = |&op: &OpId| history.returned(op).is_known() || history.was_refused(op);
     let any_order = kind == SpecKind::Mutex && !ops.iter().any(says_more);
     let decide = |decoder: &mut Decoder<'_>, ranks: &FxHashMap<OpId, u32>| {
         let line = Timeline::tied(decoder.history(), model, ops, after, ranks)?;
-        // A view that respects more than was recorded is a view; that there is none says nothing then.
+        // A view that respects more constraints than were recorded is valid. If there is no such view, that proves nothing.
         let is_right =
             |found: &Answer| line.exact || any_order && !line.late || matches!(found, Answer::Order(_));
         by(decoder, kind, &line, meter).filter(is_right)
@@ -128,7 +127,7 @@ fn by(decoder: &mut Decoder<'_>, kind: SpecKind, line: &Timeline, meter: &Meter)
         }
         SpecKind::Bag | SpecKind::AtLeastOnce => {
             let leased = line.op.iter().any(|&op| is_given(decoder.history(), op));
-            // What a delivery that lapsed gives back may mend any conflict: a search finds the evidence.
+            // The value that an expired delivery gives back may resolve any conflict, so a search finds the evidence.
             bag::decide(decoder, kind, line).filter(|found| !leased || matches!(found, Answer::Order(_)))
         }
         SpecKind::Ids | SpecKind::GrowingIds => identifiers::decide(decoder, kind, line),
@@ -140,7 +139,7 @@ fn by(decoder: &mut Decoder<'_>, kind: SpecKind, line: &Timeline, meter: &Meter)
     }
 }
 
-/// The violation that these items show, of which `last` returns last.
+/// The violation that these items show. `last` is the item that returns last.
 fn stuck(line: &Timeline, last: u32, conflict: &[u32]) -> Answer {
     Answer::Conflict(Clue::Conflicting {
         stuck: line.op[last as usize],
@@ -149,7 +148,7 @@ fn stuck(line: &Timeline, last: u32, conflict: &[u32]) -> Answer {
     })
 }
 
-/// The core that items are which violate the model by themselves, and hold all that could mend it.
+/// Builds a core from items that violate the model by themselves and include every item that could resolve the violation.
 fn core(line: &Timeline, mut items: Vec<u32>) -> Refutation {
     let last =
         items.iter().copied().max_by_key(|&item| (line.ret[item as usize] != NONE, line.ret[item as usize]));
@@ -165,7 +164,7 @@ fn core(line: &Timeline, mut items: Vec<u32>) -> Refutation {
     }
 }
 
-/// Bytes that a monitor takes for an operation, about.
+/// The approximate number of bytes that a monitor uses per operation.
 pub(crate) const BYTES: usize = 64;
 
 #[cfg(test)]

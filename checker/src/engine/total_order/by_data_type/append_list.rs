@@ -1,16 +1,16 @@
-//! Lists and strings appended, replaced and read whole, whose pieces are mostly different.
+//! Lists and strings with append, replace and whole reads, where most pieces are different.
 //!
 //! # Problem
-//! Appends, puts and reads of one list or string that starts empty. In a string no piece (what is appended or put) is
-//! the beginning of another one, so that a content has one reading as pieces. Pending changes may have happened or not.
-//! Is there a view, and which?
+//! Appends, puts and reads of one list or string that starts empty. A piece is the argument of an append or put. In a string no
+//! piece is a prefix of another, so a content splits into pieces in only one way. Pending changes may have happened or not. Is
+//! there a view, and which?
 //!
 //! # Algorithm
-//! A register in disguise: a content is a value. A `put` writes a value; an append whose result was read is a
-//! compare-and-set, from the content without the piece to the content with it, which the read knows; an append that no
-//! read saw is a write that is not read. [`Contents`] finds out which operation read which value; blocks and zones
-//! decide, as they do for a [register](super::register). Where a piece was appended more than once, all ways to say
-//! which append was seen where are tried, if they are few ([`WAYS`]).
+//! The object is treated as a register whose values are the contents. A `put` writes a value. An append whose result was read is
+//! a compare-and-set from the content without the piece to the content with it; the read shows both. An append that no read saw
+//! is a write that is not read. [`Contents`] finds out which operation read which value. Then blocks and zones decide, as they do
+//! for a [register](super::register). If a piece was appended more than once, all ways to match the appends to the positions
+//! where they were seen are tried, if there are few ([`WAYS`]).
 //!
 //! ```text
 //! append(a)       ├──┤                      as a register: a write of [a]
@@ -19,19 +19,17 @@
 //! ```
 //!
 //! # Why it is correct
-//! **Soundness.** What a read returns, read as pieces, tells what was put last before it and what was appended since, in
-//! order. So a put, the appends that were read behind it and their reads are a block without other changes in between,
-//! in the order of the contents. (An unseen append between two of them would be seen by the later one's reader.) What is
-//! read first in a content was put if there is a put of it: it is not covered if an append of it may have come before all
-//! puts.
-//! **Completeness.** Blocks in an order that fits make a legal view: what no read saw stands between blocks, after which
-//! only a put may be read from. The block that begins without a put comes first of all, as the initial value's does.
+//! **Soundness.** The pieces of a read's result show the last put before it and the appends since then, in order. So a put, the
+//! appends that were read after it and their reads form a block without other changes in between, in the order of the contents.
+//! (If an unseen append were between two of them, the reader of the later one would see it.) The first piece of a content comes
+//! from a put if there is a put of that piece. The case where an append of it may have come before all puts is not covered.
+//! **Completeness.** Blocks in an order that fits form a legal view. Changes that no read saw stand between blocks, and after
+//! them a read can only read from a put. The block that begins without a put comes first, like the block of the initial value.
 //!
 //! Not covered: lists that are put as a whole, a piece that is put twice, an object that does not start empty.
 //!
 //! # Complexity
-//! Time O(n log n) for each way, and the length of the distinct reads times log n; memory that of the longest of each
-//! block.
+//! Time: O(n log n) for each way, plus the length of the distinct reads times log n. Memory: the longest read of each block.
 
 mod contents;
 mod ways;
@@ -49,10 +47,10 @@ use rustc_hash::FxHashMap;
 use std::sync::Arc;
 use ways::Ways;
 
-/// How many ways to tell equal appends apart are tried at most.
+/// The maximum number of ways to match equal appends that are tried.
 const WAYS: usize = 4096;
 
-/// What changes an object; clusters are numbered from 1 on, as in a register.
+/// The operations that change an object. Clusters are numbered from 1, as in a register.
 #[derive(Default)]
 struct Changes {
     clusters: Vec<Cluster>,
@@ -64,7 +62,7 @@ struct Changes {
     puts: Vec<u32>,
 }
 
-/// All changes with one piece.
+/// All changes that have the same piece.
 #[derive(Clone, Default, Debug)]
 struct Class {
     /// The put's cluster; 0 if there is no put.
@@ -72,7 +70,7 @@ struct Class {
     appends: Vec<u32>,
 }
 
-/// What a read saw last: an index of a block of contents, and of a piece in it; `None` if it saw nothing.
+/// The last piece that a read saw: the index of a block of contents, and of a piece in it; `None` if it saw nothing.
 type Seen = Option<(usize, usize)>;
 
 /// Decides a list or string; `None` where pieces cannot be told apart.
@@ -124,7 +122,7 @@ fn changes(decoder: &mut Decoder<'_>, line: &Timeline) -> Option<Changes> {
     Some(changes)
 }
 
-/// Sorts the pieces and leaves each there once, with its class in the place of its cluster.
+/// Sorts the pieces, removes duplicates, and replaces the cluster of each piece by its class.
 fn classes<K: Ord>(pieces: &mut Vec<(K, u32)>, changes: &Changes, line: &Timeline) -> Option<Vec<Class>> {
     let writer = |cluster: u32| changes.clusters[cluster as usize].writer as usize;
     let first_put = changes.puts.iter().map(|&put| line.ret[writer(put)]).min().unwrap_or(NONE);
@@ -151,7 +149,7 @@ fn classes<K: Ord>(pieces: &mut Vec<(K, u32)>, changes: &Changes, line: &Timelin
     classes.iter().all(is_clear).then_some(classes)
 }
 
-/// Finds out who read what, and decides.
+/// Finds out which change each read saw, and decides.
 fn judge<P: Pieces>(
     decoder: &mut Decoder<'_>,
     line: &Timeline,
@@ -198,7 +196,7 @@ fn judge<P: Pieces>(
     Some(refused(line, &conflicts))
 }
 
-/// Decides, now that it is known which change was seen where; the error is items that conflict.
+/// Decides once it is known which change was seen where. The error holds the items that conflict.
 fn one_way<P: Pieces>(
     line: &Timeline,
     changes: &Changes,
@@ -230,7 +228,7 @@ fn one_way<P: Pieces>(
         Ok(view) => Ok(line.ops(&line.with_free(view, free))),
         Err(conflict) => {
             let mut items = involved(line, &conflict);
-            // The reads that saw the appends among them tell where they belong.
+            // The reads that saw the appends among these items show where those appends belong.
             let seen = |&item: &u32| witness.get(clusters.of[item as usize] as usize).copied();
             let witnesses: Vec<u32> = items.iter().filter_map(seen).filter(|&item| item != NONE).collect();
             items.extend(witnesses);

@@ -1,16 +1,17 @@
-//! Queues without order: each value by itself.
+//! Queues without order: each value is checked separately.
 //!
 //! # Problem
-//! Insertions and removals of a bag, also of "nothing was in", or of a queue that may deliver a value again. Pending insertions may
-//! have happened or not. Is there a view, and which?
+//! Insertions and removals of a bag, or of a queue that may deliver a value again. A removal may also report "empty". Pending
+//! insertions may have happened or not. Is there a view, and which?
 //!
 //! # Algorithm
-//! 1. Value by value, each removal takes an insertion: at its return, the one that was called and returns first. Of a queue that
-//!    delivers again, only the first delivery takes it, and all need one that was called before they returned.
-//! 2. A value is *certainly inside* from its insertion's return to its removal's call. Each removal that found nothing gets the first
-//!    cell (time between two events) in which nothing is: a *cut*.
-//! 3. A value that is removed behind a cut is inserted behind it, too; else an insertion happens when it is called, and a removal when
-//!    both were.
+//! 1. For each value, each removal takes an insertion at its return: of the insertions already called, the one that returns
+//!    first. In a queue that delivers again, only the first delivery takes it, and every delivery needs an insertion that was
+//!    called before it returned.
+//! 2. A value is *certainly inside* from its insertion's return to its removal's call. Each removal that found nothing gets the
+//!    first cell (time between two events) in which no value is certainly inside: a *cut*.
+//! 3. A value that is removed after a cut is also inserted after it. Otherwise an insertion happens when it is called, and a
+//!    removal when both have been called.
 //!
 //! ```text
 //! insert(a)     ├──────────────┤
@@ -21,14 +22,15 @@
 //! ```
 //!
 //! # Why it is correct
-//! **Soundness.** (1) Insertions of one value are alike: of two under way the one that returns first may go first. So where a removal finds
-//! none, no view has one. (2) If each value went in once, it is in wherever it is certainly inside, in every view.
-//! **Completeness.** Nothing is certainly inside in a cut, so a value whose insertion had returned by then has a removal that was called, and
-//! both happen before it; the others come behind it. Values do not hinder one another otherwise.
+//! **Soundness.** (1) Insertions of one value are interchangeable: if two are running, the one that returns first may go first.
+//! So if a removal finds no insertion, no view has one for it. (2) If each value went in once, then in every view it is in the
+//! bag whenever it is certainly inside.
+//! **Completeness.** Nothing is certainly inside in a cut. So if a value's insertion has returned by then, its removal has been
+//! called, and both happen before the cut. The other values come after it. Values do not constrain each other in any other way.
 //!
-//! Where a value went in several times, which insertion a removal takes matters for the cuts. A view that is found is one; but if none
-//! is, a search must tell. Where the result of a removal was lost, it is [assumed](super::assumed) to have taken what had to leave first;
-//! if that does not help, a search must tell, too.
+//! If a value went in several times, it matters for the cuts which insertion a removal takes. A view that is found is valid, but
+//! if none is found, a search must decide. If the result of a removal was lost, it is [assumed](super::assumed) to have taken the
+//! value that had to leave first. If that does not help, a search must decide too.
 //!
 //! # Complexity
 //! O(n log n).
@@ -44,14 +46,14 @@ use rustc_hash::FxHashSet;
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 
-/// What was done with the values.
+/// The operations on the values.
 #[derive(Default)]
 struct Deeds {
     /// Value, item, whether it inserts; by value, then in the order of calls.
     of_values: Vec<(Value, u32, bool)>,
     empty: Vec<u32>,
     acks: Vec<u32>,
-    /// The removals that may have happened, and of what is not known.
+    /// The removals that may have happened and whose value is unknown.
     lost: Vec<u32>,
 }
 
@@ -71,7 +73,7 @@ pub(super) fn decide(decoder: &mut Decoder<'_>, kind: SpecKind, line: &Timeline)
                 values.extend(found.iter().map(|_| group[0].0));
                 entries.extend(found);
             }
-            // What was lost is no insertion: it mends nothing here.
+            // A lost operation is not an insertion, so it cannot resolve this conflict.
             Err(removal) if !group.iter().any(|deed| deed.2) => return Some(thin_air(line, removal)),
             Err(removal) => {
                 return Some(conflict(line, removal, group.iter().map(|deed| deed.1).collect()));
@@ -129,7 +131,8 @@ fn deeds(decoder: &Decoder<'_>, kind: SpecKind, line: &Timeline) -> Option<Deeds
     Some(deeds)
 }
 
-/// Which insertion each removal of a value takes; the error is one that finds none. Pending insertions that nobody needs did not happen.
+/// Which insertion each removal of a value takes. The error is a removal that finds none. Pending insertions that no removal
+/// needs did not happen.
 fn taken(line: &Timeline, group: &[(Value, u32, bool)]) -> Result<Vec<Entry>, u32> {
     let mut removals: Vec<u32> = group.iter().filter(|deed| !deed.2).map(|deed| deed.1).collect();
     sort::by_key(&mut removals, |removal| line.ret[removal as usize]);
@@ -150,7 +153,8 @@ fn taken(line: &Timeline, group: &[(Value, u32, bool)]) -> Result<Vec<Entry>, u3
     Ok(entries)
 }
 
-/// The same for a queue that may deliver a value again: what was delivered again, with the insertion before it, goes to `again`.
+/// Like `taken`, for a queue that may deliver a value again. Each repeated delivery goes to `again`, with the insertion before
+/// it.
 fn delivered(
     line: &Timeline,
     group: &[(Value, u32, bool)],
@@ -172,13 +176,13 @@ fn delivered(
     let stays = |&insert: &u32| !line.is_pending(insert);
     let remove = delivery.unwrap_or(NONE);
     let entry = Some(Entry { insert: first, remove }).filter(|entry| entry.remove != NONE || stays(&first));
-    // What goes in again waits again, unless somebody took it for certain behind that: a view may not show it.
+    // A value that is inserted again waits again, unless it was certainly taken after that: a view may not show it.
     let others = inserts.filter(stays).map(|insert| Entry { insert, remove: NONE });
     Ok(entry.into_iter().chain(others).collect())
 }
 
-/// Everything at its moment. At one moment insertions come first, then removals, then what found nothing, then insertions that had to wait
-/// for that.
+/// Places every operation at its moment. Within one moment insertions come first, then removals, then removals that found
+/// nothing, then insertions that had to wait for those.
 fn view(
     bag: &Container,
     line: &Timeline,

@@ -1,13 +1,13 @@
-//! Counters that count by one; of others see [`amounts`].
+//! Counters that count by one. For other counters see [`amounts`].
 //!
 //! # Problem
 //! Increments by one and exact reads of one counter, repeated at will; pending increments may have happened or not. Is
 //! there a view, and which?
 //!
 //! # Algorithm
-//! One pass over calls and returns. An increment happens when it must: at its own return, or at the return of a read of
-//! more than has been counted; then the one with the earliest return goes first, pending ones last. It must not happen
-//! while a read of what has been counted so far, or of less, is still to be called.
+//! One pass over calls and returns. An increment happens when it must: at its own return, or at the return of a read that saw
+//! more than the current count. Then the increment with the earliest return goes first, and pending ones go last. An increment
+//! must not happen while a read of the current count, or of less, is still to be called.
 //!
 //! ```text
 //! increment    ├────┤               forced at its return: one has happened
@@ -15,12 +15,12 @@
 //! ```
 //!
 //! # Why it is correct
-//! **Soundness** of a refusal. Let `c` increments have happened when one is forced at the return `t`, and assume a
-//! view. By induction the view has at least as many increments before `t` as the pass: the forced one makes it `c + 1`
-//! or more (of the increments that have returned by `t`, or that a read needs, the pass chose those that any view may
-//! choose first: exchanging an increment with one of an earlier return that was called, too, keeps a view one). So from
-//! `t` on the view's counter is above `c`, and a read of `c` or less that is called after `t` has no place. Where no
-//! increment is left to be forced, the read that needs one reads more than any view could have counted by then.
+//! **Soundness** of a refusal. Suppose `c` increments have happened when one is forced at the return `t`, and assume a view. By
+//! induction the view has at least as many increments before `t` as the pass, so the forced one makes it `c + 1` or more. (Among
+//! the increments that have returned by `t`, or that a read needs, the pass chose those that any view may choose first: a view
+//! stays valid if an increment is exchanged with one that was also called and returns earlier.) So from `t` on the view's counter
+//! is above `c`, and a read of `c` or less that is called after `t` has no place. If no increment is left to force, the read that
+//! needs one saw more than any view could have counted by then.
 //!
 //! **Completeness.** Let `t(k)` be when the `k`-th increment happened: `t` ascends, and each is between the call and the
 //! return of its increment. A read of `v` was called before `t(v + 1)` (else that increment was refused) and returns after
@@ -41,11 +41,11 @@ use amounts::Does;
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 
-/// What an item is, if it is not a read of a known number.
+/// The two markers for items that are not reads of a known number.
 const INCREMENT: u32 = NONE;
 const FREE: u32 = NONE - 1;
 
-/// Decides a counter; `None` where increments are not by one, and that takes too much.
+/// Decides a counter; `None` if increments are not by one and deciding them takes too many steps.
 pub(super) fn decide(decoder: &mut Decoder<'_>, line: &Timeline, meter: &Meter) -> Option<Answer> {
     let reads = match Reads::new(decoder, line) {
         Some(Ok(reads)) => reads,
@@ -83,11 +83,11 @@ fn does(decoder: &mut Decoder<'_>, line: &Timeline) -> Option<Vec<Does>> {
     line.op.iter().map(of).collect()
 }
 
-/// Who reads what.
+/// The number that each read saw.
 struct Reads {
     /// For each item the number of increments that it saw, or [`INCREMENT`], or [`FREE`].
     saw: Vec<u32>,
-    /// For each number of increments how many reads saw it.
+    /// For each number of increments, how many reads saw it.
     count: Vec<u32>,
     /// For each number of increments the latest call of a read that saw it or less.
     last_call: Vec<u32>,
@@ -139,7 +139,7 @@ impl Reads {
         Some(Ok(reads))
     }
 
-    /// The view: the reads of each number behind the increment that reaches it, in the order of their calls.
+    /// The view: the reads of each number come after the increment that reaches it, in the order of their calls.
     fn put_between(&self, taken: &[u32]) -> Vec<u32> {
         let mut place = Vec::with_capacity(taken.len() + 1);
         let mut length = 0;
@@ -174,7 +174,7 @@ struct Pass<'a> {
 }
 
 impl Pass<'_> {
-    /// The error is what conflicts, and of that what returns last.
+    /// The error holds the conflicting items, and the one of them that returns last.
     fn run(&mut self) -> Result<(), (u32, Vec<u32>)> {
         for (rank, item, is_return) in self.line.events() {
             let saw = self.reads.saw[item as usize];

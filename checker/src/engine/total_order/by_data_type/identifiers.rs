@@ -1,11 +1,11 @@
-//! Identifiers: unique, and growing if that is asked.
+//! Identifiers: unique, and growing if that is required.
 //!
 //! # Problem
 //! Each operation got an identifier. Is there a view in which none comes twice, or in which each is greater than those before?
 //!
 //! # Algorithm
-//! Sort them. Two that are equal are a violation. If they must grow, their order is the view, and each is to happen at its call or
-//! later, behind all smaller ones, and before its return.
+//! Sort them. Two equal identifiers are a violation. If they must grow, their order is the view. Each operation must then happen
+//! at its call or later, after all smaller ones, and before its return.
 //!
 //! ```text
 //! generate = 7   ├──┤
@@ -13,8 +13,9 @@
 //! ```
 //!
 //! # Why it is correct
-//! Without an order, any that keeps to time is a view. With one, there is a single candidate: an operation's earliest moment is the latest call
-//! of those up to it, and if that is behind its return, the operation of that call had to come after it.
+//! If identifiers need not grow, any order that respects real time is a view. If they must grow, there is a single candidate. An
+//! operation's earliest moment is the latest call of the operations up to it. If that is after its return, the operation of that
+//! call had to come after it.
 //!
 //! # Complexity
 //! O(n log n).
@@ -26,7 +27,7 @@ use crate::history::{Datum, Value};
 use crate::sort;
 use crate::spec::{Decoder, Object, SpecKind, object_of};
 
-/// Decides identifiers; `None` where some were taken at first, or a result is missing of an operation that happened.
+/// Decides identifiers; `None` if some are taken in the initial state, or an operation that happened has no result.
 pub(super) fn decide(decoder: &mut Decoder<'_>, kind: SpecKind, line: &Timeline) -> Option<Answer> {
     let history = decoder.history();
     let object = line.op.first().and_then(|&op| object_of(history, kind, op));
@@ -59,7 +60,7 @@ pub(super) fn decide(decoder: &mut Decoder<'_>, kind: SpecKind, line: &Timeline)
         if latest == NONE || latest < item {
             latest = item;
         } else if line.ret[item as usize] < line.call[latest as usize] {
-            // Of two, the greater one had been given out when the smaller one was asked for.
+            // The greater of the two had already been given out when the smaller one was requested.
             return Some(conflict(line, latest, vec![item, latest]));
         }
     }

@@ -1,15 +1,16 @@
-//! Locks as they are sold: with attempts that failed, fences, leases, several permits at a time, and holders that acquire again.
+//! Locks as real products offer them: with failed attempts, fences, leases, several permits at a time, and holders that acquire
+//! again.
 //!
 //! # Problem
-//! Acquires and releases of a lock or semaphore, of which some answered "no", or with a fence, and holds that may end by themselves. Is
-//! there a view, and which?
+//! Acquires and releases of a lock or semaphore. Some answered "no" or returned a fence, and holds may expire. Is there a view,
+//! and which?
 //!
 //! # Algorithm
-//! Plain locks have monitors of their own ([`mutex`], [`semaphore`]). Of others, the attempts that failed change nothing, and without leases
-//! a plain lock must be possible without them: else it is violated. Then one pass over calls and returns looks for a view. An
-//! operation happens when it must: at its return. If that is not legal, those that were called and did not happen yet go first, the
-//! one with the earliest return first, and a lease that has ended: but only what helps. An attempt that failed happens as soon as it is
-//! right.
+//! Plain locks have their own monitors ([`mutex`], [`semaphore`]). For other locks, failed attempts change nothing. So without
+//! leases, the other operations must be valid for a plain lock, or the history is violated. Then one pass over calls and returns
+//! looks for a view. An operation happens when it must: at its return. If that is not legal, the operations that were called and
+//! have not happened yet go first, earliest return first, and so does a lease that has ended, but only if they help. A failed
+//! attempt happens as soon as its failure is legal.
 //!
 //! ```text
 //! P: acquire  ├──┤                  release  ├──────────┤
@@ -18,9 +19,9 @@
 //! ```
 //!
 //! # Why it is correct
-//! What happens in the pass is legal, and between its call and its return: a view that it finds is one. Where it finds none, nothing is
-//! said, but for two cases: what the plain lock cannot do; and a fence that is no greater than one whose exclusive hold was over
-//! before.
+//! Every operation in the pass is legal and happens between its call and its return, so a view that the pass finds is valid. If
+//! it finds none, there is no answer, except in two cases: the plain lock is violated, or a fence is no greater than the fence of
+//! an exclusive hold that had ended before.
 //!
 //! # Complexity
 //! O(n log n + nk), where at most k operations are under way at a time.
@@ -57,7 +58,7 @@ pub(super) fn decide(decoder: &mut Decoder<'_>, kind: SpecKind, line: &Timeline)
             Some(Answer::Order(_)) | None => {}
             violation => return violation,
         }
-        // Several may hold permits at a time: what a semaphore answers says nothing of their order.
+        // Several processes may hold permits at a time, so a semaphore's answers say nothing about their order.
         if kind != SpecKind::Semaphore
             && let Some((first, second)) = fence_back(decoder.history(), line, &items)
         {
@@ -75,7 +76,7 @@ fn plain(decoder: &mut Decoder<'_>, kind: SpecKind, line: &Timeline) -> Option<A
     }
 }
 
-/// Two exclusive acquires of which the second began when the first had returned, and got no greater fence.
+/// Two exclusive acquires where the second began after the first had returned, and did not get a greater fence.
 fn fence_back(history: &History, line: &Timeline, items: &[u32]) -> Option<(u32, u32)> {
     let fence = |item: u32| history.returned(line.op[item as usize]).as_small_int();
     let fenced = items.iter().copied().filter(|&item| !history.shared(line.op[item as usize]));
@@ -144,7 +145,7 @@ impl<'a> Pass<'a> {
         self.deeds[item as usize].ret.as_ref().is_some_and(|ret| ret.yes == Some(false))
     }
 
-    /// What the operation leaves now, if it is legal.
+    /// The state after the operation if it happens now; `None` if it is not legal.
     fn after(&self, item: u32) -> Option<Box<[(Value, Value)]>> {
         let Deed { op, ret } = &self.deeds[item as usize];
         let mut next = Vec::new();
@@ -176,7 +177,7 @@ impl<'a> Pass<'a> {
         self.open.retain(|&other| other != item);
     }
 
-    /// Lets others happen until the operation, which returns, is legal.
+    /// Lets other operations happen until the returning operation is legal.
     fn make_way(&mut self, item: u32) -> Option<()> {
         loop {
             // An attempt fails when somebody takes the lock, an acquire succeeds when somebody gives it back.

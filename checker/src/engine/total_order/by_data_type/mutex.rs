@@ -1,4 +1,4 @@
-//! Mutexes: holds as short as they can be.
+//! Mutexes: each hold is made as short as possible.
 //!
 //! # Problem
 //! Acquires and releases of one lock, exclusive or shared, by processes that own what they hold. Is there a view, and
@@ -15,15 +15,16 @@
 //! ```
 //!
 //! # Why it is correct
-//! A process's operations are one after the other, so in every view it holds the lock at least as long as here: a
-//! process that holds the lock at some moment here holds it then in any view. So what is refused here (an acquire while
-//! others hold the lock or it does so itself, a release by one that does not hold it) is refused in any view.
-//! Conversely, what is allowed here is a view: each operation happens between its call and its return.
+//! A process's operations run one after the other, so in every view it holds the lock at least as long as here: a process that
+//! holds the lock at some moment here holds it then in any view. So an operation that is refused here is refused in any view (an
+//! acquire while others or the process itself hold the lock, or a release by a process that does not hold it). Conversely, an
+//! order that is allowed here is a view, because each operation happens between its call and its return.
 //!
-//! Premise: what is pending is the last of its process (else a process may release what it acquired without an answer).
+//! Premise: a pending operation is the last of its process. Otherwise a process may release a lock that it acquired without an
+//! answer.
 //!
 //! # Complexity
-//! O(n log n), times the number of those who hold a lock together.
+//! O(n log n), times the number of processes that hold a lock together.
 
 use super::stuck;
 use super::timeline::Timeline;

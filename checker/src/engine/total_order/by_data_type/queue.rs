@@ -1,8 +1,8 @@
 //! FIFO queues whose values are all different.
 //!
 //! # Problem
-//! Enqueues and dequeues, also of "empty"; each value goes in at most once; every dequeue tells what it took. Pending
-//! enqueues may have happened or not. Is there a view, and which?
+//! Enqueues and dequeues; a dequeue may report "empty". Each value goes in at most once, and every dequeue reports what it took.
+//! Pending enqueues may have happened or not. Is there a view, and which?
 //!
 //! # Algorithm
 //! Violations have four patterns (Henzinger, Sezgin, Vafeiadis 2013): a value is dequeued that was not enqueued, or only
@@ -26,16 +26,16 @@
 //! # Why it is correct
 //! **Soundness.** Each pattern contradicts every view at once: the values go out in the order in which they went in.
 //!
-//! **Completeness.** (3) Two interval orders whose union has no cycle of two has none: in `a <e b <d c <e d <d a`, of
-//! `a <e b` and `c <e d` follows `a <e d` or `c <e b`, so the cycle shortens (interval orders have no 2+2). A cycle of
-//! two is the third pattern, which tightening does not add to: a tightened end is one of the value's other operation,
-//! and both orders then agree or a value leaves before it comes. Segments agree with both orders: a value that need not
-//! be in a segment cannot be before its end `t`; since it is not certainly inside at `t`, both its operations may be
-//! after `t`, hence return after it, and cannot precede those of a value in that segment, called before `t`. (4) An
-//! enqueue's moment is the call of an enqueue that is not after it in the order, so before its return; a dequeue's is a
-//! call of a dequeue likewise, or of an enqueue of a value `u` not after it: if the dequeue had returned by then, it
-//! would precede the tightened dequeue of `u`. Values in a segment are gone by its end, and the others not there yet:
-//! empty dequeues are right.
+//! **Completeness.** (3) If the union of two interval orders has no cycle of length two, it has no cycle at all. In the cycle
+//! `a <e b <d c <e d <d a`, `a <e b` and `c <e d` imply `a <e d` or `c <e b` (interval orders have no 2+2), so the cycle gets
+//! shorter. A cycle of length two is the third pattern. Tightening adds no such cycle: a tightened end is an end of the value's
+//! other operation, and then both orders agree or a value leaves before it comes. Segments agree with both orders. A value that
+//! need not be in a segment cannot be before the segment's end `t`. It is not certainly inside at `t`, so both its operations may
+//! be after `t`. Hence they return after `t`, and cannot precede the operations of a value in that segment, which are called
+//! before `t`. (4) An enqueue's moment is the call of an enqueue that is not after it in the order, so the moment is before its
+//! return. A dequeue's moment is likewise the call of a dequeue, or of the enqueue of a value `u` that is not after it. If the
+//! dequeue had returned by then, it would precede the tightened dequeue of `u`. The values of a segment are gone by its end, and
+//! the others are not there yet, so empty dequeues are correct.
 //!
 //! # Complexity
 //! O(n log n) to sort; all else is linear.
@@ -107,7 +107,7 @@ fn span(queue: &Container, entry: usize, line: &Timeline, cuts: &[u32]) -> Span 
     }
 }
 
-/// Everything at its moment, given the order of the values: merges enqueues, dequeues and empty dequeues.
+/// Places every operation at its moment, given the order of the values: merges enqueues, dequeues and empty dequeues.
 fn moments(queue: &Container, spans: &[Span], order: &[u32], cells: &[(u32, u32)], cuts: &[u32]) -> Vec<u32> {
     let begin = |segment: u32| segment.checked_sub(1).map_or(0, |before| cuts[before as usize]);
     let (mut enqueued, mut dequeued) = (0, 0);

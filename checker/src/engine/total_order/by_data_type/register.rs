@@ -5,11 +5,11 @@
 //! view, and which?
 //!
 //! # Algorithm
-//! A *cluster* is a write and the reads of its value; one cluster has the initial value and no write. A `cas` from `a`
-//! to `b` glues the cluster of `b` right behind that of `a`, so clusters form chains: *blocks* (mostly of one cluster).
-//! Pending writes that were not observed are left out; so is a pending `cas`. A block's *zone* lies between `f`, the
-//! least return in it, and `s`, the greatest call: *forward* where `f < s`, else *backward*. There is no view iff
-//! 1. a read of what nothing wrote, or two `cas` read from one write, or a chain of `cas` bites its tail;
+//! A *cluster* is a write and the reads of its value. One cluster has the initial value and no write. A `cas` from `a` to `b`
+//! puts the cluster of `b` directly after that of `a`, so clusters form chains, called *blocks* (mostly of one cluster). Pending
+//! writes that were not observed are left out; so is a pending `cas`. A block's *zone* lies between `f`, the least return in it,
+//! and `s`, the greatest call. It is *forward* if `f < s`, else *backward*. There is no view iff
+//! 1. a read returns a value that nothing wrote, or two `cas` read from one write, or a chain of `cas` forms a cycle;
 //! 2. inside a block, an operation returns before one is called that the block puts before it;
 //! 3. two forward zones overlap; or
 //! 4. a backward zone lies inside a forward one.
@@ -24,15 +24,16 @@
 //! ```
 //!
 //! # Why it is correct
-//! **Soundness.** In every view, nothing else is written between a write and its readers, so a block is contiguous, and in
-//! the block's order; hence 1 and 2. All of a forward block's zone is between two of its operations, so no other block can
-//! have its moment there (4), let alone two have their own (3). What is left out may be: it is pending and unobserved.
+//! **Soundness.** In every view, nothing else is written between a write and its readers. So a block is contiguous, and in the
+//! block's order; this gives 1 and 2. The whole zone of a forward block lies between two of its operations. So no other block can
+//! have its moment there (4), and two forward zones cannot overlap (3). The operations that were left out may be left out,
+//! because they are pending and unobserved.
 //!
-//! **Completeness.** Sort zones by their lower ends. A forward block takes the moments of its zone: its operations in the
-//! block's order, each at the greatest of `f` and the calls up to it; by 2 and by the choice of `f` that is before its
-//! return. All operations of a backward block have the moments from `s` to `f` in common: it takes `s`, or, where a
-//! forward zone covers `s`, the moment right behind that zone, which is before `f` by 4 and in no other zone by 3. So
-//! moments ascend in the order of the lower ends: the blocks in this order are the view.
+//! **Completeness.** Sort zones by their lower ends. A forward block takes the moments of its zone: its operations come in the
+//! block's order, each at the greatest of `f` and the calls up to it. By 2 and by the choice of `f`, that is before its return.
+//! All operations of a backward block have the moments from `s` to `f` in common. The block takes `s`. If a forward zone covers
+//! `s`, it takes the moment directly after that zone, which is before `f` by 4 and in no other zone by 3. So moments ascend in
+//! the order of the lower ends, and the blocks in this order are the view.
 //!
 //! A `cas` that answered "mismatch" orders itself against all writes at once and is not covered.
 //!

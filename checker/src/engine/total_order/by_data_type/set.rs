@@ -19,11 +19,11 @@
 //! ```
 //!
 //! # Why it is correct
-//! What happens in the pass happens between its call and its return and is legal, so an answer "yes" has its view (the
-//! elements' orders, merged by moments). For "no": flips alternate, and those of one kind are alike, so that in any view of
-//! two that are both under way the one with the earlier return may go first. By induction, any such view has flipped at
-//! least as often as the pass at each moment; and it has not flipped back past a state that an observer waits for without
-//! flipping once more than the pass. So where the pass finds no flip to call in, no view has one.
+//! Every operation in the pass is legal and happens between its call and its return, so an answer "yes" has its view (the
+//! elements' orders, merged by moments). For "no": flips alternate, and flips of one kind are interchangeable. So in any view, if
+//! two are both running, the one with the earlier return may go first. By induction, at each moment any such view has flipped at
+//! least as often as the pass. It also cannot have flipped back past a state that an observer waits for without flipping once
+//! more than the pass. So if the pass finds no flip to use, no view has one.
 //!
 //! # Complexity
 //! O(n log n).
@@ -36,7 +36,7 @@ use crate::spec::{Decoder, Element, Object, RecordedSpec, Set, SetOp, SetRet, ob
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 
-/// What an item needs, and whether it changes that.
+/// The state that an item needs, and whether it changes that state.
 #[derive(Clone, Copy, Debug)]
 struct Need {
     /// The state in which it happens: whether the element is in.
@@ -44,7 +44,7 @@ struct Need {
     flips: bool,
 }
 
-/// Decides a set; `None` where the whole set is read, or an answer is missing of an operation that happened.
+/// Decides a set; `None` if the whole set is read, or an operation that happened has no answer.
 pub(super) fn decide(decoder: &mut Decoder<'_>, line: &Timeline) -> Option<Answer> {
     let object = line.op.first().and_then(|&op| object_of(decoder.history(), Set::KIND, op));
     let mut initial = Set::of_object(decoder.history(), object.unwrap_or(Object::Whole)).ok()?.initial;
@@ -71,7 +71,7 @@ pub(super) fn decide(decoder: &mut Decoder<'_>, line: &Timeline) -> Option<Answe
     Some(all_elements(line, &needs, &by_element, &initial))
 }
 
-/// Decides element by element. Of several violations the one with the fewest operations is told.
+/// Decides element by element. If there are several violations, reports the one with the fewest operations.
 fn all_elements(line: &Timeline, needs: &[Need], by_element: &[(Value, u32)], initial: &[Element]) -> Answer {
     let mut pass = Pass {
         line,
@@ -96,7 +96,7 @@ fn all_elements(line: &Timeline, needs: &[Need], by_element: &[(Value, u32)], in
         let within = group.iter().map(|&(_, item)| line.op[item as usize]).collect();
         return Answer::Conflict(Clue::Conflicting { stuck, conflict: vec![stuck], within });
     }
-    // Stable: what an element places at one moment keeps its order.
+    // The sort is stable: the items of one element at one moment keep their order.
     sort::by_key(&mut pass.placed, |(moment, _)| moment);
     Answer::Order(pass.placed.iter().map(|&(_, item)| line.op[item as usize]).collect())
 }
@@ -106,11 +106,11 @@ struct Pass<'a> {
     needs: &'a [Need],
     /// The calls and returns of one element: rank, then item and whether it is a return.
     events: Vec<(u32, u32, bool)>,
-    /// For each state the flips called and not happened yet that leave it, by return.
+    /// For each state, the flips that leave it and were called but have not happened yet, by return.
     flips: [BinaryHeap<Reverse<(u32, u32)>>; 2],
-    /// For each state the observers called and not happened yet that need it.
+    /// For each state, the observers that need it and were called but have not happened yet.
     waiting: [Vec<u32>; 2],
-    /// What happened, of all elements: the moment, a rank, and the item.
+    /// The items that happened, for all elements: the moment (a rank) and the item.
     placed: Vec<(u32, u32)>,
 }
 
@@ -147,7 +147,7 @@ impl Pass<'_> {
                     }
                     self.flip(rank, &mut state).ok_or(item)?;
                 }
-                // It waits only while the state is the other one; those that wait do so in the order of calls.
+                // It waits only while the state is the other one. Waiting observers are in the order of their calls.
                 (false, true) => {
                     if self.waiting[slot].binary_search(&item).is_ok() {
                         self.flip(rank, &mut state).ok_or(item)?;
@@ -158,7 +158,7 @@ impl Pass<'_> {
         Ok(())
     }
 
-    /// Flips the state, and lets happen what waits for that.
+    /// Flips the state, and lets the observers that wait for it happen.
     fn flip(&mut self, rank: u32, state: &mut bool) -> Option<()> {
         let Reverse((_, item)) = self.flips[usize::from(*state)].pop()?;
         self.placed.push((rank, item));

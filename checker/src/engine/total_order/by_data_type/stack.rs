@@ -1,16 +1,15 @@
 //! Stacks whose values are all different.
 //!
 //! # Problem
-//! Pushes and pops, also of "empty"; each value goes in at most once; every pop tells what it took. Pending pushes may have
-//! happened or not. Is there a view, and which?
+//! Pushes and pops; a pop may report "empty". Each value goes in at most once, and every pop reports what it took. Pending pushes
+//! may have happened or not. Is there a view, and which?
 //!
 //! # Algorithm
-//! A value is *certainly inside* in the cells (times between two events) from its push's return to its pop's call.
-//! Values that are so nowhere go in and out at one moment, and do not matter. The others fall into *components*: values
-//! whose cells cover a stretch of time without a gap. An empty pop needs a cell that no value covers. A component needs
-//! a *bottom*: a value whose push was called before the component begins and whose pop returns after it ends. Without
-//! it there is no view; else the bottom is put around everything else in the component, and what is left falls into
-//! components again.
+//! A value is *certainly inside* in the cells (times between two events) from its push's return to its pop's call. Values that
+//! are never certainly inside go in and out at one moment, and do not matter. The others form *components*: values whose cells
+//! cover a stretch of time without a gap. An empty pop needs a cell that no value covers. A component needs a *bottom*: a value
+//! whose push was called before the component begins and whose pop returns after it ends. Without a bottom there is no view.
+//! Otherwise the bottom is put around everything else in the component, and the remaining values form components again.
 //!
 //! ```text
 //! 1 is pushed and popped  ├──┤                       ├──┤
@@ -20,19 +19,20 @@
 //! ```
 //!
 //! # Why it is correct
-//! **Soundness.** In a view the stack is never empty while a component lasts. Of its values, the one that lies lowest
-//! at the component's beginning (just before the first push returns, if it is pushed last) is below all of the others:
-//! one that were below it later would have had to be pushed after it was popped, and so leave the stack empty in
-//! between. So it was pushed before everything is in, and popped after everything is out.
+//! **Soundness.** In a view the stack is never empty while a component lasts. Take the component's value that lies lowest at its
+//! beginning (just before the first push returns, if it is pushed last). This value is below all of the others. If another value
+//! were below it later, that value would have been pushed after it was popped, so the stack would be empty in between. So it was
+//! pushed before everything is in, and popped after everything is out.
 //!
-//! **Completeness.** The bottom is pushed in the last cell before its component begins and popped in the first one after
-//! it has ended. Components inside it are separated by cells without cover, each lies between these two cells, and
-//! whole before the next one: what is put around them nests. In a cell, pops come first, the inner value's before the
-//! outer's; then empty pops; then pushes, the outer value's before the inner's; then the values that go in and out at once.
-//! A stack that falls empty between two components of the first level is where empty pops find it so.
+//! **Completeness.** The bottom is pushed in the last cell before its component begins and popped in the first cell after it has
+//! ended. The components inside it are separated by uncovered cells. Each lies between these two cells, and completely before the
+//! next component, so the pushes and pops around them nest. Within a cell, pops come first, the inner value's before the outer's.
+//! Then come empty pops, then pushes (the outer value's before the inner's), then the values that go in and out at once. The
+//! stack is empty between two components of the first level, and the empty pops happen there.
 //!
 //! # Complexity
-//! O(n log² n): a segment tree counts the values that cover a cell; when a component falls apart, the smaller part pays.
+//! O(n log² n). A segment tree counts the values that cover a cell. When a component splits, the work is charged to the smaller
+//! part.
 //!
 //! # Reference
 //! Lee, Mathur: Efficient Decrease-and-Conquer Linearizability Monitoring, OOPSLA 2025.
@@ -49,7 +49,7 @@ use crate::sort;
 use crate::spec::{Decoder, SpecKind};
 use components::Components;
 
-/// A value that is certainly inside somewhere.
+/// A value that is certainly inside in some cell.
 #[derive(Clone, Copy, Debug)]
 struct Value {
     entry: u32,
@@ -98,7 +98,7 @@ pub(super) fn judge(_: &mut Decoder<'_>, stack: &Container, line: &Timeline) -> 
     Some(Answer::Order(placed.iter().map(|&(.., item)| line.op[item as usize]).collect()))
 }
 
-/// The values that are certainly inside somewhere, in the order of their beginnings; places the others.
+/// The values that are certainly inside in some cell, in the order of their beginnings. Places the other values.
 fn values(stack: &Container, line: &Timeline, placed: &mut Vec<Placed>) -> Vec<Value> {
     let mut values = Vec::with_capacity(stack.entries.len());
     for (entry, &Entry { insert, remove }) in (0_u32..).zip(&stack.entries) {
@@ -144,7 +144,7 @@ fn place_empty(
     Ok(())
 }
 
-/// The violation that a component without a bottom is.
+/// The violation for a component without a bottom.
 fn no_bottom(stack: &Container, line: &Timeline, values: &[Value], members: &[u32]) -> Answer {
     let items = stack.items(members.iter().map(|&value| values[value as usize].entry));
     let returning = items.iter().copied().filter(|&item| !line.is_pending(item));

@@ -1,12 +1,12 @@
 //! Counters whose increments answer with the sum.
 //!
 //! # Problem
-//! Increments by positive amounts that tell what they left, and reads. Is there a view, and which?
+//! Reads, and increments by positive amounts that return the new sum. Is there a view, and which?
 //!
 //! # Algorithm
-//! The sum only grows, so what each operation saw is its place: sort by that, an increment before the reads of its sum. Each increment
-//! must leave what the one before it left, and its amount more. Each operation happens at its call or behind those before it,
-//! and that must be before its return.
+//! The sum only grows, so the sum that an operation saw gives its place. Sort by that sum, with an increment before the reads of
+//! its sum. Each increment must return the previous sum plus its amount. Each operation happens at its call or after the
+//! operations before it, and that moment must be before its return.
 //!
 //! ```text
 //! inc = 7    ├──┤
@@ -14,10 +14,11 @@
 //! ```
 //!
 //! # Why it is correct
-//! In a view sums ascend, so there is no other order but among reads of one sum, which change nothing. The earliest moment of an
-//! operation in that order is the latest call of those up to it.
+//! In a view sums ascend, so the order is unique except among reads of one sum, which change nothing. The earliest moment of an
+//! operation in that order is the latest call of the operations up to it.
 //!
-//! Premise: all increments that happened answered. One of unknown outcome may stand where a step is wanting: a search tells.
+//! Premise: all increments that happened answered. An increment of unknown outcome may fill a gap between two sums, and then a
+//! search decides.
 //!
 //! # Complexity
 //! O(n log n).
@@ -27,10 +28,10 @@ use super::timeline::{NONE, Timeline};
 use crate::engine::total_order::answer::Answer;
 use crate::spec::{Counter, CounterOp, CounterRet, Decoder, Object, RecordedSpec, object_of};
 
-/// What an operation saw, whether it read, its call and itself: the order of the view.
+/// The sum that an operation saw, whether it is a read, and the item (in call order). The view is sorted by this.
 type Seen = (i128, bool, u32);
 
-/// Decides a counter whose increments answer; `None` where one does not, or takes something away.
+/// Decides a counter whose increments answer; `None` if one does not answer, or subtracts.
 pub(super) fn decide(decoder: &mut Decoder<'_>, line: &Timeline) -> Option<Answer> {
     let object = line.op.first().and_then(|&op| object_of(decoder.history(), Counter::KIND, op));
     let initial = Counter::of_object(decoder.history(), object.unwrap_or(Object::Whole)).ok()?.initial;
@@ -52,12 +53,12 @@ pub(super) fn decide(decoder: &mut Decoder<'_>, line: &Timeline) -> Option<Answe
     let (mut sum, mut latest, mut last) = (initial, NONE, NONE);
     for &(left, reads, item) in &seen {
         if latest != NONE && latest > item && line.ret[item as usize] < line.call[latest as usize] {
-            // It was over when the other one began, and yet it saw more, or as much as that left.
+            // It had ended when the other one began, but it saw more than the other one left, or the same.
             return Some(stuck(line, latest, &[item, latest]));
         }
         let expected = if reads { sum } else { sum + amounts[item as usize] };
         if left != expected {
-            // Something is wanting between two sums, or two increments left the same.
+            // An increment is missing between two sums, or two increments left the same sum.
             return match doubtful {
                 true => None,
                 false => Some(lacking(line, item, last)),
@@ -70,8 +71,8 @@ pub(super) fn decide(decoder: &mut Decoder<'_>, line: &Timeline) -> Option<Answe
     Some(Answer::Order(line.ops(&line.with_free(view, &free))))
 }
 
-/// That nothing comes between two operations although something must. Whatever began before the second one had returned could, so all
-/// of that must have answered.
+/// The violation that no increment comes between two operations although one must. Any operation that began before the second one
+/// returned could come there, so all of those must have answered.
 fn lacking(line: &Timeline, item: u32, before: u32) -> Answer {
     let until = line.ret[item as usize];
     let early = (0..line.len()).filter(|&other| line.call[other as usize] < until);

@@ -1,7 +1,7 @@
-//! Every monitor against the definition, enumerated (where a history is short), and against the search, on random small
-//! histories whose values are mostly inserted once; and every certificate against its verifier.
+//! Compares every monitor with the search, and on short histories with an enumeration of the definition. The histories are random
+//! and small, and most values are inserted once. Every certificate goes through its verifier.
 //!
-//! `TRIBUNAL_CASES` sets how many histories a data type.
+//! `TRIBUNAL_CASES` sets the number of histories per data type.
 
 mod random;
 
@@ -18,20 +18,20 @@ use crate::verdict::{Unknown, Verdict};
 use random::{Random, history};
 use rayon::prelude::*;
 
-/// So many bytes has a check. Where no monitor applies, a few of the longer histories are too hard for the search.
+/// The memory limit of a check, in bytes. Where no monitor applies, a few of the longer histories are too hard for the search.
 const MEMORY: u64 = 1 << 26;
 
-/// Judges random histories; at least `share` percent must be decided by the monitor.
+/// Checks random histories. The monitor must decide at least `share` percent.
 fn agree(kind: SpecKind, share: u64) {
     let cases = u64::from(crate::testing::cases(200));
     let judged = (0..cases).into_par_iter().flat_map_iter(|seed| {
         let mut random = Random::new(seed);
-        // Now and then one that is too long to be enumerated.
+        // Some histories are too long to enumerate.
         let length = if seed % 4 == 3 { 9 + random.below(14) } else { 2 + random.below(7) };
         let history = history(kind, length, &mut random);
         [Model::Linearizable, Model::Strict].map(|model| one(kind, seed, &history, model))
     });
-    // By the monitor, violated, too hard.
+    // Counts: decided by the monitor, violated, too hard.
     let count = |verdict: Option<(bool, bool)>| match verdict {
         Some((by_monitor, is_violated)) => [u64::from(by_monitor), u64::from(is_violated), 0],
         None => [0, 0, 1],

@@ -4,8 +4,8 @@
 //! are concurrent by rank too, and `a` precedes `b` iff the rank of `a`'s return is below the rank of `b`'s call. A
 //! linearization is the choice of a moment between the call and the return of every operation.
 //!
-//! Where an operation begins at the very instant at which its process's previous one ends, program order puts it behind that
-//! one. If one process alone does so at an instant, ranks say just that, and nothing more:
+//! If an operation begins at the same instant at which the previous one of its process ends, program order puts it after that
+//! one. If only one process does so at an instant, the ranks express exactly that:
 //!
 //! ```text
 //!     P  ──a──┤                 at the same instant, in this order:
@@ -14,8 +14,8 @@
 //!     R       ├──d──            a precedes b, and everything else is concurrent
 //! ```
 //!
-//! If several do, their pairs stand behind each other, which says more than was recorded: a view of that is one, but where there
-//! is none there may be one of the history.
+//! If several processes do, their pairs are placed one after the other, which adds constraints that were not recorded. A view of
+//! that timeline is valid, but if it has none, the history may still have one.
 //!
 //! # Complexity
 //! O(n log n); O(n log k) where operations come in the order of their starts and at most k are under way at a time.
@@ -30,14 +30,14 @@ use std::collections::BinaryHeap;
 /// The rank of a return that never comes; no operation, no cluster.
 pub(crate) const NONE: u32 = u32::MAX;
 
-/// So many returns are kept in their order; more are a heap.
+/// Up to this many returns are kept in a sorted list. More go into a heap.
 const FEW: usize = 32;
 
-/// What was called and has not returned, by return. Most return in about the order in which they were called, few at a time: to keep
-/// these in order is faster than a heap.
+/// The operations that were called and have not returned, by return. Few are running at a time, and most return roughly in the
+/// order of their calls, so a sorted list is faster than a heap.
 #[derive(Default)]
 struct Flying {
-    /// What returns next is the last.
+    /// The operation that returns next is the last entry.
     few: Vec<(i64, u32)>,
     others: BinaryHeap<Reverse<(i64, u32)>>,
 }
@@ -53,7 +53,7 @@ impl Flying {
         self.few.insert(behind, item);
     }
 
-    /// Takes out what returns next, if it returns at such a time.
+    /// Removes the operation that returns next, if `returns` accepts its time.
     #[inline]
     fn next_if(&mut self, returns: impl Fn(i64) -> bool) -> Option<(i64, u32)> {
         let (first, other) = (self.few.last().copied(), self.others.peek().map(|other| other.0));
@@ -77,9 +77,9 @@ pub(crate) struct Timeline {
     pub ret: Vec<u32>,
     /// Above every rank.
     pub end: u32,
-    /// The ranks say no more than was recorded.
+    /// The ranks add no constraints beyond the recorded ones.
     pub exact: bool,
-    /// An operation stands behind the return of one that was still under way when it was called.
+    /// An operation is placed after the return of one that was still running when it was called.
     pub late: bool,
 }
 
@@ -119,9 +119,9 @@ impl Timeline {
         Some(Self { op, call, ret, end: rank, exact: true, late: false })
     }
 
-    /// As [`new`](Self::new), where program order puts operations directly behind others that they touch: `after` names both by the
-    /// later one, also where one of them is of another object. Several pairs at an instant stand in the order of the ranks of the later
-    /// ones.
+    /// Like [`new`](Self::new), for parts where program order puts operations directly after others that they touch. `after` maps
+    /// the later operation to the earlier one, even if one of them belongs to another object. Several pairs at one instant are
+    /// ordered by the ranks of their later operations.
     pub(crate) fn tied(
         history: &History,
         model: Model,
@@ -141,14 +141,14 @@ impl Timeline {
             let ended = after.get(&op).and_then(|&before| interval(history, model, before).1);
             ended.map(|ended| interval(history, model, op).0.max(ended))
         };
-        // A crash may have ended it before that: its call would come behind its return.
+        // A crash may have ended it before that. Its call would then come after its return.
         let is_cut = |&op: &OpId| {
             begins(op).is_some_and(|begins| interval(history, model, op).1.is_some_and(|end| end < begins))
         };
         if ops.iter().any(is_cut) {
             return None;
         }
-        // By instant and process, where the pairs stand.
+        // The position of the pairs, by instant and process.
         let mut at: FxHashMap<(i64, ProcessId), u32> = FxHashMap::default();
         for &op in after.keys() {
             if let Some(instant) = begins(op) {
@@ -177,7 +177,8 @@ impl Timeline {
         }
         events.sort_unstable();
         let pairs = || events.iter().filter(|event| event.1.0 == 1).map(|event| (event.0, event.1.2));
-        // A call while its process's last one was under way need only come behind that, not behind its return.
+        // If the previous operation of its process was still running at the call, it need only come after that operation, not
+        // after its return.
         let overlaps = |&op: &OpId| begins(op).is_some_and(|begins| interval(history, model, op).0 < begins);
         let late = ops.iter().any(overlaps);
         let exact = !late && !pairs().zip(pairs().skip(1)).any(|(a, b)| a.0 == b.0 && a.1 != b.1);
@@ -225,7 +226,7 @@ impl Timeline {
         self.ret[a as usize] < self.call[b as usize]
     }
 
-    /// Some items, ascending, with events ranked anew.
+    /// Some items, ascending, with their events ranked again.
     pub(crate) fn part(&self, items: &[u32]) -> Self {
         let returned = |&item: &u32| (!self.is_pending(item)).then(|| self.ret[item as usize]);
         let mut events: Vec<u32> = items.iter().map(|&item| self.call[item as usize]).collect();
@@ -247,11 +248,11 @@ impl Timeline {
         items.iter().map(|&item| self.op[item as usize]).collect()
     }
 
-    /// A view with items put in that are legal anywhere (`free`, ascending): each at the moment of its call.
+    /// Inserts items that are legal anywhere (`free`, ascending) into a view, each at the moment of its call.
     ///
-    /// An item of the view has its moment at the latest call of all items up to it, which is before its own return. So
-    /// what stands before a free item has its moment, hence its call, before that item's call; and what stands after it
-    /// has its moment, hence its return, after it.
+    /// The moment of an item of the view is the latest call of all items up to it, which is before its own return. So an item
+    /// before a free item has its moment, hence its call, before the free item's call. An item after it has its moment, hence its
+    /// return, after that call.
     pub(crate) fn with_free(&self, view: Vec<u32>, free: &[u32]) -> Vec<u32> {
         if free.is_empty() {
             return view;

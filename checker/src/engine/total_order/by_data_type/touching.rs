@@ -1,15 +1,15 @@
-//! Parts in which a client's operations touch: one begins at the instant at which the last one ended, as clocks of milliseconds have it.
+//! Parts in which a client's operations touch: one begins at the instant when the last one ended, as with millisecond clocks.
 //!
 //! # Problem
-//! Intervals are closed, so two operations that touch are concurrent by the clock; program order alone says which came first. That
-//! joins objects, and no monitor knows of it.
+//! Intervals are closed, so two operations that touch are concurrent by the clock. Only program order says which came first. That
+//! joins objects, and the monitors do not handle it.
 //!
 //! # Algorithm
-//! 1. Each object is decided without program order. What is violated then is violated.
-//! 2. Else the views are merged by moments: each operation has the least one that its object's view and its call allow.
-//! 3. Where an operation stands before the one that its client did first, both have the same moment. What stands from the one to the other,
-//!    or all that has this moment, is put into an order that is legal, leaves the same states, and respects program order.
-//! 4. Where none is found, the objects of such pairs are decided once more, with a clock that tells these pairs apart: from 2 on.
+//! 1. Each object is decided without program order. A violation found there is a real violation.
+//! 2. Otherwise the views are merged by moments. Each operation gets the least moment that its object's view and its call allow.
+//! 3. If an operation comes before one that its client did first, both have the same moment. The operations from one to the
+//!    other, or all of this moment, are put into an order that is legal, leaves the same states, and respects program order.
+//! 4. If none is found, the objects of such pairs are decided again with a clock that separates these pairs. Go to step 2.
 //!
 //! ```text
 //! P  add(1) ├──┤                 by the clock all three may have the moment at which P's first one ends, and so a view may be
@@ -18,12 +18,12 @@
 //! ```
 //!
 //! # Why it is correct
-//! Operations of one moment have it within their intervals, so any order of them respects time. The states behind them are as before,
-//! so what follows is legal. A finer clock allows less than was recorded: its views are views. If none is found, that says nothing,
-//! and the other procedures decide.
+//! Operations of one moment have that moment within their intervals, so any order of them respects time. The states after them
+//! are unchanged, so the following operations stay legal. A finer clock allows fewer orders than the recorded one, so its views
+//! are valid. If no view is found, that proves nothing, and the other procedures decide.
 //!
 //! # Complexity
-//! O(n log n), and a step of the data type for each operation, as often as step 4 comes about: mostly once or twice, [`ROUNDS`] at most.
+//! O(n log n) and one step of the data type per operation, for each round of step 4: mostly one or two, [`ROUNDS`] at most.
 
 use super::timeline::Timeline;
 use super::{by, ranks};
@@ -39,18 +39,18 @@ use crate::spec::{Decoder, Machine, NextStates, Object, SpecKind, object_of};
 use rustc_hash::{FxHashMap, FxHashSet};
 use std::ops::Range;
 
-/// So many steps are taken to mend a view, and as many as it has operations.
+/// The steps allowed to repair a view, plus one for each of its operations.
 const STEPS: usize = 1 << 12;
 
-/// So often each operation may be judged anew.
+/// How often each operation may be checked again.
 const ROUNDS: usize = 256;
 
-/// So many operations at a moment fit into a mask.
+/// This many operations of one moment fit into a mask.
 const CROWD: usize = u64::BITS as usize;
 
-/// A view of a part in which operations touch, or why there is none; `None` = others must decide.
+/// A view of a part in which operations touch, or why there is none. `None` means that other procedures must decide.
 ///
-/// `after` has the operations that program order puts directly behind others which they touch.
+/// `after` has the operations that program order puts directly after others which they touch.
 pub(crate) fn decide(
     decoder: &mut Decoder<'_>,
     model: Model,
@@ -60,7 +60,7 @@ pub(crate) fn decide(
     meter: &Meter,
 ) -> Option<Answer> {
     let history = decoder.history();
-    // What a process holds is told by the order of its operations: without that, there is nothing to ask.
+    // The order of a process's operations determines which locks it holds. Without that order there is nothing to check.
     if matches!(kind, SpecKind::Mutex | SpecKind::ReentrantMutex) {
         return None;
     }
@@ -126,13 +126,13 @@ pub(crate) fn decide(
 #[derive(Default)]
 struct Own {
     ops: Vec<OpId>,
-    /// The pairs whose order its view must respect: the earlier one by the later one.
+    /// The pairs whose order its view must respect, as a map from the later operation to the earlier one.
     pairs: FxHashMap<OpId, OpId>,
 }
 
 impl Own {
-    /// A view that respects the pairs, where several of an instant stand in the order of the ranks of the later ones. What that makes
-    /// impossible changes the ranks.
+    /// A view that respects the pairs. Several pairs of one instant are ordered by the ranks of their later operations. If that
+    /// makes a view impossible, the ranks are changed.
     fn decide(
         &self,
         decoder: &mut Decoder<'_>,
@@ -178,16 +178,16 @@ impl Own {
     }
 }
 
-/// Where a view must be mended: operations of one moment.
+/// A place where a view must be repaired: operations of one moment.
 struct Stretch {
-    /// All that have this moment.
+    /// All operations that have this moment.
     whole: Range<usize>,
-    /// From the first that comes too early to the last that comes too late.
+    /// From the first operation that comes too early to the last that comes too late.
     wrong: Range<usize>,
 }
 
 impl Stretch {
-    /// The pairs of this moment that program order puts in an order, the earlier one first: `all`, or those that stand the other way round.
+    /// The program-order pairs of this moment, earlier operation first: `all` of them, or only those that the view reverses.
     fn pairs(&self, view: &[OpId], after: &FxHashMap<OpId, OpId>, all: bool) -> Vec<(OpId, OpId)> {
         let ops = &view[self.whole.clone()];
         let mut met = FxHashSet::default();
@@ -241,7 +241,7 @@ fn stretches(
     Some(found)
 }
 
-/// Puts the operations of each stretch into an order that respects program order; gives back those where none is found.
+/// Puts the operations of each stretch into an order that respects program order. Returns the stretches for which none is found.
 fn mend<'a>(
     decoder: &mut Decoder<'_>,
     kind: SpecKind,
@@ -287,7 +287,7 @@ fn mend<'a>(
             states[object as usize] = state;
         }
     }
-    // What the machines knew is gone when this ends.
+    // The memory of the machines is freed when this function ends.
     Charged::new(meter).now(tables.spent() as usize).ok()?;
     Some(left_over)
 }
@@ -300,10 +300,10 @@ fn leave(machine: &dyn Machine, state: u32, action: u32) -> Option<u32> {
     }
 }
 
-/// What is done at a moment.
+/// The operations of one moment.
 struct Moment<'a> {
     machines: &'a [Box<dyn Machine + 'a>],
-    /// The objects that it is done to.
+    /// The objects of these operations.
     objects: Vec<u32>,
     /// For each operation its object, by its place among these, and its action.
     actions: Vec<(usize, u32)>,
@@ -320,14 +320,14 @@ impl<'a> Moment<'a> {
         Self { machines, objects, actions }
     }
 
-    /// Does one thing.
+    /// Applies one operation.
     fn step(&self, states: &mut [u32], place: usize) -> Option<()> {
         let (object, action) = self.actions[place];
         states[object] = leave(&*self.machines[self.objects[object] as usize], states[object], action)?;
         Some(())
     }
 
-    /// The states behind some of it.
+    /// The states after some of the operations.
     fn run(&self, states: &[u32], mut places: Range<usize>) -> Option<Vec<u32>> {
         let mut states = states.to_vec();
         places.try_for_each(|place| self.step(&mut states, place))?;
@@ -335,7 +335,7 @@ impl<'a> Moment<'a> {
     }
 }
 
-/// All orders of a few operations, their present one first.
+/// A search over all orders of a few operations, starting with their current order.
 struct Search<'a> {
     moment: &'a Moment<'a>,
     places: Range<usize>,
@@ -344,7 +344,7 @@ struct Search<'a> {
     waits: Vec<Option<usize>>,
     goal: &'a [u32],
     left: &'a mut usize,
-    /// What led nowhere: operations done, and the states that they left.
+    /// Dead ends: the operations done, and the states that they left.
     seen: FxHashSet<(u64, Vec<u32>)>,
     order: Vec<OpId>,
 }

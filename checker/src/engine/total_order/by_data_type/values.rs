@@ -1,4 +1,4 @@
-//! Who wrote a value: values that occur once, as a table.
+//! Finds the writer of a value: a table of values that occur once.
 
 use super::timeline::NONE;
 use crate::history::Value;
@@ -6,7 +6,8 @@ use crate::history::Value;
 /// From values to numbers.
 #[derive(Debug)]
 pub(super) enum Numbering {
-    /// Small integers close to each other, as counters give them: from the first one on, or [`NONE`]; and what stands for null.
+    /// Small integers close to each other, as counters produce them: a table that starts at the least one, with [`NONE`] in gaps,
+    /// and the number for null.
     Direct { least: i64, table: Vec<u32>, null: u32 },
     /// Anything else: ascending.
     Sorted(Vec<(Value, u32)>),
@@ -56,7 +57,7 @@ impl Numbering {
     }
 }
 
-/// The least and the greatest, if all are small integers, or null, as what nobody wrote mostly is.
+/// The least and the greatest value, if all are small integers or null. An unwritten value is usually null.
 fn range(pairs: &[(Value, u32)]) -> Option<(i64, i64)> {
     let (mut least, mut most) = (i64::MAX, i64::MIN);
     for (value, _) in pairs.iter().filter(|pair| pair.0 != Value::NULL) {

@@ -8,7 +8,7 @@ use crate::spec::{Decoder, Element};
 use rustc_hash::FxHashMap;
 use std::sync::Arc;
 
-/// What contents are made of.
+/// The pieces that contents consist of.
 pub(super) trait Pieces {
     /// A character, or an element.
     type Symbol: Eq;
@@ -48,8 +48,8 @@ impl Pieces for Elements {
 pub(super) struct Texts(Vec<(Arc<str>, u32)>);
 
 impl Texts {
-    /// `None` if one is the beginning of another. If any is, then so it is of its successor: what lies between a text and
-    /// one that begins with it begins with it, too.
+    /// `None` if one text is a prefix of another. It is enough to compare each text with its successor, because every text
+    /// between a prefix and a text that begins with it also begins with that prefix.
     pub(super) fn new(texts: Vec<(Arc<str>, u32)>) -> Option<Self> {
         let is_clear = |pair: &[(Arc<str>, u32)]| !pair[1].0.as_bytes().starts_with(pair[0].0.as_bytes());
         let nonempty = texts.first().is_none_or(|first| !first.0.is_empty());
@@ -69,7 +69,7 @@ impl Pieces for Texts {
     }
 
     fn next(&self, symbols: &[u8]) -> Option<(usize, u32)> {
-        // The piece with which they begin is the greatest that is not above them.
+        // The symbols begin with the greatest piece that is not above them.
         let above = self.0.partition_point(|(text, _)| text.as_bytes() <= symbols);
         let (text, piece) = &self.0[above.checked_sub(1)?];
         symbols.starts_with(text.as_bytes()).then_some((text.len(), *piece))
@@ -80,14 +80,14 @@ impl Pieces for Texts {
 pub(super) struct Block<S> {
     pub is_put: bool,
     symbols: Vec<S>,
-    /// Where its pieces end, ascending, and which classes they are of.
+    /// The ends of its pieces, ascending, and their classes.
     ends: Vec<u32>,
     pub pieces: Vec<u32>,
     /// The read that saw each piece first.
     pub witness: Vec<u32>,
 }
 
-/// What reads have told so far.
+/// The contents that the reads have shown so far.
 pub(super) struct Contents<'a, P: Pieces> {
     pieces: P,
     classes: &'a [Class],
@@ -101,10 +101,10 @@ impl<'a, P: Pieces> Contents<'a, P> {
         Self { pieces, classes, blocks: Vec::new(), index: FxHashMap::default() }
     }
 
-    /// Takes in a content.
+    /// Adds a content.
     ///
     /// # Errors
-    /// The items that contradict each other, if it cannot be.
+    /// The items that contradict each other, if the content is impossible.
     pub(super) fn add(&mut self, item: u32, read: Vec<P::Symbol>) -> Result<Seen, Vec<u32>> {
         if read.is_empty() {
             return Ok(None);

@@ -3,7 +3,7 @@
 use super::Class;
 use super::contents::{Contents, Pieces};
 
-/// A piece seen as often as it was appended, or less: the places of its class, and the appends to choose from.
+/// A piece that was seen at most as often as it was appended: the places of its class, and the appends to choose from.
 struct Choice {
     places: Vec<(usize, usize)>,
     appends: Vec<u32>,
@@ -12,7 +12,7 @@ struct Choice {
 }
 
 impl Choice {
-    /// The next choice in lexicographic order; back to the first, and false, after the last.
+    /// Moves to the next choice in lexicographic order. After the last one, goes back to the first and returns false.
     fn advance(&mut self) -> bool {
         for at in (0..self.chosen.len()).rev() {
             let is_free = |candidate: &usize| !self.chosen[..at].contains(candidate);

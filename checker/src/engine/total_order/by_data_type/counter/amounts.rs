@@ -4,10 +4,10 @@
 //! As for [counters that count by one](super), but it matters which increments a read has seen.
 //!
 //! # Algorithm
-//! One pass over calls and returns, with the configurations that there can be: which increments in flight have happened,
-//! which reads in flight were served, and how much those of unknown outcome have added, in all. An increment happens at its
-//! return, or when a read needs it; a read is served as soon as the counter holds its number. So before an operation returns,
-//! any reads in flight may be served first, each by some of the increments.
+//! One pass over calls and returns keeps all possible configurations. A configuration says which increments in flight have
+//! happened, which reads in flight were served, and the total that increments of unknown outcome have added. An increment happens
+//! at its return, or when a read needs it. A read is served as soon as the counter holds its number. So before an operation
+//! returns, any reads in flight may be served first, each by some of the increments.
 //!
 //! ```text
 //! inc(5)      ├──────────────┤       happens at its return, if nobody needs it before
@@ -15,20 +15,20 @@
 //! read = 2          ├──┤             needs the second one, and not the first
 //! ```
 //!
-//! Of two configurations that were served the same reads, one in which fewer increments happened and less of unknown outcome
-//! was added can do all that the other can, if it can add the difference.
+//! Take two configurations that served the same reads. If one has used fewer increments and has added less from increments of
+//! unknown outcome, it can do all that the other can, provided that it can add the difference.
 //!
-//! There are two passes. In the first, increments of unknown outcome can add whatever any selection of them adds: so each
-//! configuration has one number for them. Where that finds a view and they were needed, the second one tells them apart, and
-//! makes up what is added of the greatest that are left.
+//! There are two passes. In the first, increments of unknown outcome can add the sum of any selection of them, so each
+//! configuration has one number for them. If that pass finds a view and needed them, the second pass tracks them individually. It
+//! builds each added sum from the greatest amounts that are left.
 //!
 //! # Why it is correct
-//! **Soundness** of a refusal, which the first pass alone gives. In any view, move each increment to just before the next read
-//! that is behind it and needs it, or to its own return: increments commute, and are legal everywhere. So the pass has a
-//! configuration for every view; it allows more, for it does not look at who added what.
+//! **Soundness** of a refusal, which only the first pass gives. In any view, move each increment to just before the next read
+//! that comes after it and needs it, or to its own return. This is allowed because increments commute and are legal everywhere.
+//! So the pass has a configuration for every view. It allows more, because it does not track which increment added what.
 //!
-//! **Completeness.** What happened in the second pass happened in time, and each increment once: that is a view. It may miss one,
-//! and then nothing is said.
+//! **Completeness.** In the second pass every operation happened within its interval, and each increment happened once, so the
+//! result is a view. The pass may miss a view, and then it gives no answer.
 //!
 //! # Complexity
 //! O(n 2^k) at worst for k operations in flight; a few configurations at a time where numbers tell much.
@@ -47,20 +47,20 @@ use unknown::Unknown;
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Does {
     Add(i128),
-    /// The number that it saw, less what the counter started with.
+    /// The number that it saw, minus the initial value of the counter.
     See(i128),
     /// It may have seen anything.
     Free,
 }
 
-/// So many steps for each operation, beside [`SOME`].
+/// The steps allowed for each operation, in addition to [`SOME`].
 const EACH: u64 = 1 << 14;
 const SOME: u64 = 1 << 20;
 const SLOTS: usize = 64;
-/// Of so many increments in flight all selections are tried.
+/// All selections are tried for up to this many increments in flight.
 const SELECT: usize = 16;
 
-/// Decides a counter; `None` if that takes too much.
+/// Decides a counter; `None` if that takes too many steps.
 pub(super) fn decide(line: &Timeline, does: &[Does], meter: &Meter) -> Option<Answer> {
     let adds = |item: u32| match does[item as usize] {
         Does::Add(amount) if line.is_pending(item) => Some(amount),
@@ -83,14 +83,14 @@ pub(super) fn decide(line: &Timeline, does: &[Does], meter: &Meter) -> Option<An
     None
 }
 
-/// What can have happened by now.
+/// One possible state of the pass.
 #[derive(Clone, Copy, Debug)]
 struct Config {
     /// The slots of increments in flight that have happened.
     happened: u64,
     /// The slots of reads in flight that were served.
     served: u64,
-    /// What increments of unknown outcome added, and which did.
+    /// The sum that increments of unknown outcome added, and which of them happened.
     added: i128,
     used: u32,
     reached: u32,
@@ -99,9 +99,9 @@ struct Config {
 #[derive(Clone, Copy, Debug)]
 enum Step {
     Item(u32),
-    /// One of unknown outcome, by its [amount](Unknown::amounts).
+    /// An increment of unknown outcome, named by its [amount](Unknown::amounts).
     Unknown(u32),
-    /// Some of unknown outcome: it is not said which.
+    /// Some increments of unknown outcome, without saying which.
     Some,
 }
 
@@ -111,7 +111,7 @@ struct Pass<'a> {
     /// The items in flight, by slot; [`NONE`]: free.
     flight: Vec<u32>,
     slot: Vec<u8>,
-    /// What increments that returned have added.
+    /// The sum of the increments that have returned.
     counted: i128,
     unknown: Unknown,
     trail: Trail<Step>,
@@ -135,7 +135,7 @@ impl<'a> Pass<'a> {
         }
     }
 
-    /// Lets everything happen; gives the first item that cannot return, if there is one.
+    /// Runs the pass. Returns the first item that cannot return, if there is one.
     fn run(&mut self, meter: &Meter) -> Result<Option<u32>, Stop> {
         let mut charged = Charged::new(meter);
         for (rank, item, is_return) in self.line.events() {
@@ -221,7 +221,7 @@ impl<'a> Pass<'a> {
         Ok(())
     }
 
-    /// Serves a read in flight, by each selection of increments that does.
+    /// Serves a read in flight, once for each selection of increments that gives its number.
     fn serve_next(&mut self, config: Config, read: usize, found: &mut Vec<Config>) -> Result<(), Stop> {
         let item = self.flight[read];
         if item == NONE || has(config.served, read) {
@@ -258,7 +258,7 @@ impl<'a> Pass<'a> {
         Ok(())
     }
 
-    /// What an item in flight adds, if it is an increment.
+    /// The amount of an item in flight, if it is an increment.
     fn amount(&self, item: u32) -> Option<i128> {
         match self.does.get(item as usize) {
             Some(&Does::Add(amount)) => Some(amount),
@@ -271,7 +271,7 @@ impl<'a> Pass<'a> {
         self.counted + config.added + members(config.happened).map(amount).sum::<i128>()
     }
 
-    /// Lets increments happen, and serves whom that serves.
+    /// Lets increments happen, and serves the reads that see the result.
     fn happen(&mut self, config: &mut Config, slots: u64) {
         for slot in members(slots) {
             config.reached = self.trail.push(config.reached, Step::Item(self.flight[slot]));
@@ -280,7 +280,7 @@ impl<'a> Pass<'a> {
         self.serve(config);
     }
 
-    /// Serves the reads in flight of what the counter holds.
+    /// Serves the reads in flight that saw the current value of the counter.
     fn serve(&mut self, config: &mut Config) {
         let holds = self.holds(config);
         for slot in 0..self.flight.len() {
@@ -293,7 +293,7 @@ impl<'a> Pass<'a> {
         }
     }
 
-    /// Adds a configuration unless there is a better one, and drops those that are worse; whether it did.
+    /// Adds a configuration unless there is a better one, and drops the worse ones. Returns whether it was added.
     fn put(&mut self, configs: &mut Vec<Config>, config: Config) -> bool {
         if configs.iter().any(|other| self.covers(other, &config)) {
             return false;
@@ -310,7 +310,7 @@ impl<'a> Pass<'a> {
             && self.unknown.add(one, other.added - one.added).is_some()
     }
 
-    /// The view that a last configuration tells, if it tells who did what.
+    /// The view of a final configuration, if it records which increments happened.
     fn view(&self) -> Option<Vec<OpId>> {
         let steps = self.trail.steps(self.now.first()?.reached);
         let (mut view, mut next) = (Vec::with_capacity(steps.len()), vec![0; self.unknown.amounts.len()]);
@@ -342,7 +342,8 @@ mod tests {
     use crate::testing::cases;
     use proptest::prelude::*;
 
-    /// The amount (0: a read), when it takes effect, its interval around that, whether it returned, and by how much a read errs.
+    /// The amount (0: a read), when it takes effect, its interval around that, whether it returned, and by how much a read is
+    /// wrong.
     type Raw = (i64, i64, (i64, i64), u8, i64);
 
     fn raw() -> impl Strategy<Value = Raw> {
@@ -389,7 +390,7 @@ mod tests {
                     prop_assert_eq!(verified, Ok(Verification::Verified), "{:?}", history);
                 }
                 Some(_) => prop_assert!(!is_consistent, "{history:?}"),
-                // What cannot be made up, or was subtracted perhaps.
+                // A sum that the pass cannot build, or an amount that was perhaps subtracted.
                 None => prop_assert!(ops.iter().any(|&op| history.outcome(op) == Outcome::Info)),
             }
         }

@@ -4,9 +4,9 @@
 //! Acquires and releases of a semaphore with P permits; pending ones may have happened or not. Is there a view, and which?
 //!
 //! # Algorithm
-//! One pass over calls and returns. An operation happens when it must: at its return. An acquire that finds no permit
-//! makes a release happen first, a release that finds none taken an acquire: of those called, the one with the earliest
-//! return, pending ones last.
+//! One pass over calls and returns. An operation happens when it must: at its return. An acquire that finds no free permit makes
+//! a release happen first. A release that finds no taken permit makes an acquire happen first. Among the called operations, the
+//! one with the earliest return is chosen, and pending ones come last.
 //!
 //! ```text
 //! acquire  ├──●                 happens at its return, and takes the only permit
@@ -15,12 +15,11 @@
 //! ```
 //!
 //! # Why it is correct
-//! What happens in the pass happens between its call and its return and is legal, so an answer "yes" has its view. For
-//! "no": acquires are alike, and so are releases, so that in any view of two of a kind that are both under way the one
-//! with the earlier return may go first. By induction, any view of that kind has let happen, at each moment, all that
-//! the pass has: what the pass lets happen has returned, or is the one more acquire (release) without which a release
-//! (acquire) that any view must have had by then was impossible. So where the pass finds nothing to call in, no view
-//! has it either.
+//! Every operation in the pass is legal and happens between its call and its return, so an answer "yes" has its view. For "no":
+//! acquires are interchangeable, and so are releases. So in any view, if two of one kind are both running, the one with the
+//! earlier return may go first. By induction, at each moment such a view contains all operations that have happened in the pass.
+//! Each of them has returned, or is the one extra acquire (release) needed by a release (acquire) that any view must contain by
+//! then. So if the pass finds no operation to use, no view has one either.
 //!
 //! # Complexity
 //! O(n log k), where at most k operations are under way at a time.

@@ -24,7 +24,7 @@ impl Intervals {
         Self { begins, ends, begun: 0, ended: 0 }
     }
 
-    /// Reports the values that nothing left precedes any more.
+    /// Reports the values that have no remaining predecessor.
     fn advance(&mut self, taken: &[bool], mut free: impl FnMut(u32)) {
         while self.ends.get(self.ended).is_some_and(|(_, value)| taken[*value as usize]) {
             self.ended += 1;
@@ -52,7 +52,7 @@ pub(super) fn order(spans: &[Span], segmented: bool) -> Option<Vec<u32>> {
     }
     let mut waits = vec![all.len() as u8; spans.len()];
     let mut taken = vec![false; spans.len()];
-    // The first to be enqueued first, as far as it matters: so are most.
+    // Prefers the value that was enqueued first, where it matters, because most values come in that order.
     let (mut ready, mut order) = (BinaryHeap::new(), Vec::with_capacity(spans.len()));
     while order.len() < spans.len() {
         for intervals in &mut all {

@@ -1,11 +1,11 @@
-//! Whether registers are linearizable, told by their columns alone: for those who ask for no view.
+//! Checks linearizability of registers from the history's columns alone, for callers that need no view.
 //!
 //! # Problem
-//! As in [`super`], of all keys at once. Most histories are fine, and write small numbers, each once.
+//! As in [`super`], but for all keys at once. Most histories are consistent, and write small numbers, each once.
 //!
 //! # Algorithm
-//! Each number has a place in a table. One pass gathers the zone of each written value there, as recorded, without ranks. Zones that do
-//! not get into each other's way are a yes; all else is left to those who know more, and find the evidence.
+//! Each number has a place in a table. One pass gathers the zone of each written value there, with the recorded times and without
+//! ranks. If no zones conflict, the answer is yes. All other cases are left to the full procedures, which also find the evidence.
 //!
 //! ```text
 //! W(7)  ├───┤            value   7: called ├, least return ┤ of all three, greatest call
@@ -14,8 +14,8 @@
 //! ```
 //!
 //! # Why it is correct
-//! As in [`super`]. Intervals are closed: one operation precedes another iff it returns before the instant at which that is called.
-//! Where operations of a process touch, their order would say more: such histories are left to others.
+//! As in [`super`]. Intervals are closed: one operation precedes another iff it returns before the instant at which the other is
+//! called. If operations of a process touch, program order adds constraints, so such histories are left to other procedures.
 //!
 //! # Complexity
 //! O(n), and O(z log z) for z forward zones. Each thread gathers the zones of some of the places, and looks at all operations for it.
@@ -31,7 +31,7 @@ use std::ops::Range;
 use std::sync::OnceLock;
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 
-/// So many operations keep a thread busy for longer than it takes to ask it.
+/// With this many operations, a thread's work takes longer than handing it over.
 const MANY: usize = 1 << 16;
 
 /// The zone of a value.
@@ -48,7 +48,8 @@ struct Zone {
 }
 
 impl Zone {
-    /// Whether it was written once, and no read was over before, nor did one that began behind it find nothing written.
+    /// Whether the value was written once, no read of it ended before the write, and no read that began after it found the
+    /// initial value.
     fn is_right(&self, untouched: &[i64]) -> bool {
         self.writes == 1 && self.first >= self.written && self.first >= untouched[self.key as usize]
     }
@@ -56,22 +57,22 @@ impl Zone {
 
 const EMPTY: Zone = Zone { key: NONE, writes: 0, written: i64::MIN, first: NEVER, last: i64::MIN };
 
-/// From here on there are no places: negative numbers would have theirs here, and what is no number has.
+/// Places end here. Negative numbers and values that are not numbers map to this bound or above.
 const NOWHERE: u64 = 1 << 62;
 
-/// Why nothing is said.
+/// Why there is no answer.
 enum Unsaid {
     /// Two keys have a number in common.
     Shared,
     Unusual,
 }
 
-/// True if the history, judged as registers, is linearizable, and soon seen to be. False says nothing.
+/// True if a quick check shows that the history is linearizable as registers. False proves nothing.
 pub(crate) fn accepts(history: &History, meter: &Meter) -> bool {
     let Some(ops) = history.singles() else { return false };
     let initial: Vec<Value> =
         (0..history.key_count()).map(|key| history.initial(KeyId::from_index(key))).collect();
-    // Nothing ends the loop within a block early: so many are compared at once.
+    // The loop never ends early within a block, so many entries are compared at once.
     let reads_and_writes = |block: &[Function]| {
         block.iter().fold(true, |all, function| all & matches!(function, Function::Read | Function::Write))
     };
@@ -114,16 +115,16 @@ pub(crate) fn accepts(history: &History, meter: &Meter) -> bool {
     }
 }
 
-/// Gathers the zones, where the numbers of a key have their places from `from` on, and tells whether each is right by itself, and in the
-/// way of no other one of its key, nor of the reads of the initial value.
+/// Gathers the zones; the places of a key's numbers start at `from`. Returns whether each zone is valid by itself, and conflicts
+/// neither with another zone of its key nor with the reads of the initial value.
 fn gather(ops: &Singles<'_>, initial: &[Value], from: &[u64], places: u64) -> Result<bool, Unsaid> {
     let places = usize::try_from(places).map_err(|_| Unsaid::Unusual)?;
     let team = Team::new(ops.len() < MANY);
     let width = places.div_ceil(team.size());
     let (stretches, lists, parts) = (team.places(), team.places(), team.places());
-    // One list is in order as it is.
+    // A single list is already sorted.
     let ordered = if team.size() > 1 { &parts } else { &lists };
-    // A phase does nothing once one before it has found a reason.
+    // A phase does nothing once an earlier phase has found a reason to stop.
     let fits = AtomicBool::new(true);
     let go_on = || fits.load(Relaxed);
     let check = |fit: bool| fits.fetch_and(fit, Relaxed);
@@ -170,21 +171,21 @@ fn untouched(stretches: &[OnceLock<Result<Stretch, Unsaid>>], keys: usize) -> Ve
 /// The zones of the places that one thread looks at.
 struct Stretch {
     zones: Vec<Zone>,
-    /// For each key the last call of a read that returned the initial value, where that has its place here.
+    /// For each key, the last call of a read that returned the initial value, if that value has its place here.
     untouched: Vec<i64>,
     /// Two keys have a place in common.
     is_shared: bool,
 }
 
 impl Stretch {
-    /// The zones that may be in the way of others: what was not seen, and may not have happened, is in nobody's.
+    /// The zones that may conflict with others. A write that was not read and may not have happened conflicts with none.
     fn seen(&self) -> impl Iterator<Item = &Zone> {
         self.zones.iter().filter(|zone| zone.key != NONE && zone.first != NEVER)
     }
 
-    /// The forward ones, in order.
+    /// The forward zones, sorted.
     fn forward(&self) -> Vec<Forward> {
-        // Room that nobody touches costs less than to move what outgrows its own.
+        // Unused capacity costs less than moving a vector that grows.
         let mut forward: Vec<Forward> = Vec::with_capacity(self.zones.len());
         let zones = self.seen().filter(|zone| zone.first < zone.last);
         forward.extend(zones.map(|zone| (zone.key, zone.first, zone.last)));
@@ -192,9 +193,9 @@ impl Stretch {
         forward
     }
 
-    /// Whether no forward zone holds a backward one of its key.
+    /// Whether no forward zone contains a backward zone of its key.
     fn is_apart_from(&self, forward: &Ordered<'_>, keys: usize) -> bool {
-        // Neighbours are asked for one after the other, mostly.
+        // Consecutive lookups are mostly for neighbours.
         let mut near = vec![0; keys];
         self.seen().filter(|zone| zone.last <= zone.first).all(|zone| {
             let before = forward.before(zone.key, zone.last, &mut near[zone.key as usize]);
@@ -203,7 +204,7 @@ impl Stretch {
     }
 }
 
-/// Gathers the zones of some places. What has none is looked at with the first.
+/// Gathers the zones of some places. Values without a place are handled with the first stretch.
 fn stretch(
     ops: &Singles<'_>,
     initial: &[Value],
@@ -217,7 +218,7 @@ fn stretch(
         let number = value.as_small_int().map_or(NOWHERE, i64::cast_unsigned);
         let place = from[key as usize].saturating_add(number);
         let at = place.wrapping_sub(places.start as u64);
-        // Most are about the places of others.
+        // Most operations belong to the places of other threads.
         if at >= zones.len() as u64 && (place < NOWHERE || places.start > 0) {
             continue;
         }
@@ -235,7 +236,7 @@ fn stretch(
         }
         let Some(zone) = zones.get_mut(at as usize) else { return Err(Unsaid::Unusual) };
         let (start, end) = (ops.start[op], ops.end(op));
-        // Whether it reads or writes is as good as random: nothing here waits to know it.
+        // Reads and writes alternate almost at random, so this code does not branch on the kind.
         is_shared |= zone.key != NONE && zone.key != key;
         *zone = Zone {
             key,
@@ -270,7 +271,7 @@ mod tests {
             let end = start + within;
             free[process as usize] = end;
             let (function, value) = match value {
-                // Mostly one that nobody else writes.
+                // Mostly a value that no other operation writes.
                 1..=9 if value % 2 == 1 => (Function::Write, builder.int(if value < 9 { number } else { 2 })),
                 0 => (Function::Read, Value::NULL),
                 _ => (Function::Read, builder.int(value / 2)),
@@ -303,7 +304,7 @@ mod tests {
             Ok(())
         });
         run.unwrap();
-        // Clocks that touch and values that repeat are left to others.
+        // Touching operations and repeated values are left to other procedures.
         let (accepted, consistent) = (accepted.get(), consistent.get());
         assert!(accepted * 4 > consistent && consistent > accepted, "{accepted} of {consistent}");
     }
@@ -319,7 +320,7 @@ mod tests {
         assert!(yes(&history(&apart)));
         let stale = [(0, 0, 1, 1, 1, 0), (0, 0, 1, 1, 1, 0), (0, 0, 2, 1, 1, 0)];
         assert!(!yes(&history(&stale)));
-        // Of another key there is nothing to be stale.
+        // A write to another key does not make the read stale.
         let other = [(0, 0, 1, 1, 1, 0), (0, 1, 1, 1, 1, 0), (0, 0, 2, 1, 1, 0)];
         assert!(yes(&history(&other)));
     }

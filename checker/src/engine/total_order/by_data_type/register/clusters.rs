@@ -1,4 +1,4 @@
-//! Who reads from whom: with values written once there is no choice.
+//! The reads-from relation. If each value is written once, it is unique.
 
 use crate::engine::total_order::by_data_type::timeline::{NONE, Timeline};
 use crate::engine::total_order::by_data_type::values::Numbering;
@@ -19,24 +19,24 @@ pub(crate) struct Cluster {
 }
 
 impl Cluster {
-    /// One that has not been read yet.
+    /// A cluster that has no reads yet.
     pub(crate) fn of(writer: u32) -> Self {
         Self { writer, from: NONE, first_return: NONE, last_call: 0, reads: 0 }
     }
 }
 
-/// What nothing wrote.
+/// Stands for a value that nothing wrote.
 pub(crate) const NOWHERE: u32 = u32::MAX - 1;
 
 #[derive(Debug)]
 pub(crate) struct Clusters {
     pub clusters: Vec<Cluster>,
-    /// For each item its cluster: of a read, the one it reads; of a write or `cas`, its own; [`NOWHERE`] of a read of what
-    /// nothing wrote; [`NONE`] of a read whose value was not recorded.
+    /// The cluster of each item. A read has the cluster that it reads, and a write or `cas` has its own. A read of a value that
+    /// nothing wrote has [`NOWHERE`], and a read whose value was not recorded has [`NONE`].
     pub of: Vec<u32>,
     /// The reads whose value was not recorded.
     pub free: Vec<u32>,
-    /// Pending writes that must have happened, by cluster: an item that read what they wrote.
+    /// Pending writes that must have happened, by cluster, each with an item that read its value.
     pub observed: FxHashMap<u32, u32>,
 }
 
@@ -71,14 +71,14 @@ impl Clusters {
         Some(all)
     }
 
-    /// Clusters of which it is known already who reads what.
+    /// Clusters whose reads-from relation is already known.
     pub(crate) fn of_known(clusters: Vec<Cluster>, of: Vec<u32>, free: Vec<u32>, line: &Timeline) -> Self {
         let mut all = Self { clusters, of, free, observed: FxHashMap::default() };
         all.find_observed(line);
         all
     }
 
-    /// Leads every read and `cas` to the cluster that it reads.
+    /// Links every read and `cas` to the cluster that it reads.
     fn resolve(&mut self, decoder: &mut Decoder<'_>, line: &Timeline, numbering: &Numbering) -> Option<()> {
         for (item, &op) in (0_u32..).zip(&line.op) {
             match Register::decode(decoder, op).ok()? {

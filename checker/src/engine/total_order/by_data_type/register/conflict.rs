@@ -1,4 +1,4 @@
-//! From operations that conflict to a refutation that the certificate's verifier believes.
+//! Turns conflicting operations into a refutation that the certificate's verifier accepts.
 
 use super::clusters::{Clusters, NOWHERE};
 use crate::engine::total_order::by_data_type::core;
@@ -10,11 +10,11 @@ use rustc_hash::FxHashSet;
 /// Why there is no view.
 #[derive(Debug)]
 pub(in crate::engine::total_order::by_data_type) enum Conflict {
-    /// The item read what nothing wrote.
+    /// The item read a value that nothing wrote.
     ThinAir(u32),
-    /// These items and what they read from.
+    /// These items and the writes that they read from.
     Among(Vec<u32>),
-    /// What returned at one rank must come after what was called at the other, later one.
+    /// The item that returned at one rank must come after the item that was called at the other, later rank.
     Order { returned: u32, called: u32 },
     /// The blocks with these zones, a first return and a last call each, leave each other no room.
     Zones([Bounds; 2]),
@@ -27,7 +27,7 @@ pub(in crate::engine::total_order::by_data_type) struct Bounds {
     pub called: u32,
 }
 
-/// The refutation that a conflict is.
+/// The refutation for a conflict.
 pub(super) fn refutation(
     history: &History,
     clusters: &Clusters,
@@ -56,7 +56,7 @@ pub(super) fn refutation(
     core(line, items)
 }
 
-/// What returned at the one rank, and what was called at the other.
+/// The item that returned at one rank, and the item that was called at the other.
 fn extremes(line: &Timeline, Bounds { returned, called }: Bounds) -> [Option<u32>; 2] {
     let first = (0..line.len()).find(|&item| line.ret[item as usize] == returned);
     [first, line.call.binary_search(&called).ok().map(|item| item as u32)]
@@ -105,7 +105,7 @@ fn stale(
     Some(Refutation::OneStep { kind, read: line.op[read as usize], with: line.ops(&with) })
 }
 
-/// Adds what the items read from, and for pending writes who shows that they happened.
+/// Adds the writes that the items read from, and for each pending write an item that shows that it happened.
 fn close(clusters: &Clusters, line: &Timeline, items: &mut Vec<u32>) {
     let mut todo = std::mem::take(items);
     let mut members = FxHashSet::default();

@@ -34,9 +34,9 @@ pub(in crate::engine::total_order::by_data_type) fn view(
     Ok(write_down(clusters, line, &next, &zones))
 }
 
-/// Which cluster is glued behind each: empty if there is no `cas` that happened.
+/// The cluster that directly follows each cluster. Empty if no `cas` happened.
 ///
-/// Rule 1: a read or `cas` of what nothing wrote; two `cas` that read from one write.
+/// Rule 1: a read or `cas` of a value that nothing wrote, or two `cas` that read from one write.
 fn chain(clusters: &Clusters, line: &Timeline) -> Result<Vec<u32>, Conflict> {
     let mut next = Vec::new();
     for item in 0..line.len() {
@@ -73,7 +73,7 @@ fn chain(clusters: &Clusters, line: &Timeline) -> Result<Vec<u32>, Conflict> {
     Ok(next)
 }
 
-/// The zones of all blocks. Rule 2; rule 1: a chain that bites its tail.
+/// The zones of all blocks. Checks rule 2, and rule 1 for a chain that forms a cycle.
 fn zones(clusters: &Clusters, line: &Timeline, next: &[u32]) -> Result<Vec<Zone>, Conflict> {
     let mut zones = Vec::with_capacity(clusters.clusters.len());
     let (mut seen, mut happened) = (0, 0);
@@ -103,7 +103,7 @@ fn zones(clusters: &Clusters, line: &Timeline, next: &[u32]) -> Result<Vec<Zone>
     if seen == happened { Ok(zones) } else { Err(cycle(clusters, line, next)) }
 }
 
-/// Takes a cluster into the zone of its block. Rule 2.
+/// Adds a cluster to the zone of its block. Rule 2.
 fn extend(zone: &mut Zone, index: u32, clusters: &Clusters, line: &Timeline) -> Result<(), Conflict> {
     let cluster = &clusters.clusters[index as usize];
     if index != 0 {
@@ -122,7 +122,7 @@ fn extend(zone: &mut Zone, index: u32, clusters: &Clusters, line: &Timeline) -> 
     Ok(())
 }
 
-/// A chain of `cas` without a beginning: there is one if not every cluster hangs on a root.
+/// A chain of `cas` without a beginning. One exists if some cluster cannot be reached from a root.
 fn cycle(clusters: &Clusters, line: &Timeline, next: &[u32]) -> Conflict {
     let mut rooted = vec![false; clusters.clusters.len()];
     for root in 0..clusters.clusters.len() as u32 {
@@ -148,7 +148,7 @@ fn cycle(clusters: &Clusters, line: &Timeline, next: &[u32]) -> Conflict {
     }
 }
 
-/// The zones in the order of their lower ends, all of which are ranks of events that are no other zone's.
+/// The zones in the order of their lower ends. Each lower end is the rank of an event that no other zone has.
 fn in_order(zones: &[Zone], end: u32) -> Vec<Zone> {
     let mut at = vec![NONE; end as usize];
     for (number, zone) in (0..).zip(zones) {
@@ -157,8 +157,8 @@ fn in_order(zones: &[Zone], end: u32) -> Vec<Zone> {
     at.into_iter().filter(|&number| number != NONE).map(|number| zones[number as usize]).collect()
 }
 
-/// Whether the zones, sorted by their lower ends, leave each other room. Rules 3 and 4: a zone that begins inside a forward
-/// one must be backward and end behind it; both mean that `f` is behind it.
+/// Whether the zones, sorted by their lower ends, leave each other room. Rules 3 and 4: a zone that begins inside a forward zone
+/// must be backward and end after it. Both mean that `f` is after the forward zone.
 fn fit(zones: &[Zone]) -> Result<(), Conflict> {
     let mut forward: Option<&Zone> = None;
     for zone in zones {

@@ -1,4 +1,4 @@
-//! Values nested into each other: takes the bottom of each component away until nothing is left.
+//! Nests values into each other: removes the bottom of each component until nothing is left.
 
 use super::Value;
 use super::cover::Cover;
@@ -56,7 +56,7 @@ impl<'a> Components<'a> {
         Ok(())
     }
 
-    /// Takes bottoms from a component; what falls off is to do.
+    /// Removes bottoms from a component. Parts that split off go to `todo`.
     fn peel(&mut self, members: &[u32], number: u32, todo: &mut Vec<Vec<u32>>) -> Result<(), Vec<u32>> {
         for (at, &value) in members.iter().enumerate() {
             let neighbour = |at: Option<usize>| at.and_then(|at| members.get(at)).copied().unwrap_or(NONE);
@@ -108,7 +108,7 @@ impl<'a> Components<'a> {
         *(if next == NONE { tail } else { &mut self.previous[next as usize] }) = previous;
     }
 
-    /// Splits a component at a cell that no value covers; gives the smaller part, which it leaves.
+    /// Splits a component at a cell that no value covers. Removes the smaller part and returns it.
     fn split(&mut self, head: &mut u32, tail: &mut u32, gap: u32) -> Vec<u32> {
         let is_left = |value: u32| self.values[value as usize].begin < gap;
         let (mut left, mut right) = (Vec::new(), Vec::new());

@@ -1,13 +1,13 @@
-//! How many values cover each cell: a segment tree over cells that knows where none does.
+//! How many values cover each cell: a segment tree over cells that can find an uncovered cell.
 
 /// Counts, none of them negative, over ranges of cells.
 #[derive(Debug)]
 pub(super) struct Cover {
     /// A power of two, at least the number of cells.
     leaves: usize,
-    /// For each node the least count in its range, without what is added at nodes above it.
+    /// For each node the least count in its range, without the amounts added at nodes above it.
     least: Vec<u32>,
-    /// What was added to the node's whole range.
+    /// The amount that was added to the node's whole range.
     added: Vec<u32>,
 }
 
@@ -23,7 +23,7 @@ impl Cover {
         self.change(begin, end, |count| count + 1);
     }
 
-    /// One value less.
+    /// One value fewer covers these cells.
     pub(super) fn remove(&mut self, begin: u32, end: u32) {
         self.change(begin, end, |count| count - 1);
     }
@@ -52,7 +52,7 @@ impl Cover {
         self.added[node] = change(self.added[node]);
     }
 
-    /// Renews the nodes above a leaf.
+    /// Updates the nodes above a leaf.
     fn renew(&mut self, leaf: usize) {
         let mut node = leaf / 2;
         while node > 0 {
@@ -61,10 +61,10 @@ impl Cover {
         }
     }
 
-    /// A cell of these that no value covers.
+    /// A cell in this range that no value covers.
     ///
     /// # Complexity
-    /// O(log n): of nodes within the range, only those that hold such a cell are entered.
+    /// O(log n), because the search enters a node within the range only if it holds such a cell.
     pub(super) fn gap(&self, begin: u32, end: u32) -> Option<u32> {
         let (begin, end) = (begin as usize, end as usize);
         let mut todo = vec![(1, 0, self.leaves)];
@@ -75,7 +75,7 @@ impl Cover {
             if node >= self.leaves {
                 return Some(first as u32);
             }
-            // A node that a value covers has a count above zero: nothing is added above one that is entered.
+            // A node that a value covers has a count above zero, so nothing is added above a node that is entered.
             let middle = usize::midpoint(first, last);
             todo.push((2 * node + 1, middle, last));
             todo.push((2 * node, first, middle));

@@ -34,7 +34,7 @@ impl Random {
     }
 }
 
-/// What an operation is to be.
+/// The description of an operation to generate.
 struct Step {
     function: Function,
     values: [Option<i64>; 2],
@@ -44,7 +44,7 @@ struct Step {
     outcome: Outcome,
     shared: bool,
     process: i64,
-    /// What it answers beside its argument.
+    /// Its result, in addition to its argument.
     returned: Option<i64>,
 }
 
@@ -64,8 +64,8 @@ impl Step {
     }
 }
 
-/// A random history of a data type; of queues, stacks and priority queues, some are recorded from a run, and then perhaps
-/// changed a little.
+/// A random history of a data type. Some histories of queues, stacks and priority queues are recorded from a run, and then
+/// perhaps changed a little.
 pub(super) fn history(kind: SpecKind, length: u64, random: &mut Random) -> History {
     let spread = [length * 3, length * 10, length * 2][random.below(3) as usize];
     let mut starts: Vec<i64> = (0..length).map(|_| random.below(spread) as i64).collect();
@@ -296,7 +296,7 @@ fn lock(random: &mut Random, length: u64, kind: SpecKind) -> Vec<Step> {
     (0..length).map(|_| step()).collect()
 }
 
-/// Appends of distinct elements, and reads of a beginning of them in a random order (which sometimes errs).
+/// Appends of distinct elements, and reads of a prefix of them in a random order (sometimes with a wrong result).
 fn list(random: &mut Random, length: u64) -> Vec<Step> {
     let appends: Vec<bool> = (0..length).map(|_| random.chance(50)).collect();
     let mut elements: Vec<i64> = (1..=appends.iter().filter(|append| **append).count() as i64).collect();
@@ -323,7 +323,7 @@ fn list(random: &mut Random, length: u64) -> Vec<Step> {
     appends.into_iter().map(&mut step).collect()
 }
 
-/// Puts and appends of distinct pieces, and reads of what was there lately.
+/// Puts and appends of distinct pieces, and reads of a recent content.
 fn string(random: &mut Random, length: u64) -> Vec<Step> {
     // Now and then pieces that cannot be told apart.
     let end = if random.chance(95) { ";" } else { "" };
@@ -341,7 +341,7 @@ fn string(random: &mut Random, length: u64) -> Vec<Step> {
         };
         match (function, &text) {
             (Function::Put, Some(piece)) => lately.push(piece.clone()),
-            // Sometimes one that somebody overtakes.
+            // Sometimes another operation overtakes the append.
             (Function::Append, Some(piece)) if !random.chance(15) => lately.push(now + piece),
             _ => {}
         }
@@ -352,7 +352,7 @@ fn string(random: &mut Random, length: u64) -> Vec<Step> {
     (1..=length).map(step).collect()
 }
 
-/// The history for a person.
+/// The history as readable text.
 pub(super) fn text(history: &History) -> String {
     let line = |op: OpId| {
         let values: Vec<_> = history.micros(op).map(|micro| history.values().display(micro.value)).collect();

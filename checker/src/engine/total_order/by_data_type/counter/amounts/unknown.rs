@@ -1,13 +1,13 @@
-//! What increments of unknown outcome can have added.
+//! The sums that increments of unknown outcome can have added.
 
 use super::{Config, Step};
 use crate::bits::{bits, with_shifted};
 use crate::sort;
 use rustc_hash::FxHashMap;
 
-/// What they can add together is known up to this sum.
+/// Their possible sums are known up to this value.
 const KNOWN: usize = 1 << 20;
-/// So many ways are tried to make up a sum.
+/// The number of ways that are tried to build a sum.
 const WAYS: u32 = 1 << 10;
 
 /// The increments of unknown outcome that were called so far.
@@ -17,12 +17,12 @@ pub(super) struct Unknown {
     /// Their amounts, each with its items in the order of their calls.
     pub amounts: Vec<(i128, Vec<u32>)>,
     total: i128,
-    /// A bit for each sum that some of them make, while they are small.
+    /// One bit for each sum that some of them add up to, while the sums are small.
     sums: Option<Vec<u64>>,
     /// Which happened: how many of each amount.
     used: Vec<Box<[u32]>>,
     ids: FxHashMap<Box<[u32]>, u32>,
-    /// What is used behind a sum, for those that were called so far.
+    /// The increments that are used after adding a sum, among those called so far.
     behind: FxHashMap<(u32, i128), Option<u32>>,
 }
 
@@ -39,7 +39,7 @@ impl Unknown {
         }
     }
 
-    /// One more is called.
+    /// Records the call of one more increment.
     pub(super) fn call(&mut self, amount: i128, item: u32) {
         if amount == 0 {
             return;
@@ -55,7 +55,7 @@ impl Unknown {
         self.sums = before.map(|before| with_shifted(&before, amount as usize, words));
     }
 
-    /// Which have happened once so much more was added; `None` if they cannot add that.
+    /// The increments that have happened after `more` was added; `None` if they cannot add that amount.
     pub(super) fn add(&mut self, config: &Config, more: i128) -> Option<u32> {
         if more == 0 {
             return Some(config.used);
@@ -77,7 +77,7 @@ impl Unknown {
         behind
     }
 
-    /// Calls `step` for each that happened between two of these.
+    /// Calls `step` for each increment that happened between two such states.
     pub(super) fn between(&self, before: u32, behind: u32, mut step: impl FnMut(Step)) {
         if !self.is_exact {
             return step(Step::Some);
@@ -89,13 +89,13 @@ impl Unknown {
         }
     }
 
-    /// Makes up a sum of what is left, of the greatest amounts first.
+    /// Builds a sum from the remaining increments, greatest amounts first.
     fn make_up(&mut self, used: u32, sum: i128) -> Option<u32> {
         let mut counts = self.used[used as usize].to_vec();
         counts.resize(self.amounts.len(), 0);
         let mut order: Vec<usize> = (0..self.amounts.len()).collect();
         sort::by(&mut order, |&a, &b| self.amounts[b].0.cmp(&self.amounts[a].0));
-        // For each amount how many are taken; the last one gives way first.
+        // How many increments of each amount are taken. Backtracking reduces the last amount first.
         let (mut taken, mut rest, mut ways): (Vec<u32>, i128, u32) = (Vec::new(), sum, WAYS);
         while rest > 0 {
             if let Some(&at) = order.get(taken.len()) {
@@ -107,7 +107,7 @@ impl Unknown {
                 continue;
             }
             ways = ways.checked_sub(1)?;
-            // One less of the last amount of which any was taken.
+            // Takes one less of the last amount that was used.
             loop {
                 let last = taken.pop()?;
                 let amount = self.amounts[order[taken.len()]].0;

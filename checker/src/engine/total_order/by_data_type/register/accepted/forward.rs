@@ -1,11 +1,11 @@
-//! Forward zones of all keys, put in order by several threads: each has a part.
+//! The forward zones of all keys, sorted by several threads. Each thread has one part.
 
 use std::sync::OnceLock;
 
 /// The key of a forward zone, and its ends.
 pub(super) type Forward = (u32, i64, i64);
 
-/// The part that belongs to one of the threads when each of them has one list in order: what stands between two marks, of all lists.
+/// The part of one thread, once each thread has one sorted list: the entries of all lists that lie between two marks.
 pub(super) fn part(lists: &[OnceLock<Vec<Forward>>], part: usize) -> Vec<Forward> {
     let all = || lists.iter().filter_map(OnceLock::get);
     let regular = |list: &Vec<Forward>| list.iter().step_by(list.len() / 64 + 1).copied().collect::<Vec<_>>();
@@ -18,12 +18,12 @@ pub(super) fn part(lists: &[OnceLock<Vec<Forward>>], part: usize) -> Vec<Forward
     let pieces: Vec<&[Forward]> =
         all().map(|list| &list[begins(list, part)..begins(list, part + 1)]).collect();
     let mut own = pieces.concat();
-    // It takes what is in order as it is.
+    // This sort makes use of runs that are already sorted.
     own.sort();
     own
 }
 
-/// All parts, one behind the other.
+/// All parts, one after the other.
 pub(super) struct Ordered<'a>(Vec<&'a [Forward]>);
 
 impl<'a> Ordered<'a> {
@@ -32,7 +32,7 @@ impl<'a> Ordered<'a> {
         Self(parts.filter(|part| !part.is_empty()).collect())
     }
 
-    /// Whether no two of a key overlap.
+    /// Whether no two zones of a key overlap.
     pub(super) fn are_apart(&self) -> bool {
         let follow = |one: &Forward, next: &Forward| one.0 != next.0 || next.1 >= one.2;
         let within = |part: &&[Forward]| part.windows(2).all(|pair| follow(&pair[0], &pair[1]));
@@ -40,7 +40,7 @@ impl<'a> Ordered<'a> {
         self.0.iter().all(within) && self.0.windows(2).all(between)
     }
 
-    /// The last one that begins before an instant of a key, or of a key before it; `near` is where the last look ended.
+    /// The last zone that begins before an instant of a key, or belongs to an earlier key. `near` is where the last lookup ended.
     #[inline]
     pub(super) fn before(&self, key: u32, instant: i64, near: &mut usize) -> Option<&Forward> {
         let begins_before = |other: &Forward| (other.0, other.1) < (key, instant);

@@ -44,8 +44,8 @@ fn fold(values: &mut [i64], random: &mut Random) {
     }
 }
 
-/// What a container answers whose operations take effect at random moments of their intervals; then perhaps two of its
-/// answers are exchanged.
+/// The answers of a container whose operations take effect at random moments of their intervals. Two of the answers may then be
+/// exchanged.
 pub(super) fn recorded(random: &mut Random, kind: SpecKind, intervals: &[(i64, i64)]) -> Vec<Step> {
     let (insert, remove) = match kind {
         SpecKind::Queue | SpecKind::Bag | SpecKind::AtLeastOnce => (Function::Enqueue, Function::Dequeue),
