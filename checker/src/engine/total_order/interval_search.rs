@@ -1,9 +1,9 @@
 //! The complete search for one order: depth first and breadth first in turns.
 //!
-//! A [`problem`](crate::problem) is a part as integers, a [`context`] what all searches need to know of it. [`portfolio`] lets
-//! [`depth`] and [`breadth`] take turns; [`replay`] turns the steps of either into a view. What breadth first keeps of
-//! a moment is an [`antichain`]; what it need not try is said in [`postponing`], [`deadlines`], [`placement`],
-//! [`lost_values`] and [`refinement`].
+//! A [`problem`](crate::problem) is a part as integers. A [`context`] holds what all searches need to know about it.
+//! [`portfolio`] lets [`depth`] and [`breadth`] take turns, and [`replay`] turns the steps of either into a view. The
+//! breadth-first search keeps the configurations of one moment in an [`antichain`]. [`postponing`], [`deadlines`], [`placement`],
+//! [`lost_values`] and [`refinement`] describe the steps that it need not try.
 
 mod antichain;
 mod breadth;

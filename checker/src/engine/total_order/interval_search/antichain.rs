@@ -19,31 +19,31 @@ use shard::{SHARDS, Shard, shard_of};
 /// Up to this many configurations a scan is faster than an index.
 const SCAN: usize = 12;
 
-/// From this many on the threads share the work; few in an exploration of interleavings, which is about the sharing.
+/// Threads share the work from this many configurations on. Tests use few, because they explore interleavings of the shared work.
 const PARALLEL: usize = if cfg!(test) { 1 << 5 } else { 1 << 6 };
 
-/// In so many slices at most.
+/// The maximum number of slices.
 const SLICES: usize = 8;
 
-/// Whether threads share work on so many configurations.
+/// Whether threads share the work on this many configurations.
 #[inline]
 pub(crate) fn is_shared(configs: usize) -> bool {
     configs >= PARALLEL && sync::threads() > 1
 }
 
-/// The slices in which threads take so many configurations.
+/// Splits configurations into slices for the threads.
 pub(crate) fn slices<T>(configs: &[T]) -> Vec<&[T]> {
     configs.chunks(configs.len().div_ceil(SLICES).max(1)).collect()
 }
 
-/// Configurations by row, each also with a number that says what became of it; [kind](tree) by kind.
+/// Configurations by row, grouped by [kind](tree). Each also has a number under which its status is filed.
 #[derive(Debug)]
 pub(crate) struct Antichain<M> {
     configs: Vec<Config<M>>,
-    /// Their numbers, which ascend: some are missing once threads have shared the work.
+    /// Their numbers, ascending. Some numbers are missing once threads have shared the work.
     numbers: Vec<u32>,
     filing: Filing,
-    /// None as long as a scan is faster; one, or [`SHARDS`] once threads share the work.
+    /// No shard as long as a scan is faster. Then one, or [`SHARDS`] once threads share the work.
     shards: Vec<Shard<M>>,
     /// The slots of loose operations: see [`InFlight::loose`](super::in_flight::InFlight::loose).
     loose: M,
@@ -66,14 +66,15 @@ impl<M: Mask> Antichain<M> {
             let first = pool.insert_all(&sorted, usage);
             (first..pool.filing.len()).map(Some).collect()
         } else {
-            // Nothing else gives numbers: they are the rows.
+            // Nothing else assigns numbers, so they equal the rows.
             frontier.iter().map(|entry| pool.insert(entry.config.clone(), usage)).collect()
         };
         let is_alive = |number: Option<u32>| number.is_some_and(|number| pool.filing.is_alive(number));
         frontier.into_iter().zip(numbers).filter(|one| is_alive(one.1)).map(|(entry, _)| entry).collect()
     }
 
-    /// Adds a configuration unless one that is there dominates it, and gives its row; those that it dominates are dead.
+    /// Adds a configuration unless an existing one dominates it, and returns its row. The configurations that it dominates become
+    /// dead.
     #[inline]
     pub(crate) fn insert(&mut self, config: Config<M>, usage: &UsageTable) -> Option<u32> {
         if self.shards.is_empty() {
@@ -111,8 +112,8 @@ impl<M: Mask> Antichain<M> {
         self.len() - 1
     }
 
-    /// Judges many as [`insert`](Self::insert) does one after the other, and gives the number of the first; they are to be
-    /// [kept](Self::keep) in their order. The threads share the work by shards.
+    /// Checks many configurations as [`insert`](Self::insert) would, one after the other, and returns the number of the first.
+    /// The caller must [keep](Self::keep) them in their order. The threads share the work by shards.
     pub(crate) fn insert_all<T>(&mut self, found: &[(&[T], &Routing)], usage: &UsageTable) -> u32
     where
         T: AsRef<Config<M>> + Sync,
@@ -137,13 +138,13 @@ impl<M: Mask> Antichain<M> {
         first
     }
 
-    /// Keeps a configuration that was judged, unless it was refused; gives its row.
+    /// Keeps a configuration that was checked, unless it was refused. Returns its row.
     #[inline]
     pub(crate) fn keep(&mut self, config: &Config<M>, number: u32) -> Option<u32> {
         (!self.filing.is_refused(number)).then(|| self.push(config.clone(), number))
     }
 
-    /// Builds the index anew, with so many shards.
+    /// Rebuilds the index with this many shards.
     fn index(&mut self, shards: usize) {
         self.shards.clear();
         self.shards.resize_with(shards, Shard::default);
@@ -173,7 +174,7 @@ impl<M: Mask> Antichain<M> {
         }
     }
 
-    /// The rows as they were written; what was refused has no number any more.
+    /// Loads the saved rows. Refused configurations no longer have a number.
     pub(crate) fn load(width: usize, loose: M, from: &mut Reader<'_>) -> Option<Self> {
         let rows = from.all(|from| Some((Config::load(width, from)?, from.flag()?)))?;
         let (configs, dead): (Vec<_>, Vec<_>) = rows.into_iter().unzip();

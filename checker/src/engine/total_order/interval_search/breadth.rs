@@ -4,16 +4,15 @@
 //! Does a legal order of the operations exist in which each takes effect between its call and its return?
 //!
 //! # Algorithm
-//! Just-in-time linearization (Lowe 2017): events are consumed in the order of time. A call makes an operation
-//! available. At the return of an operation, every configuration in which it is not placed yet is expanded, one placed
-//! operation at a time, until it is; those in which it is go on to the next event. Observers (operations that never
-//! change the state) are placed as soon as they are legal; of operations with equal function, argument and result the
-//! one that returns first goes first. An operation that overwrites whatever was there is *served* once another one like
-//! it is placed, or where it would change nothing: it may return, and may still be placed where another operation
-//! notices it ([`placement`](super::placement)). Of configurations in the same state, those that serve no more, have placed
-//! no fewer, and have used no fewer operations without return than another one are dropped. Of orders that are as good
-//! as one another, one is tried: the one that postpones most ([`postponing`](super::postponing),
-//! [`deadlines`](super::deadlines)).
+//! Just-in-time linearization (Lowe 2017): events are consumed in the order of time. A call makes an operation available. At the
+//! return of an operation, every configuration that has not placed it yet is expanded, one placed operation at a time, until it
+//! is placed. Configurations that have placed it go on to the next event. Observers (operations that never change the state) are
+//! placed as soon as they are legal. Among operations with equal function, argument and result, the one that returns first goes
+//! first. An operation that overwrites the state is *served* once another such operation is placed, or where it would change
+//! nothing. It may then return, and may still be placed where another operation notices it ([`placement`](super::placement)). A
+//! configuration is dropped if, compared with another one in the same state, it serves no more, has placed no fewer, and has used
+//! no fewer operations without return. Among equally good orders, only the one that postpones most is tried
+//! ([`postponing`](super::postponing), [`deadlines`](super::deadlines)).
 //!
 //! ```text
 //! R(1)       ├──┤               returns first: W(1) is placed for it, and then it is
@@ -59,7 +58,7 @@ use crate::problem::number;
 use crate::sync;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-/// What a run of a search came to.
+/// The result of one run of a search.
 #[derive(Debug)]
 pub(crate) enum Progress {
     /// A view: the operations that changed the state, in order.
@@ -120,7 +119,7 @@ impl<'a, M: Mask> Breadth<'a, M> {
         (self.event, self.made)
     }
 
-    /// Gives the tables back; the search cannot go on.
+    /// Frees the tables. The search cannot go on after that.
     pub(crate) fn give_up(&mut self) {
         self.level = None;
         self.frontier = Vec::new();
@@ -134,7 +133,7 @@ impl<'a, M: Mask> Breadth<'a, M> {
         self.is_turn_over = false;
     }
 
-    /// Whether as many configurations were made as the turn has.
+    /// Whether the turn's budget of configurations is used up.
     pub(crate) fn is_turn_over(&self) -> bool {
         self.is_turn_over
     }
@@ -216,7 +215,7 @@ impl<'a, M: Mask> Breadth<'a, M> {
             }
             if level.is_stuck() {
                 let longest = self.trail.steps(level.longest());
-                // It says so again if it is asked again.
+                // A repeated call returns the same result.
                 self.level = Some(level);
                 return Ok(Some(Progress::Stuck { item, event: number(self.event), longest }));
             }
@@ -233,7 +232,7 @@ impl<'a, M: Mask> Breadth<'a, M> {
         })?;
         self.flight.ret(self.cx.problem, item);
         if seen.into_iter().all(AtomicBool::into_inner) {
-            // What made one configuration better than another may be gone.
+            // The reason why one configuration was better than another may be gone.
             let frontier = std::mem::take(&mut self.frontier);
             self.frontier = Antichain::distinct(frontier, &self.flight.loose, &self.usage);
         }
@@ -258,7 +257,7 @@ impl<'a, M: Mask> Breadth<'a, M> {
         self.level.iter().for_each(|level| level.save(out));
     }
 
-    /// What was written; see [`new`](Self::new).
+    /// Loads a saved search; see [`new`](Self::new).
     pub(crate) fn load(cx: Context<'a>, pool: Vec<u32>, from: &mut Reader<'_>) -> Option<Self> {
         let (problem, mut breadth) = (cx.problem, Self::new(cx, pool));
         breadth.event = from.get()?;
@@ -280,7 +279,7 @@ impl<'a, M: Mask> Breadth<'a, M> {
         Some(breadth)
     }
 
-    /// Tells the meter what the tables take now.
+    /// Reports the current size of the tables to the meter.
     fn account(&mut self, level: usize) -> Result<(), Stop> {
         // It is copied where dominated configurations are left out.
         let frontier = 2 * self.frontier.capacity() * size_of::<Entry<M>>();
@@ -289,7 +288,7 @@ impl<'a, M: Mask> Breadth<'a, M> {
     }
 }
 
-/// From so many configurations on the threads share the work on each.
+/// From this many configurations on, threads share the work that is done on each.
 const SHARED: usize = if cfg!(test) { 1 << 5 } else { 1 << 11 };
 
 /// Does the work on each configuration of a frontier.

@@ -20,23 +20,23 @@ pub(crate) struct Context<'a> {
     pub observer: &'a [bool],
     /// The last event that calls an operation which a dead end can never serve; see [`Machine::is_dead_end`].
     pub last_look: u32,
-    /// What must not be lost.
+    /// The facts about the state that must not be lost.
     pub tokens: &'a Tokens,
     pub meter: &'a Meter,
-    /// If the search can be ended and gone on with in another run.
+    /// Present if the search can be stopped and resumed in another run.
     pub saving: Option<&'a Saving<'a>>,
-    /// Whether it pays, and is sound, to say how long a state must be held: see [`postponing`](super::postponing).
+    /// Whether it is useful and sound to track how long a state must be held: see [`postponing`](super::postponing).
     pub blocks: bool,
 }
 
-/// From where operations are tried.
+/// The position from which operations are tried.
 pub(crate) struct Standpoint<'a, M> {
     pub state: u32,
     pub used: u32,
     pub placement: &'a Placement<M>,
 }
 
-/// Where a step leads: to this state; the rest is brought there.
+/// The result of a step: the new state, and the other fields, which are updated to match it.
 pub(crate) struct Reached<'a, M> {
     pub state: u32,
     pub used: &'a mut u32,
@@ -75,7 +75,7 @@ impl<'a> Context<'a> {
         Self { problem, machine, observer, last_look, tokens, meter, saving: None, blocks }
     }
 
-    /// Whether a search that can go on from here should rest.
+    /// Whether a resumable search should rest here.
     #[inline]
     pub(crate) fn is_to_rest(&self) -> bool {
         self.saving.is_some_and(Saving::is_to_rest)
@@ -103,7 +103,7 @@ impl<'a> Context<'a> {
         }
     }
 
-    /// Whether a step overwrites whatever was there.
+    /// Whether a step overwrites the state, whatever it was.
     #[inline]
     pub(crate) fn overwrites(&self, what: What) -> bool {
         self.machine.overwrites(match what {
@@ -259,7 +259,7 @@ impl<'a> Context<'a> {
             if next == NextStates::None || self.strands(flight, step, &placement.may_return) {
                 continue;
             }
-            // What may as well not happen is not tried where it would change nothing.
+            // An optional operation is not tried where it would change nothing.
             for &after in next.as_slice() {
                 if after != state && !self.is_given_up(event, after) {
                     found(What::Class(class), after)?;

@@ -1,15 +1,15 @@
-//! Configurations that hold a state too long: something that waits for another state would return meanwhile.
+//! Finds configurations that hold a state too long: an operation that waits for another state would return in the meantime.
 //!
 //! # Problem
-//! A configuration that shows values early holds the state that comes last ([`postponing`](super::postponing)). That most configurations cannot
-//! keep this up shows when an operation that needs another state returns: many choices later.
+//! A configuration that shows values early holds the state that comes last ([`postponing`](super::postponing)). Most
+//! configurations cannot hold it for long enough. The search notices that only many choices later, when an operation that needs
+//! another state returns.
 //!
 //! # Rule
-//! While a state is held, one block is left: the present one or, if another one may still begin at this return, that
-//! one. So all that returns by then has to be served by one block. Within a block the state changes only from `a` to
-//! `b` by an operation that [swaps](crate::spec::Machine::swaps) them and can be placed in time. Where neither of two
-//! states that are needed leads to the other one, or the present one, if it is the last, not to one that is needed,
-//! there is no continuation.
+//! While a state is held, only one block is left: the current one, or a new one if a block may still begin at this return. So one
+//! block has to serve all operations that return by then. Within a block the state changes from `a` to `b` only by an operation
+//! that [swaps](crate::spec::Machine::swaps) them and can be placed in time. There is no continuation if neither of two needed
+//! states leads to the other, or if the current state is the last one and does not lead to a needed state.
 //!
 //! ```text
 //! W(2)   ├────────────────────┤ 12     was shown early, so that 3 is held until 12
@@ -18,8 +18,9 @@
 //! ```
 //!
 //! # Why it is correct
-//! Of blocks that begin and end at one return any order is as good, so those are tried that have their first returns in
-//! ascending order, but for the last. What waits for less than what is held is thus left to the last block.
+//! Blocks that begin and end at one return are equally good in any order. So the search tries only orders in which their first
+//! returns ascend, except for the last block. An operation that returns while the state is still held is thus left to the last
+//! block.
 //!
 //! # Complexity
 //! A few passes over the operations in flight for each configuration that holds something.
@@ -39,7 +40,7 @@ struct Waiting {
     deadline: u32,
     /// Its slot, if it is in flight already.
     slot: u32,
-    /// The state that it needs if no block begins, if it is one.
+    /// The state that it needs if no block begins, if that is a single state.
     needs: Option<u32>,
     observes: bool,
     /// Any block that begins would do as well.
@@ -57,7 +58,7 @@ struct Swap {
     to: u32,
 }
 
-/// What waits when an operation returns.
+/// The operations that wait when an operation returns.
 #[derive(Debug, Default)]
 pub(crate) struct Deadlines {
     /// In the order of their returns.
@@ -68,14 +69,14 @@ pub(crate) struct Deadlines {
     seen: u32,
 }
 
-/// So many events are looked ahead.
+/// The number of events to look ahead.
 const AHEAD: u32 = 256;
 
-/// States beyond are taken to lead everywhere.
+/// States from this number on are assumed to lead to every state.
 const STATES: u32 = 64;
 
 impl Deadlines {
-    /// What is in flight at an event, and what is called before the last of it returns.
+    /// Collects the operations in flight at an event, and those that are called before the last of them returns.
     pub(crate) fn new<M: Mask>(cx: Context<'_>, flight: &InFlight<M>, event: u32) -> Self {
         let mut deadlines = Self::default();
         if !cx.blocks || !is_used("deadlines") {
@@ -128,7 +129,7 @@ impl Deadlines {
         self.waiting.iter().find(fits).map_or(NONE, |waiting| waiting.deadline)
     }
 
-    /// Whether a configuration holds a state longer than what waits for others can bear.
+    /// Whether a configuration holds a state longer than the operations that need other states can wait.
     #[inline]
     pub(crate) fn come_too_late<M: Mask>(&self, config: &Config<M>) -> bool {
         let until = config.hold.until();

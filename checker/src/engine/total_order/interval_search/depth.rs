@@ -7,12 +7,12 @@
 //! explicit; stepping back undoes the calls and returns passed.
 //!
 //! # Why it is correct
-//! The choices are those of the breadth-first search, each tried at most once: the memo holds configurations all of whose
-//! continuations have failed or are under way further up the stack, and a continuation that came back to one on the
-//! stack would have placed nothing, which no step does.
+//! The choices are those of the breadth-first search, and each is tried at most once. The memo holds configurations whose
+//! continuations have all failed or are in progress further up the stack. A continuation that came back to a configuration on the
+//! stack would have placed nothing, but every step places something.
 //!
 //! # Complexity
-//! O(n) steps if no choice is regretted; like breadth first at worst, with the memo growing by one entry a choice.
+//! O(n) steps without backtracking. At worst like breadth first, and the memo grows by one entry per choice.
 
 use super::breadth::Progress;
 use super::config::mix;
@@ -52,14 +52,13 @@ pub(crate) struct Depth<'a, M: Mask> {
     candidates: Vec<(What, u32)>,
     steps: Vec<Step>,
     memo: Memo<M>,
-    /// The steps that are left of a turn.
+    /// The steps that are left in this turn.
     left: u64,
     charged: usize,
     furthest: Furthest,
 }
 
-/// The steps up to the furthest dead end, sharing with the current steps what they have in common: so that a dead end
-/// costs no copy.
+/// The steps up to the furthest dead end. They share their prefix with the current steps, so a dead end costs no copy.
 #[derive(Default)]
 struct Furthest {
     event: u32,
@@ -99,7 +98,7 @@ impl<'a, M: Mask> Depth<'a, M> {
         self.go_on()
     }
 
-    /// Begins a turn of so many choices.
+    /// Begins a turn of `budget` choices.
     pub(crate) fn begin(&mut self, budget: u64) {
         self.left = budget;
     }
@@ -174,7 +173,8 @@ impl<'a, M: Mask> Depth<'a, M> {
         Ok(false)
     }
 
-    /// Here an operation that overwrites is placed, too: if this state let it pass unnoticed, we would have to choose at its return.
+    /// Here an operation that overwrites is placed, too. If this state let it pass unnoticed, we would have to choose at its
+    /// return.
     fn role(&self, item: u32) -> Role {
         if self.cx.observes(item) { self.cx.role(item) } else { Role::Plain }
     }
@@ -188,7 +188,7 @@ impl<'a, M: Mask> Depth<'a, M> {
             candidates.push((what, state));
             Ok(())
         })?;
-        // Taken from the end: the operation that returns first, first; those that need not happen last.
+        // Candidates are taken from the end: the earliest return first, and optional operations last.
         let Problem { deadline, wish, classes, .. } = cx.problem;
         let wished = |item: u32| match wish.get(item as usize) {
             Some(&wish) => wish,
@@ -288,7 +288,7 @@ impl<'a, M: Mask> Depth<'a, M> {
         out.all(&self.furthest.rest, |out, step| step.save(out));
     }
 
-    /// What was written.
+    /// Loads a saved search.
     pub(crate) fn load(cx: Context<'a>, from: &mut Reader<'_>) -> Option<Self> {
         let mut depth = Self::new(cx);
         (depth.left, depth.usage) = (from.get()?, UsageTable::load(from)?);
@@ -330,7 +330,7 @@ impl<M: Mask> Drop for Depth<'_, M> {
     }
 }
 
-/// Sorts candidates by a wish, the greatest first: compiled once for all widths of masks.
+/// Sorts candidates by `wish`, the greatest first. Compiled only once for all mask widths.
 fn latest_first(candidates: &mut [(What, u32)], wish: &dyn Fn(What) -> u64) {
     candidates.sort_by_key(|&(what, _)| std::cmp::Reverse(wish(what)));
 }
@@ -348,7 +348,7 @@ impl<M> Default for Memo<M> {
 }
 
 impl<M: Mask> Memo<M> {
-    /// False if it was there.
+    /// Returns false if the configuration was already there.
     fn insert(&mut self, event: usize, state: u32, used: u32, placement: &Placement<M>) -> bool {
         let hash_of = |row: &(u32, u32, u32, Placement<M>)| {
             let start = mix(u64::from(row.0) << 32 | u64::from(row.1), u64::from(row.2));

@@ -1,4 +1,4 @@
-//! What is in flight at a moment of the history: the slots, the twins, the classes; moves forward and back.
+//! The operations in flight at a moment of the history: slots, twins and classes. Can move forward and back.
 
 use super::mask::Mask;
 use super::placement::Placement;
@@ -8,16 +8,16 @@ use crate::problem::{NONE, Problem};
 /// How an operation may be placed.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Role {
-    /// It never changes the state; the only state where it may take effect, if that is known.
+    /// It never changes the state. Holds the only state where it may take effect, if that is known.
     Observer(Option<u32>),
-    /// It cannot be noticed directly before another one like it; see [`Placement`](super::placement::Placement). The
-    /// only state that it does not change, if that is known.
+    /// It cannot be noticed directly before another one like it; see [`Placement`](super::placement::Placement). Holds the only
+    /// state that it does not change, if that is known.
     Overwriting(Option<u32>),
     /// Anything else.
     Plain,
 }
 
-/// The number of states for which it is known what they serve.
+/// The number of states whose served operations are tracked.
 const STATES: u32 = 64;
 
 /// The operations in flight before an event.
@@ -31,13 +31,13 @@ pub(crate) struct InFlight<M> {
     pub overwriting: M,
     /// Both of these: operations that may return without having been placed.
     pub loose: M,
-    /// For each of the first [`STATES`] states: the loose operations that may take effect there alone, and change nothing.
+    /// For each of the first [`STATES`] states: the loose operations that may take effect only there, and change nothing.
     served_in: Vec<M>,
     /// The other loose operations.
     pub unsure: M,
     /// The item in each slot that is in use.
     pub item: Vec<u32>,
-    /// For each slot: those of its twins (equal action) that return earlier, and so go first.
+    /// For each slot: the slots of its twins (equal action) that return earlier, and so go first.
     twins: Vec<M>,
     /// The number of operations that have been called: the next one.
     pub next: u32,
@@ -72,7 +72,7 @@ impl<M: Mask> InFlight<M> {
         }
     }
 
-    /// Moves from the start to an event; `None` if there is no such.
+    /// Moves from the start to an event; `None` if there is no such event.
     pub(crate) fn go_to(
         &mut self,
         problem: &Problem,
@@ -140,21 +140,21 @@ impl<M: Mask> InFlight<M> {
                 || self.after_is_placed(problem, self.item[slot as usize], &placement.may_return))
     }
 
-    /// Whether a configuration that has used so many can place one more of the class.
+    /// Whether a configuration with this usage can place one more operation of the class.
     #[inline]
     pub(crate) fn is_left(&self, usage: &UsageTable, used: u32, class: u32) -> bool {
         let pool = self.pool[class as usize];
         pool == NONE || usage.count(used, pool) < self.room[pool as usize]
     }
 
-    /// What has been used after one more of the class.
+    /// The usage after one more operation of the class.
     #[inline]
     pub(crate) fn used(&self, usage: &UsageTable, used: u32, class: u32) -> u32 {
         let pool = self.pool[class as usize];
         if pool == NONE { used } else { usage.with(used, pool) }
     }
 
-    /// Whether what program order puts before the item has been placed.
+    /// Whether the item's predecessor in program order has been placed.
     fn after_is_placed(&self, problem: &Problem, item: u32, placed: &M) -> bool {
         problem.after.get(&item).is_none_or(|&before| self.is_placed(problem, before, placed))
     }

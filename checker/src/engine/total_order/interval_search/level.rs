@@ -1,10 +1,10 @@
 //! One return: expands configurations until the operation that returns is placed in all of them.
 //!
-//! The configurations stand in one sequence, a queue: each is expanded once, its successors are appended unless one
-//! before them dominates them. Threads share a batch of the queue in three phases: (1) slices are expanded; (2) the
-//! successors are held against one another and what was there before, each [shard](super::antichain::shard) by itself;
-//! (3) what is left is appended in the order of the sequence, which is little work. So nothing is locked, and the
-//! sequence does not depend on the number of threads.
+//! The configurations form one queue. Each is expanded once, and its successors are appended unless an earlier configuration
+//! dominates them. Threads share a batch of the queue in three phases: (1) slices are expanded; (2) the successors are compared
+//! with each other and with the existing configurations, separately for each [shard](super::antichain::shard); (3) the remaining
+//! successors are appended in queue order, which is little work. So nothing is locked, and the order does not depend on the
+//! number of threads.
 
 use super::antichain::routing::Routing;
 use super::antichain::{Antichain, is_shared, slices};
@@ -20,7 +20,7 @@ use crate::engine::total_order::saving::{Reader, Writer};
 use crate::limits::Stop;
 use crate::sync;
 
-/// How many configurations are expanded between two looks at the limits.
+/// How many configurations are expanded between two checks of the limits.
 const BATCH: usize = 1 << 10;
 
 /// Where a configuration stands, and its trail.
@@ -36,11 +36,11 @@ struct Origin {
     /// The parent's trail.
     parent: u32,
     what: What,
-    /// Whether the parent might let the operation return, and this one can do afterwards whatever it can do now.
+    /// Whether the parent might let the operation return, and can do afterwards whatever it can do now.
     may_return: bool,
 }
 
-/// What a thread finds in a slice of the queue.
+/// The results of one thread for a slice of the queue.
 struct Slice<M> {
     configs: Vec<Config<M>>,
     origins: Vec<Origin>,
@@ -48,11 +48,11 @@ struct Slice<M> {
     done: Result<(), Stop>,
 }
 
-/// Room for what the threads find; it is used again and again.
+/// Reusable buffers for the results of the threads.
 pub(crate) struct Slices<M>(Vec<Slice<M>>);
 
 impl<M: Mask> Slices<M> {
-    /// No room yet.
+    /// Creates empty buffers.
     pub(crate) fn new() -> Self {
         Self(Vec::new())
     }
@@ -103,7 +103,7 @@ impl<M: Mask> Level<M> {
         }
     }
 
-    /// What was written, of a problem of this width; for the rest see [`new`](Self::new).
+    /// Loads a saved level of a problem of this width; for the other arguments see [`new`](Self::new).
     pub(crate) fn load(
         ret: Return,
         deadlines: Deadlines,
@@ -122,7 +122,7 @@ impl<M: Mask> Level<M> {
         self.next == self.queue.len()
     }
 
-    /// True if the operation could be placed in none.
+    /// True if no configuration could place the operation.
     pub(crate) fn is_stuck(&self) -> bool {
         self.out.is_empty()
     }
@@ -139,8 +139,8 @@ impl<M: Mask> Level<M> {
         best.trail
     }
 
-    /// The configurations that may let the operation return, without the dominated ones; at a last chance with them, for
-    /// what dominates them may itself have come from one of them, and so not be here.
+    /// The configurations that may let the operation return, without the dominated ones. At a last chance the dominated ones
+    /// stay, because the configuration that dominates them may have come from one of them, and so may not be here.
     pub(crate) fn into_frontier(self) -> Vec<Entry<M>> {
         let alive = |place: &&Place| self.ret.last_chance || !self.pool.is_dead(place.row);
         let entry = |place: &Place| {
@@ -159,7 +159,7 @@ impl<M: Mask> Level<M> {
         lists + frontier + self.pool.bytes()
     }
 
-    /// Expands the next batch; gives the number of new configurations.
+    /// Expands the next batch, and returns the number of new configurations.
     pub(crate) fn advance(
         &mut self,
         cx: Context<'_>,
@@ -170,7 +170,7 @@ impl<M: Mask> Level<M> {
     ) -> Result<u64, Stop> {
         let before = self.queue.len() + self.out.len();
         let end = self.queue.len().min(self.next + BATCH);
-        // What another one dominates need not be expanded.
+        // A dominated configuration need not be expanded.
         let alive = |place: &&Place| !self.pool.is_dead(place.row);
         let batch: Vec<Place> = self.queue[self.next..end].iter().filter(alive).copied().collect();
         if is_shared(batch.len()) {
@@ -263,7 +263,7 @@ impl<M: Mask> Level<M> {
         self.append(Place { row, trail }, may_return, standing);
     }
 
-    /// Appends a configuration; `was_served`: the one before might let the operation return and can do this step
+    /// Appends a configuration. `was_served` means that its parent might let the operation return and can do this step
     /// afterwards.
     #[inline]
     fn append(&mut self, place: Place, was_served: bool, now: Standing) {

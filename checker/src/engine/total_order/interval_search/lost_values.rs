@@ -1,8 +1,8 @@
-//! What is lost for good: a step after which some operation could never be legal again is not taken.
+//! Values that are lost forever: the search skips a step after which some operation could never be legal again.
 //!
 //! # Problem
-//! Where operations work on several keys at once, or a key's values repeat here and there, no monitor applies, and a search
-//! that overwrites a value too early learns of it only when a read of it cannot be served: many choices later.
+//! No monitor applies if operations work on several keys at once, or if some values of a key repeat. A search that overwrites a
+//! value too early notices that only many choices later, when a read of the value cannot be served.
 //!
 //! # Rule
 //! A *token* is a fact about the state that operations need, such as "x holds 5"; the [`Machine`] says which tokens an
@@ -17,13 +17,13 @@
 //! ```
 //!
 //! # Why it is correct
-//! *Complete*: in every view below the refused step, the operation left behind comes after it; the token does not hold
-//! there, for its only maker has been placed (or it held from the start); so the operation is not legal, and there is no
-//! such view. *Sound*: fewer steps are tried, none is added.
+//! *Complete*: in every view that continues the refused step, the operation left behind comes after that step. The token does not
+//! hold there, because its only maker has been placed (or it held from the start). So the operation is not legal, and there is no
+//! such view. *Sound*: fewer steps are tried, and none is added.
 //!
 //! # Complexity
-//! To prepare: linear in the operations and their tokens. A step: the operations that need what it replaces; those
-//! are looked at from the last called, which decides nearly always.
+//! Preparation is linear in the operations and their tokens. A step looks at the operations that need the token it replaces. It
+//! starts with the one called last, which nearly always decides.
 
 use super::in_flight::InFlight;
 use super::mask::Mask;
@@ -35,9 +35,9 @@ use rustc_hash::FxHashSet;
 /// A step that is tried.
 #[derive(Clone, Copy)]
 pub(crate) struct Attempt {
-    /// Where.
+    /// The state in which the step is tried.
     pub state: u32,
-    /// What is done there.
+    /// The action of the step.
     pub action: u32,
     /// The operation that does it; [`NONE`] for one without a return.
     pub item: u32,
@@ -46,7 +46,8 @@ pub(crate) struct Attempt {
 /// For each token the operations that need it.
 #[derive(Debug, Default)]
 pub(crate) struct Tokens {
-    /// Those of token `t` are `items[start[t]..start[t + 1]]`, in the order of their calls; none if it may come back.
+    /// The operations that need token `t` are `items[start[t]..start[t + 1]]`, in the order of their calls. None if it may come
+    /// back.
     start: Vec<u32>,
     items: Vec<u32>,
     /// For each action whether it makes a token that is needed and that nothing else makes.
@@ -130,7 +131,7 @@ impl Tokens {
         self.items.is_empty()
     }
 
-    /// Whether an operation does what another one needs and no other does: it cannot stay unnoticed.
+    /// Whether an operation is the only maker of a token that another one needs. Then it cannot stay unnoticed.
     #[inline]
     pub(crate) fn is_noticed(&self, action: u32) -> bool {
         self.noticed.get(action as usize).is_some_and(|&noticed| noticed)

@@ -1,9 +1,9 @@
 //! What a configuration has done with the operations in flight.
 //!
-//! Most are placed or not. An operation that overwrites (see [`Machine::overwrites`](crate::spec::Machine::overwrites)) has
-//! one more standing: once another such operation has been placed, or the state is what it would leave, it *may* have
-//! taken effect where no operation could notice. So it may return, and still be placed where one does notice: which of
-//! the two need not be decided before it returns.
+//! Most operations are either placed or not. An operation that overwrites (see
+//! [`Machine::overwrites`](crate::spec::Machine::overwrites)) has a third status. Once another such operation has been placed, or
+//! the state equals the one it would leave, it *may* have taken effect where no operation could notice. So it may return, and may
+//! still be placed where an operation does notice it. The search need not choose between the two before it returns.
 //!
 //! ```text
 //! W(1)  ├───────────────────┤       once W(2) is placed, it may return: it may have been directly before W(2)
@@ -14,7 +14,8 @@
 use super::mask::Mask;
 use crate::engine::total_order::saving::{Reader, Writer};
 
-/// Two sets of slots. Placed: in both; unnoticed: in `may_return` alone; an observer is never in `used_up`.
+/// Two sets of slots. A placed operation is in both, and an unnoticed one only in `may_return`. An observer is never in
+/// `used_up`.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(crate) struct Placement<M> {
     /// Operations that may return.
@@ -29,7 +30,7 @@ impl<M: Mask> Placement<M> {
         Self { may_return: M::empty(width), used_up: M::empty(width) }
     }
 
-    /// Places an operation that is no observer.
+    /// Places an operation that is not an observer.
     #[inline]
     pub(crate) fn place(&mut self, slot: u32) {
         self.may_return.insert(slot);

@@ -1,9 +1,9 @@
 //! Depth first and breadth first in turns, with growing budgets counted in steps: the result does not depend on the clock.
 //!
-//! Depth first finds the order of a long consistent history at once where hardly a choice is regretted; breadth first
-//! is far better where choices come back, where operations without return abound, and to refute. Neither is known to be
-//! the right one beforehand; together they cost at most a constant factor more than the better of the two. The one depth
-//! first has smaller turns while it only comes back to where it was before: nearly always it is lost there.
+//! Depth first quickly finds the order of a long consistent history that needs little backtracking. Breadth first is far better
+//! if choices repeat, if many operations have no return, and for refutations. It is not known in advance which one is right.
+//! Together they cost at most a constant factor more than the better of the two. Depth first gets smaller turns while it only
+//! comes back to where it was before, because then it is nearly always lost.
 
 mod race;
 
@@ -20,7 +20,7 @@ use race::{End, Race};
 use std::marker::PhantomData;
 use std::sync::atomic::AtomicBool;
 
-/// What a search says.
+/// The result of a search.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(crate) enum Searched {
     /// A view.
@@ -38,8 +38,8 @@ pub(crate) enum Searched {
     },
 }
 
-/// Given the event of a return that the search cannot get past so far, and how many steps that may take: whether a few
-/// operations before it show that there is no view.
+/// Takes the event of a return that the search cannot get past so far, and a step budget. Returns whether a few operations before
+/// that event show that there is no view.
 pub(crate) type EarlyRefutation<'a> = &'a dyn Fn(u32, u64) -> bool;
 
 /// No operation is suspected.
@@ -53,10 +53,10 @@ pub(crate) fn search(cx: Context<'_>, early: EarlyRefutation<'_>) -> Result<Sear
     search_within(cx, early, u64::MAX)
 }
 
-/// Searches a view in about so many steps.
+/// Searches a view within an approximate step budget.
 ///
 /// # Errors
-/// As [`search`]; [`Stop::Budget`] behind the last turn that begins within the budget.
+/// As [`search`]; [`Stop::Budget`] after the last turn that begins within the budget.
 pub(crate) fn search_within(
     cx: Context<'_>,
     early: EarlyRefutation<'_>,
@@ -68,7 +68,7 @@ pub(crate) fn search_within(
     with_mask(cx.problem.width).search(cx, early, budget)
 }
 
-/// Whether a view exists (`None` if about `budget` configurations did not tell), and how many steps that took.
+/// Whether a view exists (`None` if about `budget` configurations did not decide it), and how many steps that took.
 ///
 /// # Errors
 /// The limit that was reached.
@@ -84,8 +84,8 @@ pub(crate) fn quick(cx: Context<'_>, budget: u64) -> Result<Option<Vec<OpId>>, S
     with_mask(cx.problem.width).find(cx, budget)
 }
 
-/// The first return that cannot be served, found breadth first within a budget of configurations; `None` if that does not
-/// tell.
+/// The first return that cannot be served, found breadth first within a budget of configurations; `None` if that does not decide
+/// it.
 ///
 /// # Errors
 /// The limit that was reached.
@@ -106,7 +106,7 @@ trait Searches {
     fn first_stuck(&self, cx: Context<'_>, budget: u64) -> Result<Option<Searched>, Stop>;
 }
 
-/// The searches with the narrowest masks that have so many slots.
+/// The searches with the narrowest masks that have this many slots.
 fn with_mask(slots: usize) -> &'static dyn Searches {
     match slots {
         0..=64 => &Width::<[u64; 1]>(PhantomData),
@@ -166,7 +166,7 @@ fn stuck<M: Mask>(
     Ok(Searched::Stuck { op: cx.problem.op[item as usize], event, longest, early })
 }
 
-/// What a few configurations tell, and how many steps that took: first depth first, then breadth first.
+/// The result of a few configurations, and how many steps that took. Runs depth first, then breadth first.
 fn within<M: Mask>(cx: Context<'_>, budget: u64) -> Result<(Progress, u64), Stop> {
     let quick = cx.problem.events.len() as u64;
     let first = Depth::<M>::new(cx).run(quick)?;

@@ -1,8 +1,8 @@
-//! Why a value is shown early: of the orders that are as good as one another, the one that postpones most.
+//! When a value is shown early: among equally good orders, the search tries only the one that postpones most.
 //!
 //! # Problem
-//! Before an operation is placed at its return, any of the values that are waited for may be shown first: a write, and the
-//! reads that it serves. That makes every set of such values a choice, although hardly any of these choices matters.
+//! Before an operation is placed at its return, any value that other operations wait for may be shown first, by placing a write
+//! and the reads that it serves. That makes every set of such values a choice, although hardly any of these choices matters.
 //!
 //! # Rule
 //! A *block* begins with an operation that overwrites, and goes on until the next such operation. A block that begins
@@ -25,31 +25,31 @@
 //! ```
 //!
 //! # Why it is correct
-//! *Sound*: fewer steps are tried, none is added. *Complete*: let a configuration have a continuation (to the end, or
-//! to any event) that begins no block too early for what is held. Of all of them take the one whose steps come latest.
-//! Nothing in it is placed at this return behind what serves the returning operation, for that could come later. Let
-//! `t` be the event at which its next block begins after this return. A block that begins and ends at this return, and
-//! of which no operation returns before `t`, could be moved directly before `t` (or left out, if there is no `t`): what
-//! overwrites does not look at what it overwrites, and serves the unnoticed ones all the same; equal operations change
-//! their roles where one of them returns earlier. So there is no such block, and the continuation holds what the rule
-//! wants to be held; its blocks at this return can be sorted.
+//! *Sound*: fewer steps are tried, and none is added. *Complete*: let a configuration have a continuation (to the end, or to any
+//! event) that begins no block earlier than the hold allows. Among all such continuations take the one whose steps come latest.
+//! At this return it places nothing after the step that serves the returning operation, because that could come later. Let `t` be
+//! the event at which its next block begins after this return. Suppose that a block begins and ends at this return, and none of
+//! its operations returns before `t`. It could be moved directly before `t` (or left out, if there is no `t`): an overwriting
+//! operation does not depend on the state that it overwrites and still serves the unnoticed ones, and equal operations swap roles
+//! if one of them returns earlier. So there is no such block, and the continuation holds what the rule requires. Its blocks at
+//! this return can be sorted.
 //!
-//! A configuration may stand in for another one only if it holds no more ([`Hold::within`]): then it can go the other's
-//! way, and of the continuations that it has, the one whose steps come latest keeps to the rule in its turn. What is
-//! due in a block that is under way is therefore reckoned by what *could* be served there, whether or not it has been
-//! served before. A configuration that has served the returning operation goes on at a later event: it stands in for
-//! those that have not only if it holds nothing.
+//! A configuration may stand in for another one only if it holds no more ([`Hold::within`]). Then it can take the other's steps,
+//! and among its own continuations the one whose steps come latest also follows the rule. So the due event of a running block is
+//! computed from the operations that *could* be served there, whether or not they have been served before. A configuration that
+//! has served the returning operation goes on at a later event. It stands in for configurations that have not served it only if
+//! it holds nothing.
 //!
-//! Program order between touching intervals may forbid such moves, and operations of unknown outcome lead from nearly
-//! every state to every other, so that holding would tell configurations apart and rule nothing out: then nothing is
-//! held ([`Context::blocks`](super::context::Context::blocks)).
+//! Program order between touching intervals may forbid such moves. Operations of unknown outcome lead from nearly every state to
+//! every other, so holding would make configurations differ and rule nothing out. In these cases nothing is held
+//! ([`Context::blocks`](super::context::Context::blocks)).
 
 use crate::engine::total_order::saving::{Reader, Writer};
 
-/// What a configuration holds. Events; 0 = nothing.
+/// The hold of a configuration. The fields are events; 0 means nothing.
 #[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
 pub(crate) struct Hold {
-    /// Up to this event no block may begin; while a return is served: for the blocks that ended at this return.
+    /// No block may begin up to this event. While a return is served, this covers the blocks that ended at this return.
     until: u32,
     /// The first return within the block that began at this return; [`Hold::CLOSED`]: none may begin at it.
     due: u32,
@@ -58,13 +58,13 @@ pub(crate) struct Hold {
 impl Hold {
     const CLOSED: u32 = u32::MAX;
 
-    /// What is held when an operation returns at `event`.
+    /// The hold when an operation returns at `event`.
     #[inline]
     pub(crate) fn at(self, event: u32) -> Self {
         if self.until < event { Self::default() } else { Self { until: self.until, due: Self::CLOSED } }
     }
 
-    /// What is held once an operation that returns at `event` may return.
+    /// The hold once an operation that returns at `event` may return.
     #[inline]
     pub(crate) fn behind(self, event: u32) -> Self {
         self.at(event + 1)
@@ -76,13 +76,13 @@ impl Hold {
         self.due != Self::CLOSED && self.due >= self.until
     }
 
-    /// Up to which event none but the present block can be.
+    /// The event up to which only the current block is allowed.
     #[inline]
     pub(crate) fn until(self) -> u32 {
         self.until
     }
 
-    /// Whether nothing is held behind `event`.
+    /// Whether nothing is held after `event`.
     #[inline]
     pub(crate) fn is_free(self, event: u32) -> bool {
         self.until <= event
@@ -94,8 +94,8 @@ impl Hold {
         Self { until: self.until.max(self.due), due: due.min(Self::CLOSED - 1) }
     }
 
-    /// The block goes on with an operation that looks at the state; `due`: no later than the first return of what it
-    /// serves, whether or not that has been served before.
+    /// The block goes on with an operation that looks at the state. `due` is no later than the first return of the operations
+    /// that it serves, whether or not they have been served before.
     #[inline]
     pub(crate) fn go_on(self, due: u32) -> Self {
         if self.due == Self::CLOSED { self } else { Self { due: self.due.min(due), ..self } }

@@ -1,15 +1,15 @@
-//! Which operations without a return a breadth-first search counts: as few as decide the history.
+//! Chooses which operations without a return a breadth-first search counts: only as many as it needs to decide the history.
 //!
 //! # Problem
-//! Operations without a return may take effect at any later time, each once. A configuration that knows how many of each
-//! kind it has used multiplies with every kind, although nearly always there are enough.
+//! Operations without a return may take effect at any later time, each once. If configurations record how many of each kind they
+//! have used, their number multiplies with every kind, although there are nearly always enough such operations.
 //!
 //! # Algorithm
-//! Abstraction refinement (Clarke et al., CAV 2000). At first none is counted where the machine says what it leads to
-//! ([`Machine::target`]): once called, it can be used for ever. If that has no view, neither has the history. If it has
-//! one, the steps are given real operations, each as weak a one as will do ([`replay`](super::replay)); where there are
-//! too few, those that lead to the same state are counted together, and if that does not do, each kind by itself, and
-//! the search begins anew.
+//! Abstraction refinement (Clarke et al., CAV 2000). At first an operation is not counted if the machine knows the state it leads
+//! to ([`Machine::target`]): once called, it can be used any number of times. If that has no view, the history has none. If it
+//! has a view, real operations are assigned to the steps, each as weak as possible ([`replay`](super::replay)). If there are too
+//! few, the operations that lead to the same state are counted together, and if that is not enough, each kind is counted
+//! separately. Then the search restarts.
 //!
 //! ```text
 //! W(1)?  ├╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌      takes effect once, at any time, or never
@@ -19,11 +19,11 @@
 //! ```
 //!
 //! # Why it is correct
-//! Counting less allows more, so a violation stays one. A view is only given out with real operations. Each beginning
-//! counts more than the one before, and where each kind is counted there are always enough.
+//! Counting less allows more, so a violation found this way is real. A view is only returned with real operations. Each restart
+//! counts more than the one before, and if each kind is counted there are always enough operations.
 //!
 //! # Complexity
-//! At most two beginnings for each state that is led to; after [`ROUNDS`] of them all are counted more exactly at once.
+//! At most two restarts for each target state. After [`ROUNDS`] restarts, all kinds are counted more exactly at once.
 
 use super::breadth::{Breadth, Progress};
 use super::context::Context;
@@ -36,7 +36,7 @@ use crate::spec::Machine;
 use rustc_hash::FxHashMap;
 use std::sync::atomic::AtomicBool;
 
-/// So many times what ran out is counted more exactly; from then on everything.
+/// For this many rounds only the kinds that ran out are counted more exactly. After that, all kinds are.
 const ROUNDS: u32 = 6;
 
 /// How exactly the classes that lead to a state are counted.
@@ -64,7 +64,7 @@ pub(crate) struct Refinement<'a, M: Mask> {
     breadth: Breadth<'a, M>,
     /// Configurations made in the rounds before.
     made: u64,
-    /// The turn is over when so many were made in all.
+    /// The turn is over when this many configurations were made in total.
     end: u64,
 }
 
@@ -77,7 +77,7 @@ impl<'a, M: Mask> Refinement<'a, M> {
         Self { cx, target, details, round: 0, breadth, made: 0, end: 0 }
     }
 
-    /// A turn of about so many configurations; see [`Breadth::run`].
+    /// A turn of about `budget` configurations; see [`Breadth::run`].
     ///
     /// # Errors
     /// The limit that was reached.
@@ -137,7 +137,7 @@ impl<'a, M: Mask> Refinement<'a, M> {
         self.breadth.save(out);
     }
 
-    /// What was written; see [`new`](Self::new).
+    /// Loads a saved search; see [`new`](Self::new).
     pub(crate) fn load(cx: Context<'a>, from: &mut Reader<'_>) -> Option<Self> {
         let (round, made, end) = (from.get()?, from.get()?, from.get()?);
         let target = targets(cx.problem, cx.machine);
@@ -150,7 +150,7 @@ impl<'a, M: Mask> Refinement<'a, M> {
         Some(Self { cx, target, details, round, breadth, made, end })
     }
 
-    /// Begins anew, with what leads to these states counted more exactly.
+    /// Restarts, and counts the operations that lead to these states more exactly.
     fn refine(&mut self, short: &[u32]) {
         self.round += 1;
         for (state, detail) in &mut self.details {

@@ -1,4 +1,4 @@
-//! From the steps of a search to a view: what was placed when, with the operations that were not noticed.
+//! Turns the steps of a search into a view: the placed operations in order, including the ones that were not noticed.
 
 use super::context::Context;
 use super::in_flight::InFlight;
@@ -10,14 +10,14 @@ use crate::limits::Stop;
 use crate::problem::NONE;
 use rustc_hash::FxHashSet;
 
-/// The operations in the order in which a search that made these steps placed them. Replays the history up to the last
-/// event needed (`until`, exclusive) and serves loose operations as the search did; ends where a step needs an
-/// operation without a return that is not there.
+/// The operations in the order in which a search with these steps placed them. Replays the history up to the last event needed
+/// (`until`, exclusive) and serves loose operations as the search did. Stops where a step needs an operation without a return and
+/// none is left.
 pub(crate) fn view<M: Mask>(cx: Context<'_>, steps: &[Step], until: usize) -> Result<Vec<OpId>, Stop> {
     Ok(replay::<M>(cx, steps, until, false)?.view)
 }
 
-/// The states to which more operations without a return would have to lead than there are.
+/// The states for which the steps need more operations without a return than exist.
 pub(crate) fn short<M: Mask>(cx: Context<'_>, steps: &[Step]) -> Result<Vec<u32>, Stop> {
     if cx.problem.classes.is_empty() {
         return Ok(Vec::new());
@@ -38,7 +38,7 @@ struct Replay<'a, M> {
     short: Vec<u32>,
 }
 
-/// Goes on behind a shortage only for `all` of them.
+/// Goes on after a shortage only if `all` is set.
 fn replay<'a, M: Mask>(
     cx: Context<'a>,
     steps: &[Step],
@@ -124,9 +124,9 @@ impl<M: Mask> Replay<'_, M> {
         }
     }
 
-    /// Places an operation without a return that does as one of the class would: the weakest, for one that overwrites can
-    /// stand in for every other that leads to the same state, but not the other way round. It must overwrite itself if
-    /// something is `hidden` behind it.
+    /// Places an operation without a return that acts like one of the class. Chooses the weakest, because one that overwrites can
+    /// stand in for every other that leads to the same state, but not the other way round. It must overwrite if something is
+    /// `hidden` behind it.
     fn take(&mut self, class: u32, after: u32, hidden: bool) {
         let Self { cx, flight, used, .. } = self;
         let problem = cx.problem;
@@ -135,7 +135,7 @@ impl<M: Mask> Replay<'_, M> {
         let does = |other: &u32| {
             let of = &problem.classes[*other as usize];
             let next = || cx.machine.step(self.state, of.action);
-            // What program order ties is counted by itself: it takes no other's place, and no other takes its.
+            // An operation that program order ties is counted separately. It replaces no other, and no other replaces it.
             *other == class
                 || target.is_some()
                     && is_free(class)
@@ -168,8 +168,7 @@ mod tests {
     use crate::testing::history;
     use crate::verdict::Verdict;
 
-    /// Two writes of unknown outcome, of which program order ties one: both are needed, and must not be taken for each
-    /// other.
+    /// Two writes of unknown outcome, and program order ties one of them. Both are needed, and must not be confused.
     #[test]
     fn what_is_tied_is_placed_for_itself() {
         let history = history("P: W(x)2@0-9?\nQ: R(x)NIL@0-3 W(x)2@3-9?\nR: C(x)2>3@0-3\nS: R(x)2@4-4");

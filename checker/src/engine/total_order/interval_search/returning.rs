@@ -16,8 +16,8 @@ use crate::problem::NONE;
 pub(crate) struct Return {
     /// The slot of the operation.
     pub slot: u32,
-    /// Whether the operation overwrites: then configurations that may let it pass unnoticed are expanded, too, until it is
-    /// placed, for this is the last chance.
+    /// Whether the operation overwrites. If so, configurations that may let it pass unnoticed are also expanded until it is
+    /// placed, because this is the last chance.
     pub last_chance: bool,
     /// The event.
     pub event: u32,

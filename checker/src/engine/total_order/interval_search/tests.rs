@@ -1,5 +1,5 @@
-//! Both searches against the definition, enumerated, on random problems: a register with few values, ties, operations
-//! without return.
+//! Compares both searches with an enumeration of the definition, on random problems: a register with few values, ties, and
+//! operations without return.
 
 mod crowded;
 mod ended;

@@ -22,7 +22,7 @@ pub(crate) struct Step {
 pub(crate) enum What {
     /// An item.
     Item(u32),
-    /// One of a class.
+    /// An item of a class.
     Class(u32),
 }
 
@@ -84,7 +84,7 @@ impl<S> Default for Trail<S> {
 }
 
 impl<S: Copy> Trail<S> {
-    /// Adds a step behind `parent`.
+    /// Adds a step after `parent`.
     #[inline]
     pub(crate) fn push(&mut self, parent: u32, step: S) -> u32 {
         self.nodes.push((parent, step));
@@ -103,7 +103,7 @@ impl<S: Copy> Trail<S> {
         steps
     }
 
-    /// Whether so much has come since the last collection that another one pays.
+    /// Whether the tree has grown enough since the last collection to make another one worthwhile.
     pub(crate) fn is_overgrown(&self) -> bool {
         self.nodes.len() > 2 * self.kept + (1 << 16)
     }
@@ -137,7 +137,7 @@ impl<S: Copy> Trail<S> {
         }
     }
 
-    /// The bytes it takes, and a collection beside it.
+    /// The bytes it takes, including the space for a collection.
     pub(crate) fn bytes(&self) -> usize {
         self.nodes.capacity() * (size_of::<(u32, S)>() + size_of::<(bool, u32)>())
     }

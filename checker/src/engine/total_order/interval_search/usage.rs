@@ -10,14 +10,14 @@ use crate::sync::{Grown, RwLock};
 use hashbrown::HashMap;
 use rustc_hash::FxBuildHasher;
 
-/// The usage of nothing.
+/// The empty usage.
 pub(crate) const UNUSED: u32 = 0;
 
 /// (pool, how many), ascending by pool, none with zero.
 type Counts = Box<[(u32, u32)]>;
 
-/// The table of usages; shared by the threads of a search. They ask much more often than they add: what is there is read without a
-/// lock.
+/// The table of usages, shared by the threads of a search. They read much more often than they add, so existing entries are read
+/// without a lock.
 #[derive(Debug)]
 pub(crate) struct UsageTable {
     rows: Grown<Counts>,
@@ -116,7 +116,7 @@ impl UsageTable {
 
     pub(crate) fn load(from: &mut Reader<'_>) -> Option<Self> {
         let table = Self { rows: Grown::default(), known: RwLock::new(Known::default()) };
-        // In their order they get the numbers that they had.
+        // Inserted in their order, they get the same numbers as before.
         for counts in from.all(|from| from.all(|from| Some((from.get()?, from.get()?))))? {
             table.intern(&mut table.known.write(), counts.into());
         }

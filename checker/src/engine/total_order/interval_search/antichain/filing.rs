@@ -1,6 +1,6 @@
-//! What became of the configurations that were to be filed, by number: refused, alive, or dead.
+//! The status of each configuration that was offered to the index, by number: refused, alive, or dead.
 //!
-//! Threads may share them while none is added: each writes those of its own [shard](super::shard).
+//! Threads may share the table while nothing is added. Each writes the entries of its own [shard](super::shard).
 
 use crate::problem::number;
 use std::sync::atomic::{AtomicU8, Ordering};
@@ -20,33 +20,33 @@ impl Filing {
         number(self.0.len())
     }
 
-    /// Room for some more, refused until something else is said; gives the number of the first.
+    /// Adds more entries, all refused at first. Returns the number of the first.
     pub(crate) fn room(&mut self, more: usize) -> u32 {
         let first = self.len();
         self.0.resize_with(self.0.len() + more, || AtomicU8::new(Self::REFUSED));
         first
     }
 
-    /// Adds one that is alive; gives its number.
+    /// Adds an entry that is alive, and returns its number.
     #[inline]
     pub(crate) fn push(&mut self) -> u32 {
         self.0.push(AtomicU8::new(Self::ALIVE));
         self.len() - 1
     }
 
-    /// It was filed.
+    /// Marks a configuration as filed.
     #[inline]
     pub(crate) fn accept(&self, one: u32) {
         self.0[one as usize].store(Self::ALIVE, Ordering::Relaxed);
     }
 
-    /// A later one dominates it.
+    /// Marks a configuration as dominated by a later one.
     #[inline]
     pub(crate) fn bury(&self, one: u32) {
         self.0[one as usize].store(Self::DEAD, Ordering::Relaxed);
     }
 
-    /// Whether one before it dominated it.
+    /// Whether an earlier configuration dominated it.
     #[inline]
     pub(crate) fn is_refused(&self, one: u32) -> bool {
         self.0[one as usize].load(Ordering::Relaxed) == Self::REFUSED

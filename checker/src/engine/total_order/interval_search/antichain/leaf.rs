@@ -1,4 +1,4 @@
-//! What tells configurations of one kind apart, by columns: a scan looks at two of them, several members at a time.
+//! The fields in which configurations of one kind differ, by columns. A scan reads two columns, several members at a time.
 
 use crate::bits::each;
 use crate::engine::total_order::interval_search::config::Config;
@@ -10,10 +10,10 @@ use crate::engine::total_order::interval_search::usage::UsageTable;
 use crate::problem::number;
 use std::ops::Range;
 
-/// So many members are looked at together.
+/// The number of members that are compared together.
 const LANES: usize = 8;
 
-/// What tells configurations of one kind apart.
+/// The fields in which configurations of one kind differ.
 #[derive(Clone, Debug)]
 pub(crate) struct Member<M> {
     pub placement: Placement<M>,
@@ -24,7 +24,7 @@ pub(crate) struct Member<M> {
 }
 
 impl<M: Mask> Member<M> {
-    /// What a row holds.
+    /// The member for the configuration in a row.
     #[inline]
     pub(crate) fn new(config: &Config<M>, row: u32) -> Self {
         Self { placement: config.placement.clone(), used: config.used, hold: config.hold, row }
@@ -72,7 +72,7 @@ impl<M> Default for Members<M> {
 }
 
 impl<M: Mask> Members<M> {
-    /// A range at the end, filled with a member; gives its start.
+    /// Appends a range filled with a member, and returns its start.
     pub(crate) fn room(&mut self, length: u32, member: &Member<M>) -> u32 {
         let start = self.rest.len();
         let end = start + length as usize;
@@ -127,7 +127,7 @@ impl<M: Mask> Members<M> {
         (start..end).rev().find(|&at| fits(&self.may_return[at], &self.used_up[at]))
     }
 
-    /// Moves the members of a range that are alive to its beginning, in their order; gives their number.
+    /// Moves the live members of a range to its beginning, in their order. Returns their number.
     pub(crate) fn retain(&mut self, range: Range<usize>, is_alive: impl Fn(u32) -> bool) -> u32 {
         let mut end = range.start;
         for at in range.clone() {

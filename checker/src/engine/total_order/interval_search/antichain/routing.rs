@@ -28,7 +28,7 @@ impl Routing {
         sorted
     }
 
-    /// Sorts other configurations, in the room of those before.
+    /// Sorts other configurations and reuses the memory.
     pub(crate) fn sort<M: Mask, T: AsRef<Config<M>>>(&mut self, configs: &[T], loose: &M) {
         let Self { order, starts, shards } = self;
         let shard = |one: &T| shard_of(one.as_ref().hash(loose), SHARDS) as u8;

@@ -1,7 +1,7 @@
 //! Part of the index of configurations: some of the [kinds](super::tree), found by their hash.
 //!
-//! Configurations of different kinds never dominate each other, so each shard may be filled by a thread of its own, and
-//! what comes of it does not depend on how many there are.
+//! Configurations of different kinds never dominate each other. So each shard may be filled by its own thread, and the result
+//! does not depend on the number of threads.
 
 use super::filing::Filing;
 use super::leaf::Member;
@@ -11,13 +11,13 @@ use crate::engine::total_order::interval_search::mask::Mask;
 use crate::engine::total_order::interval_search::usage::UsageTable;
 use hashbrown::HashTable;
 
-/// Into so many shards an index is divided once threads share the work: more than kinds that matter would be empty.
+/// The number of shards in an index once threads share the work. Shards beyond the number of kinds that matter would be empty.
 pub(crate) const SHARDS: usize = 32;
 
-/// The shard for a hash, of so many: a power of two.
+/// The shard for a hash. `shards` is a power of two.
 #[inline]
 pub(crate) fn shard_of(hash: u64, shards: usize) -> usize {
-    // Tables go by the lowest and the highest bits.
+    // Hash tables use the lowest and the highest bits.
     (hash >> 40) as usize & (shards - 1)
 }
 
@@ -35,8 +35,8 @@ impl<M> Default for Shard<M> {
 }
 
 impl<M: Mask> Shard<M> {
-    /// Files a configuration unless one that is there dominates it, and says whether it did; those that it dominates are
-    /// dead. `hash` = [`Config::hash`]; its number in [`Filing`] is higher than all before.
+    /// Files a configuration unless an existing one dominates it, and returns whether it did. The configurations that it
+    /// dominates become dead. `hash` = [`Config::hash`]. Its number in [`Filing`] is higher than all earlier ones.
     pub(crate) fn insert(
         &mut self,
         config: &Config<M>,
@@ -59,7 +59,7 @@ impl<M: Mask> Shard<M> {
         true
     }
 
-    /// Files a configuration that none dominates or is dominated by.
+    /// Files a configuration that neither dominates another nor is dominated.
     pub(crate) fn push(&mut self, config: &Config<M>, hash: u64, number: u32, loose: &M, filing: &Filing) {
         let member = Member::new(config, number);
         match self.kind(config, hash, loose) {
@@ -89,7 +89,7 @@ impl<M: Mask> Shard<M> {
         });
     }
 
-    /// About how many bytes it takes; a table that grows is there twice for a moment.
+    /// About how many bytes it takes. A growing table exists twice for a moment.
     pub(crate) fn bytes(&self) -> usize {
         self.table.capacity() * 9 + self.kinds.bytes()
     }

@@ -1,20 +1,20 @@
-//! Configurations of one kind together, in a tree that finds those that can dominate a given one.
+//! Stores the configurations of one kind in a tree that finds the ones that can dominate a given configuration.
 //!
 //! # Problem
-//! Only configurations of the same *kind* can dominate each other: in the same state, with the same operations placed that
-//! are not loose. Where values repeat, a kind has thousands that are not comparable, and a search spends its time here.
+//! Only configurations of the same *kind* can dominate each other: they have the same state, and have placed the same operations
+//! apart from loose ones. If values repeat, a kind has thousands of incomparable configurations, and a search spends its time
+//! here.
 //!
 //! # Algorithm
-//! A kind is a binary tree. Its leaves are lists of members, stored by columns: to ask whether one of them dominates is
-//! a scan of two columns, several members at a time, the latest first. A leaf that is full is split by the slot and set
-//! of [`Placement`] that tells its members apart most evenly. A configuration that dominates another may return
-//! wherever that one may, and has used up no more: at a slot where the configuration leaves no choice only one side of
-//! the tree is looked at. The same holds, the other way round, for those that it dominates. Those are taken out when a
-//! leaf is full.
+//! A kind is a binary tree. Its leaves are lists of members, stored by columns. To find a dominating member, two columns are
+//! scanned, several members at a time, the latest first. A full leaf is split by the slot and set of [`Placement`] that divides
+//! its members most evenly. A configuration that dominates another may return wherever the other may, and has used up no more. So
+//! at a slot where the configuration leaves no choice, only one side of the tree is visited. The reverse holds for the members
+//! that it dominates. They are removed when a leaf is full.
 //!
 //! # Complexity
-//! Of `n` members that differ evenly about `n^0.6` are looked at; all of them at worst. To add a member costs amortised
-//! constant time beside that.
+//! Of `n` members that differ evenly, about `n^0.6` are visited, and all of them at worst. Apart from that, adding a member costs
+//! amortised constant time.
 
 use super::leaf::{Member, Members, Set};
 use crate::engine::total_order::interval_search::mask::Mask;
@@ -24,7 +24,7 @@ use crate::engine::total_order::interval_search::usage::UsageTable;
 use crate::problem::number;
 use std::ops::Range;
 
-/// A leaf with so many members is split.
+/// A leaf with this many members is split.
 const FULL: u32 = if cfg!(test) { 32 } else { 256 };
 
 /// No leaf is deeper.
@@ -36,7 +36,7 @@ struct Leaf {
     start: u32,
     length: u32,
     room: u32,
-    /// With so much room a split is tried.
+    /// A split is tried at this capacity.
     full: u32,
 }
 
@@ -84,7 +84,7 @@ impl Path {
     }
 }
 
-/// A kind: its state, the marks of one that is or was of it, its tree.
+/// A kind: its state, the marks of a current or former member, and its tree.
 #[derive(Debug)]
 struct Kind<M> {
     state: u32,
@@ -153,8 +153,8 @@ impl<M: Mask> Kinds<M> {
         });
     }
 
-    /// Shows `is_it` the rest of each member whose marks fit, until it says true; says whether it did. Only those are
-    /// looked at that can dominate (`above`) the marks, or be dominated by them.
+    /// Calls `is_it` with the rest of each member whose marks fit, until it returns true. Returns whether it did. Visits only
+    /// members that can dominate the marks (`above`), or be dominated by them.
     #[inline]
     fn find(
         &self,
@@ -177,7 +177,7 @@ impl<M: Mask> Kinds<M> {
                     }
                 }
                 Node::Split { slot, set, children } => {
-                    // Any member of this side may; one of the other side only if the slot is in the set there, too.
+                    // Any member of this side may fit. A member of the other side fits only if the slot is in the set there, too.
                     let side = above == (set == Set::MayReturn);
                     if set.of(placement).has(slot) != side {
                         path.push(children[usize::from(!side)]);
@@ -189,7 +189,7 @@ impl<M: Mask> Kinds<M> {
         false
     }
 
-    /// Adds a member with a higher row than all others; those that are not alive may go.
+    /// Adds a member with a higher row than all others. Dead members may be removed.
     pub(crate) fn add(&mut self, kind: u32, member: Member<M>, is_alive: impl Fn(u32) -> bool) {
         let (mut node, mut depth) = (self.kinds[kind as usize].root, 0);
         loop {
@@ -214,7 +214,7 @@ impl<M: Mask> Kinds<M> {
         }
     }
 
-    /// Splits a leaf, or gives it more room if it has little or nothing tells its members apart. Rows stay in order.
+    /// Splits a leaf. Enlarges it instead if it is small or no slot divides its members. Rows stay in order.
     fn divide(&mut self, node: u32, leaf: Leaf, depth: usize) {
         let spare = self.members.get(leaf.start as usize);
         let is_full = leaf.room >= leaf.full && depth < DEPTH;
@@ -281,7 +281,7 @@ mod tests {
             }
             let mut found = Vec::new();
             kinds.dominated(kind, &member, &usage, |row| found.push(row));
-            // Those that are dead may still be there.
+            // Dead members may still be there.
             found.retain(|&row| !dead[row as usize]);
             found.sort_unstable();
             let covered = |other: &&Member<_>| member.covers(other, &usage);

@@ -1,7 +1,8 @@
 //! The two searches in turns, until one has the answer, both have reached a limit, or an early refutation proves right.
 //!
-//! With several threads a turn of each runs at the same time; the answer is the one that turns one after the other would give. A race
-//! that is [saved](crate::engine::total_order::saving) rests in the middle of a turn, and goes on as if it had not.
+//! With several threads, one turn of each search runs at the same time. The answer is the same as if the turns ran one after the
+//! other. A race that is [saved](crate::engine::total_order::saving) rests in the middle of a turn, and later goes on as if it
+//! had not stopped.
 
 use super::{EarlyRefutation, Searched};
 use crate::engine::total_order::interval_search::breadth::Progress;
@@ -15,34 +16,34 @@ use crate::limits::Stop;
 use crate::sync;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-/// The first turn has so many steps beside two for each event.
+/// The steps of the first turn, in addition to two for each event.
 const FIRST: u64 = if cfg!(test) { 1 << 4 } else { 1 << 8 };
-/// From turns of so many steps on an early refutation is asked: it costs less.
+/// An early refutation is tried once turns have this many steps, because then it costs less.
 const LONG: u64 = if cfg!(test) { 1 << 6 } else { 1 << 14 };
-/// While the depth-first search gets further, the other one has an eighth of each turn; while it does not, it has an eighth itself. So on one
-/// thread the search that is of no use costs little.
+/// While the depth-first search makes progress, the other search gets an eighth of each turn. Otherwise the depth-first search
+/// gets an eighth. So on one thread the useless search costs little.
 const SHARE: u64 = 8;
 
 /// See the module.
 pub(super) struct Race<'a, M: Mask> {
     cx: Context<'a>,
-    /// Until it has used up the memory.
+    /// The depth-first search, until it has used up the memory.
     depth: Option<Depth<'a, M>>,
     breadth: Refinement<'a, M>,
     /// Whether the breadth-first search has used up the memory.
     exhausted: bool,
-    /// How far the other one had come before its last turn.
+    /// How far the depth-first search had come before its last turn.
     reached: u32,
-    /// How far it had come when an early refutation was asked last.
+    /// How far it had come when an early refutation was last tried.
     asked: u32,
     /// The steps of a turn.
     budget: u64,
     phase: Phase,
-    /// Whether it is known what a run before this one knew.
+    /// Whether the state of an earlier run has been looked up.
     is_recalled: bool,
 }
 
-/// What is under way.
+/// The current phase of the race.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum Phase {
     /// The depth-first search alone: most consistent histories are decided here.
@@ -57,14 +58,14 @@ enum Phase {
 pub(super) enum End {
     /// One search has the answer, or an early refutation was right.
     Told { progress: Progress, early: bool },
-    /// A run before this one had the answer.
+    /// An earlier run had the answer.
     Recalled(Searched),
 }
 
 type Turn = Result<Progress, Stop>;
 
 impl<'a, M: Mask> Race<'a, M> {
-    /// Nothing has been done.
+    /// A race at its start.
     pub(super) fn new(cx: Context<'a>) -> Self {
         let budget = 2 * cx.problem.events.len() as u64 + FIRST;
         let mut depth = Depth::new(cx);
@@ -87,7 +88,7 @@ impl<'a, M: Mask> Race<'a, M> {
         self.breadth.progress()
     }
 
-    /// Runs to the end; no turn begins behind one of `most` steps.
+    /// Runs to the end. No turn begins after a turn of `most` steps.
     ///
     /// # Errors
     /// The limit that was reached.
@@ -136,7 +137,7 @@ impl<'a, M: Mask> Race<'a, M> {
             if early(reached, budget) {
                 return Ok(Some(depth.stuck()));
             }
-            // One that a limit ended has said nothing.
+            // A refutation that a limit ended has no result.
             self.rest()?;
             self.asked = reached;
         }
@@ -155,7 +156,7 @@ impl<'a, M: Mask> Race<'a, M> {
         self.phase = Phase::Together;
     }
 
-    /// What is left of a turn of the breadth-first search, and of the next turn of the other.
+    /// Runs the rest of a turn of the breadth-first search, and of the next turn of the depth-first search.
     fn together(&mut self) -> (Turn, Turn) {
         let Self { depth, breadth, exhausted, .. } = self;
         let answered = AtomicBool::new(false);
@@ -179,11 +180,11 @@ impl<'a, M: Mask> Race<'a, M> {
             && (self.phase == Phase::Alone || self.exhausted || self.breadth.is_turn_over())
     }
 
-    /// What a turn of the depth-first search means for the race; `None` = it goes on.
+    /// Handles the result of a turn of the depth-first search; `None` means that the race goes on.
     fn after_depth(&mut self, turn: impl FnOnce(&mut Depth<'a, M>) -> Turn) -> Option<Turn> {
         match turn(self.depth.as_mut()?) {
             Ok(Progress::Paused) => None,
-            // The other search may still fit: give the tables back.
+            // The other search may still fit, so free the tables.
             Err(Stop::Memory) if !self.exhausted => {
                 self.depth = None;
                 None
@@ -192,7 +193,7 @@ impl<'a, M: Mask> Race<'a, M> {
         }
     }
 
-    /// The same for the breadth-first search.
+    /// Handles the result of a turn of the breadth-first search.
     fn after_breadth(&mut self, turn: Turn) -> Option<Turn> {
         match turn {
             Ok(Progress::Paused) => None,
@@ -205,21 +206,21 @@ impl<'a, M: Mask> Race<'a, M> {
         }
     }
 
-    /// Both rest: time to save what they know, and to end at a limit.
+    /// Both searches rest: saves their state, and ends at a limit.
     ///
     /// # Errors
     /// The limit that was reached.
     fn rest(&mut self) -> Result<(), Stop> {
         let Some(saving) = self.cx.saving else { return Ok(()) };
-        // The other search may still fit: give the tables back.
+        // The other search may still fit, so free the tables.
         if saving.stop() == Some(Stop::Memory) && !self.exhausted && self.depth.take().is_some() {
             return Ok(());
         }
         saving.rest(|out| self.save(out))
     }
 
-    /// Once the search is a long one: finds what a run before this one knew, and goes on from there. Gives the answer, if there is one
-    /// already.
+    /// Once the search is a long one, loads the state of an earlier run and resumes from there. Returns the answer if there
+    /// already is one.
     fn recall(&mut self) -> Option<Result<Searched, Stop>> {
         let saving = self.cx.saving.filter(|_| !self.is_recalled)?;
         if self.budget < saving.effort() {
@@ -260,17 +261,17 @@ impl<'a, M: Mask> Race<'a, M> {
     }
 }
 
-/// The kinds of answers: the steps did not tell; a view; there is none.
+/// The kinds of answers: the steps did not decide, a view exists, no view exists.
 const OVER: u8 = 0;
 const FOUND: u8 = 1;
 const STUCK: u8 = 2;
 
-/// Leaves the answer of a long search to later runs; `None` = the steps did not tell.
+/// Saves the answer of a long search for later runs; `None` means that the steps did not decide.
 pub(super) fn leave(cx: Context<'_>, answer: Option<&Searched>) {
     let Some(saving) = cx.saving else { return };
     let ops = |out: &mut Writer, ops: &[OpId]| out.all(ops, |out, op| out.put(op.0));
     match answer {
-        // Its proof is not here: it would have to be found again.
+        // Its proof is not saved, so it would have to be found again.
         Some(Searched::Stuck { early: true, .. }) => {}
         None => saving.save(true, |out| out.put(OVER)),
         Some(Searched::Found(view)) => saving.save(true, |out| {
@@ -284,7 +285,7 @@ pub(super) fn leave(cx: Context<'_>, answer: Option<&Searched>) {
     }
 }
 
-/// What [`leave`] left.
+/// Reads the answer that [`leave`] saved.
 fn answer(from: &mut Reader<'_>) -> Option<Result<Searched, Stop>> {
     let ops = |from: &mut Reader<'_>| from.all(|from| from.get().map(OpId));
     match from.get()? {

@@ -1,4 +1,4 @@
-//! Both searches on histories in which many operations are under way at a time: what is held must not cost an answer.
+//! Both searches on histories with many concurrent operations. Holding states must not lose an answer.
 
 use super::super::breadth::{Breadth, Progress};
 use super::super::context::Context;
@@ -11,7 +11,7 @@ use crate::problem::{Item, Problem};
 use crate::spec::{RecordedSpec, Register, RegisterOp, RegisterRet, SequentialSpec};
 use std::sync::atomic::AtomicBool;
 
-/// Up to 28 operations on up to six values, in real order but for a few results. Shorter histories notice too little.
+/// Up to 28 operations on up to six values, in real order except for a few results. Shorter histories find too few errors.
 fn history(below: &mut dyn FnMut(u64) -> u64) -> (Vec<Item>, Vec<Action>) {
     let (values, operations, long, cas) = (2 + below(5), 9 + below(20), 2 + below(30), below(4));
     let (mut items, mut actions, mut state) = (Vec::new(), Vec::<Action>::new(), 0);

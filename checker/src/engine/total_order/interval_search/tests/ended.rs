@@ -1,4 +1,5 @@
-//! A search that is ended again and again, and goes on each time from its bytes alone, finds what an undisturbed one finds.
+//! A search that is stopped again and again, and resumes each time from its bytes alone, gives the same result as an
+//! uninterrupted one.
 
 use super::super::context::Context;
 use super::super::lost_values::Tokens;
@@ -13,7 +14,7 @@ use crate::testing::cases;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
-/// Ends the search after so many steps.
+/// Stops the search after a given number of steps.
 struct Ending<'a> {
     machine: Interned<'a, Register>,
     left: AtomicU64,

@@ -26,7 +26,7 @@ fn crowd(stale: bool) -> (Vec<Item>, Vec<Action>) {
     calls.extend(reads.map(|(value, time)| (read(value), 10 * time, Some(10 * time + 5))));
     let (mut items, mut actions): (Vec<Item>, Vec<Action>) = (Vec::new(), Vec::new());
     for (index, (action, start, end)) in calls.into_iter().enumerate() {
-        // Equal operations are one action: those without return that cannot be told apart are one class.
+        // Equal operations are one action. Equal operations without return are one class.
         let number = actions.iter().position(|other| *other == action).unwrap_or_else(|| {
             actions.push(action);
             actions.len() - 1
@@ -36,7 +36,7 @@ fn crowd(stale: bool) -> (Vec<Item>, Vec<Action>) {
     (items, actions)
 }
 
-/// The answers of both searches in turns and of the one breadth first alone, and how many configurations the latter made.
+/// The answer of both searches in turns, the answer of breadth first alone, and how many configurations the latter made.
 fn answers(stale: bool) -> (Searched, bool, u64) {
     let (items, actions) = crowd(stale);
     let (problem, meter, register) = (Problem::new(&items), Meter::unlimited(), Register { initial: int(0) });

@@ -1,4 +1,4 @@
-//! Hints lead the search depth first through a history where it would be lost, and never decide.
+//! Hints guide the depth-first search through a history where it would get lost. They never change the verdict.
 
 use super::super::breadth::Progress;
 use super::super::context::Context;

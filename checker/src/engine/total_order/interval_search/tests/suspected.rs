@@ -1,5 +1,5 @@
-//! Early refutations: what the last operations before a dead end seem to show must be true of the whole, and have a
-//! certificate.
+//! Early refutations: a violation that the last operations before a dead end seem to show must hold for the whole history, and
+//! have a certificate.
 
 use super::random;
 use crate::certificate::verify::{Verification, VerifyOptions, verify};
@@ -14,7 +14,7 @@ use crate::spec::SpecKind;
 use crate::testing::history;
 use std::fmt::Write;
 
-/// Up to 40 operations on up to four values, in real order but for a few results.
+/// Up to 40 operations on up to four values, in real order except for a few results.
 fn record(below: &mut dyn FnMut(u64) -> u64) -> History {
     let (values, operations, long) = (2 + below(3), 20 + below(20), 2 + below(16));
     let (mut text, mut held) = (String::new(), 0);
