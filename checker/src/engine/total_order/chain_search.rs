@@ -1,7 +1,7 @@
 //! Sequential: one view that respects program order. Not local, and NP-complete even with known reads-from.
 //!
-//! [`problem`] cuts the history into components that share no object. [`order`] derives orders that every view must
-//! respect (and often a contradiction among them), and [`search`] looks for a view over frontiers, one index a process.
+//! [`problem`] cuts the history into components that share no object. [`order`] derives orders that every view must respect (and
+//! often a contradiction among them). [`search`] looks for a view over frontiers, which have one index per process.
 
 mod frontier;
 pub(super) mod order;
@@ -21,7 +21,7 @@ use problem::Component;
 /// Looks for a view of a component within a number of choices.
 ///
 /// # Errors
-/// If the history does not fit the data type; inside, the limit that was reached before the search began.
+/// If the history does not fit the data type. The inner error is the limit that was reached before the search began.
 pub(super) fn interleave(part: &Part<'_>, budget: u64) -> Result<Result<Answer<DeadEnd>, Stop>, SpecError> {
     let Part { history, kind, ops, meter, .. } = *part;
     let mut actions = actions(kind);

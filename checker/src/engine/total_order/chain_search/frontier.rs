@@ -1,4 +1,4 @@
-//! Frontiers: how far each chain has come, what the objects hold; and the memo of those that lead nowhere new.
+//! Frontiers: how far each chain has come and what the objects hold. Also the memo of frontiers that lead nowhere new.
 
 use super::super::interval_search::config::mix;
 use crate::engine::total_order::saving::{Reader, Writer};
@@ -46,7 +46,7 @@ impl Frontier {
         self.words.iter().for_each(|&word| out.put(word));
     }
 
-    /// One of the same shape.
+    /// Loads a frontier of the same shape.
     pub(crate) fn load(&self, from: &mut Reader<'_>) -> Option<Self> {
         let (chains, objects) = (self.chains, self.objects);
         let word = |place: usize| match place.checked_sub(chains).filter(|&object| object < objects) {
@@ -56,13 +56,13 @@ impl Frontier {
         Some(Self { words: (0..self.words.len()).map(word).collect::<Option<_>>()?, chains, objects })
     }
 
-    /// Whether some of a class were used.
+    /// Whether any operation of a class was used.
     #[inline]
     pub(crate) fn is_used(&self, class: u32) -> bool {
         self.words[self.chains + self.objects + class as usize] > 0
     }
 
-    /// How many of a class were used.
+    /// How many operations of a class were used.
     #[inline]
     pub(crate) fn used(&mut self, class: usize) -> &mut u32 {
         &mut self.words[self.chains + self.objects + class]
@@ -84,7 +84,7 @@ impl Memo {
         Self { rows: Vec::new(), width: frontier.words.len(), table: HashTable::new(), charged: 0 }
     }
 
-    /// False if it was there.
+    /// Returns false if the frontier was already there.
     pub(crate) fn insert(&mut self, frontier: &Frontier, meter: &Meter) -> Result<bool, Stop> {
         let Self { rows, width, table, charged } = self;
         let row = |index: u32| &rows[index as usize * *width..][..*width];
@@ -107,7 +107,7 @@ impl Memo {
         self.rows.iter().for_each(|&word| out.put(word));
     }
 
-    /// One for frontiers like this one.
+    /// Loads a memo for frontiers like this one.
     pub(crate) fn load(frontier: &Frontier, from: &mut Reader<'_>, meter: &Meter) -> Option<Self> {
         let mut memo = Self::new(frontier);
         for _ in 0..from.get::<usize>()? {
@@ -116,7 +116,7 @@ impl Memo {
         Some(memo)
     }
 
-    /// Gives back what was charged.
+    /// Refunds the memory that was charged.
     pub(crate) fn refund(&self, meter: &Meter) {
         meter.refund(self.charged);
     }

@@ -4,12 +4,11 @@
 //! Which operations must come before an operation in every legal interleaving of the chains?
 //!
 //! # Algorithm
-//! What must precede an operation is closed under program order, so it is a vector with one counter a chain. Where a
-//! read's source is known, until nothing changes:
-//! (1) the source precedes the read; (2) a write to the key that precedes the read precedes the source; (3) a write to the
-//! key that the source precedes is preceded by the read. The start of a key is a source that every write follows. A cas is
-//! a read and a write in one. Derived precedences are kept as edges along which growth travels, unless the vectors
-//! imply them already. An operation inside its own vector is a contradiction.
+//! The predecessors of an operation are closed under program order, so they are a vector with one counter per chain. If a read's
+//! source is known, three rules apply until nothing changes: (1) the source precedes the read; (2) a write to the key that
+//! precedes the read precedes the source; (3) the read precedes every write to the key that the source precedes. The start of a
+//! key is a source that every write follows. A cas is both a read and a write. Derived precedences are kept as edges along which
+//! growth propagates, unless the vectors imply them already. An operation inside its own vector is a contradiction.
 //!
 //! ```text
 //! (1)  W(x)1 → R(x)1
@@ -32,7 +31,7 @@ use super::values::Values;
 use crate::limits::{Meter, Stop};
 use crate::problem::{NONE, number};
 
-/// Precedence vectors; without any where nothing is known beyond program order.
+/// Precedence vectors. There are none if nothing is known beyond program order.
 pub(crate) struct Order {
     chains: usize,
     vectors: Vec<u32>,
@@ -50,13 +49,13 @@ impl Order {
 }
 
 impl Order {
-    /// What is known without a word about values: for each item how many operations of each chain must precede it.
+    /// An order that is known without looking at values: for each item, how many operations of each chain must precede it.
     pub(crate) fn given(chains: usize, before: impl Iterator<Item = u32>) -> Self {
         Self { chains, vectors: before.collect() }
     }
 }
 
-/// More vectors than this are not kept: the search does without.
+/// The size limit of the vectors. Above it the search runs without them.
 const ROOM: usize = 1 << 28;
 
 /// The order of a component; `None` if the rules contradict each other: no view exists.
@@ -192,7 +191,7 @@ impl<'a> Saturation<'a> {
         true
     }
 
-    /// Rule 3: the readers of what precedes a write precede it too.
+    /// Rule 3: if a source precedes a write, its readers precede the write too.
     fn follow_sources(&mut self, write: u32, key: u32) {
         if let Some(start) = self.values.start_of(key).filter(|&cell| self.values.source(cell) == Some(NONE))
         {

@@ -20,7 +20,7 @@ pub(crate) struct Item {
     pub index: u32,
 }
 
-/// Operations that need not happen, alike in action: any available one will do.
+/// Optional operations with the same action. Any available one will do.
 #[derive(Clone, Debug)]
 pub(crate) struct Optional {
     pub action: u32,
@@ -28,29 +28,29 @@ pub(crate) struct Optional {
     pub items: Vec<u32>,
 }
 
-/// When an operation that need not happen is too late: something stands before it that began behind its latest moment.
+/// The deadline of an optional operation. It is too late if an operation that began after its latest moment stands before it.
 #[derive(Clone, Debug)]
 pub(crate) struct Deadline {
     pub item: u32,
     pub class: u32,
-    /// For each chain how many may stand before it.
+    /// For each chain, how many operations may stand before it.
     pub places: Vec<u32>,
-    /// The classes, of one item each, that may not.
+    /// The classes, of one item each, that may not stand before it.
     pub classes: Vec<u32>,
 }
 
-/// Chains, and what may be put between.
+/// Chains, and the operations that may be put between their items.
 #[derive(Debug)]
 pub(crate) struct Component {
     pub items: Vec<Item>,
-    /// Items in program order; a process each. An `info` operation that must have happened is a chain of its own.
+    /// Items in program order, one chain per process. An `info` operation that must have happened is a chain of its own.
     pub chains: Vec<Vec<u32>>,
     /// For a chain that is one `info` operation: (chain, place) it must not come before.
     pub after: Vec<Option<(u32, u32)>>,
     pub optional: Vec<Optional>,
-    /// Of those optional operations that cannot come at any time.
+    /// The deadlines of the optional operations that have one.
     pub deadlines: Vec<Deadline>,
-    /// What registers hold: who writes and reads which value; `None` for other data types.
+    /// Which operations write and read which register value; `None` for other data types.
     pub values: Option<Values>,
 }
 
@@ -139,7 +139,7 @@ impl Component {
         Ok(component)
     }
 
-    /// What ends by itself comes after what it ends.
+    /// Places each automatic end after the operation that it ends.
     fn put_ends_behind(&mut self, history: &History, open: &[u32]) {
         let item_of: FxHashMap<OpId, u32> = (0..).zip(&self.items).map(|(item, of)| (of.op, item)).collect();
         for &item in open {
@@ -151,8 +151,8 @@ impl Component {
         }
     }
 
-    /// A component of operations whose values nothing is known of: for each chain its operations with their actions, in
-    /// program order, and the optional ones with the chain and the place that they must not come before.
+    /// A component of operations whose values are unknown. Takes the operations of each chain with their actions, in program
+    /// order, and the optional operations with the chain and the place that they must not come before.
     pub(crate) fn of_chains(chains: &[Vec<(OpId, u32)>], open: &[(OpId, u32, u32, u32)]) -> Self {
         let mut component = Self::empty();
         for (chain, ops) in chains.iter().enumerate() {
@@ -176,7 +176,7 @@ impl Component {
         component
     }
 
-    /// The same, knowing what the operations on registers write and read.
+    /// Adds the values that the operations on registers write and read.
     pub(crate) fn with_values(mut self, history: &History, kind: SpecKind, ops: &[OpId]) -> Self {
         self.values = Values::new(history, kind, ops);
         if let Some(values) = &mut self.values {
@@ -185,13 +185,13 @@ impl Component {
         self
     }
 
-    /// The same, where optional operations have latest moments: of each operation the least moment that it can stand at, and the latest.
+    /// Adds deadlines for optional operations, given the earliest and the latest moment of each operation.
     pub(crate) fn with_deadlines(
         mut self,
         earliest: impl Fn(OpId) -> i64,
         latest: impl Fn(OpId) -> Option<i64>,
     ) -> Self {
-        // Those alike need not have the same moment.
+        // Operations with the same action need not have the same moment.
         let items: Vec<u32> = self.optional.drain(..).flat_map(|class| class.items).collect();
         let alone = |&item: &u32| Optional { action: self.items[item as usize].action, items: vec![item] };
         self.optional = items.iter().map(alone).collect();

@@ -1,20 +1,20 @@
 //! Searches a view over frontiers, depth first with a memo.
 //!
 //! # Algorithm
-//! From a frontier, everything that may as well happen now is taken without a choice: observers that are legal; writes
-//! that no operation still has to read, over a value that no operation still has to read. Then one of the operations at
-//! the heads of the chains (or an optional one) is chosen; those whose value some head waits for come first. A choice
-//! that covers the last copy of a value that is still to be read is not made, nor one against the derived
-//! [`order`](super::order). Steps are undone, not copied; frontiers at choices are remembered.
+//! From a frontier, the search first takes every operation that needs no choice: observers that are legal, and writes that no
+//! operation still has to read, over a value that no operation still has to read. Then it chooses one of the operations at the
+//! heads of the chains (or an optional one). Operations whose value some head waits for come first. It never overwrites the last
+//! copy of a value that is still to be read, and never chooses against the derived [`order`](super::order). Steps are undone, not
+//! copied. Frontiers at choices are remembered.
 //!
 //! # Why it is correct
-//! *Sound*: the steps are a legal order that extends program order. *Complete*: an observer changes nothing, so it may be
-//! moved to the first moment at which it is legal; a write over a value that is not read any more, of a value that none
-//! reads any more, may be moved to the front: what is between reads neither; the derived order holds in every view. All
-//! other choices are tried. *Terminates*: each step takes an operation, each frontier is left once.
+//! *Sound*: the steps are a legal order that extends program order. *Complete*: an observer changes nothing, so it may be moved
+//! to the first moment at which it is legal. A write may be moved to the front if neither its value nor the overwritten value is
+//! read any more, because the operations in between read neither. The derived order holds in every view. All other choices are
+//! tried. *Terminates*: each step takes an operation, and each frontier is left once.
 //!
 //! # Complexity
-//! O(n^k · states) at worst for k chains; O(n · k) where no choice is regretted.
+//! O(n^k · states) at worst for k chains; O(n · k) without backtracking.
 
 mod deadlines;
 mod needed;
@@ -30,7 +30,7 @@ use crate::limits::{Meter, Stop};
 use crate::problem::NONE;
 use crate::spec::Machine;
 
-/// A step taken, with what it takes to undo it.
+/// A step that was taken, with the data needed to undo it.
 #[derive(Clone, Copy)]
 struct Taken {
     item: u32,
@@ -53,7 +53,7 @@ struct Move {
 /// For each choice: how many steps were taken before it, where its untried moves begin.
 type Choices = Vec<(usize, usize)>;
 
-/// A search that can be gone on with rests after so many steps.
+/// A resumable search rests after this many steps.
 const REST: u64 = if cfg!(test) { 1 << 6 } else { 1 << 12 };
 
 struct Search<'a> {
@@ -146,7 +146,7 @@ impl Search<'_> {
             }
             let taken = self.taken.len();
             if let Err(ended) = self.settle(&stop) {
-                // Here it can be gone on with.
+                // The search can resume from here.
                 self.undo(taken);
                 saving
                     .iter()
@@ -185,7 +185,7 @@ impl Search<'_> {
         }
     }
 
-    /// Takes what needs no choice, until there is no more of it.
+    /// Takes operations that need no choice, until none is left.
     fn settle(&mut self, stop: &dyn Fn() -> Option<Stop>) -> Result<(), Stop> {
         let mut chain = 0;
         let mut still = 0;
@@ -220,7 +220,7 @@ impl Search<'_> {
         let action = self.component.items[item as usize].action;
         if self.observer[action as usize] {
             let now = *self.frontier.state(self.actions[action as usize].0);
-            // What it says may narrow down what is known of the state.
+            // Its result may narrow down what is known about the state.
             let same = |&state: &u32| state == now;
             return Ok(self.step(action)?.first().copied().filter(same).filter(|_| !self.ends_a_doubt(item)));
         }
@@ -278,7 +278,7 @@ impl Search<'_> {
         Ok(())
     }
 
-    /// An item of the class that was not used yet: `used` of those available were.
+    /// An item of the class that was not used yet, given that `used` of the available items were.
     fn unused(&self, class: usize, available: Vec<u32>, used: usize) -> Option<u32> {
         if available.len() <= used {
             return None;
@@ -350,7 +350,7 @@ impl Search<'_> {
         self.component.chains[chain].get(place).copied().unwrap_or(NONE)
     }
 
-    /// Whether all that must precede the head of a chain has been taken.
+    /// Whether all predecessors of the head of a chain have been taken.
     fn is_enabled(&self, item: u32) -> bool {
         let chain = self.component.items[item as usize].chain;
         let after = self.component.after[chain as usize];
@@ -362,7 +362,7 @@ impl Search<'_> {
         self.order.before(item).iter().zip(self.frontier.places()).all(|(before, place)| before <= place)
     }
 
-    /// Whether all that must precede an optional item has been taken.
+    /// Whether all predecessors of an optional item have been taken.
     fn is_available(&self, item: u32) -> bool {
         let of = self.component.items[item as usize];
         let deadline = self.component.deadlines.iter().find(|deadline| deadline.item == item);
@@ -379,7 +379,7 @@ impl Search<'_> {
             .all(|(chain, &place)| chain.len() == place as usize)
     }
 
-    /// The first head that could not be taken behind the longest order.
+    /// The first head that could not be taken after the longest order.
     fn blocked(&self) -> Option<OpId> {
         let mut places = vec![0_usize; self.component.chains.len()];
         for &item in self.longest.iter().filter(|&&item| !self.component.is_optional(item)) {

@@ -1,4 +1,4 @@
-//! What the operations on registers write and read, as numbers: for orders that follow from it and for pruning.
+//! The values that operations on registers write and read, as numbers. Used to derive orders and to prune.
 
 use crate::history::{Effect, History, KeyId, OpId, Outcome, Value};
 use crate::problem::{NONE, number};
@@ -13,13 +13,13 @@ pub(crate) struct Values {
     pub key_of: Vec<u32>,
     /// For each cell: the operations that write it, `info` ones included.
     writer_ops: Vec<Vec<OpId>>,
-    /// For each cell whether it is what its key starts with.
+    /// For each cell: whether it is the initial value of its key.
     pub initial: Vec<bool>,
     /// For each key: the cell it starts with, or [`NONE`] if the component does not use the key.
     starts: Vec<u32>,
     /// `info` operations that must have happened.
     happened: rustc_hash::FxHashSet<OpId>,
-    /// For each key whether a mismatched cas tells something about it.
+    /// For each key: whether a mismatched cas gives information about it.
     pub odd: Vec<bool>,
     /// For each item: the cell it reads and the one it writes, or [`NONE`].
     pub reads: Vec<u32>,
@@ -85,7 +85,7 @@ impl Values {
         Some(self.starts[key as usize]).filter(|&cell| cell != NONE)
     }
 
-    /// What wrote the cell, where only one thing can have: an item, or [`NONE`] for the start; else nothing is known.
+    /// The writer of the cell if only one is possible: an item, or [`NONE`] for the start. Otherwise nothing is known.
     pub(crate) fn source(&self, cell: u32) -> Option<u32> {
         match (&self.writers[cell as usize][..], self.initial[cell as usize]) {
             ([], true) => Some(NONE),

@@ -1,4 +1,4 @@
-//! Which values are still to be read, and by whom.
+//! Which values are still to be read, and by which operations.
 
 use super::{NONE, Search};
 
@@ -43,7 +43,7 @@ impl Search<'_> {
         self.readers[cell as usize] > 0 || self.wished[cell as usize]
     }
 
-    /// Whether the item is a cas whose old value is not there: one that must have happened must have succeeded.
+    /// Whether the item is a cas whose old value is not there. A cas that must have happened must have succeeded.
     pub(super) fn misses(&self, item: u32) -> bool {
         let Some(values) = &self.component.values else { return false };
         let read = values.reads[item as usize];

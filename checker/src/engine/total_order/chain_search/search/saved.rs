@@ -1,4 +1,4 @@
-//! What a search knows, for one that goes on in another run.
+//! Saves the state of a search, so that another run can resume it.
 
 use super::{Choices, Memo, Move, Search, Taken};
 use crate::engine::total_order::saving::{Reader, Saving, Writer};
@@ -23,10 +23,10 @@ impl Search<'_> {
         }
     }
 
-    /// Goes on from what a run before this one knew; from here, if that cannot be read.
+    /// Resumes from the state that an earlier run saved. If that state cannot be read, continues from the current one.
     ///
     /// # Errors
-    /// [`Stop::Budget`], if that is how it ended; or the limit that the tables reach.
+    /// [`Stop::Budget`] if the earlier run ended that way, or the limit that the tables reach.
     pub(super) fn recall(
         &mut self,
         memo: &mut Memo,
