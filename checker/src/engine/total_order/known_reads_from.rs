@@ -1,9 +1,8 @@
-//! Registers where each read can have read from one write alone: derived orders that stay up to date while a view is
-//! searched.
+//! Registers where each read has only one possible source write. Derived orders stay up to date during the search for a view.
 //!
-//! [`sources`] finds what was read from where, [`chains`] makes it a [`problem`]: what time orders is as good as
-//! program order. [`order`] derives what every view must respect, [`saturate`] from the history alone, [`search`] again
-//! after each choice: so a choice that leads nowhere is mostly noticed at once.
+//! [`sources`] finds the source of each read. [`chains`] turns that into a [`problem`], in which real-time order is treated like
+//! program order. [`order`] derives the orders that every view must respect: [`saturate`] runs it on the history alone, and
+//! [`search`] runs it again after each choice. So a choice that leads nowhere is mostly noticed at once.
 
 mod chains;
 mod levels;
@@ -29,9 +28,9 @@ use problem::Known;
 use search::Search;
 use sources::Sources;
 
-/// Looks for a view that respects real time in at most `budget` choices; `None` = another search must.
+/// Looks for a view that respects real time in at most `budget` choices; `None` means that another search must decide.
 ///
-/// Where a few reads may have read from several writes, a view without them shows which is likely, and the next one takes that for granted.
+/// If a few reads have several possible sources, a view without them shows the likely source, and the next round assumes it.
 pub(super) fn by_time(part: &Part<'_>, budget: u64) -> Option<Result<Answer<DeadEnd>, Stop>> {
     let Part { history, kind, model, ops, after, .. } = *part;
     let bytes = ops.len() * BYTES;
@@ -57,7 +56,7 @@ pub(super) fn by_time(part: &Part<'_>, budget: u64) -> Option<Result<Answer<Dead
                     return Some(outcome);
                 }
             }
-            // What was taken for granted may be wrong.
+            // The assumed sources may be wrong.
             Ok(Answer::Conflict(_)) if round > 0 => return None,
             _ => return Some(outcome),
         }
@@ -65,7 +64,7 @@ pub(super) fn by_time(part: &Part<'_>, budget: u64) -> Option<Result<Answer<Dead
     None
 }
 
-/// Looks for a view that respects program order in at most `budget` choices; `None` = another search must.
+/// Looks for a view that respects program order in at most `budget` choices; `None` means that another search must decide.
 pub(super) fn by_process(part: &Part<'_>, budget: u64) -> Option<Result<Answer<DeadEnd>, Stop>> {
     let Part { history, kind, ops, .. } = *part;
     let problem = || Some(chains::by_process(history, &sources(history, kind, ops, None)?));
@@ -78,7 +77,8 @@ pub(super) fn by_process(part: &Part<'_>, budget: u64) -> Option<Result<Answer<D
     }
 }
 
-/// Looks for a view in which each operation comes after what its level asks, in at most `budget` choices; `None` = another search must.
+/// Looks for a view that respects the level of each operation, in at most `budget` choices; `None` means that another search must
+/// decide.
 pub(super) fn by_level(part: &Part<'_>, budget: u64) -> Option<Result<Answer<DeadEnd>, Stop>> {
     let Part { history, kind, ops, .. } = *part;
     let mut loose = Vec::new();
@@ -94,7 +94,7 @@ pub(super) fn by_level(part: &Part<'_>, budget: u64) -> Option<Result<Answer<Dea
     }))
 }
 
-/// Where what was read came from; `None` for other types than registers, and where several writes may have been read.
+/// The source of each read; `None` for types other than registers, and if several writes may have been read.
 fn sources(
     history: &History,
     kind: SpecKind,
@@ -102,7 +102,7 @@ fn sources(
     interval: Option<&dyn Fn(OpId) -> (i64, Option<i64>)>,
 ) -> Option<Sources> {
     match kind {
-        // A register whose values repeat is taken apart by others.
+        // Other procedures handle a register whose values repeat.
         SpecKind::Register => Sources::new(history, ops, &|key| history.initial(key), None),
         SpecKind::MultiRegister => {
             let spec = MultiRegister::of_object(history, Object::Whole).ok()?;
@@ -112,16 +112,16 @@ fn sources(
     }
 }
 
-/// So often a view shows whom open reads have read from.
+/// The number of rounds in which a view suggests the sources of open reads.
 const ROUNDS: u32 = 8;
 /// More counters than this are not kept.
 const ROOM: usize = 1 << 28;
-/// What finding the sources and arranging the chains takes for each operation.
+/// The bytes per operation for finding the sources and arranging the chains.
 const BYTES: usize = 128;
 
-/// Looks for a view of a part in at most `budget` choices; `None` where another search must. `make` makes the
-/// problem, if there is one, with the operations of its first items; the others have none. `procedure` names the search. A stuck operation without the
-/// longest order is only one near the violation.
+/// Looks for a view of a part in at most `budget` choices; `None` if another search must decide. `make` builds the problem, if
+/// there is one, with the operations of its first items. The other items have no operation. `procedure` names the search. If a
+/// stuck operation comes without the longest order, it is only an operation near the violation.
 ///
 /// # Errors
 /// The limit that was reached before the search began; later ones are an [`Answer`].

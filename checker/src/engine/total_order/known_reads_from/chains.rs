@@ -1,10 +1,10 @@
-//! Puts operations into chains: one a process, or as many as there are operations at a time.
+//! Puts operations into chains: one per process, or as many as there are concurrent operations.
 //!
 //! # Real time
-//! An operation that ended before another started comes before it: for that, a *clock* is one more chain, whose items
-//! touch no key. It ticks wherever an operation starts after others have ended since the last tick: they come before
-//! the tick, and the tick before all that starts from then on. That is a few edges an operation, where the order itself
-//! has one a pair.
+//! An operation that ended before another started comes before it. To express that, a *clock* is added as one more chain, whose
+//! items touch no key. It ticks whenever an operation starts after others have ended since the last tick. Those operations come
+//! before the tick, and the tick comes before all operations that start from then on. That needs a few edges per operation, while
+//! the order itself has one per pair.
 
 use super::problem::{Access, Known, START};
 use super::sources::Sources;
@@ -37,8 +37,8 @@ pub(crate) fn by_process(history: &History, sources: &Sources) -> (Known, Vec<Op
     arrange(sources, &chains, 0, edges, history.key_count())
 }
 
-/// Packs operations, which stand in the order of their starts, into few chains: each ended before the next one started. `latest`: when each
-/// had ended, if it had.
+/// Packs operations, sorted by their starts, into few chains. In a chain each operation ended before the next one started.
+/// `latest` has the end of each operation, if it has one.
 pub(super) fn pack(order: &[u32], start: impl Fn(u32) -> i64, latest: &[Option<i64>]) -> Vec<Vec<u32>> {
     let mut chains: Vec<Vec<u32>> = Vec::new();
     // Chains by the end of their last operations, the earliest first.
@@ -60,8 +60,8 @@ pub(super) fn pack(order: &[u32], start: impl Fn(u32) -> i64, latest: &[Option<i
     chains
 }
 
-/// Chains of operations of which each ended before the next started, and the clock. `intervals`: when each operation of the
-/// sources started and ended, if it did; `after`: (earlier, later) pairs that time does not order.
+/// Chains in which each operation ended before the next started, and the clock. `intervals` has the start and the end, if any, of
+/// each operation of the sources. `after` has (earlier, later) pairs that time does not order.
 pub(crate) fn by_time(
     history: &History,
     sources: &Sources,
@@ -70,7 +70,7 @@ pub(crate) fn by_time(
 ) -> (Known, Vec<OpId>) {
     let mut edges = after.to_vec();
     let order = sort::sorted(0..intervals.len() as u32, |op| intervals[op as usize].0);
-    // One that has no end, but was read, comes before whatever started after the reader's end.
+    // An operation that has no end, but was read, comes before all operations that started after the reader's end.
     let mut latest: Vec<Option<i64>> = intervals.iter().map(|interval| interval.1).collect();
     for access in sources.accesses.iter().filter(|access| access.source < START) {
         let (reader, writer) = (access.item as usize, sources.accesses[access.source as usize].item as usize);
@@ -97,8 +97,8 @@ pub(crate) fn by_time(
     arrange(sources, &chains, ticks, edges.into_iter(), history.key_count())
 }
 
-/// The problem with its operations in these chains, then a chain of items that touch no key, numbered from the number of
-/// operations on; and the operation of each item.
+/// Returns the problem and the operation of each item. The problem has its operations in these chains, followed by a chain of
+/// items that touch no key. Their numbers start at the number of operations.
 pub(super) fn arrange(
     sources: &Sources,
     chains: &[Vec<u32>],

@@ -1,14 +1,14 @@
 //! Puts operations that have levels into chains, and says what each must come after.
 //!
-//! Linearizable operations are packed as [`by_time`](super::chains::by_time) packs them, and the clock ticks for them alone. What follows its
-//! process's own order is a chain a process, and monotonic reads are another.
+//! Linearizable operations are packed as [`by_time`](super::chains::by_time) packs them, and the clock ticks only for them.
+//! Operations that follow their process's own order form one chain per process, and monotonic reads form another.
 //!
-//! # What may see any state
-//! A single read that comes after nothing in particular can stand directly behind the write that it read from. So it is no item: what must
-//! come after it must come after that write, and it is put back into the order that is found.
+//! # Reads that may see any state
+//! A single read without required predecessors can stand directly after the write that it read from. So it is not an item. Every
+//! operation that must come after the read must come after that write, and the read is put back into the order that is found.
 //!
 //! # Complexity
-//! O(n log n); a few edges an operation.
+//! O(n log n); a few edges per operation.
 
 use super::chains::{arrange, pack};
 use super::problem::{Known, NOTHING, START};
@@ -18,7 +18,7 @@ use crate::problem::levels::{After, after, is_in_time};
 use crate::sort;
 use rustc_hash::FxHashMap;
 
-/// Reads that are no items, each with the write that it stands behind; `None` = it stands before everything.
+/// Reads that are not items, each with the write that it follows; `None` means that it comes before everything.
 pub(super) type Loose = Vec<(OpId, Option<OpId>)>;
 
 /// The problem, the operation of each item, and the reads to be put back.
@@ -26,7 +26,7 @@ pub(super) fn by_level(history: &History, sources: &Sources) -> (Known, Vec<OpId
     let (sources, loose) = without_loose(history, sources);
     let place: FxHashMap<OpId, u32> = sources.ops.iter().copied().zip(0..).collect();
     let end = |op: OpId| (history.outcome(op) == Outcome::Ok).then(|| history.end(op));
-    // What ended when; a read that is put back later ends in the name of its write.
+    // The ends of the operations. The end of a read that is put back later counts for its write.
     let mut ended: Vec<(i64, u32)> =
         sources.ops.iter().zip(0..).filter_map(|(&op, at)| Some((end(op)?, at))).collect();
     let behind = |source: Option<OpId>| source.and_then(|source| place.get(&source)).copied();
@@ -65,7 +65,7 @@ pub(super) fn by_level(history: &History, sources: &Sources) -> (Known, Vec<OpId
     (known, ops, loose)
 }
 
-/// The chains of weaker operations, and what program order asks of all.
+/// The chains of weaker operations, and the constraints of program order on all operations.
 fn own_orders(
     history: &History,
     place: &FxHashMap<OpId, u32>,
@@ -78,7 +78,7 @@ fn own_orders(
         .collect();
     let mut edges = Vec::new();
     for process in (0..history.process_count()).map(ProcessId::from_index) {
-        // Items that what comes next must follow: of all, and of those that found something out.
+        // The items that the next operation must follow: among all items, and among the items that observed something.
         let (mut all, mut found): (Vec<u32>, Vec<u32>) = (Vec::new(), Vec::new());
         let (mut sequential, mut monotonic): (Vec<u32>, Vec<u32>) = (Vec::new(), Vec::new());
         for &op in history.program_order(process) {
@@ -102,7 +102,7 @@ fn own_orders(
                 After::Ended => {}
                 After::Own if !is_last => sequential.push(at),
                 After::Seen if !is_last && finds_out => monotonic.push(at),
-                // Nothing comes after it for its own sake.
+                // It has no successors of its own.
                 _ => chains.push(vec![at]),
             }
             if is_last {

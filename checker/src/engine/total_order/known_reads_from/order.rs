@@ -1,15 +1,14 @@
-//! What must come before each item, as vectors of counters that can grow and be taken back.
+//! The predecessors of each item, as vectors of counters that can grow and be rolled back.
 //!
 //! # Problem
 //! Which items must precede an item in every legal order, given the order of the steps taken so far?
 //!
 //! # Algorithm
-//! What must precede an item is closed under the order of the chains, so it is a vector: how many items of each chain.
-//! A growth of one counter travels along the chain, from a write to its readers, and along derived edges: (1) a write
-//! to the key that precedes a reader precedes what the reader read from; (2) what read from a write that precedes
-//! another write to the key precedes that one, too. Of each chain only the last such write matters. An edge that the
-//! vectors imply is not kept. The log of growths is the queue of those whose consequences are still to be drawn, and
-//! what it takes to undo them.
+//! The predecessors of an item are closed under the order of the chains, so they are a vector: how many items of each chain. The
+//! growth of a counter propagates along the chain, from a write to its readers, and along derived edges: (1) a write to the key
+//! that precedes a reader precedes the reader's source; (2) if a write precedes another write to the key, its readers precede
+//! that write too. In each chain only the last such write matters. An edge that the vectors imply is not kept. The log of growths
+//! is both the queue of growths that are still to be propagated and the undo log.
 //!
 //! ```text
 //! (1)  W(x)2 before R(x)1   gives   W(x)2 → W(x)1
@@ -17,9 +16,9 @@
 //! ```
 //!
 //! # Why it is correct
-//! Each rule holds in every legal order that begins with the steps taken. Counters that the steps taken already satisfy
-//! tell nothing new, so they may be left too low; what must come before a step that was taken, and was not, is a
-//! contradiction.
+//! Each rule holds in every legal order that begins with the steps taken. Counters that the steps taken already satisfy add
+//! nothing new, so they may be left too low. It is a contradiction if an item that was not taken must come before a step that was
+//! taken.
 //!
 //! # Complexity
 //! O(n · k) memory for k chains; each growth costs O(1 + edges) and a search among the chain's writes to the key.
@@ -70,16 +69,16 @@ pub(crate) struct Order<'a> {
     pub(crate) vectors: Vec<u32>,
     /// How many items of each chain have been taken.
     pub taken: Vec<u32>,
-    /// Whether the vector of an item holds what its predecessors' do.
+    /// Whether the vector of an item includes the vectors of its predecessors.
     pub(crate) ready: Vec<bool>,
     pub writes: Writes,
-    /// For each access those that read from it.
+    /// For each access, the accesses that read from it.
     pub readers: Lists,
     /// For each item the latest of its edges.
     pub(crate) first_edge: Vec<u32>,
     edges: Vec<Edge>,
     growths: Vec<Growth>,
-    /// How many growths have had their consequences.
+    /// How many growths have been propagated.
     drawn: usize,
     /// The bytes charged for growths and edges.
     charged: usize,
@@ -126,7 +125,7 @@ impl<'a> Order<'a> {
         Ok(())
     }
 
-    /// Gives back what was charged.
+    /// Refunds the memory that was charged.
     pub(crate) fn refund(&self, meter: &Meter) {
         meter.refund(self.charged);
     }
@@ -158,7 +157,7 @@ impl<'a> Order<'a> {
         Mark { growths: self.growths.len(), edges: self.edges.len() }
     }
 
-    /// Back to a moment at which all consequences were drawn.
+    /// Goes back to a moment at which all growths were propagated.
     pub(crate) fn undo(&mut self, to: Mark) {
         for growth in self.growths.drain(to.growths..).rev() {
             self.vectors[growth.counter as usize] = growth.before;
@@ -169,7 +168,7 @@ impl<'a> Order<'a> {
         }
     }
 
-    /// Makes what was derived so far final.
+    /// Makes everything derived so far final.
     pub(crate) fn keep(&mut self) {
         self.growths.clear();
         self.drawn = 0;
@@ -185,7 +184,7 @@ impl<'a> Order<'a> {
         self.follow(from, to)
     }
 
-    /// All that precedes the first item, and it itself, precede the second.
+    /// The first item and all its predecessors precede the second.
     fn follow(&mut self, from: u32, to: u32) -> Result<(), Contradiction> {
         self.raise(to, self.chain[from as usize], self.place(from) + 1)?;
         if self.ready[from as usize] {
@@ -209,7 +208,7 @@ impl<'a> Order<'a> {
         Ok(())
     }
 
-    /// So many items of the chain come before the item.
+    /// Records that `count` items of the chain come before the item.
     #[inline]
     fn raise(&mut self, item: u32, chain: u32, count: u32) -> Result<(), Contradiction> {
         let counter = item as usize * self.width + chain as usize;
@@ -227,7 +226,7 @@ impl<'a> Order<'a> {
         Ok(())
     }
 
-    /// Draws all consequences.
+    /// Propagates all growths.
     pub(crate) fn close(&mut self) -> Result<(), Contradiction> {
         while let Some(&Growth { counter, before }) = self.growths.get(self.drawn) {
             self.drawn += 1;

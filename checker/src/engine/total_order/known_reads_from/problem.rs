@@ -2,7 +2,7 @@
 
 /// Nothing was read.
 pub(crate) const NOTHING: u32 = u32::MAX;
-/// What was read is what the key held at the start.
+/// The initial value of the key was read.
 pub(crate) const START: u32 = u32::MAX - 1;
 
 /// What a step does to a key.
@@ -15,7 +15,7 @@ pub(crate) struct Access {
     pub writes: bool,
 }
 
-/// Steps to be interleaved. Items are numbered chain by chain, accesses item by item; an item has one access a key at most.
+/// Steps to be interleaved. Items are numbered chain by chain, accesses item by item. An item has at most one access per key.
 #[derive(Debug, Default)]
 pub(crate) struct Known {
     /// The first item of each chain, and the end of the last.
@@ -46,7 +46,7 @@ impl Known {
     }
 }
 
-/// Lists of numbers, one behind the other.
+/// Lists of numbers, stored one after the other.
 #[derive(Debug)]
 pub(crate) struct Lists {
     begin: Vec<u32>,
@@ -81,7 +81,7 @@ impl Lists {
         self.begin[list as usize] as usize..self.begin[list as usize + 1] as usize
     }
 
-    /// A member, by where it is.
+    /// The member at an index.
     #[inline]
     pub(crate) fn at(&self, index: usize) -> u32 {
         self.members[index]

@@ -1,16 +1,17 @@
 //! The order that holds before any step is taken.
 //!
 //! # Algorithm
-//! Items get their vectors in an order that extends the chains, reads-from and the given edges, all chains advancing
-//! together; the consequences of each are drawn before the next one's turn. So what an item is derived to follow is mostly
-//! still to come, and costs nothing to take over.
+//! Items get their vectors in an order that extends the chains, reads-from and the given edges. All chains advance together, and
+//! the consequences of each item are derived before the next one. So a derived edge mostly points to an item that has no vector
+//! yet, and costs nothing to include.
 
 use super::order::{Contradiction, Order};
 use super::problem::START;
 use crate::limits::{Meter, Stop};
 use std::collections::VecDeque;
 
-/// Derives all that the rules tell of every legal order; `Some` of an item at which they contradict each other, if they do.
+/// Derives everything that the rules imply for every legal order. If they contradict each other, returns `Some` item at which
+/// they do.
 ///
 /// # Errors
 /// The limit that was reached.
@@ -59,11 +60,11 @@ pub(crate) fn saturate(order: &mut Order<'_>, meter: &Meter) -> Result<Option<u3
         }
     }
     order.writes.passed.fill(0);
-    // What is left waits for itself.
+    // The remaining items wait for each other in a cycle.
     Ok((0..known.len() as u32).find(|&item| missing[item as usize] > 0))
 }
 
-/// What read from the start of a key precedes the first write of each chain to it.
+/// A read of a key's initial value precedes each chain's first write to that key.
 fn start(order: &mut Order<'_>) -> Result<(), Contradiction> {
     let known = order.known;
     for access in known.accesses.iter().filter(|access| access.source == START) {
@@ -78,7 +79,7 @@ fn start(order: &mut Order<'_>) -> Result<(), Contradiction> {
     Ok(())
 }
 
-/// The vector of the item is complete but for what will be derived.
+/// Makes the vector of the item complete, except for orders that are derived later.
 fn make(order: &mut Order<'_>, item: u32) -> Result<(), Contradiction> {
     let (chain, place) = (order.chain[item as usize], order.place(item));
     let own = item as usize * order.width + chain as usize;
@@ -103,7 +104,7 @@ fn make(order: &mut Order<'_>, item: u32) -> Result<(), Contradiction> {
     Ok(())
 }
 
-/// An item without a vector takes over what precedes another, and that one.
+/// An item without a vector gets another item and its predecessors as predecessors.
 fn join(order: &mut Order<'_>, from: u32, to: u32) {
     let width = order.width;
     let (source, target) = (from as usize * width, to as usize * width);

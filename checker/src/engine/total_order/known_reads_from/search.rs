@@ -1,12 +1,12 @@
 //! Searches a legal order, deriving after each choice what it forces.
 //!
 //! # Algorithm
-//! Items whose predecessors have all been taken are at the front. Those that write nothing are taken at once, and so
-//! are writes that are not read, or that precede all other writes to their keys anyway. Else one is chosen to be the
-//! next write to its keys: what reads from it precedes all other writes to them, and the consequences are drawn. A
-//! contradiction, now or later, *refutes* the choice; the item then waits until another one has written to one of its
-//! keys. Chosen first is what is read soonest: it blocks its keys for the shortest time. Fronts at which nothing is
-//! left to choose are remembered.
+//! Items whose predecessors have all been taken are at the front. Items that write nothing are taken at once. So are writes that
+//! are not read, or that precede all other writes to their keys anyway. Otherwise one item is chosen as the next write to its
+//! keys. Its readers then precede all other writes to these keys, and the consequences are derived. A contradiction, now or
+//! later, *refutes* the choice. The item then waits until another one has written to one of its keys. The item that is read
+//! soonest is chosen first, because it blocks its keys for the shortest time. Fronts at which nothing is left to choose are
+//! remembered.
 //!
 //! ```text
 //! W(x)1 ── R(x)1      if W(x)1 is the next write to x, R(x)1 comes before W(x)2: one choice, and all is in order
@@ -14,15 +14,15 @@
 //! ```
 //!
 //! # Why it is correct
-//! *Sound*: an item is taken when all that it read has been written, and before another write to those keys: what reads
-//! from a write precedes the next one. *Complete*: if the rest can be ordered so that an item is the next to write to
-//! its keys, it can be moved to the front of that order, since what read the values that it replaces has been taken. In
-//! any order of the rest the first item is at the front, and refuted items are not the next to write to their keys,
-//! which stays true until one of these is written to. So a front without a choice is dead, whatever was refuted on the
-//! way to it. *Terminates*: each choice is left once.
+//! *Sound*: an item is taken after all values that it read have been written, and before another write to those keys, because the
+//! readers of a write precede the next write. *Complete*: if the rest can be ordered so that an item is the next to write to its
+//! keys, it can be moved to the front of that order, because the readers of the values that it replaces have been taken. In any
+//! order of the rest the first item is at the front. Refuted items are not the next to write to their keys, and this stays true
+//! until one of these keys is written. So a front without a choice is dead, whatever was refuted on the way to it. *Terminates*:
+//! each choice is left once.
 //!
 //! # Complexity
-//! O(n · k²) without regretted choices, for k chains; exponential at worst (the problem is NP-complete).
+//! O(n · k²) without backtracking, for k chains; exponential at worst (the problem is NP-complete).
 
 mod saved;
 
@@ -31,10 +31,10 @@ use crate::engine::total_order::saving::Saving;
 use crate::limits::{Meter, Stop};
 use rustc_hash::FxHashSet;
 
-/// Longer orders are not told.
+/// Longer orders are not reported.
 const TOLD: usize = 1000;
 
-/// A search that can be gone on with rests after so many choices.
+/// A resumable search rests after this many choices.
 const REST: u64 = 64;
 
 /// A choice that can be taken back.
@@ -52,7 +52,7 @@ pub(crate) struct Search<'a> {
     order: Order<'a>,
     /// The items taken.
     pub taken: Vec<u32>,
-    /// For each chain whether its next item has been refuted; and the changes of that, to be undone.
+    /// For each chain whether its next item has been refuted, and the undo log of these flags.
     refuted: Vec<bool>,
     refutations: Vec<(u32, bool)>,
     /// For each chain another one that its next item waited for.
@@ -60,11 +60,11 @@ pub(crate) struct Search<'a> {
     choices: Vec<Choice>,
     dead: FxHashSet<Box<[u32]>>,
     charged: usize,
-    /// Whether it is not known yet what a run before this one knew.
+    /// Whether the state of an earlier run has not been looked up yet.
     is_new: bool,
     /// How many choices have been made.
     pub effort: u64,
-    /// The most items that have been taken together; which ones, if they are few; and one that could not follow them.
+    /// The largest number of items taken together, the items themselves if they are few, and an item that could not follow them.
     pub placed: usize,
     pub longest: Vec<u32>,
     pub stuck: Option<u32>,
@@ -93,7 +93,7 @@ impl<'a> Search<'a> {
     /// Whether there is an order of all items: then it is in `taken`.
     ///
     /// # Errors
-    /// The limit that was reached; [`Stop::Budget`] after so many choices.
+    /// The limit that was reached; [`Stop::Budget`] when the budget of choices is used up.
     pub(crate) fn run(
         &mut self,
         budget: u64,
@@ -110,7 +110,7 @@ impl<'a> Search<'a> {
     fn go_on(&mut self, budget: u64, meter: &Meter, saving: Option<&Saving<'_>>) -> Result<bool, Stop> {
         let mut rested = saving.map_or(u64::MAX, Saving::effort);
         loop {
-            // Here, and nowhere else, the choices tell all: whatever ends the search, it can go on from them.
+            // Only here do the choices describe the whole state. Whatever stops the search, it can resume from them.
             self.charge(meter)?;
             if let Some(saving) = saving.filter(|_| self.effort >= rested) {
                 match saving.begin() {
@@ -138,7 +138,7 @@ impl<'a> Search<'a> {
         }
     }
 
-    /// Takes what needs no choice, until there is no more of it.
+    /// Takes items that need no choice, until none is left.
     fn settle(&mut self, meter: &Meter) -> Result<(), Stop> {
         let (mut chain, mut still) = (0, 0);
         while still < self.order.width {
@@ -232,7 +232,7 @@ impl<'a> Search<'a> {
         false
     }
 
-    /// How many items must at least be taken before all that reads from the item has been.
+    /// The least number of items that must be taken until all readers of the item have been taken.
     fn distance(&self, item: u32) -> u32 {
         let to = |reader: u32| -> u32 {
             let before = self.order.before(self.order.known.accesses[reader as usize].item);
@@ -314,7 +314,7 @@ impl<'a> Search<'a> {
         meter.check_at(self.effort as usize)
     }
 
-    /// Gives back what was charged.
+    /// Refunds the memory that was charged.
     pub(crate) fn refund(&self, meter: &Meter) {
         self.order.refund(meter);
         meter.refund(self.charged);

@@ -8,7 +8,7 @@ use rustc_hash::FxHashMap;
 use std::cell::{OnceCell, RefCell};
 use std::collections::hash_map::Entry;
 
-/// One effect in so many may be open.
+/// At most one in this many effects may be open.
 const FEW: usize = 16;
 
 /// Several writes may have been read.
@@ -21,12 +21,12 @@ pub(crate) struct Sources {
     /// The first access of each operation, and the end of the last; `item` is the operation's index.
     pub begin: Vec<u32>,
     pub accesses: Vec<Access>,
-    /// Accesses that may have read from several others, and which: here they read nothing. What has no order without them has none with
-    /// them; an order has to be [looked through](Sources::settle).
+    /// Accesses with several possible sources, and those sources. Here they read nothing. If there is no order without these
+    /// reads, there is none with them. An order that is found has to be [checked](Sources::settle).
     pub open: Vec<(u32, Vec<u32>)>,
 }
 
-/// What an operation sees of a key at first, and leaves there.
+/// The value that an operation first sees in a key, and the value that it leaves there.
 #[derive(Clone, Copy, Debug)]
 struct Effect {
     key: KeyId,
@@ -35,8 +35,8 @@ struct Effect {
 }
 
 impl Sources {
-    /// The sources of operations on registers; `None` unless each read has one alone: what it returned was written once, or, where there are
-    /// intervals, once at that time. Then a few may stay open.
+    /// The sources of operations on registers; `None` unless each read has only one. That holds if its value was written once or,
+    /// with intervals, once at that time. With intervals a few reads may stay open.
     ///
     /// An `info` operation happened if something read from it, directly or not. The others may as well not have happened:
     /// they are left out.
@@ -112,17 +112,17 @@ impl Sources {
             }
         }
         let open = open.into_inner();
-        // Where nobody knows whether a write happened, it may as well have been the last thing of all.
+        // A write of unknown outcome may as well have happened last of all.
         for &writer in open.iter().flat_map(|(_, writers)| writers).filter(|&&writer| writer != START) {
             let writer = writer_of[writer as usize];
             happened[writer as usize] |= history.function(ops[writer as usize]) == Function::Txn;
         }
-        // Where most is open, little is known.
+        // If most reads are open, little is known.
         (open.len() * FEW <= effects.len())
             .then(|| Self::keep(ops, &begin, &effects, &sources, &happened, open))
     }
 
-    /// Numbers what happened.
+    /// Numbers the operations that happened.
     fn keep(
         ops: &[OpId],
         begin: &[u32],
@@ -158,7 +158,7 @@ impl Sources {
         kept
     }
 
-    /// Whether an order explains the open reads, too. Else each is said to have read from the writer that it comes next to.
+    /// Whether an order also explains the open reads. If not, each is assigned to the writer that is nearest to it.
     pub(super) fn settle(&mut self, order: &[OpId], keys: usize) -> bool {
         let mut place = vec![NOTHING; self.ops.len()];
         for (at, op) in (0..).zip(order) {
@@ -201,7 +201,7 @@ fn item_of(begin: &[u32], access: u32) -> usize {
     begin.partition_point(|&first| first <= access) - 1
 }
 
-/// The effects of each operation, one a key; `None` where one contradicts itself, or tells what a key did *not* hold.
+/// The effects of each operation, one per key; `None` if an operation contradicts itself, or reports what a key did *not* hold.
 fn effects(history: &History, ops: &[OpId]) -> Option<(Vec<u32>, Vec<Effect>)> {
     let (mut begin, mut effects) = (vec![0], Vec::<Effect>::with_capacity(ops.len()));
     let mut latest = vec![NOTHING; history.key_count()];

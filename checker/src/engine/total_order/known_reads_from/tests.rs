@@ -20,8 +20,8 @@ fn cases() -> u32 {
     std::env::var("TRIBUNAL_CASES").ok().and_then(|cases| cases.parse().ok()).unwrap_or(256)
 }
 
-/// Writes to each key, each with a reader of its own, all in chains of their own; `before` are pairs of writes and
-/// readers of other keys. Each two writes to a key may come in either order, as far as the rules see.
+/// Writes to each key, each with its own reader, all in separate chains. `before` selects pairs of writes and readers of other
+/// keys. The rules allow any two writes to a key in either order.
 fn open(keys: u32, writes: u32, before: &[bool]) -> Known {
     let (count, mut known) = (2 * keys * writes, Known { keys: keys as usize, ..Known::default() });
     known.items.extend(0..=count);
@@ -88,8 +88,8 @@ fn raw() -> impl Strategy<Value = Raw> {
     (0..4_u8, prop::collection::vec(access, 0..4), 0..12_u8, 0..4_i64, 0..6_i64)
 }
 
-/// Transactions that write each value once, and read what was written to the key, or `null`. `single`: of the first access
-/// alone, as plain reads, writes and cas.
+/// Transactions that write each value once, and read a value written to the key, or `null`. With `single`, only the first access
+/// is used, as a plain read, write or cas.
 fn history(raw: &[Raw], single: bool) -> History {
     let mut builder = HistoryBuilder::new();
     let (mut clock, mut written) = ([0; 4], 0);

@@ -1,21 +1,22 @@
-//! Who wrote what was read, where values repeat: as far as time tells.
+//! Finds the source of a read when values repeat, as far as the times determine it.
 //!
 //! # Problem
 //! A value that was written often has many writers, and a read returned one of them. Which?
 //!
 //! # Algorithm
-//! Whoever began after the read had ended did not write it; nor did one that was certainly overwritten before the read began:
+//! The source is not a write that began after the read had ended, and not one that was certainly overwritten before the read
+//! began:
 //!
 //! ```text
 //!   w(x)7 ├──┤   w(x)3 ├──┤   w(x)7 ├────┤
 //!                                     r(x)7 ├──┤      the first 7 was gone
 //! ```
 //!
-//! So at a few clients most reads have one writer alone, however often the value was written.
+//! So with few clients most reads have only one possible writer, however often the value was written.
 //!
 //! # Correctness
-//! A write that ended before another one began comes before it, and so does that one before a read that began after its end. Then the read
-//! does not return the first write in any order that respects time, whatever the values are.
+//! Suppose that a write ended before a second write began, and the second ended before a read began. They come in this order. So
+//! the read does not return the first write in any order that respects time, whatever the values are.
 //!
 //! # Complexity
 //! O(n log n), and for each read the writes of its value that were under way at one time.
@@ -24,7 +25,7 @@ use super::problem::START;
 use crate::history::{KeyId, Value};
 use rustc_hash::FxHashMap;
 
-/// More writers of one read are not told apart.
+/// The maximum number of possible writers that are listed for one read.
 const MOST: usize = 16;
 
 /// When something started and ended, if it did.
@@ -42,17 +43,17 @@ pub(super) struct Written {
     pub certain: bool,
 }
 
-/// Whom a read may have read from.
+/// The possible sources of a read.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) enum Writer {
     Nobody,
-    /// A write, or [`START`] where it was there from the beginning.
+    /// A write, or [`START`] for the initial value.
     One(u32),
     /// One of these.
     Several(Vec<u32>),
 }
 
-/// All writes, by what they wrote.
+/// All writes, by their values.
 #[derive(Default, Debug)]
 pub(super) struct Writers {
     by_value: FxHashMap<(KeyId, Value), Same>,
@@ -66,7 +67,7 @@ struct Same {
     /// Start, end and number; and the latest end up to there.
     ended: Vec<(i64, i64, u32)>,
     latest: Vec<i64>,
-    /// Those that never ended.
+    /// The writes that never ended.
     open: Vec<(i64, u32)>,
 }
 
@@ -102,7 +103,7 @@ impl Writers {
         writers
     }
 
-    /// Who wrote what the effect of that number read at that time. Nobody reads from himself.
+    /// The writer of the value that the effect with this number read at that time. An effect does not read from itself.
     pub(super) fn of(
         &self,
         key: KeyId,
@@ -112,7 +113,7 @@ impl Writers {
     ) -> Writer {
         let over = self.over.get(&key).map_or(&[][..], Vec::as_slice);
         let over = &over[..over.partition_point(|&(end, _)| end < start)];
-        // What had ended before this was overwritten; the beginning was if anything is.
+        // Writes that ended before this time were overwritten. The initial value was overwritten if there is any such time.
         let gone = over.last().map(|&(_, start)| start);
         let mut found: Vec<u32> = Vec::new();
         found.extend((value == initial && gone.is_none()).then_some(START));

@@ -1,6 +1,6 @@
-//! What a search knows, for one that goes on in another run.
+//! Saves the state of a search, so that another run can resume it.
 //!
-//! What was derived from the choices is not saved: they are made again, in their order, and give the same.
+//! The orders derived from the choices are not saved. The choices are made again, in their order, and give the same result.
 
 use super::{Choice, Search};
 use crate::engine::total_order::saving::{Reader, Saving, Writer};
@@ -34,10 +34,10 @@ impl Search<'_> {
         self.dead.iter().flat_map(|front| &**front).for_each(|&count| out.put(count));
     }
 
-    /// Goes on from what a run before this one knew; from here, if that cannot be read.
+    /// Resumes from the state that an earlier run saved. If that state cannot be read, continues from the current one.
     ///
     /// # Errors
-    /// [`Stop::Budget`], if that is how it ended.
+    /// [`Stop::Budget`] if the earlier run ended that way.
     pub(super) fn recall(&mut self, saving: &Saving<'_>, state: &[u8]) -> Result<(), Stop> {
         let Some((is_used_up, mut from)) = saving.open(state) else { return Ok(()) };
         if is_used_up {
@@ -52,7 +52,7 @@ impl Search<'_> {
     /// Takes all choices back.
     fn restart(&mut self) {
         while let Some(choice) = self.choices.pop() {
-            // The list may be that of another moment.
+            // The list may belong to another moment.
             let refutations = choice.refutations.min(self.refutations.len());
             self.undo(Choice { refutations, ..choice });
         }
