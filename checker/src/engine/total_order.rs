@@ -1,8 +1,8 @@
-//! Linearizable, strict and sequential: one legal total order of everything, here called a view.
+//! Linearizable, strict and sequential: one legal total order of all operations, here called a view.
 //!
-//! A history is taken apart where the model allows it ([`parts`](crate::problem::parts)), and the parts take [`turns`]. [`strategy`] says which
-//! procedure decides a part, within which budget, and why in this order. [`refutation`] makes a small core of what a
-//! procedure knows of a violation. Here the parts are put together again.
+//! A history is split into [`parts`](crate::problem::parts) where the model allows it, and the parts take [`turns`]. [`strategy`]
+//! says which procedure decides a part, within which budget, and why in this order. [`refutation`] builds a small core from a
+//! procedure's findings about a violation. This module combines the results of the parts.
 
 mod answer;
 mod buffered;
@@ -55,7 +55,7 @@ pub(crate) use strategy::{DIRECT, SEARCH};
 pub(crate) use turns::in_time;
 pub(crate) use typed::{TypedProblem, decide as decide_typed};
 
-/// Decides strict, linearizable or sequential; tells by which procedure, too.
+/// Decides strict, linearizable or sequential. Also returns the name of the procedure that decided.
 ///
 /// # Errors
 /// If the history does not fit the data type.
@@ -71,7 +71,7 @@ pub(crate) fn decide(
     decide_known(history, model, kind, meter)
 }
 
-/// Decides one of the three, whatever the operations have beside times: levels, or latest moments.
+/// Decides one of the three models, also if operations have levels or latest moments besides their times.
 ///
 /// # Errors
 /// If the history does not fit the data type.
@@ -87,7 +87,7 @@ pub(crate) fn decide_plain(
     }
 }
 
-/// Whether a history violates linearizable; `None` where few steps do not tell.
+/// Whether a history violates linearizable; `None` if a few steps do not decide it.
 fn violates_plainly(history: &History, kind: SpecKind, meter: &Meter) -> Option<bool> {
     match crate::problem::levels::count(history, Model::Linearizable) {
         true => levels::violates(history, kind, meter).0,
@@ -95,7 +95,7 @@ fn violates_plainly(history: &History, kind: SpecKind, meter: &Meter) -> Option<
     }
 }
 
-/// The same, but for operations that crashes ended.
+/// Decides the model without special handling of operations that a crash ended.
 fn decide_known(
     history: &History,
     model: Model,
@@ -107,7 +107,7 @@ fn decide_known(
         _ => turns::by_time(history, (model, kind), meter, u64::MAX)?,
     };
     let method = method(&judged);
-    // By the number of the part.
+    // Indexed by the number of the part.
     let mut views: Vec<Option<Vec<OpId>>> = vec![None; judged.len()];
     let mut unknown = None;
     for (judged, _) in judged {
@@ -129,7 +129,7 @@ fn decide_known(
     Ok((Verdict::Consistent(witness(history, model, kind.scope(), views)), method))
 }
 
-/// The procedure behind a verdict: that of the part which is violated, or those of all parts.
+/// The procedure that gave a verdict: the one of the violated part, or the procedures of all parts.
 fn method(judged: &[(Judged, &'static str)]) -> &'static str {
     let by = |method| judged.iter().any(|(_, by)| *by == method);
     match (by(DIRECT), by(SEARCH)) {
@@ -139,7 +139,7 @@ fn method(judged: &[(Judged, &'static str)]) -> &'static str {
     }
 }
 
-/// Whether a history is violated; `None` where few steps do not tell, or the history does not fit.
+/// Whether a history is violated; `None` if a few steps do not decide it, or the history does not fit.
 pub(crate) fn violates(history: &History, model: Model, kind: SpecKind, meter: &Meter) -> Option<bool> {
     if history.has_latest() && model == Model::Linearizable {
         return in_doubt::violates(history, kind, meter).0;
@@ -147,7 +147,7 @@ pub(crate) fn violates(history: &History, model: Model, kind: SpecKind, meter: &
     strategy::violates(history, kind, model, meter).0
 }
 
-/// A witness, if few steps find one: for callers that have another question to ask if they do not.
+/// A witness, if a few steps find one. Meant for callers that can try something else otherwise.
 pub(crate) fn find(history: &History, model: Model, kind: SpecKind, meter: &Meter) -> Option<Witness> {
     if history.has_latest() && model == Model::Linearizable {
         return in_doubt::find(history, kind, meter);
@@ -155,7 +155,7 @@ pub(crate) fn find(history: &History, model: Model, kind: SpecKind, meter: &Mete
     find_known(history, model, kind, meter)
 }
 
-/// The same, but for operations that crashes ended.
+/// Looks for a witness without special handling of operations that a crash ended.
 fn find_known(history: &History, model: Model, kind: SpecKind, meter: &Meter) -> Option<Witness> {
     if model == Model::Sequential {
         let (mut view, after) = (Vec::new(), &FxHashMap::default());
@@ -188,7 +188,7 @@ fn witness(history: &History, model: Model, scope: Scope, mut views: Vec<Vec<OpI
         let first = keys.next().flatten();
         first.filter(|_| keys.all(|key| key == first))
     };
-    // There may be as many as operations.
+    // There may be as many views as operations.
     let stretches: Vec<&[Vec<OpId>]> = views.chunks(1 << 10).collect();
     let keys = |stretch: &&[Vec<OpId>]| -> Option<Vec<_>> {
         let of =
@@ -204,8 +204,8 @@ fn witness(history: &History, model: Model, scope: Scope, mut views: Vec<Vec<OpI
     Witness::View(merge(&views, |op| interval(history, model, op).0))
 }
 
-/// Whether the complete search finds the history consistent, if few steps tell: what the tests of other procedures
-/// compare with.
+/// Whether the complete search finds the history consistent, if a few steps decide it. The tests of other procedures compare with
+/// this result.
 ///
 /// # Panics
 /// If the history does not fit the data type.

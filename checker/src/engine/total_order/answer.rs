@@ -1,11 +1,11 @@
-//! What every procedure for one order answers.
+//! The answer of every procedure that looks for one total order.
 
 use crate::evidence::Refutation;
 use crate::history::OpId;
 use crate::limits::Stop;
 use crate::problem::prefixes::Prefix;
 
-/// There is an order, there is none, or that is open. Procedures differ in what they know of a conflict, `C`.
+/// An order exists, none exists, or the question is open. Each procedure describes a conflict with its own type `C`.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(crate) enum Answer<C = Clue, O = Vec<OpId>> {
     /// This order is legal.
@@ -17,7 +17,7 @@ pub(crate) enum Answer<C = Clue, O = Vec<OpId>> {
 }
 
 impl<C, O> Answer<C, O> {
-    /// The same answer, with the conflict in other terms.
+    /// Converts the description of the conflict and keeps the rest of the answer.
     pub(crate) fn map_conflict<D>(self, map: impl FnOnce(C) -> D) -> Answer<D, O> {
         match self {
             Self::Order(order) => Answer::Order(order),
@@ -27,38 +27,38 @@ impl<C, O> Answer<C, O> {
     }
 }
 
-/// Where a complete search could not go on.
+/// The point at which a complete search got stuck.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(crate) struct DeadEnd {
-    /// An operation that has no place behind `longest`.
+    /// An operation that cannot be placed after `longest`.
     pub op: Option<OpId>,
     /// The longest legal order that the search found.
     pub longest: Vec<OpId>,
 }
 
-/// What a procedure knows of a violation when it ends. [`refute`](super::refutation::refute) makes evidence of it.
+/// A procedure's findings about a violation. [`refute`](super::refutation::refute) turns them into evidence.
 #[derive(Debug)]
 pub(crate) enum Clue {
     /// Evidence that is ready.
     Shown(Refutation),
     /// Evidence that does not yet name the operation at which a search would get stuck.
     Core(Refutation),
-    /// These operations conflict, if the removals whose results were lost took what was assumed. A search must confirm it.
+    /// These operations conflict if the removals with lost results took the assumed values. A search must confirm it.
     Doubt(Vec<OpId>),
     /// The operations up to the return of `stuck` show the violation.
     Conflicting {
-        /// Of the operations in conflict, the one that returns last.
+        /// The conflicting operation that returns last.
         stuck: OpId,
         /// The operations in conflict.
         conflict: Vec<OpId>,
-        /// All operations on the object that they conflict about.
+        /// All operations on the object of the conflict.
         within: Vec<OpId>,
     },
     /// A search got stuck.
     Stuck {
         /// The operation that could not be placed.
         op: Option<OpId>,
-        /// The operations that were called up to there, and up to later moments.
+        /// The operations that were called up to that point, and up to later moments.
         prefixes: Vec<Prefix>,
         /// The longest order that it found.
         longest: Vec<OpId>,
@@ -73,7 +73,7 @@ pub(crate) enum Clue {
 }
 
 impl Clue {
-    /// The operations that it blames.
+    /// The operations that the clue names.
     pub(crate) fn named(self) -> Vec<OpId> {
         match self {
             Self::Shown(refutation) | Self::Core(refutation) => refutation.named(),

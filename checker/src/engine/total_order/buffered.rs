@@ -1,9 +1,9 @@
-//! Linearizability of a store that may lose what it did last: at each crash it falls back to a state that it had since the crash
-//! before.
+//! Linearizability of a store that may lose its latest changes: at each crash it falls back to a state that it had since the
+//! previous crash.
 //!
 //! # Problem
-//! One moment for each crash, the same for all objects, and one order for each object in which what was done after the moment is undone
-//! by the crash.
+//! Find one moment for each crash, the same for all objects, and one order for each object in which the crash undoes the
+//! operations after that moment.
 //!
 //! ```text
 //! x  W(1) ├──┤      W(2) ├──┤              ╳   R(1) ├──┤      kept before W(2)
@@ -12,18 +12,18 @@
 //! ```
 //!
 //! # Algorithm
-//! If there is a view in which nothing is lost, that is the answer. Else each object is searched by itself: its state is kept at some
-//! moment of a window, and taken back by the crash ([`machine`]). The order that comes out says at which moments it could have been
-//! kept. If the moments of all objects have one in common for each crash, their orders make one view. If those of two objects have
-//! none, the one must have been kept earlier or the other later than in the orders found: the window is cut between the two, and both
-//! halves are searched.
+//! If there is a view in which nothing is lost, that is the answer. Otherwise each object is searched alone: its state is kept at
+//! some moment of a window, and the crash restores it ([`machine`]). The resulting order shows at which moments the state could
+//! have been kept. If all objects have a common moment for each crash, their orders form one view. If two objects have no common
+//! moment, one must have been kept earlier or the other later than in the orders found. Then the window is cut between the two,
+//! and both halves are searched.
 //!
 //! # Why it is correct
-//! Given the moments, objects do not depend on each other: an object's intervals, with the moments as intervals that have no length, are
-//! an interval order, for which linearizability is local (Herlihy & Wing 1990). Every moment is in one of the halves.
+//! Once the moments are fixed, objects are independent. An object's intervals, with the moments as intervals of length zero, form
+//! an interval order, and linearizability is local for such orders (Herlihy & Wing 1990). Every moment is in one of the halves.
 //!
 //! # Complexity
-//! A search for each object, and for each cut those of the objects whose orders it rules out.
+//! One search for each object. Each cut adds one search for every object whose order it rules out.
 
 mod machine;
 mod object;
@@ -46,10 +46,11 @@ use crate::verdict::{Unknown, Verdict};
 use object::{Object, Sequence, Window};
 use std::rc::Rc;
 
-/// Steps of a search for those who have another question to ask.
+/// The step budget of a search for callers that can try something else.
 const FEW: u64 = 20_000;
 
-/// Decides buffered-durable linearizability of a history whose crashes have ended what was under way; tells by which procedure, too.
+/// Decides buffered-durable linearizability of a history whose crashes have ended the running operations. Also returns the name
+/// of the procedure that decided.
 ///
 /// # Errors
 /// If the history does not fit the data type.
@@ -58,7 +59,7 @@ pub(crate) fn decide(
     kind: SpecKind,
     meter: &Meter,
 ) -> Result<(Verdict, &'static str), CheckError> {
-    // Which write a lease ends is told by a search alone.
+    // Only a search can find out which write a lease ends.
     let find =
         || if end_by_themselves(history) { None } else { find(history, Model::Linearizable, kind, meter) };
     if let Some(witness) = find() {
@@ -78,7 +79,8 @@ pub(crate) fn decide(
     ))
 }
 
-/// Whether a history is violated; `None` where few steps do not tell, or it does not fit. And about how many that took.
+/// Whether a history is violated; `None` if a few steps do not decide it, or it does not fit. Also returns the approximate number
+/// of steps.
 pub(crate) fn violates(history: &History, kind: SpecKind, meter: &Meter) -> (Option<bool>, u64) {
     let steps = FEW + 8 * history.len() as u64;
     if find(history, Model::Linearizable, kind, meter).is_some() {
@@ -92,7 +94,7 @@ pub(crate) fn violates(history: &History, kind: SpecKind, meter: &Meter) -> (Opt
     (found, steps / 8)
 }
 
-/// The windows that are left to be searched, and what was found of each object.
+/// The windows that are left to search, and the result so far for each object.
 struct Try {
     windows: Vec<Window>,
     found: Vec<Option<Rc<Sequence>>>,
@@ -152,8 +154,8 @@ fn fits(sequence: &Sequence, windows: &[Window]) -> bool {
     sequence.kept.iter().all(|&(era, (from, to))| from.max(windows[era].0) <= to.min(windows[era].1))
 }
 
-/// For each crash a moment at which all objects can have kept their states; else an era, and the last moment of one object that is
-/// before the first of another.
+/// For each crash, a moment at which all objects can have kept their states. If there is none, returns an era and the last moment
+/// of one object that is before the first moment of another.
 fn common(found: &[Rc<Sequence>], windows: &[Window]) -> Result<Vec<i64>, (usize, i64)> {
     let mut left = windows.to_vec();
     for &(era, (from, to)) in found.iter().flat_map(|sequence| &sequence.kept) {
@@ -165,11 +167,11 @@ fn common(found: &[Rc<Sequence>], windows: &[Window]) -> Result<Vec<i64>, (usize
     }
 }
 
-/// One view of all objects: each operation behind the last mark that it stands behind, at the earliest moment that its object's order
-/// and its call allow.
+/// One view of all objects. Each operation is placed after the last mark that precedes it, at the earliest moment that its
+/// object's order and its call allow.
 ///
-/// An operation has its moment no later than its end; so of two operations of which one ends before the other starts, the first has the
-/// earlier moment, and does not stand behind a later mark.
+/// The moment of an operation is no later than its end. So if one operation ends before another starts, the first has the earlier
+/// moment, and does not come after a later mark.
 fn witness(history: &History, eras: &[Era], moments: &[i64], found: &[Rc<Sequence>]) -> Witness {
     let mut all = Vec::new();
     for (object, sequence) in found.iter().enumerate() {
@@ -194,7 +196,7 @@ fn witness(history: &History, eras: &[Era], moments: &[i64], found: &[Rc<Sequenc
     Witness::Recovered { crashes: crashes.collect(), view: all.iter().map(|entry| entry.4).collect() }
 }
 
-/// Few operations that show it, with the flushes that made some of them durable.
+/// A few operations that show the violation, with the flushes that made some of them durable.
 fn evidence(history: &History, kind: SpecKind, meter: &Meter) -> Refutation {
     let flushes = |op| history.function(op) == Function::Sync && history.outcome(op) == Outcome::Ok;
     let ops: Vec<OpId> = history.ops().filter(|&op| kept(history, kind, op) || flushes(op)).collect();

@@ -1,4 +1,4 @@
-//! A part as the complete search takes it: integers, and what its actions mean.
+//! A part in the form that the complete search needs: integers, and the meaning of its actions.
 
 use super::interval_search::context::Context;
 use super::interval_search::lost_values::Tokens;
@@ -20,7 +20,7 @@ pub(super) struct Compiled {
 }
 
 impl Compiled {
-    /// Makes a part ready.
+    /// Prepares a part.
     ///
     /// # Errors
     /// If an operation does not fit the data type.
@@ -32,7 +32,7 @@ impl Compiled {
         Ok(Self { problem, actions })
     }
 
-    /// Searches until there is an answer, or about so many steps were taken.
+    /// Searches until there is an answer, or the step budget is roughly used up.
     ///
     /// # Errors
     /// The limit that was reached, and how far the search had come.
@@ -46,10 +46,10 @@ impl Compiled {
         self.solve_by(&*machine, early, (meter, None), meter, budget)
     }
 
-    /// The same; where somebody keeps what long searches know, this one can be ended and gone on with.
+    /// Like `solve`. If the state of long searches is saved, this search can be stopped and resumed.
     ///
     /// # Errors
-    /// As there.
+    /// As for `solve`.
     pub(super) fn solve_saving(
         &self,
         part: &Part<'_>,
@@ -65,7 +65,7 @@ impl Compiled {
         self.solve_by(machine[0].machine(), early, (&tables, Some(&saving)), part.meter, budget)
     }
 
-    /// The search counts its tables by a meter of its own.
+    /// The search counts its tables with its own meter.
     fn solve_by(
         &self,
         machine: &dyn Machine,
@@ -81,14 +81,14 @@ impl Compiled {
         if !matches!(answer, Searched::Stuck { early: false, .. }) || tokens.is_empty() {
             return Ok(answer);
         }
-        // Steps were refused because of what comes later; the prefix that is violated by itself ends later, too.
+        // Steps were refused because of later operations, so the prefix that is violated by itself also ends later.
         let blind = Tokens::default();
         let budget = 4 * problem.events.len() as u64 + 100_000;
         let cx = Context::new(problem, machine, actions.observers(), &blind, meter);
         Ok(portfolio::first_stuck(cx, budget).ok().flatten().unwrap_or(answer))
     }
 
-    /// Whether there is a view (`None` if about so many configurations do not tell), and the steps that it took.
+    /// Whether there is a view (`None` if about `budget` configurations do not decide it), and the steps that it took.
     ///
     /// # Errors
     /// The limit that was reached.
@@ -96,7 +96,7 @@ impl Compiled {
         self.little(meter, |cx| portfolio::exists(cx, budget))
     }
 
-    /// A view, if about so many configurations are enough to find one.
+    /// A view, if about `budget` configurations are enough to find one.
     ///
     /// # Errors
     /// The limit that was reached.

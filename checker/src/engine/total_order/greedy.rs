@@ -1,14 +1,15 @@
-//! A first guess at the view of a register: one pass, and no way back.
+//! A first guess at the view of a register: one pass, without backtracking.
 //!
 //! # Problem
-//! Most histories of a key are short, consistent and easy, whatever values repeat in them. To make a search ready takes
-//! longer than it then searches.
+//! Most histories of a key are short, consistent and easy, even if values repeat. Preparing a search takes longer than the search
+//! itself.
 //!
 //! # Algorithm
-//! Go through the calls and returns and know what the register holds. What fits that at its call, or once that changes,
-//! takes effect there. Everything else waits until it returns or until an operation that returns needs what it writes.
-//! A write that returns although what is held will be needed sooner than its own value passes unnoticed, directly
-//! before the last write, if that took effect after its call. An operation that cannot be served ends the guess.
+//! Go through the calls and returns and track the register's value. An operation that fits the value at its call, or after the
+//! value changes, takes effect there. Every other operation waits until it returns, or until a returning operation needs the
+//! value that it writes. If a write returns while the current value will be needed sooner than its own, it is placed unnoticed
+//! directly before the last write, provided that write took effect after its call. An operation that cannot be served ends the
+//! guess.
 //!
 //! ```text
 //! W(1)     ├──┤
@@ -17,8 +18,8 @@
 //! ```
 //!
 //! # Why it is correct
-//! Each operation takes effect within its interval and does what it returned: what comes out is a view. If nothing
-//! comes out, that says nothing.
+//! Each operation takes effect within its interval and matches its result, so the outcome is a view. If the guess fails, that
+//! proves nothing.
 //!
 //! # Complexity
 //! O(n log n), with at most [`CROWD`] operations in flight.
@@ -28,13 +29,13 @@ use crate::history::{OpId, Value};
 use crate::problem::interval;
 use crate::spec::{Decoder, RecordedSpec, Register, RegisterOp, RegisterRet, object_of};
 
-/// A longer part holds a surprise somewhere.
+/// In a longer part the guess usually fails somewhere.
 pub(super) const LONG: usize = 1 << 9;
 
 /// With more operations in flight a guess is rarely right.
 const CROWD: usize = 64;
 
-/// So many calls and returns are looked ahead.
+/// The number of calls and returns to look ahead.
 const AHEAD: usize = 64;
 
 /// A view of a register whose times do not touch, if the first guess is one.
@@ -46,7 +47,7 @@ pub(super) fn view(part: &Part<'_>, decoder: &mut Decoder<'_>) -> Option<Vec<OpI
         let (start, end) = interval(decoder.history(), model, op);
         let (does, ret) = Register::decode(decoder, op).ok()?;
         calls.push(Call { does, ret, called: 0, end: end.unwrap_or(i64::MAX), placed: false });
-        // What starts when another ends is concurrent with it: calls come first.
+        // An operation that starts when another ends is concurrent with it, so calls come first.
         events.push((start, false, place));
         events.extend(end.map(|end| (end, true, place)));
     }
@@ -64,7 +65,7 @@ pub(super) fn view(part: &Part<'_>, decoder: &mut Decoder<'_>) -> Option<Vec<OpI
     Some(guess.view(ops))
 }
 
-/// Time, whether it is a return, and whose.
+/// The time, whether it is a return, and the operation.
 type Event = (i64, bool, u32);
 
 struct Call {
@@ -77,7 +78,7 @@ struct Call {
 }
 
 impl Call {
-    /// Whether it can take effect where the register holds this, and changes nothing.
+    /// Whether it can take effect without a change when the register holds this value.
     fn observes(&self, holds: Value) -> bool {
         match (self.does, self.ret) {
             (RegisterOp::Read, Some(RegisterRet::Value(value))) => value == holds,
@@ -87,7 +88,7 @@ impl Call {
         }
     }
 
-    /// What it puts into a register that holds this, if it can.
+    /// The value that it writes when the register holds this value, if it can.
     fn puts(&self, holds: Value) -> Option<Value> {
         match (self.does, self.ret) {
             (RegisterOp::Write(value), _) => Some(value),
@@ -96,7 +97,7 @@ impl Call {
         }
     }
 
-    /// What the register must hold for it.
+    /// The value that the register must hold for it.
     fn needs(&self) -> Option<Value> {
         match (self.does, self.ret) {
             (RegisterOp::Read, Some(RegisterRet::Value(value))) => Some(value),
@@ -108,7 +109,7 @@ impl Call {
 
 struct Guess {
     calls: Vec<Call>,
-    /// What the register holds.
+    /// The current value of the register.
     holds: Value,
     /// The number of events so far.
     now: usize,
@@ -117,7 +118,7 @@ struct Guess {
     order: Vec<u32>,
     /// The last write: its place in the order, and when it took effect.
     last: Option<(usize, usize)>,
-    /// Writes that are not noticed, and the place of the one that each stands before.
+    /// Unnoticed writes, each with the place of the write that it stands before.
     passed: Vec<(usize, u32)>,
 }
 
@@ -159,7 +160,7 @@ impl Guess {
         if self.calls[place as usize].placed { Some(()) } else { self.place(place) }
     }
 
-    /// Whether a value is needed sooner than what the register holds, by the operations that return next.
+    /// Whether the operations that return next need this value sooner than the current one.
     fn is_wanted(&self, value: Value, later: &[Event]) -> bool {
         let returns =
             later.iter().take(AHEAD).filter(|event| event.1).map(|event| &self.calls[event.2 as usize]);
@@ -180,7 +181,7 @@ impl Guess {
         self.place(other)
     }
 
-    /// Of the operations in flight that qualify the one that returns first.
+    /// The operation in flight that fits and returns first.
     fn soonest(&self, fits: impl Fn(&Call) -> bool) -> Option<u32> {
         let fitting = self.flying.iter().filter(|&&place| fits(&self.calls[place as usize]));
         fitting.min_by_key(|&&place| (self.calls[place as usize].end, place)).copied()
@@ -262,7 +263,7 @@ mod tests {
             ("P: R(x)1@1-2\nQ: W(x)1@1-9", Some(vec![1, 0])),
             // 2 passes unnoticed, before the write of 1.
             ("P: W(x)1@2-3 R(x)1@6-7\nQ: W(x)2@1-4", Some(vec![2, 0, 1])),
-            // 1 is read, and made of 5, which is not read.
+            // 1 is read. A cas makes it from 5, which is not read.
             ("P: R(x)1@1-4\nQ: W(x)5@1-9\nR: C(x)5>1@2-8", Some(vec![1, 2, 0])),
             ("P: R(x)1@1-2\nQ: W(x)1@3-4", None),
         ] {

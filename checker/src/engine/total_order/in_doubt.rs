@@ -1,17 +1,17 @@
-//! Histories in which crashes ended operations, each of which took effect until an instant or never.
+//! Histories in which crashes ended operations. Each such operation took effect by a given instant, or never.
 //!
 //! # Problem
-//! The procedures of this folder know operations that took effect, and such as may take effect at any later time. One that a crash
-//! ended is neither.
+//! The procedures of this folder handle operations that took effect, and operations that may take effect at any later time. An
+//! operation that a crash ended is neither.
 //!
 //! # Algorithm
-//! 1. A guess: a view in which those in doubt may come as late as they like. Mostly none comes too late; if some do, they did not
-//!    happen: once more.
-//! 2. Else the complete search: an operation in doubt returns, and may have done nothing
+//! 1. Guess: find a view in which the operations in doubt may come arbitrarily late. Usually none comes too late. If some do,
+//!    assume that they did not happen, and try again.
+//! 2. Otherwise run the complete search, in which an operation in doubt returns and may have done nothing
 //!    ([`optional`](crate::problem::optional)).
 //!
 //! # Why it is correct
-//! A view in which nothing comes too late is one.
+//! A view in which no operation comes too late is valid.
 
 use super::strategy::DIRECT;
 use super::{decide_known, find_known, strategy};
@@ -24,10 +24,10 @@ use crate::spec::SpecKind;
 use crate::verdict::Verdict;
 use rustc_hash::FxHashSet;
 
-/// The crashes are in the intervals: what is left is this.
+/// The intervals already include the crashes, so only this model is left to check.
 const MODEL: Model = Model::Linearizable;
 
-/// Decides linearizability; tells by which procedure, too.
+/// Decides linearizability. Also returns the name of the procedure that decided.
 ///
 /// # Errors
 /// If the history does not fit the data type.
@@ -42,17 +42,18 @@ pub(super) fn decide(
     }
 }
 
-/// Whether a history is violated; `None` where few steps do not tell, or it does not fit. And about how many that took.
+/// Whether a history is violated; `None` if a few steps do not decide it, or it does not fit. Also returns the approximate number
+/// of steps.
 pub(super) fn violates(history: &History, kind: SpecKind, meter: &Meter) -> (Option<bool>, u64) {
     strategy::violates(history, kind, MODEL, meter)
 }
 
-/// A witness, if few steps find one.
+/// A witness, if a few steps find one.
 pub(super) fn find(history: &History, kind: SpecKind, meter: &Meter) -> Option<Witness> {
     guess(history, |free| find_known(free, MODEL, kind, meter))
 }
 
-/// A witness in which nothing comes too late, if somebody finds such of histories in which nothing is in doubt.
+/// A witness in which no operation comes too late. `find` looks for witnesses of histories that have no operation in doubt.
 pub(crate) fn guess(history: &History, find: impl Fn(&History) -> Option<Witness>) -> Option<Witness> {
     let doubtful: Vec<OpId> = history.ops().filter(|&op| history.is_doubtful(op)).collect();
     let mut late = FxHashSet::default();
@@ -69,7 +70,7 @@ pub(crate) fn guess(history: &History, find: impl Fn(&History) -> Option<Witness
     None
 }
 
-/// The operations that a witness puts behind what started after their latest instants; `None` if it has no order.
+/// The operations that a witness puts after an operation that started after their latest instant; `None` if it has no order.
 fn too_late(history: &History, witness: &Witness) -> Option<Vec<OpId>> {
     let of_transactions;
     let views: Vec<&[OpId]> = match witness {

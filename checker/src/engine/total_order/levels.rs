@@ -5,17 +5,18 @@
 //! consistency are its two ends.
 //!
 //! # Algorithm
-//! Objects are judged by themselves, but for those that a process of sequential or monotonic operations joins. An object without weaker
-//! operations is one of linearizability, with all its procedures. Of the others:
-//! 1. Mostly nothing was stale in fact: then the same procedures find an order.
-//! 2. [`by_level`](super::known_reads_from::by_level): registers of which each read can have read from one write alone.
+//! Objects are checked separately, unless a process of sequential or monotonic operations joins them. An object without weaker
+//! operations is checked for linearizability, with all its procedures. For the other objects:
+//! 1. Usually nothing was actually stale. Then the same procedures find an order.
+//! 2. [`by_level`](super::known_reads_from::by_level): registers in which each read has only one possible source write.
 //! 3. [`search`]: everything else; complete.
 //!
-//! # Why objects may be judged by themselves
-//! Let `a → b` across groups mean that `a` had ended when the linearizable `b` began, and let each group's order respect its own such
-//! pairs. If `b` stands before `c` in its group's order, then `c` had not ended when `b` began, else it would stand before it. So along
-//! any way that begins with `a → b` everything ends after `a` did, and the next `c → d` begins after that: if `d` is in `a`'s group, it
-//! began when `a` had ended, and `a` stands before it. So there is no circle. (As Herlihy & Wing's locality.)
+//! # Why objects may be checked separately
+//! Let `a → b` across groups mean that `a` had ended when the linearizable `b` began, and let each group's order respect its own
+//! such pairs. If `b` stands before `c` in its group's order, then `c` had not ended when `b` began, or it would stand before
+//! `b`. So along any path that begins with `a → b`, everything ends after `a` did, and the next `c → d` begins after that. If `d`
+//! is in `a`'s group, it began when `a` had ended, and `a` stands before it. So there is no cycle. (This follows Herlihy & Wing's
+//! locality.)
 
 mod search;
 pub(super) mod versions;
@@ -40,7 +41,7 @@ use crate::verdict::{Unknown, Verdict};
 
 const MODEL: Model = Model::Linearizable;
 
-/// By which procedure, as reports name it.
+/// The name of the procedure in reports.
 const METHOD: &str = "levels";
 
 /// Decides a history whose operations have levels.
@@ -80,11 +81,12 @@ pub(crate) fn decide(
     if let Some(unknown) = unknown {
         return Ok((Verdict::Unknown(unknown), METHOD));
     }
-    // Time is no bound below for what may stand before its call.
+    // The call time is not a lower bound for an operation that may stand before its call.
     Ok((Verdict::Consistent(Witness::View(merge(&views, |op| earliest(history, op)))), METHOD))
 }
 
-/// Whether a history is violated (`None` where few steps do not tell, or it does not fit), and about how many that took.
+/// Whether a history is violated (`None` if a few steps do not decide it, or it does not fit), and the approximate number of
+/// steps.
 pub(crate) fn violates(history: &History, kind: SpecKind, meter: &Meter) -> (Option<bool>, u64) {
     let groups = Groups::new(history, split(history, MODEL, &|op| kept(history, kind, op)));
     let mut decoder = Decoder::new(history);
@@ -100,7 +102,7 @@ pub(crate) fn violates(history: &History, kind: SpecKind, meter: &Meter) -> (Opt
     (Some(false), steps)
 }
 
-/// What is said of one group.
+/// The answer for one group.
 fn group_told(
     history: &History,
     kind: SpecKind,
@@ -137,7 +139,8 @@ fn group_told(
     Ok(strategy::of_search(outcome))
 }
 
-/// A small core. What time says of strong operations alone must not be used to leave any out: the rules of program order do.
+/// A small core. Real time constrains only strong operations, so it must not be used to leave operations out. The rules of
+/// program order are used instead.
 fn small(part: &Part<'_>, clue: Clue) -> crate::evidence::Refutation {
     let (stuck, longest) = match clue {
         Clue::Stuck { op, longest, .. } => (op, longest),

@@ -1,9 +1,9 @@
-//! One order of nearly everything: without the reads that spoil it.
+//! One order of nearly all operations: the reads that break it are left out.
 //!
-//! Where a history is not linearizable, mostly a few reads are to blame. Who asks whether it satisfies a weaker model is
-//! helped by an order of all the rest.
+//! If a history is not linearizable, usually a few reads are the cause. An order of all other operations helps to check whether
+//! it satisfies a weaker model.
 //!
-//! Of what shows a violation, the read that ends last is left out; then the object is judged again.
+//! Among the operations that show a violation, the read that ends last is left out. Then the object is checked again.
 
 use super::answer::Answer;
 use super::part::{Ask, Part};
@@ -17,10 +17,10 @@ use crate::problem::parts::{merge, split};
 use crate::spec::{Decoder, SpecKind, kept};
 use crate::sync;
 
-/// So many reads of an object are left out.
+/// At most this many reads of an object are left out.
 const MOST: usize = 16;
 
-/// A legal order, true to time, of all operations on registers but some reads; `None` if few steps find none.
+/// A legal order of all operations on registers except some reads, which respects time; `None` if a few steps find none.
 pub(crate) fn order(history: &History, meter: &Meter) -> Option<Vec<OpId>> {
     let (model, kind) = (Model::Linearizable, SpecKind::Register);
     let parts = split(history, model, &|op| kept(history, kind, op));

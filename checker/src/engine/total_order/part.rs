@@ -8,20 +8,20 @@ use crate::problem::{Item, Problem, interval};
 use crate::spec::{SpecError, SpecKind};
 use rustc_hash::{FxHashMap, FxHashSet};
 
-/// Operations that can be judged by themselves, with all that any procedure needs to know of them.
+/// Operations that can be checked separately, with all that any procedure needs to know about them.
 #[derive(Clone, Copy)]
 pub(super) struct Part<'a> {
     pub history: &'a History,
     pub kind: SpecKind,
     pub model: Model,
     pub ops: &'a [OpId],
-    /// What program order puts directly before an operation although their intervals touch.
+    /// The operation that program order puts directly before another one, where their intervals touch.
     pub after: &'a FxHashMap<OpId, OpId>,
     pub meter: &'a Meter,
 }
 
 impl Part<'_> {
-    /// Whether an operation may have taken effect until an instant, or not at all: the complete search alone knows such.
+    /// Whether an operation may have taken effect by an instant, or not at all. Only the complete search handles such operations.
     pub(super) fn is_in_doubt(&self) -> bool {
         self.history.has_latest() && self.ops.iter().any(|&op| self.history.is_doubtful(op))
     }
@@ -29,7 +29,7 @@ impl Part<'_> {
     /// Its calls and returns.
     ///
     /// # Errors
-    /// Those of `action`, which numbers what an operation does.
+    /// The errors of `action`, which numbers the action of an operation.
     pub(super) fn problem(
         &self,
         action: &mut dyn FnMut(OpId) -> Result<u32, SpecError>,
@@ -47,13 +47,13 @@ impl Part<'_> {
         Ok(Problem::new(&items))
     }
 
-    /// It, as the incomplete procedures take it.
+    /// The part in the form that the incomplete procedures take.
     pub(super) fn operations(&self) -> Operations<'_> {
         Operations { history: self.history, kind: self.kind, ops: self.ops, meter: self.meter }
     }
 
-    /// A number that a search of this part has in every run, and as good as never another one: `procedure` and `more` say which
-    /// search.
+    /// A number that identifies a search of this part. It is the same in every run, and almost never the same for another search.
+    /// `procedure` and `more` say which search it is.
     pub(super) fn name(&self, procedure: &str, more: &[i64]) -> u128 {
         let mut mixer = Mixer::new();
         let whole = self.history.fingerprint();
@@ -61,7 +61,7 @@ impl Part<'_> {
         mixer.add_bytes(format!("{procedure} {:?} {:?}", self.kind, self.model).as_bytes());
         for &op in self.ops {
             mixer.add(op.0.into());
-            // What a crash ended is no part of what was recorded.
+            // The end that a crash gives an operation is not part of the recorded data.
             if let Some(latest) = self.history.latest(op) {
                 mixer.add(latest.cast_unsigned());
                 mixer.add(self.history.is_doubtful(op).into());
@@ -72,10 +72,10 @@ impl Part<'_> {
     }
 }
 
-/// Whether nothing stands before what its process did first.
+/// Whether no operation stands before an earlier one of its process.
 pub(super) fn keeps_order(view: &[OpId], after: &FxHashMap<OpId, OpId>) -> bool {
     let mut ahead: FxHashSet<OpId> = view.iter().filter_map(|op| after.get(op)).copied().collect();
-    // Those that are no part of the view say nothing.
+    // Operations that are not in the view are ignored.
     let own: FxHashSet<OpId> = view.iter().copied().filter(|op| ahead.contains(op)).collect();
     ahead.retain(|op| own.contains(op));
     view.iter().all(|op| {
@@ -84,21 +84,21 @@ pub(super) fn keeps_order(view: &[OpId], after: &FxHashMap<OpId, OpId>) -> bool 
     })
 }
 
-/// What is asked about a part.
+/// The question about a part.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Ask {
-    /// The answer with what shows it, whatever that takes within the limits.
+    /// The answer with its evidence, at any cost within the limits.
     Verdict,
-    /// The same, if each search needs no more than about so many steps.
+    /// The answer with its evidence, if each search needs at most about this many steps.
     Within(u64),
-    /// Whether there is a view, if few steps tell: the order is empty.
+    /// Whether there is a view, if a few steps decide it. The returned order is empty.
     Existence,
-    /// A view, if few steps find one.
+    /// A view, if a few steps find one.
     View,
 }
 
 impl Ask {
-    /// Whether it is told what shows the answer.
+    /// Whether the evidence for the answer is wanted.
     pub(super) fn wants_evidence(self) -> bool {
         matches!(self, Self::Verdict | Self::Within(_))
     }

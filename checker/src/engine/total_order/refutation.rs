@@ -1,4 +1,4 @@
-//! From what a procedure knows of a violation to evidence: a small core wherever one can be had.
+//! Turns a procedure's findings about a violation into evidence: a small core wherever possible.
 
 use super::answer::Clue;
 use super::compiled::Compiled;
@@ -82,7 +82,7 @@ fn until(
     Ok(small(part, prefixes, Some(stuck), Vec::new()))
 }
 
-/// A core told from the operation on which a search would get stuck: to a reader that explains most.
+/// Adds to a core the operation on which a search would get stuck, because that explains most to a reader.
 fn with_stuck(
     part: &Part<'_>,
     decoder: &mut Decoder<'_>,
@@ -106,7 +106,7 @@ fn conflict(stuck: Option<OpId>, mut operations: Vec<OpId>, exhausted: bool) -> 
     Refutation::Core { operations, pending: Vec::new(), stuck, longest: Vec::new(), exhausted }
 }
 
-/// Whether an operation may change what it works on: such operations cannot be left out of the beginning that a core is.
+/// Whether an operation may change its object. Such operations cannot be left out of the prefix that forms a core.
 fn changes(history: &History, op: OpId) -> bool {
     let ok = history.outcome(op) == Outcome::Ok;
     match history.function(op) {
@@ -117,7 +117,8 @@ fn changes(history: &History, op: OpId) -> bool {
     }
 }
 
-/// The refutation of a window as one of the whole: it may say that there is no other write than those of the window.
+/// Turns the refutation of a window into one of the whole part. The window's refutation may claim that there are no writes
+/// outside the window.
 fn of_whole(part: &Part<'_>, window: &[OpId], has_head: bool, refutation: Refutation) -> Refutation {
     let Part { history, kind, model, ops, meter, .. } = *part;
     let mut core = refutation.named();
@@ -127,7 +128,7 @@ fn of_whole(part: &Part<'_>, window: &[OpId], has_head: bool, refutation: Refuta
             (pending, stuck, longest, !exhausted)
         }
         Refutation::OneStep { read, .. } => (Vec::new(), Some(read), Vec::new(), true),
-        // Levels of transactions are not judged by views.
+        // Levels of transactions are not checked with views.
         _ => (Vec::new(), None, Vec::new(), true),
     };
     core.extend(window.iter().take(usize::from(has_head)));

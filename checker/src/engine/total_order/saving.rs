@@ -1,18 +1,18 @@
-//! Searches that can be ended at any time, and gone on with in another run: with the same answer, byte by byte.
+//! Searches that can be stopped at any time and resumed in another run, with the same answer, byte for byte.
 //!
 //! # Problem
-//! What a search knows after an hour is a memo of configurations, a stack, a frontier. To go on from there it must be saved whole, and of
-//! one moment; but limits end a search anywhere, in the middle of a step.
+//! After an hour, the state of a search is a memo of configurations, a stack and a frontier. To resume, that state must be saved
+//! completely, and from one moment. But limits can stop a search anywhere, even in the middle of a step.
 //!
 //! # Algorithm
-//! Such a search looks at the limits where it rests: between two steps, where it may go on as if nothing had been. Its tables are counted
-//! by a meter of their own, which never refuses anything. There it also saves what it knows when it is asked to. Numbers of states
-//! mean something to one machine alone, so the machine is [traced]: it knows a way to each of its states, and another one goes these ways
-//! again.
+//! Such a search checks the limits only where it rests: between two steps, where it can go on as if nothing had happened. Its
+//! tables are counted by their own meter, which never refuses anything. When it rests, it also saves its state on request. State
+//! numbers are only valid for one machine, so the machine is [traced]: it records a path to each of its states, and another
+//! machine replays these paths.
 //!
 //! # Complexity
-//! Nothing for a search that nobody saves. To save takes some nanoseconds for each configuration, to go on the same and one step for
-//! each state.
+//! No cost for a search that is not saved. Saving takes some nanoseconds for each configuration. Resuming takes the same, plus
+//! one step for each state.
 
 mod bytes;
 pub(crate) mod traced;
@@ -28,23 +28,23 @@ const LONG: u64 = if cfg!(test) { 1 << 6 } else { 1 << 12 };
 
 /// See the module.
 pub(crate) struct Saving<'a> {
-    /// What the check may spend.
+    /// The limits of the check.
     limits: &'a Meter,
-    /// What the tables of the search take.
+    /// The memory that the tables of the search use.
     tables: &'a Meter,
-    /// What of that the check knows.
+    /// The part of that memory that was charged to the check.
     charged: Mutex<u64>,
     searches: &'a SavedSearches,
     machines: &'a [Traced<'a>],
     name: &'a (dyn Fn() -> u128 + Sync),
     operations: usize,
-    /// Once it is a long one.
+    /// Set once the search is a long one.
     running: OnceLock<Running>,
 }
 
 impl<'a> Saving<'a> {
-    /// For a search whose tables are charged to `tables`. If it takes long, it is asked for its `name`, which none but searches for the
-    /// same have; that costs a little for each of so many `operations`.
+    /// For a search whose tables are charged to `tables`. If it takes long, it is asked for its `name`, which only searches of
+    /// the same problem share. Computing the name costs a little for each of the `operations`.
     pub(crate) fn new(
         limits: &'a Meter,
         tables: &'a Meter,
@@ -56,17 +56,17 @@ impl<'a> Saving<'a> {
         Self { limits, tables, charged, searches, machines, name, operations, running }
     }
 
-    /// From so many steps on it pays to save a search: its name takes one for each operation.
+    /// The number of steps from which saving a search is worthwhile. Its name takes one step for each operation.
     pub(crate) fn effort(&self) -> u64 {
         LONG.max(self.operations as u64)
     }
 
-    /// Whether the search should rest: it has to end, or to save what it knows.
+    /// Whether the search should rest, because it has to end or to save its state.
     pub(crate) fn is_to_rest(&self) -> bool {
         self.is_asked() || self.stop().is_some()
     }
 
-    /// Whether it should save what it knows.
+    /// Whether it should save its state.
     pub(crate) fn is_asked(&self) -> bool {
         self.running.get().is_some_and(|running| running.is_asked(self.searches))
     }
@@ -77,19 +77,20 @@ impl<'a> Saving<'a> {
         self.limits.check().err().or_else(|| self.limits.is_full().then_some(Stop::Memory))
     }
 
-    /// The check knows that the tables take so much.
+    /// Tells the check the current size of the tables.
     fn charge(&self, now: u64) {
-        // Two threads at a time would take back what nobody has charged yet.
+        // Without the lock, one thread could refund memory that another has not charged yet.
         let mut charged = self.charged.lock().unwrap_or_else(PoisonError::into_inner);
         self.limits.shift(std::mem::replace(&mut *charged, now), now);
     }
 
-    /// The search takes long: what it knew when it was ended.
+    /// Marks the search as long, and returns the state that it had when it was stopped.
     pub(crate) fn begin(&self) -> Option<Arc<Vec<u8>>> {
         self.running.get_or_init(|| Running::begin(self.searches, (self.name)())).before(self.searches)
     }
 
-    /// What [`begin`](Self::begin) gave: whether it is the answer, and the rest of it. The machines know all its states then.
+    /// Opens the result of [`begin`](Self::begin): whether it is the answer, and the rest of it. After this the machines know all
+    /// its states.
     pub(crate) fn open<'r>(&self, state: &'r [u8]) -> Option<(bool, Reader<'r>)> {
         let mut from = Reader::new(state);
         let is_answer = from.flag()?;
@@ -99,7 +100,7 @@ impl<'a> Saving<'a> {
         Some((is_answer, from))
     }
 
-    /// Saves what the search knows, or its answer, if it takes long.
+    /// Saves the state of the search, or its answer, if it is a long search.
     pub(crate) fn save(&self, is_answer: bool, write: impl FnOnce(&mut Writer)) {
         let Some(running) = self.running.get() else { return };
         running.save(self.searches, || {
@@ -113,7 +114,7 @@ impl<'a> Saving<'a> {
         });
     }
 
-    /// The search rests: it saves what it knows, if somebody asks for that or a limit is reached.
+    /// The search rests. It saves its state if that is requested or a limit is reached.
     ///
     /// # Errors
     /// The limit.

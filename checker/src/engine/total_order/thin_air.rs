@@ -5,8 +5,8 @@ use crate::history::{Function, History, KeyId, MicroOp, OpId, Outcome, Value};
 use crate::spec::SpecKind;
 use rustc_hash::{FxHashMap, FxHashSet};
 
-/// The first operation of a part that returned a value which no operation of the part can have put there, or for a transaction one
-/// that it contradicts itself.
+/// The first operation of a part that returned a value which no operation of the part can have put there, or the first
+/// transaction that contradicts itself.
 pub(crate) fn find(history: &History, kind: SpecKind, ops: &[OpId]) -> Option<Refutation> {
     let (puts, takes): (&[Function], &[Function]) = match kind {
         SpecKind::Register => (&[Function::Write, Function::Cas], &[Function::Read, Function::Cas]),
@@ -40,7 +40,7 @@ pub(crate) fn find(history: &History, kind: SpecKind, ops: &[OpId]) -> Option<Re
     Some(Refutation::OneStep { kind: OneStep::ThinAir, read, with: Vec::new() })
 }
 
-/// The first transaction that found another value than it had itself read or written there just before.
+/// The first transaction that found a different value than it had just read or written there itself.
 fn torn(history: &History, ops: &[OpId]) -> Option<Refutation> {
     let mut held = FxHashMap::default();
     let mut is_torn = |&&op: &&OpId| {

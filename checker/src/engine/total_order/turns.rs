@@ -1,19 +1,19 @@
-//! In which order parts are judged: what is cheap on all of them first, then searches in turns, with growing budgets.
+//! The order in which parts are checked: cheap procedures on all parts first, then searches in turns, with growing budgets.
 //!
 //! # Problem
-//! A thousand keys, one of them violated, another one hard: which of the two is met first must not matter, neither for the
-//! answer nor for how long it takes.
+//! Take a thousand keys, one of them violated and another one hard. Neither the answer nor the time may depend on which of the
+//! two comes first.
 //!
 //! # Algorithm
-//! In each turn, every part without an answer gets the same number of steps, the smallest part first. The violated part that
-//! comes first by size is the answer; those behind it need not be judged any more. So the time is that of the violated part
-//! times the number of hard ones at worst, and the answer depends on neither the clock nor the number of threads. The last part
-//! that is left gets whatever the limits allow.
+//! In each turn, every part without an answer gets the same number of steps, the smallest part first. The first violated part by
+//! size is the answer, and the parts after it need not be checked any more. So at worst the time is that of the violated part
+//! times the number of hard parts. The answer depends on neither the clock nor the number of threads. The last remaining part
+//! gets whatever the limits allow.
 //!
-//! Transactions on several keys are one part. Without all accesses to other keys, a legal order of them is one of operations on a
-//! register: so between the turns each key is judged [alone](on_one_key). Where they are about one key anyway, they
-//! [are](Register) those operations, and the procedures for registers decide. Likewise for sequential: each object alone, and all
-//! of them together.
+//! Transactions on several keys are one part. If all accesses to other keys are removed, a legal order of the transactions is a
+//! legal order of operations on a register. So between the turns each key is checked [alone](on_one_key). If they all use one key
+//! anyway, they [are](Register) those operations, and the procedures for registers decide. Sequential works likewise: each object
+//! is checked alone, and all of them together.
 
 use super::answer::Answer;
 use super::part::{Ask, Part};
@@ -36,14 +36,14 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 
 /// The steps of the first turn: enough to look for a violation in the last operations before a dead end.
 const FIRST: u64 = if cfg!(test) { 1 << 7 } else { 1 << 16 };
-/// So many times as many has the next turn.
+/// Each turn has this many times the steps of the previous one.
 const GROWTH: u64 = 16;
 
-/// What became of a part. An order comes with the number of its part.
+/// The result for a part. An order comes with the number of its part.
 pub(super) type Judged = Answer<Refutation, (usize, Vec<OpId>)>;
 
-/// Judges all parts of a history by linearizable or strict; gives what became of them, the smallest part first, and by which
-/// procedures. Of a violation it gives nothing else. A turn of more than `most` steps is not taken.
+/// Checks all parts of a history for linearizable or strict. Returns their results, the smallest part first, and the procedures
+/// that decided. If there is a violation, returns only that. A turn of more than `most` steps is not taken.
 ///
 /// # Errors
 /// If the history does not fit the data type.
@@ -54,7 +54,7 @@ pub(super) fn by_time(
     most: u64,
 ) -> Result<Vec<(Judged, &'static str)>, CheckError> {
     let parts = split(history, model, &|op| kept(history, kind, op));
-    // Smallest first: a violation is told by the smallest part that has one, whichever thread finds it.
+    // Smallest first: the smallest violated part is reported, whichever thread finds it.
     let mut order: Vec<usize> = (0..parts.len()).collect();
     sort::by_key(&mut order, |part| parts.get(part).len());
     let is_alone = kind != SpecKind::MultiRegister || history.key_count() < 2 || history.has_latest();
@@ -62,7 +62,7 @@ pub(super) fn by_time(
         .then(|| MultiRegister::of_object(history, Object::Whole))
         .transpose()?;
     let mut judged: Vec<Option<(Judged, &'static str)>> = order.iter().map(|_| None).collect();
-    // Of transactions, each key is asked before there is a search worth the name.
+    // For transactions, each key is checked before any large search.
     let first = if is_alone { FIRST } else { 2 * history.len() as u64 };
     let (mut open, mut budget): (Vec<usize>, u64) = ((0..order.len()).collect(), first);
     while !open.is_empty() {
@@ -112,7 +112,7 @@ pub(super) fn by_time(
     Ok(judged.into_iter().flatten().collect())
 }
 
-/// Decides a part, and refutes it where it is violated; tells by which procedure, too.
+/// Decides a part, and refutes it if it is violated. Also returns the name of the procedure that decided.
 fn decide(
     part: &Part<'_>,
     decoder: &mut Decoder<'_>,
@@ -123,7 +123,7 @@ fn decide(
     Ok((told(part, decoder, number, decided.answer)?, decided.method))
 }
 
-/// What transactions did that are all about one key: operations on a register.
+/// Transactions that all use one key, as operations on a register.
 struct Register {
     history: History,
     /// The transaction of each operation.
@@ -133,8 +133,8 @@ struct Register {
 impl Register {
     /// The register, if the legal orders of its operations are those of the transactions.
     ///
-    /// So it is where each transaction read and wrote nothing else, agrees with itself, and is an operation of the register, too, or
-    /// need not have happened. What one transaction shows by itself is said of it.
+    /// That holds if each transaction read and wrote nothing else, agrees with itself, and either is an operation of the register
+    /// or need not have happened. A violation that one transaction shows by itself is reported for that transaction.
     fn of(part: &Part<'_>, registers: &MultiRegister) -> Option<Self> {
         let Part { history, kind, ops, .. } = *part;
         if history.has_latest() || levels::count(history, part.model) {
@@ -173,7 +173,7 @@ impl Register {
     }
 }
 
-/// A refutation of what transactions did to one key, as one of the transactions.
+/// Turns a refutation of the accesses to one key into a refutation of the transactions.
 fn of_transactions(refutation: Refutation, transactions: &[OpId]) -> Refutation {
     let core = match refutation {
         core @ Refutation::Core { .. } => core,
@@ -198,7 +198,7 @@ fn told(
     })
 }
 
-/// Whether what transactions did to one of their keys alone shows that they are violated.
+/// Whether the accesses of transactions to one key alone show a violation.
 ///
 /// # Errors
 /// If the history does not fit the data type.
@@ -214,8 +214,8 @@ fn on_one_key(history: &History, model: Model, meter: &Meter) -> Result<Option<R
     Ok(None)
 }
 
-/// What searches of some length tell of a history in real time: one view of everything, or operations that fit into none. What is
-/// linearizable satisfies much else.
+/// Checks a history in real time with searches of limited length. Returns one view of everything, or operations that fit into no
+/// view. A linearizable history satisfies many other models.
 pub(crate) fn in_time(
     history: &History,
     kind: SpecKind,
@@ -238,7 +238,7 @@ pub(crate) fn in_time(
     Some(Ok(merge(&views, |op| interval(history, model, op).0)))
 }
 
-/// Judges all components of a history by sequential: as [`by_time`].
+/// Checks all components of a history for sequential, like [`by_time`].
 ///
 /// # Errors
 /// If the history does not fit the data type.
@@ -271,15 +271,15 @@ pub(super) fn by_process(
     if !judged.iter().any(|(judged, _)| matches!(judged, Answer::Open(Stop::Budget, _))) {
         return Ok(judged);
     }
-    // What a short search does not tell may be linearizable: there is less to choose.
+    // If a short search does not decide, the history may be linearizable, and that check has fewer choices.
     match in_time(history, kind, meter) {
         Some(Ok(view)) => Ok(vec![(Answer::Order((0, view)), SEARCH)]),
         _ => judge(u64::MAX),
     }
 }
 
-/// Judges a component: each of its objects alone, and all together; the first search takes no more than so many steps, and none more
-/// than so many.
+/// Checks a component: each of its objects alone, and all together. One step limit applies to the first search, and another to
+/// every search.
 fn component(
     part: &Part<'_>,
     decoder: &mut Decoder<'_>,

@@ -21,7 +21,7 @@ use hashbrown::HashMap;
 use rustc_hash::{FxBuildHasher, FxHashMap};
 use std::collections::BTreeMap;
 
-/// Well-formed calls to be judged.
+/// Well-formed calls to be checked.
 pub(crate) struct TypedProblem<'a, S: SequentialSpec> {
     pub spec: &'a S,
     pub calls: &'a [Call<S::Op, S::Ret>],
@@ -34,7 +34,7 @@ pub(crate) struct TypedProblem<'a, S: SequentialSpec> {
 /// Distinct operations with their results.
 type Actions<S> = Vec<(<S as SequentialSpec>::Op, Option<<S as SequentialSpec>::Ret>)>;
 
-/// Judges the calls.
+/// Checks the calls.
 pub(crate) fn decide<S: SequentialSpec>(typed: &TypedProblem<'_, S>) -> Verdict {
     let meter = Meter::start(typed.limits);
     let (actions, action) = typed.actions();
@@ -98,7 +98,7 @@ impl<S: SequentialSpec> TypedProblem<'_, S> {
         }
     }
 
-    /// Pairs of one process's calls of which program order alone says that the first comes first.
+    /// Pairs of calls of one process that only program order orders.
     fn touching(&self) -> impl Iterator<Item = (u32, u32)> {
         let mut last: Option<u32> = None;
         self.order.iter().filter_map(move |&call| {

@@ -1,12 +1,13 @@
-//! A register cut where it is known what it holds: each window by itself, all of them in parallel.
+//! Cuts the history of a register where its value is known. The windows are checked separately, in parallel.
 //!
 //! # Problem
-//! Where values repeat, a key's history may need a search. But clients pause, and then much of what was known is forgotten.
+//! If values repeat, a key's history may need a search. But clients pause, and then much of the earlier history no longer
+//! matters.
 //!
 //! # Algorithm
-//! Cut where nothing is in flight and one write, the *head*, began after all other writes had returned. A window is
-//! what lies between two cuts, with the head of the first in front. Each is judged by whatever fits it (in a window,
-//! values may be unique that are not in the history).
+//! Cut where nothing is in flight and one write, the *head*, began after all other writes had returned. A window has the
+//! operations between two cuts, with the head of the first cut in front. Each window is checked by whichever procedure fits it
+//! (values that repeat in the history may be unique in a window).
 //!
 //! ```text
 //! W(1) ├──┤   W(2) ├───┤    R(2) ├──┤  ┊   W(3) ├──┤
@@ -15,17 +16,17 @@
 //! ```
 //!
 //! # Why it is correct
-//! In every view of the whole, the head is the last write before the cut, and what stands before the cut comes before
-//! what stands behind it. So the register holds the head's value at the cut, as it does after the head alone: a view of
-//! the whole is one of each window, and views of the windows, each head written once, are one of the whole. An
-//! operation of unknown outcome may take effect behind any cut, so there is none behind the first that could change the
-//! register.
+//! In every view of the whole, the head is the last write before the cut, and the operations before the cut come before the
+//! operations after it. So the register holds the head's value at the cut, as it does after the head alone. Hence a view of the
+//! whole gives a view of each window, and views of the windows, with each head written once, give a view of the whole. An
+//! operation of unknown outcome may take effect after any cut, so there is no cut after the first such operation that could
+//! change the register.
 //!
-//! A window's violation is one of the whole: every write before the head is overwritten by it before the window's other
-//! operations begin. With the head, a core of the window is one of the whole.
+//! A violation of a window is a violation of the whole, because the head overwrites every earlier write before the window's other
+//! operations begin. With the head, a core of the window is a core of the whole.
 //!
 //! # Complexity
-//! O(n log n), and that of the windows. Memory of searches: that of the windows under way.
+//! O(n log n), plus the time for the windows. Searches use memory only for the windows in progress.
 
 use super::answer::{Answer, Clue};
 use super::part::Part;
@@ -41,13 +42,13 @@ use crate::sync;
 use std::ops::Range;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
-/// The fewest operations of a window: smaller ones cost more to prepare than to judge.
+/// The minimum number of operations in a window. Smaller windows cost more to prepare than to check.
 #[cfg(not(test))]
 pub(super) const LEAST: usize = 1 << 9;
 #[cfg(test)]
 pub(super) const LEAST: usize = 4;
 
-/// What judges a window.
+/// The procedure that checks a window.
 type Judge<'a> = &'a (dyn Fn(&mut Decoder<'_>, &[OpId]) -> Result<Answer, CheckError> + Sync);
 
 /// The answer for a register whose times do not touch; `None` if it cannot be cut.

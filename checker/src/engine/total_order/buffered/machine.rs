@@ -1,4 +1,4 @@
-//! A data type whose state can be taken back: what it holds, and what it held when it was last kept.
+//! A data type that can be rolled back. It holds the current state and the state that was last kept.
 
 use crate::limits::{Meter, Stop};
 use crate::problem::number;
@@ -7,14 +7,14 @@ use crate::sync::Mutex;
 use hashbrown::HashMap;
 use rustc_hash::FxBuildHasher;
 
-/// What happens to the object.
+/// An event on the object.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub(super) enum Action {
-    /// An operation; `before`: while the state of this crash has not been kept.
+    /// An operation. With `before`, it must happen before the state for that crash is kept.
     Does { action: u32, before: Option<u32> },
-    /// The present state is the one to which the next crash goes back.
+    /// Keeps the current state: the next crash goes back to it.
     Keeps,
-    /// A crash: the state that was kept is the present one.
+    /// A crash: the kept state becomes the current one.
     Crashes,
 }
 
@@ -26,7 +26,7 @@ pub(super) struct Recovering<'a> {
     meter: &'a Meter,
 }
 
-/// Present state, kept state, and how often something was kept or a crash came.
+/// The current state, the kept state, and the number of keeps and crashes so far.
 type State = (u32, u32, u32);
 
 #[derive(Default)]
@@ -71,7 +71,7 @@ impl Machine for Recovering<'_> {
         let is_kept = phase % 2 == 1;
         let (action, before) = match self.actions[action as usize] {
             Action::Does { action, before } => (action, before),
-            // Between a crash and what is kept for the next one, nothing is.
+            // No state is kept between a crash and the keep for the next crash.
             Action::Keeps if !is_kept => return Ok(NextStates::One(self.number((now, now, phase + 1))?)),
             Action::Crashes if is_kept => return Ok(NextStates::One(self.number((kept, 0, phase + 1))?)),
             Action::Keeps | Action::Crashes => return Ok(NextStates::None),
@@ -95,7 +95,7 @@ impl Machine for Recovering<'_> {
         matches!(self.actions[action as usize], Action::Does { action, .. } if self.machine.looks(action))
     }
 
-    /// What was kept comes back with the next crash; what will be kept comes after the present state.
+    /// A kept state comes back with the next crash. A state that is not kept yet follows from the current state.
     fn is_dead_end(&self, state: u32) -> bool {
         let (now, kept, phase) = self.states.lock().rows[state as usize];
         self.machine.is_dead_end(now) && (phase % 2 == 0 || self.machine.is_dead_end(kept))

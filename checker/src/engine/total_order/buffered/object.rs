@@ -1,4 +1,4 @@
-//! One object, or some that ties join: its operations, and between them what was kept and the crashes.
+//! One object, or several that ties join: the operations, and between them the keeps and the crashes.
 
 use super::super::answer::Answer;
 use super::machine::{Action, Recovering};
@@ -19,33 +19,33 @@ use crate::problem::{Item, Problem, number};
 use crate::spec::{Decoder, SpecError};
 use rustc_hash::FxHashMap;
 
-/// From when to when the state may have been kept to which a crash goes back.
+/// The first and last moment at which the state that a crash restores may have been kept.
 pub(super) type Window = (i64, i64);
 
 /// See the module.
 pub(super) struct Object<'a> {
     part: Part<'a>,
-    /// The eras in which something of it was under way: the others change nothing.
+    /// The eras in which one of its operations was running. Other eras change nothing.
     eras: Vec<usize>,
     actions: Box<dyn Actions>,
-    /// What each item does: those of the operations first, in their order.
+    /// The action of each item. The operations come first, in their order.
     list: Vec<Action>,
     observer: Vec<bool>,
     action: Vec<u32>,
 }
 
-/// An order of what happened to an object.
+/// An order of the events on an object.
 #[derive(Clone, Debug)]
 pub(super) struct Sequence {
-    /// The operations, each with the number of the mark behind which it stands: 2 · era once a crash was over, and one more
-    /// once the state for the next one was kept.
+    /// The operations, each with the number of the mark that it follows: 2 · era after a crash, and one more after the state for
+    /// the next crash was kept.
     pub ops: Vec<(OpId, usize)>,
-    /// For each era of the object when the state may have been kept.
+    /// For each era of the object, the window in which the state may have been kept.
     pub kept: Vec<(usize, Window)>,
 }
 
 impl<'a> Object<'a> {
-    /// Makes a part ready; `just_flushed` has the operations that a crash must not take back although no time says so.
+    /// Prepares a part. `just_flushed` has the operations that a crash must not undo, although the times do not show this.
     ///
     /// # Errors
     /// If an operation does not fit the data type.
@@ -80,8 +80,8 @@ impl<'a> Object<'a> {
         Ok(Self { part, eras: own, actions, list, observer, action })
     }
 
-    /// Looks for an order in which the states were kept within the windows, one for each era of the history; in about `budget`
-    /// steps, if that is given.
+    /// Looks for an order in which the states were kept within the windows, one for each era of the history. Takes about `budget`
+    /// steps at most, if a budget is given.
     pub(super) fn search(
         &self,
         eras: &[Era],
@@ -127,7 +127,7 @@ impl<'a> Object<'a> {
     /// A view, if there is one.
     ///
     /// # Errors
-    /// [`Stop::Budget`] if so many steps do not tell; or the limit that was reached.
+    /// [`Stop::Budget`] if the budget is not enough, or the limit that was reached.
     fn search_a_little(&self, problem: &Problem, budget: u64) -> Result<Option<Vec<OpId>>, Stop> {
         let (meter, tokens) = (self.part.meter, Tokens::default());
         let machine = self.machine(meter)?;
@@ -174,7 +174,7 @@ impl<'a> Object<'a> {
             2 * behind + marks % 2
         };
         let (mut marks, mut ops) = (0, Vec::with_capacity(view.len()));
-        // Of each mark: the latest start before it, and the earliest end behind it.
+        // For each mark: the latest start before it, and the earliest end after it.
         let mut started = vec![i64::MIN; 2 * self.eras.len()];
         let mut latest = i64::MIN;
         for &op in view {
@@ -203,7 +203,7 @@ impl<'a> Object<'a> {
     }
 }
 
-/// The id of a mark, which is no operation's.
+/// The id of a mark. No operation has this id.
 fn mark(place: usize) -> OpId {
     OpId(u32::MAX - number(place))
 }

@@ -1,10 +1,10 @@
 //! Any data type whose operations have levels, versions, latest moments, or all of these: a search over how far each chain has come.
 //!
-//! What each operation comes after is closed under the order of the chains, so it is a vector with one counter a chain. The search of
-//! [`sequential`](super::super::chain_search) takes it as it takes what it derives itself.
+//! The predecessors of each operation are closed under the order of the chains, so they are a vector with one counter per chain.
+//! The search of [`sequential`](super::super::chain_search) uses these vectors like the ones that it derives itself.
 //!
 //! # Complexity
-//! That of the search; O(n · k · log n) to make it ready, for k chains.
+//! That of the search, plus O(n · k · log n) to prepare it, for k chains.
 
 use super::super::answer::{Answer, DeadEnd};
 use super::super::chain_search::order::Order;
@@ -25,7 +25,7 @@ const ROOM: usize = 1 << 28;
 /// Looks for a view within a number of choices.
 ///
 /// # Errors
-/// If the history does not fit the data type; inside, the limit that was reached before the search began.
+/// If the history does not fit the data type. The inner error is the limit that was reached before the search began.
 pub(super) fn interleave(
     part: &Part<'_>,
     decoder: &mut Decoder<'_>,

@@ -1,13 +1,16 @@
-//! One order, where answers say how far the system had counted its changes, or values end by themselves that were written again.
+//! One order for histories in which answers carry the system's count of changes (a version), or in which values expire that were
+//! written again.
 //!
 //! # Problem
-//! An order of everything must be legal, fit the times and program order, and agree with each version that was recorded. Systems count the
-//! changes of each key, or all together; which, nobody says.
+//! An order of everything must be legal, fit the times and program order, and agree with each version that was recorded. Systems
+//! count the changes of each key, or all changes together. The history does not say which.
 //!
 //! # Algorithm
-//! 1. The versions [settle](History::settled) the order of what has one. If the history is one of operations at those instants, there is an
-//!    order; it is checked to [fit](fits). If it is none, and the object has nothing but versions and times, there is none.
-//! 2. A history that is violated without what is said here, is; an order of it may agree with that all the same.
+//! 1. The versions [settle](History::settled) the order of the operations that have one. If the history is consistent with its
+//!    operations at those instants, there is an order, which is then checked to [fit](fits). If it is not, and the object has
+//!    nothing but versions and times, there is no order.
+//! 2. A history that is violated without this extra information is violated. Otherwise its order may happen to agree with that
+//!    information.
 //! 3. The complete search over how far each chain has come, in which a state has [notes](crate::problem::counted).
 //!
 //! # Complexity
@@ -36,24 +39,24 @@ use rustc_hash::FxHashMap;
 
 const MODEL: Model = Model::Linearizable;
 
-/// By which procedure, as reports name it.
+/// The name of the procedure in reports.
 pub(crate) const METHOD: &str = "versions";
 
-/// What the search of a history comes to.
+/// The result of the search of a history.
 pub(crate) enum Versioned {
-    /// A verdict, and by which procedure.
+    /// A verdict, and the procedure that gave it.
     Told(Verdict, &'static str),
-    /// No order of these operations will do.
+    /// No order of these operations is valid.
     Unfit {
         operations: Vec<OpId>,
-        /// One that could not be placed behind the longest order found.
+        /// An operation that could not be placed after the longest order found.
         stuck: Option<OpId>,
         longest: Vec<OpId>,
     },
 }
 
-/// Decides a history by linearizable, strict or sequential; the last two look at no versions. `settled`: as the versions have it, if each
-/// operation that succeeded has one.
+/// Decides a history by linearizable, strict or sequential. The last two ignore versions. `settled` is the history in the order
+/// of its versions, if each operation that succeeded has one.
 ///
 /// # Errors
 /// If the history does not fit the data type.
@@ -89,7 +92,7 @@ pub(crate) fn decide(
             return Ok(Versioned::Told(verdict, method));
         }
     }
-    // Linearizable is what is searched: at the starts for strict, at any time for sequential.
+    // The search is always for linearizable: at the starts for strict, at any time for sequential.
     let is_ok = |op: OpId| history.outcome(op) == Effect::Ok;
     let start = |op: OpId| history.start(op);
     match model {
@@ -108,7 +111,7 @@ pub(crate) fn decide(
     }
 }
 
-/// Whether an order agrees with all that only this module looks at.
+/// Whether an order agrees with the constraints that only this module checks.
 fn says_the_same(history: &History, order: &[OpId], counts: &[Count]) -> bool {
     keeps_leases(history, order) && counts.iter().any(|&count| agrees(history, order, count))
 }
@@ -162,7 +165,7 @@ fn search_all(
     })
 }
 
-/// What the operations tell at the instants that the versions give them; `None` if that is no answer.
+/// The answer for the operations at the instants that the versions give them; `None` if that decides nothing.
 fn at_instants(
     history: &History,
     settled: &History,
@@ -200,7 +203,7 @@ fn at_instants(
     Ok(is_order.then_some(Verdict::Consistent(Witness::View(order))))
 }
 
-/// Whether a part has nothing but versions and times: then the instants say all that there is to say.
+/// Whether a part has nothing but versions and times. Then the instants decide it completely.
 fn is_plain(history: &History, parts: &Parts, ops: &[OpId]) -> bool {
     let object = |op: OpId| {
         let mut objects = history.micros(op).map(|micro| (micro.key(), micro.lock()));
@@ -217,7 +220,7 @@ fn is_plain(history: &History, parts: &Parts, ops: &[OpId]) -> bool {
         })
 }
 
-/// Whether an order respects time and program order. One that operations of weaker levels make use of is not recognised.
+/// Whether an order respects time and program order. An order that uses the freedom of weaker levels is not accepted.
 fn fits(history: &History, order: &[OpId]) -> bool {
     let mut rank = vec![0_u32; history.len()];
     for process in (0..history.process_count()).map(ProcessId::from_index) {

@@ -2,7 +2,7 @@
 
 use rustc_hash::FxHashMap;
 
-/// Takes numbers in.
+/// Writes numbers.
 #[derive(Default)]
 pub(crate) struct Writer(Vec<u8>);
 
@@ -20,7 +20,7 @@ impl Writer {
         self.put(size as u64);
     }
 
-    /// How many there are, and each of them.
+    /// Writes the number of items, and then each item.
     pub(crate) fn all<T>(&mut self, items: &[T], mut each: impl FnMut(&mut Self, &T)) {
         self.size(items.len());
         items.iter().for_each(|item| each(self, item));
@@ -31,10 +31,10 @@ impl Writer {
     }
 }
 
-/// Gives them out again; `None` where they are not what was put in.
+/// Reads the numbers back; `None` if the bytes do not match what was written.
 pub(crate) struct Reader<'a> {
     bytes: &'a [u8],
-    /// For each machine the numbers that states have now, by those that they had; `None`: the same.
+    /// For each machine, a map from saved state numbers to current ones; `None` if they are the same.
     states: Vec<Option<FxHashMap<u32, u32>>>,
 }
 
@@ -60,12 +60,12 @@ impl<'a> Reader<'a> {
         self.get::<u64>().map(|flag| flag != 0)
     }
 
-    /// A state of the only machine, by its number of today.
+    /// Reads a state of the only machine, and returns its current number.
     pub(crate) fn state(&mut self) -> Option<u32> {
         self.state_of(0)
     }
 
-    /// A state of a machine, by its number of today.
+    /// Reads a state of a machine, and returns its current number.
     pub(crate) fn state_of(&mut self, machine: usize) -> Option<u32> {
         let before: u32 = self.get()?;
         match self.states.get(machine)? {
@@ -79,7 +79,7 @@ impl<'a> Reader<'a> {
         self.states.push(states);
     }
 
-    /// As many as were put in.
+    /// Reads as many items as were written.
     pub(crate) fn all<T>(&mut self, mut each: impl FnMut(&mut Self) -> Option<T>) -> Option<Vec<T>> {
         let count: usize = self.get()?;
         // Each takes a byte at least.

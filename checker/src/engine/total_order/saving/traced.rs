@@ -1,7 +1,8 @@
-//! A machine that knows a way to each of its states: the first step that led there.
+//! A machine that records a path to each of its states: the first step that led there.
 //!
-//! A state was reached before a step leads on from it, so the first steps, in their order, lead to all states again. Where each action has
-//! a state that it leads to, whatever was there, all states have their numbers from the beginning, and nothing need be known.
+//! A state is reached before any step leads on from it. So the first steps, in their order, lead to all states again. If each
+//! action leads to a fixed state, whatever the state before, all states have their numbers from the beginning, and nothing has to
+//! be recorded.
 
 use super::{Reader, Writer};
 use crate::limits::{Meter, Stop};
@@ -21,7 +22,7 @@ pub(crate) struct Traced<'a> {
     meter: &'a Meter,
 }
 
-/// How a state was reached first: it is one of those to which an action leads from another state.
+/// How a state was first reached: by an action from another state.
 #[derive(Clone, Copy)]
 struct Way {
     state: u32,
@@ -51,13 +52,13 @@ impl<'a> Traced<'a> {
         if !self.known.has(way.state) {
             self.meter.charge(2 * size_of::<Way>())?;
             ways.push(way);
-            // Only now may a way lead on from there.
+            // Only now may a path continue from this state.
             self.known.insert(way.state);
         }
         Ok(())
     }
 
-    /// Writes the ways to all states.
+    /// Writes the paths to all states.
     pub(crate) fn save(&self, out: &mut Writer) {
         out.put(self.is_fixed);
         if self.is_fixed {
@@ -69,7 +70,7 @@ impl<'a> Traced<'a> {
         });
     }
 
-    /// Goes the ways again: from now on `from` knows what number each state has.
+    /// Replays the paths. After this, `from` knows the current number of each state.
     pub(crate) fn load(&self, from: &mut Reader<'_>) -> Option<()> {
         if from.flag()? {
             from.know(None);
@@ -147,7 +148,7 @@ impl Machine for Traced<'_> {
 
 /// Blocks of a growing set, each twice as large as the one before.
 const BLOCKS: usize = 17;
-/// The first has two to the power of so many words.
+/// The first block has two to the power of this many words.
 const FIRST: u32 = 10;
 
 /// A set of numbers to which threads add without a lock.
