@@ -1,18 +1,18 @@
-//! Records a history worth checking: threads read, write and compare-and-set registers that a server on the loopback
-//! interface keeps, and write down what they did and saw.
+//! Records a history worth checking. Threads read, write and compare-and-set registers of a server on the loopback interface, and
+//! record their calls and the results.
 //!
 //! ```text
 //! cargo run --release --example record > history.jsonl
 //! cargo run --release --example record -- --stale-cache > stale-cache.jsonl
 //! ```
 //!
-//! The server is correct: one map behind one lock. With `--stale-cache` each of its connections remembers what it last
-//! read or wrote and answers a read from memory now and then: the classic cache that nobody invalidates. Now and then it is also
-//! slower than its clients' patience: such a call is recorded as `info`, because it may or may not have taken effect, and the
-//! client goes on with a new connection as a new process.
+//! The server is correct: it is one map behind one lock. With `--stale-cache` each connection remembers the values that it last
+//! read or wrote, and sometimes answers a read from that memory. This is the classic cache that is never invalidated. Sometimes
+//! the server is also slower than the timeout of its clients. Such a call is recorded as `info`, because it may or may not have
+//! taken effect. The client then goes on with a new connection, as a new process.
 //!
-//! What to copy into a harness of your own is `Client::call`: `invoke` **before** the request is sent, `ok` **after** the
-//! answer has come, and never guess an outcome: a call without an answer is `unknown`.
+//! Copy `Client::call` into your own harness. Call `invoke` **before** the request is sent, and `ok` **after** the answer has
+//! arrived. Never guess an outcome: a call without an answer is `unknown`.
 
 use std::collections::HashMap;
 use std::io::{BufRead, BufReader, Write};
@@ -30,7 +30,7 @@ const KEYS: [&str; 2] = ["x", "y"];
 const PATIENCE: Duration = Duration::from_millis(4);
 const NAP: Duration = Duration::from_millis(12);
 
-/// What the server is: registers by key, that hold numbers or nothing.
+/// The model of the server: registers by key. Each holds a number or nothing.
 type Store = Registers<String, u64>;
 
 fn main() -> io::Result<()> {
@@ -52,7 +52,7 @@ fn main() -> io::Result<()> {
     recorder.finish().write_to(&mut io::stdout().lock())
 }
 
-/// A client: one connection, and a process of the history at a time.
+/// A client. At any time it has one connection and is one process of the history.
 struct Client {
     address: SocketAddr,
     connection: BufReader<TcpStream>,
@@ -72,7 +72,7 @@ impl Client {
         let mut random = Random(seed * 0x9e37_79b9 + 1);
         for call in 0..CALLS {
             let key = KEYS[random.below(2)];
-            // A value of its own for each write: then it is plain which write a read has read.
+            // Each write has a unique value, so it is clear which write a read saw.
             let new = seed * CALLS + call + 1;
             let op = match random.below(10) {
                 0..5 => RegistersOp::read(key),
@@ -85,7 +85,7 @@ impl Client {
         Ok(())
     }
 
-    /// One call: written down before it is sent, and after its answer has come.
+    /// One call. It is recorded before it is sent, and again after its answer has arrived.
     fn call(&mut self, op: &RegistersOp<String, u64>) -> io::Result<()> {
         let number = |value: &Option<u64>| value.map_or("null".to_owned(), |value| value.to_string());
         let request = match op {
@@ -102,8 +102,8 @@ impl Client {
                 RegistersOp::Write { .. } => RegistersRet::Written,
                 RegistersOp::Cas { .. } => RegistersRet::Cas { ok: answer == "true" },
             }),
-            // Nobody knows whether it took effect: say so, and never use the connection again. The recorder goes on
-            // with a new process by itself.
+            // The call may or may not have taken effect. Record that, and never use the connection again. The recorder starts a
+            // new process by itself.
             Err(_) => {
                 call.unknown();
                 self.connection = connect(self.address)?;
@@ -125,7 +125,7 @@ fn ask(connection: &mut BufReader<TcpStream>, request: &str) -> io::Result<Strin
 
 type Contents = Arc<Mutex<HashMap<String, String>>>;
 
-/// The server: a thread a connection.
+/// The server, with one thread per connection.
 fn serve(listener: &TcpListener, stale_cache: bool) {
     let registers: Contents = Arc::default();
     for (seed, connection) in listener.incoming().flatten().enumerate() {

@@ -1,4 +1,4 @@
-//! etcd's JSON gateway, one connection a request.
+//! A client of etcd's JSON gateway, with one connection per request.
 
 use serde_json::{Value, json};
 use std::io::{self, BufRead, BufReader, Read, Write};
@@ -11,17 +11,17 @@ const PATIENCE: Duration = Duration::from_millis(500);
 /// What a client asks.
 #[derive(Clone, Debug)]
 pub enum Ask {
-    /// Sets a key if it was last changed at this revision; 0 = if it is new.
+    /// Sets a key if it was last changed at this revision. 0 means that the key must be new.
     Put(String, String, i64),
     /// Deletes a key.
     Delete(String),
     /// Reads a key.
     Get(String),
-    /// Reads all keys that begin so.
+    /// Reads all keys with this prefix.
     List(String),
 }
 
-/// A key as it was told.
+/// A key as the server reported it.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Entry {
     /// The key.
@@ -39,7 +39,7 @@ pub struct Entry {
 pub struct Told {
     /// The store's revision after it.
     pub revision: i64,
-    /// Of a put: whether its condition held.
+    /// For a put: whether its condition held.
     pub succeeded: bool,
     /// What was read.
     pub entries: Vec<Entry>,
@@ -47,7 +47,7 @@ pub struct Told {
     pub deleted: i64,
 }
 
-/// A change that a watcher was told of: the key as it is now (a deleted one has no value), and as it was.
+/// A change that a watcher received: the key as it is now (a deleted key has no value), and as it was before.
 type Event = (Entry, bool, Option<Entry>);
 
 /// The events of one message.
@@ -76,7 +76,7 @@ fn post(address: SocketAddr, path: &str, body: &Value) -> io::Result<BufReader<T
 /// Asks, and waits for the answer.
 ///
 /// # Errors
-/// If there is none: then nobody knows what became of the request.
+/// If there is no answer. The outcome of the request is then unknown.
 pub fn ask(address: SocketAddr, ask: &Ask) -> io::Result<Told> {
     let (path, body) = match ask {
         Ask::Put(key, value, modified) => (
@@ -107,10 +107,11 @@ pub fn ask(address: SocketAddr, ask: &Ask) -> io::Result<Told> {
     })
 }
 
-/// Watches all keys that begin so, from a revision on; hands on each message until the connection breaks or `told` says stop.
+/// Watches all keys with a prefix, starting at a revision. Passes on each message until the connection breaks or `told` says
+/// stop.
 ///
 /// # Errors
-/// What broke the connection.
+/// The error that broke the connection.
 pub fn watch(
     address: SocketAddr,
     prefix: &str,
@@ -139,7 +140,7 @@ pub fn watch(
                     return Ok(());
                 }
             }
-            // Nothing new: what was read of a line stays.
+            // No new data. The part of the line that was already read is kept.
             Err(error) if matches!(error.kind(), io::ErrorKind::WouldBlock | io::ErrorKind::TimedOut) => {
                 if !told(None) {
                     return Ok(());
@@ -150,7 +151,7 @@ pub fn watch(
     }
 }
 
-/// The first text behind all that begin so.
+/// The first string that sorts after all strings with this prefix.
 fn after(prefix: &str) -> String {
     let mut bytes = prefix.as_bytes().to_vec();
     if let Some(last) = bytes.last_mut() {
@@ -159,7 +160,7 @@ fn after(prefix: &str) -> String {
     String::from_utf8(bytes).expect("an ASCII prefix")
 }
 
-/// Numbers of 64 bits are texts; 0 is left out.
+/// The gateway writes 64-bit numbers as strings, and leaves out 0.
 fn number(value: &Value) -> i64 {
     value.as_str().and_then(|text| text.parse().ok()).unwrap_or(0)
 }

@@ -1,5 +1,5 @@
-//! A real etcd on the loopback interface: starts `etcd`, speaks as much JSON with it as puts, reads and watches need, kills it, and
-//! records what its clients and watchers were told.
+//! A real etcd on the loopback interface. This crate starts `etcd`, speaks enough of its JSON protocol for puts, reads and
+//! watches, kills it, and records the answers that clients and watchers received.
 
 mod client;
 mod proxy;
@@ -36,12 +36,13 @@ pub fn is_installed() -> bool {
 }
 
 impl Server {
-    /// Starts a server that keeps its files in `directory`, and its messages beside it, with the extension `log`.
+    /// Starts a server that keeps its files in `directory`. Its messages go to a file beside that directory, with the extension
+    /// `log`.
     ///
     /// # Errors
     /// If it does not start.
     pub fn start(directory: &Path) -> io::Result<Self> {
-        // Free now; whoever takes them before the server does makes the start fail, loudly.
+        // The ports are free now. If another process takes them before the server does, the start fails with an error.
         let [clients, peers] = free_addresses()?;
         let process = spawn(directory, clients, peers)?;
         let server = Self { process, clients, peers, directory: directory.into() };

@@ -1,11 +1,11 @@
-//! A proxy with a cache that nobody empties: now and then it answers a read as it did before.
+//! A proxy with a cache that is never invalidated. Sometimes it answers a read with an old answer.
 
 use std::collections::HashMap;
 use std::io::{self, BufRead, BufReader, Read, Write};
 use std::net::{SocketAddr, TcpListener, TcpStream};
 use std::sync::{Arc, Mutex};
 
-/// So often a read is answered from the cache.
+/// One read in this many is answered from the cache.
 const STALE: usize = 10;
 
 /// The first answer to each read, and how often it was asked.

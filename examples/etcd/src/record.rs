@@ -1,4 +1,4 @@
-//! From what clients and watchers were told to a history that can be checked.
+//! Turns the answers that clients and watchers received into a history that can be checked.
 
 use crate::client::{Ask, Entry, Message, Told};
 use tribunal::versions::{
@@ -6,29 +6,29 @@ use tribunal::versions::{
     Range, Request, Response, Step, Watch,
 };
 
-/// A request with its times; without an answer nobody knows what became of it.
+/// A request with its times. Without an answer its outcome is unknown.
 #[derive(Clone, Debug)]
 pub struct Called {
-    /// Who asked.
+    /// The client that sent the request.
     pub client: i64,
-    /// When the request left.
+    /// When the request was sent.
     pub call: i64,
-    /// When the answer had come.
+    /// When the answer arrived.
     pub end: i64,
-    /// What was asked.
+    /// The request.
     pub ask: Ask,
-    /// What was told.
+    /// The answer.
     pub told: Option<Told>,
 }
 
-/// What a watcher was told, from a revision on.
+/// The messages that a watcher received, starting at a revision.
 #[derive(Clone, Debug)]
 pub struct Seen {
-    /// Who watched.
+    /// The client that watched.
     pub client: i64,
-    /// All keys that begin so.
+    /// The prefix of the watched keys.
     pub prefix: String,
-    /// From which revision on.
+    /// The first revision to watch.
     pub from: i64,
     /// The messages, and when they came.
     pub messages: Vec<(i64, Message)>,
@@ -39,7 +39,7 @@ fn held(builder: &mut Builder, entry: &Entry) -> Held {
     Held { key, value, modified: entry.modified, version: entry.version }
 }
 
-/// The history of all of them.
+/// The history of all calls and watches.
 #[must_use]
 pub fn history(calls: &[Called], watches: &[Seen]) -> History {
     let mut builder = Builder::new();

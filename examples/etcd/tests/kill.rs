@@ -1,5 +1,5 @@
-//! Clients and watchers of an etcd that is killed in the middle; and of one behind a cache that nobody empties. Skipped, loudly, where
-//! `etcd` is not installed.
+//! Clients and watchers of an etcd that is killed during the run, and of an etcd behind a cache that is never invalidated.
+//! Skipped with a message if `etcd` is not installed.
 
 use std::net::SocketAddr;
 use std::path::PathBuf;
@@ -14,7 +14,7 @@ const KEYS: u64 = 6;
 
 fn server(name: &str) -> Option<Server> {
     if !is_installed() {
-        // Past the harness's capture: a test that did not run must not look as if it had.
+        // Bypass the output capture of the test harness, because a skipped test must not look as if it ran.
         use std::io::Write as _;
         _ = writeln!(std::io::stderr(), "\nSKIPPED: etcd is not installed (apt install etcd-server)\n");
         return None;
@@ -50,7 +50,7 @@ impl Run {
         i64::try_from(self.begun.elapsed().as_nanos()).expect("a short test")
     }
 
-    /// One client: puts that depend on what it read before, deletes, reads of one key and of all.
+    /// One client. It sends puts that depend on its earlier reads, deletes, and reads of one key or of all keys.
     fn client(&self, address: SocketAddr, client: i64) {
         let mut known = 0;
         for round in 0_u64.. {
@@ -78,7 +78,7 @@ impl Run {
         }
     }
 
-    /// One watcher, which goes on behind the last revision it saw when its connection breaks.
+    /// One watcher. When its connection breaks, it resumes after the last revision that it saw.
     fn watcher(&self, address: SocketAddr, client: i64) {
         let mut from = 1;
         while !self.done.load(Ordering::Relaxed) {

@@ -8,19 +8,19 @@ use std::sync::atomic::{AtomicU64, Ordering};
 /// "No node".
 const NONE: u64 = 0;
 
-/// A stack of numbers. Nodes are used once, so that a head never comes back (no ABA).
+/// A stack of numbers. Each node is used once, so that an old head never comes back (no ABA problem).
 #[derive(Debug)]
 pub struct Stack {
     /// 1-based number of the top node.
     head: AtomicU64,
     /// How many nodes were used.
     used: AtomicU64,
-    /// Value and next node of each.
+    /// For each node, its value and the next node.
     nodes: Vec<(AtomicU64, AtomicU64)>,
 }
 
 impl Stack {
-    /// A stack that can take so many pushes.
+    /// A stack that can take this many pushes.
     #[must_use]
     pub fn with_capacity(pushes: usize) -> Self {
         let nodes = (0..pushes).map(|_| (AtomicU64::new(0), AtomicU64::new(NONE))).collect();
@@ -65,8 +65,8 @@ impl Stack {
         }
     }
 
-    /// Takes the top with a load and a store instead of one exchange: the bug. Two callers meet between them, so that it
-    /// shows on every run.
+    /// Takes the top with a load and a store instead of one exchange, which is the bug. Two callers meet between these steps, so
+    /// that the bug shows on every run.
     pub fn pop_in_two_steps(&self, meet: &Barrier) -> Option<u64> {
         let head = self.head.load(Ordering::Acquire);
         meet.wait();

@@ -12,7 +12,7 @@ enum Op {
     Pop,
 }
 
-/// What the stack must behave like: a vector.
+/// The sequential model of the stack is a vector.
 type Sequential = Plain<Vec<u64>, Op, Option<u64>>;
 
 fn like_a_vector() -> Sequential {
@@ -39,7 +39,7 @@ fn run() -> Calls<Sequential> {
                 for round in 0..ROUNDS {
                     let value = round * THREADS + thread;
                     let push = client.invoke(Op::Push(value));
-                    // Every thread has begun before any goes on: their calls overlap even where there is one processor.
+                    // All threads start before any goes on, so their calls overlap even on a single processor.
                     start.wait();
                     stack.push(value);
                     push.ok(None);

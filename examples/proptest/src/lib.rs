@@ -1,5 +1,4 @@
-//! A store whose clients keep a cache, as a machine that a test can step: so a program runs the same way again, and can be
-//! shrunk.
+//! A store whose clients keep a cache. A test drives it step by step, so a program always runs the same way and can be shrunk.
 
 use std::collections::BTreeMap;
 
@@ -8,7 +7,7 @@ use std::collections::BTreeMap;
 pub enum Cache {
     /// Nothing is cached.
     None,
-    /// Everything is, for ever: the bug.
+    /// Everything is cached for ever. This is the bug.
     Forever,
 }
 
@@ -21,7 +20,7 @@ pub struct System {
 }
 
 impl System {
-    /// A system with so many clients.
+    /// A system with this many clients.
     #[must_use]
     pub fn new(clients: usize, cache: Cache) -> Self {
         Self { store: BTreeMap::new(), caches: vec![BTreeMap::new(); clients], cache }

@@ -1,4 +1,4 @@
-//! Concurrent programs, generated with their schedules; where one fails, proptest shrinks it with tribunal as the oracle.
+//! Generates concurrent programs with their schedules. If one fails, proptest shrinks it with tribunal as the oracle.
 
 use proptest::prelude::*;
 use proptest::test_runner::{Config, RngAlgorithm, TestCaseError, TestError, TestRng, TestRunner};
@@ -8,8 +8,8 @@ use tribunal_example_proptest::{Cache, System};
 
 type Store = Registers<u8, u8>;
 
-/// A turn of a client: it reads a key, or writes a value to it; and whether the call takes its effect and returns at once, or
-/// at the client's next turn, while others go on. Such a program stays one when turns are left out: it shrinks well.
+/// A turn of a client, which reads a key or writes a value to it. The call takes effect and returns either at once or at the
+/// client's next turn, while other clients go on. A program stays valid when turns are left out, so it shrinks well.
 #[derive(Clone, Debug)]
 struct Turn {
     client: usize,
@@ -85,7 +85,7 @@ fn a_cache_that_nobody_invalidates_is_found_and_shrunk() {
     let found = runner().run(&programs(), |program| judge(&run(&program, Cache::Forever)));
     let Err(TestError::Fail(reason, program)) = found else { panic!("not found: {found:?}") };
     assert!(reason.message().contains("(should be "), "{reason}");
-    // A value into a cache, another one into the store, and a read; and little besides.
+    // Put a value into a cache, write another one to the store, and read. Little else should remain.
     assert!(program.len() <= 5, "{program:?}");
     assert!(judge(&run(&program, Cache::Forever)).is_err());
 }

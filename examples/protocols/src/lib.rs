@@ -1,4 +1,4 @@
-//! Threads that run two protocols of the textbooks over channels, and log what they do. Each protocol can be given a bug.
+//! Threads that run two textbook protocols over channels, and log what they do. Each protocol can be given a bug.
 
 use serde_json::{Value, json};
 use std::sync::mpsc::{Receiver, Sender, channel};
@@ -9,10 +9,10 @@ use tribunal::{Model, Options, Refutation, Verdict};
 const PROCESSES: usize = 3;
 const ROUNDS: usize = 20;
 
-/// What is wrong with a log, if it breaks these promises.
+/// The violation in a log, if the log breaks these promises.
 ///
 /// # Panics
-/// If it cannot be checked, or nothing in it could have been wrong.
+/// If the log cannot be checked, or has no event that could break the promises.
 #[must_use]
 pub fn violation(log: &[u8], promises: &str) -> Option<String> {
     let history =
@@ -78,8 +78,8 @@ fn run<T: Clone + Send>(process: impl Fn(Node<'_, T>) + Sync) -> Vec<Value> {
     log.into_inner().expect("no thread panics")
 }
 
-/// Causal broadcast: process 0 asks, 1 answers, and 2 listens on a line that is slow for the questions. A message waits until all
-/// that its sender had delivered is delivered; the bug is to leave that out.
+/// Causal broadcast. Process 0 asks, process 1 answers, and process 2 listens on a line that delays the questions. A message
+/// waits until all messages that its sender had delivered are delivered. The bug is to skip that wait.
 #[must_use]
 pub fn chat(holds_back: bool) -> Vec<Value> {
     run(|mut node: Node<'_, [u32; PROCESSES]>| {
@@ -106,8 +106,8 @@ pub fn chat(holds_back: bool) -> Vec<Value> {
     })
 }
 
-/// Ricart and Agrawala's mutual exclusion. In each round all processes ask, and each enters when all others have agreed. One agrees
-/// at once to an earlier request, and to a later one when it leaves. The bug is to compare the wrong way round.
+/// Ricart and Agrawala's mutual exclusion. In each round all processes ask, and each enters when all others have agreed. A
+/// process agrees to an earlier request at once, and to a later request when it leaves. The bug is to reverse this comparison.
 #[must_use]
 pub fn critical_section(earlier_first: bool) -> Vec<Value> {
     let round = Barrier::new(PROCESSES);

@@ -1,4 +1,4 @@
-//! A real server on the loopback interface: starts `redis-server`, speaks as much of its protocol as `SET` and `GET` need,
+//! A real server on the loopback interface. This crate starts `redis-server`, speaks enough of its protocol for `SET` and `GET`,
 //! and kills it.
 
 use std::io::{self, BufRead, BufReader, Write};
@@ -12,12 +12,12 @@ const PATIENCE: Duration = Duration::from_millis(500);
 /// How long a server may take to start.
 const START: Duration = Duration::from_secs(20);
 
-/// Whether what was acknowledged survives a crash of the process.
+/// Whether acknowledged writes survive a crash of the process.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Disk {
     /// Every write is logged before it is acknowledged.
     Log,
-    /// Nothing is: after a crash the server is empty.
+    /// Nothing is logged, so the server is empty after a crash.
     Nothing,
 }
 
@@ -47,7 +47,7 @@ impl Server {
     /// # Errors
     /// If it does not start.
     pub fn start(directory: &Path, disk: Disk) -> io::Result<Self> {
-        // Free now; whoever takes it before the server does makes the start fail, loudly.
+        // The port is free now. If another process takes it before the server does, the start fails with an error.
         let address = TcpListener::bind("127.0.0.1:0")?.local_addr()?;
         let process = spawn(directory, address, disk)?;
         let server = Self { process, address, directory: directory.into(), disk };
@@ -136,7 +136,7 @@ impl Client {
     /// Writes a key.
     ///
     /// # Errors
-    /// If there is no answer, or it is an error: then it may have been written, or not.
+    /// If there is no answer, or the answer is an error. The key may or may not have been written.
     pub fn set(&mut self, key: &str, value: u64) -> io::Result<()> {
         match self.call(&["SET", key, &value.to_string()])? {
             answer if answer == "+OK" => Ok(()),

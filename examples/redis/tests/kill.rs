@@ -1,4 +1,4 @@
-//! Clients call a server that is killed in the middle. Skipped, loudly, where `redis-server` is not installed.
+//! Clients call a server that is killed during the run. Skipped with a message if `redis-server` is not installed.
 
 use std::path::PathBuf;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
@@ -10,12 +10,12 @@ use tribunal_example_redis::{Client, Disk, Server, is_installed};
 type Store = Registers<String, u64>;
 
 const CLIENTS: u64 = 6;
-/// So many that some key is read before it is written again, once the server is back.
+/// Enough keys that, after the restart, some key is read before it is written again.
 const KEYS: u64 = 16;
 
 fn skipped() -> bool {
     if !is_installed() {
-        // Past the harness's capture: a test that did not run must not look as if it had.
+        // Bypass the output capture of the test harness, because a skipped test must not look as if it ran.
         use std::io::Write as _;
         _ = writeln!(
             std::io::stderr(),
@@ -54,7 +54,7 @@ fn run(disk: Disk, name: &str) -> Calls<Store> {
                         let value = round * CLIENTS + number + 1;
                         let call = calls.invoke(RegistersOp::write(key, value));
                         let answer = client.set(key, value);
-                        // An error leaves the call to be dropped: its outcome is unknown.
+                        // After an error the call is dropped, so its outcome is unknown.
                         answer.map(|()| call.ok(RegistersRet::Written)).is_ok()
                     } else {
                         let call = calls.invoke(RegistersOp::read(key));

@@ -1,4 +1,4 @@
-//! A register with compare-and-set behind a lock, and one that looks and writes under two locks instead of one.
+//! A register with compare-and-set behind a lock, and a buggy one that compares and writes in two separate critical sections.
 //!
 //! `tests/schedules.rs` runs both under the schedules of shuttle, and checks each run.
 
@@ -9,7 +9,7 @@ use shuttle::sync::Mutex;
 pub enum Swap {
     /// In one critical section.
     Atomic,
-    /// Looks in one, writes in another: the bug.
+    /// Compares in one critical section and writes in another. This is the bug.
     InTwoSteps,
 }
 
@@ -21,13 +21,13 @@ pub struct Register {
 }
 
 impl Register {
-    /// An empty one.
+    /// An empty register.
     #[must_use]
     pub fn new(swap: Swap) -> Self {
         Self { value: Mutex::new(None), swap }
     }
 
-    /// What it holds.
+    /// The current value.
     ///
     /// # Panics
     /// If another thread panicked.

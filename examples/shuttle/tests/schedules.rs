@@ -35,7 +35,7 @@ fn run(swap: Swap) -> Calls<Store> {
 fn under_schedules(schedules: usize, swap: Swap) {
     let runner = Runner::new(RandomScheduler::new_from_seed(7, schedules), Config::default());
     runner.run(move || {
-        // Some schedules run one thread after the other: alone, each of them proves little.
+        // Some schedules run one thread after the other. Such a run proves little by itself.
         let trial = Trial::new().require(Require::nothing().operations(9));
         assert_consistent!(run(swap), Store::new(), Model::Linearizable, trial);
     });

@@ -1,9 +1,9 @@
-//! A replicated key-value store over datagrams: the majority protocol of Attiya, Bar-Noy and Dolev (1995), and one that
-//! reads from whichever replica answers first.
+//! A replicated key-value store over datagrams. It uses the majority protocol of Attiya, Bar-Noy and Dolev (1995). A buggy
+//! variant reads from the replica that answers first.
 //!
-//! Replicas keep what they are told with a version, on a disk that survives a crash. A client asks all of them and goes on
-//! when a majority has answered: to write, it learns the latest version and tells a later one; to read, it
-//! learns the latest version and tells it to a majority before it returns.
+//! Replicas keep each value with a version, on a disk that survives a crash. A client asks all of them and goes on when a
+//! majority has answered. To write, it learns the latest version and sends a later one. To read, it learns the latest version and
+//! sends it to a majority before it returns.
 
 use std::collections::{BTreeMap, HashSet};
 use std::io;
@@ -103,7 +103,7 @@ impl Client {
     /// Writes a key.
     ///
     /// # Errors
-    /// If too few replicas answer: then it may have been written, or may yet be.
+    /// If too few replicas answer. The value may have been written, or may still be written later.
     pub async fn write(&mut self, key: &str, value: u64) -> io::Result<()> {
         let ((latest, _), _) = self.ask(&format!("ask {key}"), 2).await?;
         self.tell(key, (latest + 1, self.number), value).await
@@ -113,7 +113,7 @@ impl Client {
         self.ask(&format!("tell {key} {number} {client} {value}"), 2).await.map(drop)
     }
 
-    /// Sends a request to all replicas; gives the latest of what `enough` of them answer.
+    /// Sends a request to all replicas, and returns the latest version among `enough` answers.
     async fn ask(&mut self, request: &str, enough: usize) -> io::Result<(Version, u64)> {
         self.requests += 1;
         let text = format!("{} {request}", self.requests);

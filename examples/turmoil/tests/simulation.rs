@@ -1,4 +1,4 @@
-//! The store in a simulated network that partitions, with replicas and a client that crash: the same on every run.
+//! The store in a simulated network with partitions. Replicas and a client crash. Every run is the same.
 
 use std::cell::Cell;
 use std::panic::{AssertUnwindSafe, catch_unwind};

@@ -5,7 +5,8 @@
 //! begin → commit → on disk → answer → write x → write y          the commit came too early: it may find half of it
 //! ```
 //!
-//! What is not on disk yet stands in the process's memory, so `kill -9` loses it, as a power cut loses what stands in a cache.
+//! Data that is not on disk yet is in the memory of the process. So `kill -9` loses it, just as a power cut loses the data in a
+//! cache.
 
 mod log;
 
@@ -19,16 +20,17 @@ use std::path::Path;
 /// When the commit record of a transaction is written.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Commit {
-    /// Behind everything that it commits, and on disk before the answer.
+    /// After the writes that it commits. It is on disk before the answer is sent.
     Last,
-    /// In front of it: a bug that no test finds without a crash at the right moment.
+    /// Before the writes. This is a bug that a test finds only with a crash at the right moment.
     First,
-    /// Behind everything, on disk with the next flush: what was answered since may be lost, the last of it first.
+    /// After the writes, but on disk only with the next flush. Transactions that were answered since the last flush may be lost,
+    /// the latest first.
     Later,
 }
 
 impl Commit {
-    /// The kind of that name, as the program's argument has it.
+    /// The variant with this name, as written in the program's argument.
     #[must_use]
     pub fn from_name(name: &str) -> Option<Self> {
         match name {
@@ -60,7 +62,7 @@ pub struct Store {
 }
 
 impl Store {
-    /// Opens the store that a log holds: what was committed, in the order of the log. A torn end is cut off.
+    /// Opens the store of a log by replaying the committed transactions in log order. A torn end is cut off.
     ///
     /// # Errors
     /// If the file cannot be read or written.
@@ -88,7 +90,7 @@ impl Store {
     /// Writes keys in one step.
     ///
     /// # Errors
-    /// If the log cannot be written: then nobody knows whether the transaction will survive.
+    /// If the log cannot be written. It is then unknown whether the transaction will survive.
     pub fn write(&mut self, writes: &[(String, u64)]) -> io::Result<()> {
         let id = self.begin(writes)?;
         if self.commit != Commit::First {
@@ -121,7 +123,7 @@ impl Store {
         keys.iter().map(|key| self.values.get(key).copied()).collect()
     }
 
-    /// Makes durable what was done so far.
+    /// Makes all work so far durable.
     ///
     /// # Errors
     /// If the log cannot be written.
@@ -129,7 +131,7 @@ impl Store {
         self.log.sync()
     }
 
-    /// Begins a transaction whose last page reaches the disk by half: what a power cut leaves. The process should be killed then.
+    /// Begins a transaction and writes only half of its last page, as a power cut would. Kill the process afterwards.
     ///
     /// # Errors
     /// If the log cannot be written.
@@ -139,7 +141,7 @@ impl Store {
     }
 }
 
-/// The records of a log, and what the store recovers from them, in the words that `tribunal check` reads.
+/// The records of a log and the values that the store recovers from them, in the format that `tribunal check` reads.
 ///
 /// # Errors
 /// As [`Store::open`].
@@ -169,7 +171,7 @@ mod tests {
         [("x".into(), value), ("y".into(), value)]
     }
 
-    /// What is read after a transaction, a torn one, and a restart.
+    /// The values that are read after a transaction, a torn transaction, and a restart.
     fn recovered(commit: Commit) -> Vec<Option<u64>> {
         let path =
             std::env::temp_dir().join(format!("tribunal-wal-{}-{}", commit.name(), std::process::id()));

@@ -1,4 +1,4 @@
-//! The log: records one behind the other, each with its length and a checksum, so that a torn end is known for one.
+//! The log is a sequence of records. Each has its length and a checksum, so that a torn end can be detected.
 
 use std::fs::File;
 use std::io::{self, Read, Seek, SeekFrom, Write};
@@ -9,11 +9,11 @@ use std::path::Path;
 pub(crate) enum Record {
     /// A transaction writes a key.
     Write(u64, String, u64),
-    /// A transaction is whole.
+    /// A transaction is complete.
     Commit(u64),
 }
 
-/// A file, and what is not in it yet.
+/// A file, and the bytes that are not written to it yet.
 #[derive(Debug)]
 pub struct Log {
     file: File,
@@ -22,7 +22,7 @@ pub struct Log {
 }
 
 impl Log {
-    /// Opens a log, and cuts off what is torn.
+    /// Opens a log, and cuts off a torn end.
     pub(crate) fn open(path: &Path) -> io::Result<(Self, Vec<Record>)> {
         let mut file = File::options().read(true).write(true).create(true).truncate(false).open(path)?;
         let mut bytes = Vec::new();
@@ -48,7 +48,7 @@ impl Log {
         self.file.sync_data()
     }
 
-    /// Only the first half of what was to be written reaches the disk, and a byte of the next record.
+    /// Writes only the first half of the pending data to the disk, and one byte of the next record.
     pub(crate) fn sync_torn(&mut self) -> io::Result<()> {
         self.buffer.truncate(self.buffer.len() / 2 + 1);
         self.sync()
@@ -75,7 +75,7 @@ impl Record {
         out.extend(body);
     }
 
-    /// The first record and its length; `None` if it is not whole.
+    /// The first record and its length, or `None` if the record is incomplete.
     fn read(bytes: &[u8]) -> Option<(Self, usize)> {
         let number = |at: usize| Some(u64::from_le_bytes(*bytes.get(at..)?.first_chunk()?));
         let end = usize::try_from(number(0)?).ok()?.checked_add(16)?;
@@ -92,7 +92,7 @@ impl Record {
     }
 }
 
-/// FNV-1a: enough to know half a record from a whole one.
+/// FNV-1a, which is good enough to distinguish half a record from a whole one.
 fn checksum(bytes: &[u8]) -> u64 {
     bytes
         .iter()

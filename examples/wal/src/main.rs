@@ -55,7 +55,7 @@ fn answer(line: &str, store: &Mutex<Store>) -> io::Result<String> {
         "tear" => {
             store.tear(&writes(words)?)?;
             println!("torn");
-            // Nobody is answered any more, as if the power were gone.
+            // Stop answering, as if the power had failed.
             loop {
                 std::thread::park();
             }

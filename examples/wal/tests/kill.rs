@@ -1,4 +1,4 @@
-//! Clients call the store, which is killed with half a page on disk and started again; what they saw is judged.
+//! Clients call the store, which is killed with half a page on disk and started again. Then their history is checked.
 
 use std::io::{self, BufRead, BufReader, Write};
 use std::net::TcpStream;
@@ -65,7 +65,7 @@ enum Call {
     Flush,
 }
 
-/// Process, call, start, end: none if there was no answer.
+/// Process, call, start and end. The end is `None` if there was no answer.
 type Row = (i64, Call, i64, Option<i64>);
 
 /// A recording: its clock counts calls and answers.
@@ -80,7 +80,7 @@ impl Recording {
         self.clock.fetch_add(1, Ordering::SeqCst)
     }
 
-    /// Sends a line, and writes down what came of it; false if nothing came.
+    /// Sends a line and records the outcome. Returns false if no answer came.
     fn call(&self, process: i64, connection: &mut BufReader<TcpStream>, call: Call) -> bool {
         let line = match &call {
             Call::Write(value) => format!("write x={value} y={value}\n"),
@@ -135,7 +135,8 @@ impl Recording {
     }
 }
 
-/// Clients write and read; one flushes; then the store dies with half a page on disk, comes back, and is read and written again.
+/// Clients write and read, and one flushes. Then the store dies with half a page on disk, restarts, and is read and written
+/// again.
 fn run(commit: Commit) -> History {
     let log = log_of(commit);
     _ = std::fs::remove_file(&log);
@@ -186,7 +187,7 @@ fn log_of(commit: Commit) -> PathBuf {
     PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join(format!("{}.log", commit.name()))
 }
 
-/// What is wrong with the log that a run left.
+/// The violation in the log that a run left, if there is one.
 fn violation(commit: Commit) -> Option<String> {
     let printed = Command::new(env!("CARGO_BIN_EXE_wal-store")).arg(log_of(commit)).arg("print").output();
     tribunal_example_protocols::violation(&printed.expect("it runs").stdout, "write-ahead+correct-recovery")
