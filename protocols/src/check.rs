@@ -10,7 +10,7 @@ use rustc_hash::FxHashSet;
 /// Whether a log has the events that a promise is about.
 ///
 /// # Errors
-/// If it has not: the text says what is missing.
+/// If the log lacks these events. The text says what is missing.
 pub fn applies(log: &Log, promise: Promise) -> Result<(), Unfit> {
     let (has, what) = match (promise, promise.topic()) {
         (_, Topic::Delivery) => (log.has_messages(), "messages with names"),
@@ -35,7 +35,7 @@ pub fn applies(log: &Log, promise: Promise) -> Result<(), Unfit> {
     }
 }
 
-/// What a log is checked for if nobody says more: its claims, and what every protocol with such events promises.
+/// The default promises of a log: its own claims, and the promises of every protocol with such events.
 #[must_use]
 pub fn usual(log: &Log) -> Promises {
     use Promise::{
@@ -83,7 +83,7 @@ pub fn check(log: &Log, promises: Promises, options: &Options<'_>) -> Result<Rep
     Ok(Report { verdict, vacuous, notes: run.notes })
 }
 
-/// What the checks of several promises share.
+/// State that the checks of several promises share.
 struct Run<'a> {
     log: &'a Log,
     promises: Promises,
@@ -94,7 +94,7 @@ struct Run<'a> {
 }
 
 impl Run<'_> {
-    /// Checks one promise. Gives whether any event could have broken it.
+    /// Checks one promise. Returns whether any event could have broken it.
     fn check(&mut self, promise: Promise) -> Checked<bool> {
         let (log, notes) = (self.log, &mut self.notes);
         self.options.go_on()?;

@@ -1,7 +1,7 @@
 //! Each promise as a formula: does this event break it?
 //!
-//! The formulas go through the whole log for one event, and use nothing that [`check`](crate::check()) computes. So a violation is
-//! verified at any size, and a short log by asking for every event.
+//! The formulas go through the whole log for one event, and use nothing that [`check`](crate::check()) computes. So a violation
+//! can be verified in a log of any size. A short log is verified by evaluating the formulas for every event.
 
 mod leaders;
 mod messages;
@@ -12,11 +12,11 @@ use crate::log::Log;
 use crate::promise::{Promise, Promises, Topic};
 use crate::verdict::Options;
 
-/// The most events of a log for which every event is asked.
+/// In a log of at most this many events, the formulas are evaluated for every event.
 pub const ENUMERABLE: usize = 4_000;
 
-/// Whether these events break a promise, which is made together with others. `None` if they are of more than eight transactions whose
-/// serial orders would have to be tried.
+/// Whether these events break a promise that is made together with other promises. Returns `None` if the serial orders of more
+/// than eight transactions would have to be tried.
 ///
 /// # Complexity
 /// About linear in the log.

@@ -6,7 +6,7 @@ use crate::real_time::{Ranked, inversion, require_one_clock};
 use crate::verdict::{Checked, broken, unfit};
 use rustc_hash::FxHashMap;
 
-/// An event in which a process takes itself for the leader.
+/// An event in which a process believes that it is the leader.
 #[derive(Clone, Copy)]
 struct Claim {
     event: u32,
@@ -16,7 +16,7 @@ struct Claim {
     step_down: u32,
 }
 
-/// Checks a promise. Gives whether it could have been broken.
+/// Checks a promise. Returns whether it could have been broken.
 pub(crate) fn check(log: &Log, promise: Promise, notes: &mut Vec<String>) -> Checked<bool> {
     let mut claims = claims(log)?;
     if promise == Promise::OneLeader {
@@ -36,7 +36,7 @@ pub(crate) fn check(log: &Log, promise: Promise, notes: &mut Vec<String>) -> Che
         Ranked { id, group: log[claim.event].subject, span: log.span(claim.event), rank, demands }
     };
     let all = || (0..).zip(&claims).map(ranked);
-    // Under a coarse clock the order of one process says more than the times.
+    // With a coarse clock, the order within one process is more precise than the times.
     let mut last = FxHashMap::default();
     let own = all().find_map(|item| {
         let before = last.insert((item.group, log[claims[item.id as usize].event].process), item)?;

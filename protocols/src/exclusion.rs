@@ -18,7 +18,7 @@ struct Visit {
     exit: u32,
 }
 
-/// Checks a promise. Gives whether it could have been broken.
+/// Checks a promise. Returns whether it could have been broken.
 pub(crate) fn check(log: &Log, promise: Promise, notes: &mut Vec<String>) -> Checked<bool> {
     let timed = [Action::Enter, Action::Exit, Action::Crash, Action::Request];
     require_one_clock(log, &timed[..if promise == Promise::RingOrder { 4 } else { 3 }], notes)?;
@@ -36,7 +36,7 @@ pub(crate) fn check(log: &Log, promise: Promise, notes: &mut Vec<String>) -> Che
     Ok(is_telling)
 }
 
-/// What never happened starts after everything.
+/// An event that never happened starts after all others.
 fn start(log: &Log, event: u32) -> i64 {
     if event == NONE { i64::MAX } else { log.span(event).0 }
 }

@@ -5,12 +5,12 @@ use crate::messages::Messages;
 use crate::schedule;
 use std::collections::BTreeMap;
 
-/// Of a violation so many events are shown, and of a whole log so many.
+/// The most events that are shown of a violation, and of a whole log.
 const NAMED: usize = 24;
 const FIRST: usize = 120;
-/// A log of so few events is shown whole with its violation.
+/// A log of at most this many events is shown in full with its violation.
 const SHORT: usize = 14;
-/// So many transactions make a graph that can be read.
+/// The most transactions in a graph that is still readable.
 const NODES: usize = 12;
 
 /// Some events of a log.
@@ -22,7 +22,7 @@ pub struct Figure {
     pub marks: Vec<Mark>,
     /// How many events of the log are not shown.
     pub left_out: usize,
-    /// Of a schedule: the precedence graph of the steps that are shown.
+    /// For a schedule: the precedence graph of the steps that are shown.
     pub conflicts: Vec<Conflict>,
 }
 
@@ -31,7 +31,7 @@ pub struct Figure {
 pub struct Mark {
     /// The place of its process in [`Figure::lanes`].
     pub lane: usize,
-    /// Where it stands in the input: `line 7`.
+    /// Its location in the input: `line 7`.
     pub place: String,
     /// What happened: `p1 sent m1`.
     pub sentence: String,
@@ -41,7 +41,7 @@ pub struct Mark {
     pub from: Vec<usize>,
     /// It breaks the promise.
     pub is_wrong: bool,
-    /// It is a part of the violation, or there is none.
+    /// It is a part of the violation, or there is no violation.
     pub matters: bool,
 }
 
@@ -59,7 +59,7 @@ pub struct Conflict {
 }
 
 impl Figure {
-    /// The figure of a violation's events; without any, of the beginning of the log.
+    /// The figure of a violation's events. If no events are given, it shows the beginning of the log.
     ///
     /// # Complexity
     /// O(n log n) for a log of n events.
@@ -96,7 +96,7 @@ impl Figure {
     }
 }
 
-/// All events by their messages, else by their vectors, else by their times.
+/// Orders all events by their messages, or else by their vectors, or else by their times.
 fn order(log: &Log) -> Vec<u32> {
     if log.has_messages() {
         return Messages::of(log, false).map_or_else(|_| log.ids().collect(), |messages| messages.order);
@@ -116,7 +116,8 @@ fn order(log: &Log) -> Vec<u32> {
     keyed.into_iter().map(|pair| pair.1).collect()
 }
 
-/// Whether an arrow leads from one event to another. Without messages the vectors tell, where no other shown event lies between.
+/// Whether an arrow leads from one event to another. Without messages the vectors decide, and no other shown event may lie
+/// between the two.
 fn leads(log: &Log, shown: &[u32], from: u32, to: u32) -> bool {
     let knows = |later: u32, earlier: u32| {
         let process = log[earlier].process;

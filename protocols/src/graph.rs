@@ -29,7 +29,7 @@ impl Groups {
     }
 }
 
-/// The nodes in an order that keeps all edges, small nodes first; or the places in `edges` of a cycle.
+/// Returns the nodes in an order that respects all edges, small nodes first. If there is a cycle, returns its indices in `edges`.
 pub(crate) fn order(nodes: usize, edges: &[(u32, u32)]) -> Result<Vec<u32>, Vec<usize>> {
     let leaving = Groups::new(nodes, &edges.iter().map(|edge| edge.0).zip(0..).collect::<Vec<_>>());
     let mut waiting = vec![0_u32; nodes];
@@ -48,7 +48,7 @@ pub(crate) fn order(nodes: usize, edges: &[(u32, u32)]) -> Result<Vec<u32>, Vec<
         }
     }
     let Some(mut node) = waiting.iter().position(|&count| count > 0) else { return Ok(order) };
-    // Each node that is left waits for another one that is left, so the way back comes to a cycle.
+    // Each remaining node waits for another remaining node, so walking backwards leads to a cycle.
     let mut back = vec![NONE; nodes];
     edges
         .iter()

@@ -1,8 +1,8 @@
 //! Checks what happens inside a distributed system: messages and their logical clocks, write-ahead logs, elections, mutual
 //! exclusion, and schedules of transactions.
 //!
-//! A [`Log`] is a list of events. [`check`] tells whether it keeps some [`Promises`]. [`definition`] states each promise again as a
-//! formula about one event, and shares no procedure with `check`: it verifies evidence, and tests compare the two.
+//! A [`Log`] is a list of events. [`check`] reports whether it keeps some [`Promises`]. [`definition`] states each promise again
+//! as a formula about one event, and shares no procedure with `check`. It verifies evidence, and tests compare the two.
 //!
 //! # Examples
 //! ```

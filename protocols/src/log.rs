@@ -1,4 +1,4 @@
-//! What was recorded: events with numbers in the place of names.
+//! A recorded log. Its events use numbers in place of names.
 
 use crate::names::Names;
 use crate::promise::Promises;
@@ -6,7 +6,7 @@ use bitvec::array::BitArray;
 use std::collections::BTreeMap;
 use std::ops::{Index, Range};
 
-/// Stands where a process, a name or an event is absent.
+/// Marks an absent process, name or event.
 pub const NONE: u32 = u32::MAX;
 
 /// What happens in an event.
@@ -116,7 +116,7 @@ impl Event {
     }
 }
 
-/// Events, numbered from 0. Those of one process stand in the order in which it did them.
+/// Events, numbered from 0. The events of one process are in the order in which it did them.
 ///
 /// The `set_` functions add to the event that was pushed last, and panic if there is none.
 #[derive(Clone, Default, Hash, Debug)]
@@ -125,18 +125,18 @@ pub struct Log {
     pub(crate) processes: Names,
     pub(crate) names: Names,
     actions: BitArray<[u32; 1]>,
-    // A column ends with the last event that has an entry in it, so it costs nothing where none has.
+    // A column ends with the last event that has an entry in it, so an unused column costs nothing.
     pub(crate) clocks: Vec<Option<i64>>,
     numbers: Vec<Option<i64>>,
     times: Vec<Option<(i64, i64)>>,
     pub(crate) vectors: Vec<Option<(u32, u32)>>,
     entries: Vec<(u32, u32)>,
     lists: BTreeMap<u32, Vec<u32>>,
-    /// What items held at first, by name. The entry of [`NONE`] is that of all other items.
+    /// The initial values of items, by name. The entry of [`NONE`] applies to all other items.
     pub initial: BTreeMap<u32, u32>,
     /// The processes in the order that breaks ties and makes the ring. The others follow, sorted by name.
     pub ring: Vec<u32>,
-    /// What the log says that the system promises.
+    /// The promises that the system makes, according to the log.
     pub claims: Promises,
 }
 
@@ -179,7 +179,7 @@ impl Log {
         set(&mut self.times, self.events.len(), (start, end.max(start)));
     }
 
-    /// Multiplies all times so far: the clock turned out to be finer.
+    /// Multiplies all times so far. Use it when the clock turns out to be finer.
     pub fn scale_times(&mut self, by: i64) {
         self.times
             .iter_mut()
@@ -262,7 +262,7 @@ impl Log {
         Some(&self.entries[from as usize..to as usize])
     }
 
-    /// What the vector of an event says of a process.
+    /// The entry for a process in the vector of an event.
     pub(crate) fn entry(&self, event: u32, process: u32) -> u32 {
         let vector = self.vector(event).unwrap_or_default();
         vector.binary_search_by_key(&process, |entry| entry.0).map_or(0, |at| vector[at].1)

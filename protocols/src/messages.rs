@@ -1,7 +1,7 @@
 //! Messages and logical clocks (Lamport 1978; Fidge 1988; Mattern 1988; Hadzilacos & Toueg 1994).
 //!
-//! [`index`] matches each arrival with its send, and sorts the events by what happened before. Every promise needs that to succeed.
-//! Then [`reliable`], [`order`] and [`clocks`] each go through the events.
+//! [`index`] matches each arrival with its send, and sorts the events by the happened-before relation. Every promise requires
+//! that this succeeds. Then [`reliable`], [`order`] and [`clocks`] each go through the events.
 
 mod clocks;
 mod index;
@@ -14,7 +14,7 @@ use crate::log::Action;
 use crate::promise::{Promise, Topic};
 use crate::verdict::{Checked, Options};
 
-/// Checks a promise. Gives whether it could have been broken.
+/// Checks a promise. Returns whether it could have been broken.
 pub(crate) fn check(
     messages: &Messages<'_>,
     promise: Promise,

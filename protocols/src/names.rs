@@ -9,7 +9,7 @@ use std::hash::{BuildHasher, Hash, Hasher};
 pub(crate) struct Names {
     text: String,
     ends: Vec<usize>,
-    /// A number and its text's hash. With the hash at hand the table grows without a look at a million texts.
+    /// A number and the hash of its text. The stored hash lets the table grow without reading a million texts again.
     numbers: HashTable<(u32, u32)>,
 }
 

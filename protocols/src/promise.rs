@@ -23,7 +23,8 @@ pub enum Topic {
     Exclusion,
     /// Schedules of reads and writes.
     Schedule,
-    /// Transactions with the timestamps that their store gave them. These are no [`Log`](crate::Log): `tribunal-checker` checks them.
+    /// Transactions with the timestamps that their store gave them. They do not form a [`Log`](crate::Log), and
+    /// `tribunal-checker` checks them.
     Timestamps,
 }
 
@@ -134,7 +135,7 @@ impl Promises {
         Promise::ALL.iter().copied().filter(move |&promise| self.contains(promise))
     }
 
-    /// Whether these are other promises than those, and a log that keeps them keeps those, too.
+    /// Whether these promises differ from `others`, and every log that keeps them also keeps `others`.
     #[must_use]
     pub fn imply(self, others: Self) -> bool {
         let weaker = |promise| match promise {

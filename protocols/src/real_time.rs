@@ -7,19 +7,19 @@ use rustc_hash::FxHashMap;
 /// Something that happened in an interval, and has a place in an order.
 #[derive(Clone, Copy, Debug)]
 pub struct Ranked {
-    /// What it is.
+    /// Its identifier.
     pub id: u32,
     /// Only members of one group are compared.
     pub group: u32,
     /// Its start and its end.
     pub span: (i64, i64),
-    /// Its place.
+    /// Its place in the order.
     pub rank: (i128, u32),
-    /// The least rank that anything may have which starts after its end.
+    /// The least rank allowed for an item that starts after this one ends.
     pub demands: (i128, u32),
 }
 
-/// The id of something whose rank is too low, and the id of what demands more.
+/// The id of an item whose rank is too low, and the id of the item that demands a higher rank.
 ///
 /// # Complexity
 /// O(n log n): one sweep over starts and ends keeps the highest demand so far.

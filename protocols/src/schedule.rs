@@ -10,7 +10,7 @@ use crate::promise::Promise;
 use crate::verdict::{Checked, Options, broken, unfit};
 use crate::words::listing;
 
-/// Checks a promise. Gives the serial order, if it asks for one.
+/// Checks a promise. Returns the serial order if the promise asks for one.
 pub(crate) fn check(
     log: &Log,
     promise: Promise,
@@ -91,7 +91,7 @@ fn conflicts(log: &Log, steps: &[u32]) -> Vec<(u32, u32)> {
     pairs
 }
 
-/// What is done with values that are not committed yet.
+/// Checks the uses of values that are not committed yet.
 fn dirty(log: &Log, promise: Promise, ends: &[u32]) -> Checked {
     let end = |event: u32| ends[log[event].process as usize];
     let mut writes: Vec<Vec<u32>> = vec![Vec::new(); log.names.len()];

@@ -1,4 +1,4 @@
-//! What a check is told, and what it answers.
+//! The options of a check, and its result.
 
 use crate::log::Log;
 use crate::promise::Promise;
@@ -7,9 +7,10 @@ use std::fmt;
 /// How to check.
 #[derive(Clone, Copy)]
 pub struct Options<'a> {
-    /// A message counts as lost if the log goes on for so long after it was sent. With 0 only an [`End`](crate::Action::End) tells.
+    /// A message counts as lost if the log goes on for this long after it was sent. With 0, only an [`End`](crate::Action::End)
+    /// shows a loss.
     pub settle: i64,
-    /// Long work asks this now and then, and ends if it says true.
+    /// Long work calls this from time to time, and stops if it returns true.
     pub stop: &'a dyn Fn() -> bool,
 }
 
@@ -26,16 +27,16 @@ pub struct Report {
     pub verdict: Verdict,
     /// No event could have broken the promises.
     pub vacuous: bool,
-    /// What a reader should know besides.
+    /// Additional notes for the reader.
     pub notes: Vec<String>,
 }
 
 /// Whether the promises were kept.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Verdict {
-    /// They were. Where a schedule was asked to be serializable, these are its transactions in a serial order.
+    /// All promises were kept. If a schedule was checked for serializability, these are its transactions in a serial order.
     Consistent(Vec<u32>),
-    /// One was broken.
+    /// A promise was broken.
     Violated(Violation),
     /// [`Options::stop`] ended the check.
     Unknown,
@@ -46,7 +47,7 @@ pub enum Verdict {
 pub struct Violation {
     /// Which one.
     pub promise: Promise,
-    /// The event that breaks it, then those that show why.
+    /// The event that breaks the promise, then the events that show why.
     pub events: Vec<u32>,
     /// What went wrong, without the last full stop.
     pub text: String,
@@ -64,7 +65,7 @@ impl fmt::Display for Unfit {
 
 impl std::error::Error for Unfit {}
 
-/// What ends a check early.
+/// The reason why a check ends early.
 #[derive(Debug)]
 pub(crate) enum Halt {
     Broken(Vec<u32>, String),
@@ -78,7 +79,7 @@ pub(crate) fn broken<T>(events: impl Into<Vec<u32>>, text: String) -> Checked<T>
     Err(Halt::Broken(events.into(), text))
 }
 
-/// An event says too little: `line 3: p sent m, but …`.
+/// The error for an event that lacks information: `line 3: p sent m, but …`.
 pub(crate) fn unfit<T>(log: &Log, event: u32, but: &str) -> Checked<T> {
     Err(Halt::Unfit(Unfit(format!("{}: {}, but {but}", log.place(event), log.did(event)))))
 }

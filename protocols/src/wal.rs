@@ -13,7 +13,7 @@ use fates::Fates;
 use rustc_hash::{FxHashMap, FxHashSet};
 use std::collections::BTreeMap;
 
-/// Checks a promise. Gives whether it could have been broken.
+/// Checks a promise. Returns whether it could have been broken.
 pub(crate) fn check(log: &Log, promise: Promise, notes: &mut Vec<String>) -> Checked<bool> {
     let fates = Fates::of(log, notes)?;
     let on_disk = log.has(Action::Flush) || log.has(Action::OnDisk);
@@ -73,7 +73,7 @@ fn redo_only(fates: &Fates<'_>) -> Checked {
     )
 }
 
-/// What a crash left on the disk was there at first, or comes from an update that may have put it there.
+/// Each value that a crash left on the disk is the initial value, or comes from an update that may have put it there.
 fn disk_holds_only(fates: &Fates<'_>, may: &dyn Fn(u32) -> bool, but: &str) -> Checked {
     let log = fates.log;
     let mut written = FxHashMap::default();

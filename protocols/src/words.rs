@@ -2,7 +2,7 @@
 
 use crate::log::{Action, Log, NONE};
 
-/// So many characters of a name are shown, and so many members of a list.
+/// The most characters that are shown of a name, and the most members of a list.
 const LONGEST: usize = 48;
 const LISTED: usize = 8;
 
@@ -22,7 +22,7 @@ pub(crate) fn listing(items: &mut dyn Iterator<Item = String>) -> String {
 }
 
 impl Log {
-    /// What reports call a process: a number gets a letter in front.
+    /// The name of a process in reports. A number gets a letter in front.
     pub(crate) fn called(&self, process: u32) -> String {
         let has_transactions = self.has(Action::Update) || self.is_schedule();
         match self.process_name(process) {
@@ -67,7 +67,7 @@ impl Log {
         vector.or_else(|| Some(self.clock(event)?.to_string())).unwrap_or_default()
     }
 
-    /// What was done, without who did it: `sent m1`.
+    /// The action of an event without its process: `sent m1`.
     pub(crate) fn deed(&self, event: u32) -> String {
         let (of, what) = (&self[event], self.what(event));
         let number =

@@ -5,7 +5,7 @@ use crate::log::{Log, NONE};
 use crate::promise::Promise;
 use rustc_hash::FxHashMap;
 
-/// For each event the last one up to it that has this action, the same process and the same subject.
+/// For each event, the last event up to it that has this action, the same process and the same subject.
 fn last(log: &Log, action: Action) -> Vec<Option<u32>> {
     let mut last = FxHashMap::default();
     let of = |e: u32| {
@@ -15,7 +15,7 @@ fn last(log: &Log, action: Action) -> Vec<Option<u32>> {
     log.ids().map(of).collect()
 }
 
-/// What ends a request or a stay.
+/// The event that ends a request or a stay.
 fn end(log: &Log, e: u32) -> Option<u32> {
     (e + 1..log.ids().end).find(|&a| match log[a].action {
         Enter | Exit => (log[a].process, log[a].subject) == (log[e].process, log[e].subject),

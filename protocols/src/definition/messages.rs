@@ -75,7 +75,7 @@ impl<'a> Facts<'a> {
         self.log[send].action == Action::Broadcast && (self.log[send].process != process || self.delivers_own)
     }
 
-    /// All that happened before an event, by way of the arrivals that `carries` names.
+    /// All events that happened before an event, following only the arrivals that `carries` accepts.
     fn past(&self, e: u32, carries: &dyn Fn(u32) -> bool) -> Vec<u32> {
         let mut seen: BitVec = BitVec::repeat(false, self.previous.len());
         let (mut past, mut open) = (Vec::new(), vec![e]);
@@ -160,7 +160,8 @@ impl<'a> Facts<'a> {
         is_missing && (log.has(Action::End) || self.settle > 0 && log.ids().any(waited))
     }
 
-    /// Without messages, a vector names its past: so many first events of each process. Each of them has a smaller vector.
+    /// Without messages, a vector defines its past: for each process, it counts the first events of that process. Each of these
+    /// events has a smaller vector.
     fn contradicts(&self, e: u32) -> bool {
         let (log, p) = (self.log, self.log[e].process);
         let mut counts = vec![0; log.process_count()];

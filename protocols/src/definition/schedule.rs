@@ -5,7 +5,7 @@ use crate::log::Log;
 use crate::promise::Promise;
 use rustc_hash::{FxHashMap, FxHashSet};
 
-/// All orders of so many transactions are tried.
+/// All orders are tried for up to this many transactions.
 const TRIED: usize = 8;
 
 /// The reads and writes of transactions that did not abort.
@@ -23,7 +23,7 @@ fn conflict(log: &Log, a: u32, b: u32) -> bool {
         && [log[a].action, log[b].action].contains(&Write)
 }
 
-/// Which write is seen, by item and by read. No read stands for the end.
+/// Which write is seen, by item and by read. `None` in place of a read means the end of the schedule.
 type View = FxHashMap<(u32, Option<u32>), Option<u32>>;
 
 fn view(log: &Log, steps: &[u32]) -> View {
@@ -92,7 +92,7 @@ pub(super) fn breaks(log: &Log, promise: Promise, events: &[u32]) -> Option<bool
         }
         (Promise::ViewSerializable, _) if order.len() > TRIED => return None,
         (Promise::ViewSerializable, _) => {
-            // What sees a write of another transaction may see anything among these.
+            // A read that sees a write of another transaction may see anything among these steps.
             let (whole, own) = (view(log, &steps), serial(log, &steps, &order));
             let agrees = |(of, seen): (&_, &Option<u32>)| {
                 whole[of] == *seen || whole[of].is_some_and(|a| !own.contains(&a))

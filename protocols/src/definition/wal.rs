@@ -6,12 +6,12 @@ use crate::log::Action::{
 use crate::log::{Log, NONE};
 use crate::promise::Promise;
 
-/// The events after one, up to the next crash.
+/// The events after the given event, up to the next crash.
 fn after(log: &Log, e: u32) -> impl Iterator<Item = u32> {
     (e + 1..log.ids().end).take_while(|&a| log[a].action != Crash)
 }
 
-/// The events before one, back to the last crash.
+/// The events before the given event, back to the last crash.
 fn before(log: &Log, e: u32) -> impl Iterator<Item = u32> {
     (0..e).rev().take_while(|&a| log[a].action != Crash)
 }

@@ -1,7 +1,7 @@
 //! Logical clocks: each is compared with the clock before it in its process, and with those of the messages that arrived since.
 //!
-//! Events are taken in the order of what happened before, so the first wrong clock is the cause and not a consequence. An event
-//! without a clock does not tick. The time is linear in the size of the clocks.
+//! Events are taken in happened-before order, so the first wrong clock is the cause and not a consequence. An event without a
+//! clock does not tick. The time is linear in the size of the clocks.
 
 use super::index::Messages;
 use crate::graph::Groups;
@@ -9,7 +9,7 @@ use crate::log::{Log, NONE};
 use crate::promise::Promise;
 use crate::verdict::{Checked, Options, broken, unfit};
 
-/// Checks a promise. Gives whether it could have been broken.
+/// Checks a promise. Returns whether it could have been broken.
 pub(super) fn check(messages: &Messages<'_>, promise: Promise, options: &Options<'_>) -> Checked<bool> {
     let log = messages.log;
     if !log.has_messages() {
@@ -61,7 +61,7 @@ fn lamport(log: &Log, event: u32, sources: &[u32], is_exact: bool) -> Checked {
     broken([&[event], sources].concat(), format!("{} with clock {found}, {text}", log.did(event)))
 }
 
-/// `counts` is all 0 before, and after a right clock.
+/// `counts` is all 0 before the call, and again after it if the clock is correct.
 fn vector(log: &Log, event: u32, sources: &[u32], ticks: bool, counts: &mut [u32]) -> Checked {
     let (own, mut length) = (log[event].process, 0);
     for &(process, count) in sources.iter().filter_map(|&source| log.vector(source)).flatten() {
@@ -92,8 +92,8 @@ fn vector(log: &Log, event: u32, sources: &[u32], ticks: bool, counts: &mut [u32
     )
 }
 
-/// Vectors without messages: a process counts its events one by one, forgets nothing, and knows only events that exist, with all
-/// that those knew. An entry that has not changed was checked at the event before.
+/// Checks vectors without messages. A process counts its events one by one and forgets nothing. It knows only events that exist,
+/// and everything that those events knew. An entry that has not changed was checked at the previous event.
 fn against_each_other(log: &Log, options: &Options<'_>) -> Checked {
     let clocked = log.ids().filter(|&event| log[event].process != NONE && log.vector(event).is_some());
     let pairs: Vec<_> = clocked.map(|event| (log[event].process, event)).collect();

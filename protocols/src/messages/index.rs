@@ -1,4 +1,4 @@
-//! Who sent what, who delivered it, and an order of all events that keeps what happened before.
+//! The sends and deliveries of each message, and an order of all events that respects happened-before.
 
 use crate::graph::{self, Groups};
 use crate::log::{Action, Log, NONE};
@@ -14,7 +14,7 @@ pub(crate) struct Messages<'a> {
     handed_by: [Action; 2],
     /// The first delivery of each message at each process, in the order of the log.
     pub deliveries: Vec<u32>,
-    /// The same by process; and by message, sorted by process.
+    /// The same deliveries by process, and by message (sorted by process).
     pub by_process: Groups,
     pub by_message: Groups,
     /// The first delivery that repeats another one.
@@ -110,7 +110,7 @@ impl<'a> Messages<'a> {
             && (self.has_own_deliveries || self.log[send].process != process)
     }
 
-    /// Whether what a process delivers counts.
+    /// Whether the deliveries of a process count.
     pub(crate) fn counts(&self, process: u32) -> bool {
         self.is_uniform || !self.crashed[process as usize]
     }
@@ -148,7 +148,7 @@ fn was_sent(log: &Log, event: u32, send: u32) -> Checked {
     Ok(())
 }
 
-/// Sorts a log in which some message arrives on an earlier line than it leaves.
+/// Sorts a log in which some message arrives on an earlier line than it is sent.
 fn sorted(log: &Log, sends: &[u32]) -> Checked<Vec<u32>> {
     let arrivals = log.ids().filter(|&event| log[event].action.receives());
     let mut edges: Vec<_> = arrivals.map(|event| (sends[log[event].subject as usize], event)).collect();

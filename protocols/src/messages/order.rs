@@ -8,7 +8,8 @@ use crate::verdict::{Checked, Options, broken};
 use rustc_hash::FxHashMap;
 use std::collections::VecDeque;
 
-/// Where a process delivers a message that later ones must wait for: `NONE` is after everything, and 0 holds nothing up.
+/// The event in which a process delivers a message that later messages must wait for. `NONE` is after all events, and 0 blocks
+/// nothing.
 fn holds_up_until(messages: &Messages<'_>, send: u32, process: u32) -> u32 {
     match messages.delivery(send, process) {
         NONE if !messages.is_for(send, process) => 0,
@@ -16,7 +17,7 @@ fn holds_up_until(messages: &Messages<'_>, send: u32, process: u32) -> u32 {
     }
 }
 
-/// A delivery came before the message of `first`; `way` leads from there to its own send.
+/// A delivery came before the message of `first`. `way` leads from there to the send of the delivered message.
 fn overtook(messages: &Messages<'_>, delivery: u32, first: u32, way: &[u32]) -> Checked {
     let (log, second) = (messages.log, messages.send(delivery));
     let late = messages.delivery(first, log[delivery].process);
@@ -40,7 +41,7 @@ fn overtook(messages: &Messages<'_>, delivery: u32, first: u32, way: &[u32]) -> 
     broken([&[delivery, first, second, late], way].concat(), text)
 }
 
-/// Linear: a delivery is compared with its sender's broadcast before it, and with the last delivery from that sender.
+/// Linear time. A delivery is compared with the previous broadcast of its sender, and with the last delivery from that sender.
 pub(super) fn fifo(messages: &Messages<'_>) -> Checked {
     let log = messages.log;
     let (mut last, mut broadcast_before) = (vec![NONE; log.process_count()], vec![NONE; log.names.len()]);
@@ -66,11 +67,11 @@ pub(super) fn fifo(messages: &Messages<'_>) -> Checked {
     Ok(())
 }
 
-/// So many receivers are followed in one pass.
+/// The number of receivers that one pass follows.
 const LANES: usize = 8;
 
-/// For one receiver, one number travels along what happened before: its latest delivery of any message that was sent in that past.
-/// A message must be delivered after the number that it carries. Time O(n·p), memory O(n).
+/// For one receiver, one number travels along the happened-before relation: the receiver's latest delivery of any message that
+/// was sent in that past. A message must be delivered after the number that it carries. Time O(n·p), memory O(n).
 pub(super) fn causal(messages: &Messages<'_>, options: &Options<'_>) -> Checked {
     let (log, processes) = (messages.log, messages.log.process_count());
     let mut carried = vec![[0; LANES]; log.names.len()];
@@ -108,7 +109,8 @@ pub(super) fn causal(messages: &Messages<'_>, options: &Options<'_>) -> Checked 
     Ok(())
 }
 
-/// Goes back from the send of a delivery that came too early, over as few messages as possible, to the message that it overtook.
+/// Starts at the send of a delivery that came too early. Goes back over as few messages as possible to the message that it
+/// overtook.
 fn explain(messages: &Messages<'_>, delivery: u32) -> Checked {
     let log = messages.log;
     let (mut last, mut before) = (vec![NONE; log.process_count()], vec![NONE; log.events.len()]);
@@ -139,7 +141,8 @@ fn explain(messages: &Messages<'_>, delivery: u32) -> Checked {
     unreachable!("the number that the message carried came from a send in its past")
 }
 
-/// Along the deliveries of one process, those of every other one must go forward. Gives whether any two have two messages in common.
+/// Along the deliveries of one process, the deliveries of every other process must go forward. Returns whether any two processes
+/// have two messages in common.
 pub(super) fn total(messages: &Messages<'_>, options: &Options<'_>) -> Checked<bool> {
     let log = messages.log;
     let (mut last, mut is_telling) = (vec![(NONE, NONE); log.process_count()], false);

@@ -13,7 +13,7 @@ pub(super) fn once(messages: &Messages<'_>) -> Checked {
     broken([again, first, messages.send(again)], format!("{} twice", log.did(again)))
 }
 
-/// No message is missing that has had its time.
+/// Every message that had enough time to arrive has arrived.
 pub(super) fn complete(messages: &Messages<'_>, options: &Options<'_>, notes: &mut Vec<String>) -> Checked {
     let log = messages.log;
     let alive: Vec<u32> = messages.crashed.iter_zeros().map(|process| process as u32).collect();
@@ -45,7 +45,7 @@ pub(super) fn complete(messages: &Messages<'_>, options: &Options<'_>, notes: &m
     Ok(())
 }
 
-/// A process that should have got a message and has not, and where another one got it.
+/// A process that should have received a message but did not, and the event in which another process received it.
 fn missing(messages: &Messages<'_>, send: u32, alive: &[u32]) -> Option<(u32, Option<u32>)> {
     let log = messages.log;
     let got = messages.by_message.of(log[send].subject);

@@ -1,8 +1,8 @@
-//! What is told about each promise: its rule, its source, and a log to begin from.
+//! The description of each promise: its rule, its source, and an example log.
 
 use super::Promise;
 
-/// A promise, for people.
+/// A description of a promise for users.
 #[derive(Clone, Copy, Debug)]
 #[non_exhaustive]
 pub struct About {
@@ -12,7 +12,7 @@ pub struct About {
     pub source: &'static str,
     /// A log that keeps it.
     pub example: &'static str,
-    /// Where the first of these texts is replaced by the second, the log breaks it.
+    /// Replacing the first text with the second makes the example break the promise.
     pub change: (&'static str, &'static str),
 }
 

@@ -11,10 +11,10 @@ use crate::words::listing;
 use rustc_hash::FxHashMap;
 use std::collections::BTreeSet;
 
-/// An order of two transactions, each by one of its steps, and the third step of its choice.
+/// An order of two transactions, each given by one of its steps, and the third step of its choice.
 type Edge = [u32; 3];
 
-/// An edge that was chosen: the other one if that is still open, and the edges that its dead ends used.
+/// A choice of an edge. It holds the other edge if that is still untried, and the edges that its dead ends used.
 struct Choice {
     other: Option<Edge>,
     used: BTreeSet<usize>,
@@ -36,7 +36,7 @@ pub(super) fn order(log: &Log, steps: &[u32], options: &Options<'_>) -> Checked<
                 let Some((read, write)) = misread(log, &order, &own, &sources) else { return Ok(order) };
                 let source = sources[read as usize];
                 let (after, before) = ([read, write, source], [write, source, read]);
-                // What the schedule itself did is tried first.
+                // Try the order of the schedule itself first.
                 let (first, second) = if write > read { (after, before) } else { (before, after) };
                 edges.push(first);
                 choices.push(Choice { other: (source != NONE).then_some(second), used: BTreeSet::new() });

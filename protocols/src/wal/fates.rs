@@ -1,4 +1,4 @@
-//! What became of each transaction, and when each record reached the disk.
+//! The outcome of each transaction, and when each record reached the disk.
 
 use crate::log::{Action, Log, NONE};
 use crate::promise::Promise;
@@ -19,11 +19,11 @@ const NEW: Run = Run { first_update: NONE, commit: NONE, abort: NONE };
 pub(super) struct Fates<'a> {
     pub log: &'a Log,
     runs: Vec<Run>,
-    /// For an event of a transaction its run; for a flush the last update of its item since the last crash.
+    /// For an event of a transaction, its run. For a flush, the last update of its item since the last crash.
     links: Vec<u32>,
-    /// For each event where it reached the disk.
+    /// For each event, the point where it reached the disk.
     forced: Vec<u32>,
-    /// For each item its first update.
+    /// For each item, its first update.
     first: Vec<u32>,
 }
 
@@ -113,7 +113,7 @@ impl<'a> Fates<'a> {
         }
     }
 
-    /// What an item held at first; `None` if the log says nothing about the item.
+    /// The initial value of an item, or `None` if the log says nothing about the item.
     pub(super) fn initial(&self, item: u32) -> Option<u32> {
         let given = |name| self.log.initial.get(&name).copied();
         let old = self.log.events.get(self.first[item as usize] as usize).map(|update| update.old);
@@ -153,7 +153,7 @@ impl<'a> Fates<'a> {
     }
 }
 
-/// For each event the next force or checkpoint, unless a crash comes first.
+/// For each event, the next force or checkpoint, unless a crash comes first.
 fn forced(log: &Log, notes: &mut Vec<String>) -> Vec<u32> {
     let mut forced: Vec<u32> = log.ids().collect();
     if ![Action::Force, Action::Flush, Action::Answer].iter().any(|&action| log.has(action)) {

@@ -1,4 +1,4 @@
-//! The fast checks agree with the definitions on random logs: right ones, and ones with one change.
+//! The fast checks agree with the definitions on random logs, both correct logs and logs with one change.
 //!
 //! `TRIBUNAL_CASES` sets the number of logs of each kind.
 
@@ -32,7 +32,7 @@ fn agree(topics: &[Topic], make: fn(&mut Dice) -> Vec<Row>) {
                             "{asked}, {weaker}: {rows:?}"
                         );
                     }
-                    // No evidence against a right log may pass.
+                    // No evidence against a correct log may be accepted.
                     let forged: Vec<u32> = log.ids().filter(|_| dice.below(3) > 0).collect();
                     let passes =
                         |promise| definition::breaks(&log, promise, asked, &forged, &options) == Some(true);
