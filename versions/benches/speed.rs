@@ -1,7 +1,7 @@
-//! How fast histories of a versioned store are judged, and how that grows: `cargo bench -p tribunal-versions`.
+//! Measures how fast histories of a versioned store are checked, and how the time grows: `cargo bench -p tribunal-versions`.
 //!
-//! The histories are those of `tests/agreement/large.rs`. `-- watched` has three watchers who see everything, `-- stale` and
-//! `-- miscounted` one wrong answer; numbers are sizes in place of the usual ones.
+//! The histories come from `tests/agreement/large.rs`. `-- watched` adds three watchers that see everything.
+//! `-- stale` and `-- miscounted` add one wrong answer. Numbers replace the default sizes.
 
 #[path = "../tests/agreement/large.rs"]
 mod large;
@@ -9,7 +9,7 @@ mod large;
 use std::time::Instant;
 use tribunal_versions::{Limits, Verdict, judge, verify};
 
-/// The most memory that the process had, in MB.
+/// The peak memory of the process, in MB.
 fn peak() -> usize {
     let status = std::fs::read_to_string("/proc/self/status").unwrap_or_default();
     let line = status.lines().find_map(|line| line.strip_prefix("VmHWM:"));

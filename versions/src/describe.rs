@@ -5,7 +5,7 @@ use crate::history::{Condition, End, History, Operation, Range, Request, Step, V
 /// The longest name that is written out.
 const LONG: usize = 64;
 
-/// A key in words: as it is where it is plain, else quoted with escapes.
+/// A key as text. A plain key is unchanged, and any other key is quoted with escapes.
 pub(crate) fn text(bytes: &[u8]) -> String {
     let text = String::from_utf8_lossy(bytes);
     let plain = |c: char| !c.is_control() && !c.is_whitespace() && c != '"';
@@ -51,7 +51,7 @@ pub(crate) fn operation(history: &History, number: usize) -> String {
     format!("client {}'s {}", operation.client, request(history, &operation))
 }
 
-/// What was asked, in words.
+/// The request in words.
 pub(crate) fn request(history: &History, operation: &Operation<'_>) -> String {
     match operation.request {
         Request::Range(query, 0) => format!("read of {}", place(history, query.range)),

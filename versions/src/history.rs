@@ -1,4 +1,4 @@
-//! A recorded history of a versioned store: what its clients asked, what they were told, and what watchers saw.
+//! A recorded history of a versioned store: the requests of its clients, their answers, and the events that watchers saw.
 //!
 //! Requests and answers are slices of plain structs in a few long columns; keys and values are numbers. The same borrowed types go
 //! in ([`Builder::push`]) and come out ([`History::operation`]).
@@ -28,7 +28,7 @@ impl Span {
     }
 }
 
-/// [`Request`], as it is kept.
+/// The stored form of [`Request`].
 #[derive(Clone, Copy, Debug)]
 enum Asked {
     Range(Query, Revision),
@@ -39,7 +39,7 @@ enum Asked {
     Defragment,
 }
 
-/// [`Outcome`], as it is kept; revision 0 = none.
+/// The stored form of [`Outcome`]. Revision 0 means none.
 #[derive(Clone, Copy, Debug)]
 enum Told {
     Unknown,
@@ -104,7 +104,7 @@ impl History {
     /// An operation.
     ///
     /// # Panics
-    /// If there are not so many.
+    /// If the number is out of range.
     #[must_use]
     #[inline]
     pub fn operation(&self, number: usize) -> Operation<'_> {
@@ -148,7 +148,7 @@ impl History {
     /// A watch.
     ///
     /// # Panics
-    /// If there are not so many.
+    /// If the number is out of range.
     #[must_use]
     pub fn watch(&self, number: usize) -> Watch<'_> {
         let row = &self.watches[number];

@@ -1,10 +1,11 @@
-//! Decides whether a versioned store can have given the answers of a history, and can have told its watchers what it told them.
+//! Decides whether a versioned store can have given the answers and sent the watch events of a history.
 //!
-//! Each answer has the store's revision, so it says itself where it stands. [`plan`] puts the answers into that order, [`evidence`]
-//! what the watchers saw; [`search`] replays the store, and finds who made the revisions that nobody claims; [`order`] checks real
-//! time and compactions, and gives the order that explains everything.
+//! Each answer has the store's revision, which gives its place in the order. [`plan`] sorts the answers into that order, and
+//! [`evidence`] sorts the watch events. [`search`] replays the store, and finds the makers of the unclaimed revisions, which no
+//! answered operation claims. [`order`] checks real time and compactions, and returns the order that explains everything.
 //!
-//! O(n log n) for n operations, entries of answers and events, as long as what was seen tells who made which revision.
+//! O(n log n) for n operations, entries of answers and events, as long as the observations show which operation made each
+//! revision.
 
 mod blame;
 mod census;
@@ -27,10 +28,10 @@ use search::{Failure, Search};
 /// What a check may spend.
 #[derive(Clone, Copy)]
 pub struct Limits<'a> {
-    /// How many operations may be supposed to have made a revision, or be judged again after such a supposition, besides the 20 for
-    /// each operation that are always allowed.
+    /// The step budget, in addition to the 20 steps per operation that are always allowed. A step assumes that an operation made
+    /// a revision, or checks an operation again after such an assumption.
     pub steps: u64,
-    /// Asked from time to time: true ends the check.
+    /// Called from time to time. The check ends if it returns true.
     pub stop: &'a dyn Fn() -> bool,
 }
 
@@ -46,12 +47,13 @@ impl std::fmt::Debug for Limits<'_> {
     }
 }
 
-/// What is known of a history.
+/// The result of checking a history.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Verdict {
-    /// A correct store can have answered so: in this order of the operations. Those of unknown outcome that are missing did not happen.
+    /// A correct store can have given these answers, with the operations in this order. Operations of unknown outcome that are
+    /// not listed did not happen.
     Consistent(Vec<usize>),
-    /// It cannot.
+    /// No correct store can have given these answers.
     Violated(Violation),
     /// There is no answer.
     Unknown(Doubt),
@@ -61,15 +63,15 @@ pub enum Verdict {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub enum Doubt {
-    /// The steps were used up, or somebody asked to stop.
+    /// The steps were used up, or the caller asked to stop.
     Stopped,
-    /// A lease was granted more than once, revoked more than once, or used before the answer to its grant: the order of what is
-    /// done with it is not known.
+    /// A lease was granted more than once, revoked more than once, or used before the answer to its grant. So the order of its
+    /// operations is not known.
     Lease(i64),
-    /// The first revision that somebody was told of is this one, and nobody recorded can have made those before: the store was
+    /// This is the first revision that a client saw, and no recorded operation can have made the earlier ones. So the store was
     /// not empty when the recording began.
     NotEmpty(Revision),
-    /// Who made what can be supposed in more ways than were tried.
+    /// There are more ways to assign makers to revisions than were tried.
     Suppositions,
 }
 
@@ -94,11 +96,11 @@ impl std::fmt::Display for Doubt {
     }
 }
 
-/// Judges a history.
+/// Checks a history.
 ///
 /// # Complexity
-/// O(n log n) for n operations, entries and events where what was seen tells who made which revision; the rest is a search that
-/// [`Limits::steps`] bounds.
+/// O(n log n) for n operations, entries and events, if the observations show which operation made each revision. The rest is a
+/// search that [`Limits::steps`] bounds.
 #[must_use]
 pub fn judge(history: &History, limits: &Limits<'_>) -> Verdict {
     if let Some(lease) = leases::unclear(history) {
@@ -115,7 +117,7 @@ pub fn judge(history: &History, limits: &Limits<'_>) -> Verdict {
         Ok(())
     };
     let guesses = if plan.guesses { guess::guess(&plan) } else { FxHashMap::default() };
-    // First only what has to do with a conflict is tried in its place, which is mostly enough.
+    // First try only alternatives that are related to a conflict. That is usually enough.
     let mut result = Search::new(&plan, &guesses, steps, true).run(&mut accept, limits.stop);
     if matches!(result, Err(Failure::Narrowed)) {
         result = Search::new(&plan, &guesses, steps, false).run(&mut accept, limits.stop);
@@ -131,7 +133,7 @@ pub fn judge(history: &History, limits: &Limits<'_>) -> Verdict {
     }
 }
 
-/// A violation, unless it may come from the recording.
+/// Reports a violation, unless the recording may have caused it.
 fn refuted(history: &History, violation: Violation, rough: bool) -> Verdict {
     if rough {
         return Verdict::Unknown(Doubt::Suppositions);

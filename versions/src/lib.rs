@@ -1,21 +1,25 @@
-//! Judges versioned stores (etcd, and what speaks like it): stores that count their changes, and tell that count with every answer.
+//! Checks versioned stores (etcd and compatible systems). Such a store counts its changes, and reports that count with every
+//! answer.
 //!
-//! A search for an order that explains a history is exponential. Here the answers contain the order: who answered revision 7 and
-//! wrote something made revision 7, who read something saw the store between revisions 7 and 8. What remains is to replay it.
+//! A search for an order that explains a history is exponential. Here the answers contain the order. An operation that answered
+//! revision 7 and wrote something made revision 7. An operation that only read saw the store between revisions 7 and 8. So it is
+//! enough to replay that order.
 //!
 //! - [`Builder`] makes a [`History`] of operations and watches;
-//! - [`judge`] gives a [`Verdict`], with the order that explains it, or the operations, the revision and the key that contradict;
-//! - [`verify`] checks such an order, [`refute`] such a contradiction; they share no code with the judge;
+//! - [`judge`] returns a [`Verdict`], with the order that explains the history, or the operations, revision and key of a
+//!   contradiction;
+//! - [`verify`] checks such an order, and [`refute`] such a contradiction (they share no code with the checker);
 //! - [`naive`] enumerates all orders of a tiny history.
 //!
 //! # What the store is
-//! Its state is a revision (1 while it is empty), for each key a value, the revision that changed it last, its version (1 when it
-//! is created, one more with each put) and its lease, and the leases that are alive. A transaction makes one new revision if it put
-//! or deleted anything, whatever it did. A put on a lease that is not alive does nothing. Revoking a lease deletes its keys at one revision.
+//! Its state is a revision (1 while it is empty), the keys, and the leases that are alive. Each key has a value, the revision
+//! that changed it last, a version (1 when it is created, one more with each put) and a lease. A transaction makes exactly one
+//! new revision if it put or deleted anything. A put on a lease that is not alive does nothing. Revoking a lease deletes its keys
+//! at one revision.
 //!
 //! # What watchers are promised
-//! Every change of their keys from the first revision on, once, in order, those of one revision in one message, also if the watch
-//! was resumed; what comes last may still be on its way.
+//! A watcher receives every change of its keys from the first revision on, once and in order. The changes of one revision come in
+//! one message. This also holds if the watch was resumed. The last changes may still be on their way.
 
 #![forbid(unsafe_code)]
 

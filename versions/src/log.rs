@@ -1,11 +1,13 @@
-//! Logs with offsets: Kafka and what speaks like it.
+//! Logs with offsets: Kafka and compatible systems.
 //!
-//! A log has partitions, and each record of a partition an offset. Offsets are versions: they say in which order records stand,
-//! so nothing is searched. Between two offsets there may be others that nobody may read: markers, and what aborted transactions left.
+//! A log has partitions, and each record of a partition has an offset. Offsets are versions: they give the order of the records,
+//! so no search is needed. Between two offsets there may be others that nobody may read, such as markers and the records of
+//! aborted transactions.
 //!
-//! [`judge`] looks for the anomalies that Jepsen's workload for Kafka knows (jepsen.tests.kafka), by their names. A consumer goes
-//! forward in each partition, skips nothing that was committed and gets nothing twice, unless its partitions were assigned anew; a
-//! consumer group skips nothing together. Transactions that polled what the other sent, in a circle, were never committed in any order.
+//! [`judge`] looks for the anomalies of Jepsen's Kafka workload (jepsen.tests.kafka), and uses the same names. A consumer goes
+//! forward in each partition, skips no committed record and gets no record twice, unless its partitions were reassigned. A
+//! consumer group as a whole skips nothing. Transactions that polled each other's records in a cycle cannot have committed in any
+//! order.
 //!
 //! A transaction may also [commit](Builder::commit) the offset from which its group goes on. Then each record is consumed exactly once.
 //!
@@ -46,22 +48,22 @@ pub struct Partition(u32);
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Group(u32);
 
-/// What a record holds, by its number.
+/// The content of a record, by its number.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Value(u32);
 
 /// A record that was sent or polled.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Record {
-    /// Where.
+    /// The partition.
     pub partition: Partition,
-    /// At which offset, if that was told.
+    /// The offset, if it was reported.
     pub offset: Option<i64>,
-    /// What.
+    /// The content.
     pub value: Value,
 }
 
-/// What is known of whether an operation took effect.
+/// Whether an operation took effect, as far as that is known.
 #[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
 pub enum Outcome {
     /// It did.
@@ -69,44 +71,44 @@ pub enum Outcome {
     Ok,
     /// It did not.
     Fail,
-    /// Nobody knows.
+    /// The outcome is unknown.
     Info,
 }
 
-/// What a consumer was told of its partitions.
+/// A change of a consumer's partitions.
 #[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
 pub enum Position<'a> {
-    /// Nothing: it goes on where it was.
+    /// No change. The consumer continues from its position.
     #[default]
     Kept,
-    /// It has these partitions now, and begins anew in those that it did not have.
+    /// The consumer has these partitions now, and starts afresh in the new ones.
     Assigned(&'a [Partition]),
-    /// It has these, and begins anew in all of them.
+    /// The consumer has these partitions, and starts afresh in all of them.
     Sought(&'a [Partition]),
     /// The system assigns partitions from now on, and may take them away at any time.
     Subscribed,
-    /// The same, as a member of a consumer group, which together skips nothing.
+    /// Like `Subscribed`, but as a member of a consumer group. The group as a whole skips nothing.
     Joined(Group),
-    /// While it ran, these were assigned anew.
+    /// These partitions were reassigned while the operation ran.
     Rebalanced(&'a [Partition]),
 }
 
 /// An operation of a client: a transaction of sends and polls, or a change of its partitions.
 #[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
 pub struct Operation<'a> {
-    /// Who.
+    /// The client.
     pub process: i64,
-    /// What became of it.
+    /// The outcome.
     pub outcome: Outcome,
-    /// When it was asked, and when it was answered; the same where there are no times.
+    /// The times of the request and of the answer. They are equal if no times were recorded.
     pub start: i64,
     /// See `start`.
     pub end: i64,
-    /// What it sent, in its order.
+    /// The records that it sent, in order.
     pub sent: &'a [Record],
-    /// What it polled, in its order.
+    /// The records that it polled, in order.
     pub polled: &'a [Record],
-    /// What was said of its partitions.
+    /// The change of its partitions.
     pub position: Position<'a>,
 }
 
@@ -126,11 +128,11 @@ struct Row {
     outcome: Outcome,
     span: (i64, i64),
     told: Told,
-    /// Where what it sent, what it polled and its partitions end.
+    /// The ends of its sent records, its polled records and its partitions.
     ends: [usize; 3],
 }
 
-/// An offset of a consumer group that an operation committed, or was told.
+/// An offset of a consumer group that an operation committed or fetched.
 #[derive(Clone, Copy, Debug)]
 struct GroupOffset {
     operation: usize,
@@ -160,7 +162,7 @@ impl Log {
         self.rows.len()
     }
 
-    /// Whether there is none.
+    /// Whether the log has no operations.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.rows.is_empty()
@@ -169,7 +171,7 @@ impl Log {
     /// An operation.
     ///
     /// # Panics
-    /// If there are not so many.
+    /// If the number is out of range.
     #[inline]
     #[must_use]
     pub fn operation(&self, number: usize) -> Operation<'_> {
@@ -212,7 +214,7 @@ impl Log {
         String::from_utf8_lossy(self.groups.get(group.0)).into_owned()
     }
 
-    /// What a value was written as.
+    /// The text of a value.
     #[must_use]
     pub fn value(&self, value: Value) -> String {
         String::from_utf8_lossy(self.values.get(value.0)).into_owned()
@@ -226,7 +228,7 @@ pub struct Builder {
 }
 
 impl Builder {
-    /// An empty one.
+    /// An empty builder.
     #[must_use]
     pub fn new() -> Self {
         Self::default()
@@ -242,7 +244,7 @@ impl Builder {
         Group(self.log.groups.number(name.as_bytes()))
     }
 
-    /// The value that is written so.
+    /// The value with this text.
     pub fn value(&mut self, text: &str) -> Value {
         Value(self.log.values.number(text.as_bytes()))
     }
@@ -252,7 +254,7 @@ impl Builder {
         self.offset(true, group, partition, Some(next));
     }
 
-    /// Says that the next operation was told the committed offset of a group, or that there is none.
+    /// Says that the next operation fetched the committed offset of a group, or learned that there is none.
     pub fn committed(&mut self, group: Group, partition: Partition, next: Option<i64>) {
         self.offset(false, group, partition, next);
     }
@@ -263,7 +265,7 @@ impl Builder {
         self.log.offsets.push(GroupOffset { operation: self.log.len(), is_commit, group, at });
     }
 
-    /// Adds an operation; gives its number.
+    /// Adds an operation and returns its number.
     pub fn push(&mut self, operation: &Operation<'_>) -> usize {
         let log = &mut self.log;
         log.sent.extend_from_slice(operation.sent);
@@ -283,7 +285,7 @@ impl Builder {
         log.rows.len() - 1
     }
 
-    /// The log. Of a transaction that nobody knows to be committed somebody may have seen a record or an offset: then it was.
+    /// Returns the log. A transaction of unknown outcome counts as committed if a client saw one of its records or offsets.
     #[must_use]
     pub fn finish(self) -> Log {
         let mut log = self.log;
@@ -300,7 +302,7 @@ impl Builder {
                 && (seen.contains(&number) || operation.sent.iter().any(is_seen))
             {
                 let row = &mut log.rows[number];
-                // When it ended is not known all the same.
+                // Its end time is still unknown.
                 (row.outcome, row.span.1) = (Outcome::Ok, row.span.0);
             }
         }

@@ -41,7 +41,7 @@ pub fn consistent(history: &History) -> bool {
 }
 
 impl Enumeration<'_> {
-    /// Whether what is left can follow; `done` and `told` are sets of operations and messages.
+    /// Whether the remaining operations can follow. `done` is a set of operations, and `told` a set of messages.
     fn goes_on(&self, store: &Store, done: Set, mut told: Set) -> bool {
         for (place, message) in self.messages.iter().enumerate() {
             if message.knows <= store.revision {
@@ -54,7 +54,7 @@ impl Enumeration<'_> {
             .filter(|(_, operation)| operation.outcome != Outcome::Unknown)
             .map(|(_, operation)| operation.end)
             .chain(late.clone().map(|(_, message)| message.time));
-        // Whoever comes next began before any of the others was over.
+        // The next operation must have begun before any of the others ended.
         let deadline = ends.min().unwrap_or(NEVER);
         let must = left().any(|(_, operation)| operation.outcome != Outcome::Unknown);
         if !must

@@ -1,4 +1,4 @@
-//! The store in plain maps, as its definition reads: for those who check the judge. Nothing here is shared with it.
+//! The store in plain maps, following its definition literally. It is used to verify the checker, and shares nothing with it.
 
 use crate::history::{
     Answer, Condition, Done, End, Entry, Event, History, Key, Outcome, Query, Request, Revision, Step, Value,
@@ -7,7 +7,7 @@ use crate::history::{
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Bound;
 
-/// What is under a key.
+/// The data of a key.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 struct Cell {
     value: Value,
@@ -16,7 +16,7 @@ struct Cell {
     lease: i64,
 }
 
-/// A change of a key: what it was, what it became.
+/// A change of a key, with its old and its new state.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 struct Change {
     key: Key,
@@ -31,12 +31,12 @@ pub(crate) struct Store {
     /// Everything before this revision is forgotten.
     compacted: Revision,
     now: BTreeMap<Key, Cell>,
-    /// All that each key ever was.
+    /// All past states of each key.
     past: BTreeMap<Key, Vec<(Revision, Option<Cell>)>>,
     leases: BTreeSet<i64>,
     /// The changes of revision r + 2, by their keys.
     log: Vec<Vec<Change>>,
-    /// Whether answers tell versions, and events whether their key is new.
+    /// Whether answers report versions, and whether events report that their key is new.
     tells: (bool, bool),
 }
 
@@ -71,7 +71,7 @@ impl Store {
         }
     }
 
-    /// Runs a request; false if the outcome is none that a correct store gives here.
+    /// Runs a request. Returns false if a correct store cannot give this outcome here.
     pub(crate) fn run(&mut self, request: &Request<'_>, outcome: &Outcome<'_>) -> bool {
         let (revision, answer) = match *outcome {
             Outcome::Answered(revision, answer) => (revision, Some(answer)),
@@ -210,7 +210,7 @@ impl Store {
                 }
             }
         }
-        // The changes are made again, all at once, from what was there before.
+        // Apply the changes again, all at once, to the previous state.
         for (key, cell) in before {
             match cell {
                 Some(cell) => drop(self.now.insert(key, cell)),
@@ -238,13 +238,13 @@ impl Store {
         self.log.push(log);
     }
 
-    /// Whether a watcher can have been told this by the store, which goes on no further.
+    /// Whether the store, in its final state, can have sent these events to a watcher.
     pub(crate) fn tells(&self, watch: &Watch<'_>) -> bool {
         let (mut next, mut events) = (watch.from, watch.events);
         for response in watch.responses {
             let own;
             (own, events) = events.split_at(response.events as usize);
-            // A watch from now on begins with what it is told first.
+            // A watch without a start revision begins with the first message that it receives.
             if next == 0
                 && let Some(event) = own.first()
             {
@@ -280,13 +280,13 @@ impl Store {
         usize::try_from(revision - 2).ok().and_then(|place| self.log.get(place)).map_or(&[], Vec::as_slice)
     }
 
-    /// Whether nothing that is watched changed in these revisions.
+    /// Whether no watched key changed in these revisions.
     fn silent(&self, watch: &Watch<'_>, first: Revision, last: Revision) -> bool {
         (first.max(2)..=last.min(self.revision))
             .all(|revision| self.log(revision).iter().all(|change| !watch.range.has(change.key)))
     }
 
-    /// Whether these are the events of their revision, which comes now at the earliest.
+    /// Whether these are the events of their revision, and that revision is not before `next`.
     fn is_told(&self, watch: &Watch<'_>, next: Revision, events: &[Event]) -> bool {
         let revision = events[0].revision;
         let changes: Vec<&Change> =

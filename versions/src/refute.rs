@@ -1,13 +1,14 @@
-//! Checks that a history is violated, by the few operations and the revision that somebody names. Shares no code with the judge.
+//! Verifies a violation from the few operations and the revision that the caller names. Shares no code with the checker.
 //!
-//! What is certain is replayed: revisions whose makers are known, and what was answered and told. Operations of unknown outcome may have done
-//! anything that they were asked to, wherever nobody says otherwise. A violation is proved if what is named contradicts that:
+//! It replays the certain facts: revisions whose makers are known, answers, and watch events. Wherever no fact says otherwise,
+//! operations of unknown outcome may have done anything that they requested. A violation is proved if the named evidence
+//! contradicts these facts:
 //!
 //! - two operations made one revision;
-//! - one was over before another began that stands before it;
-//! - an answer, or a condition that held, is not what a key was for certain;
-//! - nobody can have made a revision that was there;
-//! - a watcher was told what did not happen, or was not told what did.
+//! - an operation ended before another one began, but is ordered after it;
+//! - an answer, or a condition that held, differs from the certain state of a key;
+//! - a revision existed, but no operation can have made it;
+//! - a watcher received a change that did not happen, or missed one that did.
 //!
 //! O(n log n) for n operations, entries and events, and for each named operation the keys of the ranges that it lists.
 
@@ -17,10 +18,11 @@ mod told;
 use crate::history::{Answer, History, NEVER, Operation, Outcome, Request, Revision, Step};
 use sure::{Certain, Clash, coverage, effects, makes, place};
 
-/// Why the named operations, or what watchers were told at the revision, contradict the rest of the history.
+/// Explains why the named operations, or the watch events of the revision, contradict the rest of the history.
 ///
 /// # Errors
-/// If nothing certain contradicts them: the violation may be one all the same, if every way to place operations of unknown outcome fails.
+/// If no certain fact contradicts them. The violation may still be real, if every way to place the operations of unknown outcome
+/// fails.
 pub fn refute(history: &History, operations: &[usize], revision: Revision) -> Result<String, String> {
     let operations: Vec<usize> = operations.iter().copied().filter(|&op| op < history.len()).collect();
     let named = Named { history, revision, makers: makers(history) };
@@ -37,7 +39,7 @@ pub fn refute(history: &History, operations: &[usize], revision: Revision) -> Re
 struct Named<'h> {
     history: &'h History,
     revision: Revision,
-    /// Who made each revision for certain.
+    /// The maker of each revision, where it is certain.
     makers: Vec<Option<usize>>,
 }
 
@@ -79,7 +81,7 @@ impl Named<'_> {
         crate::describe::operation(self.history, op)
     }
 
-    /// What one answer shows by itself.
+    /// The contradiction that one answer shows by itself.
     fn alone(&self, operations: &[usize]) -> Clash {
         let last = self.makers.len() as Revision - 1;
         for &op in operations {
@@ -113,7 +115,7 @@ impl Named<'_> {
         None
     }
 
-    /// What two operations contradict of each other.
+    /// The contradiction between two operations.
     fn pairs(&self, operations: &[usize]) -> Clash {
         for &a in operations {
             for &b in operations.iter().filter(|&&b| b != a) {
@@ -127,7 +129,7 @@ impl Named<'_> {
                             self.name(b)
                         ));
                     }
-                    // Who made a revision stands before everybody else who answered it.
+                    // The maker of a revision comes before all other operations that answered it.
                     let stands_before = (before, !makes(&first)) < (after, !makes(&second));
                     if stands_before && second.end < first.call {
                         return Some(format!(
@@ -151,7 +153,7 @@ impl Named<'_> {
         None
     }
 
-    /// Whether nobody can have made the revision, though somebody was told of it or of a later one.
+    /// Whether no operation can have made the revision, although a client saw it or a later one.
     fn nobody(&self) -> Clash {
         let revision = self.revision;
         if revision < 2 {
@@ -184,7 +186,7 @@ impl Named<'_> {
         nobody.then(|| format!("no operation can have made revision {revision} by the time {deadline}"))
     }
 
-    /// What speaks of compaction.
+    /// Checks the operations that concern compaction.
     fn compacted(&self, named: &[usize]) -> Clash {
         let compactions = || {
             operations(self.history).filter_map(|(op, operation)| match operation.request {
@@ -239,12 +241,12 @@ impl Named<'_> {
         None
     }
 
-    /// Replays what is certain, and holds the named answers and what watchers were told of the revision against it.
+    /// Replays the certain facts, and compares the named answers and the watch events of the revision with them.
     fn answers(&self, named: &[usize]) -> Clash {
         let history = self.history;
         let mut certain = Certain::new(history, &self.makers);
         let watches: Vec<_> = (0..history.watch_count()).map(|watch| coverage(history, watch)).collect();
-        // Answers by the revision of which they speak: a transaction that made one speaks of the one before.
+        // Answers by the revision that they describe. A transaction that made a revision describes the previous one.
         let mut answers: Vec<(Revision, usize)> = operations(history)
             .filter_map(|(op, operation)| match (operation.request, place(&operation)?) {
                 (Request::Range(_, asked @ 1..), _) => Some((asked, op)),
@@ -265,7 +267,7 @@ impl Named<'_> {
                 let operation = history.operation(op);
                 let perhaps = effects(&operation).next().is_some() && !makes(&operation);
                 let clash = match (operation.request, operation.outcome) {
-                    // Nobody knows whether it saw this revision or the one before.
+                    // It is unknown whether it saw this revision or the previous one.
                     _ if perhaps => None,
                     (Request::Range(query, _), Outcome::Answered(_, Answer::Range(entries, count))) => {
                         if named.contains(&op) {
@@ -290,7 +292,7 @@ impl Named<'_> {
         None
     }
 
-    /// When watchers had been told of which revision.
+    /// The revisions that watchers received, with the times.
     fn messages(&self) -> impl Iterator<Item = (Revision, i64)> + '_ {
         (0..self.history.watch_count()).flat_map(|watch| {
             let watch = self.history.watch(watch);

@@ -1,14 +1,15 @@
-//! Streams with a tail: appends that may ask for the tail or for a fencing token, reads, and looks at the tail (S2, and what works like it).
+//! Streams with a tail (S2 and similar systems). Clients append, read, and ask for the tail. An append may require a tail or a
+//! fencing token.
 //!
-//! A stream is a row of records; the tail is their number. An append adds all its records or none. It can ask that the tail be where
-//! it expects it, or that the token be the one it knows, and else has no effect; it can set another token for those that come later.
+//! A stream is a sequence of records, and the tail is their number. An append adds all its records or none. It can require a
+//! certain tail or a certain token, and has no effect if that condition fails. It can also set a new token for later appends.
 //!
-//! Each answer has the tail after it, so it says itself where it stands. What is left is to find out which appends of unknown outcome fill
-//! the places that nobody claims: [`judge`] supposes them one after the other, the one that began last first, and holds them against
-//! what was read later.
+//! Each answer has the tail after the operation, which gives its place in the order. It remains to find out which appends of
+//! unknown outcome fill the unclaimed places. [`judge`] tries them one after the other, starting with the one that began last,
+//! and compares them with later reads.
 //!
-//! Records are known by their hashes. A read may tell the records it got, or the digest of the whole stream up to the tail: the hashes of
-//! all records, folded by [`fold`].
+//! Records are known by their hashes. A read may report the records that it received, or the digest of the whole stream up to the
+//! tail. The digest is the hashes of all records, folded by [`fold`].
 //!
 //! # Examples
 //! ```
@@ -46,7 +47,7 @@ pub type Place = i64;
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Token(u32);
 
-/// Records to add, and what must hold for that.
+/// Records to add, and the conditions for adding them.
 #[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
 pub struct Append<'a> {
     /// The hashes of the records.
@@ -59,12 +60,12 @@ pub struct Append<'a> {
     pub sets: Option<Token>,
 }
 
-/// What a client asked.
+/// The request of a client.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Action<'a> {
     /// Adds records.
     Append(Append<'a>),
-    /// Reads from a place on; these records came. It saw the whole stream if its outcome has the tail.
+    /// Reads from a place on, and received these records. It saw the whole stream if its outcome has the tail.
     Read(Place, &'a [u64]),
     /// Reads everything; this is its digest.
     Digest(u64),
@@ -72,31 +73,31 @@ pub enum Action<'a> {
     Tail,
 }
 
-/// What is known of an operation.
+/// The outcome of an operation, as far as it is known.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Outcome {
     /// It was answered with the tail after it.
     Done(Place),
-    /// It was answered; the tail was not told.
+    /// It was answered, but without the tail.
     Answered,
     /// It had no effect.
     Failed,
-    /// Nobody knows: it had its effect once, at any time after its start, or never.
+    /// It took effect once, at any time after its start, or never.
     Unknown,
 }
 
 /// One operation of a client.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Operation<'a> {
-    /// Who asked.
+    /// The client that sent the request.
     pub client: i64,
-    /// When.
+    /// When the request was sent.
     pub call: i64,
     /// When it was answered.
     pub end: i64,
-    /// What was asked.
+    /// The request.
     pub action: Action<'a>,
-    /// What became of it.
+    /// The outcome.
     pub outcome: Outcome,
 }
 
@@ -134,7 +135,7 @@ impl Stream {
         self.rows.len()
     }
 
-    /// Whether there is none.
+    /// Whether the stream has no operations.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.rows.is_empty()
@@ -143,7 +144,7 @@ impl Stream {
     /// An operation.
     ///
     /// # Panics
-    /// If there are not so many.
+    /// If the number is out of range.
     #[must_use]
     pub fn operation(&self, number: usize) -> Operation<'_> {
         let Row { client, call, end, kind, outcome, records } = self.rows[number];
@@ -172,7 +173,7 @@ pub struct Builder {
 }
 
 impl Builder {
-    /// An empty one.
+    /// An empty builder.
     #[must_use]
     pub fn new() -> Self {
         Self::default()
@@ -183,7 +184,8 @@ impl Builder {
         Token(self.stream.tokens.number(text.as_ref()))
     }
 
-    /// Adds an operation; gives its number. An append of no records looks at the tail, one without its tail is of unknown outcome.
+    /// Adds an operation and returns its number. An append of no records counts as a query of the tail. An append whose answer
+    /// lacks the tail has an unknown outcome.
     pub fn push(&mut self, operation: &Operation<'_>) -> usize {
         let Operation { client, call, end, action, outcome } = *operation;
         let (action, outcome) = match (action, outcome) {
@@ -213,12 +215,13 @@ impl Builder {
     }
 }
 
-/// The digest of a stream with one more record: the record's hash, hashed with the digest so far as the seed. That of the empty stream is 0.
+/// The digest of a stream with one more record. It is the record's hash, hashed with the digest so far as the seed. The digest of
+/// the empty stream is 0.
 ///
-/// The hash is XXH3 (64 bits, Collet 2019) of the eight bytes, the least first.
+/// The hash is XXH3 (64 bits, Collet 2019) of the eight bytes, least significant first.
 #[must_use]
 pub fn fold(digest: u64, record: u64) -> u64 {
-    /// Two words of the secret that the hash is defined with, one xor the other.
+    /// The xor of two words of the secret that defines the hash.
     const SECRET: u64 = 0x1cad_21f7_2c81_017c ^ 0xdb97_9083_e96d_d4de;
     const PRIME: u64 = 0x9fb2_1c65_1e98_df25;
     let low = digest & 0xffff_ffff;

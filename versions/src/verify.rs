@@ -1,9 +1,10 @@
-//! Checks an order that is said to explain a history: by running it. Shares no code with the judge.
+//! Verifies an order that is said to explain a history, by running it. Shares no code with the checker.
 
 use crate::history::{Answer, History, NEVER, Outcome, Request, Revision, Step};
 use crate::plain::Store;
 
-/// Whether an operation must stand in every order of its history: it was answered, or it was stored and may have changed something.
+/// Whether an operation must be in every order of its history. That is the case if it was answered, or if it was stored and may
+/// have changed something.
 fn happened(history: &History, op: usize) -> bool {
     let operation = history.operation(op);
     let writes = match operation.request {
@@ -20,8 +21,8 @@ fn happened(history: &History, op: usize) -> bool {
     }
 }
 
-/// Checks that a versioned store that runs the operations in this order gives their answers, tells its watchers what they were told,
-/// and respects real time.
+/// Checks that a versioned store that runs the operations in this order gives their answers, sends the recorded events to its
+/// watchers, and respects real time.
 ///
 /// # Errors
 /// The first thing that is wrong, in words.
@@ -33,7 +34,7 @@ pub fn verify(history: &History, order: &[usize]) -> Result<(), String> {
     let mut seen = vec![false; history.len()];
     let mut store = Store::new(history);
     let mut latest = i64::MIN;
-    // When each revision had been reached at the earliest.
+    // The earliest time at which each revision was reached.
     let mut reached: Vec<i64> = vec![i64::MIN; 2];
     for &op in order {
         if op >= history.len() || std::mem::replace(&mut seen[op], true) {

@@ -1,4 +1,4 @@
-//! What is wrong with a history, as data and in words.
+//! The violations of a history, as data and in words.
 
 use crate::describe::{operation, place, text, value};
 use crate::history::{Entry, History, Key, Range, Revision};
@@ -7,46 +7,46 @@ use crate::history::{Entry, History, Key, Range, Revision};
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub enum Mismatch {
-    /// An entry is not there, or not so.
+    /// An entry does not exist, or differs.
     Entry {
-        /// What was told.
+        /// The entry in the answer.
         told: Entry,
-        /// What the store held.
+        /// The entry in the store.
         held: Option<Entry>,
     },
     /// An entry is missing.
     LeftOut {
-        /// The first one.
+        /// The first missing entry.
         held: Option<Entry>,
     },
-    /// The entries are not in order, or not of the range.
+    /// The entries are not in order, or not in the range.
     Order {
-        /// The first that is wrong.
+        /// The first wrong key.
         key: Key,
     },
     /// The number of keys is wrong.
     Count {
-        /// Of this range.
+        /// The range that was counted.
         range: Range,
-        /// What was told.
+        /// The number in the answer.
         told: i64,
-        /// How many there were.
+        /// The number in the store.
         held: i64,
     },
-    /// A condition came out wrong.
+    /// A condition had the wrong result.
     Condition {
-        /// Of this key.
+        /// The key of the condition.
         key: Key,
-        /// The revision that changed it last; 0 = it was not there.
+        /// The revision that changed the key last, or 0 if the key did not exist.
         modified: Revision,
         /// Whether the conditions held.
         holds: bool,
     },
-    /// A delete tells a wrong number.
+    /// A delete reports a wrong number.
     Deleted {
-        /// Of this key.
+        /// The key of the delete.
         key: Key,
-        /// What was told.
+        /// The number in the answer.
         told: i64,
     },
     /// The answer has more parts than the request, or fewer.
@@ -66,7 +66,7 @@ impl Mismatch {
     }
 }
 
-/// What a watcher was promised, and did not get.
+/// The promise to a watcher that was broken.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub enum Broken {
@@ -76,95 +76,95 @@ pub enum Broken {
     Once,
     /// The events of one revision come together.
     Together,
-    /// Nothing comes that was not asked for.
+    /// Only requested events come.
     Filter,
-    /// A progress notification tells that everything before it was delivered.
+    /// A progress notification means that all events before it were delivered.
     Progress,
-    /// None is left out.
+    /// No event is left out.
     Missing,
     /// The first change makes revision 2.
     Nothing,
-    /// Two watchers are told the same of the same revision.
+    /// Two watchers receive the same events for the same revision.
     Agreement,
 }
 
-/// What is wrong.
+/// The kind of violation.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub enum Fault {
     /// An answer without a revision, or with one that no store has.
     NoRevision,
-    /// An answer tells a revision that so few changes cannot have reached.
+    /// An answer reports a revision that is too high for the number of changes.
     Ahead {
         /// The greatest revision that can have been reached.
         reachable: Revision,
     },
-    /// An answer lists a revision that was not there yet.
+    /// An answer lists a revision that did not exist yet.
     Newer {
         /// The revision that was asked for.
         asked: Revision,
     },
     /// Two operations made the same revision.
     TwoMakers,
-    /// No operation can have made a revision that was there.
+    /// A revision existed, but no operation can have made it.
     NoMaker,
-    /// An operation was over before another began that stands before it.
+    /// An operation ended before another one began, but is ordered after it.
     RealTime,
     /// An answer is not what the store held.
     Answer(Mismatch),
-    /// An operation changed something, but its revision is another one's.
+    /// An operation changed something, but its revision belongs to another operation.
     Changes,
-    /// An operation that made a revision can have changed nothing.
+    /// An operation made a revision, but cannot have changed anything.
     NoChange,
     /// A watcher saw another change than the one that was made.
     Event,
-    /// A watcher was told of a revision before an operation began that made it, or answered an earlier one.
+    /// A watcher received a revision before the start of an operation that made it, or that answered an earlier revision.
     EarlyEvent,
     /// A watcher did not get what it was promised.
     Watch(Broken),
     /// An answer about compaction that no order of the compactions allows.
     Compaction,
-    /// An operation that was stored stands nowhere.
+    /// An operation was stored, but fits nowhere in the order.
     Stored,
 }
 
-/// A violation: what, and where.
+/// A violation, with its kind and its location.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Violation {
-    /// What is wrong.
+    /// The kind of violation.
     pub fault: Fault,
     /// The revision at which it shows.
     pub revision: Revision,
     /// The key that it is about.
     pub key: Option<Key>,
-    /// The operations that contradict each other, by their numbers: first the one that fits nowhere.
+    /// The numbers of the operations that contradict each other, starting with the one that fits nowhere.
     pub operations: Vec<usize>,
     /// The watch that contradicts them.
     pub watch: Option<usize>,
-    /// Other operations of unknown outcome might have been supposed, and were, in vain.
+    /// The search also tried other operations of unknown outcome, without success.
     pub supposed: bool,
 }
 
 impl Violation {
-    /// Without operations.
+    /// A violation without operations.
     pub(crate) fn new(fault: Fault, revision: Revision, key: Option<Key>) -> Self {
         Self { fault, revision, key, operations: Vec::new(), watch: None, supposed: false }
     }
 
-    /// About these operations.
+    /// Names the operations of the violation.
     pub(crate) fn of(mut self, operations: impl IntoIterator<Item = u32>) -> Self {
         self.operations = operations.into_iter().map(|op| op as usize).collect();
         self.operations.dedup();
         self
     }
 
-    /// About this watch.
+    /// Names the watch of the violation.
     pub(crate) fn by(mut self, watch: u32) -> Self {
         self.watch = Some(watch as usize);
         self
     }
 
-    /// What the watch was told of the key at the revision.
+    /// The event that the watch received for the key at the revision.
     fn told(&self, history: &History) -> Option<String> {
         let key = self.key?;
         let events = history.watch(self.watch?).events;

@@ -9,13 +9,13 @@ use std::fmt;
 /// Values of this many bytes and more are known by their hash.
 const LONG: usize = 20;
 
-/// Why an operation is none.
+/// Why an operation is invalid.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub enum Malformed {
     /// It ends before it starts.
     Backwards,
-    /// The answer is one to another kind of request.
+    /// The answer belongs to another kind of request.
     WrongAnswer,
     /// The parts of the answer have more entries, or fewer, than the answer.
     Entries,
@@ -53,7 +53,7 @@ impl std::error::Error for Malformed {}
 #[derive(Default, Debug)]
 pub struct Builder {
     history: History,
-    /// Scratch, for the names of values.
+    /// A scratch buffer for the names of values.
     name: Vec<u8>,
 }
 
@@ -64,13 +64,13 @@ fn span<T: Copy>(column: &mut Vec<T>, part: &[T]) -> Result<Span, Malformed> {
 }
 
 impl Builder {
-    /// An empty one.
+    /// An empty builder.
     #[must_use]
     pub fn new() -> Self {
         Self::default()
     }
 
-    /// A key, for what is pushed into this builder.
+    /// A key for use in the operations and watches of this builder.
     pub fn key(&mut self, text: impl AsRef<[u8]>) -> Key {
         Key(self.history.keys.number(text.as_ref()))
     }
@@ -78,7 +78,7 @@ impl Builder {
     /// All keys that begin with a prefix.
     pub fn prefix(&mut self, prefix: impl AsRef<[u8]>) -> Range {
         let mut end = prefix.as_ref().to_vec();
-        // The next text that does not begin so: the last byte that can grow grows.
+        // To get the next text without this prefix, increment the last byte that can be incremented.
         while end.last() == Some(&u8::MAX) {
             end.pop();
         }
@@ -113,7 +113,7 @@ impl Builder {
         Value(self.history.values.number(&self.name))
     }
 
-    /// Adds an operation; gives its number.
+    /// Adds an operation and returns its number.
     ///
     /// # Errors
     /// If it is malformed.
@@ -136,7 +136,7 @@ impl Builder {
             Request::Defragment => Asked::Defragment,
         };
         let Operation { client, call, .. } = *operation;
-        // What may happen at any time is over at none.
+        // An operation that may take effect at any time never ends.
         let end = if operation.outcome == Outcome::Unknown { NEVER } else { operation.end };
         history.rows.push(Row { client, call, end, revision: revision.unwrap_or(0), asked, told });
         Ok(history.rows.len() - 1)
@@ -168,7 +168,7 @@ impl Builder {
         Ok((revision, told))
     }
 
-    /// Adds a watch; gives its number.
+    /// Adds a watch and returns its number.
     ///
     /// # Errors
     /// If its responses have more events, or fewer, than it has.
@@ -186,7 +186,7 @@ impl Builder {
         Ok(history.watches.len() - 1)
     }
 
-    /// The history. Keys get new numbers, in their order: those of the builder are no longer good.
+    /// Returns the history. Keys are renumbered in sorted order, so the keys of the builder are no longer valid.
     #[must_use]
     pub fn finish(self) -> History {
         let mut history = self.history;
@@ -231,7 +231,7 @@ fn in_range(range: &mut Range, new: &impl Fn(&mut Key)) {
     }
 }
 
-/// The text, or the hash, that a value's name says.
+/// The text or the hash that a value's name encodes.
 pub(super) fn decode(name: &[u8]) -> Result<&[u8], u32> {
     match name {
         [0, text @ ..] => Ok(text),

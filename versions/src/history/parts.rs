@@ -1,12 +1,12 @@
-//! What operations, answers and watches are made of.
+//! The parts of operations, answers and watches.
 
 /// A revision of the store: 1 while it is empty, one more with each change.
 pub type Revision = i64;
 
-/// The end of an operation of which nobody knows when it ended.
+/// The end time of an operation whose end is unknown.
 pub const NEVER: i64 = i64::MAX;
 
-/// A key. Those of a finished history are in the order of their texts.
+/// A key. In a finished history, keys are ordered by their texts.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Key(pub(crate) u32);
 
@@ -17,11 +17,11 @@ pub struct Value(pub(crate) u32);
 /// Where a range of keys ends.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum End {
-    /// It is the one key.
+    /// The range is a single key.
     Single,
     /// Before this key.
     Before(Key),
-    /// Nowhere.
+    /// The range has no end.
     Open,
 }
 
@@ -35,7 +35,7 @@ pub struct Range {
 }
 
 impl Range {
-    /// Whether it has a key of the same history.
+    /// Whether the range contains a key of the same history.
     #[inline]
     #[must_use]
     pub fn has(self, key: Key) -> bool {
@@ -52,18 +52,18 @@ impl Range {
 pub struct Query {
     /// The keys.
     pub range: Range,
-    /// At most so many entries; 0 = all.
+    /// The most entries to return, or 0 for all.
     pub limit: i64,
     /// Answers leave the values out.
     pub keys_only: bool,
 }
 
-/// What a transaction asks before it does anything.
+/// A condition that a transaction tests before it does anything.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Condition {
     /// The key was last changed at this revision; 0 = there is no such key.
     Modified(Key, Revision),
-    /// The key was written so many times since it was created.
+    /// The key was written this many times since it was created.
     Version(Key, i64),
 }
 
@@ -78,19 +78,19 @@ pub enum Step {
         key: Key,
         /// Its value.
         value: Value,
-        /// The lease it hangs on; 0 = none. A lease that does not exist makes the put change nothing.
+        /// The lease of the key, or 0 for none. If the lease does not exist, the put changes nothing.
         lease: i64,
     },
     /// Deletes a key.
     Delete(Key),
 }
 
-/// What a client asked.
+/// The request of a client.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Request<'a> {
     /// Lists keys, as they are now (0) or were at a revision.
     Range(Query, Revision),
-    /// If all conditions hold the first steps, else the second ones; all at one revision.
+    /// Runs the first steps if all conditions hold, and otherwise the second steps. Everything happens at one revision.
     Txn {
         /// The conditions.
         conditions: &'a [Condition],
@@ -101,15 +101,15 @@ pub enum Request<'a> {
     },
     /// Makes a lease.
     Grant(i64),
-    /// Ends a lease, and deletes the keys that hang on it.
+    /// Ends a lease, and deletes the keys that are attached to it.
     Revoke(i64),
-    /// Forgets what was before a revision.
+    /// Discards the history before a revision.
     Compact(Revision),
     /// Changes nothing.
     Defragment,
 }
 
-/// A key as an answer has it.
+/// A key as it appears in an answer.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Entry {
     /// The key.
@@ -122,10 +122,10 @@ pub struct Entry {
     pub version: i64,
 }
 
-/// What one step of a transaction answered.
+/// The result of one step of a transaction.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Default, Debug)]
 pub struct Done {
-    /// How many of the answer's entries are its own.
+    /// How many of the answer's entries belong to this step.
     pub listed: u32,
     /// How many keys are in its range.
     pub count: i64,
@@ -133,25 +133,25 @@ pub struct Done {
     pub deleted: i64,
 }
 
-/// What a client was told.
+/// The answer that a client received.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Answer<'a> {
     /// Entries, and how many keys there are in the range.
     Range(&'a [Entry], i64),
-    /// Whether the conditions failed, what each step answered, and all their entries in a row.
+    /// Whether the conditions failed, the result of each step, and the entries of all steps in one list.
     Txn(bool, &'a [Done], &'a [Entry]),
     /// It was done.
     Done,
     /// The revision that was asked for is compacted.
     Compacted,
-    /// The revision that was asked for is not there yet.
+    /// The requested revision does not exist yet.
     Future,
 }
 
-/// What is known of what became of a request.
+/// The outcome of a request, as far as it is known.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Outcome<'a> {
-    /// Nothing: it happened once, or never.
+    /// The request took effect once, or never.
     Unknown,
     /// It happened, at this revision if that is known; the answer was lost.
     Stored(Option<Revision>),
@@ -162,57 +162,57 @@ pub enum Outcome<'a> {
 /// One operation of a client.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Operation<'a> {
-    /// Who asked.
+    /// The client that sent the request.
     pub client: i64,
-    /// When.
+    /// When the request was sent.
     pub call: i64,
-    /// When it was over; [`NEVER`] where nobody knows.
+    /// When the operation ended, or [`NEVER`] if that is unknown.
     pub end: i64,
-    /// What was asked.
+    /// The request.
     pub request: Request<'a>,
-    /// What became of it.
+    /// The outcome.
     pub outcome: Outcome<'a>,
 }
 
-/// A change that a watcher was told of.
+/// A change that a watcher received.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Event {
     /// The key.
     pub key: Key,
     /// Its new value; `None`: it was deleted.
     pub value: Option<Value>,
-    /// The revision that did it.
+    /// The revision of the change.
     pub revision: Revision,
-    /// The key was not there before, as the watcher was told.
+    /// The event says that the key did not exist before.
     pub created: bool,
-    /// What the key was before, where that was told.
+    /// The previous state of the key, if the event has it.
     pub previous: Option<Entry>,
 }
 
 /// One message to a watcher.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Response {
-    /// How many of the watch's events are its own.
+    /// How many of the watch's events belong to this message.
     pub events: u32,
-    /// It tells that everything up to its revision was delivered.
+    /// The message says that everything up to its revision was delivered.
     pub progress: bool,
     /// The store's revision.
     pub revision: Revision,
-    /// When it came; [`NEVER`] where nobody knows.
+    /// When it arrived, or [`NEVER`] if that is unknown.
     pub time: i64,
 }
 
 /// What one watch asked for and saw.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Watch<'a> {
-    /// Who watched.
+    /// The client that watched.
     pub client: i64,
-    /// Which keys.
+    /// The watched keys.
     pub range: Range,
-    /// From which revision on; 0 = from then on.
+    /// The first revision to watch. 0 means from the time of the request.
     pub from: Revision,
     /// The messages in the order in which they came.
     pub responses: &'a [Response],
-    /// Their events in a row.
+    /// The events of all messages in one list.
     pub events: &'a [Event],
 }

@@ -1,4 +1,4 @@
-//! Byte strings as numbers: each is kept once, one behind the other.
+//! Byte strings as numbers. Each string is stored once, directly after the previous one.
 
 use hashbrown::HashTable;
 use rustc_hash::FxHasher;
@@ -53,7 +53,7 @@ impl Texts {
         self.ends.len()
     }
 
-    /// Numbers the strings anew, by their order; gives the new number of each old one.
+    /// Renumbers the strings in sorted order. Returns the new number for each old one.
     pub(crate) fn sort(&mut self) -> Vec<u32> {
         let mut order: Vec<u32> = (0..).take(self.len()).collect();
         order.sort_unstable_by(|&a, &b| self.get(a).cmp(self.get(b)));

@@ -1,10 +1,11 @@
-//! Which watcher is wrong, where two contradict each other: whoever tells another change than the operation that made the revision.
+//! Finds the wrong watcher when two contradict each other. It is the one whose event differs from the operation that made the
+//! revision.
 
 use super::plan::{Change, change, steps};
 use crate::history::{Event, History, Outcome, Revision, Step};
 use crate::violation::{Broken, Fault, Violation};
 
-/// Who surely made a revision.
+/// The certain maker of a revision.
 fn maker(history: &History, revision: Revision) -> Option<u32> {
     (0..).zip((0..history.len()).map(|op| history.operation(op))).find_map(|(number, operation)| {
         let told = match operation.outcome {

@@ -1,6 +1,7 @@
-//! Counts the keys of a range that are there: a tree of sums (Fenwick, "A new data structure for cumulative frequency tables", 1994).
+//! Counts the existing keys of a range with a tree of sums (Fenwick, "A new data structure for cumulative frequency tables",
+//! 1994).
 //!
-//! Keys are places in a row. O(log k) for each question and each change, k keys in all.
+//! Keys are places in an array. O(log k) for each query and each change, with k keys in all.
 
 #[derive(Debug)]
 pub(super) struct Census {
@@ -8,7 +9,7 @@ pub(super) struct Census {
 }
 
 impl Census {
-    /// So many places, and nobody there.
+    /// A census of this many empty places.
     pub(super) fn new(places: usize) -> Self {
         Self { sums: vec![0; places + 1] }
     }
@@ -18,7 +19,7 @@ impl Census {
         self.sums.len() - 1
     }
 
-    /// Somebody came to a place, or went.
+    /// Marks a place as occupied or empty.
     pub(super) fn set(&mut self, place: usize, there: bool) {
         let mut at = place + 1;
         while at < self.sums.len() {
@@ -27,7 +28,7 @@ impl Census {
         }
     }
 
-    /// How many there are before a place.
+    /// The number of occupied places before a place.
     pub(super) fn before(&self, place: usize) -> i64 {
         let (mut at, mut sum) = (place, 0);
         while at > 0 {
@@ -37,7 +38,7 @@ impl Census {
         sum
     }
 
-    /// The place of one of them, counted from 0; the number of places if there are not so many.
+    /// The n-th occupied place, counted from 0. Returns the number of places if too few are occupied.
     pub(super) fn nth(&self, mut n: i64) -> usize {
         let (mut at, mut step) = (0, self.sums.len().next_power_of_two());
         while step > 0 {

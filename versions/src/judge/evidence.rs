@@ -1,5 +1,5 @@
-//! What watchers saw, as evidence: each watch is judged by itself and against the others, and what is left is one list of the
-//! changes that somebody was told of, and the revisions at which nothing else can have changed.
+//! The watch events as evidence. Each watch is checked by itself and against the others. The result is one list of the changes
+//! that watchers received, and the revisions at which nothing else can have changed.
 //!
 //! ```text
 //! watch of a*, from 4:   4 a1   6 a2   [up to 9]      → revisions 4 to 9 changed nothing else under a*
@@ -12,7 +12,7 @@ use crate::history::{End, Event, History, Key, NEVER, Range, Revision, Watch};
 use crate::violation::{Broken, Fault, Violation};
 use rustc_hash::FxHashMap;
 
-/// Revisions from one to another of which a watcher was told everything.
+/// A span of revisions for which a watcher received all events.
 #[derive(Clone, Copy, Debug)]
 struct Stretch {
     first: Revision,
@@ -20,33 +20,33 @@ struct Stretch {
     watch: u32,
 }
 
-/// All that the watchers tell together.
+/// The combined evidence of all watchers.
 #[derive(Default, Debug)]
 pub(super) struct Evidence {
-    /// By revision and key; each with the watch that told it first.
+    /// The events by revision and key, each with the first watch that reported it.
     events: Vec<(Event, u32)>,
-    /// Where those of each revision begin.
+    /// Where the events of each revision begin.
     starts: Vec<u32>,
-    /// Where watchers of one key looked.
+    /// The spans covered by watchers of one key.
     single: FxHashMap<Key, Vec<Stretch>>,
-    /// And those of more.
+    /// The spans covered by watchers of several keys.
     ranges: Vec<(Range, Vec<Stretch>)>,
-    /// The greatest revision that a watcher knows to have been there, and the watch.
+    /// The greatest revision that a watcher saw, and that watch.
     pub(super) last: (Revision, u32),
-    /// When somebody had been told of a revision, and which watch that was.
+    /// Revisions, each with the time at which a watch received it, and that watch.
     times: Vec<(Revision, i64, u32)>,
-    /// By revision: the first time that somebody had been told of it, or of a later one.
+    /// For each revision, the first time at which a watcher received it or a later one.
     told: Vec<(i64, u32)>,
-    /// Some event tells that its key is new, so those that do not tell that it is not.
+    /// Some event reports that its key is new. Then an event without this flag means that its key is not new.
     tells_created: bool,
 }
 
 impl Evidence {
-    /// Judges the watches by themselves and against each other.
+    /// Checks the watches by themselves and against each other.
     pub(super) fn new(history: &History) -> Result<Self, Box<Violation>> {
         let mut evidence = Self::default();
         let mut ranges: FxHashMap<Range, Vec<Stretch>> = FxHashMap::default();
-        // (revision, key, watch, place): each watch is a row in order, which is sorted quickly.
+        // (revision, key, watch, place). Each watch is an already sorted run, so sorting is fast.
         let mut all: Vec<(Revision, Key, u32, u32)> = Vec::new();
         let watches = || (0..history.watch_count()).map(|number| history.watch(number));
         evidence.tells_created = watches().any(|watch| watch.events.iter().any(|event| event.created));
@@ -82,7 +82,7 @@ impl Evidence {
         Ok(evidence)
     }
 
-    /// Makes what is asked for each revision quick to find, once it is known how many there can be.
+    /// Builds the indexes by revision, once the number of revisions is known.
     pub(super) fn index(&mut self, last: Revision) {
         let revisions = last as usize + 2;
         self.starts = vec![0; revisions + 1];
@@ -102,7 +102,7 @@ impl Evidence {
         }
     }
 
-    /// Takes over what another watcher tells of the last change; false if they differ.
+    /// Merges the event of another watcher into the last change. Returns false if they differ.
     fn join(&mut self, event: &Event) -> bool {
         let Some((known, _)) = self.events.last_mut() else { return true };
         let same = known.value == event.value
@@ -112,7 +112,7 @@ impl Evidence {
         same
     }
 
-    /// Whether each watch has all events that others have of its keys and revisions.
+    /// Whether each watch has all events that other watches have for its keys and revisions.
     fn complete(&self, history: &History) -> Result<(), Box<Violation>> {
         let mut by_key: Vec<(Key, Revision)> =
             self.events.iter().map(|(event, _)| (event.key, event.revision)).collect();
@@ -157,28 +157,28 @@ impl Evidence {
         self.single.is_empty() && self.ranges.is_empty()
     }
 
-    /// What watchers were told of a revision.
+    /// The events that watchers received for a revision.
     pub(super) fn at(&self, revision: Revision) -> &[(Event, u32)] {
         let revision = revision as usize;
         &self.events[self.starts[revision] as usize..self.starts[revision + 1] as usize]
     }
 
-    /// The watch that was told of a revision, or of a later one, before this time.
+    /// The watch that received a revision, or a later one, before this time.
     pub(super) fn told_before(&self, revision: Revision, time: i64) -> Option<u32> {
         self.told.get(revision as usize).filter(|&&(told, _)| told < time).map(|&(_, watch)| watch)
     }
 
-    /// When somebody had been told of a revision, or of a later one.
+    /// The time at which a watcher received a revision, or a later one.
     pub(super) fn told(&self, revision: Revision) -> i64 {
         self.told[revision as usize].0
     }
 
-    /// Whether an event tells if its key was there before.
+    /// Whether events report if their key existed before.
     pub(super) fn tells_created(&self) -> bool {
         self.tells_created
     }
 
-    /// A watcher who would have been told if the key had changed at this revision.
+    /// A watcher that would have received an event if the key had changed at this revision.
     pub(super) fn looked(&self, revision: Revision, key: Key) -> Option<u32> {
         let looked = |stretches: &Vec<Stretch>| {
             let after = stretches.partition_point(|stretch| stretch.first <= revision);
@@ -190,7 +190,7 @@ impl Evidence {
     }
 }
 
-/// From which revision on a watcher was told everything; `None` if it was told nothing.
+/// The first revision from which a watcher received all events, or `None` if it received nothing.
 pub(super) fn first(watch: &Watch<'_>) -> Option<Revision> {
     if watch.from > 0 {
         return Some(watch.from);
@@ -203,14 +203,14 @@ pub(super) fn first(watch: &Watch<'_>) -> Option<Revision> {
     }
 }
 
-/// Up to which revision; 0 if it was told nothing.
+/// The last revision up to which a watcher received all events, or 0 if it received nothing.
 pub(super) fn last(watch: &Watch<'_>) -> Revision {
     let progress =
         watch.responses.iter().filter(|response| response.progress).map(|response| response.revision);
     progress.chain(watch.events.last().map(|event| event.revision)).max().unwrap_or(0)
 }
 
-/// Stretches by their beginning, none of them in another.
+/// Sorts stretches by their start, so that none lies inside another.
 fn joined(mut stretches: Vec<Stretch>) -> Vec<Stretch> {
     stretches.sort_unstable_by_key(|stretch| (stretch.first, std::cmp::Reverse(stretch.last)));
     let mut joined: Vec<Stretch> = Vec::new();
@@ -223,8 +223,8 @@ fn joined(mut stretches: Vec<Stretch>) -> Vec<Stretch> {
     joined
 }
 
-/// What a watcher is promised whatever the store did: order, each event once, revisions in one piece, its own keys alone, nothing
-/// from before a notification. Gives the last revision that it knows of.
+/// Checks the promises to a watcher that do not depend on the store's changes: order, each event once, each revision in one
+/// message, only the watched keys, and no event from before a notification. Returns the last revision that the watcher saw.
 fn alone(
     watch: &Watch<'_>,
     number: u32,
@@ -249,7 +249,7 @@ fn alone(
             } else if group.contains(&event.key) {
                 Broken::Once
             } else if event.revision == reached && group.is_empty() {
-                // The same revision in an earlier message: the same event again, or a piece of the rest.
+                // An earlier message had the same revision. So this is a repeated event, or a further part of that revision.
                 let before = watch.events.len() - events.len() - own.len();
                 let earlier =
                     watch.events[..before].iter().rev().take_while(|other| other.revision == reached);
@@ -269,7 +269,7 @@ fn alone(
             return Err(Violation::new(fault, event.revision, Some(event.key)).by(number).into());
         }
         if response.progress {
-            // A notification that falls back behind what was told before.
+            // A notification with a lower revision than an earlier message.
             if response.revision < reached || response.revision < promised && promised >= watch.from {
                 let fault = Fault::Watch(Broken::Progress);
                 return Err(Violation::new(fault, response.revision, None).by(number).into());

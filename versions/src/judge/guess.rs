@@ -1,16 +1,17 @@
-//! Distributes operations of unknown outcome over the revisions that nobody claims, before any of them is supposed.
+//! Distributes operations of unknown outcome over the unclaimed revisions, before the search makes any assumption.
 //!
-//! Problem: most revisions that nobody claims were made by a write that was overwritten before anybody saw it, or by a delete. Many
-//! operations can have made them, and a wrong one shows only later. Trying them one by one takes forever.
+//! Problem: most unclaimed revisions were made by a write that was overwritten before anybody saw it, or by a delete. Many
+//! operations can have made them, and a wrong choice shows only later. Trying them one by one takes far too long.
 //!
-//! Solution: where changes fit is known beforehand ([`rooms`]). It is a schedule: revisions are the hours, operations the tasks, and rooms
-//! say until when. Every hour needs a task, and some tasks must be done. So what fits and has the least time left comes first (Glover,
-//! "Maximum matching in a convex bipartite graph", 1967), but what must happen does where no later hour is left for it (Jackson,
-//! "Scheduling a production line to minimize maximum tardiness", 1955). How many keys listings count says which task fits ([`tally`]).
+//! Solution: [`rooms`] finds in advance where changes fit. This is a scheduling problem. Revisions are the time slots, operations
+//! are the tasks, and rooms give the deadlines. Every slot needs a task, and some tasks must be done. So the fitting task with
+//! the earliest deadline comes first (Glover, "Maximum matching in a convex bipartite graph", 1967). But a required task comes
+//! first if no later slot is left for it (Jackson, "Scheduling a production line to minimize maximum tardiness", 1955). The key
+//! counts of listings show which task fits ([`tally`]).
 //!
-//! It is a guess: the search asks for it first, and goes on without it where it does not work out.
+//! The result is only a guess. The search tries it first, and goes on without it where it fails.
 //!
-//! O(n log n): for each revision the 64 rooms are looked at that end first.
+//! O(n log n), because for each revision only the 64 rooms that end first are examined.
 //!
 //! [`tally`]: super::tally
 
@@ -21,13 +22,13 @@ use crate::history::{Condition, Key, Outcome, Request, Revision, Step, Value};
 use rustc_hash::{FxHashMap, FxHashSet};
 use std::collections::BTreeSet;
 
-/// What an operation of unknown outcome does that writes one key; all others are left to the search.
+/// The effect of an operation of unknown outcome that writes one key. All other operations are left to the search.
 #[derive(Clone, Copy)]
 struct Write {
     key: Key,
-    /// `None`: it deletes it.
+    /// `None` for a delete.
     value: Option<Value>,
-    /// It does so if the key was changed last by this revision.
+    /// The write happens only if the key was changed last by this revision.
     modified: Option<Revision>,
 }
 
@@ -49,16 +50,16 @@ fn write(plan: &Plan<'_>, op: u32) -> Option<Write> {
     (simple && operation.outcome == Outcome::Unknown).then_some(Write { key, value, modified })
 }
 
-/// An operation, and what it puts; `None`: it deletes.
+/// An operation and the value that it puts, or `None` for a delete.
 type Asking = (u32, Option<Value>);
 
 /// Operations that may have happened by now, the latest last.
 #[derive(Default)]
 struct Ready {
-    /// By key and whether they put it, those that ask for nothing; and by what they put.
+    /// The operations without a condition, by key and by whether they put. The next field has them by the value that they put.
     free: FxHashMap<(Key, bool), Vec<u32>>,
     valued: FxHashMap<(Key, Value), Vec<u32>>,
-    /// Those that ask for a revision of their key.
+    /// The operations that require a revision of their key.
     asking: FxHashMap<(Key, Revision), Vec<Asking>>,
     used: FxHashSet<u32>,
 }
@@ -75,7 +76,7 @@ impl Ready {
         }
     }
 
-    /// Whether one that puts the key, or deletes it, is there.
+    /// Whether an operation that puts the key, or deletes it, is ready.
     fn has(&mut self, key: Key, put: bool, modified: Revision) -> bool {
         if self
             .asking
@@ -89,9 +90,9 @@ impl Ready {
         !free.is_empty()
     }
 
-    /// Takes one that puts the key, or deletes it; of a value, if that is known.
+    /// Takes an operation that puts the key, or deletes it. If the value is known, the operation must put that value.
     fn take(&mut self, key: Key, put: bool, value: Option<Value>, modified: Revision) -> Option<u32> {
-        // Whoever asks for this revision of the key can do nothing later.
+        // An operation that requires this revision of the key cannot be used later.
         if let Some(asking) = self.asking.get_mut(&(key, modified)) {
             let fits = |(_, its): &Asking| its.is_some() == put && (value.is_none() || *its == value);
             if let Some(place) = asking.iter().rposition(fits) {
@@ -114,16 +115,16 @@ impl Ready {
 /// Rooms by their end.
 type Open = BTreeSet<(Revision, usize)>;
 
-/// So many rooms are looked at for one revision.
+/// The number of rooms that are examined for one revision.
 const ROOMS: usize = 64;
 
 struct Schedule {
     rooms: Vec<Room>,
     ready: Ready,
-    /// Where something must happen, and where something may.
+    /// The rooms in which a change must happen, and the rooms in which one may happen.
     due: Open,
     idle: Open,
-    /// Rooms for which nothing was there, by their keys.
+    /// The rooms for which no operation was ready, by their keys.
     waiting: FxHashMap<Key, Vec<usize>>,
     dark: Vec<u32>,
     tally: Tally,
@@ -136,7 +137,7 @@ impl Schedule {
             .insert((last, place));
     }
 
-    /// Who makes a revision of which nobody saw anything.
+    /// Chooses the maker of a revision that has no observations.
     fn next(&mut self, revision: Revision) -> Option<u32> {
         let number = self.dark[revision as usize];
         let expected = self.tally.expected(number);
@@ -146,7 +147,7 @@ impl Schedule {
             }
         }
         let due: Vec<(Revision, usize)> = self.due.iter().copied().take(ROOMS).collect();
-        // As many revisions are left for the first of them as there are rooms.
+        // The first rooms are urgent if there are only as many revisions left for them as there are rooms.
         let left = |last: Revision| (self.dark[last as usize] - number) as usize;
         let urgent =
             (0..due.len()).rev().find(|&place| left(due[place].0) <= place).map_or(0, |place| place + 1);
@@ -160,18 +161,18 @@ impl Schedule {
                 return Some(op);
             }
         }
-        // What nobody notices can happen only now; what must happen can wait.
+        // An unnoticed change can happen only now. A required change can wait.
         let need = |need: Need| move |room: &Room| room.need == need;
         let puts = |room: &Room| matches!(room.need, Need::Nothing | Need::Puts(_));
         self.first(&all, revision, expected, true, puts)
-            // Before a delete that must happen, if there is time for both.
+            // A put before a required delete, if there is time for both.
             .or_else(|| self.first(&wait, revision, expected, true, need(Need::Delete)))
             .or_else(|| self.first(&all, revision, expected, false, need(Need::Delete)))
             .or_else(|| self.first(&all, revision, expected, false, need(Need::Nothing)))
             .or_else(|| self.first(&wait, revision, expected, true, need(Need::Both)))
     }
 
-    /// The first of some rooms in which something can happen.
+    /// Makes a change in the first of these rooms that allows one.
     fn first(
         &mut self,
         rooms: &[(Revision, usize)],
@@ -188,7 +189,7 @@ impl Schedule {
             .find_map(|place| self.take(place, put, revision, expected))
     }
 
-    /// Lets something happen in a room, if it fits and somebody can have done it.
+    /// Makes a change in a room, if it fits and some operation can have made it.
     fn take(&mut self, place: usize, put: bool, revision: Revision, expected: Option<Sum>) -> Option<u32> {
         let Room { key, last, modified, need, .. } = self.rooms[place];
         let more = match (put, modified) {
@@ -228,7 +229,7 @@ impl Schedule {
     }
 }
 
-/// For each revision that nobody claims, an operation that probably made it.
+/// For each unclaimed revision, an operation that probably made it.
 pub(super) fn guess(plan: &Plan<'_>) -> FxHashMap<Revision, u32> {
     let Rooms { rooms, seen, dark, tally } = rooms(plan);
     let mut guesses = FxHashMap::default();

@@ -1,7 +1,7 @@
-//! What must hold of a recording for its order to be known: a lease has a life of its own.
+//! Conditions on leases that a recording must meet for its order to be known, because a lease has its own lifetime.
 //!
-//! The server makes the lease's number, so nobody can use a lease before its grant was answered, and it is granted once. Then an
-//! answered revision says whether the lease was there. Recordings with numbers chosen by clients may break that.
+//! The server chooses the number of a lease. So a lease is granted once, and nobody can use it before its grant was answered.
+//! Then an answered revision shows whether the lease existed. Recordings with numbers chosen by clients may break this rule.
 
 use crate::history::{History, NEVER, Outcome, Request, Revision, Step};
 use rustc_hash::FxHashMap;
@@ -16,7 +16,7 @@ struct Lease {
     used: i64,
 }
 
-/// A lease of which nobody can say when it was there.
+/// A lease whose lifetime cannot be determined.
 pub(super) fn unclear(history: &History) -> Option<i64> {
     let mut leases: FxHashMap<i64, Lease> = FxHashMap::default();
     let mut of = |number: i64, change: &dyn Fn(&mut Lease)| {
@@ -48,7 +48,7 @@ pub(super) fn unclear(history: &History) -> Option<i64> {
             _ => {}
         }
     }
-    // One that nobody granted was never there, one that nobody uses matters to nobody.
+    // A lease that was never granted never existed, and a lease that is never used does not matter.
     let unclear = |lease: &Lease| {
         lease.granted > 0
             && lease.used != NEVER

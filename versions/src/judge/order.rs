@@ -1,11 +1,11 @@
-//! From who made what to one order of all operations.
+//! Builds one order of all operations from the makers of the revisions.
 //!
-//! Each operation gets a point in time: the least one that is not before its start, nor before the points of those that must come
-//! first. If none of them lies behind its operation's end, their order is an order of everything that respects real time; if one does,
-//! there is none, as each of these orders is forced.
+//! Each operation gets a point in time. It is the earliest point that is not before its start, and not before the points of the
+//! operations that must come first. If no point is after the end of its operation, the points give a complete order that respects
+//! real time. Otherwise no such order exists, because each of these constraints is forced.
 //!
-//! Revisions form a chain. Compactions hang beside it: one of revision c follows the maker of c, the compactions of older
-//! revisions, and the reads that were still answered at a revision before c.
+//! Revisions form a chain, and compactions are attached to it. A compaction of revision c follows the maker of c, the compactions
+//! of older revisions, and the reads that were still answered at a revision before c.
 //!
 //! O(n log n).
 
@@ -14,7 +14,7 @@ use super::search::{Assignment, NONE};
 use crate::history::{Answer, Operation, Outcome, Request, Revision, Step};
 use crate::violation::{Fault, Violation};
 
-/// What comes first of two at the same point: who must see the revision not yet made, the chain, compactions.
+/// Breaks ties at the same point. Operations that must not see the revision yet come first, then the chain, then compactions.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 enum Rank {
     Before,
@@ -22,7 +22,8 @@ enum Rank {
     After,
 }
 
-/// Why compactions have no order; and which refusal nothing explains: the least revision that would, and until when.
+/// Why compactions have no order. If a refusal is unexplained, also the least revision whose compaction would explain it, and the
+/// latest time for that.
 type Unplaced = (Box<Violation>, Option<(Revision, i64)>);
 
 struct Order<'p, 'h> {
@@ -77,7 +78,7 @@ impl<'h> Order<'_, 'h> {
             let (own, rest) = asides.split_at(asides.partition_point(|&(at, _)| at == revision));
             asides = rest;
             let told = self.plan.told(revision).iter().filter(|&&op| op != maker);
-            // By their start, revocations first: what changed nothing may have done so because of them.
+            // Sort by start, with revocations first, because they may be the reason why another operation changed nothing.
             others.clear();
             others.extend(own.iter().map(|(_, op)| op).chain(told).map(|&op| {
                 let operation = self.operation(op);
@@ -109,7 +110,7 @@ impl<'h> Order<'_, 'h> {
         Ok(())
     }
 
-    /// Places what speaks of compaction.
+    /// Places the operations that concern compaction.
     fn compactions(&mut self) -> Result<(), Box<Violation>> {
         let (mut done, mut refused, mut perhaps) = (Vec::new(), Vec::new(), Vec::new());
         for op in (0..self.plan.history.len()).map(|op| u32::try_from(op).unwrap_or(NONE)) {
@@ -156,7 +157,7 @@ impl<'h> Order<'_, 'h> {
             let length = self.points.len();
             let Err((violation, missing)) = self.compacted(&done, &refused, &older) else { return Ok(()) };
             self.points.truncate(length);
-            // A refusal without a compaction that explains it: one of unknown outcome may have happened.
+            // No known compaction explains a refusal, but a compaction of unknown outcome may have happened.
             let explains = |&&(revision, op): &&(Revision, u32)| {
                 let known = done.binary_search_by_key(&revision, |&(done, _)| done).is_ok();
                 missing.is_some_and(|(least, end)| revision >= least && self.operation(op).call <= end)
@@ -169,8 +170,8 @@ impl<'h> Order<'_, 'h> {
         }
     }
 
-    /// Places compactions by their revisions, and the refusals behind the first one that explains them; else tells which refusal is
-    /// not explained: the least revision that would do it, and until when.
+    /// Places compactions by their revisions, and each refusal after the first compaction that explains it. If a refusal is
+    /// unexplained, returns the least revision that would explain it, and the latest time for that.
     fn compacted(
         &mut self,
         done: &[(Revision, u32)],
@@ -209,7 +210,7 @@ impl<'h> Order<'_, 'h> {
         Ok(())
     }
 
-    /// Reads that were answered at an older revision, by that, with their points.
+    /// The reads that were answered at an older revision, sorted by that revision, with their points.
     fn older(&self) -> Vec<(Revision, i64)> {
         let mut older: Vec<(Revision, i64)> = self
             .points

@@ -1,5 +1,5 @@
-//! What is known before anything is replayed: who answered which revision, until when each revision must have been there, and who
-//! may have made those that nobody claims.
+//! The facts that are known before the replay: which operations answered each revision, by when each revision must have existed,
+//! and which operations may have made the unclaimed revisions.
 
 mod change;
 mod gaps;
@@ -18,62 +18,65 @@ use rustc_hash::{FxHashMap, FxHashSet};
 /// No operation that answered a revision can have made it.
 const NOBODY: u32 = u32::MAX;
 
-/// Some that answered a revision may have made it, and none surely did.
+/// Some operations that answered a revision may have made it, but none certainly did.
 const PERHAPS: u32 = u32::MAX - 1;
 
-/// What is known beforehand.
+/// The facts that are known before the replay.
 #[derive(Debug)]
 pub(super) struct Plan<'h> {
     pub(super) history: &'h History,
     pub(super) evidence: Evidence,
-    /// The greatest revision that anybody was told of.
+    /// The greatest revision that any client saw.
     pub(super) last: Revision,
     /// Operations by the revision that they answered, then by their start; those of revision r are `at[r]..at[r + 1]`.
     told: Vec<u32>,
     at: Vec<u32>,
-    /// By revision, who surely made it; [`NOBODY`], or [`PERHAPS`] where some who answered it may have.
+    /// For each revision, its certain maker. Otherwise [`NOBODY`], or [`PERHAPS`] if an operation that answered it may have made
+    /// it.
     claims: Vec<u32>,
-    /// By revision: it was there at this time, as one operation or watcher of it or of a later one says.
+    /// For each revision, a time at which it existed, as shown by an operation or a watcher that saw it or a later revision.
     deadlines: Vec<i64>,
     /// Reads of older revisions, by the revision that was asked for.
     older: Vec<(Revision, u32)>,
     /// Operations that changed something at an unknown revision, or perhaps never, by their start.
     pub(super) pool: Vec<u32>,
-    /// What those put, and delete.
+    /// The puts and the deletes of these operations.
     puts: Vec<(Key, Value, u32)>,
-    /// The puts again, by which revision must have changed the key last (less than 0: any), with their places in the pool.
+    /// The same puts, by the revision that must have changed the key last (negative for any), with their places in the pool.
     asking: Vec<(Key, Revision, u32)>,
     deletes: Vec<(Key, u32)>,
     revokes: Vec<u32>,
-    /// The leases that they may end.
+    /// The leases that the operations of the pool may end.
     leases: FxHashSet<i64>,
-    /// By revision: the operation that began last among those that were told that it is not there yet.
+    /// For each revision, the operation that began last among those that were told that it does not exist yet.
     not_yet: FxHashMap<Revision, (i64, u32)>,
     /// Some operation was stored at a known revision, and its answer lost.
     stored: bool,
-    /// The keys that they may touch.
+    /// The keys that the operations of the pool may touch.
     open: Vec<bool>,
-    /// Of revisions that nobody claims, what a read saw of them.
+    /// For unclaimed revisions, the write that a read saw.
     seen: FxHashMap<Revision, (Key, Value)>,
-    /// And which key they changed, as a condition on it says that held.
+    /// For unclaimed revisions, the key that they changed, as shown by a condition that held.
     named: FxHashMap<Revision, Key>,
-    /// By revision, a key that it changed, and the last revision at which somebody saw the key as that had left it.
+    /// For each revision, a key that it changed, and the last revision at which that key was seen unchanged.
     kept: Vec<(Key, Revision)>,
-    /// Those of the pool that alone can have made some revision.
+    /// The operations of the pool that are the only possible maker of some revision.
     pub(super) reserved: FxHashMap<u32, Revision>,
-    /// And the other way round.
+    /// The inverse of `reserved`.
     only: FxHashMap<Revision, u32>,
-    /// By revision that nobody claims: which revision had probably changed its key last, as who can have made it asked for that.
+    /// For each unclaimed revision, the probable previous revision of its key. It comes from the conditions of the possible
+    /// makers.
     asked: FxHashMap<Revision, Revision>,
-    /// Of revisions of which nothing else is known, the key that they probably changed: an operation of unknown outcome asked for it.
+    /// For revisions of which nothing else is known, the key that they probably changed. It comes from the condition of an
+    /// operation of unknown outcome.
     hints: FxHashMap<Revision, Key>,
-    /// Revisions that nobody can have made.
+    /// Revisions that no operation can have made.
     nobodys: FxHashSet<Revision>,
-    /// By revision: how many up to it may have changed a key of which nobody knows.
+    /// For each revision, the number of revisions up to it that may have changed an unknown key.
     loose: Vec<u32>,
-    /// Some revision may have been made by one of several.
+    /// Whether some revision has several possible makers.
     pub(super) guesses: bool,
-    /// Answers tell how often a key was written.
+    /// Whether answers report how often a key was written.
     pub(super) tells_versions: bool,
 }
 
@@ -91,7 +94,7 @@ impl<'h> Plan<'h> {
             if let (Request::Compact(revision), Outcome::Answered(_, Answer::Done)) =
                 (operation.request, operation.outcome)
             {
-                // What was compacted was there.
+                // A revision that was compacted must have existed.
                 greatest = greatest.max((revision, Some(op)));
                 continue;
             }
@@ -175,7 +178,7 @@ impl<'h> Plan<'h> {
                         continue;
                     }
                     self.stored |= matches!(operation.outcome, Outcome::Stored(_));
-                    // Leases first: what else changed nothing may have done so because of them.
+                    // Leases come first, because they may be the reason why another operation changed nothing.
                     let rank = match operation.request {
                         Request::Grant(_) => 0,
                         Request::Revoke(_) => 1,
@@ -213,7 +216,8 @@ impl<'h> Plan<'h> {
         Ok(())
     }
 
-    /// Whether nobody was over before another began who answered an earlier revision: that is wrong whoever made which.
+    /// Checks that no operation ended before the start of one that answered an earlier revision. That would be a violation
+    /// whoever the makers are.
     fn in_time(&self, told: &[(Revision, u8, i64, u32)]) -> Result<(), Box<Violation>> {
         let mut latest = (i64::MIN, 0);
         for own in told.chunk_by(|a, b| a.0 == b.0) {
@@ -227,7 +231,7 @@ impl<'h> Plan<'h> {
         Ok(())
     }
 
-    /// An operation answered a revision: it may have made it.
+    /// Records that an operation answered a revision, and so may have made it.
     fn claim(
         &mut self,
         revision: Revision,
@@ -256,42 +260,42 @@ impl<'h> Plan<'h> {
         &self.told[self.at[revision] as usize..self.at[revision + 1] as usize]
     }
 
-    /// Who surely made a revision.
+    /// The certain maker of a revision.
     pub(super) fn maker(&self, revision: Revision) -> Option<u32> {
         Some(self.claims[revision as usize]).filter(|&op| op < PERHAPS)
     }
 
-    /// Who alone can have made a revision that nobody claims.
+    /// The only operation that can have made an unclaimed revision.
     pub(super) fn only(&self, revision: Revision) -> Option<u32> {
         self.only.get(&revision).copied()
     }
 
-    /// Whether nobody can have made a revision, though somebody saw which key it changed.
+    /// Whether no operation can have made a revision, although its changed key was observed.
     pub(super) fn is_nobodys(&self, revision: Revision) -> bool {
         self.nobodys.contains(&revision)
     }
 
-    /// Whether a key may have been changed behind one revision, up to another, by somebody unknown.
+    /// Whether an unknown operation may have changed a key after one revision and up to another.
     pub(super) fn is_loose(&self, from: Revision, to: Revision) -> bool {
         self.loose[to as usize] > self.loose[from as usize]
     }
 
-    /// The key that a revision probably changed of which nothing is known for certain.
+    /// The key that a revision probably changed, if nothing is certain about that revision.
     pub(super) fn hint(&self, revision: Revision) -> Option<Key> {
         self.hints.get(&revision).copied()
     }
 
-    /// The revision that had probably changed a key last when one that nobody claims changed it; 0: the key was not there.
+    /// The probable previous revision of the key that an unclaimed revision changed. 0 if the key did not exist.
     pub(super) fn asked(&self, revision: Revision) -> Option<Revision> {
         self.asked.get(&revision).copied()
     }
 
-    /// Whether nobody who answered a revision can have made it.
+    /// Whether none of the operations that answered a revision can have made it.
     pub(super) fn is_unclaimed(&self, revision: Revision) -> bool {
         self.claims[revision as usize] == NOBODY
     }
 
-    /// Those who answered a revision and may have made it, where nobody surely did.
+    /// The operations that answered a revision and may have made it, if none certainly did.
     pub(super) fn perhaps(&self, revision: Revision) -> Vec<u32> {
         if self.claims[revision as usize] != PERHAPS {
             return Vec::new();
@@ -300,7 +304,7 @@ impl<'h> Plan<'h> {
         self.told(revision).iter().copied().filter(may).collect()
     }
 
-    /// Reads of the store as it was at this revision, asked later.
+    /// Later reads that asked for the store at this revision.
     pub(super) fn older(&self, revision: Revision) -> &[(Revision, u32)] {
         if self.older.is_empty() {
             return &[];
@@ -310,7 +314,7 @@ impl<'h> Plan<'h> {
         &self.older[from..from + length]
     }
 
-    /// When a revision must have been there.
+    /// The time by which a revision must have existed.
     pub(super) fn deadline(&self, revision: Revision) -> i64 {
         self.deadlines.get(revision as usize).copied().unwrap_or(NEVER)
     }
@@ -320,12 +324,12 @@ impl<'h> Plan<'h> {
         self.leases.contains(&lease)
     }
 
-    /// Who began last among those that were told that a revision is not there yet.
+    /// The operation that began last among those that were told that a revision does not exist yet.
     pub(super) fn not_yet(&self, revision: Revision) -> (i64, u32) {
         self.not_yet.get(&revision).copied().unwrap_or((i64::MIN, u32::MAX))
     }
 
-    /// Whether a compaction may have happened or not.
+    /// Whether there is a compaction that may or may not have happened.
     pub(super) fn may_be_compacted(&self) -> bool {
         (0..self.history.len()).any(|op| {
             let operation = self.history.operation(op);
@@ -334,18 +338,18 @@ impl<'h> Plan<'h> {
         })
     }
 
-    /// Whether operations that changed nothing are placed where they fit first, not wherever they could.
+    /// Whether operations that changed nothing are tried only at the first place where they fit, not at every such place.
     pub(super) fn is_rough(&self) -> bool {
         let stored = |&op: &u32| matches!(self.history.operation(op as usize).outcome, Outcome::Stored(_));
         !self.revokes.is_empty() || self.pool.iter().any(stored)
     }
 
-    /// Whether what a key holds may depend on operations of unknown place.
+    /// Whether the value of a key may depend on operations of unknown place.
     pub(super) fn is_open(&self, key: Key) -> bool {
         self.open[key.0 as usize]
     }
 
-    /// Whether that holds for any key of a range.
+    /// Whether any key of a range may depend on operations of unknown place.
     pub(super) fn is_any_open(&self, range: Range) -> bool {
         (0..).map(Key).zip(&self.open).any(|(key, &open)| open && range.has(key))
     }

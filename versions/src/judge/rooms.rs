@@ -1,7 +1,7 @@
-//! Where answers leave room for changes that nobody claims.
+//! Finds where the answers leave room for unclaimed changes.
 //!
-//! A first replay believes every answer and lets nobody of unknown outcome do anything. Where a key is not as it was left, or where nobody
-//! would have noticed, somebody changed it, or may have:
+//! A first replay trusts every answer and ignores the operations of unknown outcome. If a key differs from its last known state,
+//! some operation changed it. If no client would have noticed a change, some operation may have changed it:
 //!
 //! ```text
 //! x   put@3 ─────────── read@9: gone       it was deleted at one of 4 to 9
@@ -22,28 +22,28 @@ use crate::history::{Answer, Key, Outcome, Request, Revision, Step, Value};
 pub(super) enum Need {
     /// Nothing, but anything may have.
     Nothing,
-    /// So many puts.
+    /// This many puts.
     Puts(i64),
     /// A delete.
     Delete,
-    /// Nothing; or a put, and a delete after it.
+    /// Either nothing, or a put followed by a delete.
     Both,
 }
 
-/// Revisions at which a key may have been changed by somebody unknown.
+/// A span of revisions in which an unknown operation may have changed a key.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Room {
     pub(super) key: Key,
     pub(super) first: Revision,
     pub(super) last: Revision,
-    /// The revision that changed the key last before it; 0: the key is not there; less: nobody knows.
+    /// The last revision that changed the key before the room. 0 if the key does not exist, and negative if this is unknown.
     pub(super) modified: Revision,
-    /// How often the key was put before it, and in it by operations that are known; less than 0: nobody knows.
+    /// The number of puts of the key before the room, plus the known puts in it. Negative if this is unknown.
     version: i64,
     pub(super) need: Need,
 }
 
-/// A revision that nobody claims, of which somebody saw which key it changed.
+/// An unclaimed revision whose changed key was observed.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Seen {
     pub(super) revision: Revision,
@@ -53,25 +53,25 @@ pub(super) struct Seen {
     pub(super) modified: Revision,
 }
 
-/// The key is there, or not, and nobody knows since when.
+/// The key exists or does not exist, and it is unknown since when.
 const SOMEHOW: Revision = -1;
 
 /// No room.
 const NONE: u32 = u32::MAX;
 
-/// So many ranges are remembered with the last revision at which they were listed.
+/// The number of ranges that are remembered, each with the last revision at which it was listed.
 const LISTINGS: usize = 8;
 
-/// What answers tell of a key.
+/// The facts about a key that answers give.
 #[derive(Clone, Copy, Debug)]
 struct Cell {
-    /// The revision that changed it last; 0: it is not there; less: nobody knows.
+    /// The revision that changed the key last. 0 if the key does not exist, and negative if this is unknown.
     modified: Revision,
-    /// It is known to have stayed so up to this revision.
+    /// The key is known to be unchanged up to this revision.
     seen: Revision,
-    /// How often it was put since it was created; less than 0: nobody knows.
+    /// How often the key was put since it was created. Negative if this is unknown.
     version: i64,
-    /// The room before its last put, until somebody tells the version after it.
+    /// The room before the last put of the key. It is kept until an answer reports the version after that put.
     room: u32,
 }
 
@@ -79,24 +79,24 @@ struct Replay<'p, 'h> {
     plan: &'p Plan<'h>,
     cells: Vec<Cell>,
     there: Census,
-    /// By revision: how many of those up to it nobody knows anything about.
+    /// For each revision, the number of revisions up to it of which nothing is known.
     dark: Vec<u32>,
-    /// Ranges of places that were listed, and at which revision last.
+    /// The ranges of places that were listed, each with the revision of its last listing.
     listings: Vec<(usize, usize, Revision)>,
     tally: Tally,
     rooms: Vec<Room>,
     seen: Vec<Seen>,
 }
 
-/// What answers leave open.
+/// The changes that the answers leave open.
 pub(super) struct Rooms {
-    /// Of the keys that operations of unknown outcome may change, by their beginning.
+    /// The rooms of the keys that operations of unknown outcome may change, sorted by their start.
     pub(super) rooms: Vec<Room>,
-    /// What was seen of revisions that nobody claims.
+    /// The observations about unclaimed revisions.
     pub(super) seen: Vec<Seen>,
-    /// By revision: how many of those up to it nobody knows anything about.
+    /// For each revision, the number of revisions up to it of which nothing is known.
     pub(super) dark: Vec<u32>,
-    /// What is known of these.
+    /// What the counts of listings show about these revisions.
     pub(super) tally: Tally,
 }
 
@@ -152,7 +152,7 @@ impl Replay<'_, '_> {
         &mut self.cells[key.0 as usize]
     }
 
-    /// Something is known of a key now; tells how many keys more there are.
+    /// Stores the new state of a key. Returns the change in the number of keys.
     fn put(&mut self, key: Key, cell: Cell) -> i64 {
         let before = std::mem::replace(self.cell(key), cell);
         let more = i64::from(cell.modified != 0) - i64::from(before.modified != 0);
@@ -162,7 +162,7 @@ impl Replay<'_, '_> {
         more
     }
 
-    /// A key is not as it was left.
+    /// Corrects a key that differs from its last known state.
     fn set(&mut self, key: Key, cell: Cell) {
         let more = self.put(key, cell);
         if more != 0 {
@@ -170,11 +170,11 @@ impl Replay<'_, '_> {
         }
     }
 
-    /// A key may have been changed, or was, since it was seen last, and up to this revision.
+    /// Adds a room in which a key was or may have been changed, from its last observation up to this revision.
     fn room(&mut self, key: Key, last: Revision, need: Need) -> u32 {
         let Cell { modified, seen, version, .. } = *self.cell(key);
         let place = key.0 as usize;
-        // Listings that did not have it are not written down for each key.
+        // Listings that lacked the key are not stored for each key.
         let listed =
             self.listings.iter().filter(|&&(from, to, _)| modified == 0 && from <= place && place < to);
         let first = listed.map(|&(_, _, at)| at).filter(|&at| at <= last).fold(seen, Revision::max) + 1;
@@ -195,7 +195,7 @@ impl Replay<'_, '_> {
         let mut room = self.room(key, revision - 1, Need::Nothing);
         let told = self.plan.tells_versions && put;
         if let Some(earlier) = self.rooms.get_mut(pending as usize).filter(|room| told && room.version >= 0) {
-            // The version that is told next tells of both rooms.
+            // The next reported version covers both rooms.
             earlier.version += 1;
             if room != NONE {
                 earlier.last = revision - 1;
@@ -211,12 +211,12 @@ impl Replay<'_, '_> {
         self.put(key, cell);
     }
 
-    /// Nobody knows what became of a key.
+    /// Marks the state of a key as unknown.
     fn lose(&mut self, key: Key, revision: Revision) {
         self.set(key, Cell { modified: SOMEHOW, seen: revision, version: -1, room: NONE });
     }
 
-    /// A key was there, as a revision had left it.
+    /// Records that a key existed, unchanged since a revision.
     fn is_so(&mut self, key: Key, at: Revision, modified: Revision, version: i64) {
         if self.cell(key).modified != modified {
             self.set(key, Cell { modified, seen: at, version: -1, room: NONE });
@@ -239,7 +239,7 @@ impl Replay<'_, '_> {
         }
     }
 
-    /// A key was not there.
+    /// Records that a key did not exist.
     fn is_gone(&mut self, key: Key, at: Revision) {
         match self.cell(key).modified {
             1.. => drop(self.room(key, at, Need::Delete)),
@@ -250,7 +250,7 @@ impl Replay<'_, '_> {
         self.set(key, Cell { modified: 0, seen, version: 0, room: NONE });
     }
 
-    /// A key was there.
+    /// Records that a key existed.
     fn is_there(&mut self, key: Key, at: Revision) {
         if self.cell(key).modified == 0 {
             self.room(key, at, Need::Puts(1));
@@ -258,7 +258,7 @@ impl Replay<'_, '_> {
         }
     }
 
-    /// A revision that nobody claims: what was seen of it happened.
+    /// Applies the observed changes of an unclaimed revision.
     fn unclaimed(&mut self, revision: Revision) {
         let plan = self.plan;
         let (key, value) = match plan.trace(revision) {

@@ -4,14 +4,16 @@
 //! revision   1        2          3          4
 //!            |  W@2  R@2  R@2 |  ?   R@3  |  W@4 …
 //! ```
-//! An operation that answered revision r and changed something made r; one that changed nothing stands between r and r + 1. So
-//! there is nothing to choose but who made the revisions that nobody claims (`?`): operations of unknown outcome. What watchers and
-//! readers saw of a revision mostly leaves one; else one is supposed, the latest that began first, and the next one if that does not
-//! work out. A conflict about a key that no operation of unknown outcome touches is final, whatever was supposed; suppositions
-//! that cannot have to do with a conflict are passed over on the way back (Prosser, "Hybrid algorithms for the constraint
-//! satisfaction problem", 1993).
+//! An operation that answered revision r and changed something made r.
+//! An operation that changed nothing lies between r and r + 1.
+//! So the only choice is which operations of unknown outcome made the unclaimed revisions (`?`). The observations of watchers
+//! and readers usually leave one candidate. Otherwise the search assumes the candidate that began last, and tries the next one if
+//! that fails. A conflict about a key that no operation of unknown outcome touches is final, whatever was assumed. Backtracking
+//! skips assumptions that cannot be related to the conflict (Prosser, "Hybrid algorithms for the constraint satisfaction
+//! problem", 1993).
 //!
-//! Without a supposition that fails: O(n log k) for n operations and entries of answers, k keys. The rest is limited by steps.
+//! If no assumption fails, the time is O(n log k) for n operations and entries of answers, and k keys. The step budget limits the
+//! rest.
 
 mod certain;
 mod choice;
@@ -24,32 +26,32 @@ use crate::violation::{Fault, Violation};
 use choice::Choice;
 use rustc_hash::FxHashMap;
 
-/// Whether other suppositions might help.
+/// Which other assumptions might help.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum Scope {
     /// None.
     Certain,
-    /// One about this key.
+    /// An assumption about this key.
     Key(Key),
     /// Any.
     All,
 }
 
-/// Why it does not go on.
+/// The reason why the replay cannot continue.
 type Conflict = Box<(Violation, Scope)>;
 
-/// Who made what, once all fits.
+/// The makers of all revisions, once everything fits.
 #[derive(Debug)]
 pub(super) struct Assignment {
-    /// The maker of each revision; of 0 and 1 nobody.
+    /// The maker of each revision. Revisions 0 and 1 have none.
     pub(super) makers: Vec<u32>,
-    /// Operations of unknown place that changed nothing, and the revision at which.
+    /// Operations of unknown place that changed nothing, with the revision at which they ran.
     pub(super) asides: Vec<(Revision, u32)>,
-    /// Operations that were stored and come after all that was answered.
+    /// Operations that were stored and come after all answered operations.
     pub(super) rest: Vec<u32>,
 }
 
-/// Why there is none.
+/// Why no assignment was found.
 pub(super) enum Failure {
     Violated(Violation),
     /// The steps were used up.
@@ -61,7 +63,7 @@ pub(super) enum Failure {
 /// No operation.
 pub(super) const NONE: u32 = u32::MAX;
 
-/// What an operation was told.
+/// The answer that an operation received.
 fn answer<'h>(operation: &Operation<'h>) -> Option<Answer<'h>> {
     match operation.outcome {
         Outcome::Answered(_, answer) => Some(answer),
@@ -71,22 +73,23 @@ fn answer<'h>(operation: &Operation<'h>) -> Option<Answer<'h>> {
 
 pub(super) struct Search<'p, 'h> {
     plan: &'p Plan<'h>,
-    /// Who probably made a revision that several may have made.
+    /// The probable maker of each revision that has several candidates.
     guesses: &'p FxHashMap<Revision, u32>,
     state: State,
     makers: Vec<u32>,
-    /// By revision, the operation that began last among those up to it.
+    /// For each revision, the operation that began last among the operations up to it.
     latest: Vec<(i64, u32)>,
     used: Vec<bool>,
     asides: Vec<(Revision, u32)>,
-    /// Operations that were stored, but may have changed nothing, and the first revision at which that is so; 0 = none yet.
+    /// Operations that were stored but may have changed nothing, with the first revision at which they would change nothing (0 if
+    /// none is found yet).
     restless: Vec<(Revision, u32)>,
     choices: Vec<Choice>,
-    /// The conflict that was reached last in the order of revisions.
+    /// The conflict at the highest revision so far.
     deepest: Option<Violation>,
-    /// Whether that may be.
+    /// Whether the search may skip operations that are not related to a conflict.
     narrow: bool,
-    /// Some operations were not tried because they have nothing to do with a conflict, though they might have made room for others.
+    /// Some operations were skipped because they are not related to a conflict, although they might have made room for others.
     narrowed: bool,
     /// Steps that are left.
     left: u64,
@@ -121,7 +124,7 @@ impl<'p, 'h> Search<'p, 'h> {
         }
     }
 
-    /// Finds who made what.
+    /// Finds the maker of each revision.
     pub(super) fn run(
         mut self,
         accept: &mut dyn FnMut(&Assignment) -> Result<(), Box<Violation>>,
@@ -158,8 +161,8 @@ impl<'p, 'h> Search<'p, 'h> {
         }
     }
 
-    /// Goes back to a supposition that may have to do with the conflict, and makes another one there; gives its revision. `None`: not
-    /// everything was tried.
+    /// Backtracks to an assumption that may be related to the conflict, replaces it, and returns its revision. The error is
+    /// `None` if not everything was tried.
     fn back(&mut self, (violation, mut scope): (Violation, Scope)) -> Result<Revision, Option<Violation>> {
         if self.deepest.as_ref().is_none_or(|deepest| deepest.revision < violation.revision) {
             self.deepest = Some(violation.clone());
@@ -189,7 +192,7 @@ impl<'p, 'h> Search<'p, 'h> {
                     return Ok(revision);
                 }
                 Err(conflict) if conflict.1 == Scope::Certain => return Err(Some(conflict.0)),
-                // Its other possibilities may have been taken by earlier suppositions.
+                // Earlier assumptions may have used up its other candidates.
                 Err(_) if self.narrow => self.narrowed = true,
                 Err(_) => scope = Scope::All,
             }
@@ -218,7 +221,7 @@ impl<'p, 'h> Search<'p, 'h> {
         }
     }
 
-    /// Remembers a supposition if there are, or might be, others.
+    /// Remembers an assumption if it has, or might have, alternatives.
     fn keep(&mut self, choice: Choice) {
         if choice.several {
             self.choices.push(choice);
@@ -229,7 +232,7 @@ impl<'p, 'h> Search<'p, 'h> {
         self.plan.history.operation(op as usize)
     }
 
-    /// What was stored and has no place yet comes after everything else.
+    /// Stored operations that have no place yet come after everything else.
     fn finish(&mut self) -> Result<Assignment, Conflict> {
         let latest = self.latest[self.plan.last as usize];
         let (mut rest, mut asides) = (Vec::new(), self.asides.clone());

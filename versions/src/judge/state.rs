@@ -1,6 +1,7 @@
-//! The store, as a correct one would be: what it holds at the current revision, and how to take changes back.
+//! A model of a correct store: its content at the current revision, and a way to undo changes.
 //!
-//! Keys are places in a row, in the order of their texts, so a range is a slice, and a [`Census`] counts the keys in it that are there. What a request changes is written down, as long as somebody may want to take it back.
+//! Keys are indices in the order of their texts. So a range is a slice, and a [`Census`] counts the keys that exist in it. The
+//! changes of a request are logged as long as the search may need to undo them.
 //!
 //! O(log k) for each key that is touched, k keys in all.
 
@@ -11,11 +12,11 @@ use crate::history::{
 use crate::violation::Mismatch;
 use rustc_hash::FxHashMap;
 
-/// What the store has under a key.
+/// The data of a key.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) struct Held {
     pub(super) value: Value,
-    /// 0: the key is not there.
+    /// 0 if the key does not exist.
     pub(super) modified: Revision,
     pub(super) version: i64,
     pub(super) lease: i64,
@@ -24,7 +25,7 @@ pub(super) struct Held {
 /// No key.
 const NOTHING: Held = Held { value: Value(0), modified: 0, version: 0, lease: 0 };
 
-/// Something to take back.
+/// A change that can be undone.
 #[derive(Clone, Copy, Debug)]
 enum Undo {
     Key(Key, Held),
@@ -41,7 +42,7 @@ pub(super) struct State {
     /// Keys that were put on a lease; some may have left it.
     on_lease: FxHashMap<i64, Vec<Key>>,
     undo: Vec<Undo>,
-    /// Answers tell how often a key was written.
+    /// Whether answers report how often a key was written.
     tells_versions: bool,
 }
 
@@ -57,7 +58,7 @@ impl State {
         }
     }
 
-    /// What is under a key.
+    /// The data of a key.
     pub(super) fn get(&self, key: Key) -> Held {
         self.held[key.0 as usize]
     }
@@ -95,7 +96,7 @@ impl State {
         self.undo.push(Undo::Lease(lease, before));
     }
 
-    /// The keys that hang on a lease.
+    /// The keys that are attached to a lease.
     pub(super) fn keys_of(&self, lease: i64) -> Vec<Key> {
         let mut keys = self.on_lease.get(&lease).cloned().unwrap_or_default();
         keys.retain(|&key| self.get(key).modified > 0 && self.get(key).lease == lease);
@@ -104,12 +105,12 @@ impl State {
         keys
     }
 
-    /// Where the list of changes stands.
+    /// The current position in the list of changes.
     pub(super) fn mark(&self) -> usize {
         self.undo.len()
     }
 
-    /// The keys that were changed since, with what they were before; the first time first.
+    /// The keys that were changed since the mark, with their previous data, oldest change first.
     pub(super) fn changed(&self, mark: usize) -> impl Iterator<Item = (Key, Held)> + '_ {
         self.undo[mark..].iter().filter_map(|undo| match undo {
             Undo::Key(key, before) => Some((*key, *before)),
@@ -117,7 +118,7 @@ impl State {
         })
     }
 
-    /// Takes back what happened since.
+    /// Undoes the changes since the mark.
     pub(super) fn take_back(&mut self, mark: usize) {
         while self.undo.len() > mark {
             match self.undo.pop() {
@@ -133,12 +134,12 @@ impl State {
         }
     }
 
-    /// Nobody will take anything back.
+    /// Discards the list of changes, because they will not be undone.
     pub(super) fn forget(&mut self) {
         self.undo.clear();
     }
 
-    /// Does what is asked, at this revision if anything changes; tells whether that is so, or how the answer is wrong.
+    /// Runs a request. Any change happens at this revision. Returns whether something changed, or how the answer is wrong.
     pub(super) fn run(
         &mut self,
         request: &Request<'_>,
@@ -190,7 +191,7 @@ impl State {
         }
     }
 
-    /// Why the conditions cannot have come out as they did.
+    /// Why the conditions cannot have had the recorded result.
     fn condition(&self, conditions: &[Condition], failed: Option<&Condition>) -> Mismatch {
         match failed.or(conditions.first()) {
             Some(&(Condition::Modified(key, _) | Condition::Version(key, _))) => {
@@ -247,7 +248,7 @@ impl State {
         Ok(changed)
     }
 
-    /// Whether a listing is what the store holds: each entry is there as it was told, and none between them is left out.
+    /// Whether a listing matches the store. Each entry must exist as reported, and no key between them may be left out.
     pub(super) fn compare(&self, query: Query, entries: &[Entry], count: i64) -> Result<(), Mismatch> {
         let mut last = None;
         for entry in entries {
@@ -265,7 +266,7 @@ impl State {
         let there = self.counted(query.range);
         let wanted = if query.limit > 0 { there.min(query.limit) } else { there };
         let listed = entries.len() as i64;
-        // All entries are there, so they are the first ones if no more keys are there up to the last of them.
+        // All entries exist. So they are the first ones if the range has no other keys up to the last entry.
         let up_to_last = last.map_or(0, |last| match query.range.end {
             End::Single => 1,
             _ => self.there.before(last.0 as usize + 1) - self.there.before(query.range.start.0 as usize),
@@ -279,7 +280,7 @@ impl State {
         Ok(())
     }
 
-    /// The first key of a range that is there and not among the entries, which all are.
+    /// The first existing key of a range that is not among the entries. All entries must exist.
     fn left_out(&self, range: Range, entries: &[Entry]) -> Option<Entry> {
         let first = self.there.before(range.start.0 as usize);
         let listed = entries.iter().map(|entry| entry.key.0 as usize).chain([usize::MAX]);
@@ -289,7 +290,7 @@ impl State {
         if place < self.held.len() && range.has(key) { self.entry(key) } else { None }
     }
 
-    /// A key as an answer would have it.
+    /// A key as it would appear in an answer.
     pub(super) fn entry(&self, key: Key) -> Option<Entry> {
         let Held { value, modified, version, .. } = self.get(key);
         (modified > 0).then_some(Entry { key, value, modified, version })

@@ -1,4 +1,4 @@
-//! Whether a revision that nobody claims created a key, deleted one, or did neither, as the counts of listings tell.
+//! Uses the counts of listings to find out whether an unclaimed revision created a key, deleted one, or did neither.
 //!
 //! ```text
 //! keys of a range   12 ─────── put, new ──── ?@7 ────── 12       ?@7 deleted one
@@ -8,64 +8,64 @@
 use super::census::Census;
 use crate::history::{End, Range, Revision};
 
-/// So many ranges are remembered with what they counted last.
+/// The number of ranges whose last count is remembered.
 const RANGES: usize = 8;
 
-/// What a range counted last.
+/// The last count of a range.
 #[derive(Clone, Copy, Debug)]
 struct Counted {
     from: usize,
     to: usize,
     at: Revision,
-    /// How many more keys it had then than are known of now.
+    /// The count at that time, minus the number of keys that are known now.
     more: i64,
 }
 
-/// How many keys came at some revisions that nobody claims, less those that went.
+/// The number of keys that some unclaimed revisions created, minus the number that they deleted.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Sum {
     from: usize,
     to: usize,
     sum: i64,
-    /// So many of the revisions are left.
+    /// How many of these revisions are left.
     left: i64,
 }
 
 impl Sum {
-    /// Whether a change fits that makes so many keys more: what remains must be possible for the other revisions.
+    /// Whether a change that adds `more` keys fits. The other revisions must be able to make up the rest of the sum.
     pub(super) fn fits(&self, place: usize, more: i64) -> bool {
         (self.sum - self.own(place, more)).abs() < self.left
     }
 
-    /// What a change does to the range.
+    /// The effect of a change on the count of the range.
     fn own(&self, place: usize, more: i64) -> i64 {
         if (self.from..self.to).contains(&place) { more } else { 0 }
     }
 }
 
-/// What listings count.
+/// The counts of listings.
 #[derive(Default, Debug)]
 pub(super) struct Tally {
     counted: Vec<Counted>,
     sums: Vec<Sum>,
-    /// Of each revision that nobody knows anything about, by their number from 1 on, the sum that it belongs to, counted from 1.
+    /// For each revision of which nothing is known, the sum that it belongs to. Both are numbered from 1.
     of: Vec<u32>,
 }
 
 impl Tally {
-    /// So many revisions are not known.
+    /// A tally for this many unknown revisions.
     pub(super) fn new(dark: u32) -> Self {
         Self { of: vec![0; dark as usize + 1], ..Self::default() }
     }
 
-    /// Somebody sees now that a key came, or went, some time ago.
+    /// Records the late discovery that a key was created or deleted.
     pub(super) fn correct(&mut self, place: usize, more: i64) {
         for counted in self.counted.iter_mut().filter(|counted| (counted.from..counted.to).contains(&place)) {
             counted.more -= more;
         }
     }
 
-    /// A listing counted a range. `dark`: how many revisions are not known, up to each.
+    /// Records the count of a listing. `dark` has the number of unknown revisions up to each revision.
     pub(super) fn count(&mut self, range: Range, at: Revision, count: i64, there: &Census, dark: &[u32]) {
         let from = range.start.0 as usize;
         let to = match range.end {
@@ -94,7 +94,7 @@ impl Tally {
         if other.into_iter().any(wider) {
             return;
         }
-        // Of a narrower range some revisions are missing now.
+        // The sum of a narrower range now lacks some of its revisions.
         for number in first..=last {
             if let Some(sum) = self.sums.get_mut((self.of[number] as usize).wrapping_sub(1)) {
                 sum.left = i64::MAX;
@@ -108,12 +108,12 @@ impl Tally {
         self.sums.get_mut((self.of[number as usize] as usize).wrapping_sub(1))
     }
 
-    /// What is known of a revision, by its number.
+    /// The sum that constrains an unknown revision, given by its number.
     pub(super) fn expected(&mut self, number: u32) -> Option<Sum> {
         self.sum(number).map(|sum| *sum).filter(|sum| sum.sum.abs() <= sum.left)
     }
 
-    /// A revision made so many keys more.
+    /// Records that a revision added `more` keys.
     pub(super) fn settle(&mut self, number: u32, place: usize, more: i64) {
         if let Some(sum) = self.sum(number) {
             sum.left -= 1;

@@ -1,28 +1,29 @@
-//! What can be wrong with a log, by the names that Jepsen gave it.
+//! The anomalies of a log, with the names that Jepsen gave them.
 
 use super::{Log, Outcome, Partition, Value};
 
-/// A kind of anomaly; the gravest first.
+/// A kind of anomaly. The most serious comes first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 #[non_exhaustive]
 pub enum Anomaly {
     /// A record was acknowledged, later ones were polled, and nobody ever polled it.
     LostWrite,
-    /// Two clients were told different records at one offset.
+    /// Two clients received different records at one offset.
     InconsistentOffsets,
-    /// A record stands at two offsets.
+    /// A record is at two offsets.
     Duplicate,
     /// Somebody polled a record of a transaction that failed.
     AbortedRead,
     /// Somebody polled a record that nobody sent.
     UnwrittenRead,
-    /// Transactions that each polled what the one before sent, in a circle.
+    /// A cycle of transactions, each of which polled a record that the previous one sent.
     Cycle,
-    /// The same, where some stand behind the one before because they began when it was over: somebody polled what was not sent yet.
+    /// A cycle in which some transactions follow the previous one because they began after it ended. So a record was polled
+    /// before it was sent.
     RealtimeCycle,
-    /// A transaction polled what it sent itself, before it was committed.
+    /// A transaction polled its own record before it committed.
     PrecommittedRead,
-    /// A transaction polled records in another order than that of the log.
+    /// A transaction polled records in an order that differs from the log.
     InternalNonmonotonicPoll,
     /// A transaction skipped records.
     InternalPollSkip,
@@ -32,15 +33,15 @@ pub enum Anomaly {
     PollSkip,
     /// A consumer group skipped records: no member polled them, though members polled later ones.
     GroupSkip,
-    /// A transaction's records stand in another order than it sent them.
+    /// A transaction's records are not in the order in which it sent them.
     InternalNonmonotonicSend,
-    /// A client's records stand in another order than it sent them.
+    /// A client's records are not in the order in which it sent them.
     NonmonotonicSend,
     /// Some records of a transaction were polled, and another one was lost.
     TornTransaction,
-    /// Two transactions of a group consumed one record, and both committed an offset behind it.
+    /// Two transactions of a group consumed one record, and both committed an offset after it.
     DuplicateConsumption,
-    /// A group committed an offset behind a record that none of its members consumed.
+    /// A group committed an offset after a record that none of its members consumed.
     CommitSkip,
     /// A group's offset is one that only failed transactions committed.
     AbortedCommit,
@@ -77,14 +78,14 @@ impl Anomaly {
     }
 }
 
-/// One anomaly, where it shows first.
+/// The first occurrence of an anomaly.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub struct Finding {
-    /// What.
+    /// The kind of anomaly.
     pub anomaly: Anomaly,
-    /// The operations that show it: first the one that is wrong.
+    /// The operations that show it, starting with the wrong one.
     pub operations: Vec<usize>,
-    /// Where.
+    /// The partition.
     pub partition: Partition,
     /// The offset, if it is known.
     pub offset: Option<i64>,
@@ -92,7 +93,7 @@ pub struct Finding {
     pub value: Value,
     /// The record before it, where an order is wrong.
     pub before: Option<Value>,
-    /// How often there is one of its kind.
+    /// The number of anomalies of this kind.
     pub count: usize,
 }
 

@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 type Add<'a> = &'a mut dyn FnMut(Anomaly, &[usize], Record);
 
-/// Who ever joined a group or committed for it, and the groups with an operation of which nothing is known.
+/// The clients that ever joined a group or committed for it, and the groups with an operation of which nothing is known.
 struct Members {
     groups: FxHashMap<i64, BTreeSet<Group>>,
     blind: FxHashSet<Group>,
@@ -62,7 +62,7 @@ fn advances(log: &Log, number: usize, to: Record) -> bool {
         .any(|record| record.partition == to.partition && record.offset < to.offset)
 }
 
-/// The operations that alone can have committed an offset which somebody was told.
+/// The operations that are the only possible source of an offset that a client fetched.
 pub(super) fn seen(log: &Log) -> FxHashSet<usize> {
     if !log.has_fetched_offsets() {
         return FxHashSet::default();
@@ -145,7 +145,7 @@ fn skips(
     }
 }
 
-/// An offset that was told comes from a commit that did not fail, and that no other one had replaced by then.
+/// A fetched offset comes from a commit that did not fail, and that no other commit had replaced by then.
 fn fetched(
     log: &Log,
     members: &Members,
@@ -158,7 +158,7 @@ fn fetched(
             .filter(|row| row.outcome == Outcome::Ok && row.span.1 > row.span.0)
             .map_or(i64::MAX, |row| row.span.1)
     };
-    // By its end, each commit with the one that began last among those that had ended by then.
+    // Sorts the commits by end time, and pairs each end with the commit that began last among those that had ended by then.
     let by_end = |commits: &Vec<&GroupOffset>| {
         let mut ends: Vec<(i64, usize)> =
             commits.iter().map(|one| (end(one.operation), one.operation)).collect();

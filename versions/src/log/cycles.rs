@@ -1,20 +1,21 @@
-//! Cycles of transactions: each polled what the one before sent, or began after that was over.
+//! Cycles of transactions. Each one polled a record that the previous one sent, or began after the previous one ended.
 //!
-//! Kafka keeps what a transaction sends from consumers until it is committed, so whoever polled it stands behind it. What two transactions
-//! send may lie in any order: writes are not isolated, and say nothing.
+//! Kafka hides the records of a transaction from consumers until it commits, so a transaction that polled them comes after it.
+//! The records of two transactions may be in any order: writes are not isolated, so their order proves nothing.
 //!
 //! ```text
 //! T1  send x 1   poll y: 2        T1 polled what T2 sent, and T2 what T1 sent: neither can have been committed first
 //! T2  send y 2   poll x: 1
 //! ```
-//! Times are a chain of the ends, so that n transactions have O(n) edges. Strongly connected components (Tarjan, "Depth-first search and
-//! linear graph algorithms", 1972), without recursion; then a shortest cycle in one: O(n + e).
+//! Real time is modelled as a chain of the end times, so n transactions have O(n) edges. The algorithm finds the strongly
+//! connected components without recursion (Tarjan, "Depth-first search and linear graph algorithms", 1972), then a shortest cycle
+//! in one of them. O(n + e).
 
 use super::{Log, Outcome, Record};
 use rustc_hash::FxHashMap;
 use std::collections::VecDeque;
 
-/// A graph by its edges, those of one node in a row.
+/// A graph as a list of edges. The edges of one node are adjacent.
 struct Graph {
     at: Vec<u32>,
     to: Vec<u32>,
@@ -85,7 +86,7 @@ impl Graph {
         component
     }
 
-    /// A shortest way from one node to another of its component.
+    /// A shortest path from one node to another node of its component.
     fn path(&self, first: u32, last: u32, component: &[u32]) -> Vec<u32> {
         let mut before: FxHashMap<u32, u32> = FxHashMap::default();
         let mut queue = VecDeque::from([first]);
@@ -106,21 +107,21 @@ impl Graph {
     }
 }
 
-/// A cycle: its operations, each of which stands behind the one before, and a record that the first polled of the last.
+/// A cycle. It has operations, each ordered after the previous one, and a record that the first polled from the last.
 pub(super) struct Cycle {
     pub(super) operations: Vec<usize>,
     pub(super) record: Record,
-    /// Whether some stand behind the one before only because they began later.
+    /// Whether some operations follow the previous one only because they began later.
     pub(super) times: bool,
 }
 
-/// A cycle, if there is one; one without times if there is such. `sender`: who sent a record.
+/// Finds a cycle, and prefers one without real-time edges. `sender` returns the operation that sent a record.
 pub(super) fn find(log: &Log, sender: impl Fn(&Record) -> Option<usize>) -> Option<Cycle> {
     let number = |op: usize| u32::try_from(op).expect("a log has fewer than 2^31 operations");
     let took_part = |op: &usize| log.operation(*op).outcome != Outcome::Fail;
     let mut polls = Vec::new();
     for op in (0..log.len()).filter(took_part) {
-        // What it sent itself is an anomaly of its own.
+        // Polling one's own record is a separate anomaly.
         let senders = log.operation(op).polled.iter().filter_map(&sender).filter(|&sender| sender != op);
         polls.extend(senders.map(|sender| (number(sender), number(op))));
     }
@@ -130,7 +131,7 @@ pub(super) fn find(log: &Log, sender: impl Fn(&Record) -> Option<usize>) -> Opti
         .map(|(operation, op)| (operation.end, op))
         .collect();
     ends.sort_unstable();
-    // A moment for each end: the next one follows it, and whoever began between them.
+    // One node for each end time. It has edges to the next such node, and to the operations that began between the two.
     let moment = |place: usize| number(log.len() + place);
     let mut order: Vec<(u32, u32)> =
         (1..ends.len()).map(|place| (moment(place - 1), moment(place))).collect();
@@ -143,7 +144,7 @@ pub(super) fn find(log: &Log, sender: impl Fn(&Record) -> Option<usize>) -> Opti
         let edges = if times { [&polls[..], &order].concat() } else { polls.clone() };
         let graph = Graph::new(log.len() + ends.len(), edges);
         let component = graph.components();
-        // Times alone make no cycle, so one has a record that was polled.
+        // Real-time edges alone form no cycle, so every cycle has a polled record.
         let is_inside = |&&(from, to): &&(u32, u32)| component[from as usize] == component[to as usize];
         let Some(&(last, first)) = polls.iter().find(is_inside) else { continue };
         let operations: Vec<usize> = graph

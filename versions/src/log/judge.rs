@@ -1,7 +1,7 @@
-//! Finds anomalies. All of them are read off the order of the offsets: O(n log n) for n records that were sent and polled.
+//! Finds anomalies. All of them follow from the order of the offsets. O(n log n) for n records that were sent and polled.
 //!
-//! A record's place is its rank among the offsets of its partition at which a committed record stands: one that was polled, or whose
-//! send was acknowledged. Two records next to one another have places that differ by one, whatever stood between their offsets.
+//! A record is committed if it was polled or its send was acknowledged. A record's place is its rank among the offsets of its
+//! partition that hold a committed record. The places of neighbouring records differ by one, whatever was between their offsets.
 
 use super::{
     Anomaly, Finding, Group, Log, Operation, Outcome, Partition, Position, Record, Value, commits, cycles,
@@ -12,11 +12,11 @@ use std::collections::BTreeMap;
 /// A record without its offset.
 type Item = (Partition, Value);
 
-/// What is known of all records together.
+/// The known facts about all records.
 struct Known {
     /// The place of each committed record.
     places: FxHashMap<Item, usize>,
-    /// Who sent a record: what counts most of its sends, and the operation.
+    /// For each record, the most significant outcome of its sends, and that operation.
     sends: FxHashMap<Item, (Outcome, usize)>,
     /// The records that somebody polled.
     polled: FxHashSet<Item>,
@@ -43,13 +43,13 @@ impl Findings {
     }
 }
 
-/// The anomalies of a log, each kind once, the gravest first; none if it is correct.
+/// The anomalies of a log, each kind once, the most serious first. Empty if the log is correct.
 #[must_use]
 pub fn judge(log: &Log) -> Vec<Finding> {
     survey(log).0
 }
 
-/// What [`judge`] and [`unseen`] give, from one look at the offsets.
+/// The results of [`judge`] and [`unseen`], from one pass over the offsets.
 #[must_use]
 pub fn survey(log: &Log) -> (Vec<Finding>, usize) {
     let mut findings = Findings::default();
@@ -86,8 +86,8 @@ pub fn survey(log: &Log) -> (Vec<Finding>, usize) {
     (findings.0.into_values().collect(), behind(log, &known))
 }
 
-/// How many acknowledged records stand behind the last one that was polled of their partitions: nobody knows whether consumers would have
-/// got them.
+/// The number of acknowledged records that come after the last polled record of their partition. It is unknown whether consumers
+/// would have received them.
 #[must_use]
 pub fn unseen(log: &Log) -> usize {
     behind(log, &offsets(log, &mut Findings::default()))
@@ -139,7 +139,7 @@ fn offsets(log: &Log, findings: &mut Findings) -> Known {
                 }
             }
         }
-        // What a consumer is told is true, whatever becomes of its transaction.
+        // The records that a consumer receives are real, whatever the outcome of its transaction.
         for record in operation.polled {
             if operation.outcome != Outcome::Fail {
                 polled.insert(item(record));
@@ -149,7 +149,7 @@ fn offsets(log: &Log, findings: &mut Findings) -> Known {
             }
         }
     }
-    // What nobody knows to be committed is, if somebody polled it.
+    // A record of unknown outcome is committed if somebody polled it.
     all.extend(perhaps.into_iter().filter(|&(partition, _, value, _)| polled.contains(&(partition, value))));
     all.sort_unstable();
     let mut places: FxHashMap<Item, usize> = FxHashMap::default();
@@ -179,12 +179,12 @@ fn offsets(log: &Log, findings: &mut Findings) -> Known {
             last.insert(partition, place);
         }
     }
-    // Of one that was sent several times nobody knows which it was.
+    // If a record was sent several times, it is unknown which copy was meant.
     places.retain(|item, _| counts.get(item).is_none_or(|&(sent, _)| sent < 2));
     Known { places, sends, polled, last }
 }
 
-/// What one operation polled and sent, by itself.
+/// Checks the polls and sends within one operation.
 fn reads(known: &Known, number: usize, operation: &Operation<'_>, findings: &mut Findings) {
     let rebalanced = match operation.position {
         Position::Rebalanced(partitions) => partitions,
@@ -230,14 +230,14 @@ fn reads(known: &Known, number: usize, operation: &Operation<'_>, findings: &mut
     }
 }
 
-/// From one record to another of its partition.
+/// The step from one record to another record of its partition.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Step {
-    /// To the next one, or nobody knows.
+    /// To the next record, or unknown.
     Next,
-    /// To the same, or one before.
+    /// To the same record, or an earlier one.
     Back,
-    /// Over others.
+    /// Skips other records.
     Over,
 }
 
@@ -252,7 +252,7 @@ impl Known {
     }
 }
 
-/// Where a client is: the last record that it polled of each partition, and sent to it, with the operations.
+/// The position of a client. For each partition, the last records that it polled and sent, with their operations.
 #[derive(Default)]
 struct Client {
     polled: FxHashMap<Partition, (Value, usize)>,
@@ -261,7 +261,7 @@ struct Client {
     subscribed: bool,
 }
 
-/// What one client did after the other.
+/// Checks the consecutive operations of each client.
 fn consumers(log: &Log, known: &Known, findings: &mut Findings) {
     let mut seen: FxHashSet<Partition> = FxHashSet::default();
     let mut clients: FxHashMap<i64, Client> = FxHashMap::default();
@@ -301,7 +301,7 @@ fn consumers(log: &Log, known: &Known, findings: &mut Findings) {
                 Step::Over => findings.add(Anomaly::PollSkip, &[number, earlier], record, Some(before)),
             }
         }
-        // It goes on from where it was.
+        // The client continues from its previous position.
         if failed {
             continue;
         }
@@ -322,10 +322,10 @@ fn consumers(log: &Log, known: &Known, findings: &mut Findings) {
     }
 }
 
-/// What a member of a group polled: where, the operation, the record.
+/// A record that a group member polled: partition, place, operation and record.
 type Polled = (Partition, usize, usize, Record);
 
-/// What consumer groups did together. A poll whose answer was lost may have got whatever is missing in one place.
+/// Checks each consumer group as a whole. A poll whose answer was lost may have received all records of one gap.
 fn groups(log: &Log, known: &Known, findings: &mut Findings) {
     let mut members: FxHashMap<i64, Group> = FxHashMap::default();
     let mut groups: BTreeMap<Group, (Vec<Polled>, usize)> = BTreeMap::new();

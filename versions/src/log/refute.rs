@@ -1,12 +1,12 @@
-//! Checks an anomaly by the operations that somebody names: each definition as it reads, held against the whole log. Shares no code with the
-//! judge.
+//! Verifies an anomaly from the operations that the caller names. Each definition is applied literally to the whole log. Shares
+//! no code with the checker.
 //!
 //! O(n) for n records that were sent and polled, for each record of the named operations.
 
 use super::{Group, Log, Operation, Outcome, Position, Record};
 use rustc_hash::FxHashSet;
 
-/// All that took part, and what is known of it.
+/// All operations that took part, and the facts that are known about them.
 struct Whole<'l> {
     operations: Vec<Operation<'l>>,
 }
@@ -18,7 +18,7 @@ impl<'l> Whole<'l> {
             .flat_map(|operation| operation.sent.iter().map(move |record| (operation, record)))
     }
 
-    /// What was polled, but by transactions that failed.
+    /// The polled records, except those of failed transactions.
     fn polls(&self) -> impl Iterator<Item = (&Operation<'l>, &'l Record)> {
         let took_part = self.operations.iter().filter(|operation| operation.outcome != Outcome::Fail);
         took_part.flat_map(|operation| operation.polled.iter().map(move |record| (operation, record)))
@@ -28,10 +28,10 @@ impl<'l> Whole<'l> {
         self.polls().any(|(_, polled)| is_same(polled, record))
     }
 
-    /// The records that surely stand in the log, with their offsets.
+    /// The records that are certainly in the log, with their offsets.
     fn committed(&self) -> impl Iterator<Item = &'l Record> {
         let sent = self.sends().filter(|(by, record)| by.outcome == Outcome::Ok || self.is_polled(record));
-        // What a consumer is told is true, whatever becomes of its transaction.
+        // The records that a consumer receives are real, whatever the outcome of its transaction.
         let polled = self.operations.iter().flat_map(|operation| operation.polled);
         sent.map(|(_, record)| record).chain(polled)
     }
@@ -42,7 +42,7 @@ impl<'l> Whole<'l> {
         })
     }
 
-    /// Whether a record has more offsets than it was sent, or its offset two records.
+    /// Whether a record has more offsets than sends, or its offset has two records.
     fn clashes(&self, record: &Record) -> bool {
         let known = |other: &&Record| other.offset.is_some() && other.partition == record.partition;
         let known = || self.committed().filter(known);
@@ -56,7 +56,7 @@ impl<'l> Whole<'l> {
         record.offset.is_some() && (is_taken || offsets.len() > sent.max(1))
     }
 
-    /// What is wrong with one record behind another.
+    /// The anomaly, if any, when one record follows another.
     fn step(&self, first: &Record, last: &Record) -> Option<&'static str> {
         let known = first.offset.is_some() && last.offset.is_some() && first.partition == last.partition;
         match known {
@@ -117,7 +117,7 @@ fn is_same(a: &Record, b: &Record) -> bool {
     (a.partition, a.value) == (b.partition, b.value)
 }
 
-/// The records of a row that follow one another in their partition.
+/// The pairs of records in a list that follow one another in their partition.
 fn neighbours(records: &[Record]) -> impl Iterator<Item = (&Record, &Record)> {
     (0..records.len()).filter_map(|place| {
         let before =
@@ -126,7 +126,7 @@ fn neighbours(records: &[Record]) -> impl Iterator<Item = (&Record, &Record)> {
     })
 }
 
-/// What is wrong with the offsets that the first operation committed or was told; the second one may be needed to show it.
+/// The anomaly in the offsets that the first operation committed or fetched. The second operation may be needed to show it.
 pub(super) fn of_offsets(log: &Log, first: usize, second: usize) -> Option<&'static str> {
     let all = || (0..log.len()).map(|number| log.operation(number));
     let (one, other) = (log.operation(first), log.operation(second));

@@ -1,9 +1,10 @@
-//! Every anomaly by its name, and none in a log that works.
+//! Every anomaly is found under its name, and a correct log has none.
 
 use super::{Anomaly, Builder, Operation, Outcome, Partition, Position, Record, judge, refute};
 
-/// A log from words: `0 s1@0 s2@1` = process 0 sent 1 and 2, `1 p1@0` = process 1 polled 1; `!` behind the process: it failed, `?`: nobody
-/// knows; `assign`, `seek`, `subscribe`, `rebalance`: of the one partition.
+/// Parses a log. `0 s1@0 s2@1` means that process 0 sent 1 and 2, and `1 p1@0` that process 1 polled 1. `!` after the process
+/// means that it failed, and `?` that the outcome is unknown. `assign`, `seek`, `subscribe` and `rebalance` apply to the only
+/// partition.
 fn found(text: &str) -> Vec<&'static str> {
     let mut builder = Builder::new();
     let x = builder.partition("x");

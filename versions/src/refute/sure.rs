@@ -1,32 +1,32 @@
-//! What is certain of each key, revision by revision: what was answered and told is believed, and what operations of unknown outcome may have
-//! done is left open.
+//! The certain facts about each key, revision by revision. Answers and watch events are trusted. The effects of operations of
+//! unknown outcome are left open.
 
 use crate::history::{
     Answer, Condition, Done, End, Entry, History, Key, Operation, Outcome, Query, Range, Request, Revision,
     Step, Value,
 };
 
-/// What is certain of a key.
+/// The certain facts about a key.
 #[derive(Clone, Copy, Debug)]
 struct Sure {
     /// It was changed at this revision, and perhaps later.
     modified: Revision,
-    /// What it holds since then; `None`: it is not there.
+    /// Its value since then, or `None` if it does not exist.
     value: Option<Value>,
     /// How often it was put since it was created, if that is certain.
     version: Option<i64>,
-    /// That was so at this revision.
+    /// The revision at which this was true.
     at: Revision,
-    /// Whether anything is certain but that it was changed.
+    /// Whether anything is certain besides the fact that it was changed.
     known: bool,
 }
 
-/// What an operation does to a key when it makes a revision: its last step on that key decides.
+/// The effect of an operation on a key when it makes a revision. Its last step on that key decides.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Effect {
     Put(Value),
     Delete,
-    /// It depends on a lease, or on what was there.
+    /// It depends on a lease, or on the previous content.
     Perhaps,
 }
 
@@ -53,12 +53,12 @@ pub(super) fn effects<'h>(operation: &Operation<'h>) -> impl Iterator<Item = (Ke
     })
 }
 
-/// Whether an operation that answered a revision made it, whatever was there.
+/// Whether an operation that answered a revision made it, whatever the store held.
 pub(super) fn makes(operation: &Operation<'_>) -> bool {
     effects(operation).any(|(_, effect)| effect != Effect::Perhaps)
 }
 
-/// The revision at which an operation stands.
+/// The revision at which an operation is placed.
 pub(super) fn place(operation: &Operation<'_>) -> Option<Revision> {
     match (operation.request, operation.outcome) {
         (Request::Compact(_) | Request::Defragment, _)
@@ -68,7 +68,7 @@ pub(super) fn place(operation: &Operation<'_>) -> Option<Revision> {
     }
 }
 
-/// From the first revision of which a watcher was told everything to the last.
+/// The first and the last revision for which a watcher received all events.
 pub(super) fn coverage(history: &History, watch: usize) -> (Revision, Revision) {
     let watch = history.watch(watch);
     let (mut first, mut last, mut events) = (watch.from, 0, watch.events);
@@ -87,20 +87,20 @@ pub(super) fn coverage(history: &History, watch: usize) -> (Revision, Revision) 
     (if first == 0 { Revision::MAX } else { first }, last)
 }
 
-/// All that is certain, replayed.
+/// The replay of all certain facts.
 pub(super) struct Certain<'h> {
     history: &'h History,
-    /// Who made each revision for certain.
+    /// The maker of each revision, where it is certain.
     makers: &'h [Option<usize>],
     keys: Vec<Sure>,
     /// Keys that operations of unknown place may change.
     open: Vec<bool>,
-    /// The last revision that such an operation may have made, and no watcher tells of all its keys.
+    /// The last revision that such an operation may have made, and for which no watcher reports all keys.
     dark: Revision,
     tells_versions: bool,
 }
 
-/// What contradicts what is certain, in words.
+/// A contradiction of the certain facts, in words.
 pub(super) type Clash = Option<String>;
 
 impl<'h> Certain<'h> {
@@ -117,7 +117,7 @@ impl<'h> Certain<'h> {
             let placed = place(&operation).is_some() && makes(&operation);
             for step in then.iter().chain(otherwise) {
                 if let Step::Put { key, lease, .. } = step {
-                    // A lease may take its keys with it.
+                    // The end of a lease may delete its keys.
                     open[key.0 as usize] |= !placed || *lease != 0;
                 } else if let Step::Delete(key) = step {
                     open[key.0 as usize] |= !placed;
@@ -131,7 +131,7 @@ impl<'h> Certain<'h> {
         Self { history, makers, keys: vec![nothing; history.key_count()], open, dark: 0, tells_versions }
     }
 
-    /// What a key is for certain.
+    /// The certain facts about a key.
     fn of(&self, key: Key) -> Sure {
         let place = key.0 as usize;
         let sure = self.keys[place];
@@ -158,7 +158,7 @@ impl<'h> Certain<'h> {
         };
     }
 
-    /// A revision was made by an operation, or by somebody.
+    /// Applies a revision that a known or an unknown operation made.
     pub(super) fn make(
         &mut self,
         revision: Revision,
@@ -181,7 +181,7 @@ impl<'h> Certain<'h> {
             let from = watch.events.partition_point(|event| event.revision < revision);
             for event in watch.events[from..].iter().take_while(|event| event.revision == revision) {
                 let effect = event.value.map_or(Effect::Delete, Effect::Put);
-                // Another watcher may have told it already.
+                // Another watcher may have reported it already.
                 if self.keys[event.key.0 as usize].modified != revision {
                     self.set(event.key, revision, effect);
                 }
@@ -192,7 +192,7 @@ impl<'h> Certain<'h> {
         }
     }
 
-    /// An answer has a key as it was at a revision: what does not fit, and else what is certain from then on.
+    /// Checks an entry that an answer has at a revision. Returns the contradiction, or else records the entry as certain.
     pub(super) fn entry(&mut self, at: Revision, entry: &Entry, keys_only: bool) -> Clash {
         let Entry { key, value, modified, version } = *entry;
         let sure = self.of(key);
@@ -215,18 +215,18 @@ impl<'h> Certain<'h> {
         }
         let version = Some(version).filter(|_| self.tells_versions);
         let value = if keys_only { sure.value.filter(|_| modified == sure.modified) } else { Some(value) };
-        // Without a value nothing is certain but the change.
+        // Without a value, only the change itself is certain.
         self.keys[key.0 as usize] = Sure { modified, value, version, at, known: value.is_some() };
         None
     }
 
-    /// Whether somebody made a revision for certain, and did nothing to a key.
+    /// Whether a revision has a certain maker that did not touch a key.
     fn is_another(&self, revision: Revision, key: Key) -> bool {
         let maker = usize::try_from(revision).ok().and_then(|revision| *self.makers.get(revision)?);
         maker.is_some_and(|maker| effects(&self.history.operation(maker)).all(|(its, _)| its != key))
     }
 
-    /// An answer says that a key was not there, or that it was.
+    /// Checks an answer that says whether a key existed.
     pub(super) fn presence(&mut self, at: Revision, key: Key, there: bool) -> Clash {
         let sure = self.of(key);
         if sure.known && sure.value.is_some() != there {
@@ -239,7 +239,7 @@ impl<'h> Certain<'h> {
         None
     }
 
-    /// What a listing has and leaves out.
+    /// Checks the keys that a listing has and the keys that it leaves out.
     pub(super) fn listing(&mut self, at: Revision, query: Query, entries: &[Entry], count: i64) -> Clash {
         let Query { range, limit, keys_only } = query;
         if let Some(entry) = entries.iter().find(|entry| !range.has(entry.key)) {
@@ -268,7 +268,7 @@ impl<'h> Certain<'h> {
         self.bounds(at, range, entries, count)
     }
 
-    /// Whether there can be so many keys in a range, and none left out before the last entry.
+    /// Whether a range can have this many keys, with none left out before the last entry.
     fn bounds(&self, at: Revision, range: Range, entries: &[Entry], count: i64) -> Clash {
         let listed = |key: Key| entries.binary_search_by_key(&key, |entry| entry.key).is_ok();
         let (mut least, mut most) = (0, 0);
@@ -280,14 +280,14 @@ impl<'h> Certain<'h> {
                 return Some(format!("{} was there at revision {at}, and is not listed", self.name(key)));
             }
             least += i64::from(there);
-            // What nobody ever put is known not to be there.
+            // A key that was never put is known not to exist.
             most += i64::from(there || !sure.known);
         }
         (count < least || count > most)
             .then(|| format!("there were {least} to {most} keys in that range at revision {at}, not {count}"))
     }
 
-    /// What a transaction's answer says of the store as it was before it.
+    /// Checks what a transaction's answer says about the store before the transaction.
     pub(super) fn txn(&mut self, at: Revision, operation: &Operation<'_>) -> Clash {
         let (Request::Txn { conditions, .. }, Outcome::Answered(_, Answer::Txn(failed, _, mut entries))) =
             (operation.request, operation.outcome)
@@ -336,7 +336,7 @@ impl<'h> Certain<'h> {
             Condition::Modified(_, asked) if sure.known => {
                 Some(if sure.value.is_some() { sure.modified } else { 0 } == asked)
             }
-            // It was changed later, or is not there.
+            // It was changed later, or does not exist.
             Condition::Modified(_, asked @ 1..) if asked < sure.modified => Some(false),
             Condition::Version(_, asked) if sure.known => sure.version.map(|version| version == asked),
             _ => None,

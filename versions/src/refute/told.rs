@@ -1,4 +1,4 @@
-//! What watchers were told, held against the promises that they were given and against what was done.
+//! Compares the events that watchers received with the promises to watchers, and with the changes that were made.
 
 use super::sure::{Clash, Effect, coverage, effects, place};
 use super::{Certain, Named, operations};
@@ -6,10 +6,10 @@ use crate::history::{
     Answer, Condition, Event, Key, NEVER, Operation, Outcome, Request, Revision, Step, Value, Watch,
 };
 
-/// What somebody saw of a revision: the key, and the value if it was put and that is known.
+/// An observation of a revision: the key, and the value if it was put and that is known.
 pub(super) type Seen = (Key, Option<Option<Value>>);
 
-/// Whether an operation of unknown outcome can have changed a key so.
+/// Whether an operation of unknown outcome can have made this change to a key.
 pub(super) fn can_make(operation: &Operation<'_>, (key, value): Seen) -> bool {
     let Request::Txn { then, otherwise, .. } = operation.request else {
         return value.is_none_or(|value| value.is_none());
@@ -22,7 +22,7 @@ pub(super) fn can_make(operation: &Operation<'_>, (key, value): Seen) -> bool {
 }
 
 impl Named<'_> {
-    /// What somebody saw of the revision.
+    /// An observation of the revision, if there is one.
     pub(super) fn seen(&self) -> Option<Seen> {
         let events = (0..self.history.watch_count()).flat_map(|watch| self.history.watch(watch).events);
         if let Some(event) = events.into_iter().find(|event| event.revision == self.revision) {
@@ -55,7 +55,7 @@ impl Named<'_> {
         named
     }
 
-    /// What watchers were told at the revision.
+    /// Checks the events that watchers received at the revision.
     pub(super) fn told(&self, named: &[usize]) -> Clash {
         let history = self.history;
         for number in 0..history.watch_count() {
@@ -78,7 +78,7 @@ impl Named<'_> {
         &watch.events[from..from + length]
     }
 
-    /// A watcher was told of another change than was made, or than another was told of, or was not told.
+    /// Finds an event that is missing, or that differs from the change that was made or from the event of another watcher.
     fn differs(&self, number: usize, watch: &Watch<'_>) -> Clash {
         let (first, last) = coverage(self.history, number);
         let revision = self.revision;
@@ -137,7 +137,7 @@ impl Named<'_> {
         None
     }
 
-    /// A watcher knew of a revision before somebody began who stands before it.
+    /// Finds a watcher that saw a revision before the start of an operation that is ordered before it.
     fn early(&self, watch: &Watch<'_>, named: &[usize]) -> Clash {
         let mut events = watch.events;
         for response in watch.responses {
@@ -158,7 +158,7 @@ impl Named<'_> {
         None
     }
 
-    /// What the events of the revision say of how their keys were before.
+    /// Checks the previous states of the keys, as reported by the events of the revision.
     pub(super) fn previous(&self, certain: &mut Certain<'_>) -> Clash {
         let watches = || (0..self.history.watch_count()).map(|watch| self.history.watch(watch));
         let tells_created = watches().any(|watch| watch.events.iter().any(|event| event.created));
@@ -182,8 +182,8 @@ impl Named<'_> {
     }
 }
 
-/// Which promise a watch breaks at a revision, whatever was done: order, each event once, those of a revision in one message, its own keys
-/// alone, nothing from before its beginning, nothing late after a notification.
+/// The promise that a watch breaks at a revision, whatever changes were made. The promises are: order, each event once, each
+/// revision in one message, only the watched keys, no event from before its start, and no late event after a notification.
 fn promised(watch: &Watch<'_>, revision: Revision) -> Option<&'static str> {
     let (mut events, mut reached, mut complete) = (watch.events, 0, watch.from - 1);
     let mut told: Vec<Key> = Vec::new();

@@ -1,8 +1,8 @@
-//! What is wrong with a stream, as data and in words.
+//! The violations of a stream, as data and in words.
 
 use super::{Action, Operation, Outcome, Place, Stream, Token};
 
-/// What is wrong.
+/// The kind of violation.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub enum Fault {
@@ -12,37 +12,37 @@ pub enum Fault {
     Overlap,
     /// Somebody saw the tail inside an append, which adds all its records or none.
     Inside,
-    /// An operation was over before another began that stands before it.
+    /// An operation ended before another one began, but is ordered after it.
     RealTime,
-    /// An append was done, though the tail was not where it asked for it.
+    /// An append succeeded, although the tail was not where it expected.
     Expected {
-        /// Where it was.
+        /// The actual tail.
         tail: Place,
     },
-    /// An append was done, though the token was not the one that it asked for.
+    /// An append succeeded, although the token was not the one that it expected.
     Fence {
         /// The stream's token then.
         held: Option<Token>,
     },
-    /// A read got another record than was appended.
+    /// A read received a different record from the one that was appended.
     Record,
     /// A read's digest is not that of the records.
     Digest,
-    /// Nobody can have appended what stands between these places.
+    /// No operation can have appended the records between these places.
     Nobody {
         /// The end.
         until: Place,
     },
 }
 
-/// A violation: what, and where.
+/// A violation, with its kind and its location.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Violation {
-    /// What is wrong.
+    /// The kind of violation.
     pub fault: Fault,
     /// The place at which it shows.
     pub place: Place,
-    /// The operations that contradict each other: first the one that fits nowhere.
+    /// The operations that contradict each other, starting with the one that fits nowhere.
     pub operations: Vec<usize>,
 }
 

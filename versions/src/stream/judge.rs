@@ -5,11 +5,12 @@
 //!          |A···|?···|B·|C····|      A answered 3, B 6, C 9: who appended 3 and 4 was never answered
 //!               ^R                   somebody was told the tail 3
 //! ```
-//! What was answered stands in the order of its tails. It contradicts itself, or it leaves gaps. Those are filled from the left: by an append
-//! of unknown outcome that fits the gap, asks for what is there, began in time, and has the records that somebody read; of several, the one
-//! that began last. A read's digest shows whether that was right; if not, the next one is supposed.
+//! The answered operations are sorted by their tails. They either contradict each other, or leave gaps. The gaps are filled from
+//! the left with appends of unknown outcome. Such an append must fit the gap, have conditions that hold, begin in time, and have
+//! the records that were read. If several fit, the one that began last is assumed. A read's digest shows whether that was right.
+//! If not, the next one is tried.
 //!
-//! O(n log n) for n operations and records, where no supposition fails; the rest is limited by steps.
+//! O(n log n) for n operations and records, if no assumption fails. The step budget limits the rest.
 
 mod plan;
 
@@ -17,24 +18,25 @@ use super::{Action, Append, Fault, Operation, Outcome, Place, Stream, Token, Vio
 use crate::Limits;
 use plan::{Plan, length};
 
-/// What is known of a stream.
+/// The result of checking a stream.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Verdict {
-    /// A correct one can have answered so: in this order of the operations.
+    /// A correct stream can have given these answers, with the operations in this order.
     Consistent(Vec<usize>),
-    /// It cannot.
+    /// No correct stream can have given these answers.
     Violated(Violation),
     /// There are more ways to place appends of unknown outcome than were tried.
     Unknown,
 }
 
-/// How many appends are tried for each gap, at first, then, and in the end.
+/// How many appends are tried for each gap, in successive rounds.
 const WIDTHS: [usize; 4] = [4, 16, 64, usize::MAX];
 
-/// Judges a stream.
+/// Checks a stream.
 ///
 /// # Complexity
-/// O(n log n) for n operations and records where what was read tells who appended what; the rest is a search that [`Limits::steps`] bounds.
+/// O(n log n) for n operations and records, if the reads show which operation appended each record. The rest is a search that
+/// [`Limits::steps`] bounds.
 #[must_use]
 pub fn judge(stream: &Stream, limits: &Limits<'_>) -> Verdict {
     let plan = match Plan::new(stream) {
@@ -63,7 +65,8 @@ pub fn judge(stream: &Stream, limits: &Limits<'_>) -> Verdict {
     Verdict::Unknown
 }
 
-/// A client that was told less than it had been told before. Only where its calls touch do the times not say that.
+/// Finds a client that saw a smaller tail than it had seen before. The times alone miss this only if one call ends at the instant
+/// at which the next begins.
 fn behind_itself(stream: &Stream) -> Option<Violation> {
     let told = (0..stream.len()).filter_map(|op| match stream.operation(op) {
         Operation { client, call, end, outcome: Outcome::Done(tail), action } => {
@@ -93,19 +96,19 @@ struct State {
     tail: Place,
     digest: u64,
     token: Option<Token>,
-    /// Who set it.
+    /// The operation that set the token.
     setter: Option<u32>,
-    /// The next of what was answered.
+    /// The next answered operation.
     next: usize,
     /// The greatest start so far, and when the last append had been made.
     latest: i64,
     made: i64,
 }
 
-/// Who may fill a gap.
+/// The appends that may fill a gap.
 struct Choice {
     state: State,
-    /// How many operations stood in the order.
+    /// How many operations were in the order.
     order: usize,
     candidates: Vec<u32>,
     next: usize,
@@ -113,13 +116,13 @@ struct Choice {
 
 struct Search<'p, 's> {
     plan: &'p Plan<'s>,
-    /// So many appends are tried for each gap; and whether there were more.
+    /// The number of appends that are tried for each gap, and whether there were more.
     width: usize,
     narrowed: bool,
     used: Vec<bool>,
     state: State,
     choices: Vec<Choice>,
-    /// Who stands when.
+    /// The placed operations, with their points in time.
     order: Vec<(i64, u32)>,
     left: &'p mut u64,
 }
@@ -147,7 +150,7 @@ impl Search<'_, '_> {
         loop {
             *self.left = self.left.saturating_sub(1);
             let Some(&(tail, sees, call, op)) = self.plan.placed.get(self.state.next) else {
-                // Some may have read more than any answer counts.
+                // Some reads may have received more records than any answered tail covers.
                 match self.plan.cut.last() {
                     Some(&(to, op, _)) if to > self.state.tail => self.gap(to, Place::MAX, op)?,
                     _ => return Ok(()),
@@ -177,12 +180,12 @@ impl Search<'_, '_> {
         }
     }
 
-    /// Somebody knows that there are records up to a place, and no answer claims the next one: one of unknown outcome appended it, and nothing
-    /// beyond the limit.
+    /// Fills a gap. Records are known to exist up to a place, but no answer claims the next one. So an append of unknown outcome
+    /// added it, and added nothing beyond the limit.
     fn gap(&mut self, until: Place, limit: Place, op: u32) -> Result<(), Violation> {
         let tail = self.state.tail;
         if let Err(mut violation) = self.plan.in_time(tail + 1, (self.state.latest, op)) {
-            // It is about who began so late, not about who shows that there is a gap.
+            // Report the operation that began too late, not the one that shows the gap.
             let began = |op: u32| self.plan.stream.operation(op as usize).call;
             let late = self.order.iter().rev().find(|placed| began(placed.1) == self.state.latest);
             if let Some((late, first)) = late.zip(violation.operations.first_mut()) {
@@ -212,7 +215,7 @@ impl Search<'_, '_> {
         Ok(())
     }
 
-    /// Goes back to the last supposition that has another possibility.
+    /// Backtracks to the last assumption that has an alternative.
     fn back(&mut self) -> bool {
         while let Some(choice) = self.choices.last() {
             self.state = choice.state;
@@ -226,7 +229,7 @@ impl Search<'_, '_> {
         false
     }
 
-    /// Lets the next append that fits go on at the tail; else forgets the choice.
+    /// Applies the next append that fits at the tail. If there is none, drops the choice.
     fn fill(&mut self) -> bool {
         while let Some(choice) = self.choices.last_mut() {
             let Some(&op) = choice.candidates.get(choice.next) else {
@@ -246,7 +249,7 @@ impl Search<'_, '_> {
         false
     }
 
-    /// The order, with the reads that did not look at the tail where they fit.
+    /// Returns the order. Reads that did not report the tail are inserted where they fit.
     fn finish(self) -> Vec<usize> {
         let (mut order, mut tail) = (self.order, 0);
         let mut made: Vec<(Place, i64)> = vec![(0, i64::MIN)];
@@ -260,7 +263,7 @@ impl Search<'_, '_> {
             let place = made.partition_point(|&(tail, _)| tail < to).min(made.len() - 1);
             order.push((made[place].1.max(self.plan.stream.operation(op as usize).call), op));
         }
-        // Stable: of one time, the order that was found.
+        // The sort is stable, so operations with the same time keep the order that was found.
         order.sort_by_key(|&(point, _)| point);
         order.into_iter().map(|(_, op)| op as usize).collect()
     }

@@ -1,4 +1,4 @@
-//! The stream as its definition reads, for those who check the judge: nothing here is shared with it.
+//! The stream, following its definition literally. It is used to verify the checker, and shares nothing with it.
 
 use super::{Action, Append, Operation, Outcome, Place, Stream, Token, fold};
 use bitvec::order::Lsb0;
@@ -20,7 +20,7 @@ impl State {
         self.records.len() as Place
     }
 
-    /// Runs an operation that takes effect; false if it has an answer that no correct stream gives here.
+    /// Runs an operation that takes effect. Returns false if a correct stream cannot give its answer here.
     fn run(&mut self, operation: &Operation<'_>) -> bool {
         let right = match operation.action {
             Action::Append(Append { records, expects, fence, sets }) => {
@@ -49,7 +49,7 @@ impl State {
     }
 }
 
-/// Whether an operation must stand in every order.
+/// Whether an operation must be in every order.
 fn happened(operation: &Operation<'_>) -> bool {
     matches!(operation.outcome, Outcome::Done(_) | Outcome::Answered)
 }
@@ -112,13 +112,14 @@ fn goes_on(operations: &[Operation<'_>], state: &State, done: Set) -> bool {
     })
 }
 
-/// Whether an operation was over before another one began; of one client, when it began.
+/// Whether an operation ended before another one began. Within one client, it may also end at the instant at which the other
+/// begins.
 fn comes_first(earlier: &Operation<'_>, later: &Operation<'_>) -> bool {
     earlier.end < later.call
         || earlier.client == later.client && earlier.end == later.call && earlier.call < later.end
 }
 
-/// The places from which an append's records stand.
+/// The range of places that an append's records occupy.
 fn stretch(operation: &Operation<'_>) -> Option<(Place, Place)> {
     match (operation.action, operation.outcome) {
         (Action::Append(append), Outcome::Done(tail)) if !append.records.is_empty() => {
@@ -128,10 +129,11 @@ fn stretch(operation: &Operation<'_>) -> Option<(Place, Place)> {
     }
 }
 
-/// Why the named operations contradict the rest of the stream, at a place: by what is certain, whatever those of unknown outcome did.
+/// Explains why the named operations contradict the rest of the stream at a place. Uses only facts that hold whatever the
+/// operations of unknown outcome did.
 ///
 /// # Errors
-/// If nothing certain contradicts them.
+/// If no certain fact contradicts them.
 pub fn refute(stream: &Stream, named: &[usize], place: Place) -> Result<String, String> {
     let all = || (0..stream.len()).map(|op| stream.operation(op));
     let named: Vec<Operation<'_>> =
@@ -165,7 +167,7 @@ pub fn refute(stream: &Stream, named: &[usize], place: Place) -> Result<String, 
             {
                 return Ok("a tail was seen inside an append, which adds all its records or none".into());
             }
-            // Whoever got a record knows that all before it were there.
+            // A client that received a record knows that all earlier records existed.
             if let (Action::Read(from, records), Outcome::Answered, Outcome::Done(tail)) =
                 (operation.action, operation.outcome, other.outcome)
                 && !records.is_empty()
@@ -175,7 +177,7 @@ pub fn refute(stream: &Stream, named: &[usize], place: Place) -> Result<String, 
             {
                 return Ok("a record was read before one began that stands before it".into());
             }
-            // An append stands before whoever else was told its tail.
+            // An append comes before all other operations that returned its tail.
             if let (Outcome::Done(before), Outcome::Done(after)) = (operation.outcome, other.outcome)
                 && (before, stretch(operation).is_none()) < (after, stretch(other).is_none())
                 && comes_first(other, operation)
@@ -200,7 +202,7 @@ pub fn refute(stream: &Stream, named: &[usize], place: Place) -> Result<String, 
             }
         }
     }
-    // What is certain of each place, in a row.
+    // The certain facts about each place, in order.
     let mut claimed: Vec<(Place, Place, Operation<'_>)> =
         all().filter_map(|operation| stretch(&operation).map(|(from, to)| (from, to, operation))).collect();
     claimed.sort_by_key(|&(from, ..)| from);
@@ -229,7 +231,7 @@ pub fn refute(stream: &Stream, named: &[usize], place: Place) -> Result<String, 
             return Ok(format!("nobody can have appended record {place}"));
         }
     }
-    // Who is unknown may have set another token where nobody claims the records.
+    // An operation of unknown outcome may have set another token where the records are unclaimed.
     let sets = all().any(|operation| {
         matches!(operation.action, Action::Append(Append { sets: Some(_), .. }))
             && operation.outcome == Outcome::Unknown

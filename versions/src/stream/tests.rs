@@ -1,4 +1,5 @@
-//! The judge, the enumeration and the verifier agree on random streams, whole and broken ones; violations are proved by what is certain.
+//! The checker, the enumeration and the verifier agree on random streams, both correct and broken. Violations are proved from
+//! certain facts.
 
 use super::{
     Action, Append, Builder, Operation, Outcome, Stream, Token, Verdict, consistent, fold, judge, refute,
@@ -6,7 +7,7 @@ use super::{
 };
 use crate::Limits;
 
-/// Numbers that only look random (xorshift, Marsaglia 2003).
+/// Pseudo-random numbers (xorshift, Marsaglia 2003).
 struct Random(u64);
 
 impl Random {
@@ -25,9 +26,9 @@ type Asked = (Vec<u64>, Option<i64>, Option<Token>, Option<Token>);
 struct Draft {
     call: i64,
     end: i64,
-    /// `None`: it is no append.
+    /// `None` if the operation is not an append.
     append: Option<Asked>,
-    /// What a read got: from where, and which records; or a digest.
+    /// The start place and the records that a read received, or a digest.
     read: Option<(i64, Vec<u64>)>,
     digest: Option<u64>,
     outcome: Outcome,
@@ -147,7 +148,7 @@ fn judge_enumeration_and_verifier_agree() {
             Verdict::Consistent(order) => {
                 assert_eq!(verify(&stream, &order), Ok(()), "seed {seed}: {order:?} {drafts:?}");
                 assert!(holds, "seed {seed}: {order:?} {drafts:?}");
-                // What is certain contradicts nothing here, whoever is named.
+                // The certain facts contradict nothing here, whichever operations are named.
                 let all: Vec<usize> = (0..stream.len()).collect();
                 for place in 0..4 {
                     assert!(
@@ -166,14 +167,14 @@ fn judge_enumeration_and_verifier_agree() {
         }
     }
     assert!(violated > cases / 20, "{violated} of {cases} streams are violated");
-    // The others show only when every way to fill a gap fails: nothing certain contradicts them, and `certify` enumerates those that are short,
-    // and says of longer ones that they are not verified.
+    // The other violations show only when every way to fill a gap fails, so no certain fact contradicts them. `certify`
+    // enumerates the short ones, and reports the longer ones as not verified.
     assert!(proved > violated * 2 / 3, "{proved} of {violated} violations are proved");
 }
 
 #[test]
 fn digests_are_those_of_others() {
-    // As the C library of XXH3 has them, of the hashes of "one", "two" and "three".
+    // The values that the C library of XXH3 gives for the hashes of "one", "two" and "three".
     let records = [0x911f_aba7_321f_e1a0, 0x6c05_60bd_cb29_998b, 0xc11d_f15e_b3a3_e385];
     let digests: Vec<u64> = records
         .iter()

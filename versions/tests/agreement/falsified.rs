@@ -1,5 +1,5 @@
-//! One falsified number, value or event in what a working store did: each kind is convicted, by a sentence that names the operation or the
-//! watcher, the revision and the key, and by what is certain.
+//! Falsifies one number, value or event in the history of a correct store. Each kind must be reported with a sentence that names
+//! the operation or the watcher, the revision and the key. It must also be proved from certain facts.
 
 use crate::random::{Ask, Asked, Draft, Reply, Watched, names};
 use tribunal_versions::{
@@ -74,7 +74,7 @@ fn working(of: &Names) -> Draft {
     }
 }
 
-/// What is falsified; what the sentence must say.
+/// The falsification, and the words that the sentence must contain.
 type Case = (&'static str, fn(&mut Draft), [&'static str; 3]);
 
 fn listing(draft: &mut Draft, op: usize) -> (&mut i64, &mut Vec<Entry>, &mut i64) {

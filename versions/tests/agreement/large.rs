@@ -1,7 +1,7 @@
 //! Long random histories of a versioned store that works.
 //!
-//! Twenty clients put, delete, get and list keys at the same time. One answer in twenty is lost, and half of the requests behind
-//! those were, too.
+//! Twenty clients put, delete, get and list keys at the same time. One answer in twenty is lost. In half of these cases the
+//! request was lost too.
 
 use std::collections::BTreeMap;
 use tribunal_versions::{
@@ -20,13 +20,13 @@ fn below(random: &mut u64, limit: usize) -> usize {
 /// What clients and watchers do.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Load {
-    /// Clients put what they have seen before, as Kubernetes does.
+    /// Clients put keys on condition that they are unchanged since they saw them, as Kubernetes does.
     Conditional,
-    /// Three watchers see what the first ones do.
+    /// Like `Conditional`, with three watchers.
     Watched,
-    /// As the first ones; but one late read finds a key as it was in the middle.
+    /// Like `Conditional`, but one late read returns a key as it was in the middle of the run.
     Stale,
-    /// As the first ones; but one late listing counts a key too many.
+    /// Like `Conditional`, but one late listing counts one key too many.
     Miscounted,
 }
 
@@ -41,7 +41,7 @@ pub(crate) fn history(operations: usize, load: Load, seed: u64) -> History {
     let (mut middle, mut is_wrong) = (BTreeMap::new(), false);
     for operation in 0..operations {
         let point = 100 * operation as i64;
-        // As many clients are at it at any time.
+        // The same number of clients is active at any time.
         let (call, end) =
             (point - below(&mut random, 1000) as i64, point + 1 + below(&mut random, 1000) as i64);
         let client = (operation % 20) as i64;

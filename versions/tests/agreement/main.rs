@@ -1,4 +1,4 @@
-//! The judge, the enumeration and the verifier agree on random histories, whole and broken ones.
+//! The checker, the enumeration and the verifier agree on random histories, both correct and broken.
 
 mod falsified;
 mod large;
@@ -9,7 +9,7 @@ use random::{Draft, Random};
 use std::collections::BTreeMap;
 use tribunal_versions::{Doubt, History, Limits, Verdict, Violation, judge, naive, refute, verify};
 
-/// What is certain contradicts a violation's operations, and nothing in a history that an order explains.
+/// The certain facts contradict the operations of a violation, and contradict nothing in a consistent history.
 fn is_proved(history: &History, violation: &Violation) -> bool {
     refute(history, &violation.operations, violation.revision).is_ok()
 }
@@ -19,7 +19,8 @@ fn false_proof(history: &History) -> Option<String> {
     (0..8).find_map(|revision| refute(history, &all, revision).ok())
 }
 
-/// What came out for one history: `true` = it is consistent, `None` = there is no answer; or who disagrees with whom.
+/// The result for one history: `true` if it is consistent, and `None` if there is no answer. The error says which procedures
+/// disagree.
 fn tried(draft: &Draft, whole: bool, proved: &mut u64) -> Result<Option<bool>, (&'static str, String)> {
     let history = draft.build();
     let holds = naive::consistent(&history);
@@ -45,7 +46,7 @@ fn tried(draft: &Draft, whole: bool, proved: &mut u64) -> Result<Option<bool>, (
             *proved += u64::from(is_proved(&history, &violation));
             Ok(Some(false))
         }
-        // Nobody wrote the first revisions: the enumeration takes that for a violation.
+        // No operation wrote the first revisions. The enumeration counts that as a violation.
         Verdict::Unknown(Doubt::NotEmpty(_)) if !holds => Ok(Some(false)),
         Verdict::Unknown(_) => Ok(None),
     }
@@ -57,7 +58,7 @@ fn judge_enumeration_and_verifier_agree() {
     let (mut violated, mut unknown, mut proved) = (0, 0, 0);
     // The smallest history for each way to disagree.
     let mut wrong: BTreeMap<&str, (usize, String)> = BTreeMap::new();
-    // Beside the first ones, those that found something once.
+    // The first seeds, and seeds that once found a bug.
     for seed in (0..cases).chain([71_382]) {
         let random = &mut Random::new(seed);
         let operations = 1 + random.below(6);
@@ -87,8 +88,8 @@ fn judge_enumeration_and_verifier_agree() {
     assert!(unknown <= cases / 50, "{unknown} of {cases} histories have no answer");
 }
 
-/// Operations of unknown outcome have many places in a long history, and most of them are wrong. What becomes of them must be found without
-/// trying: in so many steps for each operation as are allowed to any history.
+/// Operations of unknown outcome have many possible places in a long history, and most of them are wrong. The checker must place
+/// them without trying them all, within the steps per operation that every history is allowed.
 #[test]
 fn long_histories_take_a_few_steps_for_each_operation() {
     let histories: u64 =

@@ -1,4 +1,4 @@
-//! Changes a history, so that it is mostly none that a working store explains. Whether it still is one the enumeration tells.
+//! Changes a history so that usually no correct store explains it. The enumeration decides whether one still does.
 
 use super::random::{Ask, Draft, Random, Reply};
 use tribunal_versions::{Entry, Event};

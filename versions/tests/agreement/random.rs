@@ -1,4 +1,4 @@
-//! Small random histories: a store that works is asked by clients at the same time, some answers get lost, and watchers look on.
+//! Small random histories. Concurrent clients call a correct store, some answers get lost, and watchers observe it.
 
 use std::collections::BTreeMap;
 use tribunal_versions::{
@@ -6,7 +6,7 @@ use tribunal_versions::{
     Range, Request, Response, Step, Value, Watch,
 };
 
-/// Numbers that only look random (xorshift, Marsaglia 2003).
+/// Pseudo-random numbers (xorshift, Marsaglia 2003).
 pub(crate) struct Random(u64);
 
 impl Random {
@@ -22,7 +22,7 @@ impl Random {
         (self.0 >> 11) as usize % limit
     }
 
-    /// True so many times in a hundred.
+    /// True with a probability of `chance` percent.
     pub(crate) fn percent(&mut self, chance: usize) -> bool {
         self.below(100) < chance
     }
@@ -73,7 +73,7 @@ pub(crate) struct Draft {
 
 pub(crate) const KEYS: [&str; 4] = ["a", "ab", "b", "c"];
 
-/// The keys and values, in this order, of every history here; so their numbers are known.
+/// The keys and values of every history here. They are always in this order, so their numbers are known.
 pub(crate) fn names(builder: &mut Builder) -> (Vec<Key>, Vec<Value>) {
     let keys = KEYS.iter().map(|key| builder.key(key)).collect();
     (keys, ["", "1", "2"].iter().map(|value| builder.value(value)).collect())
@@ -281,7 +281,7 @@ pub(crate) fn draft(random: &mut Random, operations: usize) -> Draft {
     let (keys, values) = names(&mut Builder::new());
     let mut store = Store { revision: 1, compacted: -1, past: vec![BTreeMap::new()], ..Store::default() };
     let mut draft = Draft { asked: Vec::new(), watched: Vec::new() };
-    // Lease 9 was never granted. Those that were can be used from some time on.
+    // Lease 9 was never granted. Granted leases can be used from some time on.
     let (mut leases, mut revoked, mut known) = (vec![0, 9], Vec::new(), 0);
     let mut made: Vec<i64> = vec![0, 0];
     let untidy = random.percent(30);

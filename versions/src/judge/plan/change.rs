@@ -7,13 +7,13 @@ use crate::history::{Answer, Operation, Outcome, Request, Step};
 pub(in crate::judge) enum Change {
     /// It never makes a new one.
     Never,
-    /// That depends on what is there.
+    /// It depends on the content of the store.
     Maybe,
-    /// It makes one, whatever is there.
+    /// It makes a new revision, whatever the store holds.
     Surely,
 }
 
-/// The steps that an operation takes, if its answer says so; else all that it may take.
+/// The steps that an operation took, if its answer shows them. Otherwise all steps that it may take.
 pub(in crate::judge) fn steps<'h>(
     operation: &Operation<'h>,
 ) -> impl Iterator<Item = &'h Step> + Clone + use<'h> {

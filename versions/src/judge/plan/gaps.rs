@@ -1,15 +1,15 @@
-//! Who may have made the revisions that nobody claims.
+//! Finds the operations that may have made the unclaimed revisions.
 
 use super::{Change, Plan, change, steps};
 use crate::history::{Answer, Condition, Entry, Event, Key, Outcome, Request, Revision, Step, Value};
 use std::cmp::Reverse;
 
-/// What was seen of a revision that nobody claims.
+/// The observations about an unclaimed revision.
 #[derive(Clone, Copy, Debug)]
 pub(in crate::judge) enum Trace<'p> {
-    /// What watchers were told.
+    /// The events that watchers received.
     Events(&'p [(Event, u32)]),
-    /// Somebody read what it put.
+    /// A read saw the value that it put.
     Put(Key, Value),
     /// A condition that held names it.
     Key(Key),
@@ -18,7 +18,7 @@ pub(in crate::judge) enum Trace<'p> {
 }
 
 impl Plan<'_> {
-    /// What the operations of unknown place may do.
+    /// Collects the possible effects of the operations of unknown place.
     pub(super) fn collect(&mut self) {
         let history = self.history;
         self.pool.sort_unstable_by_key(|&op| (history.operation(op as usize).call, op));
@@ -38,7 +38,7 @@ impl Plan<'_> {
                 self.open[key.0 as usize] = true;
             }
         }
-        // What was stored on conditions depends on other keys; a put depends on its lease.
+        // A stored operation with conditions depends on other keys. A put depends on its lease.
         let leases = !self.leases.is_empty();
         for op in (0..history.len()).filter(|_| leases || self.stored) {
             let operation = history.operation(op);
@@ -61,7 +61,7 @@ impl Plan<'_> {
         self.deletes.sort_unstable();
     }
 
-    /// Looks for what is known of revisions that nobody claims, and for those that only one operation can have made.
+    /// Collects the facts about unclaimed revisions, and finds the revisions that only one operation can have made.
     pub(super) fn gaps(&mut self) {
         let history = self.history;
         let mut gaps: Vec<bool> =
@@ -74,7 +74,7 @@ impl Plan<'_> {
                     (if asked > 0 { asked } else { told }, entries, query.keys_only)
                 }
                 (Request::Txn { conditions, .. }, Answer::Txn(failed, _, entries)) => {
-                    // The conditions were asked of the store as it was before.
+                    // The conditions were tested against the previous state of the store.
                     for condition in conditions.iter().filter(|_| !failed) {
                         if let Condition::Modified(key, modified @ 2..) = *condition {
                             self.keep(key, modified, told - 1);
@@ -106,7 +106,7 @@ impl Plan<'_> {
         self.makers();
     }
 
-    /// Somebody saw what made a revision that nobody claims.
+    /// Records that a read saw the write of an unclaimed revision.
     fn see(&mut self, entry: &Entry, gaps: &mut [bool]) {
         if let Some(gap) = usize::try_from(entry.modified).ok().and_then(|revision| gaps.get_mut(revision))
             && *gap
@@ -116,7 +116,7 @@ impl Plan<'_> {
         }
     }
 
-    /// Somebody saw at a revision that a key was as an earlier one had left it.
+    /// Records that, at a revision, a key was seen unchanged since an earlier revision.
     pub(super) fn keep(&mut self, key: Key, modified: Revision, at: Revision) {
         if let Some(kept) = usize::try_from(modified).ok().and_then(|revision| self.kept.get_mut(revision)) {
             if kept.1 == 0 {
@@ -135,7 +135,7 @@ impl Plan<'_> {
             && self.kept.get(modified as usize).is_some_and(|&(its, until)| its == key && revision <= until)
     }
 
-    /// What was seen of a revision that nobody claims.
+    /// The observations about an unclaimed revision.
     pub(in crate::judge) fn trace(&self, revision: Revision) -> Trace<'_> {
         let events = self.evidence.at(revision);
         if !events.is_empty() {
@@ -148,8 +148,8 @@ impl Plan<'_> {
         }
     }
 
-    /// The operations of unknown place that can have made a revision, by what watchers and readers saw of it; `None` where nobody
-    /// saw anything.
+    /// The operations of unknown place that can have made a revision, given the observations of watchers and readers. `None` if
+    /// there are no observations.
     pub(super) fn candidates(&self, revision: Revision) -> Option<impl Iterator<Item = u32> + '_> {
         let (mut puts, mut deletes, mut revokes) = (&self.puts[..0], &self.deletes[..0], &self.revokes[..0]);
         match self.trace(revision) {
@@ -169,7 +169,7 @@ impl Plan<'_> {
         Some(all.chain(revokes.iter().copied()).filter(in_time))
     }
 
-    /// Those operations, the likeliest first.
+    /// The candidates for a revision, the likeliest first.
     pub(in crate::judge) fn likely(&self, revision: Revision) -> Option<Vec<u32>> {
         let mut likely: Vec<u32> = self.candidates(revision)?.collect();
         if let Trace::Key(_) = self.trace(revision) {
@@ -195,7 +195,7 @@ impl Plan<'_> {
         &rest[..rest.partition_point(|&(other, _)| other == key)]
     }
 
-    /// The operations of unknown place that may change a key, of those that began by the deadline of a revision; the latest first.
+    /// The operations of unknown place that may change a key and began by the deadline of a revision, the latest first.
     pub(in crate::judge) fn touching(&self, key: Key, revision: Revision) -> Vec<u32> {
         let deadline = self.deadline(revision);
         let call = |op: u32| self.history.operation(op as usize).call;

@@ -1,13 +1,13 @@
-//! Who can have made a revision that nobody claims, where it is known which key it changed.
+//! Finds the possible makers of an unclaimed revision whose changed key is known.
 //!
-//! Who asked that a key was changed last by revision 5 can have changed it only before it was changed again:
+//! An operation may require that revision 5 changed a key last. Then it can have changed the key only before any other change:
 //!
 //! ```text
 //! x   put@5 ──── read: 5 ──── ?@9 ──── put@12, if 9 changed x last
 //!     lost: put x, if 3 changed it last         too late for 9
 //!     lost: put x, if 5 changed it last         made 9, and x was not touched in between
 //! ```
-//! Mostly one is left. What it asked for happened, which may tell of another revision that nobody claims which key it changed.
+//! Usually one candidate is left. Its condition held, which may show which key another unclaimed revision changed.
 //!
 //! O(n log n).
 
@@ -17,29 +17,30 @@ use crate::history::{Answer, Condition, Done, Key, Outcome, Request, Revision, S
 /// What is known of a key at some revision.
 #[derive(Clone, Copy, Debug)]
 struct Last {
-    /// The revision that changed it last, as far as anybody knows; 0: it is not there; less: nobody knows.
+    /// The last known revision that changed the key. 0 if the key does not exist, and negative if this is unknown.
     modified: Revision,
-    /// When that was.
+    /// The revision at which this was true.
     at: Revision,
 }
 
-/// Nobody knows what changed a key last.
+/// The revision that changed a key last is unknown.
 const SOMEHOW: Revision = -1;
 
-/// So many that may have made a revision are looked at.
+/// The most candidates that are examined for one revision.
 const ENOUGH: usize = 64;
 
-/// Who can have made a revision.
+/// The possible makers of a revision.
 enum Makers {
     Nobody,
-    /// One alone, and the revision that it asked for.
+    /// Only one operation, with the revision that its condition requires.
     Only(u32, Option<Revision>),
-    /// Several, and the revision that all of them asked for; and whether some asked for the one that is known to have changed the key last.
+    /// Several operations. Has the revision that all their conditions require, and whether some of them require the last known
+    /// revision of the key.
     Several(Option<Revision>, bool),
 }
 
 impl Plan<'_> {
-    /// Looks for the makers of revisions that nobody claims, the first ones first.
+    /// Looks for the makers of unclaimed revisions, in ascending order.
     pub(super) fn makers(&mut self) {
         let history = self.history;
         self.index();
@@ -99,7 +100,7 @@ impl Plan<'_> {
         self.only.insert(revision, op);
     }
 
-    /// Finds the makers of a revision that put a key, and of those that they tell of.
+    /// Finds the makers of a revision that put a key, and of the revisions that their conditions name.
     fn trail(&mut self, revision: Revision, key: Key, value: Option<Value>, last: Last) {
         let (mut revision, mut value) = (revision, value);
         loop {
@@ -211,7 +212,7 @@ impl Plan<'_> {
         })
     }
 
-    /// Puts of the pool in the order of their keys and of what they ask for.
+    /// Sorts the puts of the pool by their keys and by the revision that they require.
     fn index(&mut self) {
         let mut asking = Vec::with_capacity(self.puts.len());
         for (&op, rank) in self.pool.iter().zip(0..) {
@@ -221,7 +222,7 @@ impl Plan<'_> {
                     if let Step::Put { .. } = step {
                         asking.push((key, asked.unwrap_or(SOMEHOW), rank));
                     }
-                    // A client knows of no revision that was not there.
+                    // A client cannot know a revision that did not exist.
                     if let Some(asked @ 2..) = asked
                         && asked <= self.last
                         && self.is_unclaimed(asked)
@@ -236,7 +237,7 @@ impl Plan<'_> {
         self.asking = asking;
     }
 
-    /// By revision: how many up to it may have changed a key of which nobody knows.
+    /// For each revision, the number of revisions up to it that may have changed an unknown key.
     fn count_loose(&self) -> Vec<u32> {
         let history = self.history;
         let writes = |steps: &[Step]| steps.iter().filter(|step| !matches!(step, Step::Range(_))).count();

@@ -1,4 +1,4 @@
-//! What answers tell of keys.
+//! Collects the facts about keys that answers give.
 
 use super::{LISTINGS, NONE, Replay};
 use crate::history::{
@@ -19,7 +19,7 @@ impl Replay<'_, '_> {
         }
     }
 
-    /// Runs a transaction that saw the store as it was at a revision, and made another one, or none.
+    /// Runs a transaction that saw the store at a revision, and may have made another revision.
     pub(super) fn run(&mut self, at: Revision, operation: &Operation<'_>, makes: Option<Revision>) {
         let Request::Txn { conditions, then, otherwise } = operation.request else { return };
         let (failed, results, mut entries): (_, &[Done], &[Entry]) = match operation.outcome {
@@ -66,7 +66,7 @@ impl Replay<'_, '_> {
         }
     }
 
-    /// A listing: what it has was there, what it leaves out was not.
+    /// Records a listing. The listed keys existed, and the keys that it leaves out did not.
     pub(super) fn list(&mut self, at: Revision, query: Query, entries: &[Entry], count: i64) {
         for entry in entries {
             self.is_so(entry.key, at, entry.modified, entry.version);
@@ -79,7 +79,7 @@ impl Replay<'_, '_> {
                 }
                 return;
             }
-            // It was cut short behind its last entry.
+            // The listing was cut short after its last entry.
             (_, Some(last)) if count > entries.len() as i64 => last.key.0 as usize + 1,
             (End::Before(end), _) => end.0 as usize,
             (End::Open, _) => self.cells.len(),

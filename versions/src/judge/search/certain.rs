@@ -1,26 +1,26 @@
-//! Conflicts that no supposition can mend.
+//! Conflicts that no assumption can resolve.
 //!
-//! Who made the revisions that nobody claims may be supposed in many ways, but not what is known:
+//! The search may assume many different makers for the unclaimed revisions, but it cannot change known facts:
 //!
 //! ```text
 //! x   put@5 ──── put@8 ──── read@9: of 5      whatever else happened: 8 changed it
 //! x   put@5 ─────────────── read@7: gone      certain if 6 and 7 are known to have changed something else
 //! a*  12 keys@5 ── new a1@6 ── 12 keys@7      one of both is wrong
 //! ```
-//! What is looked at is bounded, for a search may ask often.
+//! The work per call is bounded, because a search may call this often.
 
 use super::super::plan::steps;
 use super::{NONE, Search};
 use crate::history::{Answer, Condition, Done, Key, Operation, Outcome, Range, Request, Revision, Step};
 use crate::violation::Mismatch;
 
-/// So many revisions are looked at, the last ones.
+/// The number of most recent revisions that are examined.
 const FAR: usize = 4096;
 
 impl Search<'_, '_> {
-    /// Whether what is known for certain contradicts an answer, whoever made the revisions that nobody claims.
+    /// Whether certain facts contradict an answer, whichever operations made the unclaimed revisions.
     pub(super) fn is_certain(&self, revision: Revision, op: u32, mismatch: &Mismatch) -> bool {
-        // Who makes a revision saw the one before.
+        // The maker of a revision saw the previous revision.
         let at = if self.makers[revision as usize] == NONE { revision - 1 } else { revision };
         match *mismatch {
             Mismatch::Entry { told, held } => match held.filter(|held| held.modified == told.modified) {
@@ -47,7 +47,7 @@ impl Search<'_, '_> {
         }
     }
 
-    /// Whether a revision put a key, if it is known who made it.
+    /// Whether a revision put a key, if its maker is known.
     fn put(&self, key: Key, revision: Revision) -> Option<bool> {
         if !(2..=self.plan.last).contains(&revision) {
             return Some(false);
@@ -64,7 +64,7 @@ impl Search<'_, '_> {
         (!leased).then_some(puts)
     }
 
-    /// Whether a key cannot have been changed last by one revision when another one was there.
+    /// Whether `modified` cannot be the revision that had changed a key last at revision `at`.
     fn cannot_be(&self, key: Key, modified: Revision, at: Revision) -> bool {
         self.put(key, modified) == Some(false)
             || (modified + 1..=at).rev().take(FAR).any(|revision| {
@@ -73,7 +73,7 @@ impl Search<'_, '_> {
             })
     }
 
-    /// Whether an earlier listing of a range counted otherwise, and all that happened since is known.
+    /// Whether an earlier listing of a range contradicts this count, and all changes since then are known.
     fn is_miscounted(&self, range: Range, told: i64, at: Revision) -> bool {
         let counted = |&op: &u32| match self.operation(op) {
             Operation {
@@ -96,7 +96,7 @@ impl Search<'_, '_> {
             let Some(maker) = self.plan.maker(revision).map(|maker| self.operation(maker)) else {
                 return false;
             };
-            // Of several steps, or of one on a lease, it is not known what each did.
+            // With several steps, or a step on a lease, the effect of each step is unknown.
             let mut writes = steps(&maker).filter(|step| !matches!(step, Step::Range(_)));
             match (writes.next(), writes.next(), changes(&maker).next()) {
                 (Some(_), None, Some((key, Some(own)))) if range.has(key) => more += own,
@@ -108,7 +108,7 @@ impl Search<'_, '_> {
     }
 }
 
-/// The keys that an operation surely changed, and how many more there were then, if that is known.
+/// The keys that an operation certainly changed, each with the change in the number of keys, if that is known.
 fn changes<'h>(operation: &Operation<'h>) -> impl Iterator<Item = (Key, Option<i64>)> + use<'h> {
     let conditions = match (operation.request, operation.outcome) {
         (Request::Txn { conditions, .. }, Outcome::Answered(_, Answer::Txn(false, ..))) => conditions,

@@ -1,42 +1,42 @@
-//! Who is supposed to have made a revision that nobody claims.
+//! Chooses the operation that is assumed to have made an unclaimed revision.
 
 use super::super::plan::{Trace, steps};
 use super::{Conflict, Scope, Search};
 use crate::history::{Answer, Key, Outcome, Request, Revision, Step};
 use crate::violation::{Fault, Violation};
 
-/// Who might have made a revision, and who was tried.
+/// The candidates for the maker of a revision, and which of them were tried.
 #[derive(Debug)]
 pub(super) struct Choice {
     pub(super) revision: Revision,
-    /// The likely ones; the next is the first that was not tried.
+    /// The likely candidates. `next` is the first one that was not tried.
     likely: Vec<u32>,
     next: usize,
-    /// There is more than one to choose from, or was when others had not been taken.
+    /// There is more than one candidate, or there was before other choices used them.
     pub(super) several: bool,
     /// Any operation of unknown place may have made it.
     pub(super) searches: bool,
-    /// Some of the likely ones answered the revision: another choice may mend whatever is wrong.
+    /// Some likely candidates answered the revision, so another choice may resolve any conflict.
     told: bool,
-    /// There was a guess: who else is likely is asked when that fails.
+    /// There was a guess. The other likely candidates are computed only if it fails.
     guessed: bool,
-    /// So many operations of unknown place, the first ones, are still to be tried, where nothing is known.
+    /// If nothing is known of the revision, the first this many operations of unknown place are still to be tried.
     pool: usize,
     pub(super) tried: Vec<u32>,
-    /// How the state's list of changes, and that of operations that changed nothing, stood.
+    /// The positions in the state's list of changes, and in the list of operations that changed nothing.
     pub(super) mark: usize,
     pub(super) asides: usize,
 }
 
 impl Choice {
-    /// From now on only these are tried, if they were not.
+    /// From now on tries only these candidates, unless they were tried already.
     pub(super) fn only(&mut self, mut likely: Vec<u32>) {
         likely.retain(|op| !self.tried.contains(op));
         (self.likely, self.next, self.guessed, self.pool) = (likely, 0, false, 0);
     }
 }
 
-/// With so many of those that were tried the next one is compared.
+/// The next candidate is compared with this many of the candidates that were tried.
 const ALIKE: usize = 16;
 
 impl Search<'_, '_> {
@@ -55,7 +55,7 @@ impl Search<'_, '_> {
             || choice.likely.iter().chain(&choice.tried).any(|&op| self.touches(op, key))
     }
 
-    /// Finds a maker for the next revision, and judges what answered it.
+    /// Finds a maker for the next revision, and checks the operations that answered it.
     pub(super) fn enter(&mut self, revision: Revision) -> Result<(), Conflict> {
         if let Some(maker) = self.plan.maker(revision) {
             return self.make(revision, maker).and_then(|()| self.rest_of(revision));
@@ -90,7 +90,7 @@ impl Search<'_, '_> {
             } else {
                 self.extend(&mut choice);
             }
-            // One that was tried here before another choice may be free after it.
+            // A candidate that was tried here may become free again after another choice changes.
             choice.several = choice.likely.len() > 1 || choice.pool > 0;
         }
         self.choose(&mut choice)?;
@@ -98,7 +98,7 @@ impl Search<'_, '_> {
         Ok(())
     }
 
-    /// Adds those who are likely to have made a revision, or all that began in time.
+    /// Adds the likely makers of a revision, or else all operations that began in time.
     fn extend(&self, choice: &mut Choice) {
         match self.plan.likely(choice.revision) {
             Some(likely) => choice.likely.extend(likely),
@@ -109,8 +109,8 @@ impl Search<'_, '_> {
         }
     }
 
-    /// Those who answered a revision and may have made it as things stand, and whether that is settled: a put on a lease that is
-    /// there changes something, and nobody else can have ended the lease.
+    /// The operations that answered a revision and may have made it in the current state, and whether that is settled. A put on a
+    /// live lease changes something, and no other operation can have ended the lease.
     fn perhaps(&self, revision: Revision) -> (Vec<u32>, bool) {
         let mut perhaps = self.plan.perhaps(revision);
         let leases = |op: u32| {
@@ -143,7 +143,7 @@ impl Search<'_, '_> {
             if self.left == 0 || conflict.1 == Scope::Certain && !choice.told {
                 return Err(conflict);
             }
-            // With one possible maker its conflict says what is wrong, with several none does.
+            // With one possible maker, its conflict explains the violation. With several, no single conflict does.
             last = Some(match last {
                 None if !choice.told => conflict,
                 None => Box::new((conflict.0, Scope::All)),
@@ -164,7 +164,7 @@ impl Search<'_, '_> {
         }))
     }
 
-    /// The next operation to try: never one that is used, or needed elsewhere, or like one that was tried.
+    /// The next operation to try. Skips operations that are used, needed elsewhere, or similar to one that was tried.
     fn next(&mut self, choice: &mut Choice) -> Option<u32> {
         loop {
             let op = match choice.likely.get(choice.next) {

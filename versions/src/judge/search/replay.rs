@@ -1,4 +1,4 @@
-//! Replays one revision: who made it, who answered it, and what watchers saw of it.
+//! Replays one revision: its maker, the operations that answered it, and its watch events.
 
 use super::super::plan::steps;
 use super::super::state::Held;
@@ -7,7 +7,7 @@ use crate::history::{Answer, Key, Operation, Outcome, Query, Request, Revision, 
 use crate::violation::{Fault, Mismatch, Violation};
 
 impl<'h> Search<'_, 'h> {
-    /// How far other suppositions can help where a key is not what it should be.
+    /// Which other assumptions can help when a key has the wrong state.
     fn scope(&self, mismatch: &Mismatch) -> Scope {
         match mismatch {
             Mismatch::Count { range, .. } if self.plan.is_any_open(*range) => Scope::All,
@@ -34,7 +34,7 @@ impl<'h> Search<'_, 'h> {
         !matches!(self.operation(op).outcome, Outcome::Unknown | Outcome::Stored(None))
     }
 
-    /// An operation stands at a revision: everything before must have begun before it was over.
+    /// Checks real time for an operation at a revision. All earlier operations must have begun before it ended.
     fn time(&self, revision: Revision, op: u32, latest: (i64, u32)) -> Result<(), Conflict> {
         let operation = self.operation(op);
         if latest.0 <= operation.end {
@@ -50,7 +50,7 @@ impl<'h> Search<'_, 'h> {
         self.left = self.left.saturating_sub(1);
         let before = self.latest[revision as usize - 1].max(self.plan.not_yet(revision));
         self.time(revision, op, before)?;
-        // Who began last of those that cannot come later.
+        // The operation that began last among those that cannot come later.
         let late = before.max((operation.call, op));
         if let Some(watch) = self.plan.evidence.told_before(revision, late.0) {
             let violation = Violation::new(Fault::EarlyEvent, revision, None).of([late.1]).by(watch);
@@ -72,7 +72,7 @@ impl<'h> Search<'_, 'h> {
         self.witnessed(revision, op, mark)
     }
 
-    /// Whether watchers saw just what changed.
+    /// Whether watchers saw exactly the changes that were made.
     fn witnessed(&self, revision: Revision, op: u32, mark: usize) -> Result<(), Conflict> {
         let events = self.plan.evidence.at(revision);
         let differs = |key: Key, watch: u32| {
@@ -85,7 +85,7 @@ impl<'h> Search<'_, 'h> {
         if self.plan.evidence.is_empty() {
             return Ok(());
         }
-        // What each key was before the first change.
+        // The state of each key before the first change.
         let mut changed: Vec<(Key, Held)> = self.state.changed(mark).collect();
         changed.sort_by_key(|&(key, _)| key);
         changed.dedup_by_key(|&mut (key, _)| key);
@@ -122,7 +122,7 @@ impl<'h> Search<'_, 'h> {
     /// An answer is not what the store held.
     fn mismatch<T>(&self, revision: Revision, op: u32, mismatch: Mismatch) -> Result<T, Conflict> {
         let key = mismatch.key();
-        // Who made what the answer contradicts.
+        // Find the operation that made the state which the answer contradicts.
         let held = key.map_or(0, |key| self.state.get(key).modified);
         let maker = self.makers.get(held as usize).copied().filter(|&maker| maker != NONE && maker != op);
         let violation = Violation::new(Fault::Answer(mismatch), revision, key);
@@ -131,7 +131,7 @@ impl<'h> Search<'_, 'h> {
         self.conflict(violation.of([op].into_iter().chain(maker)), scope)
     }
 
-    /// Judges what answered a revision and did not make it, and reads that asked for it later.
+    /// Checks the operations that answered a revision without making it, and later reads that asked for it.
     pub(super) fn rest_of(&mut self, revision: Revision) -> Result<(), Conflict> {
         let maker = self.makers[revision as usize];
         let made = self.latest[revision as usize];
@@ -190,7 +190,7 @@ impl<'h> Search<'_, 'h> {
         !changed
     }
 
-    /// An operation that answered a revision which another one made: it must have changed nothing.
+    /// Checks an operation that answered a revision which another operation made. It must have changed nothing.
     fn unchanged(&mut self, revision: Revision, op: u32, operation: &Operation<'h>) -> Result<(), Conflict> {
         let mark = self.state.mark();
         match self.state.run(&operation.request, revision + 1, answer(operation)) {
@@ -209,8 +209,8 @@ impl<'h> Search<'_, 'h> {
         }
     }
 
-    /// A put on a lease that should be alive changed nothing: somebody may have revoked the lease, and nobody have heard of it,
-    /// while no key hung on it.
+    /// Handles a put that changed nothing although its lease should be alive. An operation whose answer was lost may have revoked
+    /// the lease while no key was attached to it.
     fn was_revoked(&mut self, revision: Revision, operation: &Operation<'h>, mark: usize) -> bool {
         self.state.take_back(mark);
         let leases: Vec<i64> = steps(operation)

@@ -1,4 +1,4 @@
-//! A group that copies records from one partition to another, on a right broker and on brokers with one bug.
+//! A group that copies records from one partition to another, on a correct broker and on brokers with one bug.
 
 use super::super::refute::of_offsets;
 use super::super::{Anomaly, Builder, Log, Operation, Outcome, Position, Record, judge, refute};

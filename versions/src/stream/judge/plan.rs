@@ -1,24 +1,26 @@
-//! What answers say before anything is supposed: who stands where, what was read, until when records were there, and who may fill a gap.
+//! The facts that answers give before any assumption: the place of each operation, the records that were read, by when records
+//! existed, and which appends may fill a gap.
 
 use super::super::{Action, Fault, Operation, Outcome, Place, Stream, Violation};
 use crate::history::NEVER;
 use rustc_hash::FxHashMap;
 
-/// An answered operation: where it stands, whether it saw the tail instead of making it, when it began.
+/// An answered operation: its place, whether it saw the tail instead of making it, and when it began.
 type Placed = (Place, bool, i64, u32);
 
 pub(super) struct Plan<'s> {
     pub(super) stream: &'s Stream,
-    /// What was answered, in its order.
+    /// The answered operations, in order.
     pub(super) placed: Vec<Placed>,
-    /// When the stream had at least so many records, as somebody knows; by place.
+    /// By place, the time at which the stream is known to have had at least that many records.
     reached: Vec<(Place, i64)>,
-    /// Records that were read, with who read them.
+    /// The records that were read, each with its reader.
     read: FxHashMap<Place, (u64, u32)>,
-    /// Reads that do not tell the tail, by the last record that they got; with who was over first of those that got as many or more.
+    /// Reads that do not report the tail, by the last record that they received. Each comes with the read that ended first among
+    /// those that received as many records or more.
     pub(super) cut: Vec<(Place, u32, (i64, u32))>,
-    /// Appends of unknown outcome, by their start: those that ask for no tail, those that do by what they ask for, and all by their
-    /// first record.
+    /// Appends of unknown outcome, by their start. This field has the ones that expect no tail. The next fields have the others
+    /// by their expected tail, and all of them by their first record.
     free: Vec<(i64, u32)>,
     asking: FxHashMap<Place, Vec<(i64, u32)>>,
     first: FxHashMap<u64, Vec<(i64, u32)>>,
@@ -99,7 +101,7 @@ impl<'s> Plan<'s> {
                     }
                 }
                 if outcome == Outcome::Answered {
-                    // One that got nothing knows of no record.
+                    // A read that received nothing proves no record.
                     let known = if records.is_empty() { 0 } else { to };
                     self.cut.push((known, op, (operation.end, op)));
                     self.reached.push((known, operation.end));
@@ -117,9 +119,10 @@ impl<'s> Plan<'s> {
         Ok(())
     }
 
-    /// What answers contradict of each other, whatever the others did.
+    /// Finds answers that contradict each other, whatever the other operations did.
     fn conflicts(&self) -> Result<(), Violation> {
-        // Who began last of all so far, and of those that surely stand before: others may look at one tail in any order.
+        // The operation that began last among all so far, and among those that certainly come earlier. Operations that only see
+        // the same tail may be in any order.
         let (mut latest, mut before) = ((i64::MIN, 0), (i64::MIN, 0));
         let mut last: Option<(Place, u32)> = None;
         for &(tail, sees, call, op) in &self.placed {
@@ -153,7 +156,8 @@ impl<'s> Plan<'s> {
         Ok(())
     }
 
-    /// Whether nobody had got the last record before a tail when somebody began who stands before it, or appended it.
+    /// Checks that no read had received the last record before a tail when an operation began that appended this record, or that
+    /// comes before it.
     pub(super) fn in_time(&self, tail: Place, latest: (i64, u32)) -> Result<(), Violation> {
         let place = self.cut.partition_point(|&(to, ..)| to < tail);
         match self.cut.get(place) {
@@ -164,13 +168,14 @@ impl<'s> Plan<'s> {
         }
     }
 
-    /// When there were so many records, at the latest.
+    /// The latest time by which this many records existed.
     fn deadline(&self, tail: Place) -> i64 {
         let place = self.reached.partition_point(|&(reached, _)| reached < tail);
         self.reached.get(place).map_or(NEVER, |&(_, time)| time)
     }
 
-    /// Appends of unknown outcome that may go on at a tail and up to another at most, those that began last first; and whether there are more.
+    /// The appends of unknown outcome that may start at a tail and do not go beyond another, the latest first. Also returns
+    /// whether there are more.
     pub(super) fn candidates(
         &self,
         tail: Place,
