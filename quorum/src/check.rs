@@ -1,4 +1,4 @@
-//! What checking a system gives: checks, each with its inequality, the exact truth, a counterexample and a fix.
+//! The result of checking a system: a list of checks, each with its inequality, the exact answer, a counterexample and a fix.
 
 use std::fmt;
 
@@ -143,7 +143,7 @@ pub struct Check {
     pub prevents: String,
     /// Quorums that break the rule, exactly where `exact` is `Ok(false)` and quorums can show it.
     pub witness: Option<Witness>,
-    /// Least changes, each of which fixes the rule alone.
+    /// The smallest changes, each of which fixes the rule alone.
     pub fix: Vec<String>,
     /// Anything else that the reader should know.
     pub note: Option<String>,
@@ -163,7 +163,7 @@ impl Check {
         }
     }
 
-    /// The inequality's word, or the exact one where there is no inequality.
+    /// Whether the inequality holds. If there is no inequality, the exact answer.
     #[must_use]
     pub fn holds(&self) -> Option<bool> {
         self.inequality.as_ref().map(|inequality| inequality.holds).or(self.exact.ok())

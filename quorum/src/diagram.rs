@@ -61,7 +61,7 @@ pub(super) struct Diagram {
 /// The most inputs of a threshold that is neither *or* nor *and*: it is built recursively.
 const MOST_INPUTS: usize = 2_048;
 
-/// What a threshold needs, as the interval of needs that lead to one node.
+/// A node of a threshold, with the interval of needs that lead to it.
 type Interval = (i128, i128, Ref);
 
 impl Diagram {
@@ -143,8 +143,8 @@ impl Diagram {
         Ok(self.threshold_from(0, need, inputs, &rest, &mut known)?.2)
     }
 
-    /// The rule: with inputs `i..` left and `need` to go, take the branch on input `i`. All needs of the returned
-    /// interval select the same combinations: from below, those of both branches; from above, likewise.
+    /// With inputs `i..` left and `need` still to reach, branches on input `i`. All needs of the returned interval select the
+    /// same combinations. Its lower and upper ends are the tighter of those of both branches.
     fn threshold_from(
         &mut self,
         i: usize,
@@ -209,8 +209,8 @@ impl Diagram {
 
     /// The sets that are still quorums after the loss of any `losses` replicas.
     ///
-    /// The rule: at a present replica the adversary may spend a loss, so both continuations must hold; an absent one
-    /// is not worth a loss.
+    /// At a present replica the adversary may spend a loss, so both continuations must hold. An absent replica is not worth a
+    /// loss.
     pub(super) fn resilient(&mut self, node: Ref, losses: u32) -> Result<Ref, Stopped> {
         if losses == 0 || node <= TRUE {
             return Ok(node);

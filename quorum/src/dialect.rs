@@ -1,7 +1,7 @@
-//! The settings of products, checked in their own words.
+//! Checks the settings of products, in each product's own terms.
 //!
-//! Each product's settings become a quorum system and the one rule that matters to its users; the result keeps the
-//! product's vocabulary, and each of its sentences stands beside its source. One file a product.
+//! The settings of each product become a quorum system and the one rule that matters to its users. The result keeps the product's
+//! vocabulary, and the code gives the source beside each of its sentences. Each product has one file.
 
 use super::check::{Check, Judgement};
 use super::error::{Limits, QuorumError};
@@ -40,7 +40,7 @@ pub enum Dialect {
 }
 
 impl Dialect {
-    /// Whether reads, and whether writes, go on with every replica away: others stand in for them, or a hint is enough.
+    /// Whether reads, and whether writes, continue when all replicas are down, because other nodes stand in or a hint is enough.
     #[must_use]
     pub fn outlives_replicas(&self) -> [bool; 2] {
         match self {
@@ -51,7 +51,7 @@ impl Dialect {
     }
 }
 
-/// What is said of a product's settings.
+/// The report on a product's settings.
 #[derive(Clone, Debug)]
 pub struct DialectReport {
     /// The product.

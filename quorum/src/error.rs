@@ -89,19 +89,19 @@ impl Limits {
         }
     }
 
-    /// The same with one part in `parts` of the time that is left.
+    /// The same limits, with 1/`parts` of the remaining time.
     pub(super) fn share(&self, parts: u32) -> Self {
         let now = Instant::now();
         let deadline = self.deadline.map(|end| now + end.saturating_duration_since(now) / parts);
         Self { deadline, ..*self }
     }
 
-    /// Limits of an attempt after which another way is open.
+    /// The limits for an attempt that has a fallback.
     pub(super) fn first_try(&self) -> Self {
         Self { entries: self.entries.min(50_000), ..*self }
     }
 
-    /// The limits of one table of this many entries; looks at the clock now and then.
+    /// Checks the limits for one table of this many entries. Reads the clock from time to time.
     pub(super) fn check_entries(&self, entries: usize) -> Result<(), Stopped> {
         if entries > self.entries {
             return Err(Stopped::TooLarge);

@@ -56,7 +56,7 @@ impl Names {
     }
 }
 
-/// Reads one expression; `field` is what errors blame.
+/// Parses one expression. Errors name `field` as their location.
 pub(super) fn parse(field: &str, text: &str, names: &mut Names) -> Result<Formula, QuorumError> {
     let tokens = tokens(field, text)?;
     let mut parser = Parser { field, text, tokens, at: 0, depth: 0, names, builder: Builder::new() };
@@ -157,7 +157,7 @@ impl Parser<'_> {
         self.tokens.get(self.at).map(|(_, token)| token)
     }
 
-    /// Steps over the sign, or a word that means it.
+    /// Consumes the sign, or a word with the same meaning.
     fn eat(&mut self, sign: char) -> bool {
         let found = match self.peek() {
             Some(Token::Sign(c)) => *c == sign,
@@ -296,8 +296,8 @@ impl Parser<'_> {
 }
 
 impl QuorumSystem {
-    /// A system of expressions; without declared replicas, those that the expressions mention, in that order. Without
-    /// `writes`, or with the word `dual`, the write quorums are the dual of the read quorums.
+    /// Builds a system from expressions. If no replicas are declared, it has the replicas that the expressions mention, in that
+    /// order. Without `writes`, or with the word `dual`, the write quorums are the dual of the read quorums.
     ///
     /// # Errors
     ///

@@ -1,8 +1,8 @@
-//! Fault tolerance: how many losses block, which zones, and how likely that is.
+//! Fault tolerance: how many lost replicas or zones block a system, and how likely that is.
 //!
-//! All of it is read off decision diagrams: the least losses are a least path to *false* that pays for each absent
-//! replica; the probability of being blocked is summed over the paths to *false*. A replica that the formula mentions
-//! twice is one level, so it fails once.
+//! All results come from decision diagrams. The fewest losses are a least path to *false* that pays for each absent replica. The
+//! probability of being blocked is summed over the paths to *false*. A replica that the formula mentions twice is one level, so
+//! it fails once.
 
 use super::diagram::{Diagram, Goal, MinimalSets};
 use super::error::{Limits, Stopped};
@@ -15,7 +15,7 @@ mod transversal;
 
 pub(super) use transversal::minimal as minimal_of;
 
-/// What a quorum formula survives.
+/// The losses that a quorum formula survives.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Resilience {
     /// It survives the loss of any this many.
@@ -33,7 +33,7 @@ impl Resilience {
     }
 }
 
-/// The least replicas whose loss blocks every quorum.
+/// The fewest replicas whose loss blocks every quorum.
 ///
 /// # Errors
 ///
@@ -57,7 +57,7 @@ pub fn resilience(formula: &Formula, limits: &Limits) -> Result<Resilience, Stop
         return Ok(of_votes(need, voters));
     }
     if let Some(clauses) = formula.dual().as_list().filter(|clauses| !clauses.is_empty()) {
-        // Every quorum meets each of the dual's quorums, and what blocks holds one of them.
+        // Every quorum meets each quorum of the dual, and every blocking set contains a quorum of the dual.
         let blocking = clauses.into_iter().min();
         return Ok(Resilience { survives: blocking.as_ref().map_or(0, ReplicaSet::len) - 1, blocking });
     }
@@ -83,7 +83,7 @@ fn by_diagram(formula: &Formula, limits: &Limits) -> Result<Resilience, Stopped>
     })
 }
 
-/// The heaviest votes are lost first: no other choice of as many takes more.
+/// The heaviest votes are lost first, because no other set of the same size has more votes.
 fn of_votes(need: u64, mut voters: Vec<(usize, u64)>) -> Resilience {
     voters.sort_by_key(|&(replica, votes)| (std::cmp::Reverse(votes), replica));
     let mut left: u64 = voters.iter().map(|(_, votes)| votes).sum();
@@ -101,7 +101,7 @@ fn of_votes(need: u64, mut voters: Vec<(usize, u64)>) -> Resilience {
     }
 }
 
-/// The zones of a system, each the name and its replicas; a replica without a zone is one by itself.
+/// The zones of a system, each with its name and its replicas. A replica without a zone forms its own zone.
 #[must_use]
 pub fn zones(system: &QuorumSystem) -> Vec<(String, ReplicaSet)> {
     let mut zones: Vec<(String, ReplicaSet)> = Vec::new();
@@ -120,8 +120,8 @@ pub fn zones(system: &QuorumSystem) -> Vec<(String, ReplicaSet)> {
     zones
 }
 
-/// The least zones whose loss blocks: the same question of the formula with every replica replaced by its zone. The
-/// blocking set holds positions in [`zones`].
+/// The fewest zones whose loss blocks every quorum. This is the resilience of the formula with every replica replaced by its
+/// zone. The blocking set holds positions in [`zones`].
 ///
 /// # Errors
 ///
@@ -189,10 +189,10 @@ pub fn is_dual(a: &Formula, b: &Formula, limits: &Limits) -> Result<bool, Stoppe
     }
 }
 
-/// How many minimal quorums of each formula are held against the other.
+/// How many minimal quorums of each formula are tested against the other.
 const SAMPLES: usize = 12;
 
-/// Whether a minimal quorum of the one that comes to hand is no quorum of the other.
+/// Whether some sampled minimal quorum of one formula is not a quorum of the other.
 fn differ(a: &Formula, b: &Formula, limits: &Limits) -> bool {
     let everyone: ReplicaSet = a.replicas().into_iter().chain(b.replicas()).collect();
     (0..SAMPLES).take_while(|_| limits.check().is_ok()).any(|number| {
@@ -203,7 +203,7 @@ fn differ(a: &Formula, b: &Formula, limits: &Limits) -> bool {
     })
 }
 
-/// Whoever lists quorums has to tell them, too: that takes so many times as long.
+/// The caller must also report the listed quorums, which takes this many times as long as listing them.
 const TELLING: u32 = 32;
 
 /// The minimal quorums, at most `most` of them, and whether these are all.
@@ -214,8 +214,8 @@ const TELLING: u32 = 32;
 ///
 /// # Complexity
 ///
-/// They are made one after another; a system with more than `most` costs no more than one with as many. At most as many as
-/// [`Limits::entries`] are given, and no more than are found in time.
+/// The quorums are generated one after another, so a system with more than `most` costs no more than one with exactly that many.
+/// At most [`Limits::entries`] are returned, and only as many as are found in time.
 pub fn minimal_quorums(
     formula: &Formula,
     most: usize,
@@ -229,7 +229,7 @@ pub fn minimal_quorums(
         let in_time = limits.share(TELLING);
         for set in sets.by_ref().take(most.min(limits.entries)) {
             quorums.push(set?);
-            // Those that were found in time are some of them.
+            // If time runs out, return the quorums found so far.
             if quorums.len().is_multiple_of(1024) && in_time.check().is_err() {
                 break;
             }

@@ -12,7 +12,7 @@ use rustc_hash::FxHashMap;
 use super::error::QuorumError;
 use super::set::ReplicaSet;
 
-/// The largest total of votes: every whole number below is exact in JSON.
+/// The largest total of votes. Every whole number below it is exact in JSON.
 pub const MAX_VOTES: u64 = 1 << 53;
 
 /// The most gates that a formula may have.
@@ -50,7 +50,7 @@ pub(super) enum Gate {
 /// ```
 #[derive(Clone, Debug)]
 pub struct Formula {
-    /// Inputs stand before the gates that use them.
+    /// Inputs come before the gates that use them.
     pub(super) gates: Vec<Gate>,
     pub(super) root: GateId,
 }
@@ -111,7 +111,7 @@ impl Builder {
         self.choose(inputs.len() as u64 / 2 + 1, inputs)
     }
 
-    /// Inputs of at least weight `need`: always true where `need` is 0, never where it exceeds the total.
+    /// Inputs with a total weight of at least `need`. Always true if `need` is 0, and never true if it exceeds the total.
     ///
     /// # Errors
     ///
@@ -185,7 +185,7 @@ impl Builder {
         id
     }
 
-    /// Copies a formula's gates into this builder, each replica replaced by what `leaf` makes of it.
+    /// Copies a formula's gates into this builder. Each replica is replaced by the result of `leaf`.
     fn graft(
         &mut self,
         formula: &Formula,
@@ -294,7 +294,7 @@ impl Formula {
         self.rebuilt(|builder, replica| builder.replica(to(replica)), |need, _| need)
     }
 
-    /// Both formulas at once: a set is a quorum if it is one of each.
+    /// Both formulas at once. A set is a quorum if it is a quorum of each.
     #[must_use]
     pub fn and(&self, other: &Self) -> Self {
         let mut builder = Builder::new();

@@ -1,21 +1,21 @@
 //! Which replicas decide, which never matter, and the fewest votes that have the same quorums.
 //!
-//! - A *dictator* is in every quorum: without it nothing goes. Under votes that is `V - v_i < t`.
+//! - A *dictator* is in every quorum, so nothing works without it. With votes, that is `V - v_i < t`.
 //! - A *dummy* is in no minimal quorum: whether it answers never changes the outcome. A replica of no votes is one; so is
 //!   the last of 4, 4, 1 where 8 votes are needed.
 //! - *Effective votes* are the fewest whole votes and thresholds under which exactly the same sets are read quorums
 //!   and write quorums; replicas of equal votes keep equal votes. 2, 2, 2 with thresholds of 3 are 1, 1, 1 with
 //!   thresholds of 2.
 //!
-//! **Algorithm** for effective votes: an integer program with a variable for each different number of votes and each
-//! threshold, whose constraints are found as they are needed. A solution is held against the decision diagrams: its lightest
-//! quorum must reach the threshold, its heaviest set without a quorum must not; each that fails becomes a constraint.
+//! **Algorithm** for effective votes: an integer program with a variable for each different number of votes and each threshold.
+//! Its constraints are found as they are needed. A solution is tested against the decision diagrams. Its lightest quorum must
+//! reach the threshold, and its heaviest set without a quorum must not. Each set that fails becomes a constraint.
 //!
 //! **Why it is correct.** Every constraint is one that any representation must keep, so the program's optimum is never
 //! above the true one; and a solution that passes both tests represents the system, tested in exact integers.
 //!
-//! **Complexity.** An integer program a round; [`MOST_CLASSES`], [`MOST_ROUNDS`] and [`MOST_VOTES`] end the attempt. A system of
-//! one class of votes has a closed form.
+//! **Complexity.** One integer program per round. [`MOST_CLASSES`], [`MOST_ROUNDS`] and [`MOST_VOTES`] end the attempt. A system
+//! of one class of votes has a closed form.
 //!
 //! Source: Taylor and Zwicker, "Simple Games" (1999); Kurz, "On minimum sum representations for weighted voting games"
 //! (2012).
@@ -32,19 +32,19 @@ use super::set::ReplicaSet;
 use super::system::QuorumSystem;
 use super::voting::Voting;
 
-/// The most different numbers of votes (0 aside) that an integer program is asked about.
+/// The most different non-zero numbers of votes for which an integer program is solved.
 const MOST_CLASSES: usize = 10;
 /// The most rounds of new constraints.
 const MOST_ROUNDS: usize = 300;
 /// The most effective votes of one replica.
 const MOST_VOTES: u32 = 1_000_000;
 
-/// What single replicas mean to the quorums of one side.
+/// The influence of single replicas on the quorums of one side.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Influence {
-    /// Those in every quorum.
+    /// The replicas that are in every quorum.
     pub dictators: ReplicaSet,
-    /// Those in no minimal quorum.
+    /// The replicas that are in no minimal quorum.
     pub dummies: Result<ReplicaSet, Stopped>,
 }
 
@@ -97,7 +97,7 @@ fn deciding(formula: &Formula, limits: &Limits) -> Result<ReplicaSet, Stopped> {
     }
 }
 
-/// Votes and thresholds that have the quorums of others.
+/// Votes and thresholds that give the same quorums as the original ones.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct EffectiveVotes {
     /// Each replica's votes.
@@ -166,14 +166,14 @@ fn fewest(system: &QuorumSystem, voting: &Voting, limits: &Limits) -> Result<Eff
         let known = rules.len();
         rules.extend(broken);
         if rules[..known].iter().any(|rule| rules[known..].contains(rule)) {
-            // The solver gave what its own constraints forbid.
+            // The solver's result violates its own constraints.
             return Err(Stopped::Solver);
         }
     }
     Err(Stopped::TooLarge)
 }
 
-/// A set with so many replicas of each class that must, or must not, be a quorum of a side.
+/// A set, given by its number of replicas of each class, that must or must not be a quorum of a side.
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct Rule {
     side: usize,
@@ -181,7 +181,7 @@ struct Rule {
     members: Vec<u64>,
 }
 
-/// The rules that votes break: the lightest quorum too light, the heaviest other set too heavy.
+/// The rules that the votes break: the lightest quorum is too light, or the heaviest other set is too heavy.
 fn broken(cone: &Cone, side: usize, votes: &[u64], need: u64, classes: &[Vec<usize>]) -> Vec<Rule> {
     let members = |set: &ReplicaSet| {
         classes.iter().map(|class| class.iter().filter(|&&r| set.contains(r)).count() as u64).collect()
@@ -200,7 +200,7 @@ fn broken(cone: &Cone, side: usize, votes: &[u64], need: u64, classes: &[Vec<usi
     rules
 }
 
-/// The votes of the heaviest set that is no quorum.
+/// The votes of the heaviest set that is not a quorum.
 fn heaviest_other(cone: &Cone, votes: &[u64]) -> u64 {
     let blocking = cone.cheapest(Goal::Blocking, votes).map_or(0, |(blocking, _)| blocking);
     votes.iter().sum::<u64>() - blocking

@@ -1,16 +1,16 @@
-//! Do the quorums of several systems have a replica in common, always?
+//! Decides whether the quorums of several systems always have a replica in common.
 //!
 //! **Problem.** Deciding it is co-NP-complete for formulas; the counterexample must be a smallest one.
 //!
-//! **Algorithm.** Thresholds over equal votes have a closed form: leave the replicas out in turn, each quorum the next
-//! ones, around a circle. Systems that list their quorums are compared pair by pair. Everything else is a least path
-//! through the product of the decision diagrams ([`super::diagram::lightest_overlap`]). Where a diagram outgrows its limit,
-//! two systems are still decided: a pair that a greedy try ([`greedy`]) found before stands, and without one a
-//! backtracking search ([`search`]) goes on. Those counterexamples are minimal, but perhaps not smallest.
+//! **Algorithm.** Thresholds over equal votes have a closed form. The replicas form a circle, and each quorum in turn leaves out
+//! the next ones. Systems that list their quorums are compared pair by pair. Everything else is a least path through the product
+//! of the decision diagrams ([`super::diagram::lightest_overlap`]). If a diagram outgrows its limit, the question is still
+//! decided for two systems. A pair that the greedy attempt ([`greedy`]) found before is used. Without one, a backtracking search
+//! ([`search`]) runs. These counterexamples are minimal, but perhaps not smallest.
 //!
-//! **Why the circle is right.** k quorums leave out `Σ (n - q_i)` memberships; a replica is out of the common part iff at
-//! least one quorum leaves it out, so no choice leaves more than that many replicas out, and going around a circle
-//! leaves out that many, or all.
+//! **Why the circle is right.** k quorums leave out `Σ (n - q_i)` memberships. A replica is outside the common part iff at least
+//! one quorum leaves it out. So no choice leaves out more than that many replicas, and going around a circle leaves out that
+//! many, or all.
 
 use super::diagram::{Diagram, Overlap, lightest_overlap};
 use super::error::{Limits, Stopped};
@@ -60,7 +60,7 @@ pub fn disjoint_quorums(a: &Formula, b: &Formula, limits: &Limits) -> Result<Opt
     if let Some(meeting) = directly(&[a, b], &|_| 1, limits)? {
         return Ok(meeting.filter(|meeting| meeting.common == 0));
     }
-    // A pair that is easily found stands whatever becomes of the search for a smaller one.
+    // A pair that is easy to find is kept, even if the search for a smaller one fails.
     let quick = match search::against_list(a, b, limits)? {
         Some(None) => return Ok(None),
         Some(found) => found,
@@ -111,7 +111,7 @@ fn by_diagram(
     Ok(overlap.map(|Overlap { weight, quorums }| Meeting { quorums, common: weight, smallest: true }))
 }
 
-/// The answer where it takes no diagram: `None` where it does, `Some(None)` where a system has no quorum.
+/// The answer if no diagram is needed. `None` if one is needed, and `Some(None)` if a system has no quorum.
 fn directly(
     systems: &[&Formula],
     weight: &dyn Fn(usize) -> u64,
@@ -128,8 +128,8 @@ fn directly(
     lightest_pair(&a, &b, weight, limits).map(Some)
 }
 
-/// The pair of listed quorums that shares least, and of those the smallest. Every quorum holds a listed one, which
-/// shares no more.
+/// The pair of listed quorums that shares least, and the smallest such pair. Every quorum contains a listed quorum, which shares
+/// no more.
 fn lightest_pair(
     a: &[ReplicaSet],
     b: &[ReplicaSet],
@@ -191,7 +191,7 @@ fn equal_votes(systems: &[&Formula], weight: &dyn Fn(usize) -> u64) -> Option<Me
     Some(Meeting { quorums: smaller_when_disjoint(quorums, &voters, common), common, smallest: true })
 }
 
-/// Two disjoint quorums read best as the first replicas against the last.
+/// Two disjoint quorums are easiest to read as the first replicas and the last replicas.
 fn smaller_when_disjoint(quorums: Vec<ReplicaSet>, voters: &[usize], common: u64) -> Vec<ReplicaSet> {
     match quorums.as_slice() {
         [a, b] if common == 0 => vec![
@@ -202,7 +202,7 @@ fn smaller_when_disjoint(quorums: Vec<ReplicaSet>, voters: &[usize], common: u64
     }
 }
 
-/// One of a formula's minimal quorums among the replicas, another for another number (or not).
+/// A minimal quorum of a formula among the given replicas. A different `number` may give a different quorum.
 pub(super) fn some_minimal(formula: &Formula, among: &ReplicaSet, number: usize) -> ReplicaSet {
     shrunk_by(formula, among, greedy::order(formula, among, number))
 }

@@ -1,13 +1,15 @@
 //! Quorum systems: whether a replica configuration is safe, what it survives and what it costs.
 //!
-//! A quorum system says which sets of replicas may answer a read and which may acknowledge a write. This crate
-//! checks one: do the quorums that must intersect really intersect, and if not, which replicas show it; how many
-//! failures block it; how available it is; what load, capacity and latency the best strategies reach. It stands by
-//! itself: no history, model or engine is involved.
+//! A quorum system says which sets of replicas may answer a read and which may acknowledge a write. This crate checks whether the
+//! quorums that must intersect really do, and if not, which replicas show it. It also computes how many failures block the
+//! system, how available it is, and what load, capacity and latency the best strategies reach. The crate is independent: it uses
+//! no history, model or engine.
 //!
-//! - [`QuorumSystem`] is what is checked: from [`Voting`] (votes and thresholds), from expressions or from a [`Shape`].
+//! - [`QuorumSystem`] is the system to check. It comes from [`Voting`] (votes and thresholds), from expressions or from a
+//!   [`Shape`].
 //! - [`judge`] runs a protocol's rules ([`Protocol`]) and gives [`Check`]s with counterexamples and the least fix.
-//! - [`measure`] gives resilience, zones, availability, and who decides ([`influence`], [`effective_votes`]); [`optimise`] the load and the strategies behind it.
+//! - [`measure`] gives resilience, zones, availability, and which replicas decide ([`influence`], [`effective_votes`]).
+//!   [`optimise`] gives the load and the strategies that reach it.
 //! - [`what_ifs`] tries the neighbours of a configuration.
 //!
 //! Everything takes [`Limits`] and ends with [`Stopped`] where time or memory run out.

@@ -1,8 +1,8 @@
 //! Load, capacity and latency of the best strategies.
 //!
-//! **Problem.** A strategy picks read and write quorums at random. The *load* is what its busiest replica does for each
-//! operation, in units of capacity; the *capacity* of the system is 1/load operations (Naor and Wool 1998). With a read
-//! fraction `fr` and capacities `rc`, `wc`, replica i carries
+//! **Problem.** A strategy picks read and write quorums at random. The *load* is the work of its busiest replica per operation,
+//! in units of capacity. The *capacity* of the system is 1/load operations (Naor and Wool 1998). With a read fraction `fr` and
+//! capacities `rc`, `wc`, replica i carries
 //! `fr · P[i in read quorum]/rc_i + (1 - fr) · P[i in write quorum]/wc_i`. There are too many quorums to list.
 //!
 //! **Algorithm.** Cutting planes over replica weights. By linear-programming duality the least load is the greatest
@@ -37,7 +37,7 @@ mod family;
 mod prices;
 mod strategy;
 
-/// What a strategy should be best at.
+/// The quantity that a strategy should minimise.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Objective {
     /// The least expected load.
@@ -49,7 +49,7 @@ pub enum Objective {
     Latency,
 }
 
-/// What is asked of a system, and what to optimise.
+/// The workload of a system, and what to optimise.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Workload {
     /// Read fractions with their weights; the weights are normalised.
@@ -125,10 +125,10 @@ impl Workload {
     }
 }
 
-/// The load at its best, between exact bounds.
+/// Exact bounds of the optimal load.
 #[derive(Clone, Debug, PartialEq)]
 pub struct LoadBounds {
-    /// No strategy does better: proved by weights of the replicas.
+    /// No strategy does better. Weights of the replicas prove this.
     pub lower: BigRational,
     /// The strategy does this well.
     pub upper: BigRational,
@@ -173,7 +173,7 @@ pub struct Choice {
     pub members: ReplicaSet,
     /// The probability of this choice among reads (or writes).
     pub probability: f64,
-    /// When the first of them that make a quorum have answered, in milliseconds, where latencies are known.
+    /// The time in milliseconds at which the first members that form a quorum have answered, if latencies are known.
     pub latency_ms: Option<f64>,
 }
 
@@ -190,7 +190,7 @@ pub struct Strategy {
     pub bounds: Option<LoadBounds>,
     /// The load at each read fraction.
     pub loads: Vec<(f64, f64)>,
-    /// 1/load at the busiest read fraction: what the system carries whatever comes.
+    /// 1/load at the busiest read fraction. The system can carry this much at every read fraction.
     pub peak_capacity: f64,
     /// The expected capacity over the read fractions, E[1/load].
     pub expected_capacity: f64,
@@ -224,8 +224,8 @@ pub enum NoStrategy {
 ///
 /// # Complexity
 ///
-/// A linear program of as many variables as replicas, with a constraint for each quorum found necessary, and one pass
-/// over the decision diagrams a round. Latency takes a diagram for each different latency.
+/// One linear program with a variable per replica and a constraint for each quorum found necessary, and one pass over the
+/// decision diagrams per round. Latency needs a diagram for each different latency.
 ///
 /// # Examples
 ///

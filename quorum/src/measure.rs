@@ -1,4 +1,4 @@
-//! Everything that is measured of one system, and the requirements it can be held to.
+//! The measures of one system, and the requirements that they can be checked against.
 
 use super::error::{Limits, Stopped};
 use super::fault::{self, Resilience};
@@ -8,19 +8,19 @@ use super::load::{NoStrategy, Strategy, Workload, optimise};
 use super::set::ReplicaSet;
 use super::system::QuorumSystem;
 
-/// What reads or writes survive.
+/// The failures that reads or writes survive.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Tolerance {
-    /// The least replicas whose loss blocks.
+    /// The fewest replicas whose loss blocks every quorum.
     pub resilience: Result<Resilience, Stopped>,
-    /// The least zones whose loss blocks, where zones are known; the blocking set holds positions in [`super::zones`].
+    /// The fewest zones whose loss blocks every quorum, if zones are known. The blocking set holds positions in [`super::zones`].
     pub zones: Option<Result<Resilience, Stopped>>,
     /// The probability of being blocked, where every failure probability is known.
     pub blocked: Option<Result<f64, Stopped>>,
 }
 
 impl Tolerance {
-    /// The same question where others stand in for the replicas: no loss of these blocks.
+    /// The tolerance if other nodes stand in for the replicas, so that no loss of replicas blocks.
     #[must_use]
     pub fn unbounded(&self, system: &QuorumSystem) -> Self {
         let all = |survives| Ok(Resilience { survives, blocking: None });
@@ -35,13 +35,13 @@ impl Tolerance {
 /// The measures of one system.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Measures {
-    /// Of reads.
+    /// The tolerance of reads.
     pub reads: Tolerance,
-    /// Of writes.
+    /// The tolerance of writes.
     pub writes: Tolerance,
     /// Whether no read or write quorum could be smaller without missing the others.
     pub nondominated: Result<bool, Stopped>,
-    /// What single replicas mean to read quorums and to write quorums, whoever is down.
+    /// The influence of single replicas on read quorums and on write quorums, regardless of which replicas are down.
     pub influence: [Influence; 2],
     /// The fewest votes with the same quorums, where the system is one of votes.
     pub effective_votes: Option<Result<EffectiveVotes, Stopped>>,
@@ -90,20 +90,20 @@ pub fn measure(
     }
 }
 
-/// Conditions that a configuration must meet; those left out are not asked.
+/// Conditions that a configuration must meet. Conditions that are left out are not checked.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Requirements {
     /// Reads survive the loss of any this many replicas.
     pub read_resilience: Option<usize>,
-    /// Writes do.
+    /// Writes survive the loss of any this many replicas.
     pub write_resilience: Option<usize>,
     /// Reads survive the loss of any this many zones.
     pub read_zones: Option<usize>,
-    /// Writes do.
+    /// Writes survive the loss of any this many zones.
     pub write_zones: Option<usize>,
     /// The least probability that reads are possible.
     pub read_availability: Option<f64>,
-    /// The least probability that writes are.
+    /// The least probability that writes are possible.
     pub write_availability: Option<f64>,
     /// The greatest expected load.
     pub max_load: Option<f64>,
@@ -122,14 +122,14 @@ impl Requirements {
         *self == Self::default()
     }
 
-    /// Holds measures to the requirements.
+    /// Checks measures against the requirements.
     #[must_use]
     pub fn hold(&self, measures: &Measures) -> Vec<Requirement> {
         let mut held = Vec::new();
         let survives = |resilience: &Result<Resilience, Stopped>| {
             resilience.as_ref().map_or_else(
                 |stopped| Found::Unknown(stopped.to_string()),
-                // A system that is blocked already survives not even the loss of nothing.
+                // A system that is already blocked does not even survive zero losses.
                 |resilience| Found::Number(resilience.losses().map_or(-1.0, |survives| survives as f64)),
             )
         };
@@ -193,9 +193,9 @@ enum Relation {
 pub struct Requirement {
     /// The field of [`Requirements`].
     pub name: String,
-    /// What is wanted.
+    /// The required value.
     pub wanted: f64,
-    /// What was measured, where it was.
+    /// The measured value, if there is one.
     pub found: Option<f64>,
     /// Whether it is met; `None` where that is not known.
     pub met: Option<bool>,
@@ -205,7 +205,7 @@ pub struct Requirement {
 
 impl Requirement {
     fn new(name: &str, wanted: f64, relation: Relation, found: Found) -> Self {
-        // Measures of the solver are floats; a limit met up to their rounding is met.
+        // The solver's measures are floats. A limit that is met up to a rounding error counts as met.
         let slack = 1e-9 * wanted.abs();
         let (found, met, reason) = match found {
             Found::Number(found) => {

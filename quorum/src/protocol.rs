@@ -16,9 +16,9 @@ mod register;
 /// Which replicas may be Byzantine together.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum FailProne {
-    /// Any of this many.
+    /// Any set of this many replicas.
     Any(usize),
-    /// Those of any one of these sets.
+    /// The replicas of any one of these sets.
     Sets(Vec<ReplicaSet>),
 }
 
@@ -31,7 +31,7 @@ pub enum MembershipChange {
     Joint,
     /// One member more or fewer at a time (Ongaro's dissertation, section 4.1).
     SingleServer,
-    /// At once, each member when it hears of it.
+    /// Directly. Each member switches when it learns of the change.
     Switch,
 }
 
@@ -91,7 +91,7 @@ impl From<Protocol> for Rules {
 /// # Errors
 ///
 /// When the protocol's numbers fit no system (more Byzantine replicas than replicas, opaque quorums of unequal votes).
-/// An analysis that the limits end is no error: its check is undecided.
+/// It is not an error if the limits end an analysis. Its check is then undecided.
 ///
 /// # Examples
 ///
@@ -145,7 +145,7 @@ fn meeting_check(
     }
 }
 
-/// Witnesses vote but store nothing: every write quorum must hold enough replicas that do.
+/// Witnesses vote but store nothing. So every write quorum must contain enough replicas that store data.
 fn durability(system: &QuorumSystem, copies: u64, limits: &Limits) -> Check {
     let rule = format!("every write quorum holds {copies} or more replicas with data");
     let prevents = "acknowledged writes that no replica stores";

@@ -17,7 +17,7 @@ use std::fmt;
 /// ```
 #[derive(Clone, Default, Eq)]
 pub struct ReplicaSet {
-    /// One a replica; missing ones are not in it.
+    /// One bit per replica. Replicas without a bit are not in the set.
     bits: BitVec,
 }
 
@@ -34,7 +34,7 @@ impl ReplicaSet {
         (0..n).collect()
     }
 
-    /// Puts a replica in; says whether it was absent.
+    /// Adds a replica. Returns whether it was absent.
     pub fn insert(&mut self, replica: usize) -> bool {
         if replica >= self.bits.len() {
             self.bits.resize(replica + 1, false);
@@ -42,7 +42,7 @@ impl ReplicaSet {
         !self.bits.replace(replica, true)
     }
 
-    /// Takes a replica out; says whether it was there.
+    /// Removes a replica. Returns whether it was present.
     pub fn remove(&mut self, replica: usize) -> bool {
         replica < self.bits.len() && self.bits.replace(replica, false)
     }

@@ -160,7 +160,7 @@ impl Shape {
         QuorumSystem::new(replicas, reads, writes)
     }
 
-    /// The gates of reads and writes; no writes mean the dual.
+    /// The gates of reads and writes. If there is no gate for writes, they are the dual of the reads.
     fn gates(&self, b: &mut Builder, leaves: &[GateId]) -> Result<(GateId, Option<GateId>), QuorumError> {
         match self {
             Self::Rowa { .. } => Ok((b.any(leaves)?, Some(b.all(leaves)?))),

@@ -10,18 +10,18 @@ use super::voting::Voting;
 /// The most replicas that a system may have.
 pub const MAX_REPLICAS: usize = 1024;
 
-/// What is known of one replica beside its place in the quorums.
+/// The properties of one replica, apart from its place in the quorums.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Replica {
     /// The name by which expressions and results call it.
     pub name: String,
-    /// The zone, rack or data centre whose loss takes it along.
+    /// The zone, rack or data centre of the replica. If that is lost, the replica is lost too.
     pub zone: Option<String>,
-    /// Whether it stores data; a witness votes without.
+    /// Whether it stores data. A witness votes but stores nothing.
     pub data: bool,
     /// The probability that it is down, independently of the others.
     pub fail_p: Option<f64>,
-    /// Reads a second (or any unit) that it can serve.
+    /// The reads per second (or any other unit) that it can serve.
     pub read_capacity: f64,
     /// Writes in the same unit.
     pub write_capacity: f64,
@@ -175,12 +175,12 @@ impl QuorumSystem {
         &self.replicas
     }
 
-    /// The replicas, to set what is known of them; see [`QuorumSystem::validated`].
+    /// The replicas, for changing their properties. See [`QuorumSystem::validated`].
     pub fn replicas_mut(&mut self) -> &mut [Replica] {
         &mut self.replicas
     }
 
-    /// The system again, once its replicas have been changed.
+    /// Validates the system again after its replicas have been changed.
     ///
     /// # Errors
     ///
@@ -208,7 +208,7 @@ impl QuorumSystem {
         self.voting.as_ref()
     }
 
-    /// The same system, its replicas called something else: names that others are to read, say. They need not differ.
+    /// The same system with other names for its replicas, for example names for other readers. The new names need not be unique.
     #[must_use]
     pub fn renamed(&self, name: impl Fn(&str) -> String) -> Self {
         let mut system = self.clone();
@@ -228,7 +228,7 @@ impl QuorumSystem {
     ///
     /// # Errors
     ///
-    /// When a name is unknown; `field` is the one the error blames.
+    /// When a name is unknown. The error names `field` as its location.
     pub fn set_of<S: AsRef<str>>(&self, field: &str, names: &[S]) -> Result<ReplicaSet, QuorumError> {
         let find = |name: &str| self.replicas.iter().position(|replica| replica.name == name);
         names

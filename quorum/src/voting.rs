@@ -6,10 +6,10 @@
 //! 1. N_R + N_W > N keeps a read from missing a write (no read-write conflict);
 //! 2. N_W > N/2 keeps two writes from missing each other (no write-write conflict).
 //!
-//! **Sufficient, not necessary.** With unequal votes a violated inequality may still be safe: no set of replicas need
-//! have the number of votes that a pair of disjoint quorums would take. Disjoint quorums of `a` and `b` votes exist iff
-//! some set of replicas has a number of votes in `a ..= N - b`. The sums that occur are listed, ascending and without
-//! repetition, so the cost follows how many *different* sums there are, not how large the votes are.
+//! **Sufficient, not necessary.** With unequal votes a system that violates an inequality may still be safe. It is possible that
+//! no set of replicas has the number of votes that a pair of disjoint quorums would need. Disjoint quorums of `a` and `b` votes
+//! exist iff some set of replicas has a number of votes in `a ..= N - b`. The sums that occur are listed, ascending and without
+//! repetition. So the cost depends on how many *different* sums there are, not on how large the votes are.
 
 use super::error::{Limits, QuorumError, Stopped};
 pub use super::formula::MAX_VOTES;
@@ -114,7 +114,8 @@ impl Voting {
         of_votes(&self.votes, self.w)
     }
 
-    /// Whether two disjoint sets of replicas have `a` and `b` votes or more: the exact truth behind the inequalities.
+    /// Whether two disjoint sets of replicas have at least `a` and `b` votes. This is the exact condition that the inequalities
+    /// approximate.
     ///
     /// # Errors
     ///
@@ -132,15 +133,15 @@ impl Voting {
         Ok(sums.get(first).is_some_and(|&sum| sum <= self.total - b))
     }
 
-    /// The least threshold of `a` or more that every quorum of `b` votes is sure to meet; `None` where all votes
-    /// together do not reach it.
+    /// The least threshold of `a` or more whose quorums meet every quorum of `b` votes. `None` if all votes together do not reach
+    /// it.
     ///
     /// # Errors
     ///
     /// [`Stopped`], as [`Voting::disjoint_exists`].
     pub fn least_meeting(&self, a: u64, b: u64, limits: &Limits) -> Result<Option<u64>, Stopped> {
         let sums = self.sums(limits)?;
-        // Sums of at most N - b votes leave b votes to the others: a threshold above the largest of them is sure.
+        // Sums of at most N - b votes leave b votes to the others. So a threshold above the largest of them is safe.
         let largest = sums[..sums.partition_point(|&sum| sum <= self.total - b)].last().copied().unwrap_or(0);
         Ok(Some(a.max(largest + 1)).filter(|&threshold| threshold <= self.total))
     }
@@ -190,9 +191,9 @@ impl Voting {
         (0..self.votes.len()).filter(|&i| self.total - self.votes[i] < threshold).collect()
     }
 
-    /// The least number of replicas whose loss leaves fewer than `threshold` votes, less one.
+    /// The least number of replicas whose loss leaves fewer than `threshold` votes, minus one.
     ///
-    /// The heaviest are lost first: no other choice of as many takes more votes.
+    /// The heaviest replicas are lost first, because no other set of the same size has more votes.
     #[must_use]
     pub fn resilience(&self, threshold: u64) -> usize {
         let mut heaviest = self.votes.clone();

@@ -1,4 +1,4 @@
-//! One misconfiguration away: the same system with one setting off by one.
+//! Checks neighbouring configurations: the same system with one setting off by one.
 
 use super::check::Verdict;
 use super::error::Limits;
@@ -7,7 +7,7 @@ use super::protocol::{FailProne, Protocol, Rules, judge};
 use super::set::ReplicaSet;
 use super::system::{QuorumSystem, Replica};
 
-/// The most replicas of which each is tried as down.
+/// In a system of at most this many replicas, each replica is tried as down.
 const MOST_DOWN: usize = 16;
 
 /// A neighbour of a configuration.
@@ -23,8 +23,8 @@ pub struct WhatIf {
     pub write_resilience: Option<usize>,
 }
 
-/// The neighbours: thresholds one lower and one higher, one replica more, one replica Byzantine more, and each replica down
-/// (its verdict is that of the whole system, since a replica that is down may return).
+/// Checks the neighbours: thresholds one lower and one higher, one more replica, one more Byzantine replica, and each replica
+/// down. With a replica down the verdict is that of the whole system, because that replica may return.
 ///
 /// # Complexity
 ///

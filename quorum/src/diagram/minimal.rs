@@ -1,15 +1,15 @@
 //! The minimal quorums of a diagram, one after another.
 //!
-//! **Problem.** A majority of 101 has about 10^29 minimal quorums: they must come lazily.
+//! **Problem.** A majority of 101 has about 10^29 minimal quorums, so they must be generated lazily.
 //!
-//! **Algorithm.** A depth-first walk over the diagram. Beside the node reached, it carries for each replica taken so far
-//! the node that the same walk *without that replica* would have reached. A branch is dead as soon as one of those
-//! is *true* or equals the node itself: then that replica is not needed, whatever follows.
+//! **Algorithm.** A depth-first walk over the diagram. Besides the current node, it carries one node for each replica taken so
+//! far: the node that the same walk would have reached *without that replica*. A branch is dead as soon as one of these nodes is
+//! *true* or equals the current node. That replica is then not needed, whatever follows.
 //!
 //! **Why it is correct.** A quorum is minimal iff no single member can be left out; the carried nodes are exactly those
 //! tests. Every minimal quorum is one path (it takes no replica that its path does not test), so none comes twice.
 //!
-//! **Complexity.** O(n) nodes carried a step; no dead ends for thresholds over equal votes, possible ones elsewhere.
+//! **Complexity.** Each step carries O(n) nodes. Thresholds over equal votes have no dead ends, but other systems may have some.
 
 use super::{Diagram, FALSE, Ref, TRUE};
 use crate::error::Stopped;

@@ -1,7 +1,7 @@
 //! Quorums, one of each of several systems, that share as little as possible.
 //!
-//! **Problem.** Given quorum systems f1 … fk over the same replicas, find quorums Q1 … Qk whose common part is lightest;
-//! among those, of the smallest sizes together. An overlap of weight 0 is a counterexample to safety.
+//! **Problem.** Given quorum systems f1 … fk over the same replicas, find quorums Q1 … Qk whose common part is lightest. Among
+//! those, choose the smallest total size. An overlap of weight 0 is a counterexample to safety.
 //!
 //! **Algorithm.** A shortest path over tuples of diagram nodes, memoised: at each level the replica joins some of the k
 //! quorums; joining all of them costs its weight, and each membership costs one in the second component.
@@ -35,7 +35,7 @@ type Best = ((u64, u64), u8);
 
 /// The lightest overlap of one quorum of each root (at most three), or `None` where one has no quorum at all.
 ///
-/// `weight` is by replica. Replicas of weight 0 may be common for nothing.
+/// `weight` is indexed by replica. Replicas of weight 0 may be common at no cost.
 pub(crate) fn lightest_overlap(
     diagram: &Diagram,
     roots: [Ref; 3],

@@ -1,15 +1,15 @@
 //! Questions that one pass over a diagram answers.
 //!
-//! Because formulas are monotone, a cheapest quorum is a cheapest path to *true* that pays for the replicas it takes,
-//! and a cheapest blocking set (what every quorum meets: a transversal, or minimal quorum of the dual) is a cheapest
-//! path to *false* that pays for the replicas it refuses. A replica that a path does not test costs nothing either way.
+//! Because formulas are monotone, a cheapest quorum is a cheapest path to *true* that pays for the replicas it takes. A cheapest
+//! blocking set is a cheapest path to *false* that pays for the replicas it refuses. (A blocking set meets every quorum. It is a
+//! transversal, or minimal quorum of the dual.) A replica that a path does not test costs nothing either way.
 
 use std::ops::Add;
 
 use super::{Diagram, FALSE, Node, Ref, TRUE};
 use crate::set::ReplicaSet;
 
-/// The nodes below one root, children first: what the passes walk over.
+/// The nodes below one root, children first. The passes walk over this list.
 pub(crate) struct Cone {
     /// `(node, its level, positions of its branches in this list)`; the terminals come first.
     steps: Vec<(u32, usize, usize)>,
@@ -57,7 +57,7 @@ impl Cone {
         self.steps.len() - 1
     }
 
-    /// The replicas that some set's being a quorum turns on.
+    /// The replicas that decide, for some set, whether it is a quorum.
     pub(crate) fn support(&self) -> ReplicaSet {
         self.steps.iter().skip(2).map(|&(level, ..)| self.order[level as usize]).collect()
     }

@@ -15,7 +15,7 @@ use crate::formula::Formula;
 use crate::intersect::disjoint_quorums;
 use crate::system::{MAX_REPLICAS, QuorumSystem, Replica};
 
-/// Data centres beyond which the table of all pairs is left out.
+/// With more data centres than this, the table of all pairs is left out.
 const MOST_CENTRES: usize = 4;
 
 /// A consistency level without its data centre.
@@ -79,7 +79,7 @@ impl ConsistencyLevel {
 pub struct Level {
     /// The level.
     pub level: ConsistencyLevel,
-    /// Where the coordinator is; only the local levels ask.
+    /// The data centre of the coordinator. Only the local levels use it.
     pub centre: Option<String>,
 }
 
@@ -122,7 +122,7 @@ pub struct Pair {
     pub read: Level,
     /// Whether every read quorum meets every write quorum.
     pub safe: Result<bool, Stopped>,
-    /// How many replicas both wait for together, the fewest possible.
+    /// The fewest replicas that both levels together wait for.
     pub waits: usize,
 }
 
@@ -330,7 +330,7 @@ fn pairs(settings: &Cassandra, limits: &Limits) -> Result<Vec<Pair>, QuorumError
     Ok(pairs)
 }
 
-/// The cheapest level of reads that fixes with the same writes, and the other way round.
+/// The cheapest read level that is safe with the same write level, and the other way round.
 fn fixes(settings: &Cassandra, pairs: &[Pair]) -> Vec<String> {
     let cheapest = |keep: &dyn Fn(&Pair) -> bool| {
         pairs.iter().filter(|pair| pair.safe == Ok(true) && keep(pair)).min_by_key(|pair| pair.waits)

@@ -54,7 +54,7 @@ fn one_leader(system: &QuorumSystem, limits: &Limits) -> Check {
     check
 }
 
-/// What is left of a quorum system once this many are down: arithmetic, no product's word.
+/// How many failures a quorum system tolerates. This is computed, and not a statement of the product.
 fn tolerates(formula: &Formula, thing: &str, limits: &Limits) -> Option<String> {
     Some(match fault::resilience(formula, limits).ok()?.survives {
         0 => format!("It may stop as soon as one {thing} is down."),

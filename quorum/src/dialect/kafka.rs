@@ -79,7 +79,7 @@ fn statements(settings: &Kafka) -> Vec<String> {
         statements
             .push(format!("An acknowledged record is on {} at least{survives}.", plural(floor, "broker")));
     } else {
-        // `Partition.scala`, `appendRecordsToLeader`: only acks=all is held to the least size.
+        // `Partition.scala`, `appendRecordsToLeader`: the minimum size applies only to acks=all.
         statements.push("Other producers are not held to it, whatever it is.".to_owned());
     }
     if settings.unclean_leader_election {
@@ -121,7 +121,7 @@ fn as_many_as_asked(settings: &Kafka) -> Check {
 /// Whether every broker that may become leader has every acknowledged record ("Design", "Unclean leader election").
 fn survives_leader_change(settings: &Kafka) -> Check {
     let rf = settings.replication_factor;
-    // The brokers that are sure to have an acknowledged record, at the fewest ("Producer Configs", acks).
+    // The fewest brokers that certainly have an acknowledged record ("Producer Configs", acks).
     let sure = match settings.acks {
         Acks::None => 0,
         Acks::Leader => 1,

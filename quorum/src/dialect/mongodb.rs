@@ -1,7 +1,7 @@
 //! MongoDB: a replica set's voting members, its arbiters and a write concern.
 //!
-//! Sections of MongoDB's manual are named where they are used; what they say holds for versions 5.0 to 8.0 unless a sentence
-//! names others.
+//! Sections of MongoDB's manual are named where they are used. They apply to versions 5.0 to 8.0, unless a sentence names other
+//! versions.
 
 use super::{DialectReport, choose, named, plural, report};
 use crate::check::{Check, Witness};
@@ -94,7 +94,7 @@ impl Mongodb {
         }
     }
 
-    /// The voters that may elect a primary: a majority with a data-bearing member, for an arbiter never becomes primary
+    /// The voters that may elect a primary: a majority with a data-bearing member, because an arbiter never becomes primary
     /// ("Replica Set Arbiter").
     fn election(&self) -> Result<Formula, QuorumError> {
         let votes = choose(self.majority(), 0..self.voters())?;

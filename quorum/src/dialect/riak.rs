@@ -52,7 +52,7 @@ pub(super) fn judge(settings: &Riak, limits: &Limits) -> Result<DialectReport, Q
 fn statements(settings: &Riak, strict: bool) -> Vec<String> {
     let Riak { n, r, w, pr, pw } = *settings;
     let sum = if r + w > n { "exceeds" } else { "does not exceed" };
-    // All of them: "Primary Reads and Writes with PR and PW".
+    // The source of all these statements is "Primary Reads and Writes with PR and PW".
     let mut statements = vec![format!(
         "R + W = {} {sum} N = {n}; but with sloppy quorums R and W count fallback nodes, so their sum promises nothing.",
         r + w
@@ -80,7 +80,7 @@ fn primary(n: usize) -> String {
     if n == 1 { plural(n, "primary") } else { format!("{n} primaries") }
 }
 
-/// The least raises of PR and PW.
+/// The smallest increases of PR and PW that make the settings safe.
 fn fixes(settings: &Riak) -> Vec<String> {
     let Riak { n, r, w, pr, pw } = *settings;
     let mut fixes = Vec::new();
@@ -99,7 +99,7 @@ fn fixes(settings: &Riak) -> Vec<String> {
     fixes
 }
 
-/// Primaries that a read may reach, against those that a write must have reached; fallbacks make up the numbers.
+/// The primaries that a read may reach, and the primaries that a write must have reached. Fallbacks supply the remaining answers.
 fn counterexample(settings: &Riak, system: &QuorumSystem, limits: &Limits) -> Witness {
     let everyone = ReplicaSet::full(system.replicas().len());
     let pair = disjoint_quorums(system.reads(), system.writes(), limits).ok().flatten();

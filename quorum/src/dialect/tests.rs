@@ -65,7 +65,7 @@ fn cassandra_s_settings_that_cannot_be_are_errors() {
     }
 }
 
-/// What each product says of itself, as its own documents have it.
+/// The statements about each product agree with its own documentation.
 #[test]
 fn statements_are_the_products_own() {
     let mongodb =

@@ -3,10 +3,10 @@
 //! **Problem.** The smallest set that meets every listed quorum (a minimum transversal, or hitting set) is what blocks the
 //! system; it is NP-hard to find.
 //!
-//! **Algorithm.** Branch and bound: some quorum that is not met yet must lose one of its replicas; one after another is tried,
-//! those that meet most first, and each is closed to the branches after its own. A branch ends where the best set known
-//! cannot be beaten: by quorums that are pairwise disjoint (each takes a replica of its own), or by how many quorums one
-//! replica can meet at most. On projective planes the second bound is exact, so nothing is searched at all.
+//! **Algorithm.** Branch and bound. Some quorum that is not met yet must lose one of its replicas. These replicas are tried one
+//! after another, starting with the one that meets most quorums. Each is excluded from the branches after its own. A branch ends
+//! if it cannot beat the best known set. One bound counts pairwise disjoint quorums, because each needs its own replica. The
+//! other uses the most quorums that one replica can meet. On projective planes the second bound is exact, so no search is needed.
 //!
 //! **Why it is correct.** Every transversal takes a replica of the chosen quorum, so the branches cover all of them; both
 //! bounds hold for every completion.
@@ -16,12 +16,12 @@
 use crate::error::{Limits, Stopped};
 use crate::set::ReplicaSet;
 
-/// The most branches that are looked at.
+/// The most branches that are explored.
 const MOST_BRANCHES: usize = 20_000;
 /// The longest list that is compared with itself.
 const MOST_LISTED: usize = 4_000;
 
-/// A smallest set that meets every quorum; `None` where the attempt was given up or a quorum is empty.
+/// A smallest set that meets every quorum. `None` if the attempt was given up or a quorum is empty.
 pub(super) fn smallest(quorums: &[ReplicaSet], limits: &Limits) -> Option<ReplicaSet> {
     if quorums.is_empty() || quorums.len() > MOST_LISTED || quorums.iter().any(ReplicaSet::is_empty) {
         return None;
@@ -39,8 +39,8 @@ struct Search<'a> {
 }
 
 impl Search<'_> {
-    /// Looks at every completion of `taken` that meets the quorums `open` without the replicas of `closed`; false where it
-    /// was given up.
+    /// Explores every completion of `taken` that meets the quorums `open` without the replicas of `closed`. Returns false if it
+    /// gave up.
     fn visit(&mut self, open: &[usize], taken: &ReplicaSet, closed: &ReplicaSet) -> bool {
         self.branches += 1;
         if self.branches > MOST_BRANCHES || self.limits.check().is_err() {
@@ -50,7 +50,7 @@ impl Search<'_> {
         if self.best.as_ref().is_some_and(|best| taken.len() + least >= best.len()) {
             return true;
         }
-        // Few ways to go: the open quorum with the fewest replicas left.
+        // Keep the branching low: take the open quorum with the fewest replicas left.
         let left = |quorum: &usize| self.quorums[*quorum].iter().filter(|&r| !closed.contains(r)).count();
         let Some(&pivot) = open.iter().min_by_key(|quorum| left(quorum)) else {
             self.best = Some(taken.clone());
@@ -77,7 +77,7 @@ impl Search<'_> {
         true
     }
 
-    /// A lower bound on the replicas that the open quorums still take; `None` where one of them has none left.
+    /// A lower bound on the number of replicas that the open quorums still need. `None` if one of them has no replica left.
     fn least_more(&self, open: &[usize], closed: &ReplicaSet) -> Option<usize> {
         let mut met: Vec<usize> = Vec::new();
         let (mut used, mut apart) = (ReplicaSet::new(), 0);

@@ -1,18 +1,18 @@
-//! Two disjoint quorums by good luck: a first try that costs little.
+//! A cheap greedy first attempt to find two disjoint quorums.
 //!
 //! **Problem.** A thousand replicas with votes that all differ have no small decision diagram, and the search for a disjoint
 //! pair may take for ever, although most such pairs are easy to find.
 //!
-//! **Algorithm.** Take away replicas from all of them, in some order, while the rest is a quorum of the one system; then ask
-//! whether those taken away hold one of the other. The weightiest go first: what is left then exceeds its threshold
-//! by less than its lightest member. A few other orders follow, and the systems change parts.
+//! **Algorithm.** Start with all replicas, and remove them in some order while the rest is a quorum of one system. Then test
+//! whether the removed replicas contain a quorum of the other system. The heaviest are removed first, so the rest exceeds its
+//! threshold by less than its lightest member. A few other orders follow, and the systems swap roles.
 //!
-//! Systems of votes are first divided by the differencing method (Karmarkar and Karp 1982): the two weightiest items go to
-//! different sides, and their difference comes back as an item. With many votes it hits a narrow window between
-//! the two thresholds.
+//! Systems of votes are first divided by the differencing method (Karmarkar and Karp 1982). The two heaviest items go to
+//! different sides, and their difference comes back as an item. With many votes this method hits even a narrow window between the
+//! two thresholds.
 //!
-//! **Why it is correct.** Whatever comes out is checked: disjoint by construction, and both quorums by their formulas. Where
-//! nothing comes out nothing is said.
+//! **Why it is correct.** Every result is checked. The sets are disjoint by construction, and the formulas confirm that both are
+//! quorums. If no pair is found, nothing is concluded.
 //!
 //! **Complexity.** One evaluation of the formulas for each replica, order and side; [`WORK`] bounds them together.
 
@@ -28,7 +28,7 @@ const WORK: usize = 40_000_000;
 /// The most orders that are tried for each side.
 const MOST_ORDERS: usize = 12;
 
-/// Minimal disjoint quorums of `a` and `b`, if luck finds any.
+/// Minimal disjoint quorums of `a` and `b`, if the greedy attempt finds any.
 pub(super) fn disjoint_pair(a: &Formula, b: &Formula, limits: &Limits) -> Option<(ReplicaSet, ReplicaSet)> {
     let everyone: ReplicaSet = a.replicas().into_iter().chain(b.replicas()).collect();
     if let Some(pair) = divided(a, b, &everyone) {
@@ -41,14 +41,14 @@ pub(super) fn disjoint_pair(a: &Formula, b: &Formula, limits: &Limits) -> Option
     })
 }
 
-/// The votes of both systems divided as evenly as the thresholds ask, where both count the same votes.
+/// Divides the votes as evenly as the thresholds require, if both systems count the same votes.
 fn divided(a: &Formula, b: &Formula, everyone: &ReplicaSet) -> Option<(ReplicaSet, ReplicaSet)> {
     let ((a_need, a_votes), (b_need, b_votes)) = (a.as_votes()?, b.as_votes()?);
     let total: u64 = a_votes.iter().map(|(_, votes)| votes).sum();
     if a_votes != b_votes || a_need + b_need > total {
         return None;
     }
-    // The middle of the window for A's votes. An item as large as what the sides then differ by makes them equal.
+    // The middle of the window for A's votes. An extra item as large as the resulting difference makes the sides equal.
     let aim = u64::midpoint(a_need, total - b_need);
     let extra = total.abs_diff(2 * aim);
     let mut votes: Vec<u64> = a_votes.iter().map(|(_, votes)| *votes).collect();
@@ -104,8 +104,8 @@ fn attempt(
     })
 }
 
-/// The replicas in the order in which they are given up: the weightiest first, the lightest first, by number, by
-/// number backwards, and then in mixed orders.
+/// The order in which the replicas are removed: heaviest first, lightest first, by number, by number backwards, and then in mixed
+/// orders.
 pub(crate) fn order(formula: &Formula, everyone: &ReplicaSet, number: usize) -> Vec<usize> {
     let mut replicas: Vec<usize> = everyone.iter().collect();
     match number {
@@ -127,7 +127,7 @@ pub(crate) fn order(formula: &Formula, everyone: &ReplicaSet, number: usize) -> 
     replicas
 }
 
-/// How much each replica weighs in the gates that it is an input of, each gate's need counting one.
+/// The weight of each replica in the gates that it is an input of, scaled so that the need of each gate is 1.
 fn weights(formula: &Formula) -> Vec<f64> {
     let mut weights: Vec<f64> = Vec::new();
     for gate in &formula.gates {

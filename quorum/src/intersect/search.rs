@@ -1,14 +1,15 @@
 //! Backtracking search for two disjoint quorums, for systems whose decision diagrams are too large.
 //!
-//! **Algorithm.** Every replica is on the side of A, on the side of B, or free. A side is hopeless when it and the free
-//! replicas hold no quorum; a free replica that a side cannot do without is put there. Otherwise the search branches
-//! on a replica of a minimal quorum that A could still form.
+//! **Algorithm.** Every replica is on the side of A, on the side of B, or free. A side fails if it contains no quorum even with
+//! all free replicas. A free replica that a side cannot do without is put on that side. Otherwise the search branches on a
+//! replica of a minimal quorum that A could still form.
 //!
-//! Systems that list their quorums (an *or* of *and*s) need no search: each listed quorum is held against the rest
-//! ([`against_list`]).
+//! Systems that list their quorums (an *or* of *and*s) need no search. Each listed quorum is tested against the remaining
+//! replicas ([`against_list`]).
 //!
-//! **Why it is correct.** Both sides' formulas are monotone, so giving every free replica to a side tests all of its
-//! futures at once; forced moves lose nothing; branching tries both sides. It ends because each branch fixes a replica.
+//! **Why it is correct.** The formulas of both sides are monotone, so giving every free replica to a side tests all its
+//! completions at once. Forced moves lose no solution, and branching tries both sides. The search ends because each branch fixes
+//! a replica.
 //!
 //! **Complexity.** Exponential in the worst case; [`Limits::entries`] bounds the branches.
 
@@ -17,7 +18,7 @@ use crate::error::{Limits, Stopped};
 use crate::formula::Formula;
 use crate::set::ReplicaSet;
 
-/// A partial division of the replicas: those of one side may not serve the other.
+/// A partial division of the replicas. The replicas of one side are not available to the other.
 #[derive(Clone, Default)]
 struct Sides {
     a: ReplicaSet,
@@ -43,7 +44,7 @@ pub(super) fn disjoint_pair(
         if !propagate(&mut sides, a, b, &everyone, limits)? {
             continue;
         }
-        // A's own replicas suffice already, or B's do: the other side has all of the rest, which holds a quorum.
+        // The replicas of A or of B already form a quorum. The other side gets all the rest, which contains a quorum.
         let settled = if a.is_quorum(&sides.a) {
             Some(shrunk(a, &sides.a))
         } else if b.is_quorum(&sides.b) {
@@ -66,11 +67,11 @@ pub(super) fn disjoint_pair(
     Ok(None)
 }
 
-/// The most gates that are evaluated to hold a list against a formula.
+/// The most gates that are evaluated to test a list against a formula.
 const MOST_WORK: usize = 100_000_000;
 
-/// A disjoint pair of quorums where one of the systems lists its own, or `Some(None)` where there is none; `None` where
-/// neither is a list short enough.
+/// Finds a disjoint pair of quorums if one of the systems lists its quorums. Returns `Some(None)` if there is no such pair, and
+/// `None` if neither system is a short enough list.
 pub(super) fn against_list(
     a: &Formula,
     b: &Formula,
@@ -88,7 +89,7 @@ pub(super) fn against_list(
     }
 }
 
-/// The first listed quorum whose complement holds one of the other system.
+/// The first listed quorum whose complement contains a quorum of the other system.
 fn listed(
     list: &[ReplicaSet],
     other: &Formula,
@@ -105,7 +106,7 @@ fn listed(
     Ok(None)
 }
 
-/// Puts replicas where a side cannot do without them; `false` where a side has no quorum left.
+/// Assigns each replica that a side cannot do without. Returns `false` if a side has no quorum left.
 fn propagate(
     sides: &mut Sides,
     a: &Formula,

@@ -96,7 +96,7 @@ fn many_different_votes_have_a_disjoint_pair_that_is_found_at_once() {
 
 #[test]
 fn a_narrow_window_between_the_thresholds_is_hit_by_differences() {
-    // Mixed twice, since plain multiples lie so evenly that all of their differences are alike.
+    // Mixed twice, because plain multiples are spaced so evenly that all their differences are alike.
     let mixed = |i: u64| (i ^ i >> 30).wrapping_mul(0xbf58_476d_1ce4_e5b9);
     let mixed = |i: u64| mixed(mixed(i.wrapping_mul(0x9e37_79b9_7f4a_7c15)));
     let votes: Vec<u64> = (1..=600_u64).map(|i| mixed(i) >> 24).collect();

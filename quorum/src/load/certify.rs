@@ -2,13 +2,13 @@
 //!
 //! **Problem.** A linear-programming solver works in floating point; its answer proves nothing.
 //!
-//! **Algorithm.** The solver's strategy and prices become rational numbers, first by continued fractions (symmetric
-//! systems have small denominators), then, where that leaves a gap, by solving the equations of the vertex that they
-//! are near to ([`super::elimination`]).
+//! **Algorithm.** The solver's strategy and prices become rational numbers. Continued fractions are tried first, because
+//! symmetric systems have small denominators. If that leaves a gap, the equations of the nearby vertex are solved
+//! ([`super::elimination`]).
 //!
-//! **Why it is correct.** Whatever rational strategy comes out, the load of its busiest replica is an upper bound. Whatever
-//! rational prices come out, the lightest quorums under them (a least path, in exact integers) give a lower bound. Where
-//! rounding went wrong the bounds are only apart; they are never false.
+//! **Why it is correct.** For any rational strategy, the load of its busiest replica is an upper bound. For any rational prices,
+//! the lightest quorums (a least path, in exact integers) give a lower bound. Bad rounding only moves the bounds apart, and never
+//! makes them false.
 //!
 //! Capacities and fractions are taken as the decimals that were written, so that 0.1 is 1/10.
 
@@ -48,7 +48,7 @@ struct Chances {
 /// The strategy in exact numbers, by side.
 type Exactly = [Chances; 2];
 
-/// Exact bounds of the expected load, or `None` where not even those could be had (numbers out of range).
+/// Exact bounds of the expected load, or `None` if the numbers are out of range.
 pub(super) fn bounds(
     task: &Task<'_>,
     columns: &Columns,
@@ -59,7 +59,7 @@ pub(super) fn bounds(
     let simple = exact.rounded(columns, mixture, near);
     let mut bounds = match simple {
         Some(bounds) if bounds.exact().is_some() => return Some(bounds),
-        // The floats as they are: no longer the simplest fractions, but nearer to the optimum.
+        // Use the floats as they are. They are not the simplest fractions, but they are nearer to the optimum.
         simple => {
             let mut bounds = exact.rounded(columns, mixture, BigRational::from_float)?;
             bounds.tighten_by(simple);
@@ -103,7 +103,7 @@ impl<'a> Exact<'a> {
         if side == 0 { reads.clone() } else { BigRational::one() - reads }
     }
 
-    /// What one set adds to a replica's load at one read fraction.
+    /// The load that one set adds to a replica at one read fraction.
     fn weight(&self, side: usize, fraction: usize, replica: usize) -> BigRational {
         self.share(side, fraction) * &self.cost[side][replica]
     }
@@ -173,7 +173,7 @@ impl<'a> Exact<'a> {
         Some(expected)
     }
 
-    /// What prices prove: normalised to each read fraction's weight, the lightest quorum of each side.
+    /// The lower bound that prices prove. It is the lightest quorum of each side, normalised to the weight of each read fraction.
     fn lower(&self, prices: &[Vec<BigRational>]) -> Option<BigRational> {
         if prices.len() != self.fractions.len() {
             return None;
@@ -242,7 +242,7 @@ impl Vertex {
         &columns.sides[side][index].members
     }
 
-    /// Probabilities that make the busiest replicas equally busy: unknowns are the probabilities and the peaks.
+    /// Probabilities that make the busiest replicas equally busy. The unknowns are the probabilities and the peaks.
     fn strategy(&self, exact: &Exact<'_>, columns: &Columns) -> Option<Exactly> {
         let (sets, peaks) = (self.chosen.len(), exact.fractions.len());
         let mut rows = Vec::new();
@@ -276,7 +276,7 @@ impl Vertex {
         Some(strategy)
     }
 
-    /// Prices of the busiest replicas that make all chosen sets equally dear: unknowns are the prices and both values.
+    /// Prices of the busiest replicas that make all chosen sets equally expensive. The unknowns are the prices and both values.
     fn prices(&self, exact: &Exact<'_>, columns: &Columns) -> Option<Vec<Vec<BigRational>>> {
         let priced = self.busiest.len();
         let mut rows = Vec::new();
@@ -316,11 +316,11 @@ fn bounded_solve(rows: &[Vec<BigRational>]) -> Option<Vec<BigRational>> {
     solve(rows.iter().map(|row| Some(whole_numbers(row, MOST_BITS)?.0)).collect::<Option<_>>()?)
 }
 
-/// Common denominators longer than this are not worked with, and longer than this not in every node of a diagram.
+/// The most bits of a common denominator in general, and when it is used in every node of a diagram.
 const MOST_BITS: u64 = 2_048;
 const FEW_BITS: u64 = 1_024;
 
-/// The numbers over their common denominator; `None` where that has more bits.
+/// The numbers over their common denominator, or `None` if that denominator has more than `bits` bits.
 fn whole_numbers(numbers: &[BigRational], bits: u64) -> Option<(Vec<BigInt>, BigInt)> {
     let mut common = BigInt::one();
     for number in numbers {
@@ -332,7 +332,7 @@ fn whole_numbers(numbers: &[BigRational], bits: u64) -> Option<(Vec<BigInt>, Big
     Some((numbers.iter().map(|x| x.numer() * (&common / x.denom())).collect(), common))
 }
 
-/// Numbers of 0 or more, each not above what it was, over a power of two: what they prove from below they prove.
+/// Rounds non-negative numbers down to fractions over a power of two. A lower bound that they prove stays valid.
 fn rounded_down(numbers: &[BigRational]) -> (Vec<BigInt>, BigInt) {
     let common = BigInt::one() << 192;
     (numbers.iter().map(|x| x.numer() * &common / x.denom()).collect(), common)
@@ -355,7 +355,7 @@ fn decimal(number: f64) -> Option<BigRational> {
     Some(BigRational::new(digits, BigInt::from(10).pow(u32::try_from(fraction.len()).ok()?)))
 }
 
-/// The simplest fraction near a number of 0 or more: its first continued fraction within 1e-9.
+/// The simplest fraction near a non-negative number: its first continued fraction within 1e-9.
 fn near(number: f64) -> Option<BigRational> {
     let (mut low, mut high) = ((BigInt::zero(), BigInt::one()), (BigInt::one(), BigInt::zero()));
     let mut rest = number;

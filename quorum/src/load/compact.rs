@@ -23,7 +23,7 @@ use crate::error::{Limits, Stopped};
 use crate::formula::{Formula, Gate, GateId};
 use crate::set::ReplicaSet;
 
-/// Intervals of time shorter than this are rounding.
+/// Intervals of time shorter than this are rounding errors.
 const INSTANT: f64 = 1e-12;
 
 /// The sets, their probabilities and the prices; `None` where the systems are not read-once.
@@ -51,7 +51,7 @@ fn solve_trees(
     Ok((columns, mixture))
 }
 
-/// A formula each of whose gates and replicas is used once, all inputs of a gate counting alike.
+/// A formula that uses each gate and each replica once, and in which all inputs of a gate have the same weight.
 struct Tree<'a> {
     formula: &'a Formula,
 }
@@ -106,7 +106,7 @@ impl<'a> Tree<'a> {
                 let one = problem.add(variable().min(0.0).max(1.0));
                 frequency[input.0 as usize] = Some(one);
                 sum.add_mul(1.0, one);
-                // An alternative's frequency is at most its gate's already by the sum.
+                // For alternatives, the sum already ensures that no frequency exceeds that of the gate.
                 if k > 1 && own != root {
                     rules.push(Rule::AtMostZero(one - own));
                 }
@@ -131,7 +131,8 @@ impl<'a> Tree<'a> {
                 (_, Some((k, inputs))) if k == inputs.len() => {
                     inputs.iter().map(|input| std::mem::take(&mut value[input.0 as usize])).sum()
                 }
-                // The k lightest of the inputs weigh k·t minus what the lighter ones fall short of t, at best.
+                // The weight of the k lightest inputs is the maximum over t of k·t minus the amounts by which the lighter inputs
+                // fall short of t.
                 (_, Some((k, inputs))) => {
                     let level = problem.add(variable().min(0.0));
                     let mut sum = Expression::with_capacity(inputs.len() + 1);
@@ -188,7 +189,7 @@ impl<'a> Tree<'a> {
             let in_use = |own: &[(f64, f64)]| own.iter().any(|&(from, to)| from <= middle && middle < to);
             let members: ReplicaSet =
                 leaves.iter().filter(|(_, own)| in_use(own)).map(|(replica, _)| *replica).collect();
-            // Rounding may leave an instant short of a quorum; it is then given to no one.
+            // Rounding may leave an instant without a full quorum. That instant is then given to no set.
             if !self.formula.is_quorum(&members) {
                 continue;
             }

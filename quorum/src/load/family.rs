@@ -1,9 +1,9 @@
 //! Which sets of replicas a strategy may contact, and the cheapest of them under given prices.
 //!
-//! A *family* is a monotone formula with a latency: any of its sets answers by then. Without latencies there is one
-//! family, the quorums (or their resilient supersets). With latencies there is one for each latency `t`: the sets whose
-//! members that answer by `t` hold a quorum. So supersets of minimal quorums, which can be faster than minimal ones,
-//! are candidates too, without being listed.
+//! A *family* is a monotone formula with a latency, and each of its sets answers within that latency. Without latencies there is
+//! one family, the quorums (or their resilient supersets). With latencies there is one family for each latency `t`. It has the
+//! sets in which the members that answer by `t` contain a quorum. So supersets of minimal quorums, which can be faster than
+//! minimal ones, are candidates too, without being listed.
 
 use super::{NoStrategy, Workload};
 use crate::diagram::{Cone, Diagram, Goal, Ref};
@@ -31,7 +31,7 @@ enum Candidates {
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct Column {
     pub(super) members: ReplicaSet,
-    /// The latency that its family vouches for; 0 where latency plays no part.
+    /// The latency that its family guarantees, or 0 if latency is not used.
     pub(super) latency: f64,
 }
 
@@ -43,7 +43,7 @@ pub(super) struct Task<'a> {
     pub(super) fractions: Vec<(f64, f64)>,
     /// Reads, then writes.
     pub(super) sides: [Side; 2],
-    /// A capacity of middling size: loads times it are near 1, where the solver's tolerances are meant to be.
+    /// A typical capacity. Loads multiplied by it are near 1, which suits the solver's tolerances.
     pub(super) scale: f64,
 }
 
@@ -89,7 +89,7 @@ impl<'a> Task<'a> {
         if side == 0 { fraction } else { 1.0 - fraction }
     }
 
-    /// The same on average over the read fractions.
+    /// The same share, averaged over the read fractions.
     pub(super) fn mean_share(&self, side: usize) -> f64 {
         self.fractions.iter().map(|&(fraction, weight)| weight * self.share(side, fraction)).sum()
     }
@@ -185,7 +185,7 @@ impl Side {
         }
     }
 
-    /// When the first members that make a quorum have answered, where latencies are known.
+    /// The time at which the first members that form a quorum have answered, if latencies are known.
     pub(super) fn latency_of(&self, members: &ReplicaSet, replicas: &[Replica]) -> Option<f64> {
         let mut arrivals: Vec<(f64, usize)> =
             members.iter().map(|i| Some((replicas[i].latency_ms?, i))).collect::<Option<_>>()?;

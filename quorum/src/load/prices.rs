@@ -5,10 +5,10 @@
 //! collected set S of a side s,
 //! `z_s <= Σ_(k, i in S) share_ks·y_ki/capacity_i + share_s·((c_net + λ_net)·|S| + (c_lat + λ_lat)·latency(S))`.
 //!
-//! **Start.** Multiplicative weights (each round the busiest replicas become dearer) give a spread of good quorums for the
-//! price of one pass each; symmetric systems are solved by that alone.
-//! **Rounds.** Besides the lightest sets at the solution, those at a point half-way to the best prices so far join,
-//! which damps the jumping of plain cutting planes (in-out separation; Ben-Ameur and Neto 2007).
+//! **Start.** Multiplicative weights give a variety of good quorums, at the cost of one pass each. In each round the busiest
+//! replicas become more expensive. This alone solves symmetric systems.
+//! **Rounds.** Each round adds the lightest sets at the solution, and also at a point half-way to the best prices so far. This
+//! damps the oscillation of plain cutting planes (in-out separation; Ben-Ameur and Neto 2007).
 
 use good_lp::{Expression, ProblemVariables, Solution, SolverModel, Variable, microlp, variable};
 use rustc_hash::FxHashSet;
@@ -18,7 +18,7 @@ use super::{NoStrategy, Objective};
 use crate::error::{Limits, Stopped};
 use crate::set::ReplicaSet;
 
-/// What counts as equal in floating point.
+/// Floating-point numbers this close count as equal.
 const TOLERANCE: f64 = 1e-10;
 /// The most rounds of cutting planes.
 const ROUNDS: usize = 2_000;
@@ -37,9 +37,9 @@ struct Point {
     /// Price of a contacted replica and of a millisecond, beside their own costs in the objective.
     network: f64,
     latency: f64,
-    /// What the point pays for the limits.
+    /// The amount that the point pays for the limits.
     paid: f64,
-    /// What the linear program believes its value to be.
+    /// The value of the point according to the linear program.
     value: f64,
 }
 
@@ -49,7 +49,7 @@ pub(super) struct Aim {
     pub(super) load: f64,
     pub(super) network: f64,
     pub(super) latency: f64,
-    /// What a unit beyond a limit costs.
+    /// The cost of one unit beyond a limit.
     pub(super) penalty: f64,
 }
 
@@ -64,7 +64,7 @@ impl Aim {
         }
     }
 
-    /// Only to keep the limits.
+    /// An objective that only keeps the limits.
     fn feasible() -> Self {
         Self { load: 0.0, network: 0.0, latency: 0.0, penalty: 1.0 }
     }
@@ -98,7 +98,7 @@ struct Collector<'a> {
 
 impl Collector<'_> {
     fn add(&mut self, side: usize, column: Column) -> bool {
-        // A set that two families offer is kept once for each latency only where the later one is faster.
+        // A set that two families offer is kept once. The later offer counts only if it is faster.
         let fresh = self.known[side].insert(column.members.clone());
         if fresh {
             self.columns.sides[side].push(column);
@@ -207,7 +207,7 @@ impl Collector<'_> {
             let most = if limit.is_some() { aim.penalty / unit } else { 0.0 };
             problem.add(variable().min(0.0).max(most))
         };
-        // Each limit's multiplier is counted in the limit's own unit, so that limits compare.
+        // Each limit's multiplier is counted in the limit's own unit, so that limits can be compared.
         let network = multiplier(task.workload.network_limit, 1.0);
         let latency = multiplier(task.workload.latency_limit, 1.0);
         let peaks: Vec<Variable> =

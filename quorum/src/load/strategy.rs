@@ -1,4 +1,4 @@
-//! The strategy over the collected sets: one last linear program, and the report of what it gives.
+//! The strategy over the collected sets: one last linear program, and the report of its result.
 
 use good_lp::{Expression, ProblemVariables, Solution, SolverModel, Variable, microlp, variable};
 
@@ -7,7 +7,7 @@ use super::prices::{Aim, Columns};
 use super::{Choice, LoadBounds, Strategy};
 use crate::error::{Limits, Stopped};
 
-/// Probabilities smaller than this are rounding.
+/// Probabilities smaller than this are rounding errors.
 const NEGLIGIBLE: f64 = 1e-9;
 
 /// The probability of each collected set, by side.
@@ -79,12 +79,12 @@ pub(super) fn mix(task: &Task<'_>, columns: &Columns, limits: &Limits) -> Result
     })
 }
 
-/// A limit that was met up to rounding is met.
+/// A limit that is met up to a rounding error counts as met.
 fn loosened(limit: f64) -> f64 {
     limit + 1e-7 * limit.abs().max(1e-3)
 }
 
-/// What a mixture costs.
+/// The costs of a mixture.
 pub(super) fn report(
     task: &Task<'_>,
     columns: &Columns,
@@ -138,7 +138,7 @@ pub(super) fn report(
     let latency_ms = average(&|choice| choice.latency_ms);
     let mean_fraction = task.mean_share(0);
     let [reads, writes] = choices;
-    // The float is rounded; where the load is known exactly, that is what it is.
+    // The float is rounded, so use the exact load if it is known.
     let exact = bounds.as_ref().and_then(LoadBounds::exact).map(super::nearest);
     Strategy {
         load: exact.unwrap_or_else(|| mean(&|load| load)),

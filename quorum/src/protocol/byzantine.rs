@@ -9,8 +9,8 @@
 //! - Availability: for every B, some quorum avoids it.
 //!
 //! With equal votes dissemination takes n >= 3f + 1 and q = ⌈(n + f + 1)/2⌉, masking n >= 4f + 1 and
-//! q = ⌈(n + 2f + 1)/2⌉, opaque n >= 5f and q = ⌈(2n + 2f)/3⌉. Both reads and writes wait for such quorums, so writes are
-//! held against writes too. Source: Malkhi and Reiter, "Byzantine quorum systems" (Distributed Computing, 1998).
+//! q = ⌈(n + 2f + 1)/2⌉, opaque n >= 5f and q = ⌈(2n + 2f)/3⌉. Both reads and writes wait for such quorums, so writes are checked
+//! against writes too. Source: Malkhi and Reiter, "Byzantine quorum systems" (Distributed Computing, 1998).
 
 use super::FailProne;
 use crate::check::{Amount, Check, Inequality, Witness};
@@ -81,7 +81,7 @@ fn valid_faults(system: &QuorumSystem, faults: usize) -> Result<u64, QuorumError
     Ok(faults as u64)
 }
 
-/// Any two quorums share as many replicas as f Byzantine ones demand.
+/// Any two quorums share enough replicas to tolerate f Byzantine ones.
 fn overlap_check(
     system: &QuorumSystem,
     kind: Kind,
@@ -117,7 +117,7 @@ fn witness(roles: [&str; 2], meeting: Meeting) -> Witness {
     Witness::new(roles, meeting.quorums, meeting.smallest)
 }
 
-/// The textbook quorum size, where the replicas suffice for it.
+/// The textbook quorum size, if there are enough replicas for it.
 fn threshold_fix(system: &QuorumSystem, kind: Kind, f: u64) -> Vec<String> {
     let n = system.replicas().len() as u64;
     let (least_n, q) = match kind {

@@ -1,4 +1,4 @@
-//! Paxos and its relatives: only quorums of different phases need meet.
+//! Paxos and its relatives. Only quorums of different phases need to meet.
 //!
 //! - Flexible Paxos (Howard, Malkhi and Spiegelman 2016): every phase-1 quorum meets every phase-2 quorum; two phase-2
 //!   quorums may be disjoint. With equal votes: q1 + q2 > n.

@@ -1,4 +1,4 @@
-//! Raft: majorities, and the three ways to change who counts.
+//! Raft: majorities, and the three ways to change the membership.
 //!
 //! The read quorums are those of the old configuration, the write quorums those of the new one. Source: Ongaro and
 //! Ousterhout, "In search of an understandable consensus algorithm" (2014), section 6; Ongaro's dissertation (2014),

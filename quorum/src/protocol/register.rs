@@ -10,7 +10,7 @@ use crate::set::ReplicaSet;
 use crate::system::QuorumSystem;
 use crate::voting::Voting;
 
-/// What must be true of quorums.
+/// A condition that quorums must meet.
 #[derive(Clone, Copy)]
 struct Rule {
     id: &'static str,
@@ -73,7 +73,7 @@ fn write_write(system: &QuorumSystem, limits: &Limits) -> Check {
     check
 }
 
-/// The inequality first, since it is sufficient; then the sums of votes; then a concrete pair.
+/// Tests the inequality first, because it is sufficient. Then tests the sums of votes, and then finds a concrete pair.
 fn voting_check(
     Rule { id, text, prevents }: Rule,
     roles: [&str; 2],
@@ -98,7 +98,7 @@ fn voting_check(
     Check { inequality: Some(inequality), note, ..check }
 }
 
-/// The least N_R and the least N_W, each alone, that make reads meet writes.
+/// The least N_R and the least N_W that each alone make reads meet writes.
 fn read_write_fixes(voting: &Voting, limits: &Limits) -> Vec<String> {
     let (r, w, total) = (voting.r(), voting.w(), voting.total());
     let sure = |raised, other| (raised, total - other + 1);
@@ -116,7 +116,7 @@ fn read_write_fixes(voting: &Voting, limits: &Limits) -> Vec<String> {
     fixes
 }
 
-/// The least threshold that fixes, and beside it the one that satisfies the inequality too, where it is another.
+/// The least threshold that fixes the rule, and the one that also satisfies the inequality, if that is different.
 fn thresholds(name: &str, least: u64, by_inequality: u64) -> Vec<String> {
     let mut fixes = vec![format!("{name}={least}")];
     if by_inequality > least {
@@ -125,7 +125,7 @@ fn thresholds(name: &str, least: u64, by_inequality: u64) -> Vec<String> {
     fixes
 }
 
-/// Sloppy quorums promise no overlap whatever N_R + N_W is: stand-ins outside the system may take every write.
+/// Sloppy quorums promise no overlap, whatever N_R + N_W is, because nodes outside the system may take every write.
 pub(super) fn sloppy(system: &QuorumSystem) -> Check {
     let rule = "a read meets the latest write even when nodes outside the preference list stand in";
     let everyone = ReplicaSet::full(system.replicas().len());

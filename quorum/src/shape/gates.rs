@@ -79,7 +79,7 @@ pub(super) fn wall(b: &mut Builder, widths: &[usize], leaves: &[GateId]) -> Resu
         ));
     }
     let mut end = leaves.len();
-    // What the rows below ask of a row above: one replica of each.
+    // A full row also needs one replica of each row below it.
     let mut below: Option<GateId> = None;
     let mut choices = Vec::new();
     for width in widths.iter().rev() {

@@ -1,11 +1,11 @@
 //! Paths across a lattice, without listing them.
 //!
-//! **Problem.** In the lattice of `order + 1` rows, whose left border is one vertex and whose right border another, replicas
-//! are the edges; a quorum is a path from border to border. There are exponentially many.
+//! **Problem.** The lattice has `order + 1` rows. Its left border is one vertex, and its right border is another. Replicas are
+//! the edges, and a quorum is a path from border to border. There are exponentially many paths.
 //!
-//! **Algorithm.** Inner vertices are eliminated one after another, column by column: where `u` and `w` were neighbours of
-//! the eliminated `v`, the connection from `u` to `w` is what it was, *or* the connections from `u` to `v` *and* `v` to `w`.
-//! What connects the borders at last is the quorum formula, whose gates are shared.
+//! **Algorithm.** Inner vertices are eliminated one after another, column by column. If `u` and `w` were neighbours of the
+//! eliminated `v`, the new connection from `u` to `w` is the old one, *or* the connections from `u` to `v` *and* `v` to `w`. The
+//! final connection between the borders is the quorum formula. Its gates are shared.
 //!
 //! **Why it is correct.** A path that does not use the vertices left can be replaced by connections around them, one vertex
 //! at a time; and each connection only ever says what a walk through eliminated vertices says.
@@ -20,12 +20,12 @@ use std::collections::BTreeMap;
 use crate::error::QuorumError;
 use crate::formula::{Builder, GateId};
 
-/// The left border, the right border; inner vertices follow.
+/// The vertices of the left and the right border. The inner vertices follow.
 const LEFT: usize = 0;
 const RIGHT: usize = 1;
 
-/// Any path from the left border to the right one. Replicas are edges by column: those that lead into the column, from
-/// the top, then those within it.
+/// Any path from the left border to the right one. Replicas are the edges, column by column: first the edges that lead into the
+/// column, from the top, then the edges within it.
 pub(super) fn paths(b: &mut Builder, order: usize, leaves: &[GateId]) -> Result<GateId, QuorumError> {
     let height = order.saturating_add(1);
     let takes = order.checked_mul(order).and_then(|own| own.checked_add(height.checked_mul(height)?));
@@ -64,7 +64,7 @@ pub(super) fn paths(b: &mut Builder, order: usize, leaves: &[GateId]) -> Result<
     Ok(lattice.connections[LEFT][&RIGHT])
 }
 
-/// What connects each pair of neighbouring vertices, in both directions.
+/// The connection between each pair of neighbouring vertices, in both directions.
 struct Lattice {
     connections: Vec<BTreeMap<usize, GateId>>,
 }
@@ -113,7 +113,7 @@ mod tests {
 
     #[test]
     fn the_cuts_of_a_lattice_are_paths_of_its_dual() {
-        // The lattice is its own dual, turned: as many cuts of each size as paths.
+        // The lattice is its own dual, rotated. So it has as many cuts of each size as paths.
         let lattice = Shape::Paths { order: 2 }.system(None).unwrap();
         let sizes = |formula| {
             let (quorums, all) = minimal_quorums(formula, 10_000, &Limits::default()).unwrap();

@@ -101,7 +101,7 @@ impl Wars {
         Ok(())
     }
 
-    /// The least wait after the write was done at which this trial's read is fresh (0 where it is so at once).
+    /// The least wait after the end of the write at which this trial's read is fresh. 0 if it is fresh at once.
     fn wait(&self, trial: u32) -> f64 {
         let Thresholds { n, r, w } = self.thresholds;
         let mut random = Random::new(self.seed, trial);
@@ -180,7 +180,7 @@ pub fn fresh_after(wars: &Wars, probability: f64, limits: &Limits) -> Result<f64
     Ok(waits[rank.min(waits.len()) - 1])
 }
 
-/// SplitMix64 (Steele, Lea and Flood 2014), one stream a trial.
+/// SplitMix64 (Steele, Lea and Flood 2014), with one stream per trial.
 struct Random {
     state: u64,
 }
@@ -188,7 +188,7 @@ struct Random {
 impl Random {
     fn new(seed: u64, trial: u32) -> Self {
         let mut mixed = Self { state: seed ^ (u64::from(trial) << 32 | u64::from(trial)) };
-        // One step parts the streams of neighbouring trials.
+        // One step separates the streams of neighbouring trials.
         Self { state: mixed.next() ^ seed.rotate_left(17) }
     }
 

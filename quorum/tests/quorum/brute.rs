@@ -62,7 +62,7 @@ pub(crate) fn table(formula: &Formula, n: usize) -> Vec<bool> {
     (0..1_u32 << n).map(|mask| formula.is_quorum(&subset(mask))).collect()
 }
 
-/// The size of the smallest pair of disjoint quorums, together.
+/// The total size of the smallest pair of disjoint quorums.
 pub(crate) fn smallest_pair(a: &[bool], b: &[bool]) -> Option<u32> {
     let smallest_in = |table: &[bool], within: usize| {
         (0..table.len()).filter(|&set| set & !within == 0 && table[set]).map(usize::count_ones).min()

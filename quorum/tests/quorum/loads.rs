@@ -89,7 +89,7 @@ proptest! {
     }
 }
 
-/// Systems of six replicas at most: what is enumerated for each of their subsets' subsets stays small.
+/// Systems of at most six replicas, so that enumerating the subsets of each subset stays cheap.
 fn small() -> impl Strategy<Value = QuorumSystem> {
     prop_oneof![systems(), votings()].prop_filter("small", |system| system.replicas().len() <= 6)
 }

@@ -1,5 +1,5 @@
-//! Quorum systems against brute force over all subsets, on random systems of up to ten replicas; and what the
-//! literature says of some.
+//! Compares the results with brute force over all subsets, on random systems of up to ten replicas. Also tests known results from
+//! the literature.
 
 mod brute;
 mod known_answers;

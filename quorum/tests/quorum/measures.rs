@@ -1,4 +1,4 @@
-//! Fault tolerance, minimal quorums, and who decides.
+//! Fault tolerance, minimal quorums, and which replicas decide.
 
 use crate::brute::{mask, minimal, subset, survives, systems, table, votings};
 use proptest::prelude::*;
@@ -54,7 +54,7 @@ proptest! {
         let n = system.replicas().len();
         let mut system = system;
         for (replica, zone) in system.replicas_mut().iter_mut().zip(&zone) {
-            // Replicas without a zone are one each.
+            // Each replica without a zone forms its own zone.
             replica.zone = (*zone > 0).then(|| format!("z{zone}"));
         }
         let members: Vec<usize> = zones(&system).iter().map(|(_, members)| mask(members)).collect();
