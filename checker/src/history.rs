@@ -55,7 +55,7 @@ pub const NEVER: i64 = i64::MAX;
 
 /// A recorded history. Immutable; see the [module](self) for its shape.
 ///
-/// A clone is the same history, and costs nothing: what was recorded is copied when one of them is changed.
+/// A clone is the same history and costs nothing. The recorded data is copied only when one of the clones is changed.
 #[derive(Clone, Debug)]
 pub struct History(Arc<Recorded>);
 
@@ -176,14 +176,14 @@ impl History {
         self
     }
 
-    /// The same history, its header naming a specification.
+    /// The same history with a header that names this specification.
     #[must_use]
     pub fn with_spec(mut self, spec: &str) -> Self {
         self.spec = Some(spec.into());
         self
     }
 
-    /// The same history with another initial value for every key: what a command line's `--initial` does.
+    /// The same history with another initial value for every key, as `--initial` sets it on the command line.
     #[must_use]
     pub fn with_initial(mut self, initial: &Datum) -> Self {
         self.initial = self.values.datum(initial);
@@ -192,7 +192,7 @@ impl History {
         self
     }
 
-    /// The same history, in which these keys hold something else at first: what a command line's `--initial-of` does. Keys that no
+    /// The same history with other initial values for these keys, as `--initial-of` sets them on the command line. Keys that no
     /// operation names are left out.
     #[must_use]
     pub fn with_initial_of(mut self, initial_of: impl IntoIterator<Item = (Datum, Datum)>) -> Self {
@@ -213,10 +213,11 @@ impl History {
         self
     }
 
-    /// The same history as the picture of one of a versioned store: operation i is the store's i-th. That one is judged.
+    /// Attaches the history of a versioned store, which is then checked instead. Operation i here stands for the store's i-th
+    /// operation.
     ///
     /// # Panics
-    /// If they do not have as many operations.
+    /// If the two have different numbers of operations.
     #[must_use]
     pub fn with_store(mut self, store: Arc<tribunal_versions::History>) -> Self {
         assert_eq!(self.len(), store.len(), "each operation has a picture");
@@ -224,16 +225,16 @@ impl History {
         self
     }
 
-    /// What a versioned store answered, if this is a history of one.
+    /// The answers of the versioned store, if this history stands for one.
     #[must_use]
     pub fn store(&self) -> Option<&tribunal_versions::History> {
         self.store.as_deref()
     }
 
-    /// The same history as the picture of one of a log with offsets, likewise.
+    /// Attaches the history of a log with offsets, in the same way as for a store.
     ///
     /// # Panics
-    /// If they do not have as many operations.
+    /// If the two have different numbers of operations.
     #[must_use]
     pub fn with_log(mut self, log: Arc<tribunal_versions::log::Log>) -> Self {
         assert_eq!(self.len(), log.len(), "each operation has a picture");
@@ -241,16 +242,16 @@ impl History {
         self
     }
 
-    /// What a log with offsets answered, if this is a history of one.
+    /// The answers of the log with offsets, if this history stands for one.
     #[must_use]
     pub fn log(&self) -> Option<&tribunal_versions::log::Log> {
         self.log.as_deref()
     }
 
-    /// The same history as the picture of one of a stream with a tail, likewise.
+    /// Attaches the history of a stream with a tail, in the same way as for a store.
     ///
     /// # Panics
-    /// If they do not have as many operations.
+    /// If the two have different numbers of operations.
     #[must_use]
     pub fn with_stream(mut self, stream: Arc<tribunal_versions::stream::Stream>) -> Self {
         assert_eq!(self.len(), stream.len(), "each operation has a picture");
@@ -258,13 +259,13 @@ impl History {
         self
     }
 
-    /// What a stream with a tail answered, if this is a history of one.
+    /// The answers of the stream with a tail, if this history stands for one.
     #[must_use]
     pub fn stream(&self) -> Option<&tribunal_versions::stream::Stream> {
         self.stream.as_deref()
     }
 
-    /// Whether the operations are the picture of something else, which is judged.
+    /// Whether the operations only stand for another history, which is checked instead.
     #[must_use]
     pub fn is_picture(&self) -> bool {
         self.store.is_some() || self.log.is_some() || self.stream.is_some() || self.is_protocol()
@@ -294,13 +295,13 @@ impl History {
         &self.logs
     }
 
-    /// Where the fields stand that the format does not know, by operation.
+    /// The positions of the fields that the format does not know, by operation.
     #[must_use]
     pub fn extras(&self) -> &[Span] {
         &self.extras
     }
 
-    /// The 1-based line of the input where the operation (its invocation) stands; 0 if it was not read from lines.
+    /// The 1-based input line of the operation (of its invocation), or 0 if it was not read from lines.
     #[must_use]
     pub fn line(&self, op: OpId) -> u64 {
         self.lines.get(op)

@@ -1,4 +1,4 @@
-//! What operations answered beside their arguments, see [`returned`](History::returned), [`until`](History::until) and
+//! The results of operations, apart from their arguments. See [`returned`](History::returned), [`until`](History::until) and
 //! [`permits`](History::permits).
 
 mod excerpt;
@@ -10,8 +10,8 @@ use super::{Function, History, LockId, OpId, Outcome, Value};
 use rustc_hash::FxHashSet;
 
 impl History {
-    /// What an operation returned beside its argument: the sum behind an increment, the fence of an acquire. [`Value::ABSENT`] if
-    /// that was not recorded, or the outcome is unknown.
+    /// The result of an operation, apart from its argument: the sum after an increment, or the fence of an acquire.
+    /// [`Value::ABSENT`] if it was not recorded, or the outcome is unknown.
     #[inline]
     #[must_use]
     pub fn returned(&self, op: OpId) -> Value {
@@ -21,19 +21,20 @@ impl History {
         self.returned_of.get(&op).copied().unwrap_or(Value::ABSENT)
     }
 
-    /// An attempt that certainly failed: it changed nothing.
+    /// Whether the operation is an attempt that certainly failed, and so changed nothing.
     pub(crate) fn was_refused(&self, op: OpId) -> bool {
         self.answer(op) == Some(false) && self.outcome(op) == Outcome::Ok
     }
 
-    /// Whether an acquire or release says no more than that it takes a lock or gives it back: it is no attempt that failed, and has no fence
-    /// that others may share. `reentrant`: the fence may come again.
+    /// Whether an acquire or release only takes or releases a lock: it is not a failed attempt, and has no fence that others may
+    /// share. `reentrant` means that the fence may repeat.
     pub(crate) fn is_plain_hold(&self, op: OpId, reentrant: bool) -> bool {
         let shares_fence = (reentrant || self.shared(op)) && self.returned(op).is_known();
         !self.was_refused(op) && !shares_fence
     }
 
-    /// The locks of which what was taken and given back does not pair: a lease may end by itself, or permits are taken several at a time.
+    /// The locks whose acquires and releases do not pair up, because a lease may end by itself or several permits are taken at
+    /// once.
     pub(crate) fn uneven_locks(&self) -> FxHashSet<LockId> {
         let columns = &self.columns;
         if columns.first.is_empty() && !Function::Expire.is_in(&columns.function) {
@@ -47,13 +48,13 @@ impl History {
         self.ops().filter(is_uneven).filter_map(|op| self.micros(op).next()?.lock()).collect()
     }
 
-    /// When the lease ends that an operation was given, as it was recorded; `None` without one.
+    /// The recorded end of the lease that an operation was given, or `None` without a lease.
     #[must_use]
     pub fn until(&self, op: OpId) -> Option<i64> {
         self.until_of.get(&op).copied()
     }
 
-    /// The operation whose lease this one ends; `None` if it ends none. It comes after that operation.
+    /// The operation whose lease `end` ends, or `None` if it ends no lease. `end` comes after that operation.
     #[must_use]
     pub(crate) fn lease_of(&self, end: OpId) -> Option<OpId> {
         if self.lease_of.is_empty() { None } else { self.lease_of.get(&end).copied() }
@@ -69,7 +70,7 @@ impl History {
         !self.lease_of.is_empty()
     }
 
-    /// Whether a value that ends by itself is written more than once: then its end alone does not tell which write it ends.
+    /// Whether an expiring value is written more than once. If so, its expiry alone does not show which write it ends.
     pub(crate) fn has_refreshed_values(&self) -> bool {
         let of_value = |end: &OpId| (self.function(*end) == Function::Cas).then(|| self.micro(*end));
         let cells: FxHashSet<_> =
@@ -85,7 +86,7 @@ impl History {
         })
     }
 
-    /// How many permits an acquire or release is about, if it says so.
+    /// The number of permits that an acquire takes or a release returns, if recorded.
     #[must_use]
     pub fn permits(&self, op: OpId) -> Option<i64> {
         self.micros(op).nth(1).filter(|micro| micro.function.is_sync())?.value.as_small_int()

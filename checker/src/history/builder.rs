@@ -77,7 +77,7 @@ pub struct HistoryBuilder {
     pub(super) deletes: Vec<OpId>,
     /// The store's own order of a key's versions, by the operations that made them.
     pub(super) orders: FxHashMap<KeyId, Vec<OpId>>,
-    /// Of each operation that ends a lease, the one that was given it.
+    /// For each operation that ends a lease, the operation that was given the lease.
     pub(super) lease_of: FxHashMap<OpId, OpId>,
     marks: Marks,
     busy: Busy,
@@ -118,9 +118,9 @@ impl HistoryBuilder {
         self.values.ints(ints)
     }
 
-    /// The handle of a list of integers that was read of a key: decimal digits, with a blank between two; `None` if the text is anything
-    /// else. Where the list goes on with what was read of the key before, as lists do that are appended to, the cost is that of what is
-    /// new, and of comparing bytes.
+    /// The handle of a list of integers that was read from a key. The text has decimal numbers separated by one space. Returns
+    /// `None` for any other text. If the list extends the previous read of the key, as with appends, the cost is that of the new
+    /// part plus a comparison of bytes.
     pub fn ints_of(&mut self, key: KeyId, text: &[u8]) -> Option<Value> {
         self.values.ints_of(key, text)
     }
@@ -243,7 +243,7 @@ impl HistoryBuilder {
     ///
     /// # Errors
     /// If its end is before its start, an `ok` operation with a start has no end, there is an end without a start, or
-    /// the history is too long. What concerns several operations is checked by [`finish`](Self::finish).
+    /// the history is too long. Rules that involve several operations are checked by [`finish`](Self::finish).
     #[inline]
     pub fn push(&mut self, operation: &Operation<'_>) -> Result<OpId, HistoryError> {
         let op = self.next_op(operation)?;
@@ -269,7 +269,7 @@ impl HistoryBuilder {
         self.replica_of.insert(op, replica);
     }
 
-    /// Says how the times were written: reports show them so.
+    /// Records how the times were written, so that reports show them the same way.
     pub fn set_clock(&mut self, clock: Clock) {
         self.written = clock;
     }
@@ -279,23 +279,23 @@ impl HistoryBuilder {
         self.hint_of.insert(op, hint);
     }
 
-    /// Records where the system says that an operation stands among those on its object: what it wrote made this version, or
-    /// what it read was everything up to it. Unlike a hint it is evidence.
+    /// Records the system's position for an operation among the operations on its object. A write made this version, and a read
+    /// saw everything up to it. Unlike a hint, a version is evidence.
     pub fn set_version(&mut self, op: OpId, version: i64) {
         self.version_of.insert(op, version);
     }
 
-    /// Versions may leave numbers out: the system counts more than these operations.
+    /// Allows gaps between versions, because the system counts more than these operations.
     pub fn let_versions_skip(&mut self) {
         self.versions_skip = true;
     }
 
-    /// Forgets all versions, and tells how many there were: what was recorded under that name was something else.
+    /// Forgets all versions and returns how many there were. For inputs in which the field of that name meant something else.
     pub fn forget_versions(&mut self) -> usize {
         std::mem::take(&mut self.version_of).len()
     }
 
-    /// Records where fields stand that the format does not know.
+    /// Records the position of fields that the format does not know.
     pub fn push_extra(&mut self, op: OpId, offset: u64, length: u32) {
         self.extras.push(Span { op, offset, length });
     }
@@ -309,7 +309,7 @@ impl HistoryBuilder {
         self.events.push(Event { kind, position: self.position(), time });
     }
 
-    /// Puts the events so far at instant 0: what follows is a list whose places are its times.
+    /// Moves all events so far to instant 0, because a list follows whose positions are its times.
     pub fn put_events_first(&mut self) {
         self.events.iter_mut().for_each(|event| event.time = Some(0));
     }
@@ -320,8 +320,8 @@ impl HistoryBuilder {
         self.logs.push(PendingLog { log, line, ahead: false });
     }
 
-    /// Records a line of a replica's log that may name writes still to be pushed: in a figure with a line for each
-    /// replica, a write at a lower line may have reached an upper one.
+    /// Records a line of a replica's log that may name writes that are not pushed yet. In a figure with a line for each replica,
+    /// a write on a lower line may have reached the replica of an upper line.
     pub fn push_log_ahead(&mut self, replica: ReplicaId, writes: Vec<OpId>, line: u64) {
         let log = LogLine { replica, position: self.position(), writes };
         self.logs.push(PendingLog { log, line, ahead: true });
@@ -331,7 +331,7 @@ impl HistoryBuilder {
         u32::try_from(self.len()).expect("push keeps the length below 2^32")
     }
 
-    /// The id of the operation to come.
+    /// The id of the next operation.
     pub(super) fn next_op(&self, operation: &Operation<'_>) -> Result<OpId, HistoryError> {
         let micros = self.columns.micro_value.len() + operation.micros.len();
         match u32::try_from(self.len().max(micros) + 1) {

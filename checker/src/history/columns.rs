@@ -22,7 +22,7 @@ pub(super) struct Columns {
 }
 
 impl Columns {
-    /// Drops all rows, and keeps the room that they had.
+    /// Drops all rows, but keeps the capacity.
     pub(super) fn clear(&mut self) {
         let Self { process, function, flags, first, start, end, micro_function, micro_object, micro_value } =
             self;
@@ -53,7 +53,7 @@ pub(super) struct ProgramOrder {
 }
 
 impl ProgramOrder {
-    /// Each process's operations as they stand, of `processes` processes.
+    /// The operations of each of `processes` processes, in input order.
     ///
     /// # Complexity
     /// O(n).
@@ -88,8 +88,8 @@ impl ProgramOrder {
     }
 }
 
-/// The columns of a history in which each operation has times and one micro-operation on a key or lock, and says no more than that;
-/// and no process's operations touch.
+/// The columns of a simple history. Each operation has times, one micro-operation on a key or lock, and nothing else. No two
+/// operations of a process touch.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Singles<'a> {
     pub function: &'a [Function],
@@ -97,7 +97,7 @@ pub(crate) struct Singles<'a> {
     pub key: &'a [u32],
     pub value: &'a [Value],
     pub start: &'a [i64],
-    /// Of those alone that are not `info`.
+    /// Valid only for operations that are not `info`.
     pub end: &'a [i64],
 }
 
@@ -118,7 +118,7 @@ impl Singles<'_> {
     }
 }
 
-/// What the flags of an operation say of its outcome.
+/// The outcome in an operation's flags.
 #[inline]
 pub(super) fn outcome(flags: u8) -> Outcome {
     match flags & 3 {
@@ -189,7 +189,7 @@ impl History {
         self.columns.function[op.index()]
     }
 
-    /// Whether some operation does it.
+    /// Whether some operation has this function.
     pub fn has(&self, function: Function) -> bool {
         function.is_in(&self.columns.function)
     }
@@ -245,7 +245,7 @@ impl History {
         self.micros(op).next().expect("only a txn may be empty")
     }
 
-    /// The columns, if they say all that there is to say.
+    /// The columns, if they describe the history completely.
     pub(crate) fn singles(&self) -> Option<Singles<'_>> {
         let columns = &self.columns;
         let besides =

@@ -1,7 +1,7 @@
-//! Crashes: whom they end, and what they leave of an operation that was under way.
+//! Crashes: which processes they end, and what happens to an operation in flight.
 //!
-//! How long such an operation may still take effect is for the model to say. What it says is kept beside the operation, as the last
-//! instant at which it can have taken effect, so that whoever judges a part of the history need not see the crash.
+//! The model decides how long such an operation may still take effect. The result is stored with the operation, as the last
+//! instant at which it can have taken effect. So a check of a part of the history does not need to see the crash.
 //!
 //! ```text
 //! P  ├── W(1) ───╳              ├── R ──┤
@@ -12,19 +12,19 @@
 use super::{Event, EventKind, History, NEVER, OpId, Outcome, ProcessId, ReplicaId};
 use crate::sort;
 
-/// Whom a crash ends.
+/// The target of a crash.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Crash {
     /// Every process.
     Everything,
     /// One process.
     Process(ProcessId),
-    /// What runs at one replica: the operations that name it.
+    /// One replica: the operations that name it.
     Replica(ReplicaId),
 }
 
 impl EventKind {
-    /// Whom the event ends; `None` for a remark.
+    /// The target of the crash, or `None` for a remark.
     #[must_use]
     pub fn crash(&self) -> Option<Crash> {
         match self {
@@ -37,12 +37,12 @@ impl EventKind {
 }
 
 impl History {
-    /// The crashes, in the order of the input: whom each ends, and when.
+    /// The crashes in input order, each with its target and time.
     pub fn crashes(&self) -> impl Iterator<Item = (Crash, Option<i64>)> + Clone + '_ {
         self.events.iter().filter_map(|Event { kind, time, .. }| Some((kind.crash()?, *time)))
     }
 
-    /// Whether a crash ends an operation, if it is under way.
+    /// Whether a crash ends an operation, if that is in flight.
     #[must_use]
     pub fn is_hit(&self, crash: Crash, op: OpId) -> bool {
         match crash {
@@ -52,7 +52,7 @@ impl History {
         }
     }
 
-    /// The same history of a system all of which crashed at these times: what was under way then has no answer.
+    /// The same history with a crash of the whole system at each of these times. Operations in flight at a crash have no answer.
     ///
     /// # Complexity
     /// O(n) for each crash, and that of [`subset`](Self::subset).
@@ -72,7 +72,7 @@ impl History {
         history
     }
 
-    /// The same history in which these operations never returned; each took effect by an instant, if that is given, or never.
+    /// The same history in which these operations never returned. Each took effect by its instant, if one is given, or never.
     pub(crate) fn cut_off(&self, ended: impl IntoIterator<Item = (OpId, Option<i64>)>) -> Self {
         let mut history = self.clone();
         for (op, latest) in ended {
@@ -86,8 +86,8 @@ impl History {
         history
     }
 
-    /// The same history, in which it is known of some operations with a latest instant whether they took effect; `None`: any time
-    /// will do.
+    /// The same history, with an assumption for some operations that have a latest instant: whether they took effect. `None`
+    /// means that any time is allowed.
     pub(crate) fn supposing(&self, known: impl IntoIterator<Item = (OpId, Option<bool>)>) -> Self {
         let mut history = self.clone();
         for (op, happened) in known {
@@ -124,13 +124,13 @@ impl History {
         if self.latest.is_empty() { None } else { self.latest.get(&op).copied() }
     }
 
-    /// Whether an operation may have taken effect until an instant, or not at all.
+    /// Whether an operation either took effect by some instant, or not at all.
     #[inline]
     pub(crate) fn is_doubtful(&self, op: OpId) -> bool {
         self.has_latest() && self.outcome(op) == Outcome::Info && self.latest.contains_key(&op)
     }
 
-    /// The last instant at which an operation can have taken effect: its end, or what a crash left of it.
+    /// The last instant at which an operation can have taken effect: its end, or the limit that a crash set.
     #[inline]
     pub(crate) fn last_instant(&self, op: OpId) -> i64 {
         self.latest(op).unwrap_or_else(|| self.end(op))

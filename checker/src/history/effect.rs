@@ -1,8 +1,8 @@
-//! What an operation did to a register, as far as its record tells.
+//! What an operation did to a register, as far as its record shows.
 
 use super::{Function, History, OpId, Outcome, Value};
 
-/// What an operation on a register found there and left there.
+/// The value that an operation found in a register, and the value that it left there.
 ///
 /// | operation | outcome | answer | `found` | `left` | |
 /// | --- | --- | --- | --- | --- | --- |
@@ -20,18 +20,18 @@ use super::{Function, History, OpId, Outcome, Value};
 #[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
 #[non_exhaustive]
 pub struct Effect {
-    /// The value that it found, and so tells of.
+    /// The value that it found and reports.
     pub found: Option<Value>,
     /// The value that it left.
     pub left: Option<Value>,
-    /// It is a cas that is known to have found another value than it expected.
+    /// It is a cas that is known to have found a value other than the expected one.
     pub mismatched: bool,
     /// It is known to have happened.
     pub certain: bool,
 }
 
 impl History {
-    /// Whether an operation is known to have left everything as it was: it looks only, or answered that there was nothing to do.
+    /// Whether an operation is known to have changed nothing: it only reads, or it answered that there was nothing to do.
     pub(crate) fn changed_nothing(&self, op: OpId) -> bool {
         let answered = self.outcome(op) == Outcome::Ok;
         match self.function(op) {

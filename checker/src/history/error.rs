@@ -1,4 +1,4 @@
-//! Why a recording is not a history: what stands where, and how to mend it.
+//! Why a recording is not a valid history: what is wrong, where, and how to repair it.
 
 use super::ids::OpId;
 use thiserror::Error;
@@ -103,7 +103,7 @@ pub enum HistoryError {
         /// The line of the call in flight.
         pending_line: u64,
     },
-    /// A response of another function than its invocation.
+    /// A response whose function differs from that of its invocation.
     #[error(
         "line {line}: process {process} invoked {expected} (line {call_line}) but got a response to {found}"
     )]
@@ -141,7 +141,7 @@ pub enum HistoryError {
         /// What is wrong with it.
         why: &'static str,
     },
-    /// A lease ends at a time, and events have none.
+    /// A lease ends at a given time, but the events have no times.
     #[error(
         "line {line}: operation {op} says until when it lasts, but the events have no \"time\"; record it with every event"
     )]
@@ -156,7 +156,7 @@ pub enum HistoryError {
         "line {line}: a history holds at most 4,294,967,294 operations; split it (`--shard`, or one file a key)"
     )]
     TooLong {
-        /// The line that was too much.
+        /// The line that exceeded the limit.
         line: u64,
     },
 }

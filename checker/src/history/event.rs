@@ -14,7 +14,7 @@ use super::ids::{OpId, ProcessId, ReplicaId};
 pub struct Event {
     /// What happened.
     pub kind: EventKind,
-    /// How many operation lines stood before it.
+    /// The number of operation lines before it.
     pub position: u32,
     /// When, on the clock of the operations; `None` where it was not recorded.
     pub time: Option<i64>,
@@ -30,7 +30,7 @@ pub enum EventKind {
     ProcessCrash(ProcessId),
     /// A replica crashed: operations in flight there are indeterminate.
     ReplicaCrash(ReplicaId),
-    /// A remark for reports, such as a fault that a nemesis caused: the text as it stood in the input.
+    /// A remark for reports, such as a fault that a nemesis caused. The text is as in the input.
     Annotation(Box<str>),
 }
 
@@ -39,13 +39,13 @@ pub enum EventKind {
 pub struct LogLine {
     /// Where they were applied.
     pub replica: ReplicaId,
-    /// How many operation lines stood before it: reads at the replica with a smaller id came earlier.
+    /// The number of operation lines before it. Reads at the replica with a smaller id came earlier.
     pub position: u32,
-    /// The writes. In a figure with a line for each replica they may stand behind this position.
+    /// The writes. In a figure with a line for each replica, they may come after this position.
     pub writes: Vec<OpId>,
 }
 
-/// Where the fields of an operation that the format does not know stand in the input.
+/// The position in the input of an operation's fields that the format does not know.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Span {
     /// The operation.
@@ -62,6 +62,6 @@ pub(super) struct PendingLog {
     pub(super) log: LogLine,
     /// The 1-based line of the input.
     pub(super) line: u64,
-    /// It may name writes behind its position.
+    /// It may name writes after its position.
     pub(super) ahead: bool,
 }

@@ -1,11 +1,11 @@
-//! A number by which a history is known again: in another run, on another machine.
+//! A number that identifies a history, also in another run or on another machine.
 
 use super::{History, LockId, NEVER, Value};
 use std::fmt::{self, Write};
 use std::hash::Hash;
 
-/// Takes in words one by one: a multiplication for each, whose halves are exchanged so that every bit reaches every other. Not for
-/// those who want to be deceived.
+/// Hashes words one by one. Each takes one multiplication, whose halves are swapped so that every bit affects every other. It is
+/// not safe against deliberate collisions.
 #[derive(Clone, Copy)]
 pub(crate) struct Mixer(u128);
 
@@ -59,14 +59,14 @@ impl std::hash::Hasher for Mixer {
 }
 
 impl History {
-    /// A number that is the same for equal histories, however and wherever they were read, and as good as never for others. It
-    /// changes with versions of this crate.
+    /// A number that is the same for equal histories, however and wherever they were read, and almost never the same for
+    /// different ones. It changes between versions of this crate.
     ///
     /// # Complexity
-    /// Linear: some ten multiplications an operation.
+    /// Linear: about ten multiplications per operation.
     #[must_use]
     pub fn fingerprint(&self) -> u128 {
-        // Rows of values are numbered as they were read: what counts is what they hold.
+        // The numbers of value rows depend on the order of reading, so only their contents count.
         let row = |row| {
             let mut mixer = Mixer::new();
             mixer.add_bytes(self.values.row(row));
@@ -103,7 +103,7 @@ impl History {
         mixer.0
     }
 
-    /// What few histories have, or what takes few words.
+    /// Adds the data that few histories have, or that takes few words.
     fn add_what_is_rare(&self, mixer: &mut Mixer, word: &dyn Fn(Value) -> u64) {
         for op in self.ops().filter(|_| !self.hint_of.is_empty() || !self.version_of.is_empty()) {
             mixer.add(self.hint(op).map_or(u64::MAX, i64::cast_unsigned));
@@ -116,7 +116,7 @@ impl History {
         for op in self.ops().filter(|_| self.has_levels()) {
             mixer.add(self.level(op) as u64);
         }
-        // In no order of their own: a sum has none.
+        // These have no order, so they are summed: a sum does not depend on order.
         let initial = self.initial_of.iter().map(|(&key, &value)| {
             let mut mixer = Mixer::new();
             mixer.add(word(self.key_name(key)));

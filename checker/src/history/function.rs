@@ -10,7 +10,7 @@ macro_rules! functions {
         #[repr(u8)]
         pub enum Function {
             $($(#[$doc])* $name,)+
-            /// A call of a data type that its user defines: its name is a value like any other. Not among [`ALL`](Self::ALL).
+            /// A call of a user-defined data type. Its name is a value like any other. Not among [`ALL`](Self::ALL).
             Call,
         }
 
@@ -46,11 +46,11 @@ functions! {
     Append = "append",
     /// Replaces a string or a list.
     Put = "put",
-    /// Adds an element to a set; the answer tells whether it was new.
+    /// Adds an element to a set. The answer says whether it was new.
     Add = "add",
-    /// Removes an element from a set; the answer tells whether it was there.
+    /// Removes an element from a set. The answer says whether it was there.
     Remove = "remove",
-    /// Asks whether an element is in a set; the answer tells.
+    /// Asks whether an element is in a set. The answer is yes or no.
     Contains = "contains",
     /// Puts the value at the back of a queue.
     Enqueue = "enqueue",
@@ -74,15 +74,15 @@ functions! {
     Txn = "txn",
     /// Gives out an identifier; the value is the result.
     Generate = "generate",
-    /// Says that a value that a queue delivered was dealt with.
+    /// Acknowledges that a value delivered by a queue was processed.
     Ack = "ack",
     /// A lease ends by itself.
     Expire = "expire",
     /// Moves an amount from one account to another; the value says which.
     Transfer = "transfer",
-    /// Sends a value, which is to come back.
+    /// Sends a value that must come back.
     Echo = "echo",
-    /// Tells which keys hold something: a micro-operation a key.
+    /// Lists the keys that hold something, with one micro-operation per key.
     Keys = "keys",
 }
 
@@ -94,16 +94,16 @@ impl Function {
         matches!(self, Self::Acquire | Self::Release | Self::Sync | Self::Expire)
     }
 
-    /// Whether one of the operations of a column does it.
+    /// Whether a column contains this function.
     #[must_use]
     pub(crate) fn is_in(self, column: &[Self]) -> bool {
-        // Within a stretch nothing ends the loop early: so many are compared at once.
+        // There is no early exit within a chunk, so that many entries are compared at once.
         let is_within =
             |stretch: &[Self]| stretch.iter().fold(false, |found, &other| found | (other == self));
         column.chunks(1 << 12).any(is_within)
     }
 
-    /// True for functions whose value is their result: calls do not have it.
+    /// True for functions whose value is their result. Their calls have no value.
     #[must_use]
     #[inline]
     pub fn returns_value(self) -> bool {

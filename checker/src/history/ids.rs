@@ -52,7 +52,7 @@ id!(
     KeyId
 );
 id!(
-    /// A lock or synchronisation variable; locks and keys are named apart.
+    /// A lock or synchronisation variable. Locks and keys have separate names.
     LockId
 );
 id!(

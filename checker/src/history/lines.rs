@@ -1,4 +1,5 @@
-//! The input line of each operation, in runs: one entry where the regular step of one line an operation breaks.
+//! The input line of each operation, stored in runs. A new entry is needed only where the input does not have one operation per
+//! line.
 
 use super::ids::OpId;
 use std::collections::TryReserveError;
@@ -19,13 +20,13 @@ impl Lines {
         }
     }
 
-    /// Makes room for so many more runs.
+    /// Reserves room for this many more runs.
     pub(super) fn try_reserve(&mut self, runs: usize) -> Result<(), TryReserveError> {
         self.runs.try_reserve(runs)
     }
 
-    /// Appends the lines of operations that were numbered from 0, and are now numbered from `base`; their lines stand
-    /// behind so many others.
+    /// Appends the lines of operations that were numbered from 0, and are now numbered from `base`. Their lines come after
+    /// `lines` other lines.
     pub(super) fn absorb(&mut self, base: u32, lines: u64, other: &Self) {
         for &(first, line) in &other.runs {
             self.push(OpId(base + first), if line == 0 { 0 } else { lines + line });

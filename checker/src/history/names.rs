@@ -5,8 +5,8 @@ use rustc_hash::FxHashMap;
 
 /// Names of processes, keys, locks or replicas: a dense id for each value.
 ///
-/// Inputs name the same few processes and keys again and again, most of them by a small number or not at all: those
-/// have a table of their own, the others a hash table.
+/// Inputs name the same few processes and keys again and again, mostly by a small number or not at all. These names have a table
+/// of their own. The others are in a hash table.
 #[derive(Clone, Default, Debug)]
 pub(super) struct Names {
     names: Vec<Value>,
@@ -56,7 +56,7 @@ impl Names {
         id
     }
 
-    /// Forgets all names, and keeps the room that they had.
+    /// Forgets all names, but keeps the capacity.
     pub(super) fn clear(&mut self) {
         let Self { names, small, ids } = self;
         names.clear();
@@ -72,7 +72,7 @@ impl Names {
         self.names.len()
     }
 
-    /// Takes over other names, each spelled by `rename`: the id here of each id there.
+    /// Takes over the names of `other`, each converted by `rename`. Returns the new id for each id of `other`.
     pub(super) fn absorb(&mut self, other: &Self, rename: impl Fn(Value) -> Value) -> Vec<u32> {
         other.names.iter().map(|&name| self.intern(rename(name))).collect()
     }

@@ -23,16 +23,16 @@ pub struct Recorded {
     pub(super) keys: Names,
     pub(super) locks: Names,
     pub(super) replicas: Names,
-    /// Made for the first who asks, where the operations stand in it.
+    /// Built on first use, if the operations are already in this order.
     pub(super) order: OnceLock<ProgramOrder>,
-    /// It is known that no two operations of a process have an instant in common, and that they stand in their order.
+    /// It is known that the operations of each process are in order, and that no two of them share an instant.
     pub(super) apart: bool,
     pub(super) replica_of: FxHashMap<OpId, ReplicaId>,
     pub(super) stamps: Stamps,
     pub(super) hint_of: FxHashMap<OpId, i64>,
     pub(super) returned_of: FxHashMap<OpId, Value>,
     pub(super) until_of: FxHashMap<OpId, i64>,
-    /// What was asked to be less than linearizable.
+    /// The operations with a level below linearizable.
     pub(super) level_of: FxHashMap<OpId, OperationLevel>,
     pub(super) version_of: FxHashMap<OpId, i64>,
     pub(super) versions_skip: bool,
@@ -44,27 +44,27 @@ pub struct Recorded {
     pub(super) logs: Vec<LogLine>,
     pub(super) extras: Vec<Span>,
     pub(super) lines: Lines,
-    /// What a versioned store answered; the operations here are its picture.
+    /// The answers of a versioned store. The operations here stand for them.
     pub(super) store: Option<Arc<tribunal_versions::History>>,
-    /// What a log with offsets answered, likewise.
+    /// The answers of a log with offsets. The operations here stand for them.
     pub(super) log: Option<Arc<tribunal_versions::log::Log>>,
-    /// And what a stream with a tail did.
+    /// The answers of a stream with a tail. The operations here stand for them.
     pub(super) stream: Option<Arc<tribunal_versions::stream::Stream>>,
     /// The log of a protocol, or the schedule, that the operations stand for.
     pub(super) protocol: Option<Arc<tribunal_protocols::Log>>,
-    /// What the calls mean, where the data type is the user's.
+    /// The meaning of the calls, if the data type is user-defined.
     pub(super) custom: Option<Defined>,
     /// Writes that leave their keys without a value.
     pub(super) deletes: Vec<OpId>,
     /// The store's own order of a key's versions, by the operations that made them.
     pub(super) orders: FxHashMap<KeyId, Vec<OpId>>,
-    /// Of each operation that ends a lease, the one that was given it.
+    /// For each operation that ends a lease, the operation that was given the lease.
     pub(super) lease_of: FxHashMap<OpId, OpId>,
     /// The recorded time of each instant, where instants are places in a list of events that has a clock too.
     pub(super) clock: Vec<i64>,
     /// How times were written.
     pub(super) written: Clock,
-    /// Of operations that a crash ended: the last instant at which they can have taken effect.
+    /// For operations that a crash ended: the last instant at which they can have taken effect.
     pub(super) latest: FxHashMap<OpId, i64>,
     pub(crate) kept: Kept,
 }
@@ -76,7 +76,7 @@ impl From<Recorded> for History {
 }
 
 impl History {
-    /// What it holds; copied if others hold it, too.
+    /// The recorded data, copied if it is shared.
     pub(super) fn into_recorded(self) -> Recorded {
         Arc::unwrap_or_clone(self.0)
     }
@@ -92,7 +92,7 @@ impl Deref for History {
 }
 
 impl DerefMut for History {
-    /// What others hold is copied first. What was found out about the history may not be true of the changed one.
+    /// Shared data is copied first. Facts derived from the history may not hold after the change.
     fn deref_mut(&mut self) -> &mut Recorded {
         let recorded = Arc::make_mut(&mut self.0);
         recorded.kept = Kept::default();

@@ -7,7 +7,7 @@ use super::{
 use crate::sort;
 
 impl History {
-    /// The same history, in which an operation found something else.
+    /// The same history, in which an operation found another value.
     pub(crate) fn with_found(&self, op: OpId, value: Value) -> Self {
         let mut history = self.clone();
         let at = history.columns.first_micro(op);
@@ -18,8 +18,8 @@ impl History {
     /// The history of some of the operations, in the order of their ids: operation `i` of it is the `i`-th smallest of
     /// `operations`. Those in `pending` lose their results: they become `info`.
     ///
-    /// Program order is that of this history. Header, replicas and the logs' lines are kept as far as they concern the
-    /// operations; names, values, hints and crashes are, remarks and unknown fields are not.
+    /// Program order is that of this history. The header, replicas and log lines are kept as far as they concern the operations.
+    /// Names, values, hints and crashes are kept. Remarks and unknown fields are not.
     ///
     /// # Panics
     /// If an operation is not one of this history's.
@@ -72,7 +72,7 @@ impl History {
         }
     }
 
-    /// What crashes left of operations is known of a part, too, whether it holds what told it or not.
+    /// Copies the latest instants that crashes set to a part, even if the part lacks the data that they were derived from.
     fn hand_on_latest(&self, ids: &[OpId], pending: &[OpId], part: &mut Self) {
         for (place, &op) in ids.iter().enumerate() {
             let Some(latest) = self.latest(op) else { continue };
@@ -85,8 +85,8 @@ impl History {
         }
     }
 
-    /// What transactions did to one key, as the history of a register that starts with `initial`; and for each of its
-    /// operations the transaction.
+    /// What transactions did to one key, as the history of a register that starts with `initial`. Also returns the transaction of
+    /// each of its operations.
     ///
     /// A transaction that read the key and wrote it is a `cas` that found what was read. Reads of its own writes are left out,
     /// and so is what a transaction of unknown outcome read. An order that explains the transactions explains this history too.
@@ -97,7 +97,7 @@ impl History {
         self.on_key_among(self.ops(), key, initial)
     }
 
-    /// The same, where only some transactions can have touched the key: it takes no longer than they are many.
+    /// Like `on_key`, where only some transactions can have touched the key. The time depends only on their number.
     pub(crate) fn on_key_among(
         &self,
         among: impl Iterator<Item = OpId>,
@@ -105,12 +105,12 @@ impl History {
         initial: Value,
     ) -> (Self, Vec<OpId>) {
         let mut part = Part { whole: self, ids: &[], builder: HistoryBuilder::new(), micros: Vec::new() };
-        // Those of the transactions that do not touch the key are missing.
+        // The versions of the transactions that do not touch the key are missing.
         part.builder.let_versions_skip();
         let initial = part.value(initial);
         part.builder.set_initial(initial);
         let mut ops = Vec::new();
-        // What listings say of a key is nothing that a register answers.
+        // What a listing says about a key is not an answer of a register.
         let tells = |&op: &OpId| self.outcome(op) != Outcome::Fail && self.function(op) != Function::Keys;
         for op in among.filter(tells) {
             let is_cas = self.function(op) == Function::Cas;
@@ -152,7 +152,7 @@ struct Part<'a> {
 impl Part<'_> {
     fn value(&mut self, value: Value) -> Value {
         if value.interned().is_none() {
-            // The handle itself says what it is.
+            // The handle itself holds the value.
             return value;
         }
         self.whole.values.get(value).map_or(Value::ABSENT, |datum| self.builder.datum(&datum))
@@ -170,7 +170,7 @@ impl Part<'_> {
 
     fn header(&mut self) {
         self.builder.set_name(self.whole.name());
-        // Those of the operations that are left out are missing.
+        // The versions of the operations that are left out are missing.
         self.builder.let_versions_skip();
         let initial = self.value(self.whole.default_initial());
         self.builder.set_initial(initial);
@@ -187,13 +187,13 @@ impl Part<'_> {
         self.copy(op, self.whole.function(op), self.whole.answer(op), pending);
     }
 
-    /// Copies an operation, but for its function and its answer, with the micro-operations at hand.
+    /// Copies an operation, with the given function and answer and the micro-operations in the scratch buffer.
     fn copy(&mut self, op: OpId, function: Function, answer: Option<bool>, pending: bool) {
         let whole = self.whole;
         let name = self.value(whole.process_name(whole.process(op)));
         let process = self.builder.process(name);
         let micros = std::mem::take(&mut self.micros);
-        // What is supposed of an operation that a crash ended may overlap the next one of its process: it is put in later.
+        // The assumed interval of an operation that a crash ended may overlap the next one of its process, so it is set later.
         let is_cut = pending || whole.latest(op).is_some();
         let outcome = if is_cut { Outcome::Info } else { whole.outcome(op) };
         let times = whole.is_timed().then(|| (whole.start(op), whole.end(op)));
@@ -254,7 +254,7 @@ impl Part<'_> {
         copy
     }
 
-    /// The crashes, each where it stood among the operations.
+    /// Copies the crashes, each at its position among the operations.
     fn crashes(&mut self) {
         for event in self.whole.events() {
             let kind = match event.kind.crash() {
@@ -274,7 +274,7 @@ impl Part<'_> {
         }
     }
 
-    /// The logs' lines that stood between two operations, as far as they name operations of the part.
+    /// Copies the log lines between two operations, as far as they name operations of the part.
     fn logs(&mut self, after: Option<OpId>, before: Option<OpId>) {
         let begin = after.map_or(0, |op| op.0 + 1);
         for log in self.whole.logs() {

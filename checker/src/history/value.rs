@@ -13,12 +13,12 @@ use std::hash::{Hash, Hasher};
 
 /// A handle of a JSON value: two values of one history are equal iff their handles are.
 ///
-/// Integers of up to 62 bits, `null`, `true`, `false` and texts of up to seven bytes stand in the handle itself;
+/// Integers of up to 62 bits, `null`, `true`, `false` and texts of up to seven bytes are stored in the handle itself;
 /// everything else is a row of the history's [`Values`].
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Value(u64);
 
-/// `null`, which stands where nobody wrote.
+/// `null`, the value of a key that nobody wrote.
 impl Default for Value {
     fn default() -> Self {
         Self::NULL
@@ -42,10 +42,10 @@ impl Value {
     /// No value was recorded: an unknown result. Not a JSON value.
     pub const ABSENT: Self = Self(TAG_SPECIAL | 3);
 
-    /// The text without characters.
+    /// The empty text.
     pub(crate) const BLANK: Self = Self(TAG_TEXT);
 
-    /// A value that no JSON value has, one for each number: it differs from whatever is recorded.
+    /// A value that is not a JSON value, one for each number. It differs from every recorded value.
     pub(crate) const fn nameless(number: u32) -> Self {
         Self(TAG_SPECIAL | (4 + number as u64))
     }
@@ -77,7 +77,7 @@ impl Value {
         (self.0 >> TAG_SHIFT == 0).then_some(self.0.cast_signed() << 2 >> 2)
     }
 
-    /// False for [`Value::ABSENT`] alone.
+    /// False only for [`Value::ABSENT`].
     #[inline]
     #[must_use]
     pub fn is_known(self) -> bool {
@@ -102,19 +102,19 @@ impl Value {
     }
 }
 
-/// The values of a history that do not fit a handle: one row a distinct value.
+/// The values of a history that do not fit a handle, with one row per distinct value.
 ///
-/// About 25 bytes a row besides the value's own bytes. Lists that begin alike, as a list that is appended to is read again and
-/// again, share these bytes.
+/// A row takes about 25 bytes besides the value's own bytes. Lists with a common prefix share the bytes of that prefix. They are
+/// common when a list is appended to and read again and again.
 #[derive(Clone, Default, Debug)]
 pub struct Values {
-    /// The encoded values, one behind the other.
+    /// The encoded values, one after the other.
     bytes: Vec<u8>,
     /// Row `i` ends at `ends[i]`.
     ends: Vec<u64>,
     table: HashTable<u32>,
     scratch: Vec<u8>,
-    /// Long lists, for all rows that are beginnings of them; by their first elements.
+    /// Long lists, shared by all rows that are prefixes of them. Indexed by their first elements.
     lists: Lists,
 }
 
@@ -159,8 +159,8 @@ impl Values {
         row_value(row)
     }
 
-    /// The handle of a list of integers that was read of a key, written in decimal with a blank between two; `None` if the text is
-    /// anything else.
+    /// The handle of a list of integers that was read from a key, written in decimal and separated by one space. `None` for any
+    /// other text.
     pub(crate) fn ints_of(&mut self, key: KeyId, text: &[u8]) -> Option<Value> {
         if text.is_empty() {
             return Some(self.ints(std::iter::empty()));
@@ -193,7 +193,8 @@ impl Values {
         Some(row_value(row))
     }
 
-    /// The handles of a list's elements, in their order; `None` stands for those that have none. False if it is no list.
+    /// Collects the handles of a list's elements in order, with `None` for an element that has no handle. False if it is not a
+    /// list.
     pub(crate) fn elements(&self, list: Value, elements: &mut Vec<Option<Value>>) -> bool {
         elements.clear();
         let Some((count, mut items)) = list.interned().and_then(|row| self.list(row)) else { return false };
@@ -210,7 +211,7 @@ impl Values {
         true
     }
 
-    /// The long list that a value is a beginning of, and how many of its elements; `None` for short lists and other values.
+    /// The long list that a value is a prefix of, and the length of the prefix. `None` for short lists and other values.
     pub(crate) fn beginning(&self, value: Value) -> Option<(u32, u32)> {
         Beginning::read(self.row(value.interned()?)).map(|of| (of.list, of.count))
     }
@@ -278,7 +279,7 @@ impl Values {
         self.ends.is_empty()
     }
 
-    /// Takes over the rows of another table: the row here of each row there.
+    /// Takes over the rows of another table. Returns the new row for each row of `other`.
     pub(super) fn absorb(&mut self, other: &Self) -> Vec<u32> {
         let mut whole = Vec::new();
         let mut take = |row| match (Beginning::read(other.row(row)), other.list(row)) {
@@ -346,7 +347,7 @@ impl Values {
         self.push_row(hash_of)
     }
 
-    /// Ends the next row, whose bytes are there.
+    /// Completes the next row, whose bytes are already stored.
     fn push_row(&mut self, hash_of: u64) -> u32 {
         let row = u32::try_from(self.ends.len()).expect("fewer than 2^32 distinct values");
         self.ends.push(self.bytes.len() as u64);

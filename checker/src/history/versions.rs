@@ -1,4 +1,4 @@
-//! Versions: where the system itself says that an operation stands. They settle the order of what overlaps.
+//! Versions: the positions that the system itself gives to operations. They decide the order of overlapping operations.
 //!
 //! ```text
 //! recorded                          as the versions have it
@@ -6,17 +6,19 @@
 //! B    W2@2 |---------|                 |2|
 //! C       R@1 |------|                |·|        (a read at 1 saw what 1 wrote, and not 2)
 //! ```
-//! The order of the operations on an object is that of their versions; what reads stands behind what wrote. Each gets the least point in
-//! time that is not before its start, nor before the point of one that comes before it. If a point lies behind its operation's end, the one
-//! that began there was over too late: both contradict each other. Else the points, one after the other, are instants at which the operations
-//! may have taken effect, and the history is judged as one of operations that take no time. Whatever order explains that one, explains the
-//! recorded one, and agrees with all versions; and an order that does both is one of that history.
+//! The operations on an object are ordered by their versions, with reads after the write of the same version. Each operation gets
+//! the earliest point in time that is not before its start, and not before the point of an earlier operation. If a point is after
+//! its operation's end, the operation that began at that point came too late, and the two contradict each other. Otherwise the
+//! points, in sequence, are instants at which the operations may have taken effect. The history is then checked as if its
+//! operations took no time. Any order that explains this new history also explains the recorded one and agrees with all versions.
+//! And any order that does both is an order of the new history.
 //!
-//! An operation of unknown outcome has no version. It begins behind the last instant of its object that ended before it began.
+//! An operation of unknown outcome has no version. It begins after the last instant of the operations on its object that ended
+//! before it began.
 //!
-//! Each write makes one version, so one that no answer claims was made by a write of unknown outcome, which began before anything after it was
-//! over: there must be one for each. Versions count the writes of an object, or those of all objects together. Where the system skips
-//! numbers, the recording says so.
+//! Each write makes one version. So a version that no answer claims was made by a write of unknown outcome, which began before
+//! any operation with a later version ended. There must be one such write for each such version. Versions count the writes of one
+//! object, or of all objects together. If the system skips numbers, the recording says so.
 //!
 //! O(n log n).
 
@@ -32,11 +34,11 @@ pub enum Clash {
     SameVersion(OpId, OpId),
     /// The first was over before the second began, but its version comes after the second's.
     RealTime(OpId, OpId),
-    /// Between the versions of the first and the second nobody can have made this one.
+    /// No operation can have made this version, which lies between the versions of the first and the second.
     Skipped(OpId, OpId, i64),
 }
 
-/// An operation that succeeded, as the system places it; in the order of versions.
+/// A successful operation with its position in the system. Sorted in the order of versions.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(crate) struct Claim {
     /// What it works on.
@@ -49,7 +51,7 @@ pub(crate) struct Claim {
     pub(crate) end: i64,
 }
 
-/// An operation that has no version: it failed, or nobody knows.
+/// An operation that has no version, because it failed or its outcome is unknown.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Unplaced {
     pub(crate) object: u64,
@@ -90,10 +92,10 @@ pub(crate) fn settle(
     Ok(intervals(&order, unplaced))
 }
 
-/// The least point of each operation, in an order that keeps that of the versions.
+/// The earliest point of each operation, in an order that respects the versions.
 fn points(claims: &[Claim]) -> Result<Vec<(i64, Claim)>, Clash> {
     let mut points = Vec::with_capacity(claims.len());
-    // The greatest start so far, and whose it is; and what writers left before the reads of their version.
+    // The latest start so far, with its operation. Then the same as the writers left it, before the reads of their version.
     let (mut latest, mut written) = ((i64::MIN, OpId(0)), (i64::MIN, OpId(0)));
     for (place, &claim) in claims.iter().enumerate() {
         let Claim { object, version, observes, start, op, end } = claim;
@@ -115,7 +117,7 @@ fn points(claims: &[Claim]) -> Result<Vec<(i64, Claim)>, Clash> {
         latest = latest.max((point, if written.0 > start { written.1 } else { op }));
         points.push((point, claim));
     }
-    // Stable: what has the same point keeps the order of the versions.
+    // The sort is stable, so operations with the same point keep the order of their versions.
     sort::by_key(&mut points, |(point, _)| point);
     Ok(points)
 }
@@ -129,12 +131,13 @@ fn complete(claims: &[Claim], unplaced: &[Unplaced]) -> Result<(), Clash> {
         let from = writers.partition_point(|writer| writer.0 < own[0].object);
         let writers =
             &writers[from..from + writers[from..].partition_point(|writer| writer.0 == own[0].object)];
-        // From the last version to the first: those after it were over by then, and so many writes are needed up to here.
+        // Goes from the last version to the first. Tracks the time by which later versions were over, and the number of writes
+        // needed so far.
         let (mut deadline, mut missing) = (NEVER, 0_u64);
         let mut gaps: Vec<(i64, u64, Claim, Claim)> = Vec::new();
         for two in own.windows(2).rev() {
             deadline = deadline.min(two[1].end);
-            // One that was only seen was made by somebody else.
+            // A version that was only read was made by another operation.
             let made = i64::from(!two[1].observes);
             let skipped = two[1].version.saturating_sub(two[0].version).saturating_sub(made);
             if two[1].version != two[0].version && skipped > 0 {
@@ -153,10 +156,10 @@ fn complete(claims: &[Claim], unplaced: &[Unplaced]) -> Result<(), Clash> {
     Ok(())
 }
 
-/// The operations at instants, in the order of their points; the others begin as early as they may, and never end.
+/// Places the operations at instants, in the order of their points. The others begin as early as they may, and never end.
 fn intervals(points: &[(i64, Claim)], unplaced: &[Unplaced]) -> Vec<Interval> {
     let mut intervals = Vec::with_capacity(points.len() + unplaced.len());
-    // For each object, what ended when, and the last instant of what had ended by then.
+    // For each object: the end times, each with the last instant of the operations that had ended by then.
     let mut ended: FxHashMap<u64, Vec<(i64, i64)>> = FxHashMap::default();
     for (instant, (_, claim)) in (1..).map(|rank: i64| 2 * rank).zip(points) {
         intervals.push(Interval { op: claim.op, start: instant, end: instant });
@@ -177,7 +180,7 @@ fn intervals(points: &[(i64, Claim)], unplaced: &[Unplaced]) -> Vec<Interval> {
 }
 
 impl History {
-    /// The recorded version of an operation: where the system says that it stands among those on its object.
+    /// The recorded version of an operation: the system's position for it among the operations on its object.
     #[must_use]
     pub fn version(&self, op: OpId) -> Option<i64> {
         self.version_of.get(&op).copied()
@@ -206,7 +209,7 @@ impl History {
         !self.orders.is_empty()
     }
 
-    /// The same history, in which the system said where these operations stand; `skips`: it may leave numbers out.
+    /// The same history with these versions for these operations. `skips` means that the system may leave numbers out.
     #[must_use]
     pub fn with_versions(mut self, versions: impl IntoIterator<Item = (OpId, i64)>, skips: bool) -> Self {
         self.version_of = versions.into_iter().collect();
@@ -214,14 +217,14 @@ impl History {
         self
     }
 
-    /// The same history, in which nobody has counted.
+    /// The same history without versions.
     pub(crate) fn without_versions(&self) -> Self {
         let mut copy = self.clone();
         copy.version_of.clear();
         copy
     }
 
-    /// The same operations in other intervals, and asked for nothing less; program order stays.
+    /// The same operations in other intervals, and without weaker levels. Program order stays.
     pub(crate) fn in_intervals(&self, interval: impl Fn(OpId) -> (i64, i64)) -> Self {
         let mut copy = self.clone();
         let held = &mut *copy;
@@ -233,7 +236,7 @@ impl History {
         copy
     }
 
-    /// Whether an operation that succeeded is not known to have changed something, or to have changed nothing.
+    /// Whether it is unknown if a successful operation changed something.
     fn may_have_changed(&self, op: OpId) -> bool {
         match self.function(op) {
             Function::Add | Function::Remove => self.answer(op).is_none(),
@@ -242,8 +245,8 @@ impl History {
         }
     }
 
-    /// The history in which the versions have settled the order of the operations; `None` if they do not settle it: each operation
-    /// that succeeded must have one, and tell whether it made it.
+    /// The history in which the versions have settled the order of the operations, or `None` if they do not settle it. Each
+    /// successful operation must have a version, and must show whether it made that version.
     ///
     /// # Errors
     /// If versions contradict each other, or the times.
@@ -260,7 +263,7 @@ impl History {
             object: self.object(op, joint),
             version: self.version(op).unwrap_or(0),
             observes: self.changed_nothing(op),
-            // What may see an old state may stand before its call.
+            // An operation that may see an old state may come before its call.
             start: if self.held_to(op) == OperationLevel::Linearizable { self.start(op) } else { i64::MIN },
             op,
             end: self.end(op),
@@ -278,7 +281,7 @@ impl History {
         Some(settled.map(|intervals| self.retimed(&intervals)))
     }
 
-    /// Whether an operation is one on several objects: then versions count all of them together.
+    /// Whether an operation works on several objects. If so, versions count all objects together.
     fn is_of_several(&self, op: OpId) -> bool {
         matches!(self.function(op), Function::Txn | Function::Keys) && self.micros(op).len() != 1
     }
@@ -299,7 +302,7 @@ impl History {
             settled.columns.start[op.index()] = start;
             settled.columns.end[op.index()] = if self.outcome(op) == Outcome::Fail { start } else { end };
         }
-        // What ends by itself ends nothing before that happened.
+        // A lease does not end before its operation happened.
         for (end, of) in &self.lease_of {
             let start = settled.columns.start[of.index()];
             settled.columns.start[end.index()] = start.max(settled.columns.start[end.index()]);
@@ -344,7 +347,7 @@ mod tests {
         let write = |text: &str, versions: &[i64]| versioned(text, versions).settled().unwrap().err();
         let one = "A: W(x)1@0-3 W(x)2@5-9\nB: W(x)3@";
         assert_eq!(write(&format!("{one}10-11"), &[1, 3, 4]), Some(Clash::Skipped(OpId(0), OpId(1), 2)));
-        // Both counts, of each key and of all together, are ones.
+        // Both ways of counting are valid: by key, and over all keys.
         let two = "A: W(x)1@0-3 W(x)2@5-9\nB: W(y)3@4-4";
         assert_eq!(write(two, &[1, 3, 2]), None);
         assert_eq!(write(two, &[1, 2, 1]), None);

@@ -1,11 +1,11 @@
-//! Parts of longer histories: what nobody here wrote was there before, or came from calls that are not shown.
+//! Excerpts of longer histories. A value that no operation here wrote was there before, or came from calls that are not shown.
 
 use crate::history::{Datum, Function, History, KeyId, MicroOp, Value};
 use rustc_hash::FxHashSet;
 
 impl History {
-    /// The same history as a part of a longer one: who read what nobody here has put there may have read anything. Of a list one such element
-    /// is enough.
+    /// The same history as an excerpt of a longer one. A read of a value that no operation here wrote may have returned anything.
+    /// For a list, one such element is enough.
     ///
     /// # Complexity
     /// O(n) for n micro-operations, and the elements of the lists that were read.

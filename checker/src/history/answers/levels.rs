@@ -1,8 +1,8 @@
-//! What single operations were promised to see.
+//! Consistency levels of single operations.
 //!
-//! Systems let their clients choose: a read from the leader sees everything, one from a follower may be behind. A linearizable history
-//! whose operations have levels has one order of everything all the same; but an operation of a weaker level may stand further in front
-//! in it than its call, before things that had ended by then:
+//! Systems let their clients choose: a read from the leader sees everything, while a read from a follower may be stale. A
+//! linearizable history whose operations have levels still has one order of all operations. But in that order, an operation of a
+//! weaker level may come earlier than its call, before operations that had ended by then:
 //!
 //! | level | an operation comes after |
 //! | --- | --- |
@@ -16,14 +16,15 @@
 //! B:                           R(x)2 ├──┤   R(x)1 ├──┤    right if the last read is eventual, wrong if it is monotonic
 //! ```
 //!
-//! A level says how old may be what an operation sees. What it changes takes effect between its call and its answer, whatever it was
-//! asked for: nobody sees what had not begun, and a strong operation misses nothing. Where all operations have one level, the history is judged by
-//! that model. (Lev-Ari, Bortnikov, Keidar & Shraer, "Composing ordered sequential consistency", 2017.)
+//! A level says how old the state that an operation sees may be. At every level, an operation's changes take effect between its
+//! call and its response. So nobody sees an operation that had not begun, and a strong operation misses nothing. If all
+//! operations have the same level, the history is checked against that model. (Lev-Ari, Bortnikov, Keidar & Shraer, "Composing
+//! ordered sequential consistency", 2017.)
 
 use crate::history::{Function, History, OpId, Outcome};
 use std::fmt;
 
-/// The consistency that an operation was asked for. Stronger levels come first.
+/// The consistency level requested for an operation. Stronger levels come first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
 #[non_exhaustive]
 pub enum OperationLevel {
@@ -34,7 +35,7 @@ pub enum OperationLevel {
     Sequential,
     /// It comes after all that its process had read before.
     MonotonicReads,
-    /// It may see any state that there was.
+    /// It may see any state that ever existed.
     Eventual,
 }
 
@@ -42,7 +43,7 @@ impl OperationLevel {
     /// All of them.
     pub const ALL: &[Self] = &[Self::Linearizable, Self::Sequential, Self::MonotonicReads, Self::Eventual];
 
-    /// The name in the formats: that of the model.
+    /// The name in the formats, which is the name of the model.
     #[must_use]
     pub fn name(self) -> &'static str {
         match self {
@@ -67,7 +68,7 @@ impl fmt::Display for OperationLevel {
 }
 
 impl History {
-    /// The consistency that an operation was asked for.
+    /// The consistency level requested for an operation.
     #[inline]
     #[must_use]
     pub fn level(&self, op: OpId) -> OperationLevel {
@@ -77,7 +78,7 @@ impl History {
         self.level_of.get(&op).copied().unwrap_or_default()
     }
 
-    /// The consistency that an operation is held to: one that changes something is held to linearizable.
+    /// The level that an operation must satisfy. An operation that changes something must be linearizable.
     #[inline]
     pub(crate) fn held_to(&self, op: OpId) -> OperationLevel {
         match self.level(op) {
@@ -87,7 +88,7 @@ impl History {
         }
     }
 
-    /// The same history, in which these operations were asked for these levels, and the others for linearizable.
+    /// The same history with these levels for these operations. All other operations are linearizable.
     #[must_use]
     pub fn with_levels(mut self, levels: impl IntoIterator<Item = (OpId, OperationLevel)>) -> Self {
         self.level_of.clear();
@@ -95,13 +96,13 @@ impl History {
         self
     }
 
-    /// Whether some operation was asked for less than linearizable.
+    /// Whether some operation has a level below linearizable.
     #[must_use]
     pub fn has_levels(&self) -> bool {
         !self.level_of.is_empty()
     }
 
-    /// Whether an operation finds something out: what a later monotonic read must not fall behind.
+    /// Whether an operation observes the state. A later monotonic read must not see an older state.
     #[must_use]
     pub fn finds_out(&self, op: OpId) -> bool {
         if self.outcome(op) == Outcome::Ok && (self.answer(op).is_some() || self.returned(op).is_known()) {

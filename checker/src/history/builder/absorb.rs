@@ -1,16 +1,16 @@
-//! Joins histories that were built in pieces: what several threads read of one input becomes one history.
+//! Joins histories that were built in pieces, when several threads read parts of one input.
 
 use super::HistoryBuilder;
 use crate::history::{OpId, ProcessId, ReplicaId, Span, Value};
 use std::collections::TryReserveError;
 
-/// From so many operations on, room for [`MOST`] more is asked for at once. What outgrows its room is copied, so its pages are touched
-/// twice, while room that nobody touches costs nothing. What is larger still is moved without copies.
+/// From this many operations on, room for [`MOST`] more is reserved at once. A column that outgrows its room is copied, so its
+/// pages are touched twice, while untouched room costs nothing. Even larger columns are moved without a copy.
 pub(super) const MANY: usize = 1 << 16;
 const MOST: usize = 1 << 22;
 
 impl HistoryBuilder {
-    /// Makes room for all that most histories hold, where nobody did yet.
+    /// Reserves enough room for most histories, unless that was done already.
     #[cold]
     pub(super) fn reserve_most(&mut self) {
         let Self { columns, marks, lines, .. } = self;
@@ -18,7 +18,7 @@ impl HistoryBuilder {
         if columns.process.capacity() > 2 * columns.process.len() {
             return;
         }
-        // Where the system does not give it, the columns grow as they must.
+        // If the system refuses the memory, the columns grow on demand.
         let _: Result<(), TryReserveError> = columns
             .process
             .try_reserve(MOST)
@@ -35,7 +35,7 @@ impl HistoryBuilder {
             .and_then(|()| if is_list { lines.try_reserve(MOST) } else { Ok(()) });
     }
 
-    /// Makes room for so many more operations, each with one micro-operation.
+    /// Reserves room for this many more operations, each with one micro-operation.
     pub fn reserve(&mut self, operations: usize) {
         let columns = &mut self.columns;
         columns.process.reserve(operations);
@@ -48,14 +48,14 @@ impl HistoryBuilder {
         columns.micro_value.reserve(operations);
     }
 
-    /// Appends the operations of another builder behind those that are here. Values, processes, keys, locks and replicas
+    /// Appends the operations of another builder after the ones here. Values, processes, keys, locks and replicas
     /// get the ids that they would have if all operations had been pushed here, one by one.
     ///
-    /// `other` holds whole operations alone: no events, logs, or calls in flight, and nothing that a header sets.
+    /// `other` must hold only complete operations: no events, logs, or calls in flight, and nothing that a header sets.
     ///
     /// # Errors
-    /// Gives the other builder back, and leaves this one as it is, if it holds anything else, if one of the two has times
-    /// and the other has none, or if the history would be too long.
+    /// Returns the other builder and leaves this one unchanged if the other holds anything else, if only one of the two has
+    /// times, or if the history would be too long.
     ///
     /// # Complexity
     /// Linear in the operations and the distinct values of `other`.
@@ -63,12 +63,12 @@ impl HistoryBuilder {
         if self.take_over(&mut other, 0) { Ok(()) } else { Err(Box::new(other)) }
     }
 
-    /// As [`absorb`](Self::absorb), and leaves the other builder empty, with the room that it had: the next piece takes no new
-    /// memory. Its lines were numbered behind the first `lines` of the input. False where `absorb` gives the other one back, and then
-    /// both are as they were.
+    /// Like [`absorb`](Self::absorb), but leaves the other builder empty with its capacity, so the next piece needs no new
+    /// memory. Its line numbers count from after the first `lines` lines of the input. Returns false where `absorb` would fail,
+    /// and then both builders are unchanged.
     ///
     /// # Complexity
-    /// As there.
+    /// As for `absorb`.
     pub fn take_over(&mut self, other: &mut Self, lines: u64) -> bool {
         if other.is_empty() && other.is_plain() {
             other.empty();
@@ -153,7 +153,7 @@ impl HistoryBuilder {
         true
     }
 
-    /// Forgets all but the room of the columns, and of the names.
+    /// Forgets everything, but keeps the capacity of the columns and the names.
     fn empty(&mut self) {
         let Self { mut columns, mut processes, mut keys, .. } = std::mem::take(self);
         columns.clear();
@@ -174,7 +174,7 @@ impl HistoryBuilder {
     }
 }
 
-/// Whether all ids stay: so it is where few processes or keys take turns.
+/// Whether all ids stay the same. This is the case when a few processes or keys take turns.
 fn is_identity(ids: &[u32]) -> bool {
     ids.iter().zip(0..).all(|(&id, place)| id == place)
 }

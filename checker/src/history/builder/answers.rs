@@ -1,17 +1,17 @@
-//! What operations answer beside their arguments, and leases: what may end by itself from a moment on.
+//! The results of operations apart from their arguments, and leases, which may end by themselves from some moment on.
 //!
-//! An increment may answer with the sum, an acquire with a fence. In a list of events the answer to an increment stands where other
-//! recorders repeat the amount: `1` behind `inc 1` may be either. So such answers are kept until the end; if one of the history
-//! differs from its amount, all are sums.
+//! An increment may return the sum, and an acquire may return a fence. In a list of events, some recorders put the sum where
+//! others repeat the amount, so `1` after `inc 1` may be either. Such answers are therefore kept until the end. If any answer in
+//! the history differs from its amount, all are sums.
 //!
-//! What is added to a number is an amount, and to a set an element. Which it is, the reads tell.
+//! An add to a number adds an amount, and an add to a set adds an element. The reads show which of the two is meant.
 //!
-//! A drain takes everything out of a queue, one value after the other: each is a dequeue of its own, and the last found nothing. What a
-//! drain took of which no answer was recorded may have been anything, and any number of things.
+//! A drain takes all values out of a queue, one after the other. Each value becomes a dequeue of its own, and a last dequeue
+//! finds nothing. A drain without a recorded answer may have taken any values, and any number of them.
 //!
-//! A lease ends at a moment that its operation names, and the hold, the value or the delivery with it, unless they ended before.
-//! From then on that may happen at any time, or never be noticed, which is what an operation of unknown outcome is: one is put behind
-//! all others, by a process of its own.
+//! A lease ends at a moment that its operation names. The hold, the value or the delivery ends with it, unless it ended before.
+//! From that moment on, the end may happen at any time or never be noticed, exactly like an operation of unknown outcome. So such
+//! an operation is added after all others, with a process of its own.
 //!
 //! | operation | from its end on |
 //! | --- | --- |
@@ -25,10 +25,10 @@ use crate::history::error::HistoryError;
 use crate::history::{Datum, Function, KeyId, OpId, OperationLevel, Outcome, Value};
 use rustc_hash::FxHashMap;
 
-/// How the processes of leases' ends are called, with the operation behind it.
+/// The name prefix of the processes that end leases. The operation follows it.
 const TIMEOUT: &str = "timeout-";
 
-/// What is known only when the history is whole.
+/// Data that can be interpreted only when the history is complete.
 #[derive(Clone, Default, Debug)]
 pub(super) struct Open {
     /// Answers to increments that are the amount again, or the sum.
@@ -37,7 +37,7 @@ pub(super) struct Open {
     has_sums: bool,
     /// Operations whose leases end.
     leases: Vec<OpId>,
-    /// Drains, and what they took: an operation may stand here twice, first without.
+    /// Drains and the values that they took. An operation may appear twice, the first time without values.
     drains: Vec<(OpId, Vec<Value>)>,
 }
 
@@ -46,7 +46,7 @@ impl Open {
         self.amounts.is_empty() && self.leases.is_empty() && self.drains.is_empty()
     }
 
-    /// Takes over what is open of operations that were moved.
+    /// Takes over the open data of operations that were moved.
     pub(super) fn absorb(
         &mut self,
         other: &Self,
@@ -69,18 +69,18 @@ impl HistoryBuilder {
         self.columns.micro_value[at] = value;
     }
 
-    /// Records what an operation returned beside its argument: the sum behind an increment, the fence of an acquire.
+    /// Records the result of an operation, apart from its argument: the sum after an increment, or the fence of an acquire.
     pub fn set_returned(&mut self, op: OpId, value: Value) {
         self.returned_of.insert(op, value);
     }
 
-    /// What was recorded so.
+    /// The value that `set_returned` recorded.
     #[must_use]
     pub fn returned(&self, op: OpId) -> Value {
         self.returned_of.get(&op).copied().unwrap_or(Value::ABSENT)
     }
 
-    /// Records which consistency an operation was asked for.
+    /// Records the consistency level requested for an operation.
     pub fn set_level(&mut self, op: OpId, level: OperationLevel) {
         if level != OperationLevel::Linearizable || self.level_of.contains_key(&op) {
             self.level_of.insert(op, level);
@@ -93,12 +93,12 @@ impl HistoryBuilder {
         self.open.amounts.push((op, self.micro(op, 0).value));
     }
 
-    /// The same, where the amount is told without its sign, as of a decrement.
+    /// Like `set_amount_repeated`, where the amount is reported without its sign, as for a decrement.
     pub fn set_amount_answered(&mut self, op: OpId, answer: Value) {
         self.open.amounts.push((op, answer));
     }
 
-    /// Says that an increment answered with the sum, where others have the amount: then all answers are sums.
+    /// Records that an increment returned the sum where others repeat the amount. Then all answers are sums.
     pub fn set_sum(&mut self, op: OpId, sum: Value) {
         self.set_returned(op, sum);
         self.open.has_sums = true;
@@ -111,7 +111,7 @@ impl HistoryBuilder {
         }
     }
 
-    /// Says that what an operation did may end by itself from this moment on, on the clock of the history.
+    /// Records that an operation's effect may expire from this moment on, on the clock of the history.
     pub fn set_until(&mut self, op: OpId, until: i64) {
         if self.until_of.insert(op, until).is_none() {
             self.open.leases.push(op);
@@ -129,7 +129,7 @@ impl HistoryBuilder {
         !self.open.drains.is_empty()
     }
 
-    /// Where reads found numbers, each `add` is an increment.
+    /// If reads returned numbers, each `add` is an increment.
     pub(super) fn settle_additions(&mut self) {
         let columns = &mut self.columns;
         let is_plain =
@@ -144,14 +144,14 @@ impl HistoryBuilder {
         }
     }
 
-    /// Gives answers their meaning, drains their removals, and leases their ends.
+    /// Interprets answers, turns drains into removals, and adds the ends of leases.
     pub(super) fn settle_open(&mut self) -> Result<(), HistoryError> {
         if self.open.is_empty() {
             return Ok(());
         }
         self.settle_sums();
         let Open { leases, drains, .. } = std::mem::take(&mut self.open);
-        // The call of a drain has nothing to say any more once it was answered.
+        // Once a drain has an answer, the entry for its call is no longer needed.
         let last: FxHashMap<OpId, usize> = drains.iter().enumerate().map(|(at, (op, _))| (*op, at)).collect();
         let drains = drains.into_iter().enumerate().filter(|(at, (op, _))| last[op] == *at);
         drains.into_iter().try_for_each(|(_, (op, taken))| self.spell_drain(op, taken))?;
@@ -171,7 +171,7 @@ impl HistoryBuilder {
                 let name = format!("{TIMEOUT}{op}");
                 let process = self.process_text(&name);
                 let timed = self.columns.start.len() == self.len();
-                // It ends nothing before that began.
+                // A lease does not end before its operation began.
                 let until = until.max(self.columns.start.get(op.index()).copied().unwrap_or(until));
                 let end = Operation {
                     outcome: Outcome::Info,
@@ -186,7 +186,8 @@ impl HistoryBuilder {
         Ok(())
     }
 
-    /// Makes two calls of the same interval out of each call that has the first name. Where the outcome is not known, the second is left out.
+    /// Splits each call with the first name into two calls with the same interval. If the outcome is unknown, the second is left
+    /// out.
     pub(crate) fn split_calls(&mut self, [whole, first, second]: [Value; 3]) -> Result<(), HistoryError> {
         for op in (0..self.len()).map(OpId::from_index) {
             if self.function(op) != Function::Call || self.micro(op, 0).value != whole {
@@ -208,8 +209,9 @@ impl HistoryBuilder {
         Ok(())
     }
 
-    /// Makes a drain the dequeue of the first value that it took, and puts the others behind the other operations, as dequeues of the same
-    /// process; the last one found nothing. One of unknown outcome may have taken whatever nobody else did.
+    /// Turns a drain into the dequeue of the first value that it took. The remaining values become dequeues of the same process,
+    /// added after the other operations, and the last dequeue finds nothing. A drain of unknown outcome may have taken any value
+    /// that nobody else took.
     fn spell_drain(&mut self, op: OpId, mut taken: Vec<Value>) -> Result<(), HistoryError> {
         let (micro, outcome) = (self.micro(op, 0), self.outcome(op));
         if outcome == Outcome::Fail {
@@ -244,7 +246,7 @@ impl HistoryBuilder {
         Ok(())
     }
 
-    /// How many values a queue holds at first.
+    /// How many values a queue holds initially.
     fn initial_length(&self, key: Option<KeyId>) -> usize {
         let initial = key.and_then(|key| self.initial_of.get(&key)).copied().unwrap_or(self.initial);
         match self.values.get(initial) {
@@ -253,7 +255,7 @@ impl HistoryBuilder {
         }
     }
 
-    /// Whether the ends of leases were written down with the history; then it is looked up whose they are.
+    /// Whether the ends of leases were recorded in the history. If so, finds the operation that each one belongs to.
     fn has_ends(&mut self) -> bool {
         let named = |process| {
             let name = self.values.plain(self.processes.get(process));
@@ -271,7 +273,7 @@ impl HistoryBuilder {
         !named.is_empty()
     }
 
-    /// When each value was acked for certain, at first.
+    /// The earliest time at which each value was certainly acked.
     fn acked(&self) -> FxHashMap<(u32, Value), i64> {
         let mut acked = FxHashMap::default();
         for op in (0..self.len()).map(OpId::from_index) {
@@ -285,7 +287,7 @@ impl HistoryBuilder {
         acked
     }
 
-    /// The instant of a moment; `None` if it is behind all that was recorded.
+    /// The instant of a moment, or `None` if it is after everything recorded.
     fn instant(&self, op: OpId, until: i64) -> Result<Option<i64>, HistoryError> {
         let has_clock = !self.marks.times.is_empty();
         match self.marks.is_list() && !self.marks.by_time {
@@ -298,7 +300,7 @@ impl HistoryBuilder {
         }
     }
 
-    /// What ends a lease.
+    /// The operation that ends a lease.
     fn end_of(
         &self,
         op: OpId,

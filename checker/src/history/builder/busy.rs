@@ -1,40 +1,40 @@
-//! When each process is busy, told while operations come: then they are at hand.
+//! When each process is busy. This is computed as operations arrive, because they are at hand then.
 
 use crate::history::{Columns, Outcome};
 
-/// When the processes are busy with the first so many operations.
+/// When the processes are busy with the operations seen so far.
 #[derive(Clone, Default, Debug)]
 pub(super) struct Busy {
-    /// By process, as far as there were any.
+    /// By process, for the processes seen so far.
     until: Vec<i64>,
     /// How many operations were looked at.
     seen: usize,
-    /// Operations changed that had been looked at.
+    /// Some operations changed after they were looked at.
     stale: bool,
 }
 
-/// Until when a process is busy of which two operations have an instant in common.
+/// The value of `until` for a process with two operations that share an instant.
 const AT_ONCE: i64 = i64::MAX;
 
 impl Busy {
-    /// What was seen does not hold any more.
+    /// Marks the results so far as out of date.
     pub(super) fn forget(&mut self) {
         *self = Self { stale: true, ..Self::default() };
     }
 
-    /// Looks at operations that came since the last look, all of which have their outcome; once anything was forgotten, the last look is
-    /// to tell.
+    /// Looks at the operations added since the last call. All of them have their outcome. After `forget`, the work is left to the
+    /// final call.
     pub(super) fn go_on(&mut self, columns: &Columns, processes: usize) {
         if !self.stale {
             self.look(columns, processes);
         }
     }
 
-    /// For each process whether its operations come one after the other, without an instant in common: nearly all do, and to see that nothing
-    /// need be looked up.
+    /// For each process, whether its operations follow each other without sharing an instant. This is true of nearly all
+    /// processes, and needs no lookups to find out.
     ///
     /// # Complexity
-    /// Linear in the operations that came since the last look.
+    /// Linear in the operations added since the last call.
     pub(super) fn sorted(mut self, columns: &Columns, processes: usize) -> Vec<bool> {
         self.look(columns, processes);
         self.until.iter().map(|&until| until < AT_ONCE).collect()
@@ -48,7 +48,7 @@ impl Busy {
         let ops = columns.process[rest.clone()].iter().zip(&columns.flags[rest]);
         for ((process, flags), (&start, &end)) in ops.zip(times) {
             let busy = &mut self.until[process.index()];
-            // Behind a call without an answer its process may go on at once.
+            // After a call without an answer, its process may continue at once.
             let until = if flags & 3 == Outcome::Info as u8 { start } else { end };
             *busy = if start > *busy { until } else { AT_ONCE };
         }

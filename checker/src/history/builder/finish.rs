@@ -13,7 +13,7 @@ impl HistoryBuilder {
     /// Makes the history.
     ///
     /// # Errors
-    /// If two `ok` operations of one process overlap, or a replica's log names something else than a write before it.
+    /// If two `ok` operations of one process overlap, or a replica's log names anything but an earlier write.
     ///
     /// # Complexity
     /// Linear where each process's operations come in the order of their starts; else O(n log n).
@@ -71,7 +71,7 @@ impl HistoryBuilder {
         Ok(history.into())
     }
 
-    /// Each process's operations, sorted; `None` if it is known that they stand so, and none of them touch.
+    /// Each process's operations, sorted. `None` if they are known to be in order already, and no two of them touch.
     fn program_order(&mut self) -> Result<Option<ProgramOrder>, HistoryError> {
         let (columns, processes) = (&self.columns, self.processes.len());
         if columns.start.len() < self.len() {
@@ -88,13 +88,13 @@ impl HistoryBuilder {
         Ok(Some(order))
     }
 
-    /// Sorts one process's operations by start, end and line, and finds `ok` operations that overlap. Dequeues of one interval are one call
-    /// that took several values, in that order; so are the two halves of a call that waits.
+    /// Sorts one process's operations by start, end and line, and finds `ok` operations that overlap. Dequeues with the same
+    /// interval are one call that took several values, in that order. The two halves of a call that waits are also one call.
     fn sort_process(&self, ops: &mut [OpId]) -> Result<(), HistoryError> {
         let (start, end) = (&self.columns.start, &self.columns.end);
         let key = |op: &OpId| (start[op.index()], end[op.index()], self.lines.get(*op), op.0);
         if !ops.is_sorted_by_key(key) {
-            // They stand in the order of their ids.
+            // They are in the order of their ids.
             ops.sort_by_key(|op| self.lines.get(*op));
             sort::by_key(ops, |op| end[op.index()]);
             sort::by_key(ops, |op| start[op.index()]);

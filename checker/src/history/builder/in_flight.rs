@@ -2,11 +2,11 @@
 
 use crate::history::{OpId, ProcessId};
 
-/// Who has a call in flight, and which. Every event asks, so nothing is hashed here.
+/// The call in flight of each process. Every event needs a lookup here, so nothing is hashed.
 #[derive(Clone, Default, Debug)]
 pub(super) struct InFlight {
     calls: Vec<Call>,
-    /// One more than the place of a process's call; 0, or nothing, for none.
+    /// The index of a process's call, plus one. 0 or no entry means no call.
     places: Vec<u32>,
 }
 
@@ -16,7 +16,7 @@ pub(super) struct Call {
     pub(super) process: ProcessId,
     pub(super) op: OpId,
     pub(super) line: u64,
-    /// A crash ended it: the process may call again. An answer that comes all the same is taken.
+    /// A crash ended it, so the process may call again. An answer that still arrives is accepted.
     pub(super) crashed: bool,
 }
 

@@ -1,18 +1,19 @@
-//! Listings of keys: which keys hold something is said of every key, so it takes the whole history to write it down.
+//! Listings of keys. A listing says of every key whether it holds something, so it can be expanded only when the history is
+//! complete.
 //!
-//! A listing is recorded as the list of the keys that were there. In the history it has a micro-operation a key, as if it had asked each
-//! whether it [contains](Function::Contains) something.
+//! A listing is recorded as the list of the keys that were there. In the history it has one micro-operation per key, as if it had
+//! asked whether each key [contains](Function::Contains) something.
 
 use super::HistoryBuilder;
 use crate::history::error::HistoryError;
 use crate::history::{Datum, Function, OpId, Value};
 use rustc_hash::FxHashSet;
 
-/// More micro-operations than this are not made.
+/// The maximum number of micro-operations to create.
 const MOST: usize = 1 << 28;
 
 impl HistoryBuilder {
-    /// Spells out the listings that have not been.
+    /// Expands the listings that are not expanded yet.
     pub(super) fn settle_listings(&mut self) -> Result<(), HistoryError> {
         if !Function::Keys.is_in(&self.columns.function) {
             return Ok(());
@@ -33,7 +34,7 @@ impl HistoryBuilder {
             });
             listed.push(keys);
         }
-        // Those that somebody works on, saw, or knows the initial value of.
+        // The keys that an operation uses or saw, or whose initial value is known.
         let mut used: FxHashSet<u32> = listed.iter().flatten().flatten().copied().collect();
         let columns = &self.columns;
         let micros = columns.micro_function.iter().zip(&columns.micro_object);
@@ -48,7 +49,7 @@ impl HistoryBuilder {
         Ok(())
     }
 
-    /// A listing as it was recorded: a list, or nothing.
+    /// Whether a listing is still as recorded: a list, or nothing.
     fn is_open(&self, op: OpId) -> bool {
         let is_list =
             |value: Value| !value.is_known() || matches!(self.values.get(value), Some(Datum::List(_)));
@@ -80,7 +81,7 @@ impl HistoryBuilder {
                             Some(false) => Value::FALSE,
                         });
                     }
-                    // It works on something, even where there is no key.
+                    // A listing needs an object, even if there is no key.
                     if used.is_empty() {
                         columns.micro_function.push(Function::Contains);
                         columns.micro_object.push(objects[at]);

@@ -28,7 +28,8 @@ impl Micro {
         Self { function, object: lock.0, value: Value::ABSENT }
     }
 
-    /// The same with what else it says: how many permits it is about, see [`History::permits`](crate::history::History::permits).
+    /// A synchronisation on a lock with a value: the number of permits, see
+    /// [`History::permits`](crate::history::History::permits).
     #[must_use]
     pub fn sync_with(function: Function, lock: LockId, value: Value) -> Self {
         Self { value, ..Self::sync(function, lock) }

@@ -1,22 +1,23 @@
-//! The order of events: by place, by the index that they carry, or by the clock that was recorded.
+//! The order of events: by position, by the index that they carry, or by the recorded clock.
 //!
-//! A list of events is in the order of time where one recorder wrote it. Logs of several clients, one behind the other, are not: then
-//! the list says that the second client began when the first had finished, and a checker that believes it convicts the innocent and
-//! lets the guilty go. So:
+//! A list of events is in time order if one recorder wrote it. Concatenated logs of several clients are not. Such a list says
+//! that the second client began after the first had finished. A checker that believes this reports false violations and misses
+//! real ones. So:
 //!
 //! - Where every event has an index, that is the order.
-//! - Else place is, unless the clock contradicts it.
+//! - Otherwise the position is the order, unless the clock contradicts it.
 //!
-//! **When does a clock contradict the list?** Recorders step back: a client takes the time, and writes the event a moment later,
-//! when others have written theirs. But a recorder that writes calls down before they are made, and answers after they came, cannot do this:
+//! **When does a clock contradict the list?** Recorded times can step back: a client reads the clock and writes the event a
+//! moment later, after others have written theirs. But a recorder that writes calls before they are made, and answers after they
+//! arrive, cannot produce this:
 //!
 //! ```text
 //!   place   e at 540 … call of a … answer to a at 130
 //! ```
 //!
-//! `e` had been written, so 540 had passed, when `a` was called; its answer has a time that is no earlier than the call. So an
-//! answer that is older than an event in front of its call proves that the list is not in the order of time. Clocks of different
-//! machines differ a little, so the proof must be off by more than 0.1 s (in nanoseconds), or by a tenth of the recording.
+//! When `a` was called, `e` had been written, so time 540 had passed. The time of an answer is never earlier than its call. So an
+//! answer that is older than an event before its call proves that the list is not in time order. Clocks of different machines
+//! differ a little, so the gap must be more than 0.1 s (in nanoseconds), or a tenth of the recording.
 
 use super::HistoryBuilder;
 use crate::history::{Event, History, NEVER, ProcessId};
@@ -25,7 +26,7 @@ use crate::history::{Event, History, NEVER, ProcessId};
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub enum EventOrder {
-    /// Their place in the list.
+    /// Their position in the list.
     Position,
     /// The index that each has.
     Index,
@@ -34,19 +35,19 @@ pub enum EventOrder {
 }
 
 impl EventOrder {
-    /// How far a clock may step back in a recording that takes so long without contradicting the order of its events.
+    /// How far a clock may step back, in a recording of this length, without contradicting the order of its events.
     #[must_use]
     pub fn tolerated(span: i64) -> i64 {
         (span / 10).min(STEP)
     }
 }
 
-/// What events say of their order, beside their place: filled event by event.
+/// The information about order that events carry besides their position. Filled event by event.
 #[derive(Clone, Default, Debug)]
 pub(super) struct Marks {
     /// The number of events.
     count: usize,
-    /// The time of each event; empty once one had none.
+    /// The time of each event. Empty as soon as one event has no time.
     pub(super) times: Vec<i64>,
     untimed: bool,
     latest: i64,
@@ -84,7 +85,7 @@ impl Marks {
         self.count += 1;
     }
 
-    /// The same for an event that is not simply the next one.
+    /// Handles an event that is not simply the next one.
     fn push_any(&mut self, time: Option<i64>, index: Option<i64>) {
         match time {
             Some(time) if !self.untimed => {
@@ -139,15 +140,16 @@ impl Marks {
 }
 
 impl HistoryBuilder {
-    /// Says what the next event of a list records of its order: its time, on a clock that all events share, and its index. To be
-    /// called once for each instant that [`invoke`](Self::invoke), [`respond`](Self::respond) and
-    /// [`push_event`](Self::push_event) are given, which must count from 0.
+    /// Records the order information of the next event of a list: its time, on a clock that all events share, and its index. Call
+    /// this once for each instant that is passed to [`invoke`](Self::invoke), [`respond`](Self::respond) and
+    /// [`push_event`](Self::push_event). These instants must count from 0.
     #[inline]
     pub fn mark_event(&mut self, time: Option<i64>, index: Option<i64>) {
         self.marks.push(time, index);
     }
 
-    /// The same for an event that is no call and no answer: where its time is missing, it is that of the event before.
+    /// Like `mark_event`, for an event that is neither a call nor an answer. If its time is missing, it gets the time of the
+    /// previous event.
     pub fn mark_beside(&mut self, time: Option<i64>, index: Option<i64>) {
         let time = time.or(self.marks.times.last().copied());
         self.marks.push(time, index);
@@ -180,8 +182,8 @@ impl HistoryBuilder {
         self.columns.start.iter_mut().chain(&mut self.columns.end).chain(events).all(scale)
     }
 
-    /// Puts the events in the order that they record, or in the one that is wanted, and says which one that is where it is not that
-    /// of the list. For lists whose events were all [marked](Self::mark_event); others stay as they are.
+    /// Puts the events in the order that they record, or in the wanted order. Returns that order if it is not the order of the
+    /// list. This applies only to lists whose events were all [marked](Self::mark_event). Other lists stay as they are.
     ///
     /// # Complexity
     /// O(1) where the clock never steps back and indices ascend; else O(n log n).
@@ -189,7 +191,7 @@ impl HistoryBuilder {
         if self.marks.count == 0 || self.columns.start.len() != self.len() {
             return None;
         }
-        // Clients that count by themselves say nothing of the order between them.
+        // If each client counts by itself, the indices say nothing about the order between clients.
         let ranks = (!self.marks.unindexed && self.marks.shuffled).then(|| self.marks.ranks());
         let indexed = !self.marks.unindexed && ranks != Some(None);
         let timed = !self.marks.untimed;
@@ -223,7 +225,7 @@ impl HistoryBuilder {
         Some(order)
     }
 
-    /// Whether an answer is older than an event in front of its call, by more than clocks differ.
+    /// Whether an answer is older than an event before its call, by more than clocks can differ.
     fn clock_contradicts(&self) -> bool {
         let (times, columns) = (&self.marks.times, &self.columns);
         let mut latest = Vec::with_capacity(times.len());
@@ -255,7 +257,7 @@ impl HistoryBuilder {
     }
 }
 
-/// The longest step back that a recorder is taken to make, in nanoseconds.
+/// The longest step back that a recorder is assumed to make, in nanoseconds.
 const STEP: i64 = 100_000_000;
 
 fn place(instant: i64) -> usize {
@@ -263,14 +265,14 @@ fn place(instant: i64) -> usize {
 }
 
 impl History {
-    /// The recorded clock, where a list of events has one beside its order.
+    /// Whether a list of events has a recorded clock in addition to its order.
     #[must_use]
     pub fn has_clock(&self) -> bool {
         !self.clock.is_empty()
     }
 
-    /// The same history, its times those of the recorded clock and not the places of events: what is measured in time goes by it. A
-    /// process's operations keep their order: a small step back of the clock between them is ignored.
+    /// The same history with the times of the recorded clock instead of the positions of events. Anything that is measured in
+    /// time uses this. A process's operations keep their order: a small step back of the clock between them is ignored.
     ///
     /// # Complexity
     /// O(n).
@@ -283,7 +285,7 @@ impl History {
         let history = &mut *copy;
         let clock = std::mem::take(&mut history.clock);
         let at = |instant: i64| if instant == NEVER { NEVER } else { clock[place(instant)] };
-        // Instants that were apart may have one reading of the clock.
+        // Different instants may have the same clock reading.
         history.apart = false;
         for process in (0..self.process_count()).map(ProcessId::from_index) {
             let mut now = i64::MIN;
@@ -307,7 +309,7 @@ mod tests {
     use super::*;
     use crate::history::{Function, HistoryBuilder, Micro, OpId, Operation, Outcome, Response};
 
-    /// Events of (process, is it a call, time, index), one a place.
+    /// A list of events, each given as (process, is it a call, time, index).
     fn list(events: &[(i64, bool, i64, Option<i64>)]) -> HistoryBuilder {
         let mut builder = HistoryBuilder::new();
         let key = builder.anonymous_key();

@@ -1,7 +1,7 @@
 //! Pairs invocations with responses: histories written as lists of events.
 //!
-//! The position of an event in the list is its time. A call without a response, and one whose response says that its
-//! fate is unknown, is `info`.
+//! The position of an event in the list is its time. A call is `info` if it has no response, or if its response says that the
+//! outcome is unknown.
 
 use super::in_flight::Call;
 use super::{HistoryBuilder, Micro, Operation};
@@ -12,7 +12,7 @@ use crate::history::{Crash, Function, NEVER, OpId, Outcome, ProcessId, Value};
 /// An answer to a call.
 #[derive(Clone, Copy, Debug)]
 pub struct Response<'a> {
-    /// Who got it.
+    /// The process that received it.
     pub process: ProcessId,
     /// The function it answers, where the event names it: checked against the call's.
     pub function: Option<Function>,
@@ -20,7 +20,7 @@ pub struct Response<'a> {
     pub outcome: Outcome,
     /// The recorded yes or no.
     pub answer: Option<bool>,
-    /// For each micro-operation of the call its value now; `None` keeps the call's. May be shorter than the call.
+    /// The new value of each micro-operation of the call. `None` keeps the call's value. May be shorter than the call.
     pub values: &'a [Option<Value>],
     /// Its time: the position in the list of events.
     pub time: i64,
@@ -29,8 +29,8 @@ pub struct Response<'a> {
 }
 
 impl HistoryBuilder {
-    /// Appends a call at `operation.start`; outcome and end come with its [`Response`], and are `info` and never until
-    /// then.
+    /// Appends a call at `operation.start`. The outcome and the end come with its [`Response`]. Until then, the call is `info`
+    /// and never ends.
     ///
     /// # Errors
     /// If the process has a call in flight that no crash ended, the start is missing, or the history is too long.
@@ -97,7 +97,7 @@ impl HistoryBuilder {
         self.in_flight.get(process).map(|call| call.op)
     }
 
-    /// What an operation does that was pushed.
+    /// The function of a pushed operation.
     #[must_use]
     #[inline]
     pub fn function(&self, op: OpId) -> Function {
@@ -110,7 +110,7 @@ impl HistoryBuilder {
         outcome(self.columns.flags[op.index()])
     }
 
-    /// The yes or no that was recorded so far of an operation that was pushed.
+    /// The yes or no recorded so far for a pushed operation.
     #[must_use]
     pub fn answer(&self, op: OpId) -> Option<bool> {
         match self.columns.flags[op.index()] >> 2 & 3 {

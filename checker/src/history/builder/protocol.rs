@@ -1,4 +1,4 @@
-//! What protocols leave in a history: a whole log, or logical times beside operations.
+//! Protocol data in a history: a whole log, or the logical times of operations.
 
 use super::{HistoryBuilder, Micro, Operation};
 use crate::history::{Function, History, OpId, Stamp, Value};
@@ -13,7 +13,7 @@ impl HistoryBuilder {
 }
 
 impl History {
-    /// The log of a protocol as a history. Each event has an operation of the same number, which says only who and where.
+    /// The log of a protocol as a history. Each event has an operation of the same number, which records only who and where.
     #[must_use]
     pub fn of_protocol(log: Log) -> Self {
         let mut builder = HistoryBuilder::new();
@@ -28,7 +28,7 @@ impl History {
         builder.finish().expect("operations without times fit together").with_protocol(log)
     }
 
-    /// The same history with the schedule that it was made of. Transaction `i` of the schedule is operation `i`.
+    /// The same history with the schedule that it was made from. Transaction `i` of the schedule is operation `i`.
     #[must_use]
     pub fn with_protocol(mut self, log: Log) -> Self {
         self.protocol = Some(Arc::new(log));
@@ -81,7 +81,7 @@ impl History {
         self.stamps.0.iter().any(|stamp| stamp.commit.is_some())
     }
 
-    /// As [`subset`](Self::subset) of ascending operations, with their logical times.
+    /// Like [`subset`](Self::subset) for ascending operations, but keeps their logical times.
     #[must_use]
     pub fn stamped_subset(&self, operations: &[OpId]) -> Self {
         let mut part = self.subset(operations, &[]);

@@ -1,5 +1,5 @@
-//! What an operation means once the whole history is known: a delete leaves what a missing key reads as, a put needs to know what else
-//! is put there.
+//! Operations whose meaning depends on the whole history. A delete leaves the value that a missing key reads as. The meaning of a
+//! put depends on what else is stored in its key.
 
 use super::{HistoryBuilder, Micro};
 use crate::history::{Columns, Datum, Function, History, KeyId, LockId, OpId, Value};
@@ -20,8 +20,8 @@ impl Micro {
 }
 
 impl HistoryBuilder {
-    /// Says that the write `op` leaves its key without a value: it was a delete. `null` stands for that, or an empty text, where that is
-    /// the initial value.
+    /// Marks the write `op` as a delete: it leaves its key without a value. A missing value is `null`, or an empty text if that
+    /// is the initial value.
     ///
     /// # Panics
     /// If there is no such operation.
@@ -31,10 +31,11 @@ impl HistoryBuilder {
         self.deletes.push(op);
     }
 
-    /// Makes puts writes if nothing is appended: then they replace a register's value, which every model judges, and no
-    /// string or list that grows.
+    /// Turns puts into writes if nothing is appended. They then replace the value of a register, which every model can check, and
+    /// not a growing string or list.
     ///
-    /// A list that is found empty without having been put says that they do replace a string or list: then nothing changes. So do `null` and `""` that are both read as the initial value.
+    /// If a list is read as empty although no put stored it, the puts do replace a string or list, and nothing changes. The same
+    /// holds if both `null` and `""` are read as the initial value.
     ///
     /// # Complexity
     /// O(n).
@@ -45,7 +46,7 @@ impl HistoryBuilder {
                 || function.is_sync()
         };
         if Function::Append.is_in(functions) {
-            // Nor does a delete write a register then: it empties a string or list.
+            // Then a delete does not write a register either. It empties a string or list.
             return self.replace_lists();
         }
         if !Function::Put.is_in(functions) {
@@ -87,7 +88,7 @@ impl HistoryBuilder {
         self.write_puts();
     }
 
-    /// Deletes are puts.
+    /// Turns deletes into puts.
     fn replace_lists(&mut self) {
         for op in &self.deletes {
             let at = self.columns.first_micro(*op);
@@ -99,7 +100,7 @@ impl HistoryBuilder {
         }
     }
 
-    /// Puts are writes.
+    /// Turns puts into writes.
     fn write_puts(&mut self) {
         for function in self.columns.function.iter_mut().chain(&mut self.columns.micro_function) {
             if *function == Function::Put {
@@ -108,26 +109,26 @@ impl HistoryBuilder {
         }
     }
 
-    /// Gives deletes what a missing key reads as.
+    /// Gives deletes the value that a missing key reads as.
     pub(in crate::history) fn settle_deletes(&mut self) {
         write_missing(&mut self.columns, (&self.deletes, &self.lease_of), self.initial);
     }
 }
 
 impl History {
-    /// The same, where the initial value has changed.
+    /// Sets the value of deletes again, after the initial value has changed.
     pub(in crate::history) fn settle_deletes(&mut self) {
         let held = &mut **self;
         write_missing(&mut held.columns, (&held.deletes, &held.lease_of), held.initial);
     }
 }
 
-/// What a key reads as that holds nothing.
+/// The value that a read of a missing key returns.
 pub(super) fn missing(initial: Value) -> Value {
     if initial == Value::BLANK { Value::BLANK } else { Value::NULL }
 }
 
-/// `deletes` have it in front, the ends of leases, which put it where another value was, behind.
+/// Writes the missing value: first in `deletes`, and last in the ends of leases, which replace another value with it.
 fn write_missing(columns: &mut Columns, (deletes, ends): (&[OpId], &FxHashMap<OpId, OpId>), initial: Value) {
     let is_cas = |op: &&OpId| columns.function[op.index()] == Function::Cas;
     let ends: Vec<OpId> = ends.keys().filter(is_cas).copied().collect();

@@ -1,8 +1,8 @@
-//! A builder that is read while it grows: what judges a stream needs.
+//! A builder that is read while it grows, as the check of a stream requires.
 //!
-//! A stream's operations are looked at when their lines arrive and let go when nothing can be asked of them any more.
-//! So a builder lends what it holds as a [`History`], and forgets the operations that have been answered. The names of
-//! processes, keys and locks stay, and so do values that do not fit their handles.
+//! A stream's operations are examined when their lines arrive, and dropped when they are no longer needed. So a builder lends its
+//! contents as a [`History`], and forgets the operations that have been answered. The names of processes, keys and locks stay,
+//! and so do values that do not fit their handles.
 
 use super::answers::Open;
 use super::{HistoryBuilder, Micro, Operation};
@@ -30,7 +30,7 @@ impl HistoryBuilder {
         self.locks.find(name).map(LockId)
     }
 
-    /// Sets the initial value of every key, those that have one of their own included.
+    /// Sets the initial value of every key, including keys that have their own.
     pub fn set_initial_of_all(&mut self, value: Value) {
         self.initial = value;
         self.initial_of.clear();
@@ -46,7 +46,7 @@ impl HistoryBuilder {
         answer.expect("it looks once")
     }
 
-    /// The same, compiled once for all who look.
+    /// The body of `lend`, compiled once for all callers.
     fn lend_to(&mut self, look: &mut dyn FnMut(&History)) {
         self.settle_sums();
         let held = std::mem::take(self);
@@ -126,8 +126,8 @@ impl HistoryBuilder {
         };
     }
 
-    /// Forgets every operation that is not in flight, and everything that was recorded beside operations. Those in flight
-    /// keep their order and are numbered anew; gives their old ids.
+    /// Forgets every operation that is not in flight, and everything recorded besides operations. The operations in flight keep
+    /// their order and are renumbered. Returns their old ids.
     ///
     /// # Complexity
     /// Linear in what is in flight.

@@ -1,4 +1,4 @@
-//! Times as people wrote them. A history counts in integers; what these were is kept for reports.
+//! Times as people wrote them. A history counts in integers, and keeps the original notation for reports.
 
 use crate::history::{History, NEVER};
 
@@ -9,7 +9,7 @@ pub enum Clock {
     /// As integers.
     #[default]
     Integers,
-    /// With a fraction: so many of the history's units are one of those that were written.
+    /// With a fraction: one written unit is this many of the history's units.
     Fractions(i64),
     /// As dates; the history counts nanoseconds since 1970.
     Dates,
@@ -52,14 +52,14 @@ impl Clock {
     }
 }
 
-/// A number of units, without zeros at its end.
+/// Formats a number of units, without trailing zeros.
 fn fraction(time: i64, unit: i64) -> String {
     let digits = unit.ilog10() as usize;
     let text = format!("{}.{:0digits$}", time / unit, time % unit);
     text.trim_end_matches('0').trim_end_matches('.').to_owned()
 }
 
-/// The year, month and day that is so many days after 1970 began (Hinnant, "chrono-compatible low-level date algorithms").
+/// The year, month and day that is `days` days after the start of 1970 (Hinnant, "chrono-compatible low-level date algorithms").
 fn date(days: i64) -> (i64, i64, i64) {
     let days = days + 719_468;
     let (era, day) = (days.div_euclid(146_097), days.rem_euclid(146_097));
@@ -77,7 +77,7 @@ impl History {
         self.written
     }
 
-    /// An instant as it was written. Where instants are places in a list of events that has a clock, that is what the clock showed.
+    /// An instant as it was written. If instants are positions in a list of events that has a clock, this is the clock's reading.
     ///
     /// # Examples
     /// ```
@@ -95,7 +95,7 @@ impl History {
         if instant == NEVER { "never".into() } else { self.written.text(self.shown(instant)) }
     }
 
-    /// How much later than another one an instant is, as [`time`](Self::time) has them.
+    /// How much later `instant` is than `base`, in the times that [`time`](Self::time) shows.
     #[must_use]
     pub fn time_after(&self, base: i64, instant: i64) -> String {
         self.written.gap(self.shown(instant).saturating_sub(self.shown(base)).max(0))

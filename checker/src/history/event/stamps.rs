@@ -10,11 +10,11 @@ pub struct Timestamp {
     fraction: u64,
 }
 
-/// So many digits of a fraction are kept.
+/// The number of fraction digits that are kept.
 const DIGITS: usize = 18;
 
 impl Timestamp {
-    /// The timestamp that a decimal number spells: `42`, `1766206800123456789.0000000001`.
+    /// Parses a decimal number as a timestamp: `42`, `1766206800123456789.0000000001`.
     #[must_use]
     pub fn parse(text: &str) -> Option<Self> {
         let (whole, fraction) = text.split_once('.').unwrap_or((text, ""));

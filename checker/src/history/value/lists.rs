@@ -1,35 +1,35 @@
-//! Lists that are beginnings of one another, kept once.
+//! Lists that are prefixes of one another, stored once.
 //!
-//! A list that is appended to is read again and again, a little longer each time: of n reads that would be n² elements. Its
-//! beginnings are rows that say how much of the one long list they are.
+//! A list that is appended to is read again and again, a little longer each time. For n reads, that would be n² elements. So each
+//! prefix is a row that only says how much of the one long list it covers.
 //!
-//! Where it is known whose list was read, the text itself is held against the one that was read before: what they have in common need
-//! not be read again. So a read costs what is new, and a comparison of bytes.
+//! If the key of a list is known, its text is compared with the text of the previous read. The common part need not be parsed
+//! again. So a read costs only its new part and a comparison of bytes.
 
 use super::pool::{Place, Pool};
 use crate::history::{Datum, KeyId};
 use rustc_hash::FxHashMap;
 
-/// The first byte of a row that is the beginning of a long list.
+/// The first byte of a row that is a prefix of a long list.
 pub(super) const BEGINNING: u8 = b'b';
-/// Encoded lists below so many bytes are kept whole.
+/// Encoded lists below this many bytes are stored whole.
 const SHORT: usize = 48;
 
 /// Long lists of encoded elements, by their first ones.
 #[derive(Clone, Default, Debug)]
 pub(super) struct Lists {
-    /// Each behind [`HEADER`] bytes for the mark and the number of elements.
+    /// Each starts after [`HEADER`] bytes for the mark and the number of elements.
     lists: Vec<Place>,
     encoded: Pool<u8>,
     by_first: FxHashMap<Box<[u8]>, u32>,
     written: Vec<Written>,
     texts: Pool<u8>,
     ends: Pool<End>,
-    /// One more than the place in `written` of the list of a key; 0, or nothing, for none.
+    /// The index in `written` of a key's list, plus one. 0 or no entry means no list.
     by_key: Vec<u32>,
 }
 
-/// The longest list that was read of a key, as it was written: integers with a blank between two.
+/// The longest list that was read from a key, as it was written: integers separated by one space.
 #[derive(Clone, Copy, Debug)]
 struct Written {
     list: u32,
@@ -44,31 +44,31 @@ struct End {
     row: u32,
 }
 
-/// What a text that was read of a key is.
+/// How a text that was read from a key relates to the key's list.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Reading {
-    /// A beginning of the key's list, which has this row.
+    /// A prefix of the key's list that has this row.
     Known(u32),
-    /// One that has no row yet.
+    /// A prefix that has no row yet.
     New(Beginning),
-    /// No beginning of it; it may be no list of integers at all.
+    /// Not a prefix of the list. It may not be a list of integers at all.
     Other,
-    /// Something else than integers.
+    /// Something other than integers.
     Strange,
 }
 
-/// What an encoded list begins with: a mark, and the number of its elements.
+/// The size of the header of an encoded list: a mark, and the number of its elements.
 const HEADER: usize = 5;
-/// Of an encoded integer.
+/// The size of an encoded integer.
 const INTEGER: usize = 9;
-/// The list that is so many before a new one is probably done.
+/// The list that started this many lists before a new one is probably complete.
 const AGO: usize = 32;
-/// Room for more elements than these is made when they are there.
+/// Room for more than this many elements is made only when they arrive.
 const USUAL: usize = 40;
 /// In [`End::row`]: no row.
 const NONE: u32 = u32::MAX;
 
-/// What a row says of a long list.
+/// A prefix of a long list, as a row describes it.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Beginning {
     pub(super) list: u32,
@@ -79,7 +79,7 @@ pub(super) struct Beginning {
 }
 
 impl Lists {
-    /// The list that an encoded value is a beginning of, if there is one, or it goes on with one.
+    /// The list that an encoded value is a prefix of, or that it extends, if there is one.
     pub(super) fn begin(&mut self, encoded: &[u8]) -> Option<Beginning> {
         let [b'l', a, b, c, d, items @ ..] = encoded else { return None };
         if items.len() < SHORT {
@@ -109,19 +109,19 @@ impl Lists {
         Some(Beginning { list, count: u32::from_le_bytes([*a, *b, *c, *d]), bytes, hash: 0 })
     }
 
-    /// The encoded elements that a row speaks of.
+    /// The encoded elements of a prefix.
     pub(super) fn items(&self, of: Beginning) -> &[u8] {
         &self.encoded.get(self.lists[of.list as usize])[HEADER..HEADER + of.bytes as usize]
     }
 
-    /// Which beginning of the list that is read of this key a text is. What is longer than the list is added to it; only that is
-    /// looked at byte by byte.
+    /// Finds which prefix of this key's list a text is. If the text is longer than the list, the rest is added to the list. Only
+    /// that rest is parsed byte by byte.
     pub(super) fn of_key(&mut self, key: KeyId, text: &[u8]) -> Reading {
         let Some(place) = self.place(key) else { return Reading::Other };
         let written = self.written[place];
         let read = self.texts.get(written.text);
         let common = read.len().min(text.len());
-        // The longer one must go on with another element.
+        // The longer one must continue with another element.
         let longer = if read.len() > text.len() { read } else { text };
         let parts = common == 0 || longer.len() == common || longer[common] == b' ';
         if !parts || read[..common] != text[..common] {
@@ -147,7 +147,7 @@ impl Lists {
         }
     }
 
-    /// Where the list of a key stands, which may be empty.
+    /// The index of a key's list. The list may be empty.
     #[inline]
     fn place(&mut self, key: KeyId) -> Option<usize> {
         if let Some(place) = self.by_key.get(key.index()).and_then(|place| place.checked_sub(1)) {
@@ -157,7 +157,7 @@ impl Lists {
         if self.by_key.len() <= key.index() {
             self.by_key.resize(key.index() + 1, 0);
         }
-        // Mostly it grows as long as those of other keys have: so it need not be moved again and again.
+        // It usually grows as long as the lists of other keys did. Reserving that much avoids repeated moves.
         let like = self.written.len().checked_sub(AGO).map(|at| self.written[at]);
         let (length, count) = like.map_or((0, 0), |like| (like.text.len(), like.ends.len().min(USUAL)));
         let encoded = self.begin_list(count * INTEGER);
@@ -168,29 +168,29 @@ impl Lists {
         Some(self.written.len() - 1)
     }
 
-    /// A list without elements, and with room for so many bytes of them.
+    /// An empty list with room for `room` bytes of elements.
     fn begin_list(&mut self, room: usize) -> Place {
         let mut place = self.encoded.begin(HEADER + room);
         self.encoded.extend(&mut place, &[b'l'; HEADER]);
         place
     }
 
-    /// Remembers the row of a beginning.
+    /// Remembers the row of a prefix.
     pub(super) fn set_row(&mut self, key: KeyId, of: Beginning, row: u32) {
         if let Some(place) = self.place(key) {
             self.ends.get_mut(self.written[place].ends)[of.count as usize - 1].row = row;
         }
     }
 
-    /// The beginning of a list, encoded like any value.
+    /// A prefix of a list, encoded like any value.
     pub(super) fn encoded(&mut self, of: Beginning) -> &[u8] {
         let list = self.encoded.get_mut(self.lists[of.list as usize]);
         list[1..HEADER].copy_from_slice(&of.count.to_le_bytes());
         &list[..HEADER + of.bytes as usize]
     }
 
-    /// Goes on with a text that begins with the one that was read of a key; false, and nothing changes, if what is new is no list of
-    /// integers.
+    /// Extends a key's list with a text that begins with the text read before. If the new part is not a list of integers, returns
+    /// false and changes nothing.
     fn extend(&mut self, place: usize, text: &[u8]) -> bool {
         let mut written = self.written[place];
         let mut encoded = self.lists[written.list as usize];
@@ -235,7 +235,7 @@ pub(super) fn integer(text: &[u8]) -> Option<(i64, usize)> {
     (length == 1 || length > 1 && text[0] != b'0').then_some((int, length))
 }
 
-/// Any number of so many digits fits.
+/// Any number with this many digits fits.
 const DIGITS: usize = 18;
 
 impl Beginning {

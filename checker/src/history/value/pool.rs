@@ -1,14 +1,14 @@
-//! Many sequences that grow, in one vector: memory is asked for all of them together.
+//! Many growing sequences in one vector, so that memory is allocated for all of them together.
 
-/// The items of the sequences. Each has room for a power of two of them; what one leaves when it moves is room for the next.
+/// The items of the sequences. The capacity of each is a power of two. When a sequence moves, the next one can reuse its room.
 #[derive(Clone, Default, Debug)]
 pub(super) struct Pool<T> {
     items: Vec<T>,
-    /// By the power of two, where room is free.
+    /// The free places, by their power of two.
     free: Vec<Vec<usize>>,
 }
 
-/// Where the items of a sequence stand.
+/// The position of a sequence's items.
 #[derive(Clone, Copy, Default, Debug)]
 pub(super) struct Place {
     from: usize,
@@ -23,14 +23,14 @@ impl Place {
         self.length
     }
 
-    /// Leaves the first so many items.
+    /// Keeps only the first `length` items.
     pub(super) fn truncate(&mut self, length: usize) {
         self.length = self.length.min(length);
     }
 }
 
 impl<T: Copy + Default> Pool<T> {
-    /// A sequence without items, and with room for so many.
+    /// An empty sequence with room for `room` items.
     pub(super) fn begin(&mut self, room: usize) -> Place {
         if room == 0 {
             return Place::default();
@@ -51,7 +51,7 @@ impl<T: Copy + Default> Pool<T> {
         &self.items[place.from..place.from + place.length]
     }
 
-    /// The same, to change them.
+    /// The items of a sequence, mutable.
     #[inline]
     pub(super) fn get_mut(&mut self, place: Place) -> &mut [T] {
         &mut self.items[place.from..place.from + place.length]
@@ -71,7 +71,7 @@ impl<T: Copy + Default> Pool<T> {
         place.length = length;
     }
 
-    /// Adds as many items as are always added together: they are written without a call.
+    /// Adds a fixed number of items, which can be written without a function call.
     #[inline]
     pub(super) fn push<const N: usize>(&mut self, place: &mut Place, items: [T; N]) {
         if place.length + N > place.room {
@@ -85,7 +85,7 @@ impl<T: Copy + Default> Pool<T> {
     #[cold]
     fn move_to_room(&mut self, place: &mut Place, length: usize) {
         if place.room > 0 && place.from + place.room == self.items.len() {
-            // The last one grows where it stands.
+            // The last sequence grows in place.
             place.room = length.next_power_of_two();
             self.items.resize(place.from + place.room, T::default());
             return;

@@ -21,7 +21,7 @@ fn lists_that_begin_alike_share_their_bytes() {
         assert!(values.is_list(handle) && values.elements(handle, &mut elements));
         assert!(elements.iter().copied().eq((0..length).map(Value::small_int)));
     }
-    // One that differs in its last element, and one that goes on otherwise.
+    // A list that differs in its last element, and a list that continues differently.
     let strange = Datum::List((0..100).map(|at| Datum::Int(if at == 99 { -1 } else { at })).collect());
     let handle = values.datum(&strange);
     assert!(!handles.contains(&handle));
@@ -52,7 +52,7 @@ fn lists_read_of_a_key_are_what_they_say() {
     }
     assert_eq!(values.ints_of(KeyId(0), b"1 23"), Some(plain));
     assert_eq!(values.ints_of(KeyId(0), b""), Some(values.datum(&list(&[]))));
-    // What is no list of integers leaves no trace, wherever it stops being one.
+    // A text that is not a list of integers leaves no trace, wherever the error is.
     for strange in [
         " ",
         "1 ",
@@ -68,7 +68,7 @@ fn lists_read_of_a_key_are_what_they_say() {
     }
     let longer = values.ints_of(KeyId(0), b"1 23 4 5 6 7 8 9 10 0").unwrap();
     assert_eq!(values.get(longer), Some(list(&[1, 23, 4, 5, 6, 7, 8, 9, 10, 0])));
-    // The same under other numbers of rows.
+    // The same values under other row numbers.
     let mut other = Values::default();
     other.datum(&Datum::text("some long text"));
     let rows = other.absorb(&values);
