@@ -1,8 +1,8 @@
-//! Isolation levels: what a recorded history is as one of transactions, and the evidence about it.
+//! Isolation levels: a recorded history as a history of transactions, and the evidence about it.
 //!
-//! `tribunal_transactions` knows numbers alone. This module says which histories are histories of transactions, which of
-//! the older models mean a level there, and whose operations the evidence speaks of. An operation that is no transaction is one
-//! of a single step; a cas reads and writes.
+//! `tribunal_transactions` works only with numbers. This module decides which histories are histories of transactions, which of
+//! the older models mean a level there, and which operations the evidence refers to. An operation that is not a transaction
+//! counts as a transaction of one step. A cas reads and writes.
 
 mod bridge;
 mod evidence;

@@ -1,7 +1,7 @@
 //! From recorded operations to numbered transactions.
 //!
-//! The levels know registers, lists and counters. What else people record is made of these ([`keys`]): an element of a set is a
-//! register that is there or not, and a look at a whole table reads each of its rows.
+//! The levels know registers, lists and counters. Other recorded data is built from these ([`keys`]). An element of a set is a
+//! register that says whether it is there, and a scan of a whole table reads each of its rows.
 
 mod counts;
 mod keys;
@@ -21,7 +21,7 @@ use rustc_hash::FxHashSet;
 use thiserror::Error;
 use tribunal_transactions::history::{Builder, History as Transactions, HistoryError, Outcome as Fate};
 
-/// Why a history of transactions cannot be judged.
+/// Why a history of transactions cannot be checked.
 #[derive(Clone, PartialEq, Eq, Debug, Error)]
 #[non_exhaustive]
 pub enum NotTransactions {
@@ -49,12 +49,12 @@ pub enum NotTransactions {
         /// The other one; perhaps the same.
         second: OpId,
     },
-    /// Something that is no integer was added to a counter, or read from it.
+    /// A value that is not an integer was added to a counter, or read from it.
     #[error("operation {op} has {value} for the counter {key}; counters hold integers")]
     NoNumber {
         /// The counter's name.
         key: String,
-        /// What stands there.
+        /// The value.
         value: String,
         /// The operation.
         op: OpId,
@@ -70,7 +70,7 @@ pub(crate) struct Bridge {
     pub transactions: Transactions,
     /// For each transaction its operation.
     pub ops: Vec<OpId>,
-    /// What readers should know.
+    /// Notes for the reader of the report.
     pub notes: Vec<String>,
 }
 
@@ -144,19 +144,19 @@ impl Bridge {
         Ok(Self { transactions, ops, notes })
     }
 
-    /// What is wrong, by the names of the recorded history.
+    /// Describes an error with the names of the recorded history.
     pub(crate) fn tell(&self, history: &History, error: &HistoryError) -> NotTransactions {
         tell(history, &self.ops, error)
     }
 }
 
-/// Whether evidence may speak of a key of that number.
+/// Whether evidence may refer to a key of that number.
 #[must_use]
 pub fn has_key(history: &History, key: u32) -> bool {
     (key as usize) < history.key_count() || Keys::new(history).has(key)
 }
 
-/// What a key of evidence is called: a key of the history, an element of a set, or a row that only readers named.
+/// The name of a key in evidence: a key of the history, an element of a set, or a row that only readers named.
 #[must_use]
 pub fn name_of(history: &History, key: u32) -> String {
     if (key as usize) < history.key_count() {
@@ -186,12 +186,12 @@ fn tell(history: &History, ops: &[OpId], error: &HistoryError) -> NotTransaction
     }
 }
 
-/// Takes the steps of transactions over.
+/// Converts the steps of transactions.
 struct Steps<'a> {
     history: &'a History,
     keys: Keys<'a>,
     lists: Lists,
-    /// The first balance below zero that was read, and how many were.
+    /// The first balance below zero that was read, and the number of such balances.
     below_zero: Option<(KeyId, i64)>,
     overdrawn: usize,
 }
@@ -211,7 +211,7 @@ impl Steps<'_> {
                     builder.write(state, if matches { Value::TRUE } else { Value::FALSE }.bits());
                 }
             }
-            // A result that was not recorded tells nothing.
+            // A result that was not recorded gives no information.
             _ if !value.is_known() => {}
             (Kind::Table, _) if value == Value::NULL => {}
             (Kind::Table, _) => self.rows(builder, op, key, value)?,
@@ -221,7 +221,7 @@ impl Steps<'_> {
                 self.lists.read(history, builder, key, value);
             }
             (Kind::Register, _) if by_cursor => builder.read_by_cursor(key.0, value.bits()),
-            // Of a list that is something that no list is: the builder says so.
+            // For a list, this value is not a valid list, and the builder reports that.
             _ => builder.read(key.0, value.bits()),
         }
         Ok(())
@@ -256,7 +256,7 @@ impl Steps<'_> {
                     builder.read(element(), if answer { there } else { gone });
                 }
             }
-            // Whether an element was new, or was there, is what its transaction read of it.
+            // The answer whether an element was new, or was there, counts as the transaction's read of it.
             Function::Remove => {
                 if let Some(answer) = answer {
                     builder.read(element(), if answer { there } else { gone });
@@ -274,7 +274,7 @@ impl Steps<'_> {
         }
     }
 
-    /// A look at a table: those of its rows that it returned, and those that were not there.
+    /// A scan of a table: the rows that it returned, and the rows that were not there.
     fn rows(
         &mut self,
         builder: &mut Builder,
@@ -334,7 +334,7 @@ impl Steps<'_> {
     }
 }
 
-/// The integer that a counter holds; nothing is 0.
+/// The integer that a counter holds. A missing value is 0.
 fn number(history: &History, value: Value) -> Option<i64> {
     match value {
         Value::NULL => Some(0),

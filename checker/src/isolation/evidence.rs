@@ -41,19 +41,19 @@ impl Refuted {
         self.0.transactions().into_iter().map(OpId).collect()
     }
 
-    /// Those, and the ones by which orders of versions are known, ascending.
+    /// The operations that take part, plus the ones that show the orders of versions, ascending.
     pub(crate) fn witnesses(&self) -> Vec<OpId> {
         self.0.witnesses().into_iter().map(OpId).collect()
     }
 
-    /// The same with other ids.
+    /// The same refutation with other ids.
     pub(crate) fn renamed(&self, name: &dyn Fn(OpId) -> OpId) -> Self {
         let name = |op| Some(name(OpId(op)).0);
         Self(Box::new(rename(&self.0, &name).expect("every operation has a name")))
     }
 }
 
-/// With other names for the transactions; `None` if one has none.
+/// Renames the transactions of a violation. `None` if one of them has no new name.
 fn rename(violation: &Violation, transaction: &dyn Fn(u32) -> Option<u32>) -> Option<Violation> {
     violation.renamed(&Names { transaction, position: &|_, position| position, key: &|key| key })
 }
@@ -73,7 +73,7 @@ fn rename_witness(witness: &mut Witness, name: &dyn Fn(u32) -> Option<u32>) -> b
     known
 }
 
-/// Whether a witness shows that the history satisfies the level: what is wrong, if anything.
+/// Checks that a witness shows that the history satisfies the level. The error says what is wrong.
 pub(crate) fn explains(history: &History, level: Level, witnessed: &Witnessed) -> Result<(), Fault> {
     let bridge = Bridge::new(history).map_err(|error| Fault::Refuted(error.to_string()))?;
     let places = places(&bridge);
@@ -84,7 +84,7 @@ pub(crate) fn explains(history: &History, level: Level, witnessed: &Witnessed) -
     witness(&bridge.transactions, level, &own)
 }
 
-/// Whether a violation refutes the level: what is wrong, if anything.
+/// Checks that a violation refutes the level. The error says what is wrong.
 pub(crate) fn refutes(history: &History, level: Level, refuted: &Refuted) -> Result<(), Fault> {
     let bridge = Bridge::new(history).map_err(|error| Fault::Refuted(error.to_string()))?;
     let places = places(&bridge);

@@ -1,12 +1,12 @@
-//! Which level a model is on a history.
+//! Which isolation level a model means on a history.
 
 use super::bridge::has_looks;
 use crate::history::{Function, History, MicroOp};
 use crate::model::Model;
 use tribunal_transactions::level::{Isolation, Level, Strength};
 
-/// The level that a model means on a history, if it means one there: where the history has transactions, so do the older
-/// names of one view and of causality.
+/// The level that a model means on a history, if any. If the history has transactions, the older names of the one-view and causal
+/// models also mean levels.
 pub(crate) fn meant_by(history: &History, model: Model) -> Option<Level> {
     let (isolation, strength) = match model {
         Model::Isolation(level) => return Some(level),
@@ -18,8 +18,8 @@ pub(crate) fn meant_by(history: &History, model: Model) -> Option<Level> {
     has_transactions(history).then_some(Level::new(isolation, strength))
 }
 
-/// The same, where the model is judged as a level: transactions of registers alone are judged by one view of everything
-/// as well, and keep that evidence, unless the store said in which order it installed their values.
+/// Like `meant_by`, but only if the model is checked as a level. Transactions that use only registers can also be checked by one
+/// view of everything. They keep that evidence, unless the store reported the order in which it installed their values.
 pub(crate) fn level_of(history: &History, model: Model) -> Option<Level> {
     meant_by(history, model)
         .filter(|_| !model.is_one_view() || has_lists(history) || history.has_version_orders())

@@ -1,4 +1,4 @@
-//! What all levels need to know of a history, found out once: its transactions, and who read what.
+//! What all levels need to know about a history, computed once: its transactions, and who read what.
 
 use super::bridge::{Bridge, NotTransactions};
 use crate::history::History;
@@ -13,10 +13,10 @@ pub(crate) struct Prepared {
 }
 
 impl Prepared {
-    /// What is kept of a history, or found out now.
+    /// Returns the data cached with a history, or computes it now.
     ///
     /// # Errors
-    /// If it is none of transactions.
+    /// If it is not a history of transactions.
     pub(crate) fn of(history: &History) -> Result<Arc<Self>, NotTransactions> {
         let prepared = history.kept.get_or_find(|| {
             let bridge = Bridge::new(history)?;
@@ -29,7 +29,7 @@ impl Prepared {
         Result::clone(&prepared)
     }
 
-    /// Ready to be judged by any level.
+    /// The history, ready to be checked against any level.
     pub(crate) fn trial(&self) -> Trial<'_> {
         Trial::resume(&self.bridge.transactions, Arc::clone(&self.known))
     }

@@ -1,4 +1,4 @@
-//! Which transactions count where a store tells its timestamps, and where each of them stands.
+//! For a store that reports timestamps: which transactions count, and the position of each.
 
 use super::bridge::{Look, counted, has_cursors, looked_at};
 use crate::history::{Function, History, KeyId, MicroOp, OpId, Outcome, Timestamp, Value};
@@ -20,7 +20,7 @@ pub(crate) struct Stamped<'a> {
     pub history: &'a History,
     /// By commit timestamp.
     pub committed: Vec<Committed>,
-    /// The changes of transactions of unknown outcome. They have no place, so a read may show them or not.
+    /// The changes of transactions of unknown outcome. They have no position, so a read may or may not show them.
     pub unknown: Vec<(KeyId, Value)>,
     /// How each key is changed: by `Write`, `Append` or `Inc`; `Read` if never.
     pub kinds: Vec<Function>,
@@ -111,7 +111,7 @@ impl<'a> Stamped<'a> {
         Ok(())
     }
 
-    /// The steps of a transaction, but for reads whose result was not recorded.
+    /// The steps of a transaction, except reads whose result was not recorded.
     pub(crate) fn steps(&self, op: OpId) -> impl Iterator<Item = (KeyId, MicroOp)> + use<'a> {
         self.history
             .micros(op)

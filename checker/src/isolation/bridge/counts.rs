@@ -1,7 +1,7 @@
-//! `select count(*)`: the number of rows that match is a counter, to which each write adds what it changes.
+//! `select count(*)`: the number of matching rows is a counter, and each write adds its change to it.
 //!
-//! That needs to know whether the row matched before the write. Without lost updates this is known if the transaction had read the
-//! row, or if all values that the row can have held agree, or if every other writer had read a later value than the first one.
+//! This requires knowing whether the row matched before the write. Without lost updates, that is known if the transaction had
+//! read the row, or if all possible values of the row agree, or if every other writer had read a later value than the first one.
 
 use super::keys::Keys;
 use super::kinds::Kind;
@@ -31,8 +31,8 @@ pub(crate) fn has_counts(history: &History) -> bool {
     all_keys(history).any(|key| counted(history, key).is_some())
 }
 
-/// Whether the counter means at this level what the count means. Under snapshot isolation two writers of a counter must not overlap,
-/// which costs nothing only where writers read nothing.
+/// Whether the counter has the same meaning as the count at this level. Under snapshot isolation, two writers of a counter must
+/// not overlap. That is harmless only if writers read nothing.
 pub(crate) fn counts_fit(history: &History, level: Level) -> bool {
     let does = |op, function| history.micros(op).any(|micro| micro.function == function);
     !has_counts(history)
@@ -41,7 +41,8 @@ pub(crate) fn counts_fit(history: &History, level: Level) -> bool {
             && !history.ops().any(|op| does(op, Function::Read) && does(op, Function::Write))
 }
 
-/// Tells the builder what each count is at first, and finds what changes it. The error is a row of which that is not known.
+/// Gives the builder the initial value of each count, and finds the steps that change it. The error is a row for which this is
+/// unknown.
 pub(super) fn changes(history: &History, keys: &Keys<'_>, builder: &mut Builder) -> Result<Changes, KeyId> {
     let counts: Vec<(KeyId, Look)> =
         all_keys(history).filter_map(|key| Some((key, counted(history, key)?))).collect();

@@ -1,4 +1,5 @@
-//! What the keys of a history are to the levels, and the keys that it does not name: elements of sets, rows of tables.
+//! How the levels see the keys of a history, and the extra keys that the history does not name: elements of sets and rows of
+//! tables.
 //!
 //! | recorded | as the levels see it |
 //! | --- | --- |
@@ -9,7 +10,7 @@
 //! | a read of a key that returns a map and is never written | all keys |
 //! | a read of `{"scan": …}` or `{"cursor": …}` | see [`looks`](super::looks) |
 //!
-//! Extra keys have the numbers behind those of the history, in the order in which it speaks of them.
+//! Extra keys are numbered after the keys of the history, in the order in which the history mentions them.
 
 use super::kinds::{Kind, kinds};
 use super::looks::{Condition, Look, counted, cursors, looked_at};
@@ -49,13 +50,13 @@ pub(super) struct Keys<'a> {
     tables: FxHashMap<KeyId, Rc<[Row]>>,
     /// The names of the extra keys.
     names: Vec<String>,
-    /// For each key that is read through a cursor by another name: the key itself.
+    /// For each name that reads a key through a cursor: the key itself.
     cursors: FxHashMap<KeyId, KeyId>,
-    /// For each key the looks whose conditions it matches now and then, and the registers that tell when.
+    /// For each key, the looks whose conditions it sometimes matches, and the registers that say when.
     watched: FxHashMap<KeyId, Vec<(Rc<Look>, u32)>>,
     /// Something that no condition can be about.
     pub(super) unfit: Option<KeyId>,
-    /// Whether a table was read by itself, as accounts of a bank are: then nobody recorded what it held at first.
+    /// Whether a table was read directly, like the accounts of a bank. Then its initial contents were not recorded.
     unrecorded: bool,
     /// For each key whether it is written or appended to.
     written: Vec<bool>,
@@ -98,7 +99,7 @@ impl<'a> Keys<'a> {
         keys
     }
 
-    /// What a key is; extra ones are registers.
+    /// The kind of a key. Extra keys are registers.
     #[inline]
     pub(super) fn kind(&self, key: KeyId) -> Kind {
         self.kinds.get(key.index()).copied().unwrap_or(Kind::Register)
@@ -144,7 +145,7 @@ impl<'a> Keys<'a> {
         self.sets.entry(key).or_default().push(element);
     }
 
-    /// The elements that sets have at first.
+    /// The initial elements of sets.
     fn initial_sets(&self) -> Vec<(KeyId, Value)> {
         let history = self.history;
         let own: FxHashMap<KeyId, Value> = history.initial_values().collect();
@@ -175,7 +176,7 @@ impl<'a> Keys<'a> {
                 known.insert(name.clone(), ());
                 rows.push(Row { name, key: key.0, state: self.watch(look, key) });
             }
-            // What readers found that no writer named.
+            // Elements that readers found but no writer named.
             for micro in history.ops().flat_map(|op| history.micros(op)) {
                 if let Some(Datum::Map(found)) = history.values().get(micro.value)
                     && micro.key() == Some(*table)
@@ -220,7 +221,7 @@ impl<'a> Keys<'a> {
         values.get(value).is_some_and(|value| look.matches(&key, &value))
     }
 
-    /// The registers that tell whether a key matches some look, and whether it does once it holds this.
+    /// The registers that say whether a key matches some look, each with whether it matches when the key holds `value`.
     pub(super) fn states(&self, key: KeyId, value: Value) -> impl Iterator<Item = (u32, bool)> + '_ {
         let watched = if self.watched.is_empty() { None } else { self.watched.get(&key) };
         let watched = watched.map_or(&[][..], Vec::as_slice).iter();
@@ -236,14 +237,14 @@ impl<'a> Keys<'a> {
         }
     }
 
-    /// What a register holds at first.
+    /// The initial value of a register.
     pub(super) fn initial(&self, key: KeyId) -> Value {
         let own = self.history.initial_values().find(|&(of, _)| of == key);
         let default = self.history.default_initial();
         own.map_or(if self.history.values().is_map(default) { Value::NULL } else { default }, |own| own.1)
     }
 
-    /// Tells the builder what keys hold at first.
+    /// Gives the builder the initial values of the keys.
     pub(super) fn begin(&self, builder: &mut Builder) {
         let history = self.history;
         let default = history.default_initial();
@@ -318,7 +319,7 @@ impl<'a> Keys<'a> {
         let Some(Datum::Map(found)) = self.history.values().get(map) else { return FxHashMap::default() };
         let mut strangers = 0;
         let entry = |(name, datum): (Box<str>, Datum)| {
-            // Nobody wrote a value that the history does not know; equal ones are one.
+            // Nobody wrote a value that the history does not know. Equal unknown values count as one value.
             let value = self.history.values().find(&datum).unwrap_or_else(|| {
                 strangers += 1;
                 Value::nameless(u32::MAX - strangers)
@@ -333,7 +334,7 @@ impl<'a> Keys<'a> {
         (key as usize).checked_sub(self.history.key_count()).is_some_and(|at| at < self.names.len())
     }
 
-    /// What an extra key is called.
+    /// The name of an extra key.
     pub(super) fn name(&self, key: u32) -> String {
         let extra = (key as usize).checked_sub(self.history.key_count()).and_then(|at| self.names.get(at));
         extra.cloned().unwrap_or_else(|| format!("key {key}"))

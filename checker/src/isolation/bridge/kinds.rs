@@ -1,10 +1,10 @@
-//! What a key is, by what is done with it.
+//! The kind of a key, inferred from the operations on it.
 
 use super::looks::counted;
 use crate::history::{Function, History, KeyId, Value};
 use rustc_hash::FxHashMap;
 
-/// What a key is.
+/// The kind of a key.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Kind {
     Register,

@@ -4,20 +4,20 @@ use crate::history::{History, KeyId, Value};
 use rustc_hash::FxHashMap;
 use tribunal_transactions::history::Builder;
 
-/// Lists that were read: of those that are beginnings of one long list only the longest is looked at element by element.
+/// Lists that were read. Among prefixes of one long list, only the longest is examined element by element.
 #[derive(Default)]
 pub(super) struct Lists {
-    /// For each key the long list that its reads are beginnings of, and how much of it is known.
+    /// For each key, the long list that its reads are prefixes of, and how much of it is known.
     of: FxHashMap<KeyId, (u32, usize)>,
     elements: Vec<Option<Value>>,
     bits: Vec<u64>,
     nameless: u32,
-    /// What the lists hold at first, where that is something.
+    /// The initial contents of the lists that are not empty.
     initial: FxHashMap<KeyId, Vec<Option<Value>>>,
 }
 
 impl Lists {
-    /// Notes what a list holds at first. The levels know what was appended: this stands in front of it.
+    /// Notes the initial contents of a list. The levels know only the appended elements, and these contents come before them.
     pub(super) fn begin(&mut self, history: &History, key: KeyId, initial: Value) {
         if history.values().is_list(initial) {
             let mut elements = Vec::new();
@@ -58,7 +58,7 @@ impl Lists {
         let initial = self.initial.get(&key).map_or(&[][..], Vec::as_slice);
         let appended = if self.elements.starts_with(initial) { initial.len() } else { usize::MAX };
         if appended == usize::MAX {
-            // Whoever lacks what was there at first has read what nobody wrote.
+            // A read that lacks the initial contents has read something that nobody wrote.
             let stranger = self.stranger();
             self.bits.push(stranger);
         }

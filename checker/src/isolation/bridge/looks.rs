@@ -1,4 +1,4 @@
-//! What the name of a key may say instead of one key: a look at all rows that match, or a read through a cursor.
+//! Special key names: a look at all rows that match a condition, or a read through a cursor.
 //!
 //! | name | is |
 //! | --- | --- |
@@ -9,15 +9,15 @@
 //! | `{"count": …}` | how many rows the same scan would return |
 //! | `{"cursor": K}` | the key K, read through a cursor |
 //!
-//! A look that did not return a row says that the row did not match. So whether it does is a register of its own, written with the row
-//! by the same transactions: then every level means by it what it means by the row.
+//! If a look did not return a row, the row did not match. So "the row matches" is a register of its own, which the same
+//! transactions write together with the row. Then every level treats this register as it treats the row.
 
 use crate::history::{Datum, History, KeyId, Value};
 use rustc_hash::FxHashMap;
 use std::cmp::Ordering;
 use std::fmt;
 
-/// What must be so of a row. Nothing matches where nothing is.
+/// A condition on a row. A missing row never matches.
 #[derive(Clone, PartialEq, Debug)]
 pub(super) enum Condition {
     All,
@@ -37,7 +37,7 @@ pub(super) enum Condition {
     Not(Box<Condition>),
 }
 
-/// The rows that somebody looks at.
+/// The rows that a look covers.
 #[derive(Clone, PartialEq, Debug)]
 pub(crate) struct Look {
     /// `null`: all keys.
@@ -46,7 +46,7 @@ pub(crate) struct Look {
 }
 
 impl Condition {
-    /// What a list says, if it is a condition.
+    /// Parses a list as a condition, if it is one.
     fn read(datum: &Datum) -> Option<Self> {
         let Datum::List(parts) = datum else { return None };
         let [Datum::Text(name), rest @ ..] = &parts[..] else { return None };
@@ -80,7 +80,7 @@ impl Condition {
                 let alike = number(value) == number(other)
                     && (number(value) || std::mem::discriminant(value) == std::mem::discriminant(other));
                 match orders[..] {
-                    // Things of two kinds differ, and none of them is greater.
+                    // Values of two different kinds are unequal, and neither is greater.
                     [Ordering::Less, Ordering::Greater] => value != other,
                     _ => alike && orders.contains(&value.cmp(other)),
                 }
@@ -149,7 +149,7 @@ impl Look {
         Self { table: datum, condition: Condition::All }
     }
 
-    /// The name that a key has among the rows; `None` if it is none of them.
+    /// The name of a key among the rows, or `None` if it is not one of the rows.
     pub(crate) fn row(&self, key: &Datum) -> Option<Box<str>> {
         let text = |datum: &Datum| match datum {
             Datum::Text(text) => text.clone(),
@@ -165,7 +165,7 @@ impl Look {
         }
     }
 
-    /// Whether a row that holds this is returned.
+    /// Whether the look returns a row with this key and value.
     pub(crate) fn matches(&self, key: &Datum, value: &Datum) -> bool {
         let id = match key {
             Datum::List(parts) if self.table != Datum::Null && parts.len() == 2 => &parts[1],
@@ -175,7 +175,7 @@ impl Look {
     }
 }
 
-/// What `{"scan": …}` looks at, if a key is such a name.
+/// The rows that `{"scan": …}` covers, if the key has such a name.
 pub(crate) fn looked_at(history: &History, key: KeyId) -> Option<Look> {
     named(history, key, "scan").map(Look::read)
 }
@@ -185,7 +185,7 @@ pub(crate) fn counted(history: &History, key: KeyId) -> Option<Look> {
     named(history, key, "count").map(Look::read)
 }
 
-/// For each key that stands for another one, read through a cursor, that one.
+/// For each name that reads another key through a cursor: that other key.
 pub(super) fn cursors(history: &History) -> FxHashMap<KeyId, KeyId> {
     let keys = || (0..history.key_count() as u32).map(KeyId);
     let named = keys().filter_map(|key| Some((key, named(history, key, "cursor")?))).collect::<Vec<_>>();
@@ -194,11 +194,11 @@ pub(super) fn cursors(history: &History) -> FxHashMap<KeyId, KeyId> {
     }
     let by_name: FxHashMap<Value, KeyId> = keys().map(|key| (history.key_name(key), key)).collect();
     let meant = |name: &Datum| history.values().find(name).and_then(|name| by_name.get(&name).copied());
-    // What nobody writes is a key of its own.
+    // A name that nobody writes is a key of its own.
     named.into_iter().map(|(key, name)| (key, meant(&name).unwrap_or(key))).collect()
 }
 
-/// Whether a key's name says more than which key it is.
+/// Whether some key has a special name, which says more than which key it is.
 pub(crate) fn has_looks(history: &History) -> bool {
     (0..history.key_count() as u32)
         .any(|key| ["scan", "count"].iter().any(|how| named(history, KeyId(key), how).is_some()))
@@ -267,7 +267,7 @@ mod tests {
             assert!(!others.iter().any(|value| look.matches(&key, value)), "{condition}");
             assert!(!look.matches(&key, &Datum::Null), "nothing matches nothing: {condition}");
         }
-        // What is no condition is a table.
+        // Anything that is not a condition is a table.
         let table = Look::read(Datum::text("accounts"));
         assert_eq!(table.row(&list(&[Datum::text("accounts"), int(7)])), Some("7".into()));
         assert_eq!((table.row(&int(7)), table.condition), (None, Condition::All));

@@ -1,4 +1,4 @@
-//! The store's own order of versions, where transactions say which one they made, or the header says it.
+//! The store's own order of versions, taken from the version numbers of transactions or from the header.
 
 use super::keys::Keys;
 use super::kinds::Kind;
@@ -7,8 +7,8 @@ use crate::history::{Function, History, KeyId, OpId, Outcome};
 use rustc_hash::FxHashMap;
 use tribunal_transactions::history::Builder;
 
-/// Tells the builder in which order each key's versions were installed: that of the numbers which the transactions that wrote it have.
-/// `ops`: for each transaction its operation.
+/// Gives the builder the order in which each key's versions were installed. This is the order of the version numbers of the
+/// transactions that wrote the key. `ops` has the operation of each transaction.
 pub(super) fn orders(
     history: &History,
     keys: &Keys<'_>,
@@ -18,13 +18,13 @@ pub(super) fn orders(
     let number: FxHashMap<OpId, u32> = ops.iter().copied().zip(0..).collect();
     for key in (0..history.key_count() as u32).map(KeyId) {
         let Some(order) = history.version_order(key) else { continue };
-        // Where one has aborted, or wrote something else, the builder says so.
+        // If one of them aborted, or wrote something else, the builder reports that.
         let order: Vec<u32> = order.iter().filter_map(|op| number.get(op)).copied().collect();
         builder.versions(key.0, &order);
     }
     let versions = || ops.iter().filter_map(|&op| history.version(op));
     let Some(first) = versions().next() else { return Ok(()) };
-    // One number on every line is the recorder's own version.
+    // The same number on every line is the version of the recorder itself.
     if versions().all(|version| version == first) {
         return Ok(());
     }
