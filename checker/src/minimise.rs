@@ -1,7 +1,7 @@
-//! From a violation to a smallest part that shows it: the one place for it, between deciding and telling.
+//! Reduces a violation to a smallest part that shows it. This is the only place that does so, between the check and the report.
 //!
-//! Procedures say that there is no order, and name suspects; reports render what comes out of here. Who judges a part
-//! is handed in.
+//! Procedures find that no order exists, and name suspects. Reports render the result of this module. The caller passes in the
+//! function that checks a part.
 //!
 //! | | from | to |
 //! | --- | --- | --- |
@@ -9,9 +9,8 @@
 //! | `registers` | operations from which a violation follows | the same for the other models |
 //! | `whole` | any refutation | the smallest part of a history, for people |
 //!
-//! All of them leave out what can be left out by [`delta`] debugging. They differ in what may be left out together: the
-//! cores of certificates keep to the rules that the verifier has, too; for people `rules` know more data types, and
-//! more to leave out.
+//! All of them remove as much as possible by [`delta`] debugging. They differ in what may be removed together. The cores of
+//! certificates follow the same rules as the verifier. For people, `rules` covers more data types and can remove more.
 
 mod blocks;
 pub mod delta;

@@ -1,4 +1,4 @@
-//! The door to the smallest part of a history that shows a violation, as the engine judges it.
+//! The entry point for finding the smallest part of a history that shows a violation, as checked by the engine.
 //!
 //! How a part is made small, and why that is sound, is in [`minimise`](crate::minimise).
 
@@ -20,7 +20,7 @@ use std::borrow::Cow;
 /// How far to go.
 #[derive(Clone, Debug)]
 pub struct ShrinkOptions {
-    /// How the parts are judged; the timeout is for everything together.
+    /// How the parts are checked. The timeout is for all of them together.
     pub check: Options,
     /// How many operations all parts that are tried may have together.
     pub effort: u64,
@@ -38,13 +38,13 @@ pub struct Shrunk {
     /// The operations, by their ids in the whole history, ascending: operation `i` of [`history`](Self::history) is the
     /// `i`-th.
     pub operations: Vec<OpId>,
-    /// Those of them whose results are cut off, as a beginning of the history leaves them: `info` in the part.
+    /// The operations among them whose results are cut off, as in a prefix of the history. They are `info` in the part.
     pub pending: Vec<OpId>,
     /// The part as a history of its own.
     pub history: History,
-    /// What the engine says of the part, in its ids; `None` where a limit came first.
+    /// The engine's result for the part, in the part's ids. `None` if a limit was reached first.
     pub judgement: Option<Judgement>,
-    /// No further operation can be left out with those that need it. False where a limit came first.
+    /// No further operation can be left out together with the operations that need it. False if a limit was reached first.
     pub minimal: bool,
 }
 
@@ -56,7 +56,8 @@ impl Shrunk {
 
     /// The certificate of the part, in the ids of the whole history.
     ///
-    /// It proves that the part is violated; that the whole is then violated, too, is what the rules of [`minimise`](crate::minimise) say.
+    /// It proves that the part is violated. By the rules of [`minimise`](crate::minimise), the whole history is then violated,
+    /// too.
     #[must_use]
     pub fn refutation(&self) -> Option<Refutation> {
         match &self.judgement.as_ref()?.verdict {
@@ -68,7 +69,7 @@ impl Shrunk {
 
 /// Shrinks a violated history.
 ///
-/// `refutation` is what the engine said of it, by this model and data type.
+/// `refutation` is the engine's refutation of it, for this model and data type.
 ///
 /// # Examples
 /// ```
@@ -117,7 +118,7 @@ pub fn shrink(
         let (history, refutation, options) = &own;
         limits::within(&options.check.limits, || shrunk(history, model, spec, refutation, options))
     };
-    // Where the limit came first, the smallest part that is known is the whole.
+    // If the limit was reached first, the smallest known part is the whole history.
     limits::in_time(limits, work).and_then(|done| done).unwrap_or_else(|_| Shrunk {
         operations: history.ops().collect(),
         pending: Vec::new(),
@@ -148,20 +149,21 @@ fn shrunk(
         };
     }
     if history.is_picture() || matches!(refutation, Refutation::Promise { .. }) {
-        // Its answers name what contradicts them: there is nothing to leave out, and a part has other revisions.
+        // The refutation already names the contradicting answers. There is nothing to leave out, and a part would have other
+        // revisions.
         let operations = refutation.named();
         let part = history.subset(&operations, &[]);
         return Shrunk { operations, pending: Vec::new(), history: part, judgement: None, minimal: false };
     }
     if crate::isolation::has_counts(history) {
-        // Any write may be what a count needs.
+        // A count may need any write.
         let (operations, history) = (history.ops().collect(), history.clone());
         return Shrunk { operations, pending: Vec::new(), history, judgement: None, minimal: false };
     }
     if levels::isolation(history, model).is_some() {
         return transactions::shrink(history, model, spec, refutation, options);
     }
-    // What was answered after a crash is as of unknown outcome.
+    // An operation that was answered after a crash counts as having an unknown outcome.
     let ended = match model.is_recovery() {
         true => after_crashes(history, Model::DurableLinearizable, spec)
             .map_or(Cow::Borrowed(history), |ended| ended.0),
@@ -169,7 +171,7 @@ fn shrunk(
     };
     let history = &*ended;
     if let Refutation::OneStep { kind: OneStep::Torn, read, .. } = refutation {
-        // Whatever the others did: what it found of theirs is not asked for.
+        // The other operations do not matter, because the values that it read from them are not checked.
         let part = history.subset(&[*read], &[]);
         let judgement = check(&part, model, &Options { spec: Some(spec), ..options.check.clone() }).ok();
         return Shrunk {
@@ -193,13 +195,14 @@ fn shrunk(
     };
     let mut oracle = |part: &History| violates(part, model, spec, &left());
     let over = || meter.check().is_err();
-    // What time orders is not to be left out where operations may stand before their calls.
+    // If operations may come before their calls, operations must not be left out because of time order.
     let by_levels = levels::count(history, model);
     let case = Case { history, model: if by_levels { Model::Sequential } else { model }, spec };
     let smallest = Run::new(case, &mut oracle, &over, options.effort).smallest(refutation);
     let judgement = check(&smallest.history, model, &left()).ok();
     if judgement.as_ref().is_some_and(|judgement| matches!(judgement.verdict, Verdict::Consistent(_))) {
-        // That nobody made a version shows in the whole alone, and so may what a call without effect says of a crash.
+        // Only the whole history shows that nobody made a version. The same may hold for what a call without effect says about a
+        // crash.
         let judgement = check(history, model, &left()).ok();
         let operations = history.ops().collect();
         return Shrunk {
@@ -213,8 +216,8 @@ fn shrunk(
     Shrunk::new(smallest, judgement)
 }
 
-/// Shrinks a violated history with an oracle of one's own, which tells whether a part is violated (`None` = not known,
-/// and the part is not taken). The judgement is left to the caller.
+/// Shrinks a violated history with the caller's oracle, which returns whether a part is violated (`None` = not known, and the
+/// part is not taken). The caller has to fill in the field `judgement`.
 pub fn shrink_by(
     history: &History,
     model: Model,

@@ -1,9 +1,10 @@
-//! Containers: operations on a value that stand apart from others on the same value.
+//! Containers: groups of operations on a value that are independent of the other operations on that value.
 //!
 //! # Why they may be left out by themselves
-//! Where a value has been taken as often as it went in, and nothing on it is under way, none of it is inside, in any order. So
-//! what went in before was taken before, and what comes later has nothing to do with it: the operations on the value fall
-//! into *blocks*. Leave out some blocks of a legal order: the container holds what it held, without what these put in.
+//! Suppose that a value was taken as often as it was inserted, and no operation on it is in flight. Then no copy of it is inside,
+//! in any order. So all earlier insertions were taken earlier, and later operations are independent of them. The operations on
+//! the value thus fall into *blocks*. If some blocks are left out of a legal order, the container holds what it held, without the
+//! values of those blocks.
 //!
 //! ```text
 //! enqueue(1) ├──┤                  ┊      enqueue(1) ├──┤
@@ -21,7 +22,7 @@ use rustc_hash::FxHashMap;
 pub(crate) struct Blocks {
     /// Insertions, and removals of known values, by block.
     of: FxHashMap<OpId, u32>,
-    /// For each block whether something of it stays in.
+    /// For each block, whether one of its values stays inside.
     stays: Vec<bool>,
 }
 
@@ -36,7 +37,7 @@ pub(crate) fn inserts(history: &History, op: OpId) -> bool {
 }
 
 impl Blocks {
-    /// The blocks of some operations; what is not `certain` may have happened at any later time, or not.
+    /// The blocks of some operations. An operation that is not `certain` may have happened at any later time, or never.
     ///
     /// # Complexity
     /// O(n log n).
@@ -46,9 +47,9 @@ impl Blocks {
         operations: &[OpId],
         certain: &dyn Fn(OpId) -> bool,
     ) -> Self {
-        // Where a crash may bring back what was taken, a value is one block, and may always be inside.
+        // If a crash may bring back taken values, each value is one block, and may always be inside.
         let comes_back = model == Model::BufferedDurableLinearizable;
-        // Key, value, start, end, and whether it puts in.
+        // Key, value, start, end, and whether it inserts.
         let mut rows: Vec<(KeyId, Value, i64, i64, OpId, bool)> = Vec::new();
         for &op in operations {
             let (micro, inserts) = (history.micro(op), inserts(history, op));
@@ -84,8 +85,8 @@ impl Blocks {
         self.of.get(&op).copied()
     }
 
-    /// Whether something that these operations put in stays in, as far as is known: what took an unknown value may have
-    /// taken that.
+    /// Whether a value that these operations inserted stays inside, as far as is known. A removal of an unknown value may have
+    /// taken it.
     pub(crate) fn any_stays(&self, operations: &[OpId]) -> bool {
         operations.iter().filter_map(|&op| self.get(op)).any(|block| self.stays[block as usize])
     }

@@ -1,7 +1,8 @@
 //! Delta debugging: leaves out whatever can be left out.
 //!
 //! # Algorithm
-//! Chunks of what is left are left out, later ones first, ever smaller, in the end one by one, until nothing more goes
+//! Removes chunks of the remaining items, later chunks first. The chunks shrink down to single items, until nothing more can be
+//! removed
 //! (Zeller & Hildebrandt, "Simplifying and isolating failure-inducing input", TSE 2002).
 //!
 //! ```text
@@ -14,7 +15,7 @@
 //! ```
 //!
 //! # Complexity
-//! O(m log n) attempts for m of n items that are needed in most cases, O(n²) at worst.
+//! In most cases O(m log n) attempts if m of n items are needed. O(n²) at worst.
 
 use std::ops::Range;
 
@@ -23,8 +24,8 @@ pub trait Violated {
     /// How many items there are.
     fn size(&self) -> usize;
 
-    /// Leaves out a range of the items, with what cannot stay without them, if what is left is still violated. Tells
-    /// where to go on: how many items are left that have not been tried.
+    /// Leaves out a range of the items, and the items that depend on them, if the rest is still violated. Returns where to
+    /// continue: the number of remaining items that have not been tried.
     fn leave_out(&mut self, range: Range<usize>) -> Option<usize>;
 
     /// Whether no more attempts are to be made.
@@ -33,7 +34,7 @@ pub trait Violated {
     }
 }
 
-/// Leaves out items until none can go any more, or the attempts are over.
+/// Leaves out items until no more can be left out, or the attempts are used up.
 pub fn minimise(violated: &mut dyn Violated) {
     let mut chunk = violated.size().div_ceil(2).max(1);
     loop {
@@ -55,11 +56,11 @@ pub fn minimise(violated: &mut dyn Violated) {
     }
 }
 
-/// Leaves out items one after the other, the last first, each once, if `can_go` and what is left is `violated`: for few
+/// Tries each item once, starting with the last. Leaves it out if `can_go` allows it and the rest is `violated`. This suits few
 /// items, most of which are needed.
 ///
 /// # Errors
-/// The first that `violated` gives.
+/// The first error that `violated` returns.
 pub(crate) fn one_by_one<T: Copy, E>(
     items: &mut Vec<T>,
     can_go: impl Fn(T) -> bool,
@@ -78,7 +79,7 @@ pub(crate) fn one_by_one<T: Copy, E>(
 mod tests {
     use super::*;
 
-    /// Violated as long as it holds all that is needed.
+    /// Violated as long as it holds all the needed numbers.
     struct Numbers {
         left: Vec<u32>,
         needed: Vec<u32>,

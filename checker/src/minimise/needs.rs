@@ -1,8 +1,8 @@
-//! Which operations need which others: a part that holds all that its operations need may stand for the whole.
+//! Which operations need which others. A part that holds everything its operations need may stand for the whole history.
 //!
-//! A graph of operations and auxiliary nodes. "All writes of this value that start no later than my end" would be an edge
-//! to each of them; instead the members of such a *cell* form a chain by their starts, each node of which needs one member
-//! and the node before it, and the demand is one edge into the chain. So the graph is linear in the history.
+//! This is a graph of operations and auxiliary nodes. "All writes of this value that start no later than my end" would take an
+//! edge to each such write. Instead, the members of such a *cell* form a chain, sorted by start. Each node of the chain needs one
+//! member and the previous node, and the demand is one edge into the chain. So the size of the graph is linear in the history.
 
 use super::part::{Case, Part};
 use crate::history::{KeyId, LockId, OpId, ProcessId, Value};
@@ -12,21 +12,21 @@ use rustc_hash::FxHashMap;
 /// A set of operations that others need together.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub(crate) enum Cell {
-    /// What writes, puts in or takes out a value.
+    /// The operations that write, insert or remove a value.
     Value(KeyId, Value),
     /// A [block](super::blocks) of a container's operations on a value.
     Block(u32),
-    /// What changes a key.
+    /// The operations that change a key.
     Key(KeyId),
-    /// What puts a text into a string.
+    /// The operations that put a text into a string.
     Text(KeyId),
-    /// What changes a lock.
+    /// The operations that change a lock.
     Lock(LockId),
-    /// What a process may have done to a lock, or not.
+    /// The operations of a process on a lock that may or may not have happened.
     Doubtful(ProcessId, LockId),
 }
 
-/// The graph, as it is drawn.
+/// The graph under construction.
 pub(crate) struct Draft<'a> {
     pub(crate) case: Case<'a>,
     pub(crate) part: &'a Part,
@@ -39,9 +39,9 @@ pub(crate) struct Draft<'a> {
 struct Demand {
     node: u32,
     cell: Cell,
-    /// All members that start no later.
+    /// It needs all members that start no later than this.
     bound: i64,
-    /// And in any case the first of them.
+    /// It needs the first member in any case.
     one: bool,
 }
 
@@ -89,7 +89,7 @@ impl<'a> Draft<'a> {
         self.demands.push(Demand { node, cell, bound, one: false });
     }
 
-    /// The same; where none starts so early, the first of them.
+    /// Like `demand`. If no member starts that early, the operation needs the first member.
     pub(crate) fn demand_one(&mut self, node: u32, cell: Cell, bound: i64) {
         self.demands.push(Demand { node, cell, bound, one: true });
     }
@@ -136,7 +136,7 @@ impl Needs<'_> {
         self.those(|place| reached[place])
     }
 
-    /// What is left when some operations go, and all that need them.
+    /// The operations that remain after removing `gone` and all operations that need them.
     pub(crate) fn without(&self, gone: &[OpId]) -> Vec<OpId> {
         let reached = self.backward.reached(self.places(gone));
         self.those(|place| !reached[place])
@@ -151,7 +151,7 @@ impl Needs<'_> {
     }
 }
 
-/// Edges by the node from which they go.
+/// Edges, indexed by their source node.
 struct Adjacency {
     begin: Vec<u32>,
     to: Vec<u32>,

@@ -1,11 +1,11 @@
-//! Some operations of a history, as a history of its own: what is being made smaller.
+//! The part that is being made smaller: some operations of a history, as a history of its own.
 
 use crate::history::{Function, History, OpId, Outcome, Value};
 use crate::model::Model;
 use crate::spec::{Object, SpecKind, kept, object_of};
 use rustc_hash::FxHashSet;
 
-/// What is judged, and how.
+/// What is checked, and how.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Case<'a> {
     pub(crate) history: &'a History,
@@ -18,12 +18,12 @@ pub(crate) struct Case<'a> {
 pub(crate) struct Part {
     /// In the order of their ids.
     pub(crate) ops: Vec<OpId>,
-    /// Those whose results are cut off, as a beginning of the history leaves them.
+    /// The operations whose results are cut off, as in a prefix of the history.
     pub(crate) pending: FxHashSet<OpId>,
 }
 
 impl Part {
-    /// These operations, without those whose results are cut off and that then tell nothing.
+    /// These operations, except the ones that give no information once their results are cut off.
     pub(crate) fn new(case: Case<'_>, mut ops: Vec<OpId>, pending: &FxHashSet<OpId>) -> Self {
         ops.retain(|op| !pending.contains(op) || !observes(case.history, *op));
         let pending = ops.iter().copied().filter(|op| pending.contains(op)).collect();
@@ -55,7 +55,7 @@ impl Case<'_> {
             return history.outcome(op) != Outcome::Fail;
         }
         let tells = match history.function(op) {
-            // Without its result a last read still keeps the one before it from being final.
+            // Even without its result, a last read prevents the read before it from being final.
             Function::Read => history.micro(op).value.is_known() || model == Model::Eventual,
             Function::Cas => model.is_one_view() || model.is_stale_view() || !self.mismatched(op),
             _ => true,
@@ -73,7 +73,7 @@ impl Case<'_> {
         self.history.effect(op).mismatched
     }
 
-    /// When an operation's interval ends for the model: what starts later comes after it in every view.
+    /// When an operation's interval ends for the model. Operations that start later come after it in every view.
     pub(crate) fn deadline(&self, op: OpId) -> i64 {
         match self.model {
             _ if !self.history.is_timed() => i64::MAX,

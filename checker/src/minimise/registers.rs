@@ -1,12 +1,12 @@
 //! Small sub-histories that violate a model by themselves.
 //!
-//! Problem: a violation that is no short cycle still needs evidence that others can check.
+//! Problem: a violation that is not a short cycle still needs evidence that others can check.
 //!
-//! Algorithm: start from operations that are known (or believed) to be enough, close them, and take operations out one
-//! by one as long as what is left is closed and violates the model. *Closed*: for each read and cas every write of that
-//! value to that key, for each acquire its process's releases of the lock; for eventual all operations on its keys. So
-//! putting back what was left out cannot mend it: it adds no write that a read could read from, and orders never need
-//! an operation's absence.
+//! Algorithm: start from operations that are known (or believed) to be enough, and close them. Then remove operations one by one,
+//! as long as the rest is closed and violates the model. A *closed* set has, for each read and cas, every write of that value to
+//! that key. For each acquire, it has its process's releases of the lock. For eventual, it has all operations on its keys. So
+//! adding the other operations back cannot repair it: they add no write that a read could read from, and no order depends on the
+//! absence of an operation.
 //!
 //! Complexity: one verdict on a small history for each operation that is tried.
 
@@ -18,13 +18,13 @@ use crate::model::Model;
 use rustc_hash::{FxHashMap, FxHashSet};
 use std::ops::Range;
 
-/// Beyond that many operations a core is not made smaller.
+/// A core with more operations than this is not made smaller.
 const SHRINKABLE: usize = 400;
 
 /// Whether some operations of a history violate its model.
 pub(crate) type Oracle<'a> = &'a dyn Fn(&FxHashSet<OpId>) -> Result<bool, Stop>;
 
-/// The core of a violation that follows from some of these operations, the `suspects`, and what closes them.
+/// The core of a violation that follows from the `suspects` among these operations, together with their closure.
 ///
 /// # Errors
 /// The limit that was reached.
@@ -49,13 +49,13 @@ pub(crate) fn core(
     Ok(Refutation::core(leaving.operations, exhausted))
 }
 
-/// A core in the making.
+/// A core under construction.
 struct Leaving<'a> {
-    /// In the order of their ids: readers mostly behind the writes that they read from.
+    /// Sorted by id, so readers mostly come after the writes that they read from.
     operations: Vec<OpId>,
     closure: Closure<'a>,
     violates: Oracle<'a>,
-    /// A limit was reached: what there is so far is a core already.
+    /// A limit was reached. The current operations are already a core.
     is_over: bool,
 }
 

@@ -1,37 +1,37 @@
 //! What each operation needs, by model and data type.
 //!
 //! # Why leaving out the rest is sound
-//! Suppose that the whole history is consistent; show that a part which holds all that its operations need is. Take
-//! what makes the whole consistent (views, reads-from, arbitration, visible sets, sync order, which `info` operations
-//! happened) and keep what concerns the part. Orders within the part are those of the whole, or fewer.
+//! Suppose that the whole history is consistent. We show that a part is also consistent if it holds everything its operations
+//! need. Take what makes the whole consistent (views, reads-from, arbitration, visible sets, sync order, which `info` operations
+//! happened) and restrict it to the part. The orders within the part are those of the whole, or fewer.
 //!
-//! **Registers and transactions.** A read, or a cas, needs every write of its value to its key: so it reads in the part
-//! from what it read from in the whole, and nothing that is kept came between. In a one-view model a write that comes
-//! after the read in time cannot be what it reads from, and is not needed; but where all of them are, the first is
-//! kept, for "nothing wrote it" would not be the truth. A cas that answered "mismatch" finds what it found, as it needs
-//! all writes to its key. [`locks`] and [`eventual`] have rules of their own.
+//! **Registers and transactions.** A read or a cas needs every write of its value to its key. So it reads from the same write in
+//! the part as in the whole, and no kept write comes between. In a one-view model, a read cannot read from a write that comes
+//! after it in time, so that write is not needed. But if all writes come after it, the first is kept, because "nothing wrote it"
+//! would be false. A cas that answered "mismatch" finds the same value, because it needs all writes to its key. [`locks`] and
+//! [`eventual`] have rules of their own.
 //!
-//! **Queues, stacks, priority queues, bags, identifiers** that start empty: an operation needs all operations on its value, or those of
-//! its [block](super::blocks). Leave out of a
-//! legal sequence all operations on some values: the container holds what it held, without these values, so what was at
-//! the front (on top, the greatest) still is, and what was empty still is. A removal whose result is unknown may have
-//! been of any value, so every operation needs it; where its effect is certain, the container is treated as the types
-//! below.
+//! **Queues, stacks, priority queues, bags, identifiers** that start empty: an operation needs all operations on its value, or
+//! those of its [block](super::blocks). Remove all operations on some values from a legal sequence. The container then holds what
+//! it held, without these values. So the value at the front (on top, the greatest) is still there, and an empty container is
+//! still empty. A removal with an unknown result may have taken any value, so every operation needs it. If such a removal
+//! certainly took effect, the container is treated like the types below.
 //!
-//! **Sets**: an operation on an element needs what changes this element; elements do not depend on each other. A read of
-//! the whole set needs what changes any.
+//! **Sets**: an operation on an element needs the changes of this element, because elements do not depend on each other. A read
+//! of the whole set needs the changes of all elements.
 //!
-//! **Counters**: an increment without an answer is legal everywhere and tells nothing, so only reads and answers need: every increment that may have come
-//! before, for the sum has them all. Of the view's operations before a read none is left out that changes the counter.
+//! **Counters**: an increment without an answer is legal everywhere and gives no information, so only reads and answers have
+//! needs. They need every increment that may have come before, because the sum includes them all. So no operation that changes
+//! the counter before a read in the view is left out.
 //!
-//! **k-atomic, delta-atomic, regular**: as registers: a write that is left out only brings others nearer to their
-//! readers. A read that overlaps a write of a **safe** register needs it: see [`safe`].
+//! **k-atomic, delta-atomic, regular**: like registers. Leaving out a write only brings other writes nearer to their readers. A
+//! read of a **safe** register needs a write that overlaps it: see [`safe`].
 //!
 //! **Strings and lists**: see [`contents`]. **Mutexes and semaphores**: see [`locks`].
 //!
-//! **The containers above in doubt, sets read whole, semaphores whose permits go from process to process**: take the
-//! shortest beginning of the view that holds all operations of the part on an object that certainly happened. What
-//! starts after their ends is not in it; every other change is needed. Operations that change nothing are never needed.
+//! **The containers above if in doubt, sets that are read whole, semaphores whose permits go from process to process**: take the
+//! shortest prefix of the view that holds all operations of the part on an object that certainly happened. Operations that start
+//! after their ends are not in this prefix. Every other change is needed. Operations that change nothing are never needed.
 
 mod contents;
 mod eventual;
@@ -47,7 +47,7 @@ use crate::model::Model;
 use crate::spec::{Object, SpecKind};
 use rustc_hash::FxHashSet;
 
-/// What the operations of a part need of it.
+/// Which operations of a part need which others.
 ///
 /// # Complexity
 /// O(m log m) for m operations.
@@ -79,13 +79,13 @@ pub(crate) fn needs<'a>(case: Case<'a>, part: &'a Part) -> Needs<'a> {
         SpecKind::Set => sets(&mut draft),
         SpecKind::Counter => counters(&mut draft),
         SpecKind::AppendList => contents::needs(&mut draft),
-        // Each call stands by itself.
+        // Each call is independent.
         SpecKind::Echo => {}
         SpecKind::Semaphore => {
             let handed = locks::permits(&mut draft);
             beginnings(&mut draft, |object| matches!(object, Object::Lock(lock) if handed.contains(&lock)));
         }
-        // Each change may be what another operation needs.
+        // Another operation may need any change.
         _ => beginnings(&mut draft, |_| true),
     }
     if case.model.is_synchronised() {
@@ -94,7 +94,7 @@ pub(crate) fn needs<'a>(case: Case<'a>, part: &'a Part) -> Needs<'a> {
     draft.finish()
 }
 
-/// Whether the data type has operations that only beginnings of the history can leave out.
+/// Whether the data type has operations that can be left out only by taking a prefix of the history.
 pub(crate) fn has_beginnings(case: Case<'_>, part: &Part) -> bool {
     match case.spec {
         _ if !case.model.needs_times() || !case.model.is_one_view() => false,
@@ -121,7 +121,7 @@ pub(crate) fn has_beginnings(case: Case<'_>, part: &Part) -> bool {
     }
 }
 
-/// Where a read shows everything, and final ones must: all operations on an object, or none.
+/// For types whose reads show everything, and whose final reads must: keeps all operations on an object, or none.
 fn whole_objects(draft: &mut Draft<'_>) {
     for (node, op) in draft.nodes() {
         if let Some(key) = draft.case.history.micro(op).key() {
@@ -204,7 +204,7 @@ fn counters(draft: &mut Draft<'_>) {
     }
 }
 
-/// Everything that changes an object, up to the last operation on it.
+/// Needs every change of an object, up to the last operation on it.
 fn beginnings(draft: &mut Draft<'_>, treated: impl Fn(Object) -> bool) {
     let (case, history) = (draft.case, draft.case.history);
     for (node, op) in draft.nodes() {
@@ -224,10 +224,10 @@ fn beginnings(draft: &mut Draft<'_>, treated: impl Fn(Object) -> bool) {
     }
 }
 
-/// Whether everything certain of a part on an operation's object comes before it in every view: then it can go, for the
-/// beginning of the view that holds the others does not hold it. The only operation that gives what another one takes
-/// stays, for the sake of the truth, and so does the release of a lock that is held. Of counters, strings and lists
-/// only the reads need come before it.
+/// Whether all certain operations of a part on the object of `op` come before `op` in every view. Then `op` can be left out,
+/// because the prefix of the view that holds the others does not hold it. An operation stays if it is the only source of a value
+/// that another one takes, so that the report stays true. The release of a held lock stays, too. For counters, strings and lists,
+/// only the reads must come before `op`.
 pub(crate) fn is_late(case: Case<'_>, part: &Part, op: OpId) -> bool {
     let Case { history, model, .. } = case;
     let Some(object) = case.object(op).filter(|_| model.is_one_view()) else { return false };
@@ -248,14 +248,14 @@ pub(crate) fn is_late(case: Case<'_>, part: &Part, op: OpId) -> bool {
     })
 }
 
-/// Whether an operation is legal everywhere and tells nothing: it may stand behind all that does.
+/// Whether an operation is legal everywhere and gives no information. It may then come after all operations that do.
 pub(crate) fn blind(case: Case<'_>, op: OpId) -> bool {
     matches!(case.spec, SpecKind::Counter | SpecKind::AppendList)
         && !observes(case.history, op)
         && !case.history.returned(op).is_known()
 }
 
-/// Whether an operation takes a value that, of the part, only `giver` gives.
+/// Whether an operation takes a value that only `giver` provides within the part.
 fn takes_only_from(case: Case<'_>, part: &Part, taker: OpId, giver: OpId) -> bool {
     let history = case.history;
     let takes = |function: Function| {

@@ -7,7 +7,7 @@ use crate::history::{Function, History, MicroOp, OpId, Outcome};
 use crate::spec::SpecKind;
 use rustc_hash::{FxHashMap, FxHashSet};
 
-/// The smallest violated part that the certificate leads to; everything, if need be.
+/// The smallest violated part that the certificate leads to, or the whole history if necessary.
 pub(super) fn find(case: Case<'_>, refutation: &Refutation, violates: &mut dyn FnMut(&Part) -> bool) -> Part {
     let none = FxHashSet::default();
     if let Refutation::Core { operations, pending, exhausted: false, .. } = refutation
@@ -30,7 +30,7 @@ pub(super) fn find(case: Case<'_>, refutation: &Refutation, violates: &mut dyn F
     let objects = objects_of(case.history, &seeds);
     let meets = |op: &OpId| touched(case.history, *op).any(|object| objects.contains(&object));
     let near = match case.model.is_synchronised() {
-        // Locks order what stands on other keys.
+        // Locks order operations on other keys.
         true => everything.clone(),
         false => everything.iter().copied().filter(meets).collect(),
     };
@@ -58,10 +58,11 @@ pub(super) fn find(case: Case<'_>, refutation: &Refutation, violates: &mut dyn F
 /// Until when a value was read, and the best write of it so far, with its rank.
 type Lacking = (i64, Option<((bool, i64), OpId)>);
 
-/// A core of a register, and for each value that it reads and does not write the last write of it before the read; if there
-/// is none, the first after it.
+/// Extends the core of a register. For each value that the core reads but does not write, adds the last write of it before the
+/// read. If there is none, adds the first write after the read.
 ///
-/// A core leaves out writes that were overwritten before the read. Without any, "nothing wrote it" would not be the truth.
+/// A core leaves out writes that were overwritten before the read. Without any write, the report "nothing wrote it" would be
+/// false.
 fn with_sources(case: Case<'_>, core: &Part) -> Part {
     let Case { history, spec, .. } = case;
     let mut part = core.clone();
@@ -89,7 +90,7 @@ fn with_sources(case: Case<'_>, core: &Part) -> Part {
     if lacking.is_empty() {
         return part;
     }
-    // A write needs nothing; a cas would need what it read.
+    // A write needs nothing, but a cas would need the write that it read.
     let writes = |op: &OpId| history.function(*op) == Function::Write && history.outcome(*op) == Outcome::Ok;
     for op in history.ops().filter(writes) {
         let Some((until, best)) = written(op).and_then(|cell| lacking.get_mut(&cell)) else { continue };
@@ -104,10 +105,10 @@ fn with_sources(case: Case<'_>, core: &Part) -> Part {
     part
 }
 
-/// What starts no later than an instant, the results of what is still under way then being cut off.
+/// The operations that start no later than an instant. The results of operations still in flight then are cut off.
 ///
-/// What starts later comes after everything else in every view of a one-view model with time. What is legal everywhere
-/// and tells nothing need not be cut off.
+/// Operations that start later come after all others in every view of a one-view model with time. An operation that is legal
+/// everywhere and gives no information need not be cut off.
 pub(crate) fn until(case: Case<'_>, part: &Part, instant: i64) -> Part {
     let ops = part.ops.iter().copied().filter(|&op| case.history.start(op) <= instant).collect::<Vec<_>>();
     let mut pending = part.pending.clone();

@@ -41,7 +41,7 @@ const OTHERS: &[Model] = &[
     Model::Safe,
 ];
 
-/// What the definitions say; `None` where the history cannot be judged.
+/// The verdict of the definitions, or `None` if the history cannot be checked.
 fn naive(history: &History, model: Model, spec: SpecKind) -> Option<bool> {
     let options = NaiveOptions { spec: Some(spec), ..NaiveOptions::default() };
     judge(history, model, &options).ok().map(|verdict| verdict.is_consistent())
@@ -92,7 +92,7 @@ fn sound(history: &History, model: Model, spec: SpecKind) -> Result<(), TestCase
                 next.push(way);
             }
         }
-        // Some of them: all would be too many.
+        // Only some of them, because all would be too many.
         next.sort_by(|a, b| a.ops.cmp(&b.ops));
         next.dedup_by(|a, b| a.ops == b.ops);
         parts = next.into_iter().rev().take(4).collect();
@@ -141,13 +141,12 @@ fn one_view_histories() -> impl Strategy<Value = (SpecKind, History)> {
     })
 }
 
-/// Strings, too, beside every data type.
+/// Strings are tested in addition to every data type.
 fn strings_or_lists() -> impl Strategy<Value = History> {
     prop_oneof![strings(8), of_kind(SpecKind::AppendList, 8, None)]
 }
 
-/// The verifier, which argues for itself, takes the part for a core of the whole; `None` where it is too large to
-/// enumerate.
+/// The independent verifier accepts the part as a core of the whole. `None` if the part is too large to enumerate.
 fn verified(history: &History, model: Model, spec: SpecKind) -> Result<(), TestCaseError> {
     let options = Options { spec: Some(spec), ..Options::default() };
     let Ok(judgement) = check(history, model, &options) else { return Ok(()) };
@@ -276,7 +275,7 @@ fn operations_keep_their_ids() {
     assert_eq!(shrunk.history.len(), 3);
 }
 
-/// What only beginnings could leave out before: a history, and how much of it shows the violation.
+/// Cases where more than the end of a history can be left out. Each is a history, and how much of it shows the violation.
 #[test]
 fn counters_lists_and_semaphores_leave_out_more_than_ends() {
     let cases: [(&str, SpecKind, &[u32]); 4] = [

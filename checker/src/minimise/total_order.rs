@@ -4,17 +4,17 @@
 //! A history has no view. Which few of its operations show that?
 //!
 //! # Algorithm
-//! First a prefix of the history: up to the return that could not be served, operations in flight losing their
-//! results. Then operations are left out by [`delta`] debugging, each attempt decided by a search with a budget; what
-//! [`removal`] calls sound to leave out goes together.
+//! First take a prefix of the history, up to the response that could not be explained. Operations in flight lose their results.
+//! Then [`delta`] debugging leaves out operations, and a search with a budget decides each attempt. [`removal`] says which
+//! operations must be left out together to stay sound.
 //!
 //! # Why it is correct
-//! Leaving out what no operation of the rest could have read, or what changes nothing, turns a consistent history into a
-//! consistent one. So if the rest is violated, the history is. The certificate's verifier argues and checks the same
-//! with code of its own.
+//! A consistent history stays consistent if we leave out operations that change nothing, or that no remaining operation could
+//! have read. So if the rest is violated, the history is violated. The certificate's verifier uses the same argument, and checks
+//! it with its own code.
 //!
 //! # Complexity
-//! Each attempt is a search on what is left; there are O(m log n) of them for a core of m operations. All budgets are
+//! Each attempt is a search on the remaining operations. A core of m operations takes O(m log n) attempts. All budgets are
 //! counted in steps, so the core does not depend on the clock.
 
 mod removal;
@@ -36,9 +36,9 @@ use std::ops::Range;
 
 /// How many operations and steps of searches all attempts together may take.
 const EFFORT: u64 = 1_000_000;
-/// Fewer operations are as quickly judged as the last of them.
+/// With fewer operations than this, checking all is as quick as checking only the last ones.
 const LONG: usize = 1_000;
-/// How many may show that the last few operations are violated by themselves.
+/// The effort allowed for showing that the last few operations are violated by themselves.
 const RECENT: u64 = EFFORT / 8;
 
 /// Whether a history is violated, and the steps that it took to say so.
@@ -51,7 +51,7 @@ pub(crate) struct Violation<'a> {
     pub model: Model,
     /// The part.
     pub ops: &'a [OpId],
-    /// Ever longer prefixes of the part, with the operations whose results they cut off; the first should do.
+    /// Ever longer prefixes of the part, with the operations whose results they cut off. The first is normally enough.
     pub prefixes: Vec<Prefix>,
     pub stuck: Option<OpId>,
     pub longest: Vec<OpId>,
@@ -63,12 +63,12 @@ pub(crate) struct Violation<'a> {
 
 /// The refutation of a violated part, as small as the budget allows.
 pub(crate) fn refute(violation: Violation<'_>) -> Refutation {
-    // What a lease gives back may mend anything: then nothing may be left out.
+    // A value that a lease gives back may repair any violation. Then nothing may be left out.
     if violation.ops.iter().any(|&op| is_given(violation.history, op)) {
         let whole = (violation.ops.to_vec(), Vec::new());
         return told(violation, Some(whole));
     }
-    // Where a crash may take the store back, what was taken may come back: then blocks say nothing.
+    // If a crash may roll the store back, taken values may return. Then blocks are of no use.
     if is_container(violation.kind) && violation.model != Model::BufferedDurableLinearizable {
         let core = in_blocks(&violation);
         return told(violation, core);
@@ -87,8 +87,8 @@ pub(crate) fn refute(violation: Violation<'_>) -> Refutation {
     told(violation, core)
 }
 
-/// The core of a container: of the blocks of operations on a value around the one that is stuck as few as can be, or of all
-/// blocks. Nothing is cut off, for that would forbid to leave out any.
+/// The core of a container: as few blocks as possible, chosen from the blocks around the stuck operation or from all blocks. No
+/// result is cut off, because then no block could be left out.
 fn in_blocks(violation: &Violation<'_>) -> Option<Prefix> {
     let Violation { history, kind, model, ops, stuck, .. } = *violation;
     let removal = Removal::new(history, kind, model, ops, &[]);
@@ -101,16 +101,16 @@ fn in_blocks(violation: &Violation<'_>) -> Option<Prefix> {
     Some(shrinking.shrink(&removal, part, &[]))
 }
 
-/// The refutation of a part of which nothing is known yet, if a few operations before the one that is stuck are violated by
-/// themselves, and at most so many steps show it.
+/// The refutation of a part that has not been checked yet, if a few operations before the stuck one are violated by themselves,
+/// and at most `effort` steps show it.
 pub(crate) fn refute_suffix(violation: Violation<'_>, effort: u64) -> Option<Refutation> {
     let core = recent(&violation, effort.min(RECENT))?;
     Some(told(violation, Some(core)))
 }
 
-/// What the last few operations show need not be shown by all: a core of them, if at most `effort` steps find a violation.
+/// A core of the last few operations, if at most `effort` steps find a violation in them. Then the others need no check.
 fn recent(violation: &Violation<'_>, mut effort: u64) -> Option<Prefix> {
-    // Of other types only prefixes may be judged by themselves.
+    // For other types, only prefixes may be checked by themselves.
     if violation.kind != SpecKind::Register {
         return None;
     }
@@ -121,7 +121,7 @@ fn recent(violation: &Violation<'_>, mut effort: u64) -> Option<Prefix> {
     Some(Shrinking { violation, effort: &mut effort }.shrink(&removal, last, pending))
 }
 
-/// Those of the operations that tell something, and the rules for a part of them.
+/// The operations that give information, and the rules for a part of them.
 fn told_by<'a>(violation: &Violation<'a>, ops: &[OpId], pending: &[OpId]) -> (Vec<OpId>, Removal<'a>) {
     let Violation { history, kind, model, .. } = *violation;
     let silent: FxHashSet<OpId> =
@@ -147,7 +147,7 @@ fn told(violation: Violation<'_>, core: Option<Prefix>) -> Refutation {
     with_longest(core, violation.longest)
 }
 
-/// A core with the longest order that a search reached, if that is not too long to be told.
+/// A core with the longest order that a search reached, if that order is not too long to report.
 pub(crate) fn with_longest(mut core: Refutation, order: Vec<OpId>) -> Refutation {
     if let Refutation::Core { longest, .. } = &mut core
         && order.len() <= 1000
@@ -157,10 +157,10 @@ pub(crate) fn with_longest(mut core: Refutation, order: Vec<OpId>) -> Refutation
     core
 }
 
-/// The core of a register with every write of the values that it reads (for a mismatched cas, every write), if it still
-/// is a small one: easier to believe.
+/// The core of a register with every write of the values that it reads (for a mismatched cas, every write), if it is still small.
+/// Such a core is easier to believe.
 ///
-/// It is violated, too: what one puts back into a core does not mend it.
+/// It is also violated, because adding operations back to a core does not repair it.
 pub(crate) fn with_all_sources(
     history: &History,
     kind: SpecKind,
@@ -200,7 +200,7 @@ struct Shrinking<'a, 'b> {
 }
 
 impl Shrinking<'_, '_> {
-    /// Whether the operations violate the model by themselves; false too where that is not known in time.
+    /// Whether the operations violate the model by themselves. Also false if that is not decided in time.
     fn still_violates(&mut self, operations: &[OpId], pending: &[OpId]) -> bool {
         if *self.effort < operations.len() as u64 || self.violation.meter.check().is_err() {
             *self.effort = 0;
@@ -221,8 +221,8 @@ impl Shrinking<'_, '_> {
         (rest, pending)
     }
 
-    /// Most violations show in the last few operations and what they read: tries ever more of them, first with writes only
-    /// beside the one that is stuck, for these need no others. `last` are those of the operations that come into question.
+    /// Most violations show in the last few operations and the writes that they read. So this tries more and more of them. It
+    /// first adds only writes to the stuck operation, because writes need no others. `last` holds the candidate operations.
     fn last_ones(
         &mut self,
         removal: &Removal<'_>,
@@ -253,7 +253,7 @@ impl Shrinking<'_, '_> {
     }
 }
 
-/// Operations that violate the model by themselves, in the making.
+/// A core under construction: operations that violate the model by themselves.
 struct Leaving<'a, 'b, 'c> {
     shrinking: &'a mut Shrinking<'b, 'c>,
     removal: &'a Removal<'a>,
@@ -268,7 +268,7 @@ impl Violated for Leaving<'_, '_, '_> {
 
     fn leave_out(&mut self, range: Range<usize>) -> Option<usize> {
         let Self { shrinking, removal, rest, pending } = self;
-        // What cannot be left out costs a look at all the rest, too.
+        // Even if nothing can be left out, the attempt costs a pass over the rest.
         *shrinking.effort = shrinking.effort.saturating_sub(rest.len() as u64 / 4);
         let begin = range.start;
         let left = removal.without(rest, &rest[range], shrinking.effort)?;
@@ -284,7 +284,7 @@ impl Violated for Leaving<'_, '_, '_> {
     }
 }
 
-/// Those of the pending operations that are left.
+/// The pending operations that remain.
 fn cut(pending: &[OpId], left: &[OpId]) -> Vec<OpId> {
     if pending.is_empty() {
         return Vec::new();
@@ -293,7 +293,7 @@ fn cut(pending: &[OpId], left: &[OpId]) -> Vec<OpId> {
     pending.iter().copied().filter(|op| left.contains(op)).collect()
 }
 
-/// Whether an operation tells nothing once its result is cut off.
+/// Whether an operation gives no information once its result is cut off.
 fn is_silent(history: &History, kind: SpecKind, op: OpId) -> bool {
     let part = history.subset(&[op], &[op]);
     !kept(&part, kind, OpId(0))

@@ -1,22 +1,22 @@
 //! From a violation to a smallest part of the history that still shows it.
 //!
 //! # Problem
-//! A history of a million operations violates a model. Which few of them show it? Not any part that violates the model
-//! will do: leave out the write that a read returned, and the rest is violated although nothing was wrong. The part must
-//! be *sound*: if it is violated, so is the whole.
+//! A history of a million operations violates a model. Which few of them show it? Not every part that violates the model is good
+//! enough. If we leave out the write that a read returned, the rest is violated although nothing was wrong. The part must be
+//! *sound*: if it is violated, so is the whole.
 //!
 //! # Algorithm
-//! 1. The rules draw a graph of what each operation needs: a part that holds all that its operations need is sound.
-//! 2. The certificate names operations; with all that they need, they mostly violate the model already. Where they do not,
-//!    ever larger parts are tried: a beginning of their objects' history, their objects, everything.
-//! 3. Delta debugging (Zeller & Hildebrandt, "Simplifying and isolating failure-inducing input", TSE 2002): chunks of
-//!    operations are left out, with all that need them, ever smaller chunks, in the end one by one, as long as what is left
-//!    violates the model. An oracle tells.
+//! 1. The rules build a graph of what each operation needs. A part that holds everything its operations need is sound.
+//! 2. The certificate names operations. Together with all that they need, they usually violate the model already. If they do not,
+//!    larger and larger parts are tried: a prefix of their objects' history, their objects, everything.
+//! 3. Delta debugging (Zeller & Hildebrandt, "Simplifying and isolating failure-inducing input", TSE 2002) leaves out chunks of
+//!    operations, with all that need them, as long as the rest violates the model. The chunks shrink down to single operations.
+//!    An oracle checks each rest.
 //!
 //! # Why it is correct
-//! Soundness composes: each step leaves a sound part of the part before it, judged as a history of its own. The result is
-//! *one-minimal*: no further operation can be left out with those that need it. All orders and budgets are counted, so the
-//! result is the same from run to run, but for limits of time and memory.
+//! Soundness composes: each step leaves a sound part of the previous part, which is checked as a history of its own. The result
+//! is *one-minimal*: no further operation can be left out together with the operations that need it. All orders and budgets are
+//! counted, so the result is the same in every run, unless a limit of time or memory is reached.
 //!
 //! # Complexity
 //! One verdict on a part for each attempt; O(m log m) attempts for m operations in most cases, O(m²) at worst, bounded by
@@ -29,22 +29,22 @@ use crate::evidence::Refutation;
 use crate::history::{History, OpId};
 use std::ops::Range;
 
-/// What a history is judged by: whether it is violated, or `None` where that is not known.
+/// Checks a history: returns whether it is violated, or `None` if that is unknown.
 pub(crate) type Oracle<'a> = &'a mut dyn FnMut(&History) -> Option<bool>;
 
 /// A smallest violated part.
 pub(crate) struct Smallest {
     /// Its operations, ascending.
     pub operations: Vec<OpId>,
-    /// Those of them whose results are cut off.
+    /// The operations among them whose results are cut off.
     pub pending: Vec<OpId>,
-    /// It as a history of its own.
+    /// The part as a history of its own.
     pub history: History,
-    /// No further operation can be left out with those that need it.
+    /// No further operation can be left out together with the operations that need it.
     pub minimal: bool,
 }
 
-/// A run: what it may spend, and what judges.
+/// A run, with its budget and its oracle.
 pub(crate) struct Run<'a> {
     case: Case<'a>,
     oracle: Oracle<'a>,
@@ -52,23 +52,23 @@ pub(crate) struct Run<'a> {
     over: &'a dyn Fn() -> bool,
     /// How many operations all parts that are tried may have together.
     effort: u64,
-    /// Every answer that was asked for was given.
+    /// The oracle answered every question.
     complete: bool,
 }
 
 /// Beyond that many operations, no attempt is made to leave out one that merely comes late.
 const LATE: usize = 2_000;
 
-/// The share of the effort that a question without an answer costs: after some dozens there is an end.
+/// The share of the effort that an unanswered question costs, so that the run ends after a few dozen of them.
 const UNANSWERED: u64 = 4;
 
 impl<'a> Run<'a> {
-    /// What is to be made small, what judges it, and what that may take.
+    /// Takes the case to shrink, its oracle, and the budget.
     pub(crate) fn new(case: Case<'a>, oracle: Oracle<'a>, over: &'a dyn Fn() -> bool, effort: u64) -> Self {
         Self { case, oracle, over, effort, complete: true }
     }
 
-    /// The smallest violated part that is found, given what was said against the whole.
+    /// The smallest violated part that is found, starting from the refutation of the whole.
     pub(crate) fn smallest(mut self, refutation: &Refutation) -> Smallest {
         let part = start::find(self.case, refutation, &mut |part| self.violates(part));
         let part = self.beginning(part);
@@ -83,11 +83,11 @@ impl<'a> Run<'a> {
         }
     }
 
-    /// Whether a part is violated; false too where that is not known in time.
+    /// Whether a part is violated. Also false if that is not decided in time.
     fn violates(&mut self, part: &Part) -> bool {
         let cost = part.ops.len() as u64 + 1;
         if self.effort < cost || (self.over)() {
-            // The other parts cost about as much: enough.
+            // The other parts would cost about as much, so stop.
             self.effort = 0;
             self.complete = false;
             return false;
@@ -95,15 +95,15 @@ impl<'a> Run<'a> {
         self.effort -= cost;
         let answer = (self.oracle)(&part.history(self.case));
         if answer.is_none() {
-            // A question that is too hard costs more than any other, and those that follow are like it.
+            // A question that is too hard costs more than any other, and the following ones are similar.
             self.effort -= self.effort / UNANSWERED;
             self.complete = false;
         }
         answer == Some(true)
     }
 
-    /// The shortest beginning that is violated, where only beginnings can leave out operations: up to an instant, the
-    /// results of what is under way being cut off. Every longer one is violated, too, so bisection finds it.
+    /// The shortest violated prefix, for cases where only prefixes can leave out operations. A prefix goes up to an instant, and
+    /// the results of operations in flight are cut off. Every longer prefix is also violated, so bisection finds it.
     fn beginning(&mut self, part: Part) -> Part {
         if !rules::has_beginnings(self.case, &part) {
             return part;
@@ -131,7 +131,7 @@ impl<'a> Run<'a> {
 
     /// The part without some of its operations, if that is sound and still violated.
     fn without(&mut self, part: &Part, range: Range<usize>) -> Option<Part> {
-        // What must go with it is found out anew each time.
+        // The operations that must go with it are computed again each time.
         self.effort = self.effort.saturating_sub(part.ops.len() as u64 / 2);
         let gone = &part.ops[range];
         let mut ways = Vec::new();
@@ -151,7 +151,7 @@ impl<'a> Run<'a> {
     }
 }
 
-/// A part from which operations are left out, with those that need them.
+/// A part from which operations are left out, together with the operations that need them.
 struct Leaving<'a, 'b> {
     run: &'a mut Run<'b>,
     part: Part,
@@ -165,7 +165,7 @@ impl Violated for Leaving<'_, '_> {
     fn leave_out(&mut self, range: Range<usize>) -> Option<usize> {
         let first = self.part.ops[range.start];
         self.part = self.run.without(&self.part, range)?;
-        // What stands before the range may be gone as well.
+        // Operations before the range may be gone as well.
         Some(self.part.ops.partition_point(|op| *op < first))
     }
 

@@ -1,7 +1,7 @@
-//! Transactions of which one key shows the violation: told as what they did to that key.
+//! Transactions whose violation shows on one key. They are reported as what they did to that key.
 //!
-//! Most of what a transaction does has nothing to do with the violation, and would draw in ever more transactions, for each
-//! value that was read needs its writes. As operations on one register, few of them are left.
+//! Most steps of a transaction have nothing to do with the violation. They would draw in more and more transactions, because each
+//! value that was read needs its writes. Seen as operations on one register, only a few transactions remain.
 
 use super::{ShrinkOptions, Shrunk};
 use crate::engine::{Options, violates};
@@ -10,7 +10,7 @@ use crate::history::{History, KeyId, MicroOp, OpId};
 use crate::model::Model;
 use crate::spec::{MultiRegister, Object, RecordedSpec, SpecKind};
 
-/// Shrinks transactions to what they did to one key; `None` if the operations named show nothing on a key that they have in
+/// Shrinks transactions to what they did to one key. `None` if the named operations show no violation on a key that they have in
 /// common, or did nothing else.
 pub(super) fn shrink(
     history: &History,

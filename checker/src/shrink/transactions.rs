@@ -1,15 +1,16 @@
 //! Transactions that violate an isolation level by themselves.
 //!
-//! A part is sound if it holds, for each read that counts, all that may have written what it returned: then what is put back adds no
-//! source, and orders never need a transaction's absence. So that not everything hangs together, the reads of some do not count: these
-//! are there because others read what they wrote, and their own results are cut off, as of transactions of unknown outcome.
+//! A part is sound if, for each read that counts, it holds all transactions that may have written the result. Then adding
+//! transactions back adds no source, and no order depends on the absence of a transaction. To keep everything from depending on
+//! everything else, the reads of some transactions do not count. These transactions are there because others read what they
+//! wrote. Their own results are cut off, as if their outcome were unknown.
 //!
 //! ```text
 //! T1 → T2 → T3 → T4 ⇄ T5        the evidence names T4 and T5; T3 wrote what T4 read, and what T3 itself read from T2 does not matter
 //! ```
 //!
-//! The part begins with what the evidence names, and grows where its steps rest on more. Then of those whose reads count each is left
-//! out as long as the rest violates the level.
+//! The part begins with the transactions that the evidence names, and grows if its steps depend on more. Then each transaction
+//! whose reads count is left out, as long as the rest violates the level.
 
 use super::{ShrinkOptions, Shrunk, rest_of};
 use crate::engine::{Options, check};
@@ -23,7 +24,7 @@ use crate::verdict::Verdict;
 use rustc_hash::FxHashMap;
 use std::ops::Range;
 
-/// So often the part grows by those whose results were cut off.
+/// How many times the part may grow through the transactions whose results were cut off.
 const GROWTH: usize = 8;
 
 pub(super) fn shrink(
@@ -42,7 +43,7 @@ pub(super) fn shrink(
         judge(part).is_some_and(|judgement| matches!(judgement.verdict, Verdict::Violated(_)))
     };
     if is_summed(history) {
-        // A sum, and a look at a table, need everybody who has changed them.
+        // A sum, or a scan of a table, needs every transaction that changed it.
         let named = refutation.named();
         let part = history.subset(&named, &[]);
         let all = || history.ops().collect();
@@ -73,7 +74,7 @@ struct Shrinking<'a> {
     violated: &'a dyn Fn(&History) -> bool,
     over: &'a dyn Fn() -> bool,
     effort: u64,
-    /// Those whose reads count, ascending.
+    /// The transactions whose reads count, ascending.
     counts: Vec<OpId>,
 }
 
@@ -137,7 +138,7 @@ struct Needs<'a> {
 impl<'a> Needs<'a> {
     fn new(history: &'a History) -> Self {
         let mut writers: FxHashMap<_, Vec<OpId>> = FxHashMap::default();
-        // An aborted transaction is needed, too: else nobody wrote what was read from it.
+        // An aborted transaction is needed, too. Otherwise nobody would have written the values that were read from it.
         for op in history.ops() {
             for micro in history.micros(op).filter(|micro| micro.function != Function::Read) {
                 if let Some(key) = micro.key() {
@@ -167,7 +168,7 @@ impl<'a> Needs<'a> {
         found
     }
 
-    /// The part in which the reads of these count, ascending, and those of it whose results are cut off.
+    /// The part in which the reads of `counts` count, ascending, and its transactions whose results are cut off.
     fn part(&self, counts: &[OpId]) -> (Vec<OpId>, Vec<OpId>) {
         let mut ops = counts.to_vec();
         ops.extend(counts.iter().flat_map(|&op| self.of(op)));

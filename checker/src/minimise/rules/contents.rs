@@ -2,23 +2,22 @@
 //!
 //! # Why leaving out the rest is sound
 //! A read needs each `append` whose value its result contains, and each `put` whose content its result begins with.
-//! Take a legal sequence of the whole. What a read returns there is the content of the last `put` before it (or the
-//! initial one), and behind it, in turn, the values of all `append`s since: all of these are needed, hence kept.
-//! Without other operations the last `put` before the read is still the last, and the same `append`s follow it: the
-//! read returns what it returned. Appends and puts are legal everywhere, and reads change nothing. What starts after
-//! the read is over in every sequence is not needed; but where nothing else writes a value, the first is kept, for
-//! "nothing wrote it" would not be the truth.
+//! Take a legal sequence of the whole history. A read there returns the content of the last `put` before it (or the initial
+//! content), followed by the values of all `append`s since. All of these are needed, so they are kept. Without the other
+//! operations, that `put` is still the last before the read, and the same `append`s follow it. So the read returns the same
+//! result. Appends and puts are legal everywhere, and reads change nothing. An operation is not needed if it starts after the
+//! read is over in every sequence. But if nothing else writes a value, the first such operation is kept, because "nothing wrote
+//! it" would be false.
 //!
 //! # Complexity
-//! Linear in the contents that are read, if they are lists. The pieces of a string cannot be told apart, so each is
-//! looked for in each string that was read, as long as these are not too many; else every change that starts in time is
-//! needed.
+//! Linear in the contents that are read, if they are lists. A string does not show where its pieces end, so each piece is
+//! searched for in each string that was read. If there are too many for that, every change that starts in time is needed.
 
 use crate::history::{Datum, Function, KeyId};
 use crate::minimise::needs::{Cell, Draft};
 use rustc_hash::FxHashMap;
 
-/// At most that many pairs of a string that was read and a change are looked at.
+/// The maximum number of pairs to examine, each of a string that was read and a change.
 const PAIRS: usize = 100_000;
 
 /// Changes of strings.
@@ -51,7 +50,7 @@ pub(crate) fn needs(draft: &mut Draft<'_>) {
             (Function::Put, Datum::List(items)) if !items.is_empty() => {
                 match items.first().and_then(value) {
                     Some(first) => draft.member(node, Cell::Value(key, first)),
-                    // No operation returned or wrote its first element by itself; lists that were read are looked into.
+                    // No operation returned or wrote its first element alone. The lists that were read are searched.
                     None => draft.member(node, Cell::Key(key)),
                 }
             }

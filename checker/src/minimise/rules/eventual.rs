@@ -1,8 +1,8 @@
 //! What operations need where final reads must agree.
 //!
-//! A read needs every write of its value to its key, as everywhere; what may have been written at any time (then there are
-//! no final reads); the write that ended last (so that no other read becomes final); and its process's later reads of the
-//! key, with or without a recorded result (so that it does not become the last).
+//! A read needs every write of its value to its key, as in all models. It needs the writes that may have happened at any time,
+//! because with them there are no final reads. It needs the write that ended last, so that no other read becomes final. And it
+//! needs its process's later reads of the key, with or without a recorded result, so that it does not become the last.
 
 use super::registers;
 use crate::history::{Function, KeyId, OpId, ProcessId};
@@ -40,7 +40,7 @@ pub(crate) fn needs(draft: &mut Draft<'_>) {
         for pair in reads.windows(2) {
             draft.needs(pair[0].3, pair[1].3);
         }
-        // The later ones are needed by the earlier: the last of them hands on the rest.
+        // Earlier reads need the later ones. The last read passes on the remaining needs.
         let node = reads[reads.len() - 1].3;
         if let Some(&(_, latest)) = last.get(&key) {
             draft.needs(node, latest);

@@ -8,9 +8,9 @@ use rustc_hash::{FxHashMap, FxHashSet};
 /// The synchronised models: a hold must not last longer than it did. So an acquire needs the next release of its process
 /// that is known to have happened, and those that may have happened at any time.
 ///
-/// Why that is sound: the hold ends with the first release behind it in the order of synchronisation. In the whole history
-/// that is the next certain one, or a doubtful one before it; all of these are kept. A release without a hold is no hold,
-/// and less synchronisation orders less.
+/// Why that is sound: the hold ends with the first release after it in the order of synchronisation. In the whole history, that
+/// is the next certain release, or a doubtful one before it. All of these are kept. A release without a hold creates no hold, and
+/// less synchronisation forces fewer orders.
 pub(crate) fn synchronisation(draft: &mut Draft<'_>) {
     let history = draft.case.history;
     for Uses { process, lock, ops } in by_process_and_lock(draft) {
@@ -28,8 +28,8 @@ pub(crate) fn synchronisation(draft: &mut Draft<'_>) {
             }
         }
     }
-    // An acquire of unknown outcome is a hold, too, if it happened; it needs all releases of its process, for each may
-    // end it.
+    // An acquire of unknown outcome is also a hold, if it happened. It needs all releases of its process, because each may end
+    // it.
     for (node, op) in draft.nodes() {
         if history.function(op) == Function::Acquire && !draft.is_certain(op) {
             let own = history.program_order(history.process(op));
@@ -44,17 +44,16 @@ pub(crate) fn synchronisation(draft: &mut Draft<'_>) {
     }
 }
 
-/// The mutex as a data type: an acquire and the release behind it go together.
+/// The mutex as a data type: an acquire and the release after it are kept or left out together.
 ///
-/// Why that is sound: in a legal sequence a process holds the lock between its acquire and its release, and no other
-/// process could take it there; without the two the lock is free there, which hinders no other. What certainly happened
-/// twice in a row is in no legal sequence. What is of unknown outcome may have happened anywhere behind its start,
-/// between any two others: from the first such operation on, a process's operations are kept together, with the hold
-/// that is open there.
+/// Why that is sound: in a legal sequence, a process holds the lock between its acquire and its release, and no other process
+/// could take it there. Without the two, the lock is free there, which blocks nobody. No legal sequence has the same certain
+/// operation twice in a row. An operation of unknown outcome may have happened anywhere after its start, between any two others.
+/// So from the first such operation on, a process's operations are kept together, along with the hold that is open there.
 ///
-/// A hold that its process may take again is one of several brackets, of which the outer ones are held as long as the inner ones. Returns
-/// the locks to which this does not apply: an attempt that failed needs whoever held the lock, a lease may end by itself, and a fence
-/// that others share is right only beside them.
+/// Re-entrant holds nest like brackets: the outer ones are held as long as the inner ones are. Returns the locks to which this
+/// rule does not apply. These have a failed attempt, which needs the holder of the lock, or a lease, which may end by itself, or
+/// a shared fence, which is right only together with the others that share it.
 pub(crate) fn holds(draft: &mut Draft<'_>) -> FxHashSet<LockId> {
     let odd = odd(draft);
     for uses in by_process_and_lock(draft).iter().filter(|uses| !odd.contains(&uses.lock)) {
@@ -76,11 +75,11 @@ fn odd(draft: &Draft<'_>) -> FxHashSet<LockId> {
 /// The semaphore: an acquire and the release that gives its permit back go together. Returns the locks to which this
 /// does not apply, because a permit may be given back by a process that did not take it.
 ///
-/// Why that is sound: in each process an acquire and the release that matches it, as opening and closing brackets do,
-/// are there together or not at all; an acquire without a release is free to go. Take a legal sequence of the whole. At
-/// each place, no process has taken more permits in the part than in the whole, so an acquire that was legal still is.
-/// And at each release that is kept, its process has itself taken a permit that it has not yet given back, so that one
-/// is taken, and the release is legal. Unknown outcomes are as in [`holds`].
+/// Why that is sound: in each process, acquires and releases match like opening and closing brackets. A matching pair is kept or
+/// left out together, and an acquire without a release may be left out. Take a legal sequence of the whole history. At each
+/// position, no process holds more permits in the part than in the whole, so an acquire that was legal still is. At each kept
+/// release, its process has taken a permit that it has not yet given back. So a permit is taken, and the release is legal.
+/// Unknown outcomes are handled as in [`holds`].
 pub(crate) fn permits(draft: &mut Draft<'_>) -> FxHashSet<LockId> {
     let all = by_process_and_lock(draft);
     let is_handed = |uses: &&Uses| {
@@ -101,8 +100,8 @@ pub(crate) fn permits(draft: &mut Draft<'_>) -> FxHashSet<LockId> {
     handed
 }
 
-/// Acquires and releases that match need each other; and so do, from the first operation of unknown outcome on, all
-/// that are left.
+/// Matching acquires and releases need each other. From the first operation of unknown outcome on, all remaining operations need
+/// each other.
 fn brackets(draft: &mut Draft<'_>, ops: &[(u32, OpId)]) {
     let certain = ops.iter().position(|&(_, op)| !draft.is_certain(op)).unwrap_or(ops.len());
     let mut open = Vec::new();

@@ -28,7 +28,7 @@ pub(crate) fn needs(draft: &mut Draft<'_>) {
                 Function::Read if micro.value.is_known() && (certain || writes_too) => {
                     draft.demand_one(node, Cell::Value(key, micro.value), bound);
                 }
-                // Whether the key holds something: what its writes left.
+                // Whether the key holds something depends on its writes.
                 Function::Contains if certain => draft.demand(node, Cell::Key(key), bound),
                 _ => {}
             }

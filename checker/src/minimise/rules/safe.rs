@@ -1,20 +1,20 @@
-//! safe: a read that overlaps a write may return anything, so it needs such a write beside those of its value.
+//! safe: a read that overlaps a write may return anything, so it needs such a write in addition to the writes of its value.
 //!
-//! Any one will do, and it needs no other: what overlaps the read in the part overlaps it in the whole. Without one in
-//! the whole, the read returns the last write before it, which writes its value, or the initial value: then none of
-//! what is left out matters. What its own process writes overlaps a read only if it comes before and its outcome is
-//! unknown.
+//! Any one overlapping write is enough, because a write that overlaps the read in the part also overlaps it in the whole. If the
+//! whole history has no such write, the read returns the initial value or the last write before it, which writes its value. Then
+//! the operations that are left out do not matter. A write of the read's own process overlaps it only if it comes earlier and its
+//! outcome is unknown.
 
 use super::registers;
 use crate::history::{Function, KeyId, MicroOp, OpId, Outcome, ProcessId};
 use crate::minimise::needs::Draft;
 use rustc_hash::{FxHashMap, FxHashSet};
 
-/// What the operations of a part need of it.
+/// Which operations of a part need which others.
 pub(crate) fn needs(draft: &mut Draft<'_>) {
     registers::needs(draft);
     let history = draft.case.history;
-    // The writes to each key, by their starts; with each the greatest end of those up to it, and whose that is.
+    // The writes to each key, sorted by start. Each has the latest end among the writes up to it, and the node of that write.
     let mut writes: FxHashMap<KeyId, Vec<(i64, i64, u32)>> = FxHashMap::default();
     for (node, op) in draft.nodes() {
         if let (Function::Write, Some(key)) = (history.function(op), history.micro(op).key()) {

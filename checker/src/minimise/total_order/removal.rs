@@ -1,10 +1,11 @@
-//! What may be left out of a violated history soundly, and what must then go with it.
+//! Which operations can soundly be left out of a violated history, and which others must go with them.
 //!
-//! Registers: a read, if nothing else; a write together with all that may have read from it (a cas reads and writes, so
-//! that its readers go too; see [`sources`](super::sources)); a mismatched cas with any write that it may have found.
-//! Sets, where no operation reads a whole set, bags and identifiers: all operations on an element. Containers: a
-//! [block](super::super::blocks) of operations on a value. Other types: what changes nothing.
-//! Everywhere: whole objects.
+//! - Registers: a read can go alone. A write goes with all operations that may have read from it. A cas reads and writes, so its
+//!   readers go too (see [`sources`](super::sources)). A mismatched cas goes with any write that it may have found.
+//! - Sets that no operation reads whole, bags and identifiers: all operations on an element.
+//! - Containers: a [block](super::super::blocks) of operations on a value.
+//! - Other types: operations that change nothing.
+//! - All types: whole objects.
 
 use super::sources::{Cell, Sources};
 use crate::history::{Function, History, KeyId, MicroOp, OpId, Outcome, Value};
@@ -13,7 +14,7 @@ use crate::model::Model;
 use crate::spec::SpecKind;
 use rustc_hash::FxHashSet;
 
-/// So many steps may it take to find all that a few operations could have read.
+/// The maximum number of steps for finding all writes that a few operations could have read.
 const CLOSURE: u64 = 1 << 10;
 
 /// The rules for some operations of a history.
@@ -23,7 +24,7 @@ pub(crate) struct Removal<'a> {
     /// A removal may have taken any value, or a crash may have brought any back.
     lost: bool,
     sources: Sources<'a>,
-    /// Of containers that start empty, give each value once, and of which it is known what happened took.
+    /// For containers that start empty and return each value once, if the results of all removals that happened are known.
     blocks: Option<Blocks>,
 }
 
@@ -59,8 +60,8 @@ impl<'a> Removal<'a> {
         Self { history, kind, lost, sources: Sources::new(history, model, registers, pending), blocks }
     }
 
-    /// What is left of `operations` when `gone` are left out with all that must go too; `None` if they cannot be, nothing
-    /// would be left, or it takes more steps than `effort` has left.
+    /// What remains of `operations` after leaving out `gone` and all that must go with them. `None` if they cannot be left out,
+    /// if nothing would remain, or if it takes more steps than `effort` has left.
     pub(crate) fn without(&self, operations: &[OpId], gone: &[OpId], effort: &mut u64) -> Option<Vec<OpId>> {
         let mut gone: FxHashSet<OpId> = gone.iter().copied().collect();
         if let Some(blocks) = &self.blocks {
@@ -69,14 +70,14 @@ impl<'a> Removal<'a> {
             gone.extend(operations.iter().filter(goes));
             let left: Vec<OpId> = operations.iter().copied().filter(|op| !gone.contains(op)).collect();
             if blocks.any_stays(&left) {
-                // It may have been taken by those of which nothing is known.
+                // A removal with an unknown result may have taken the value.
                 gone.retain(|&op| !is_lost(self.history, op));
             }
         }
         match self.kind {
             _ if self.blocks.is_some() => {}
             SpecKind::Register => {}
-            // Of a bag, what found nothing may go by itself; it stands for no value.
+            // In a bag, an operation that found nothing may go alone, because it stands for no value.
             _ if is_bag(self.kind) && !self.lost
                 || self.kind == SpecKind::Set && self.has_elements_only(operations) =>
             {
@@ -84,7 +85,7 @@ impl<'a> Removal<'a> {
                 let of_value = |op: OpId| self.kind == SpecKind::Set || self.element(op).1 != Value::NULL;
                 let same = |&&op: &&OpId| of_value(op) && elements.contains(&self.element(op));
                 gone.extend(operations.iter().filter(same));
-                // What was in at first stays in if nobody takes it.
+                // An initial value stays inside if nobody takes it.
                 gone.retain(|&op| self.kind == SpecKind::Set || !self.is_initial(op));
             }
             _ => gone.retain(|&op| self.observes(op)),
@@ -96,9 +97,8 @@ impl<'a> Removal<'a> {
         (!left.is_empty() && left.len() < operations.len()).then_some(left)
     }
 
-    /// The least part of `operations` that holds `seeds` and all that they could have read, or, if that is large, the seeds
-    /// that need nothing else; `None` where only beginnings
-    /// are sound, or it takes more steps than `effort` has left.
+    /// The smallest part of `operations` that holds `seeds` and all that they could have read. If that is large, only the seeds
+    /// that need nothing else. `None` if only prefixes are sound, or it takes more steps than `effort` has left.
     pub(crate) fn closed(
         &self,
         operations: &[OpId],
@@ -144,7 +144,7 @@ impl<'a> Removal<'a> {
         }
     }
 
-    /// Whether a container holds the value of an operation at first.
+    /// Whether a container initially holds the value of an operation.
     fn is_initial(&self, op: OpId) -> bool {
         let (key, value) = self.element(op);
         let mut elements = Vec::new();
@@ -162,7 +162,7 @@ impl<'a> Removal<'a> {
     }
 }
 
-/// Whether leaving out all operations on some values leaves the others right: what is in, and what came out, is a matter of each.
+/// Whether leaving out all operations on some values keeps the others legal, because each value is independent of the others.
 fn is_bag(kind: SpecKind) -> bool {
     matches!(
         kind,

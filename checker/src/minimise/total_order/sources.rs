@@ -1,13 +1,13 @@
-//! Who may have written what an operation of a core reads.
+//! Which operations may have written the value that an operation of a core reads.
 //!
 //! # Problem
 //! A core must hold every write that one of its reads may have read from, and every write that a mismatched cas may have
 //! found. Where values repeat these are far too many, and nearly all of them were overwritten long before.
 //!
 //! # Rule
-//! By real time, a read of `v` did not read from a write that starts after it, nor from one that ends before another
-//! operation of the core starts which ends before the read and *overrules* it: a write to the key, or a read or cas that
-//! finds another value there. For a mismatched cas only writes overrule.
+//! By real time, a read of `v` did not read from a write that starts after the read. It also did not read from a write that is
+//! *overruled*: another operation of the core starts after that write ends, and ends before the read. This other operation is a
+//! write to the key, or a read or cas that finds another value there. For a mismatched cas, only writes overrule.
 //!
 //! ```text
 //! W(1)  ├──┤                         did not write what the read returned: W(2) overrules it
@@ -18,12 +18,12 @@
 //! ```
 //!
 //! # Why it is correct
-//! In any view of the whole history the overruling operation stands between the two, and the value was written anew
-//! behind it. The overruling operation is in the core, so the core stays inconsistent with the write put back.
+//! In any view of the whole history, the overruling operation lies between the write and the read, and the value was written
+//! again after it. The overruling operation is in the core, so the core stays inconsistent if the write is added back.
 //!
 //! # Complexity
-//! To prepare: O(m log m) for m operations. The writes of a value are looked at from the last that is early enough back to
-//! the first that all before are overruled.
+//! Preparation takes O(m log m) for m operations. The writes of a value are examined backwards, from the last one that is early
+//! enough, until all earlier ones are overruled.
 
 use crate::history::{History, KeyId, OpId, Outcome, Value};
 use crate::model::Model;
@@ -37,23 +37,23 @@ pub(crate) type Cell = (KeyId, Value);
 /// The writes of a part, by what they write.
 pub(crate) struct Sources<'a> {
     history: &'a History,
-    /// The model, if its real time tells who did not write what was read.
+    /// The model, if its real time can rule out writes as sources of a read.
     model: Option<Model>,
     writers: FxHashMap<Cell, Writers>,
     /// All writes to the key of each mismatched cas.
     of_key: FxHashMap<KeyId, Writers>,
-    /// Operations whose results are cut off: they overrule nothing.
+    /// Operations whose results are cut off. They overrule nothing.
     pending: FxHashSet<OpId>,
 }
 
-/// Those of one value, or to one key.
+/// The writes of one value, or to one key.
 #[derive(Default)]
 struct Writers {
     /// (start, end, operation), ascending.
     list: Vec<(i64, i64, OpId)>,
     /// The latest end up to each.
     latest: Vec<i64>,
-    /// Those that never ended, which no time rules out.
+    /// The writes that never ended. Time cannot rule them out.
     open: Vec<(i64, i64, OpId)>,
 }
 
@@ -92,7 +92,7 @@ impl<'a> Sources<'a> {
         sources
     }
 
-    /// The interval, as far as it tells who wrote what.
+    /// The interval, as far as it shows who wrote what.
     fn span(&self, op: OpId) -> (i64, i64) {
         self.model.map_or((i64::MIN, i64::MAX), |model| {
             let (start, end) = interval(self.history, model, op);
@@ -100,8 +100,8 @@ impl<'a> Sources<'a> {
         })
     }
 
-    /// What is left of `members` without those that lack a write which they may have read from, or, if mismatched, found;
-    /// `None` if that takes more steps than `effort` has left.
+    /// `members` without the operations that lack a write which they may have read from (or found, for a mismatched cas). `None`
+    /// if that takes more steps than `effort` has left.
     pub(crate) fn supported(&self, mut members: Vec<OpId>, effort: &mut u64) -> Option<Vec<OpId>> {
         loop {
             *effort = effort.checked_sub(members.len() as u64 / 4)?;
@@ -163,11 +163,11 @@ impl<'a> Sources<'a> {
     }
 }
 
-/// What overrules earlier writes, by key.
+/// The operations that overrule earlier writes, by key.
 #[derive(Default)]
 struct Overruling(FxHashMap<KeyId, Vec<Row>>);
 
-/// Of the operations that end no later than this one: the latest starts.
+/// The latest starts among the operations that end no later than this one.
 #[derive(Clone, Copy)]
 struct Row {
     end: i64,
@@ -234,7 +234,7 @@ impl Overruling {
         self.before(key, start).map_or(i64::MIN, |row| row.write)
     }
 
-    /// What the operations on the key say that end before `start`.
+    /// The summary of the operations on the key that end before `start`.
     fn before(&self, key: KeyId, start: i64) -> Option<&Row> {
         let rows = self.0.get(&key)?;
         rows[..rows.partition_point(|row| row.end < start)].last()
@@ -251,7 +251,7 @@ pub(super) fn write(history: &History, op: OpId) -> Option<Cell> {
     Some((history.micro(op).key()?, history.effect(op).left?))
 }
 
-/// Whether it is a cas that answered so.
+/// Whether it is a cas that answered "mismatch".
 pub(super) fn mismatched(history: &History, op: OpId) -> bool {
     history.effect(op).mismatched
 }
