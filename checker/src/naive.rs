@@ -1,9 +1,9 @@
 //! Every definition by enumeration: the oracle for tiny histories.
 //!
-//! Problem: to convict a fast engine one needs a judge that cannot share its mistakes. Here each model is written as
-//! its definition reads: which `info` operations happened, which write each read read from, in which order everything
-//! took effect, are all tried, one after the other. Nothing is clever, so there is little to get wrong; nothing is
-//! fast, so histories of more than a few operations are refused.
+//! Problem: to find bugs in a fast engine, we need a checker that cannot share its mistakes. Here each model is written just as
+//! its definition reads. Every choice is tried in turn: which `info` operations happened, which write each read read from, and in
+//! which order everything took effect. Nothing is clever, so there is little to get wrong. Nothing is fast either, so histories
+//! of more than a few operations are refused.
 //!
 //! This module uses histories, specifications, the data types of certificates, the names of models and limits, never
 //! the engine. Each model is a file that holds its definition and little else:
@@ -50,14 +50,14 @@ use stale::{delta_atomic, k_atomic, regular, safe};
 use synchronised::{HappensBefore, Scene, entry, release, weak};
 use thiserror::Error;
 
-/// How to judge.
+/// Options of the check.
 #[derive(Clone, Debug)]
 pub struct NaiveOptions {
     /// The data type; `None` = the header's, else inferred from the functions.
     pub spec: Option<SpecKind>,
     /// eventual: how long after the last write's end a read must start to be final, in the history's clock.
     pub settle: i64,
-    /// How many operations to enumerate at most, those not counted that the model drops.
+    /// The maximum number of operations to enumerate. Operations that the model drops do not count.
     pub operations: usize,
     /// What the enumeration may spend.
     pub limits: Limits,
@@ -79,14 +79,14 @@ pub enum NaiveVerdict {
 }
 
 impl NaiveVerdict {
-    /// True for the consistent.
+    /// True if the history is consistent.
     #[must_use]
     pub fn is_consistent(&self) -> bool {
         matches!(self, Self::Consistent(_))
     }
 }
 
-/// Why a history is not judged.
+/// Why a history cannot be checked.
 #[derive(Clone, PartialEq, Eq, Debug, Error)]
 #[non_exhaustive]
 pub enum NaiveError {
@@ -98,7 +98,7 @@ pub enum NaiveError {
         /// How many it may have.
         limit: usize,
     },
-    /// The model speaks of time and the history has none.
+    /// The model needs times, and the history has none.
     #[error("{}", unfit::no_times(.model))]
     NoTimes {
         /// The model.
@@ -118,7 +118,7 @@ pub enum NaiveError {
     /// The transactions contradict each other.
     #[error(transparent)]
     Transactions(#[from] NotTransactions),
-    /// The model is about crashes, and nobody knows when one of them came.
+    /// The model is about crashes, and one of the crashes has no time.
     #[error("a crash has no time")]
     CrashWithoutTime,
     /// A read of a history with replica logs does not say where it ran.
@@ -144,7 +144,7 @@ impl From<Stop> for NaiveError {
     }
 }
 
-/// Judges a history by a model, trying every possibility.
+/// Checks a history against a model by trying every possibility.
 ///
 /// # Errors
 /// If the history is too large, does not fit the data type or the model, or a limit is reached.
@@ -180,7 +180,7 @@ pub fn judge(history: &History, model: Model, options: &NaiveOptions) -> Result<
     }
     let by_levels = model == Model::Linearizable && history.has_levels();
     if let Some(level) = level_of(history, model).filter(|_| !by_levels) {
-        // Which order it was is not told.
+        // The order that was found is not reported.
         let holds = isolation::holds(history, level)?;
         return Ok(if holds { NaiveVerdict::Consistent(Witness::Omitted) } else { NaiveVerdict::Violated });
     }
@@ -235,7 +235,7 @@ pub fn judge(history: &History, model: Model, options: &NaiveOptions) -> Result<
     Ok(witness.map_or(NaiveVerdict::Violated, NaiveVerdict::Consistent))
 }
 
-/// The models of registers that pass over synchronisation operations.
+/// The models of registers that ignore synchronisation operations.
 fn judge_registers(
     history: &History,
     model: Model,
@@ -293,7 +293,7 @@ fn judge_synchronised(
 
 /// Whether a history is properly labelled: no two operations on the same key, one of them a write, are unordered by the
 /// happens-before that the model (weak, release or entry) builds from this order of the synchronisation operations and,
-/// within one process, by program order. `arbitration` tells which writes happened.
+/// within one process, by program order. `arbitration` says which writes happened.
 ///
 /// # Errors
 /// If the operations do not fit registers.
@@ -324,8 +324,8 @@ pub fn properly_labelled(
     Ok(synchronised::properly_labelled(&scene, directly, &order))
 }
 
-/// The data type that is asked for, that the header names, or that the functions show. Models of registers take a history
-/// of nothing but locks as one of registers, unless something else was named.
+/// The data type that is requested, that the header names, or that the functions show. Models of registers treat a history of
+/// only locks as one of registers, unless another type was named.
 fn spec_of(history: &History, model: Model, options: &NaiveOptions) -> Result<SpecKind, SpecError> {
     let found = judged_as(options.spec.map_or_else(|| infer(history), Ok)?, model == Model::Eventual);
     let named = options.spec.is_some() || history.declared_spec().is_some();
@@ -333,7 +333,7 @@ fn spec_of(history: &History, model: Model, options: &NaiveOptions) -> Result<Sp
     Ok(if only_locks && !model.is_one_view() { SpecKind::Register } else { found })
 }
 
-/// Refuses histories of which too much is left to enumerate.
+/// Refuses histories that have too many operations left to enumerate.
 fn fits(operations: usize, options: &NaiveOptions) -> Result<(), NaiveError> {
     let limit = options.operations.min(usize::BITS as usize - 1);
     if operations > limit { Err(NaiveError::TooLarge { operations, limit }) } else { Ok(()) }

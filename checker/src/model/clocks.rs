@@ -1,10 +1,11 @@
-//! What the models of registers mean where clients recorded vector clocks: what happened before counts like program order.
+//! The models of registers on histories with vector clocks: happened-before counts like program order.
 //!
-//! No procedure knows clocks. A history with clocks is [encoded](encode) as one without: where `a` happened before `b` in another
-//! process, a new key is written just after `a` and read just before `b`. The key is written once, so this adds exactly that order,
-//! for sequential and for the causal models.
+//! No procedure knows about clocks. A history with clocks is [encoded](encode) as one without. If `a` happened before `b` in
+//! another process, a new key is written just after `a` and read just before `b`. The key is written once, so this adds exactly
+//! that order, for sequential and for the causal models.
 //!
-//! A session guarantee hands on less than causality does. So each process is split into two chains: one carries its earlier writes,
+//! A session guarantee passes on less than causality does. So each process is split into two chains: one carries its earlier
+//! writes,
 //! the other what its earlier reads saw. An operation is linked to the chains that the guarantees name. Its causal past is then its
 //! least visible set, and the guarantees hold if and only if the encoded history is causal-convergent.
 
@@ -16,7 +17,7 @@ use crate::history::{Datum, Function, History, HistoryBuilder, Micro, OpId, Oper
 use rustc_hash::FxHashMap;
 pub use vectors::HappenedBefore;
 
-/// Whether a model looks at the vector clocks of a history, if they are right.
+/// Whether a model uses the vector clocks of a history, if they are valid.
 fn takes(model: Model, is_timed: bool) -> bool {
     matches!(
         model,
@@ -24,7 +25,8 @@ fn takes(model: Model, is_timed: bool) -> bool {
     ) || model == Model::Linearizable && !is_timed
 }
 
-/// What the clocks add for a model. `None` if there are none, or the model does not look at them; an error says why they do not count.
+/// The order that the clocks add for a model. `None` if there are no clocks, or the model does not use them. An error says why
+/// they do not count.
 pub(crate) fn counted(history: &History, model: Model) -> Option<Result<HappenedBefore, String>> {
     Some(match may_count(history, model)? {
         true => HappenedBefore::of(history),
@@ -32,7 +34,7 @@ pub(crate) fn counted(history: &History, model: Model) -> Option<Result<Happened
     })
 }
 
-/// Whether the operations are such that right clocks count; `None` as in [`counted`].
+/// Whether valid clocks would count for these operations. `None` as in [`counted`].
 pub(crate) fn may_count(history: &History, model: Model) -> Option<bool> {
     if !takes(model, history.is_timed()) || !history.has_vector_clocks() {
         return None;
@@ -49,8 +51,8 @@ pub(crate) fn may_count(history: &History, model: Model) -> Option<bool> {
     Some(is_register && !has_more && history.ops().all(is_plain))
 }
 
-/// A history without clocks, and the model by which it has the verdict that this one has with them. Its first operations are those of
-/// this history. `None` if the clocks do not count.
+/// A history without clocks, and a model under which it has the same verdict as this history has with its clocks. Its first
+/// operations are those of this history. `None` if the clocks do not count.
 ///
 /// # Complexity
 /// O(n·p²) at worst for p processes; O(n·p) where an operation learns from one message.
@@ -107,7 +109,7 @@ pub fn encode(history: &History, model: Model) -> Option<(History, Model)> {
 struct Plan {
     /// The process and the instant of each recorded operation.
     places: Vec<(usize, i64)>,
-    /// The same of each new operation, with what it does to which new key.
+    /// The process and the instant of each new operation, with its function and its new key.
     messages: Vec<((usize, i64), Function, i64)>,
     now: i64,
     keys: i64,

@@ -65,7 +65,7 @@ impl Guarantees {
     }
 }
 
-/// By the bits of the set.
+/// Indexed by the bits of the set.
 const NAMES: [&str; 16] = [
     "",
     "monotonic-reads",

@@ -1,10 +1,10 @@
-//! Which model implies which: data, held by property tests against the definitions.
+//! Which model implies which. This is data, and property tests check it against the definitions.
 //!
-//! Not implied, though one might think so: fifo → read-your-writes (in fifo, processes need not agree on the order of
-//! writes); linearizable or sequential → weak in general (the one-view models pass over locks and, sequential, over
-//! time, which weak keeps). Regular and k-atomic imply delta-atomic, but its verdict comes with a number that does not
-//! follow: so it is judged for itself.
-//! Durable does not imply linearizable: an answer that a process got after it had crashed counts for the latter alone.
+//! Some implications look plausible but do not hold. Fifo does not imply read-your-writes, because in fifo, processes need not
+//! agree on the order of writes. Linearizable and sequential do not imply weak in general: the one-view models ignore locks,
+//! sequential also ignores time, and weak respects both. Regular and k-atomic do imply delta-atomic, but its verdict includes a
+//! number that does not follow, so it is checked separately. Durable does not imply linearizable, because an answer that a
+//! process got after it had crashed counts only for linearizable.
 
 use super::{Guarantees, Model};
 use crate::history::{Function, History};
@@ -20,18 +20,18 @@ use Model::{
 /// For which histories an implication holds.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Condition {
-    /// For all.
+    /// For all histories.
     Always,
-    /// For those without a cas.
+    /// For histories without a cas.
     WithoutCas,
-    /// For those without acquires and releases.
+    /// For histories without acquires and releases.
     WithoutLocks,
-    /// For those without times, the only synchronisation of which is `sync`.
+    /// For histories without times whose only synchronisation is `sync`.
     UntimedSyncs,
 }
 
 impl Condition {
-    /// Whether a history is one of those.
+    /// Whether a history meets the condition.
     ///
     /// # Complexity
     /// Linear.
@@ -49,7 +49,7 @@ impl Condition {
 }
 
 impl fmt::Display for Condition {
-    /// Behind "implies it" or in parentheses.
+    /// The text goes after "implies it", or in parentheses.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
             Self::Always => "always",
@@ -60,7 +60,7 @@ impl fmt::Display for Condition {
     }
 }
 
-/// Whatever satisfies one model satisfies another, if both apply.
+/// A history that satisfies one model also satisfies another, if both apply.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Implication {
     /// The model that implies the other.
@@ -71,8 +71,7 @@ pub struct Implication {
     pub condition: Condition,
 }
 
-/// The implications between models with names from which all others follow; between sets of guarantees see
-/// [`implied`].
+/// The basic implications between named models. All others follow from them. For sets of guarantees, see [`implied`].
 pub const IMPLICATIONS: &[Implication] = &[
     always(Strict, Linearizable),
     always(Linearizable, Sequential),
@@ -114,8 +113,8 @@ const fn when(stronger: Model, weaker: Model, condition: Condition) -> Implicati
     Implication { stronger, weaker, condition }
 }
 
-/// Every model that a model implies for histories of which the conditions hold that `given` names, itself left out; a
-/// set of guarantees implies its parts.
+/// Every other model that a model implies, for histories that meet the conditions that `given` accepts. A set of guarantees
+/// implies its subsets.
 ///
 /// # Examples
 /// ```

@@ -9,7 +9,7 @@ use tribunal_transactions::level::Level;
 
 /// A consistency model, by name.
 ///
-/// The first three judge any data type with a sequential specification; the others are about registers.
+/// The first three apply to any data type with a sequential specification. The others are about registers.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 #[non_exhaustive]
 pub enum Model {
@@ -48,16 +48,15 @@ pub enum Model {
     Session(Guarantees),
     /// Once the writes to a key have ended, every process reads the same value of it.
     Eventual,
-    /// One view that respects real time, in which each read returns one of the last k writes (Aiyer et al. 2005); `None`:
-    /// for some k, the least of which is reported. 1-atomic is linearizable.
+    /// One view that respects real time, in which each read returns one of the last k writes (Aiyer et al. 2005). `None` means
+    /// any k, and the smallest is reported. 1-atomic is linearizable.
     KAtomic(Option<NonZeroU32>),
-    /// Linearizable once the start of every read is moved so far back (Golab et al. 2011), in the history's clock;
-    /// `None`: for some time, the least of which is reported.
+    /// Linearizable once the start of every read is moved back by this time, on the history's clock (Golab et al. 2011). `None`
+    /// means any time, and the smallest is reported.
     DeltaAtomic(Option<u64>),
-    /// Of a key that one process writes, a read returns the last write before it, or one that overlaps it (Lamport
-    /// 1986).
+    /// For a key with one writing process, a read returns the last write before it, or one that overlaps it (Lamport 1986).
     Regular,
-    /// Of a key that one process writes, a read that overlaps no write returns the last one before it (Lamport 1986).
+    /// For a key with one writing process, a read that overlaps no write returns the last one before it (Lamport 1986).
     Safe,
     /// An isolation level: about transactions.
     Isolation(Level),
@@ -72,10 +71,11 @@ pub enum Model {
     /// Linearizable, and an operation that a crash ended took effect before its process had the answer to the next one
     /// that changes anything, or never (Guerraoui & Levy 2004).
     TransientAtomic,
-    /// Linearizable, whatever crashes: an operation that a crash ended may take effect at any later time (Izraelevitz,
-    /// Mendes & Scott 2016).
+    /// Linearizable in spite of crashes: an operation that a crash ended may take effect at any later time (Izraelevitz, Mendes &
+    /// Scott 2016).
     DurableLinearizable,
-    /// The same, but that each crash may take back the last operations, as far as no completed flush made them durable (ibid.).
+    /// Like durable-linearizable, but each crash may undo the last operations, unless a completed flush made them durable
+    /// (ibid.).
     BufferedDurableLinearizable,
     /// What a protocol promises of its messages, clocks, logs, leaders, schedules or timestamps.
     Protocol(Promises),
@@ -83,8 +83,8 @@ pub enum Model {
 
 impl Model {
     /// Every model of single operations that has a name of its own, stronger before weaker. The sets of two or three
-    /// client-centric guarantees, which are models too, are not in it; for the levels of transactions see
-    /// [`levels`](Self::levels), for the models of systems that crash [`RECOVERY`](Self::RECOVERY).
+    /// client-centric guarantees are models too, but are not listed. See [`levels`](Self::levels) for the levels of transactions,
+    /// and [`RECOVERY`](Self::RECOVERY) for the models of systems that crash.
     pub const NAMED: &[Self] = &[
         Self::Strict,
         Self::Linearizable,
@@ -111,8 +111,8 @@ impl Model {
         Self::Safe,
     ];
 
-    /// The models of systems that crash and recover, stronger before weaker: what each adds to linearizable shows only where
-    /// a history records crashes.
+    /// The models of systems that crash and recover, stronger before weaker. They differ from linearizable only if a history
+    /// records crashes.
     pub const RECOVERY: &[Self] = &[
         Self::StrictLinearizable,
         Self::PersistentAtomic,
@@ -142,8 +142,8 @@ impl Model {
         ("buffered-durably-linearizable", Self::BufferedDurableLinearizable),
     ];
 
-    /// Its name on command lines and in results, without the bound that k-atomic and delta-atomic may have: `Display`
-    /// writes that, too.
+    /// Its name on command lines and in results, without the bound that k-atomic and delta-atomic may have. `Display` includes
+    /// the bound.
     #[must_use]
     pub fn name(self) -> &'static str {
         match self {
@@ -184,7 +184,7 @@ impl Model {
         Level::ALL.iter().map(|&level| Self::Isolation(level))
     }
 
-    /// The model of that name or synonym; a set of guarantees is their names joined by `+`, and bounds stand behind `=`.
+    /// The model of that name or synonym. A set of guarantees is their names joined by `+`, and a bound follows `=`.
     ///
     /// # Examples
     /// ```
@@ -224,7 +224,7 @@ impl Model {
             .or_else(|| Promises::from_name(name).map(Self::Protocol))
     }
 
-    /// Whether it speaks of time: histories without times cannot be judged by it.
+    /// Whether it depends on time. Histories without times cannot be checked against it.
     #[must_use]
     pub fn needs_times(self) -> bool {
         matches!(self, Self::Strict | Self::Linearizable | Self::Eventual)
@@ -234,7 +234,7 @@ impl Model {
             || self.is_recovery()
     }
 
-    /// Whether it asks for one view of everything, and so judges any data type; the others judge registers alone.
+    /// Whether it requires one view of everything, and so applies to any data type. The others apply only to registers.
     #[must_use]
     pub fn is_one_view(self) -> bool {
         matches!(self, Self::Strict | Self::Linearizable | Self::Sequential) || self.is_recovery()
@@ -254,7 +254,7 @@ impl Model {
         )
     }
 
-    /// Whether it lets a crash take back what was done. Without a crash that is durable linearizability.
+    /// Whether it lets a crash undo completed operations. Without a crash, that is durable linearizability.
     pub(crate) fn may_lose(self, history: &History) -> bool {
         self == Self::BufferedDurableLinearizable && history.crashes().next().is_some()
     }
@@ -278,7 +278,7 @@ impl Model {
         matches!(self, Self::Regular | Self::Safe)
     }
 
-    /// Whether it looks at synchronisation operations; the others pass over them.
+    /// Whether it uses synchronisation operations. The other models ignore them.
     #[must_use]
     pub fn is_synchronised(self) -> bool {
         matches!(self, Self::Weak | Self::Release | Self::Entry)
@@ -296,7 +296,7 @@ impl fmt::Display for Model {
     }
 }
 
-/// A name as people write it, `Serializability` or `REPEATABLE READ`, in small letters with hyphens.
+/// Converts a name as people write it, such as `Serializability` or `REPEATABLE READ`, to lower case with hyphens.
 fn in_our_hand(name: &str) -> String {
     let mut ours = name.trim().to_lowercase().replace(['_', ' '], "-");
     for (theirs, own) in [("izability", "izable"), ("isability", "izable"), ("isable", "izable")] {

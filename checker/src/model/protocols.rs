@@ -31,7 +31,7 @@ impl Model {
         meant.map_or(self, Self::Protocol)
     }
 
-    /// Each promise that a history has the events or the timestamps for.
+    /// Each promise for which a history has the necessary events or timestamps.
     pub fn promises(history: &History) -> impl Iterator<Item = Self> {
         let fits = |promise: &&Promise| match history.protocol() {
             Some(log) => applies(log, **promise).is_ok(),

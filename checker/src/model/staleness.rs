@@ -19,7 +19,7 @@ pub(super) fn bounded(name: &str) -> Option<Model> {
     }
 }
 
-/// The text, if it is of digits alone: numbers have no signs here.
+/// The text, if it has only digits. Numbers have no signs here.
 fn digits(text: &str) -> Option<&str> {
     text.bytes().all(|byte| byte.is_ascii_digit()).then_some(text)
 }

@@ -1,10 +1,10 @@
-//! Why a model does not apply to a history, in words: the engine, the enumerator and the verifier say the same.
+//! Messages about why a model does not apply to a history. The engine, the enumerator and the verifier share them.
 
 use super::Model;
 use crate::history::OpId;
 use std::fmt::Display;
 
-/// The model speaks of time and the history has none.
+/// The model needs times, and the history has none.
 pub(crate) fn no_times(model: &Model) -> String {
     format!(
         "{model} needs times, but this history has none; record \"start\" and \"end\", or ask for sequential"

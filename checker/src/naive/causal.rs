@@ -2,7 +2,7 @@
 //! causal order co = (po ∪ rf)⁺ has no cycle, and for each process p a view of all writes and p's own reads that respects
 //! co and in which each read reads from its write, not just the same value.
 //!
-//! A cas of whichever process reads from its write in every view.
+//! A cas of any process reads from its write in every view.
 
 pub(super) mod convergent;
 pub(super) mod weak;
@@ -13,7 +13,7 @@ use super::view;
 use crate::evidence::{View, Witness};
 use crate::limits::{Meter, Stop};
 
-/// What a model says of a reads-from assignment and its causal order.
+/// A model's check of a reads-from assignment and its causal order.
 type Judge<'a> = dyn Fn(&[Source], &Relation) -> Result<Option<Witness>, Stop> + 'a;
 
 /// Calls `holds` with every reads-from assignment whose causal order has no cycle, and with that order, until one gives

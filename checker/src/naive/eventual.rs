@@ -60,7 +60,7 @@ fn final_reads(world: &World<'_>, key: KeyId, settle: i64) -> Vec<usize> {
     found
 }
 
-/// Whether the process reads the key once more, without a recorded result: such reads are not among the operations.
+/// Whether the process reads the key once more, without a recorded result. Such reads are not among the operations.
 fn unanswered_follows(world: &World<'_>, read: usize) -> bool {
     let (history, read) = (world.history, world.ops[read]);
     history.ops().any(|op| {

@@ -39,7 +39,7 @@ pub(super) fn judge(
     Ok(None)
 }
 
-/// The positions of all certain things with each subset of the uncertain ones.
+/// The positions of all certain items, with each subset of the uncertain ones.
 pub(super) fn subsets<T: Copy>(
     things: &[T],
     uncertain: impl Fn(T) -> bool,

@@ -18,10 +18,10 @@ pub(super) fn holds(world: &World<'_>, meter: &Meter) -> Result<Option<Witness>,
     Ok(found.map(Witness::Views))
 }
 
-/// What is asked of an order of the writes to each key.
+/// A check of one order of the writes to each key.
 type Visit<'a> = dyn FnMut(&[Vec<usize>]) -> Result<bool, Stop> + 'a;
 
-/// Calls `visit` with every choice of an order of the writes to each key, until it says true; says whether it did.
+/// Calls `visit` with every choice of an order of the writes to each key, until it returns true. Returns whether it did.
 fn agree(
     world: &World<'_>,
     keys: &[KeyId],

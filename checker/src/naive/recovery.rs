@@ -1,7 +1,7 @@
-//! The models of systems that crash: what a crash leaves of an operation that was under way.
+//! The models of systems that crash: what happens to an operation that is in flight at a crash.
 //!
-//! A crash ends every process, or those that it names; an operation that had not returned by then is of unknown outcome. The models
-//! are linearizability, and differ in how long it may still take effect, if it does:
+//! A crash ends every process, or the processes that it names. An operation that had not returned by then has an unknown outcome.
+//! All these models are linearizability. They differ in how late such an operation may take effect, if it does:
 //!
 //! - **strict-linearizable** (Aguilera & Frølund 2003): before the crash;
 //! - **persistent-atomic** (Guerraoui & Levy 2004): before the next invocation of its process;
@@ -33,7 +33,7 @@ pub(crate) fn after_crashes(history: &History, model: Model, spec: SpecKind) -> 
     Ok(history.cut_off(ended))
 }
 
-/// Every choice of which operations happened that may have taken effect until an instant, or not at all.
+/// Every choice of which operations happened, among those that either took effect by some instant or not at all.
 ///
 /// # Errors
 /// If there are too many of them.
@@ -48,7 +48,7 @@ pub(super) fn suppositions(
     }))
 }
 
-/// When the crash came that ended an operation: the first one of its process behind its start, if it had not returned.
+/// The time of the crash that ended an operation: the first crash of its process after its start, if it had not returned.
 fn crash_of(history: &History, op: OpId) -> Option<i64> {
     let hits = history.crashes().filter(|&(crash, _)| history.is_hit(crash, op));
     let first = hits.filter_map(|(_, time)| time).filter(|&time| time > history.start(op)).min()?;
@@ -83,7 +83,7 @@ fn share_an_object(history: &History, spec: SpecKind, a: OpId, b: OpId) -> bool 
     }
 }
 
-/// Whether an operation changed something, as far as its record tells.
+/// Whether an operation changed something, as far as its record shows.
 fn may_change(history: &History, spec: SpecKind, op: OpId) -> bool {
     let function = history.function(op);
     history.outcome(op) != Outcome::Fail

@@ -1,7 +1,7 @@
 //! Histories of registers: reads, writes, which of them happened, and what each read read from.
 //!
 //! A `cas` that succeeded is a read and a write in one operation. One that answered "mismatch" is set aside: only the
-//! one-view models use it. A read whose value was not recorded tells nothing and is dropped, like an `info` read.
+//! one-view models use it. A read whose value was not recorded gives no information and is dropped, like an `info` read.
 
 use super::one_view::subsets;
 use super::orders;
@@ -67,7 +67,7 @@ pub(super) enum Source {
 }
 
 impl World<'_> {
-    /// The positions of the operations that `holds`.
+    /// The positions of the operations for which `holds` is true.
     pub(super) fn those(&self, holds: impl Fn(&Op) -> bool) -> Vec<usize> {
         (0..self.ops.len()).filter(|&op| holds(&self.ops[op])).collect()
     }
@@ -109,7 +109,7 @@ impl World<'_> {
             .collect()
     }
 
-    /// Calls `visit` with every reads-from assignment, until it says true; says whether it did.
+    /// Calls `visit` with every reads-from assignment, until it returns true. Returns whether it did.
     pub(super) fn each_reads_from(
         &self,
         meter: &Meter,
@@ -134,7 +134,7 @@ impl World<'_> {
     }
 }
 
-/// Every way of choosing one of each of the lists.
+/// Every way of choosing one item from each of the lists.
 fn choose(
     choices: &[Vec<Source>],
     chosen: &mut Vec<Source>,

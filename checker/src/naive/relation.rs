@@ -5,7 +5,7 @@
 pub(super) struct Relation(Vec<Vec<bool>>);
 
 impl Relation {
-    /// The pairs that `holds`.
+    /// The pairs for which `holds` is true.
     pub(super) fn new(n: usize, holds: impl Fn(usize, usize) -> bool) -> Self {
         Self((0..n).map(|a| (0..n).map(|b| holds(a, b)).collect()).collect())
     }
@@ -26,7 +26,7 @@ impl Relation {
         self
     }
 
-    /// Of a closed relation: whether something is before itself.
+    /// For a closed relation: whether something is before itself.
     pub(super) fn has_cycle(&self) -> bool {
         (0..self.0.len()).any(|a| self.0[a][a])
     }

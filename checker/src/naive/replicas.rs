@@ -9,9 +9,9 @@
 //! - **monotonic-writes**: w1 before w2 ⇒ each log that names w2 names w1 before it.
 //! - **writes-follow-reads**: r before w ⇒ each log that names w names what r depends on before it.
 //!
-//! A read must return what its replica's log says: the value of the write that it depends on, or the initial value. A log
-//! that names a write again says no more than before; a failed write in a log is ignored. A cas is a read and then a
-//! write. Nothing is existential: every `info` write that a log names happened.
+//! A read must return what its replica's log says: the value of the write that it depends on, or the initial value. A repeated
+//! write in a log adds nothing, and a failed write in a log is ignored. A cas is a read and then a write. Nothing has to be
+//! searched for: every `info` write that a log names happened.
 
 use super::NaiveError;
 use super::orders;

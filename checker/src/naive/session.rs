@@ -1,7 +1,7 @@
-//! The client-centric guarantees, in a history of clients only (Terry et al. 1994; one arbitration as Viotti & Vukolić
-//! 2016): for a set G of them, some rf, some visible set vis(r) of writes for each read r containing rf(r), and one total
-//! order ar of all writes exist such that rf(r) is the ar-last write to r's key in vis(r) (NIL iff there is none), and for
-//! operations in one process, in program order:
+//! The client-centric guarantees, in a history of clients only (Terry et al. 1994; with one arbitration, as in Viotti & Vukolić
+//! 2016). A set G of them holds if there exist a reads-from relation rf, a visible set vis(r) of writes for each read r that
+//! contains rf(r), and one total order ar of all writes. Here rf(r) must be the ar-last write to r's key in vis(r) (NIL iff there
+//! is none). For operations of one process, in program order, the guarantees require:
 //!
 //! - **monotonic-reads**: r1 before r2 ⇒ vis(r1) ⊆ vis(r2).
 //! - **read-your-writes**: w before r ⇒ w ∈ vis(r).
@@ -11,8 +11,8 @@
 //! A cas is a read and then a write: writes-follow-reads applies to it, it never reads from itself, and ar puts what it
 //! reads from before it.
 //!
-//! All rules only ever demand more, so the least visible sets are reached by applying them until nothing changes; larger
-//! ones would order more. (The tests compare with an enumeration of all visible sets.)
+//! Rules only ever add demands, so applying them until nothing changes gives the least visible sets. Larger sets would force more
+//! orders. (The tests compare this with an enumeration of all visible sets.)
 
 use super::registers::{Source, World};
 use super::relation::Relation;

@@ -9,9 +9,9 @@
 //! > (3) a read r that reads from w has no write w' to its key with w before w' in arbitration and w' before r in hb or in
 //! >     r's own process; a read of NIL has no write to its key before it in hb or in its own process.
 //!
-//! Locks are not re-entrant: a process that holds a lock, in either mode, cannot acquire it. A release without a hold is
-//! no hold, and ends no other's. A hold that is never released lasts to the end. Arbitration puts what a cas reads
-//! from before it.
+//! Locks are not re-entrant: a process that holds a lock, in either mode, cannot acquire it. A release without a hold creates no
+//! hold, and does not end the hold of another process. A hold that is never released lasts to the end. Arbitration puts the write
+//! that a cas reads from before the cas.
 
 pub(super) mod entry;
 pub(super) mod release;
@@ -32,7 +32,7 @@ pub(super) struct Scene<'a> {
     pub(super) syncs: Vec<OpId>,
 }
 
-/// A thing of a scene: an operation on a key, then the synchronisation operations.
+/// An index into a scene: first the operations on keys, then the synchronisation operations.
 pub(super) type Thing = usize;
 
 /// The synchronisation operations that may have happened.
@@ -175,7 +175,7 @@ fn agrees(
         if !world.reads().into_iter().all(allowed) {
             return Ok(false);
         }
-        // (1), the cas rule, and (3): what a read from b has behind it is before b.
+        // (1), the cas rule, and (3): a write that comes before a read from b is before b.
         let arbitrated = |a: usize, b: usize| {
             let overwritten = |read: usize| a != b && reads_from[read] == Source::Write(b) && before(a, read);
             before(a, b) || reads_from[b] == Source::Write(a) || (0..world.ops.len()).any(overwritten)

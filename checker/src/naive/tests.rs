@@ -1,4 +1,4 @@
-//! Hand-made verdicts, model by model, both sides; and what the definitions imply of each other.
+//! Examples with expected verdicts for each model, both consistent and violated. Also the implications between the definitions.
 
 mod causal;
 mod implications;
@@ -12,7 +12,7 @@ use crate::history::History;
 use crate::model::Model;
 use crate::testing::history;
 
-/// Holds a history to what its models say of it: `"model yes, model no"`.
+/// Checks a history against the expected verdicts, written as `"model yes, model no"`.
 #[track_caller]
 fn expect(text: &str, verdicts: &str) {
     let history = history(text);

@@ -1,6 +1,7 @@
 //! All total orders of a few things that extend a relation and can be replayed.
 //!
-//! A view in the sense of the definitions, a lock order, an arbitration: what differs is what the replay remembers.
+//! This serves for views in the sense of the definitions, lock orders and arbitrations. They differ only in what the replay
+//! remembers.
 
 use crate::bits::{has, with};
 use crate::limits::{Meter, Stop};
@@ -8,18 +9,18 @@ use hashbrown::{Equivalent, HashSet};
 use rustc_hash::FxBuildHasher;
 use std::hash::Hash;
 
-/// What happens when things happen one after the other. Things are numbers.
+/// The effect of running things one after the other. Things are numbers.
 pub(super) trait Replay {
-    /// What the past leaves behind.
+    /// The state that the past leaves behind.
     type State: Clone + Eq + Hash;
 
-    /// Before everything.
+    /// The initial state.
     fn initial(&self) -> Self::State;
 
-    /// After `thing`; `None` if it cannot happen in that state.
+    /// The state after `thing`, or `None` if it cannot happen in that state.
     fn step(&self, state: &Self::State, thing: usize) -> Option<Self::State>;
 
-    /// Whether what is `left` cannot happen in any order from this state on, as far as that is seen at once.
+    /// Whether a quick test shows that the things `left` cannot happen in any order from this state.
     fn is_lost<I: Iterator<Item = usize>>(&self, state: &Self::State, left: impl Fn() -> I) -> bool {
         let _ = (state, left);
         false
@@ -47,8 +48,8 @@ impl Replay for Free {
 
 /// Some total order of `things` that extends `before` and can be replayed.
 ///
-/// Tries each thing in turn as the next one. A set of things placed, and the state they left, that led nowhere once is
-/// not tried again: what can follow depends on nothing else. The meter counts what that takes.
+/// Tries each thing in turn as the next one. If a set of placed things and their state led nowhere once, they are not tried
+/// again, because what can follow depends on nothing else. The meter counts the cost of this.
 pub(super) fn first<R: Replay>(
     replay: &R,
     things: &[usize],
@@ -72,8 +73,8 @@ pub(super) fn first<R: Replay>(
     Ok(found)
 }
 
-/// Calls `visit` with every total order of `things` that extends `before` and can be replayed, until it says true;
-/// says whether it did.
+/// Calls `visit` with every total order of `things` that extends `before` and can be replayed, until it returns true. Returns
+/// whether it did.
 pub(super) fn each<R: Replay>(
     replay: &R,
     things: &[usize],
@@ -145,7 +146,7 @@ impl<R: Replay> Walk<'_, R> {
         }
         if let Some(dead) = &mut self.dead_ends {
             dead.insert((placed, state.clone()));
-            // A table that grows is there twice for a moment.
+            // A growing table exists twice for a moment.
             let bytes = 4 * size_of::<(u64, R::State)>() + self.replay.heap(state);
             self.charged += bytes;
             self.meter.charge(bytes)?;

@@ -19,10 +19,10 @@ fn entry(vector: &Vector, process: ProcessId) -> i64 {
 }
 
 impl HappenedBefore {
-    /// Reads the clocks of a history. Entries of processes without operations say nothing more, and are left out.
+    /// Reads the clocks of a history. Entries of processes without operations add nothing, and are left out.
     ///
     /// # Errors
-    /// If they are no vector clocks of the clients: the text says where that shows.
+    /// If they are not valid vector clocks of the clients. The text says where that shows.
     pub fn of(history: &History) -> Result<Self, String> {
         let processes = || (0..history.process_count()).map(ProcessId::from_index);
         let place = |op: OpId| {
@@ -57,7 +57,7 @@ impl HappenedBefore {
                 place(earlier)
             )),
         };
-        // What failed or may still happen comes before nothing.
+        // An operation that failed, or may still happen, comes before nothing.
         let is_source = |op: &OpId| history.stamp(*op).clock.is_some() && history.outcome(*op) == Outcome::Ok;
         let rows: Vec<Vec<OpId>> = processes()
             .map(|one| history.program_order(one).iter().copied().filter(is_source).collect())
@@ -96,7 +96,8 @@ impl HappenedBefore {
         Ok(Self { order: order.into_iter().map(|place| place.2).collect(), sources })
     }
 
-    /// The operations of other processes that happened just before this one: with program order they give all the rest.
+    /// The operations of other processes that happened just before this one. Together with program order, they imply all the
+    /// rest.
     #[must_use]
     pub fn sources(&self, op: OpId) -> &[OpId] {
         self.sources.get(&op).map_or(&[], Vec::as_slice)

@@ -1,20 +1,21 @@
-//! **eventual** for sets and counters: every observation held to what was done, one rule after the other.
+//! **eventual** for sets and counters: checks every observation against the changes, one rule after the other.
 //!
 //! A process's last observation of an element (a read of the whole set, or whether it contains the element), or of a sum, is final if it
 //! began when all changes of it that certainly happened had ended, plus the settle time. An observation whose result was not
 //! recorded may have shown anything.
 //!
-//! **Sets.** Nothing is seen twice in a list, or before somebody began to add it. A final observation shows an element that was there at
-//! first, or was certainly added, and that nothing removes; or one that was added when all its removals had ended. It does not show
-//! one that was found and removed when all its additions had ended. Else all final observations of an element agree, if no change of
-//! it is of unknown outcome.
+//! **Sets.** No element is seen twice in a list, or before an add of it began. A final observation shows an element that nothing
+//! removes, if it was there initially or was certainly added. It also shows an element that was added after all its removals had
+//! ended. It does not show an element that was found and removed after all its additions had ended. Otherwise, all final
+//! observations of an element agree, if no change of it has an unknown outcome.
 //!
-//! **Counters.** No read lies below the initial number with all that takes away and was begun by then, or above that with all that
-//! adds. A final read is the initial number, all certain increments, and some of those of unknown outcome.
+//! **Counters.** No read is below the initial number plus all negative increments begun by then, or above the initial number plus
+//! all positive ones begun by then. A final read is the sum of the initial number, all certain increments, and some of the
+//! increments of unknown outcome.
 //!
-//! **Registers** of which replicas hold copies have a file of their own: [`written`].
+//! **Registers** with copies on replicas have a file of their own: [`written`].
 //!
-//! Each rule is written as it reads. It is no enumeration, so the verifier uses it for histories of any length.
+//! Each rule is written just as it reads. Nothing is enumerated, so the verifier uses this for histories of any length.
 
 use super::{Observed, written};
 use crate::evidence::OneStep;
@@ -24,7 +25,7 @@ use crate::spec::{
 };
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Holds a history to the rules.
+/// Checks a history against the rules.
 pub(crate) fn observe(history: &History, spec: SpecKind, settle: i64) -> Result<Observed, SpecError> {
     let mut observed = Observed::default();
     let mut decoder = Decoder::new(history);
@@ -54,7 +55,7 @@ pub(crate) fn observe(history: &History, spec: SpecKind, settle: i64) -> Result<
     Ok(observed)
 }
 
-/// What a look at a set shows of everything.
+/// All the elements that a read of a set shows.
 fn shown(history: &History, op: OpId) -> Option<Vec<Datum>> {
     match history.values().get(history.micro(op).value) {
         _ if history.function(op) != Function::Read || history.outcome(op) != Outcome::Ok => None,
@@ -136,17 +137,17 @@ fn set(history: &History, key: KeyId, ops: &[OpId], settle: i64, observed: &mut 
     }
 }
 
-/// The last looks of a process at a set.
+/// The last observations of a set by one process.
 #[derive(Default)]
 struct Looks {
     /// The last read of the whole, with what it showed.
     whole: Option<(OpId, Option<BTreeSet<Datum>>)>,
-    /// Questions for single elements behind that.
+    /// Queries for single elements after that read.
     single: BTreeMap<Datum, OpId>,
 }
 
 impl Looks {
-    /// What was seen last of an element; the answer is `None` where it was not recorded.
+    /// The last observation of an element. The answer is `None` if it was not recorded.
     fn at(&self, history: &History, element: &Datum) -> Option<(OpId, Option<bool>)> {
         if let Some(&op) = self.single.get(element) {
             return Some((op, history.answer(op)));
@@ -163,7 +164,7 @@ fn last_looks(history: &History, ops: &[OpId]) -> BTreeMap<ProcessId, Looks> {
     };
     let mut all: BTreeMap<ProcessId, Looks> = BTreeMap::new();
     let mut order: Vec<OpId> = ops.iter().filter(looks).copied().collect();
-    // One process's operations in its order; those of several do not matter to each other.
+    // Each process's operations in program order. The order between processes does not matter.
     order.sort_by_key(|&op| (history.start(op), history.end(op), op));
     for op in order {
         let of_process = all.entry(history.process(op)).or_default();
@@ -195,7 +196,7 @@ fn counter(
         }
     }
     increments.sort_by_key(|&(op, _)| history.start(op));
-    // The least and the greatest sum of the first so many.
+    // The smallest and the greatest sum for each prefix of the increments.
     let mut ranges = vec![(initial, initial)];
     for &(_, amount) in &increments {
         let &(least, most) = ranges.last().expect("the initial one");

@@ -1,12 +1,12 @@
-//! **eventual** for registers of which replicas hold copies: the last writer wins (`lww-register`), or what was written side by side is
-//! kept (`mv-register`).
+//! **eventual** for registers with copies on replicas: the last writer wins (`lww-register`), or concurrent writes are all kept
+//! (`mv-register`).
 //!
-//! No read shows a value before somebody had begun to write it. Each write takes effect at one moment of its interval; in the end everybody
-//! has heard of all that certainly happened, and perhaps of some whose outcome is unknown. Then a reader finds the last of them; or all
-//! those of which no other one had heard, where a write may have heard of any that took effect before it.
+//! No read shows a value before a write of it began. Each write takes effect at one moment of its interval. In the end, everybody
+//! has heard of all writes that certainly happened, and perhaps of some whose outcome is unknown. Then a reader finds the last of
+//! them, or all those that no other write had heard of. A write may have heard of any write that took effect before it.
 //!
-//! [`holds`] tries every order of the moments, and everything that a write may have heard of. [`broken`] is what follows for single
-//! reads: the verifier uses it for histories of any length.
+//! [`holds`] tries every order of the moments, and everything that a write may have heard of. [`broken`] checks the consequences
+//! for single reads, and the verifier uses it for histories of any length.
 
 use super::Observed;
 use crate::bits::has;
@@ -15,7 +15,7 @@ use crate::history::{Function, History, KeyId, NEVER, OpId, Outcome, ProcessId, 
 use crate::spec::{SpecKind, kept, values_shown};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// What is enumerated has at most so many writes to a key.
+/// The maximum number of writes to a key that are enumerated.
 const MOST: usize = 4;
 
 /// The operations on one register.
@@ -70,7 +70,7 @@ impl<'a> Register<'a> {
         self.history.micro(write).value
     }
 
-    /// Whether somebody had begun to write all that a read shows.
+    /// Whether a write had begun for every value that a read shows.
     fn is_possible(&self, (read, shown): &(OpId, BTreeSet<Value>)) -> bool {
         let begun = |value: &Value| {
             let begins = |&write: &OpId| {
@@ -81,8 +81,8 @@ impl<'a> Register<'a> {
         shown.iter().all(begun)
     }
 
-    /// Whether the final reads follow from some order of the writes that begins with `order`; `heard` is what each had heard of, as places
-    /// in the order.
+    /// Whether the final reads follow from some order of the writes that begins with `order`. `heard` is what each write had
+    /// heard of, as positions in the order.
     fn explains(&self, order: &mut Vec<OpId>, heard: &mut Vec<u64>) -> bool {
         let left: Vec<OpId> = self.writes.iter().copied().filter(|write| !order.contains(write)).collect();
         if left.is_empty() {
@@ -135,7 +135,7 @@ impl<'a> Register<'a> {
     }
 }
 
-/// Whether the definition holds, every possibility being tried; the number of writes to a key that are too many for that, if they are.
+/// Whether the definition holds, trying every possibility. If a key has too many writes for that, the error is their number.
 pub(in crate::naive) fn holds(history: &History, spec: SpecKind, settle: i64) -> Result<bool, usize> {
     let mut holds = true;
     for key in (0..history.key_count()).map(KeyId::from_index) {
@@ -154,7 +154,7 @@ pub(in crate::naive) const fn most() -> usize {
     MOST
 }
 
-/// The final reads of a key, and what single reads do wrong.
+/// Collects the final reads of a key, and the rules that single reads break.
 pub(super) fn broken(history: &History, spec: SpecKind, key: KeyId, settle: i64, observed: &mut Observed) {
     let register = Register::new(history, spec, key, settle);
     let wrong = register.reads.iter().filter(|read| !register.is_possible(read));

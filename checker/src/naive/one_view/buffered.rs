@@ -1,6 +1,6 @@
 //! **buffered-durable-linearizable** (Izraelevitz, Mendes & Scott 2016): one view of all operations and of the crashes that respects
-//! real time and program order. At a crash the store falls back to a state that it had since the crash before: what was done last is
-//! lost, with no hole in it; but nothing is lost that came before a flush which was complete by then.
+//! real time and program order. At a crash, the store falls back to a state that it had since the previous crash. The last
+//! operations are lost, without a gap. But no operation is lost that came before a flush which was complete by then.
 //!
 //! ```text
 //! W(1)  flush  W(2)  W(3)  crash  R(2)     W(3) is lost; R(1) would lose both; R(nothing) would lose what was flushed
@@ -15,7 +15,7 @@ use crate::limits::Meter;
 use crate::spec::{AnyState, SpecKind};
 use std::hash::{Hash, Hasher};
 
-/// Looks for such a view of a history whose crashes have ended what was under way.
+/// Looks for such a view, in a history whose crashes have already ended the operations in flight.
 pub(in crate::naive) fn judge(
     history: &History,
     spec: SpecKind,
@@ -41,16 +41,16 @@ pub(in crate::naive) fn judge(
     Ok(None)
 }
 
-/// What stands in the view.
+/// An entry of the view.
 #[derive(Clone, Copy)]
 enum Thing {
-    /// An operation, by its position among those that the data type judges.
+    /// An operation, by its position among the operations that the data type checks.
     Does(usize, OpId),
-    /// A crash: its time, and at how many instants crashes came that are one with it.
+    /// A crash: its time, and the number of instants with crashes that are merged into it.
     Crash(i64, usize),
 }
 
-/// The times of the crashes; those between which nothing starts or ends are one, of so many instants.
+/// The times of the crashes. Crashes between which nothing starts or ends are merged, with the number of their instants.
 fn crashes(history: &History) -> Vec<(i64, usize)> {
     let mut times: Vec<i64> = history.crashes().filter_map(|(_, time)| time).collect();
     times.sort_unstable();
@@ -91,7 +91,7 @@ fn is_durable(history: &History, op: OpId, crash: i64) -> bool {
     })
 }
 
-/// A store that may lose what it did last.
+/// A store that may lose its last operations.
 struct Store<'a> {
     history: &'a History,
     objects: &'a Objects,
@@ -103,11 +103,11 @@ struct Store<'a> {
 struct Run {
     /// The state of each object.
     now: Vec<AnyState>,
-    /// What was done since the last crash, and the state that it left; first the state behind the crash.
+    /// The operations since the last crash, each with the state that it left. The first entry is the state after the crash.
     since: Vec<(Option<OpId>, Vec<AnyState>)>,
     /// How many operations have taken effect.
     done: usize,
-    /// What the crashes so far took back.
+    /// What the crashes so far undid.
     crashes: Vec<Recovery>,
 }
 
@@ -181,7 +181,7 @@ impl Store<'_> {
         run.since.iter().enumerate().skip(least).map(fall_back).collect()
     }
 
-    /// The witness that an order is, replayed once more.
+    /// The witness of an order, found by replaying it once more.
     fn witness(&self, order: &[usize]) -> Witness {
         let mut runs = self.initial();
         for &thing in order {

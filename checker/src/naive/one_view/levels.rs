@@ -1,6 +1,6 @@
-//! **linearizable**, where operations have levels: one view of all operations. A linearizable one comes after everything that had ended
-//! when it began; that, and a sequential one, after all that its process did before; a monotonic read after all that its process had
-//! read before.
+//! **linearizable**, where operations have levels: one view of all operations. A linearizable operation comes after everything
+//! that had ended when it began. Linearizable and sequential operations come after all earlier operations of their process. A
+//! monotonic read comes after all earlier reads of its process.
 
 use crate::history::{History, OpId, OperationLevel};
 use crate::naive::orders;

@@ -11,7 +11,7 @@ use crate::naive::one_view::{self, linearizable};
 use crate::naive::{NaiveError, NaiveOptions, orders};
 use crate::spec::SpecKind;
 
-/// The least time that will do, if it is within the bound; `None` = no bound.
+/// The smallest time that is enough, if it is within the bound. `None` = no bound.
 pub(in crate::naive) fn judge(
     history: &History,
     bound: Option<u64>,
@@ -25,7 +25,7 @@ pub(in crate::naive) fn judge(
     if view(bound)?.is_none() {
         return Ok(None);
     }
-    // Moving reads more takes orders away: from the least one on, all will do.
+    // Moving reads further only removes orders, so every time from the smallest one on is enough.
     let candidates = candidates(history);
     let (mut low, mut high) = (0, candidates.len() - 1);
     while low < high {

@@ -1,7 +1,7 @@
 //! **k-atomic**: one view of all operations that respects real-time order and program order, in which each read returns
 //! one of the last k writes to its key, the initial value being the first (Aiyer, Alvisi & Bazzi 2005).
 //!
-//! Reads alone may be stale: a cas finds the last value.
+//! Only reads may be stale. A cas finds the last value.
 
 use crate::evidence::{Staleness, View, Witness};
 use crate::history::{History, KeyId, OpId, Outcome, Value};
@@ -13,7 +13,7 @@ use crate::naive::{NaiveError, NaiveOptions, fits};
 use crate::spec::{Decoder, RecordedSpec, Register, RegisterOp, RegisterRet, SpecKind, kept};
 use std::num::NonZeroU32;
 
-/// The least k that will do, if it is within the bound; `None` = no bound.
+/// The smallest k that is enough, if it is within the bound. `None` = no bound.
 pub(in crate::naive) fn judge(
     history: &History,
     bound: Option<NonZeroU32>,

@@ -1,11 +1,11 @@
-//! **regular**: of a key that one process writes, a read returns the value of the last write before it, or of one that
-//! overlaps it (Lamport 1986).
+//! **regular**: for a key with one writing process, a read returns the value of the last write before it, or of one that overlaps
+//! it (Lamport 1986).
 
 use crate::evidence::Witness;
 use crate::naive::orders;
 use crate::naive::registers::{Source, World};
 
-/// Whether it holds where these operations happened.
+/// Whether the model holds if these operations happened.
 pub(in crate::naive) fn holds(world: &World<'_>) -> Option<Witness> {
     choose(world, |read, source| fits(world, read, source))
 }
@@ -19,7 +19,7 @@ pub(in crate::naive) fn choose(world: &World<'_>, fits: impl Fn(usize, Source) -
     Some(Witness::ReadsFrom(world.evidence(&reads_from)))
 }
 
-/// Whether the read may return what it is to read from.
+/// Whether the read may read from `source`.
 pub(in crate::naive) fn fits(world: &World<'_>, read: usize, source: Source) -> bool {
     let writes = world.writes_to(world.ops[read].key);
     match source {

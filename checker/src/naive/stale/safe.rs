@@ -1,12 +1,11 @@
-//! **safe**: of a key that one process writes, a read that overlaps no write returns the value of the last write before
-//! it; any other read returns some value that the key may hold (Lamport 1986): the initial one, or one that is written at any
-//! time.
+//! **safe**: for a key with one writing process, a read that overlaps no write returns the value of the last write before it. Any
+//! other read returns some value that the key may hold (Lamport 1986): the initial one, or one that is written at any time.
 
 use super::regular;
 use crate::evidence::Witness;
 use crate::naive::registers::World;
 
-/// Whether it holds where these operations happened.
+/// Whether the model holds if these operations happened.
 pub(in crate::naive) fn holds(world: &World<'_>) -> Option<Witness> {
     regular::choose(world, |read, source| regular::fits(world, read, source) || overlaps(world, read))
 }

@@ -123,7 +123,7 @@ proptest! {
     fn properly_labelled_and_release_consistent_is_sequential(
         history in registers(Registers { locks: true, syncs: true, timed: Some(false), ..Registers::default() })
     ) {
-        // A mismatched cas is set aside by release, and judged by sequential.
+        // Release ignores a mismatched cas, but sequential checks it.
         if history.ops().any(|op| history.answer(op) == Some(false)) {
             return Ok(());
         }

@@ -48,7 +48,7 @@ fn info_operations_happen_late_or_never() {
     // At most once: 1, 2, 1 needs two writes of 1.
     let twice = "P: W(x)1@1-2?\nQ: R(x)1@3-4 W(x)2@5-6 R(x)2@7-8 R(x)1@9-10";
     expect(twice, "strict no, linearizable no, sequential no");
-    // Everything earlier of its process is before it, nothing after it.
+    // All earlier operations of its process are before it, and nothing is after it.
     expect("P: W(x)1 W(x)2?\nQ: R(x)2 R(x)1", "sequential no");
     expect("P: W(x)1? W(x)2\nQ: R(x)2 R(x)1", "sequential yes");
     expect("P: R(x)7?", "sequential yes");

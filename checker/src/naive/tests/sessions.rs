@@ -22,7 +22,7 @@ fn of_clients() {
     expect(clash, "monotonic-reads no, read-your-writes yes, fifo yes");
     let circle = "P: R(x)1 W(y)1\nQ: R(y)1 W(x)1";
     expect(circle, "writes-follow-reads no, monotonic-reads yes, monotonic-writes yes");
-    // Each alone, not both: what was read is overwritten by the own write.
+    // Each guarantee holds alone, but not both together: the process's own write overwrites the value that it read.
     let both = "P: R(x)1 W(x)2 R(x)1\nQ: W(x)1";
     expect(both, "read-your-writes yes, writes-follow-reads yes, read-your-writes+writes-follow-reads no");
     expect("P: W(x)1 W(x)2\nQ: R(x)2 R(x)1", "monotonic-writes yes, monotonic-reads+monotonic-writes no");
@@ -70,7 +70,7 @@ fn of_replica_logs() {
     // Tanenbaum's figures: monotonic reads, monotonic writes, read your writes, writes follow reads.
     let other = [("L1", "O:W(x)1"), ("L1", "LOG(0)"), ("L1", "R(x)1"), ("L2", "O:W(x)2")];
     let with = |rest: &[(&str, &str)]| guarantees(&at_replicas(&[&other[..], rest].concat()));
-    // The second write is another client's, who wrote both.
+    // The second write is from another client, which wrote both.
     assert_eq!(with(&[("L2", "LOG(0,2)"), ("L2", "R(x)2")]), "yyyy");
     assert_eq!(with(&[("L2", "LOG(2)"), ("L2", "R(x)2")]), "nnyy");
     let own = [("L1", "W(x)1"), ("L1", "LOG(0)"), ("L2", "W(x)2")];

@@ -36,13 +36,14 @@ fn locks_exclude() {
     expect("P: AcqS(L)@1-1 Rel(L)@5-5\nQ: AcqS(L)@3-3 Rel(L)@7-7", "weak yes, release yes, entry yes");
     expect("P: AcqS(L)@1-1 Rel(L)@5-5\nQ: Acq(L)@3-3 Rel(L)@7-7", "weak no");
     expect("P: Acq(L)@1-1 Rel(L)@5-5\nQ: Acq(L)@3-6 Rel(L)@7-7", "weak yes");
-    // Not re-entrant, in no mode; a hold that is never released lasts to the end; a release without a hold is none.
+    // Locks are not re-entrant in any mode. A hold that is never released lasts to the end. A release without a hold ends
+    // nothing.
     expect("P: Acq(L) Acq(L)", "weak no, release no, entry no");
     expect("P: AcqS(L) AcqS(L)", "release no");
     expect("P: Acq(L)\nQ: Acq(L)", "release no");
     expect("P: Acq(L)@1-1\nQ: Rel(L)@2-2\nR: Acq(L)@3-3", "release no");
     expect("P: Rel(L) Acq(L) Rel(L) Rel(L)\nQ: Acq(L)", "release yes");
-    // An acquire may not have happened; a release that may have frees the lock.
+    // An acquire may not have happened. A release that may have happened frees the lock.
     expect("P: Acq(L)?\nQ: Acq(L)", "release yes");
     expect("P: Acq(L)@1-1 Rel(L)@2-2?\nQ: Acq(L)@3-3", "release yes");
 }
