@@ -101,10 +101,10 @@ pub trait SequentialSpec: Send + Sync {
     /// The state before every operation.
     fn initial(&self) -> Self::State;
 
-    /// Appends to `next` every state that `op` may leave behind when it runs in `state` and answers `ret`; `None` = the
-    /// answer is unknown, any will do. Appending nothing says that `op` cannot give this answer here.
+    /// Appends to `next` every state that `op` may leave when it runs in `state` and answers `ret`. `None` means that the answer
+    /// is unknown, so any answer is allowed. Appending nothing means that `op` cannot give this answer here.
     ///
-    /// Must be a function of its arguments alone: the engine remembers what it said.
+    /// Must depend only on its arguments, because the engine caches the results.
     fn step(&self, state: &Self::State, op: &Self::Op, ret: Option<&Self::Ret>, next: &mut Vec<Self::State>);
 
     /// The part of the object that `op` works on, where the object is a product of independent parts (the key of a
@@ -115,15 +115,15 @@ pub trait SequentialSpec: Send + Sync {
     }
 
     /// Whether `op` with this result leaves every state as it is, wherever it is legal: a read. The engine places such
-    /// operations as soon as they are legal; answering `false` costs time only.
+    /// operations as soon as they are legal. Returning `false` only costs time.
     fn observes(&self, op: &Self::Op, ret: Option<&Self::Ret>) -> bool {
         let _ = (op, ret);
         false
     }
 
-    /// Where the system itself says that `op` stands in the order: a revision, an offset, a commit timestamp. Operations
-    /// are tried in the order of their hints first, and hints never decide: a history that this order does not explain
-    /// is searched as any other. Used where every call that returned has one.
+    /// The system's own position for `op` in the order: a revision, an offset, a commit timestamp. Operations are first tried in
+    /// the order of their hints. Hints never decide the verdict: if this order does not explain a history, it is searched like
+    /// any other. Hints are used if every call that returned has one.
     fn order_hint(&self, op: &Self::Op, ret: Option<&Self::Ret>) -> Option<i64> {
         let _ = (op, ret);
         None
@@ -135,9 +135,9 @@ pub trait SequentialSpec: Send + Sync {
         None
     }
 
-    /// The calls as calls on registers, one for one and in their order, where the data type is one of registers; `None` =
-    /// it is not. That is what causal, fifo, eventual and the other models that are about registers judge by, instead of
-    /// [`step`](Self::step): both must mean the same. A result is `None` where it is not known. See [`RegisterCalls`].
+    /// The calls as calls on registers, one for one and in their order, or `None` if the data type does not consist of registers.
+    /// Causal, fifo, eventual and the other models of registers use this instead of [`step`](Self::step), so both must mean the
+    /// same. A result is `None` if it is not known. See [`RegisterCalls`].
     fn registers(&self, calls: &[(&Self::Op, Option<&Self::Ret>)]) -> Option<RegisterCalls> {
         let _ = calls;
         None
@@ -150,26 +150,26 @@ pub trait SequentialSpec: Send + Sync {
     }
 }
 
-/// What an object of a data type is in a history: what is one [`Object`], and judged as one where a model is local.
+/// What counts as one [`Object`] of a data type in a history. A local model checks each object separately.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Scope {
     /// Each key is an object of its own.
     Key,
-    /// Each lock is.
+    /// Each lock is an object of its own.
     Lock,
-    /// All keys together are one.
+    /// All keys together are one object.
     Whole,
 }
 
-/// A data type whose operations stand in recorded histories.
+/// A data type whose operations appear in recorded histories.
 pub trait RecordedSpec: SequentialSpec + Sized + 'static {
     /// Its entry in the list of data types.
     const KIND: SpecKind;
 
-    /// The functions it knows; a history with another one does not fit.
+    /// The functions that it knows. A history with another function does not fit.
     const FUNCTIONS: &'static [Function];
 
-    /// What an object of it is in a history.
+    /// What counts as one of its objects in a history.
     const SCOPE: Scope = Scope::Key;
 
     /// The specification of one object of a history: its initial state.
@@ -178,7 +178,7 @@ pub trait RecordedSpec: SequentialSpec + Sized + 'static {
     /// If the history's initial value does not fit the type.
     fn of_object(history: &History, object: Object) -> Result<Self, SpecError>;
 
-    /// The same for a type that implements several entries of the list.
+    /// Like `of_object`, for a type that implements several entries of the list.
     ///
     /// # Errors
     /// If the history's initial value does not fit the type.
@@ -193,7 +193,7 @@ pub trait RecordedSpec: SequentialSpec + Sized + 'static {
     /// If the recorded function or value does not fit the type.
     fn decode(decoder: &mut Decoder<'_>, op: OpId) -> Result<(Self::Op, Option<Self::Ret>), SpecError>;
 
-    /// The same for a type that implements several entries of the list.
+    /// Like `decode`, for a type that implements several entries of the list.
     ///
     /// # Errors
     /// If the recorded function or value does not fit the type.
@@ -206,14 +206,15 @@ pub trait RecordedSpec: SequentialSpec + Sized + 'static {
         Self::decode(decoder, op)
     }
 
-    /// As [`partition`](SequentialSpec::partition), where the result tells the part, too: what a queue without order delivered.
+    /// Like [`partition`](SequentialSpec::partition), but the result may also decide the part, like the value that an unordered
+    /// queue delivered.
     fn part(&self, op: &Self::Op, ret: Option<&Self::Ret>) -> Option<u64> {
         let _ = ret;
         self.partition(op)
     }
 
-    /// Whether no order of the operations that are `left`, with their results, is legal from `state` on, as far as that is
-    /// seen at once: `false` costs an enumeration time, and nothing else.
+    /// Whether a quick test shows that no order of the operations `left`, with their results, is legal from `state` on. Returning
+    /// `false` only makes an enumeration slower.
     fn is_lost<'a>(
         &self,
         state: &Self::State,
@@ -225,10 +226,10 @@ pub trait RecordedSpec: SequentialSpec + Sized + 'static {
 
     /// The object as numbers, for a search: action `i` is `actions[i]`, an operation and its result.
     ///
-    /// [`Interned`] does for any type; types whose states are large have machines of their own.
+    /// [`Interned`] works for any type. Types with large states have machines of their own.
     ///
     /// # Errors
-    /// If the limits leave no room for what the machine knows beforehand.
+    /// If the limits leave no room for the data that the machine precomputes.
     fn machine<'a>(
         &'a self,
         actions: &'a [(Self::Op, Option<Self::Ret>)],

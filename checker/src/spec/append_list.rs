@@ -1,15 +1,15 @@
 //! Append-list: a string or a list, read whole, appended to, or replaced.
 //!
 //! # Semantics
-//! `append` puts its value behind the content, `put` replaces the content, `read` (or `get`) returns all of it: the
-//! key-value maps of porcupine's and MIT 6.824's histories, where values are strings, and the lists of Elle's `append`,
-//! each append its own operation here. In a string, what is appended are its characters, so that the pieces cannot be told
-//! apart afterwards; in a list, it is one element, which may be any value.
+//! `append` adds its value after the content, `put` replaces the content, and `read` (or `get`) returns all of it. This covers
+//! the key-value maps of porcupine's and MIT 6.824's histories, where values are strings. It also covers the lists of Elle's
+//! `append`, with each append as its own operation. An append to a string adds characters, so the pieces cannot be told apart
+//! afterwards. An append to a list adds one element, which may be any value.
 //!
 //! # String or list
-//! An object is a string if its initial value is one, and a list if that is a list. Where it is `null`, the first value
-//! that a `put` or `read` of the history records decides for all such objects; without any, they are lists, and it does not
-//! matter. Both start empty then; a `null` read, or a `null` that is put, is the empty content.
+//! An object is a string if its initial value is a string, and a list if that is a list. If it is `null`, the first value that a
+//! `put` or `read` of the history records decides for all such objects. Without such a value they are lists, and the choice does
+//! not matter. In both cases they start empty. A `null` that is read or put is the empty content.
 //!
 //! # Unknown results
 //! A read whose value was not recorded is legal everywhere.
@@ -54,7 +54,7 @@ pub struct AppendList {
 pub enum AppendListOp {
     /// Read all of it.
     Read,
-    /// Put this behind it; illegal where the piece and the content are not of one type.
+    /// Append this. Illegal if the piece and the content have different types.
     Append(Piece),
     /// Replace it by this.
     Put(Sequence),
@@ -153,7 +153,7 @@ impl RecordedSpec for AppendList {
         }
     }
 
-    /// What is appended stays in front: a read of something else is never legal again, unless a put comes.
+    /// Appended content stays at the front. A read of something else can never be legal again, unless a put follows.
     fn is_lost<'a>(
         &self,
         state: &Sequence,
@@ -195,7 +195,7 @@ fn is_string(decoder: &Decoder<'_>, op: OpId) -> bool {
     })
 }
 
-/// Whether what has been recorded so far tells whether the append-lists of a history are strings.
+/// Whether the operations recorded so far show if the append-lists of a history are strings.
 pub(crate) fn content_is_known(history: &History) -> bool {
     let recorded = |op: &OpId| {
         matches!(history.function(*op), Function::Put | Function::Read)

@@ -1,8 +1,8 @@
 //! Data types whose state is a short table: named cells.
 //!
-//! Most types that are under test need no more: a bag is values with how often each is in, a lock its holders, a map its
-//! keys. Each is a file with the table of its functions, what its cells mean, and one step ([`Rules`]). They share one Rust type,
-//! [`Cells`], so the searches, the enumerator and the verifier are compiled for all of them once.
+//! Most types under test need no more than that. A bag stores the count of each value, a lock its holders, and a map its keys.
+//! Each type is a file with the table of its functions, the meaning of its cells, and one step ([`Rules`]). They share one Rust
+//! type, [`Cells`], so the searches, the enumerator and the verifier are compiled once for all of them.
 
 pub(super) mod at_least_once;
 pub(super) mod bag;
@@ -32,7 +32,7 @@ pub(crate) type Table = Box<[(Value, Value)]>;
 pub(crate) struct CellsOp {
     /// What it does.
     pub function: Function,
-    /// Who does it, where that matters; else the first process.
+    /// Its process, if that matters. Otherwise the first process.
     pub process: ProcessId,
     /// It takes a lock in shared mode.
     pub shared: bool,
@@ -58,7 +58,7 @@ pub(crate) struct CellsRet {
 /// An operation and its result, as they are decoded.
 type Decoded = Result<(CellsOp, Option<CellsRet>), SpecError>;
 
-/// What a data type of cells is.
+/// The definition of a data type of cells.
 pub(super) struct Rules {
     pub(super) kind: SpecKind,
     /// The table that an initial value stands for; `None` if it stands for none.
@@ -106,7 +106,7 @@ impl CellsOp {
 }
 
 impl CellsRet {
-    /// It has happened, and there is no more to say.
+    /// The operation happened, and has no other result.
     pub(super) const DONE: Self = Self { yes: None, value: Value::ABSENT, all: None };
 
     pub(super) fn of(value: Value) -> Self {
@@ -162,7 +162,7 @@ impl SequentialSpec for Cells {
 }
 
 impl RecordedSpec for Cells {
-    /// One of the types that it is: [`of_kind`](RecordedSpec::of_kind) makes the others.
+    /// One of the types that it implements. [`of_kind`](RecordedSpec::of_kind) makes the others.
     const KIND: SpecKind = SpecKind::Bag;
     const FUNCTIONS: &'static [Function] = bag::FUNCTIONS;
 
@@ -194,7 +194,7 @@ impl RecordedSpec for Cells {
     }
 }
 
-/// The places of an object's values, the least first; those that are equal in the order share one.
+/// The ranks of an object's values, smallest first. Values that are equal in the order share a rank.
 fn places(history: &History, object: Object, by: fn(Datum) -> Datum) -> FxHashMap<Value, u32> {
     let of_object = |micro: &MicroOp| micro.key().map(Object::Key) == Some(object);
     let first = history.ops().filter_map(|op| history.micros(op).next().filter(of_object));
@@ -245,7 +245,7 @@ pub(super) fn int(number: i64) -> Value {
     Value::small_int(number).unwrap_or(Value::ABSENT)
 }
 
-/// The part of an object that a value is by itself.
+/// The independent part of an object that a single value forms.
 pub(super) fn part_of(value: Value) -> Option<u64> {
     value.is_known().then(|| value.bits())
 }

@@ -1,9 +1,9 @@
-//! Which operations of a history a data type judges: one rule for the engine, the enumerator and the verifier.
+//! Which operations of a history a data type checks. The engine, the enumerator and the verifier share this rule.
 
 use super::{Object, Scope, SpecKind};
 use crate::history::{Function, History, OpId, Outcome};
 
-/// What a data type has to do with a function.
+/// How a data type treats a function.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Concern {
     /// It is one of its functions.
@@ -11,14 +11,13 @@ pub enum Concern {
     /// It is about something else that the history records as well: locks beside keys, keys beside locks. Reports say that
     /// such operations were ignored.
     Ignored,
-    /// It does not fit: a history with it cannot be judged as this type.
+    /// It does not fit. A history with it cannot be checked as this type.
     Unknown,
 }
 
-/// What a data type has to do with a function.
+/// How a data type treats a function.
 ///
-/// Types of keys pass over acquire, release and sync; types of locks pass over everything that works on keys, and over
-/// sync.
+/// Types of keys ignore acquire, release and sync. Types of locks ignore sync and everything that works on keys.
 #[must_use]
 pub fn concerns(kind: SpecKind, function: Function) -> Concern {
     if kind.functions().contains(&function) {
@@ -30,20 +29,20 @@ pub fn concerns(kind: SpecKind, function: Function) -> Concern {
     }
 }
 
-/// Whether the model eventual has rules of its own for a data type: it judges registers as the other weak models do.
+/// Whether the model eventual has rules of its own for a data type. It checks registers as the other weak models do.
 pub(crate) fn converges(kind: SpecKind) -> bool {
     matches!(kind, SpecKind::Set | SpecKind::Counter | SpecKind::LwwRegister | SpecKind::MvRegister)
 }
 
-/// As which data type a model judges histories of one: that replicas hold copies of a register shows by eventual alone.
+/// The data type that a model checks histories of `kind` as. Only eventual can see that replicas hold copies of a register.
 pub(crate) fn judged_as(kind: SpecKind, by_eventual: bool) -> SpecKind {
     if kind == SpecKind::LwwRegister && !by_eventual { SpecKind::Register } else { kind }
 }
 
 /// Whether an operation takes part in a check.
 ///
-/// It does unless it failed, is ignored, or is an `info` operation that observes and changes nothing: what it saw is
-/// unknown, so it tells nothing. An operation that does not fit is kept, so that decoding it is the error that it should be.
+/// It does unless it failed, is ignored, or is an `info` operation that only observes. The result of such an operation is
+/// unknown, so it gives no information. An operation that does not fit is kept, so that decoding it reports the error.
 #[must_use]
 pub fn kept(history: &History, kind: SpecKind, op: OpId) -> bool {
     concerns(kind, history.function(op)) != Concern::Ignored
@@ -54,7 +53,7 @@ pub fn kept(history: &History, kind: SpecKind, op: OpId) -> bool {
         }
 }
 
-/// The object that an operation works on when the history is judged as that type; `None` if the type does not judge it.
+/// The object that an operation works on when the history is checked as that type. `None` if the type does not check it.
 #[must_use]
 pub fn object_of(history: &History, kind: SpecKind, op: OpId) -> Option<Object> {
     if concerns(kind, history.function(op)) != Concern::Judged {

@@ -1,17 +1,17 @@
 //! Counter: holds an integer; increments add to it, reads return it exactly.
 //!
 //! # Semantics
-//! A counter starts at the header's initial value, 0 if that is `null`. `inc` adds its value, 1 where none (or `null`)
-//! was recorded; a negative value subtracts; it may answer with the sum that it leaves. `read` returns the sum so far: an exact counter, as in Herlihy and Wing's
-//! sense of a sequential type, not one that may lag. Where the initial value is `null`, a `null` read is a read of it.
+//! A counter starts at the header's initial value, or 0 if that is `null`. `inc` adds its value, or 1 if none (or `null`) was
+//! recorded. A negative value subtracts. `inc` may return the new sum. `read` returns the sum so far. The counter is exact and
+//! never lags, like a sequential type in Herlihy and Wing's sense. If the initial value is `null`, a `null` read is a read of it.
 //!
 //! # Unknown results
 //! A read whose value was not recorded is legal everywhere.
 //!
 //! # Numbers
 //! Sums are exact: amounts may take 94 bits, and a history has fewer than 2³² operations, so that no sum leaves 128 bits.
-//! A read of a number beyond that reads what no counter holds. Reads that are no integer (1.5, but also 1.0) do not fit
-//! the type.
+//! No counter can hold a number beyond that, so a read of one is wrong. Reads that are not integers (1.5, but also 1.0) do not
+//! fit the type.
 
 use super::decode::bad_initial;
 use super::{Decoder, Object, RecordedSpec, Row, SequentialSpec, SpecError, SpecKind, functions};
@@ -136,7 +136,7 @@ fn amount(history: &History, value: Value) -> Option<i128> {
     integer(history, value).filter(|amount| amount.unsigned_abs() >> AMOUNT_BITS == 0)
 }
 
-/// The integer that a value is; beyond 128 bits the greatest or least one, which no counter reaches.
+/// A value as an integer. Beyond 128 bits, it is the greatest or least integer, which no counter reaches.
 fn integer(history: &History, value: Value) -> Option<i128> {
     if let Some(small) = value.as_small_int() {
         return Some(small.into());

@@ -59,7 +59,7 @@ pub enum SpecError {
         line: u64,
         /// What it does.
         function: Function,
-        /// The value that stood there.
+        /// The recorded value.
         found: String,
         /// What a value must be.
         expected: &'static str,
@@ -72,7 +72,7 @@ pub enum SpecError {
     BadInitial {
         /// The data type.
         spec: SpecKind,
-        /// The value that stood there.
+        /// The recorded value.
         found: String,
         /// What it must be.
         expected: &'static str,
@@ -86,7 +86,7 @@ pub enum SpecError {
         /// The functions that occur.
         functions: String,
     },
-    /// The functions belong to different data types, and to one if another name stood for one of them.
+    /// The functions belong to different data types, but would belong to one if one of them had another name.
     #[error(
         "the functions of the history ({functions}) belong to no one data type: `{found}` is one of a {of}; if it is a \
          {spec}, record it as `{instead}`; or name the type with --spec"
@@ -100,7 +100,7 @@ pub enum SpecError {
         of: SpecKind,
         /// The data type that the others belong to.
         spec: SpecKind,
-        /// What does the same in that one.
+        /// The equivalent function in that data type.
         instead: Function,
     },
     /// Calls wait for each other, and nothing says when they were made.
@@ -128,7 +128,7 @@ pub enum SpecError {
         "the header names the data type `{name}`, which is not one of {known}; correct it, or name the type with --spec"
     )]
     UnknownSpec {
-        /// The name that stood there.
+        /// The name in the header.
         name: String,
         /// The names of the built-in types.
         known: String,
@@ -139,8 +139,8 @@ fn at(line: u64) -> String {
     if line == 0 { String::new() } else { format!("line {line}: ") }
 }
 
-/// A history being decoded, and what decoding it has found out about the whole of it: one serves for all of a history's
-/// objects, or one for each thread.
+/// A history being decoded, with the facts found so far about the whole of it. Use one for all objects of a history, or one for
+/// each thread.
 #[derive(Clone, Debug)]
 pub struct Decoder<'a> {
     history: &'a History,
@@ -151,9 +151,9 @@ pub struct Decoder<'a> {
 /// An element of a recorded list: elements are equal iff their JSON values are.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Element {
-    /// A value that the history also has by itself: what an operation may have added.
+    /// A value that also occurs by itself in the history, so an operation may have added it.
     Value(Value),
-    /// A value that stands inside lists only, by its interned form.
+    /// A value that occurs only inside lists, by its interned form.
     Extra(Arc<[u8]>),
 }
 
@@ -179,7 +179,7 @@ impl<'a> Decoder<'a> {
         Self { history, strings: OnceCell::new() }
     }
 
-    /// Starts to decode a part of a stream, of which an earlier part has shown whether its append-lists are strings.
+    /// Starts to decode a part of a stream, after an earlier part has shown whether its append-lists are strings.
     pub(crate) fn knowing(history: &'a History, strings: Option<bool>) -> Self {
         Self { history, strings: strings.map_or_else(OnceCell::new, OnceCell::from) }
     }
@@ -235,7 +235,7 @@ impl<'a> Decoder<'a> {
     /// The value that an operation puts into a queue, stack or priority queue.
     ///
     /// # Errors
-    /// If it was not recorded, or is null: a null that is taken out says that nothing was in.
+    /// If it was not recorded, or is null. A removal that returns null means that the container was empty.
     pub fn item(&self, op: OpId) -> Result<Value, SpecError> {
         match self.argument(op)? {
             Value::NULL => {
@@ -251,10 +251,10 @@ impl<'a> Decoder<'a> {
         self.result(op).map(|value| (value != Value::NULL).then_some(value))
     }
 
-    /// Nothing, if an acquire or release may have happened.
+    /// Succeeds if an acquire or release may have happened.
     ///
     /// # Errors
-    /// If it was answered "no": an attempt that took no effect has failed, and is to be recorded so.
+    /// If it was answered "no". An attempt that took no effect has failed, and must be recorded as failed.
     pub fn not_refused(&self, op: OpId) -> Result<(), SpecError> {
         match self.answer(op) {
             Some(false) => {
@@ -301,8 +301,8 @@ pub(super) fn bad_initial(
 
 /// The values that a queue or stack holds at first: a list, or null for none.
 ///
-/// A value of the list that no operation names can never be told from another such one, for a result names a value: all
-/// of them are [`Value::ABSENT`].
+/// Values of the list that no operation names cannot be told apart, because a result names its value. So all of them are
+/// [`Value::ABSENT`].
 pub(super) fn initial_items(
     history: &History,
     object: Object,
@@ -313,7 +313,7 @@ pub(super) fn initial_items(
     items_of(history, value).ok_or_else(|| bad_initial(history, spec, value, expected))
 }
 
-/// The same of a value; `None` if it stands for no such values.
+/// Like `initial_items`, for a given value. `None` if it does not stand for such values.
 pub(super) fn items_of(history: &History, value: Value) -> Option<Vec<Value>> {
     match history.values().get(value) {
         Some(Datum::Null) => Some(Vec::new()),

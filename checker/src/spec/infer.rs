@@ -1,14 +1,14 @@
-//! Which data type a history is of.
+//! Infers the data type of a history.
 
 use super::{Concern, Scope, SpecError, SpecKind, concerns};
 use crate::history::{Function, History, OpId, Value};
 
 /// The data type of a history: the one its header names, else the one that its functions belong to.
 ///
-/// Failed operations count too. Locks and syncs may stand in a history of any type of keys, so they decide only where
-/// there is nothing else; then the history is of a mutex, or of a semaphore if its initial value is a number of permits,
-/// for a register would have nothing to judge and pass. Where several types have all the functions, the plainer one is
-/// meant: a history of reads alone, or without any operation, is of a register, and so is one of reads, writes and cas.
+/// Failed operations count too. Locks and syncs may appear in a history of any type of keys, so they decide only if there is
+/// nothing else. Then the type is a mutex, or a semaphore if the initial value is a number of permits, because a register would
+/// have nothing to check and would pass. If several types have all the functions, the plainer one is meant. So the type is a
+/// register if the history has only reads, no operation at all, or reads, writes and cas.
 ///
 /// # Errors
 /// If the header names an unknown type, or the functions belong to no one type.
@@ -52,8 +52,8 @@ pub fn infer(history: &History) -> Result<SpecKind, SpecError> {
     }
 }
 
-/// The first data type of keys that has all these functions. The register, with which several types share functions, stands
-/// before them in the list.
+/// The first data type of keys that has all these functions. Several types share functions with the register, and it comes before
+/// them in the list.
 fn that_has(functions: &[Function]) -> Option<SpecKind> {
     let fits = |kind: &SpecKind| {
         kind.scope() != Scope::Lock
@@ -62,7 +62,7 @@ fn that_has(functions: &[Function]) -> Option<SpecKind> {
     SpecKind::ALL.iter().copied().find(fits)
 }
 
-/// Functions that are taken for one another: what each would be called in another data type.
+/// Functions that are often confused, each with its name in another data type.
 const TAKEN_FOR: [(Function, Function); 7] = [
     (Function::Insert, Function::Write),
     (Function::Insert, Function::Add),
@@ -124,7 +124,7 @@ mod tests {
     #[test]
     fn each_type_is_known_by_its_functions() {
         for &kind in SpecKind::ALL {
-            // The first of those that have its functions.
+            // The first of the types that have its functions.
             let has_all = |other: &SpecKind| {
                 let has = |function| other.functions().contains(function);
                 other.scope() != Scope::Lock && kind.functions().iter().all(has)

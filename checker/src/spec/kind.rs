@@ -20,8 +20,8 @@ use crate::history::{Function, History, OpId};
 pub use contents::Contents;
 use std::fmt;
 
-/// One line a data type: its variant, its name, its description, the file that has its table, and the type that implements it. A type whose calls
-/// go by name needs its variant, its name and its file.
+/// One line per data type: its variant, its name, its description, the file that has its table, and the type that implements it.
+/// A type whose calls go by name needs only its variant, its name and its file.
 macro_rules! kinds {
     ($($kind:ident = $name:literal: $description:literal, $file:ident, $type:ident, $scope:ident;)+ @by_name $($named:ident = $word:literal, $module:ident;)+) => {
         /// A built-in data type, by name.
@@ -30,9 +30,10 @@ macro_rules! kinds {
         pub enum SpecKind {
             $(#[doc = concat!("`", $name, "`: ", $description, ".")] $kind,)+
             /// `versioned-store`: keys in order, written in transactions; each answer has the store's revision. Not among
-            /// [`ALL`](Self::ALL): it has a format and a judge of its own, and transactions are only its picture.
+            /// [`ALL`](Self::ALL), because it has a format and a checker of its own, and the transactions only stand for its
+            /// answers.
             VersionedStore,
-            /// `log`: partitions of records with offsets, sent and polled. Not among [`ALL`](Self::ALL), likewise.
+            /// `log`: partitions of records with offsets, sent and polled. Not among [`ALL`](Self::ALL), for the same reason.
             Log,
             /// A type that the user of a history defines. Not among [`ALL`](Self::ALL): it means nothing without its definition.
             Custom,
@@ -95,13 +96,13 @@ macro_rules! kinds {
                 match self { $(Self::$kind => $file::ROWS,)+ Self::VersionedStore | Self::Log | Self::Protocol => multi_register::ROWS, Self::Custom $(| Self::$named)+ => &[] }
             }
 
-            /// A consistent history of it, in the native format; empty for those that have a format of their own.
+            /// A consistent example history in the native format. Empty for types that have a format of their own.
             #[must_use]
             pub fn example(self) -> &'static str {
                 match self { $(Self::$kind => $file::EXAMPLE,)+ $(Self::$named => types::$module::DEFINITION.examples[0].history,)+ Self::VersionedStore | Self::Log | Self::Protocol | Self::Custom => "" }
             }
 
-            /// What an object of it is in a history.
+            /// What counts as one of its objects in a history.
             #[must_use]
             pub fn scope(self) -> Scope {
                 match self { $(Self::$kind => Scope::$scope,)+ Self::VersionedStore | Self::Log | Self::Protocol => Scope::Whole, Self::Custom $(| Self::$named)+ => Custom::SCOPE }
@@ -192,12 +193,12 @@ const PROTOCOL: (&str, &str) =
 /// The name of a type that is none of the built-in ones, and what it is.
 const CUSTOM: (&str, &str) = ("custom", "what its definition says");
 
-/// Something to do with a built-in data type, whichever it is.
+/// An action that works with any built-in data type.
 pub trait SpecVisitor {
-    /// What it gives.
+    /// Its result.
     type Output;
 
-    /// Does it.
+    /// Runs the action.
     fn visit<S: RecordedSpec>(self) -> Self::Output;
 }
 
@@ -228,7 +229,7 @@ mod tests {
     use super::*;
     use std::collections::BTreeMap;
 
-    /// What a name that people use means must not depend on the table in which it is found.
+    /// The meaning of a name must not depend on the table in which it is found.
     #[test]
     fn a_name_stands_for_one_function() {
         let mut meaning = BTreeMap::new();

@@ -39,11 +39,11 @@ impl NextStates {
 pub enum Token {
     /// The action is illegal where the token does not hold.
     Needs(u32),
-    /// The token may hold behind the action though it did not before.
+    /// The token may hold after the action, although it did not hold before.
     Makes(u32),
 }
 
-/// A transition system over numbers. Shared by the threads of a search; state numbers mean nothing but equality.
+/// A transition system over numbers. The threads of a search share it. State numbers can only be compared for equality.
 pub trait Machine: Send + Sync {
     /// The initial state's number.
     fn initial(&self) -> u32;
@@ -54,56 +54,56 @@ pub trait Machine: Send + Sync {
     /// If a limit is reached: states take memory, and user code takes time.
     fn step(&self, state: u32, action: u32) -> Result<NextStates, Stop>;
 
-    /// Whether the action, of an operation that may not have happened, did nothing on the way from one state to another: it
-    /// is left out of the view.
+    /// Whether the action, of an operation that may not have happened, did nothing between the two states. If so, it is left out
+    /// of the view.
     fn idles(&self, action: u32, before: u32, after: u32) -> bool {
         let _ = (action, before, after);
         false
     }
 
-    /// Whether the action is one that [`is_dead_end`](Machine::is_dead_end) speaks of.
+    /// Whether [`is_dead_end`](Machine::is_dead_end) applies to the action.
     fn looks(&self, action: u32) -> bool {
         let _ = action;
         false
     }
 
     /// Whether no action that [`looks`](Machine::looks) can be legal any more, in this state or any later one. A search that
-    /// still has to place such an action gives the state up; answering `false` costs time only.
+    /// still has to place such an action gives up on the state. Returning `false` only costs time.
     fn is_dead_end(&self, state: u32) -> bool {
         let _ = state;
         false
     }
 
-    /// The one state other than the present one that the action can leave, whatever the present one is; `None` if there are
-    /// several or that is not known. Answering `None` costs time only.
+    /// The only state, other than the current one, that the action can lead to from any state. `None` if there are several or it
+    /// is not known. Returning `None` only costs time.
     fn target(&self, action: u32) -> Option<u32> {
         let _ = action;
         None
     }
 
-    /// The only state in which the action is legal; `None` if there are several or that is not known. Answering `None` costs
-    /// time only.
+    /// The only state in which the action is legal. `None` if there are several or it is not known. Returning `None` only costs
+    /// time.
     fn needs(&self, action: u32) -> Option<u32> {
         let _ = action;
         None
     }
 
-    /// The only change that the action can make: from the first state to the second; `None` if there are several or that is not
-    /// known. Answering `None` costs time only.
+    /// The only change that the action can make: from the first state to the second. `None` if there are several or it is not
+    /// known. Returning `None` only costs time.
     fn swaps(&self, action: u32) -> Option<(u32, u32)> {
         let _ = action;
         None
     }
 
-    /// Whether the action is legal everywhere and always leaves its [`target`](Machine::target), so that it cannot be seen
-    /// what another such action did directly before it. Answering `false` costs time only.
+    /// Whether the action is legal everywhere and always leads to its [`target`](Machine::target). It then hides the effect of
+    /// another such action directly before it. Returning `false` only costs time.
     fn overwrites(&self, action: u32) -> bool {
         let _ = action;
         false
     }
 
-    /// Calls `found` with tokens that the action needs, and with every token that it makes and some action needs. A machine
-    /// may keep tokens to itself, all that concern one: answering none costs time only.
+    /// Calls `found` with tokens that the action needs, and with every token that it makes and some action needs. A machine may
+    /// omit a token, but then it must omit it everywhere. Reporting no tokens only costs time.
     fn tokens(&self, action: u32, found: &mut dyn FnMut(Token)) {
         let _ = (action, found);
     }

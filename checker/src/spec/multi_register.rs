@@ -9,7 +9,7 @@
 //! a header's `initial` that is a map names the initial values by key, and a key that it leaves out starts with `null`.
 //!
 //! # Listings
-//! `keys` answers with the keys that hold something, of all that there are: it looks at every key at one moment.
+//! `keys` returns all keys that hold something. It looks at every key at one moment.
 //!
 //! # Unknown results
 //! A read without a recorded value returned anything, and so did the reads of an `info` transaction.
@@ -49,7 +49,7 @@ pub(super) const ROWS: &[Row] = &[
 ];
 pub(super) const FUNCTIONS: &[Function] = &functions::<{ ROWS.len() }>(ROWS);
 
-/// Whatever a key holds that is not `null`: what a listing tells of it. Stands in no history.
+/// Any value of a key other than `null`, which is all that a listing shows. It appears in no history.
 pub(super) const SOMETHING: Value = Value::nameless(u32::MAX);
 
 /// A history.
@@ -60,7 +60,7 @@ pub(super) const EXAMPLE: &str = r#"{"process":1,"f":"txn","value":[["r","x",nul
 /// A map of registers that starts with given values.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct MultiRegister {
-    /// The initial value of the keys that do not stand in `initial_of`.
+    /// The initial value of the keys that are not in `initial_of`.
     pub initial: Value,
     /// Keys with initial values of their own, in ascending order.
     pub initial_of: Box<[(KeyId, Value)]>,
@@ -181,7 +181,7 @@ impl MultiRegister {
         }
     }
 
-    /// Does the accesses; false if the reads were not these.
+    /// Runs the accesses. False if the reads do not match.
     fn run(&self, state: &mut Vec<(KeyId, Value)>, accesses: &[Access], reads: Option<&[Value]>) -> bool {
         let mut seen = 0;
         for access in accesses {

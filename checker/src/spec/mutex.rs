@@ -10,9 +10,8 @@
 //! after a crash must release under the number that acquired.
 //!
 //! # Unknown results
-//! Acquire and release have no results: that they returned says that they happened. An attempt that did not get the lock
-//! is to be recorded as `"outcome":"fail"`; `"ok":false` does not fit the type. A hold that is never released lasts to the
-//! end.
+//! Acquire and release have no results: if they returned, they happened. Record an attempt that did not get the lock as
+//! `"outcome":"fail"`, because `"ok":false` does not fit the type. A hold that is never released lasts to the end.
 
 use super::decode::bad_initial;
 use super::{Decoder, Object, RecordedSpec, Scope, SequentialSpec, SpecError, SpecKind};

@@ -7,8 +7,8 @@
 //!
 //! `null` cannot be enqueued: a dequeued `null` says that the queue was empty, and nothing else.
 //!
-//! **Deliveries that end.** What was delivered and not dealt with comes back to the front. That is an enqueue whose result is the value, as
-//! if it had been dequeued: histories have it where a dequeue has `until`.
+//! **Deliveries that end.** A value that was delivered but not processed returns to the front. This is written as an enqueue
+//! whose result is the value, as if it had been dequeued. Histories have such an enqueue if a dequeue has `until`.
 //!
 //! # Unknown results
 //! A dequeue without a recorded value, and every `info` one, takes whatever is at the front, or nothing from an empty

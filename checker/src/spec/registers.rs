@@ -1,4 +1,4 @@
-//! Calls of a data type of one's own, as calls on registers: what the models that are about registers alone judge.
+//! Calls of a user-defined data type as calls on registers. The models that apply only to registers check these.
 
 pub(super) mod one_writer;
 
@@ -155,11 +155,11 @@ pub struct RegisterCalls {
     pub(crate) calls: Vec<RegisterCall<u32, u32>>,
     pub(crate) keys: Vec<RegisterName>,
     pub(crate) values: Vec<RegisterName>,
-    /// Each call, where they are transactions; then `calls` is empty. Nothing has the value 0.
+    /// Each call, if the calls are transactions. Then `calls` is empty. A missing value is 0.
     pub(crate) transactions: Vec<Vec<TransactionStep<u32, u32>>>,
 }
 
-/// What messages call a key or a value; no two keys have the same name, and no two values.
+/// The name of a key or a value in messages. No two keys have the same name, and no two values do.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(crate) enum RegisterName {
     Int(i64),

@@ -3,13 +3,13 @@
 //! # Semantics
 //! The set of Herlihy and Shavit's "The Art of Multiprocessor Programming": `add` answers whether its element was new,
 //! `remove` whether it was there, `contains` whether it is there; all three are legal everywhere with the right answer.
-//! `read` returns the whole set, as a list in any order. An element that a recorded list holds twice is one that no set
-//! returns: such a read is illegal everywhere. The header's initial value is `null` (empty) or a list without repetitions;
-//! a `null` read is a read of the empty set.
+//! `read` returns the whole set, as a list in any order. No set returns an element twice, so a read whose list repeats an element
+//! is illegal everywhere. The header's initial value is `null` (empty) or a list without repetitions. A `null` read is a read of
+//! the empty set.
 //!
 //! # Unknown results
-//! An operation without a recorded answer, and every `info` one, may have answered anything; an `add` (`remove`) then
-//! leaves its element in (out) all the same.
+//! An operation without a recorded answer, and every `info` one, may have answered anything. An `add` then still leaves its
+//! element in the set, and a `remove` still leaves it out.
 //!
 //! # Independent parts
 //! A history without whole reads is a product of one-element sets: [`SequentialSpec::partition`] tells them apart.
@@ -66,7 +66,7 @@ pub enum SetOp {
 pub enum SetRet {
     /// Whether the set changed, or holds the element.
     Answer(bool),
-    /// All elements, sorted; an element that was recorded twice stands here twice.
+    /// All elements, sorted. An element that was recorded twice appears here twice.
     Elements(Box<[Element]>),
 }
 
@@ -106,7 +106,7 @@ impl SequentialSpec for Set {
 
     fn partition(&self, op: &SetOp) -> Option<u64> {
         match op {
-            // Two elements with one hash are judged together: slower, never wrong.
+            // Two elements with the same hash are checked together. That is slower, but never wrong.
             SetOp::Add(element) | SetOp::Remove(element) | SetOp::Contains(element) => {
                 Some(FxBuildHasher.hash_one(element))
             }
@@ -115,7 +115,7 @@ impl SequentialSpec for Set {
     }
 
     fn observes(&self, op: &SetOp, ret: Option<&SetRet>) -> bool {
-        // An add or remove that was answered "no" found the set as it wanted it.
+        // An add or remove that was answered "no" had nothing to change.
         matches!(op, SetOp::Read | SetOp::Contains(_)) || ret == Some(&SetRet::Answer(false))
     }
 

@@ -1,4 +1,4 @@
-//! Every specification against what it must not do (panic), and against a plain implementation of its type.
+//! Tests that no specification panics, and that each agrees with a plain implementation of its type.
 
 pub(super) mod testing;
 
@@ -9,7 +9,7 @@ use proptest::prelude::*;
 use std::collections::{BTreeMap, BTreeSet, BinaryHeap, VecDeque};
 use testing::{Script, int, list, replay_as};
 
-/// Values of every shape, from a small pool so that they meet.
+/// Values of every shape, from a small pool so that they coincide.
 fn datum() -> impl Strategy<Value = Datum> {
     let leaf = prop_oneof![
         4 => (-1..3_i64).prop_map(int),
@@ -57,7 +57,8 @@ fn absurd() -> impl Strategy<Value = History> {
     })
 }
 
-/// Steps through whatever a history decodes to; a step that knows the answer must lead where one that does not may lead.
+/// Steps through whatever a history decodes to. A step with a known answer must lead to a state that the step without the answer
+/// may also lead to.
 struct Fuzz<'a>(SpecKind, &'a History);
 
 impl SpecVisitor for Fuzz<'_> {
@@ -82,9 +83,9 @@ impl SpecVisitor for Fuzz<'_> {
                     for (_, ret) in &steps {
                         let mut known = Vec::new();
                         spec.step(state, op, ret.as_ref(), &mut known);
-                        // What was refused need not have happened; of what is new only the newness counts.
+                        // A refused operation need not have happened. For a new identifier, it only matters that it is new.
                         let is_new = matches!(kind, SpecKind::Ids | SpecKind::GrowingIds);
-                        // What a queue delivered comes back to the front, where nobody puts it otherwise.
+                        // A value that a queue delivered comes back to the front, where no other operation puts values.
                         let comes_back = kind == SpecKind::Queue
                             && format!("{op:?}").starts_with("Enqueue")
                             && format!("{ret:?}").contains("Dequeued");
@@ -289,7 +290,7 @@ fn record(kind: SpecKind, choices: &[(u8, i64)]) -> (Script, Script) {
             (F::Poll, null(heap.pop()), int(99))
         }
         SpecKind::Mutex | SpecKind::ReentrantMutex | SpecKind::Semaphore => {
-            // Process 0 holds the lock or not; the wrong end is to do the same once more.
+            // Process 0 holds the lock or not. The wrong ending repeats the same operation.
             for _ in choices {
                 script = script.sync(0, F::Acquire, false).sync(0, F::Release, false);
             }

@@ -1,18 +1,18 @@
 //! Strings and lists as a machine: a state is a node of a tree, its path the content.
 //!
 //! # Algorithm
-//! A list's labels are the numbers of its elements. A string's are its bytes, seven to a label, the last label perhaps
-//! fewer: then a string of any length has one path, however it was pieced together, and appending replaces a last label
-//! that is not full. What reads return and puts leave are nodes too, found once when the machine is made, so that a read
-//! compares two numbers.
+//! A list's labels are the numbers of its elements. A string's labels are its bytes, seven per label, and perhaps fewer in the
+//! last label. So a string of any length has one path, however it was pieced together. Appending replaces a last label that is
+//! not full. The contents of reads and puts are nodes too. They are found once, when the machine is made, so a read only compares
+//! two numbers.
 //!
 //! # Correctness
-//! Equal contents are one node (see [`Pairs`]), for the division into labels is a function of the content alone: labels of
-//! strings hold their number of bytes, from 1 to 7, and only the last of a path holds fewer than 7; labels of lists have a
-//! bit that those of strings lack.
+//! Equal contents are one node (see [`Pairs`]), because the division into labels depends only on the content. Labels of strings
+//! hold their number of bytes, from 1 to 7, and only the last label of a path holds fewer than 7. Labels of lists have a bit that
+//! labels of strings lack.
 //!
 //! # Complexity
-//! A step is O(appended bytes), reads and puts O(1). The nodes are at most one for each seven bytes or element of distinct
+//! A step is O(appended bytes). Reads and puts are O(1). There is at most one node per element, or per seven bytes, of distinct
 //! content.
 
 use crate::limits::{Meter, Stop};
@@ -28,8 +28,8 @@ pub(super) struct AppendListMachine<'a> {
     pairs: Pairs<'a>,
     actions: Vec<Action<'a>>,
     initial: u32,
-    /// For each node on the way to a content that was read: the labels that lead on. `None` where a put may replace what
-    /// there is, so that any content may come back.
+    /// For each node on the path to a content that was read: the labels that continue the path. `None` if a put may replace the
+    /// content, so that any content may come back.
     ways: Option<FxHashMap<u32, Vec<u64>>>,
 }
 
@@ -38,7 +38,7 @@ pub(super) struct AppendListMachine<'a> {
 enum Action<'a> {
     /// Its result is never right.
     Never,
-    /// Any content is.
+    /// Any content is right.
     ReadAnything,
     Read(u32),
     Put(u32),
@@ -50,7 +50,7 @@ enum Action<'a> {
 const ELEMENT: u64 = 1 << 63;
 /// The bytes of a full label of a string.
 const FULL: u32 = 7;
-/// The label's number of bytes stands from this bit on.
+/// The label's number of bytes starts at this bit.
 const COUNT_SHIFT: u32 = 56;
 
 impl<'a> AppendListMachine<'a> {
@@ -92,7 +92,7 @@ impl<'a> AppendListMachine<'a> {
         Ok(machine)
     }
 
-    /// Notes the ways to all contents that were read, unless there are puts.
+    /// Records the paths to all contents that were read, unless there are puts.
     fn find_ways(&mut self) -> Result<(), Stop> {
         if self.actions.iter().any(|action| matches!(action, Action::Put(_))) {
             return Ok(());
@@ -125,7 +125,7 @@ impl<'a> AppendListMachine<'a> {
         }
     }
 
-    /// The node of a string: `node` is that of its full labels so far, `label` holds the bytes behind them.
+    /// The node of a string. `node` is the node of its full labels so far, and `label` holds the bytes after them.
     fn text(&self, mut node: u32, mut label: u64, text: &str) -> Result<u32, Stop> {
         for &byte in text.as_bytes() {
             let count = count(label);
@@ -139,7 +139,7 @@ impl<'a> AppendListMachine<'a> {
         if label == 0 { Ok(node) } else { self.pairs.child(node, label) }
     }
 
-    /// The node behind `state` after text; `None` if it is a list.
+    /// The node after appending text to `state`, or `None` if it is a list.
     fn append_text(&self, state: u32, text: &str) -> Result<Option<u32>, Stop> {
         Ok(Some(match self.pairs.split(state) {
             Some((_, label)) if label & ELEMENT != 0 => return Ok(None),
@@ -148,7 +148,7 @@ impl<'a> AppendListMachine<'a> {
         }))
     }
 
-    /// The node behind `state` after an element; `None` if it is a string.
+    /// The node after appending an element to `state`, or `None` if it is a string.
     fn append_element(&self, state: u32, element: u64) -> Result<Option<u32>, Stop> {
         match self.pairs.split(state) {
             Some((_, label)) if label & ELEMENT == 0 => Ok(None),
@@ -178,14 +178,14 @@ impl Machine for AppendListMachine<'_> {
         matches!(self.actions[action as usize], Action::Read(_))
     }
 
-    /// Contents only grow where nothing is put: one that no recorded read begins with will never be read.
+    /// Without puts, contents only grow. So a content that is not a prefix of a recorded read will never be read.
     fn is_dead_end(&self, state: u32) -> bool {
         let (Some(ways), Some((before, label))) = (&self.ways, self.pairs.split(state)) else { return false };
         !ways.get(&before).is_some_and(|labels| labels.iter().any(|&on| begins_with(on, label)))
     }
 }
 
-/// Whether a label is another, or begins with it where it is part of a string.
+/// Whether `label` equals `start`, or begins with it if it is part of a string.
 fn begins_with(label: u64, start: u64) -> bool {
     if label == start || (label | start) & ELEMENT != 0 {
         return label == start;

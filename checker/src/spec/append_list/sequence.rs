@@ -4,7 +4,7 @@ use crate::history::{Datum, History, Value};
 use crate::spec::Element;
 use std::sync::Arc;
 
-/// The content of a string or list. The empty string and the empty list are one.
+/// The content of a string or list. The empty string and the empty list are equal.
 #[derive(Clone, PartialEq, Eq, Hash, Default, Debug)]
 pub struct Sequence(pub(in crate::spec) Content);
 
@@ -39,7 +39,7 @@ impl Sequence {
         Self(if elements.is_empty() { Content::Empty } else { Content::List(elements.into()) })
     }
 
-    /// This with a piece behind it, if they are of one type.
+    /// This content with a piece appended, if they have the same type.
     #[must_use]
     pub fn with(&self, piece: &Piece) -> Option<Self> {
         match (&self.0, piece) {
@@ -53,7 +53,7 @@ impl Sequence {
         }
     }
 
-    /// Whether the other is this with something behind it, or this itself.
+    /// Whether this is a prefix of the other, or equal to it.
     pub(super) fn begins(&self, other: &Self) -> bool {
         match (&self.0, &other.0) {
             (Content::Empty, _) => true,
@@ -63,7 +63,7 @@ impl Sequence {
         }
     }
 
-    /// The content that a recorded value is, if it is of the right type.
+    /// The content of a recorded value, if it has the right type.
     pub(super) fn of(history: &History, value: Value, string: bool) -> Option<Self> {
         match history.values().get(value)? {
             Datum::Null => Some(Self::default()),
@@ -76,7 +76,7 @@ impl Sequence {
         }
     }
 
-    /// The elements of a list; none of a string.
+    /// The elements of a list. A string has none.
     pub(crate) fn elements(&self) -> &[Element] {
         if let Content::List(elements) = &self.0 { elements } else { &[] }
     }
@@ -88,7 +88,7 @@ impl Sequence {
 
     /// The bytes that the content takes on the heap.
     pub(super) fn heap_bytes(&self) -> usize {
-        // An Arc's two counters stand before its content.
+        // An Arc's two counters are stored before its content.
         let counters = 2 * size_of::<usize>();
         match &self.0 {
             Content::Empty => 0,

@@ -1,9 +1,9 @@
 //! At-least-once: a queue that promises no order and may deliver a value again.
 //!
 //! # Semantics
-//! `enqueue` puts its value in, `dequeue` answers with any value that ever went in, delivered before or not, or with `null`: then
-//! every value has been delivered at least once since it went in last. So a value may come twice, but none may be lost, and
-//! none may come out that never went in. The header's initial value is `null` (empty) or a list.
+//! `enqueue` inserts its value. `dequeue` returns any value that was ever inserted, whether it was delivered before or not. It
+//! may return `null` only if every value has been delivered at least once since its last insertion. So a value may come twice,
+//! but none may be lost, and none may come out that was never inserted. The header's initial value is `null` (empty) or a list.
 //!
 //! # Unknown results
 //! A `dequeue` without a recorded value, and every `info` one, may have delivered any value, or nothing.

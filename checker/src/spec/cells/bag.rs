@@ -3,12 +3,12 @@
 //! # Semantics
 //! `enqueue` puts its value in, `dequeue` takes any value that is in, or answers `null` where nothing is. Each value comes out as
 //! often as it went in. This is what a queue with several partitions or competing brokers promises, and what Jepsen's `total-queue`
-//! judges. The header's initial value is `null` (empty) or a list.
+//! checks. The header's initial value is `null` (empty) or a list.
 //!
 //! # Visibility timeouts
-//! A `dequeue` with `until` hides its value only up to then: unless an `ack` of the value ended before, it may go back in at any time
-//! from then on. So the history has one more `enqueue` of it, whose outcome is unknown, behind all others. `ack` itself changes
-//! nothing.
+//! A `dequeue` with `until` hides its value only until that time. After that, the value may go back in at any time, unless an
+//! `ack` of it ended before. So the history gets one more `enqueue` of it, with unknown outcome, after all other operations.
+//! `ack` itself changes nothing.
 //!
 //! # Unknown results
 //! A `dequeue` without a recorded value, and every `info` one, takes any value, or nothing from an empty bag.
@@ -48,7 +48,7 @@ pub(super) const RULES: Rules = Rules {
     order: None,
 };
 
-/// A cell a value: how often it is in.
+/// One cell per value, with its count.
 pub(super) fn initial(history: &History, value: Value) -> Option<Table> {
     Some(items_of(history, value)?.into_iter().fold(Table::default(), |table, item| {
         let more = count(&table, item) + 1;
@@ -84,7 +84,7 @@ fn step(_: &Cells, table: &Table, op: &CellsOp, ret: Option<&CellsRet>, next: &m
     }
 }
 
-/// What happens to one value says nothing of another; only that nothing is in concerns them all.
+/// Values are independent of each other. Only an empty result concerns all of them.
 pub(super) fn part(op: &CellsOp, ret: Option<&CellsRet>) -> Option<u64> {
     match op.function {
         Function::Enqueue | Function::Insert | Function::Ack => part_of(op.value),

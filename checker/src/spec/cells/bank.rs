@@ -1,9 +1,9 @@
-//! Bank: accounts, between which amounts are transferred, and which are read all together.
+//! Bank: accounts with transfers between them, and reads of all accounts together.
 //!
 //! # Semantics
-//! A `transfer` takes an amount from one account and gives it to another, in one step. No account ever holds less than nothing: a transfer
-//! that the bank refused for that has `"outcome":"fail"`. A `read` finds what the accounts hold; it may leave some out. The header's initial value
-//! (or `--initial`) says what each account holds at first, by name.
+//! A `transfer` takes an amount from one account and gives it to another, in one step. No balance is ever negative. A transfer
+//! that the bank refused for that reason has `"outcome":"fail"`. A `read` returns the balances, and may leave some accounts out.
+//! The header's initial value (or `--initial`) gives the initial balance of each account, by name.
 //!
 //! # Unknown results
 //! A transfer of unknown outcome may have happened, or not.
@@ -48,13 +48,13 @@ pub(super) const RULES: Rules = Rules {
     order: None,
 };
 
-/// The accounts by name, with what each holds at first. An account's cell is its place among them.
+/// The accounts by name, with their initial balances. An account's cell is its position among them.
 fn accounts(history: &History, value: Value) -> Option<Vec<(Box<str>, Value)>> {
     let Some(Datum::Map(pairs)) = history.values().get(value) else { return None };
     pairs.into_iter().map(|(name, held)| Some((name, amount(&held)?))).collect()
 }
 
-/// An amount that is not less than nothing.
+/// An amount that is not negative.
 fn amount(datum: &Datum) -> Option<Value> {
     match datum {
         Datum::Int(amount @ 0..) => Value::small_int(*amount),

@@ -1,4 +1,4 @@
-//! Bounded queue: a queue of so many places, which refuses a value only when all are taken.
+//! Bounded queue: a queue with a fixed number of places, which refuses a value only when all are taken.
 //!
 //! # Semantics
 //! As a queue: first in, first out. `enqueue` puts its value at the back if there is a free place; with `"ok":false` it was refused, and
@@ -38,10 +38,10 @@ pub(super) const RULES: Rules = Rules {
     order: None,
 };
 
-/// The cell that says how many places there are; the others are the places that are taken, from 0 on, and what stands there.
+/// The cell that holds the number of places. The other cells are the taken places, from 0 on, with their values.
 const CAPACITY: Value = Value::NULL;
 
-/// How many places a bounded queue has, and what stands there at first: what its initial value says.
+/// The capacity and the initial contents of a bounded queue, read from its initial value.
 #[must_use]
 pub fn places(initial: &Datum) -> Option<(i64, &[Datum])> {
     match initial {
@@ -64,7 +64,7 @@ fn initial(history: &History, value: Value) -> Option<Table> {
     let values = history.values();
     let given = values.get(value)?;
     let (capacity, first) = places(&given)?;
-    // What no operation names has no value in the history, and comes out of nobody's queue.
+    // An item that no operation names has no value in the history, and no dequeue returns it.
     let first: Vec<Value> = first.iter().map(|item| values.find(item).unwrap_or(Value::ABSENT)).collect();
     let fits = Value::small_int(capacity).is_some() && first.len() as i64 <= capacity;
     fits.then(|| table(int(capacity), &first))

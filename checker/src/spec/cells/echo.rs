@@ -1,8 +1,8 @@
 //! Echo: answers with what it was sent.
 //!
 //! # Semantics
-//! What comes back is the value that the call was given. Nothing is remembered, so every call stands by itself: the first workload of
-//! Maelstrom, and of whoever tests that requests and responses are not mixed up.
+//! A call returns the value that it was given. There is no state, so every call is independent. This is the first workload of
+//! Maelstrom, and a way to test that requests and responses are not mixed up.
 
 use super::super::{Decoder, Row, SpecKind, functions};
 use super::{Cells, CellsOp, CellsRet, Decoded, Rules, Table, part_of};

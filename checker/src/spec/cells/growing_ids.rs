@@ -1,9 +1,10 @@
 //! Growing-ids: identifiers, each of which is greater than those before it.
 //!
 //! # Semantics
-//! As [`ids`], and `generate` answers with one that is greater than all that were given out before: numbers by their size, texts by
-//! their bytes, numbers before texts. By linearizable, "before" is real time: what is asked for after another answer has come must be
-//! greater. By sequential, each process sees its own grow. The header's initial value is `null`, or the last one that is taken.
+//! Like [`ids`], but `generate` returns an identifier that is greater than all earlier ones. Numbers are compared by size, texts
+//! by their bytes, and numbers come before texts. Under linearizable, "earlier" means real time: an identifier requested after
+//! another answer arrived must be greater. Under sequential, each process sees its own identifiers grow. The header's initial
+//! value is `null`, or the last identifier that is taken.
 
 use super::super::{Row, SpecKind, functions};
 use super::{Cells, CellsOp, CellsRet, Rules, Table, get, ids, with};
@@ -42,7 +43,7 @@ fn initial(_: &History, value: Value) -> Option<Table> {
 fn step(cells: &Cells, table: &Table, _: &CellsOp, ret: Option<&CellsRet>, next: &mut Vec<Table>) {
     let is_greater = |last: Value, value: Value| match (last.as_small_int(), value.as_small_int()) {
         (Some(last), Some(value)) => last < value,
-        // The last one of the header is a number, and perhaps none that was given out.
+        // The header's last identifier is a number, and may not be one that was given out.
         (Some(_), None) => true,
         _ => cells.place(last) < cells.place(value),
     };

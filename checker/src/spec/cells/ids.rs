@@ -1,11 +1,11 @@
-//! Ids: identifiers, none of which is given out twice.
+//! Ids: identifiers that are never given out twice.
 //!
 //! # Semantics
 //! `generate` answers with an identifier that nobody has got before. Which one, and in what order, does not matter. The header's
 //! initial value is `null`, or a list of identifiers that are taken.
 //!
 //! # Unknown results
-//! A `generate` without a recorded result got one that nobody else has.
+//! A `generate` without a recorded result got an identifier that nobody else has.
 
 use super::super::decode::items_of;
 use super::super::{Decoder, Row, SpecKind, functions};

@@ -7,16 +7,17 @@
 //! one hold, whatever mode the release was recorded with. It matters who holds a lock, as in a lock service with sessions: a harness that
 //! continues under a new process number after a crash must release under the number that acquired.
 //!
-//! **Fences.** An acquire may answer with a fence, an integer: it is greater than the fences of all holds before it, or a resource that
-//! compares fences lets a former holder write. Processes that hold a lock together may have the same one.
+//! **Fences.** An acquire may return a fence, which is an integer. It must be greater than the fences of all earlier holds.
+//! Otherwise a resource that compares fences would let a former holder write. Processes that hold a lock together may have the
+//! same fence.
 //!
-//! **Attempts.** An acquire that was answered "no" (`"ok":false`) found the lock held such that it could not have it, at one moment at least;
-//! a release that was answered "no" found that its process did not hold it. An attempt that gave up for another reason is to be recorded as
-//! `"outcome":"fail"`.
+//! **Attempts.** An acquire that was answered "no" (`"ok":false`) found the lock unavailable to it for at least one moment. A
+//! release that was answered "no" found that its process did not hold the lock. Record an attempt that gave up for another reason
+//! as `"outcome":"fail"`.
 //!
-//! **Leases.** An acquire with `until` holds the lock up to then; from then on the hold may end by itself, at any time. So the history has
-//! one more operation, an `expire` of unknown outcome, behind all others. Acquiring again where that is possible makes the lease
-//! a new one. A release answers "no" once the hold has ended, whether that was recorded or not.
+//! **Leases.** An acquire with `until` holds the lock until that time. After that, the hold may end by itself at any time. So the
+//! history gets one more operation after all others: an `expire` of unknown outcome. Acquiring again, where that is possible,
+//! renews the lease. A release answers "no" once the hold has ended, whether that was recorded or not.
 //!
 //! # Unknown results
 //! An acquire or release of unknown outcome may have happened, or not.
@@ -58,10 +59,10 @@ pub(super) const RULES: Rules = Rules {
     order: None,
 };
 
-/// The cell of the last fence. Those of holders are their numbers.
+/// The cell of the last fence. The cells of holders are their numbers.
 const FENCE: Value = Value::NULL;
 
-/// What the cell of a lease holds that has ended.
+/// The content of a lease's cell after the lease has ended.
 const LATE: Value = Value::NULL;
 
 /// The cell of a holder's lease.
@@ -106,7 +107,7 @@ pub(super) fn decode(decoder: &Decoder<'_>, op: OpId) -> Decoded {
     }
     let ret = certain.then(|| CellsRet { yes: history.answer(op), ..CellsRet::of(fence) });
     let process = if history.function(op) == Function::Expire { ProcessId(0) } else { history.process(op) };
-    // In which mode a release was recorded does not matter.
+    // The mode in which a release was recorded does not matter.
     let shared = history.shared(op) && history.function(op) == Function::Acquire;
     let function = history.function(op);
     let until = match function {
@@ -141,9 +142,9 @@ pub(super) fn step(
     }
 }
 
-/// Why something cannot be.
+/// Why a step is not possible.
 enum Refused {
-    /// The lock is held such that it is not to be had, or not held by who releases it.
+    /// The lock is not available, or the releasing process does not hold it.
     Held,
     /// The fence is not right.
     Fence,
@@ -154,7 +155,7 @@ fn acquired(reentrant: bool, table: &Table, op: &CellsOp, fence: Value) -> Resul
     let own = get(table, me).map(Hold::of);
     let holders = || table.iter().filter(|cell| cell.0.as_small_int().is_some() && cell.0 != me);
     let free = match own {
-        // Who holds it alone may take it in shared mode too, but not the other way round.
+        // An exclusive holder may also take it in shared mode, but not the other way round.
         Some(hold) => reentrant && (op.shared || !hold.shared),
         None => holders().all(|cell| op.shared && Hold::of(cell.1).shared),
     };
@@ -182,7 +183,7 @@ fn acquired(reentrant: bool, table: &Table, op: &CellsOp, fence: Value) -> Resul
     if fence.is_known() {
         after = with(&after, FENCE, Some(fence));
     }
-    // A lease that is taken anew lasts as long as the last one.
+    // When a lease is renewed, the most recent one decides when it ends.
     Ok(with(&after, lease(op.process), Some(op.until).filter(|until| until.is_known())))
 }
 
@@ -199,14 +200,14 @@ fn without(table: &Table, process: ProcessId) -> Table {
     with(&with(table, cell(process), None), lease(process), None)
 }
 
-/// Whether a release of which no answer was recorded came after the end of its lease: it was told "no".
+/// Whether a release without a recorded answer came after the end of its lease. Its answer was then "no".
 fn is_late(table: &Table, op: &CellsOp, ret: Option<&CellsRet>) -> bool {
     op.function == Function::Release
         && ret.is_some_and(|ret| ret.yes.is_none())
         && get(table, lease(op.process)) == Some(LATE)
 }
 
-/// One of the holds whose lease ends then is over; nothing happens if all were over before.
+/// Ends one of the holds whose lease ends at `until`. Nothing happens if all of them ended before.
 fn expired(table: &Table, until: Value, next: &mut Vec<Table>) {
     let holders = table.iter().filter_map(|cell| {
         let holder = ProcessId(u32::try_from(cell.0.as_small_int()?).ok()?);

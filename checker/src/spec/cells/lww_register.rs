@@ -1,8 +1,8 @@
 //! LWW-register: replicas hold a value each, and the last writer wins (Shapiro et al. 2011).
 //!
 //! # Semantics
-//! For models of one order it is a [register](super::super::Register), and judged as one. The model eventual
-//! asks what all replicas show in the end: the value of a last write, after which no other one began.
+//! For models of one order, it is a [register](super::super::Register) and is checked as one. The model eventual checks what all
+//! replicas show in the end: the value of a last write, after which no other write began.
 
 use super::super::{Row, functions};
 use crate::history::Function;

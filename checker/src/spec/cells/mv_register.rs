@@ -1,8 +1,8 @@
-//! MV-register: replicas hold the values that were written beside each other (Shapiro et al. 2011; Dynamo, Riak).
+//! MV-register: replicas hold the values that were written concurrently (Shapiro et al. 2011; Dynamo, Riak).
 //!
 //! # Semantics
-//! A `write` replaces the values that its replica holds, a `read` answers with a list of all. For models of one order there is one
-//! replica, and so one value, or none at first. The model eventual judges what several replicas show. The
+//! A `write` replaces the values that its replica holds, and a `read` returns a list of all of them. For models of one order
+//! there is one replica, so there is one value, or none at first. The model eventual checks what several replicas show. The
 //! header's initial value is `null`.
 
 use super::super::decode::items_of;

@@ -1,12 +1,13 @@
 //! Semaphore: a number of permits, acquired and released, one or several at a time.
 //!
 //! # Semantics
-//! Dijkstra's counting semaphore (1965) as a pool of permits: the header's `initial` says how many there are, 1 if it is
-//! `null`. `acquire` takes one, or as many as `permits` says, and is legal while so many are free; `release` gives back likewise, and is
-//! legal while so many are taken. Permits have no owners: any process may give back (as in Java's `Semaphore`), and the mode of
-//! an acquire does not matter. What is never legal is to give back more than was taken: the permits free plus those taken are
-//! always the initial ones. Java's would let a release raise the number above the initial one; a checker that allowed it could
-//! not see a permit that was given back twice. So a semaphore that starts at 0 to signal with is not of this type.
+//! Dijkstra's counting semaphore (1965) as a pool of permits. The header's `initial` is their number, or 1 if it is `null`.
+//! `acquire` takes one permit, or as many as `permits` says, and is legal if that many are free. `release` gives permits back in
+//! the same way, and is legal if that many are taken. Permits have no owners: any process may give them back (as in Java's
+//! `Semaphore`), and the mode of an acquire does not matter. It is never legal to give back more than was taken: free and taken
+//! permits always add up to the initial number. Java's semaphore lets a release raise the number above the initial one, but a
+//! checker that allowed this could not detect a permit that was given back twice. So a semaphore that starts at 0 and is used for
+//! signalling is not of this type.
 //!
 //! An acquire that was answered "no" (`"ok":false`) found fewer permits free than it asked for.
 //!

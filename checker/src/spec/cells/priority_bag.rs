@@ -1,4 +1,4 @@
-//! Priority-bag: gives its values back, those of the greatest priority first, and equal ones in any order.
+//! Priority-bag: returns the values with the greatest priority first, and values with equal priority in any order.
 //!
 //! # Semantics
 //! A value is a pair `[priority, value]`: `insert` puts it in, `poll` takes any of those with the greatest priority, or answers `null`
@@ -6,7 +6,7 @@
 //! The header's initial value is `null` (empty).
 //!
 //! # Unknown results
-//! A `poll` without a recorded value, and every `info` one, takes any of those that it may take, or nothing.
+//! A `poll` without a recorded value, and every `info` one, takes any value that a poll may take, or nothing.
 
 use super::super::{Row, SpecKind, functions};
 use super::{Cells, CellsOp, CellsRet, Decoded, Rules, Table, bag, count, with_count};

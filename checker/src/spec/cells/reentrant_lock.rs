@@ -1,9 +1,9 @@
 //! Reentrant-mutex: a lock that its holder may take again.
 //!
 //! # Semantics
-//! As a [mutex](super::lock), but the process that holds it may acquire it once more, and holds it until it has released it as often.
-//! Who holds it alone may take it in shared mode too; who holds it in shared mode cannot take it alone. An acquire by the holder answers with the
-//! fence that it has.
+//! Like a [mutex](super::lock), but the holder may acquire it again, and holds it until it has released it the same number of
+//! times. An exclusive holder may also take it in shared mode. A shared holder cannot take it exclusively. An acquire by the
+//! holder returns the fence that the holder already has.
 
 use super::super::{Row, SpecKind, functions};
 use super::{Rules, Table, lock};

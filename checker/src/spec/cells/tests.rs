@@ -1,4 +1,4 @@
-//! Each data type of cells: what it allows, and what not.
+//! Each data type of cells: what it allows, and what it forbids.
 
 use super::super::testing::{replay_as, run};
 use super::*;
@@ -79,9 +79,9 @@ fn what_each_allows() {
                 "AacquireS=3 BacquireS=3",
                 "Arelease=no Aacquire Brelease=no",
                 "Aacquire:50 Xexpire:50 Bacquire Arelease=no",
-                // Nobody says what the late release was told.
+                // The answer to the late release is not recorded.
                 "Aacquire:50 Xexpire:50 Bacquire Arelease Cacquire=no",
-                // It was over before, and is another one now.
+                // The old lease ended earlier, and this is a new one.
                 "Aacquire:50 Arelease Aacquire:90 Xexpire:50 Bacquire=no",
                 "Xexpire:50",
             ][..],

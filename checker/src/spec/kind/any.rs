@@ -1,4 +1,4 @@
-//! Whichever data type it is, by one type: for what is not worth its compilation for each of them.
+//! One Rust type for all data types, for code that is not worth compiling for each of them.
 //!
 //! [`SpecKind::object`](super::SpecKind::object) and [`SpecKind::operation`](super::SpecKind::operation) make them. A step costs a branch
 //! and an allocation more than that of the data type itself.
@@ -8,7 +8,7 @@ use crate::spec::{
     SequentialSpec, Set, Stack,
 };
 
-/// One variant a type: of the specification, and of its states, operations and results.
+/// One variant per data type, for the specification and for its states, operations and results.
 macro_rules! any {
     ($($type:ident),+) => {
         /// The specification of one object.

@@ -5,10 +5,10 @@ use crate::spec::append_list::Sequence;
 use crate::spec::{AnyState, Element, Priority, SpecKind};
 use std::fmt;
 
-/// More than these are counted.
+/// Items beyond this number are only counted.
 const SHOWN: usize = 12;
 
-/// What an object holds: what a container gives next stands first.
+/// What an object holds. The item that a container returns next comes first.
 ///
 /// # Examples
 /// ```
@@ -28,7 +28,7 @@ pub struct Contents {
 impl Contents {
     /// These things.
     pub fn of(items: impl IntoIterator<Item = String>) -> Self {
-        // Else nothing would be seen of an empty text.
+        // Otherwise an empty text would be invisible.
         let seen = |item: String| if item.is_empty() { "\"\"".into() } else { item };
         let mut items = items.into_iter().map(seen);
         Self { items: items.by_ref().take(SHOWN).collect(), more: items.count() }
@@ -104,7 +104,7 @@ fn of_element(element: &Element, history: &History) -> String {
     }
 }
 
-/// What the cells of a type mean is said in its file.
+/// The file of each type explains what its cells mean.
 fn of_cells(table: &[(Value, Value)], kind: SpecKind, history: &History) -> Contents {
     let plain = |value: Value| history.values().plain(value).into_owned();
     let number = |value: Value| value.as_small_int();

@@ -1,4 +1,4 @@
-//! What the functions of a data type take, answer and do: one table a type, which stands in its file.
+//! The arguments, results and meaning of the functions of a data type. Each type has one table, in its own file.
 //!
 //! The formats, `tribunal specs`, the documentation and messages read it, so a function is described once.
 
@@ -12,16 +12,16 @@ pub struct Row {
     pub function: Function,
     /// What it is called with; empty: nothing.
     pub argument: &'static str,
-    /// What it answers; empty: that it has happened.
+    /// Its result. If empty, it only reports that it happened.
     pub result: &'static str,
     /// What it does.
     pub meaning: &'static str,
-    /// Other names that people give it, in small letters without `_`, `-` and blanks. A name stands in one row of all tables, for
-    /// formats look it up there.
+    /// Other names that people give it, in lower case without `_`, `-` and spaces. A name appears in only one row of all tables,
+    /// because formats look it up there.
     pub also: &'static [&'static str],
 }
 
-/// What a function may answer, beside that it has happened.
+/// What a function may answer, apart from the fact that it happened.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub enum Answer {
@@ -31,7 +31,7 @@ pub enum Answer {
     Done,
     /// What was there before.
     Before,
-    /// What it found; unless that is what it expected, it changed nothing.
+    /// The value that it found. It changed nothing unless that was the expected value.
     Found,
     /// That it was refused, and had no effect.
     Refused,
@@ -57,7 +57,7 @@ impl Answer {
     }
 }
 
-/// All answers that a function may give: formats read them, under whichever names, and `tribunal specs` lists them.
+/// All answers that a function may give. Formats read them under various names, and `tribunal specs` lists them.
 #[must_use]
 pub fn answers(function: Function) -> &'static [Answer] {
     match function {

@@ -1,9 +1,9 @@
-//! Arrays as numbers: persistent arrays of words, equal arrays one number.
+//! Arrays as numbers: persistent arrays of words, where equal arrays have the same number.
 //!
 //! # Algorithm
-//! A binary tree over the indices, as deep as the length needs, of hash-consed pairs ([`Pairs`]): a leaf is a word, an
-//! inner node its two halves, and a half of zeros is [`EMPTY`], whatever its size. To set a word rebuilds the nodes on its
-//! path; all others are shared.
+//! An array is a binary tree of hash-consed pairs ([`Pairs`]) over the indices, as deep as the length needs. A leaf is a word,
+//! and an inner node is its two halves. A half of zeros is [`EMPTY`], whatever its size. Setting a word rebuilds the nodes on its
+//! path. All other nodes are shared.
 //!
 //! # Correctness
 //! Arrays of one length have one shape; by induction on the level, equal subtrees of a level are one node
@@ -19,7 +19,7 @@ use crate::limits::{Meter, Stop};
 /// The array of zeros.
 pub(in crate::spec) const EMPTY: u32 = ROOT;
 
-/// Stands in the pair of a leaf in the place of a node.
+/// Takes the place of a node in the pair of a leaf.
 const LEAF: u32 = u32::MAX;
 
 /// Arrays, mostly of one length.
@@ -110,7 +110,7 @@ impl<'a> Arrays<'a> {
         self.pairs.split(node).map_or((EMPTY, EMPTY), |(left, right)| (left, right as u32))
     }
 
-    /// The nodes, for what holds arrays.
+    /// The nodes, for structures that hold arrays.
     pub(in crate::spec) fn pairs(&self) -> &Pairs<'a> {
         &self.pairs
     }

@@ -1,4 +1,4 @@
-//! Pairs as numbers: what sequences and arrays are made of, so that a state of any size is one number.
+//! Pairs as numbers. Sequences and arrays are made of them, so that a state of any size is one number.
 //!
 //! # Problem
 //! A state of size s costs O(s) to copy, hash and compare, at every step; along a history of n operations that is O(n²).
@@ -22,7 +22,7 @@ use hashbrown::HashTable;
 use rustc_hash::FxBuildHasher;
 use std::hash::BuildHasher;
 
-/// The node that is no pair.
+/// The node that is not a pair.
 pub(in crate::spec) const ROOT: u32 = 0;
 
 const SHARD_BITS: u32 = 5;
@@ -77,7 +77,7 @@ impl<'a> Pairs<'a> {
         Ok(number(row, index))
     }
 
-    /// Takes bytes for what is kept beside the nodes.
+    /// Charges bytes for data that is kept beside the nodes.
     pub(in crate::spec) fn charge(&self, bytes: usize) -> Result<(), Stop> {
         self.meter.charge(bytes)
     }

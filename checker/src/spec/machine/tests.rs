@@ -17,13 +17,13 @@ use std::sync::Mutex;
 type Actions<S> =
     Vec<(<S as crate::spec::SequentialSpec>::Op, Option<<S as crate::spec::SequentialSpec>::Ret>)>;
 
-/// Takes the walk's steps, each (from which of the states met so far, which action), and compares; from two threads, which
-/// share the machine and take the steps in opposite orders.
+/// Takes the steps of the walk and compares the results. Each step is a state met so far and an action. Two threads share the
+/// machine and take the steps in opposite orders.
 fn agree<S: RecordedSpec>(spec: &S, actions: &Actions<S>, walk: &[(usize, usize)]) {
     agree_on(spec, actions, walk, &|_| false);
 }
 
-/// Likewise, where a number is of a state and of how many steps for which `counts` holds led to it.
+/// Like `agree`, where a number stands for a state and for how many steps that satisfy `counts` led to it.
 fn agree_on<S: RecordedSpec>(
     spec: &S,
     actions: &Actions<S>,
@@ -107,7 +107,7 @@ fn queue() -> impl Strategy<Value = Actions<Queue>> {
     ]
 }
 
-/// Texts of lengths about a label's, of few letters so that pieces meet.
+/// Texts about as long as a label, with few letters so that pieces coincide.
 fn texts() -> impl Strategy<Value = String> {
     prop_oneof!["[ab]{0,3}", "[ab]{6,8}", "(a|\0|é){0,9}", "a{0,20}"]
 }
@@ -224,7 +224,7 @@ proptest! {
     }
 }
 
-/// Does all actions in order, and says what memory that took.
+/// Runs all actions in order, and returns the memory that this took.
 fn spent<S: RecordedSpec>(spec: &S, actions: &Actions<S>) -> u64 {
     let meter = Meter::unlimited();
     let machine = spec.machine(actions, &meter).expect("no limit");

@@ -1,7 +1,7 @@
 //! Multi-registers as a machine: a state is an array of the keys' values.
 //!
-//! An access takes the logarithm of the number of keys that the actions name. A word is the number of a value, or 0 where
-//! the key holds its initial one, so that each map has one array; see [`Arrays`] for why that is one number.
+//! An access takes time logarithmic in the number of keys that the actions name. A word is the number of a value, or 0 if the key
+//! holds its initial value, so each map has exactly one array. See [`Arrays`] for why that array is one number.
 
 use crate::history::{KeyId, Value};
 use crate::limits::{Meter, Stop};
@@ -63,7 +63,7 @@ impl Action {
         }
     }
 
-    /// The values that keys may hold behind it: of each key the last that it writes.
+    /// The values that keys may hold after it: for each key, the last value that it writes.
     fn writes(&self, mut found: impl FnMut(usize, u64)) {
         match self {
             Self::Never => {}
@@ -191,7 +191,7 @@ impl Machine for MultiRegisterMachine<'_> {
 
     fn replaced(&self, state: u32, action: u32, found: &mut dyn FnMut(u32)) {
         let action = &self.actions[action as usize];
-        // Of a cas of unknown answer nothing is told: it may have changed nothing.
+        // Nothing is reported for a cas with an unknown answer, because it may have changed nothing.
         if matches!(action, Action::Cas(_, _, _, None | Some(false))) {
             return;
         }
@@ -239,7 +239,7 @@ impl<'a> Names<'a> {
         Action::Cas(self.key(key), self.value(old), self.value(new), answer)
     }
 
-    /// A transaction without the reads of which nothing is known.
+    /// A transaction without the reads whose results are unknown.
     fn txn(&mut self, accesses: &[Access], reads: Option<&[Value]>) -> Action {
         let count = accesses.iter().filter(|access| matches!(access, Access::Read(_))).count();
         if reads.is_some_and(|reads| reads.len() != count) {

@@ -1,6 +1,6 @@
-//! Priority queues as a machine: a state is an array of how often each value is in, values in ascending order.
+//! Priority queues as a machine: a state is an array with the count of each value, in ascending order of values.
 //!
-//! To insert, and to find and take the greatest value, takes the logarithm of the number of values that the actions name,
+//! Inserting, and finding and taking the greatest value, take time logarithmic in the number of values that the actions name,
 //! whatever the length of the queue. See [`Arrays`] for why equal queues are one number.
 
 use crate::limits::{Meter, Stop};
@@ -76,7 +76,7 @@ impl<'a> PriorityQueueMachine<'a> {
         self.arrays.set(state, place, self.arrays.get(state, place) + 1)
     }
 
-    /// The queue without one of its greatest values, if that is what `wanted` takes.
+    /// The queue without one of its greatest values, if that value matches `wanted`.
     fn poll(&self, state: u32, wanted: Option<usize>) -> Result<Option<u32>, Stop> {
         match self.arrays.last(state) {
             Some((place, count)) if wanted.is_none_or(|wanted| wanted == place) => {

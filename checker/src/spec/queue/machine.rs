@@ -1,19 +1,20 @@
-//! Queues as a machine: a state is how many values went in and came out, and an array of those that are in.
+//! Queues as a machine: a state is how many values went in and came out, and an array of the values in the queue.
 //!
 //! # Algorithm
-//! The i-th value that goes in stands at position i for ever. The values in, from position `head` to before `tail`, are an
-//! array over the smallest aligned block of positions (of a power of two) that has them all, so that the tree is as deep
-//! as the queue is long, but for the moment in which it crosses the edge of a large block. See [`Arrays`].
+//! The i-th value that goes in keeps position i for ever. The values in the queue have the positions from `head` to just before
+//! `tail`. They are stored as an array over the smallest aligned block of positions (a power of two) that has them all. So the
+//! depth of the tree depends on the length of the queue, except while the queue crosses the edge of a large block. See
+//! [`Arrays`].
 //!
 //! # Correctness
-//! The block is a function of `head` and `tail`; so a state's number is one for (head, tail, values). It is exact, but
-//! finer than equality of queues: equal queues have one number iff equally many values came out of them. A search loses
-//! nothing by that, for it only ever compares states after the same dequeues, and those that took a value are known by
-//! their results. Only a dequeue whose result is unknown may have taken a value here and none there; histories with one are
+//! The block is a function of `head` and `tail`, so a state's number stands for (head, tail, values). This is exact, but finer
+//! than equality of queues: equal queues have the same number iff equally many values came out of them. A search loses nothing by
+//! that, because it only compares states after the same dequeues, and their results show which of them took a value. Only a
+//! dequeue with an unknown result may have taken a value in one state and none in the other. Histories with such a dequeue are
 //! left to [`Interned`](super::Interned).
 //!
 //! # Complexity
-//! A step takes the logarithm of the length of the queue, but for those edges.
+//! A step takes time logarithmic in the length of the queue, except at those edges.
 
 use crate::history::Value;
 use crate::limits::{Meter, Stop};

@@ -1,7 +1,7 @@
 //! Registers as a machine: the state's number is the value's.
 //!
-//! Every value that a register may hold stands in an action or is the initial one, so all states are known beforehand: a
-//! step looks at its action alone, without a lock, a table or a copy.
+//! Every value that a register may hold appears in an action or is the initial one, so all states are known in advance. A step
+//! looks only at its action, without a lock, a table or a copy.
 
 use crate::history::Value;
 use crate::limits::{Meter, Stop};
@@ -20,7 +20,7 @@ pub(super) struct RegisterMachine {
 enum Action {
     /// Its result is never right.
     Never,
-    /// Any value is.
+    /// Any value is right.
     Anything,
     Read(u32),
     Write(u32),

@@ -47,8 +47,8 @@ impl NotOneWriter {
     }
 }
 
-/// That each key of a register history is written by one process, by plain writes. Operations that failed and cas that
-/// answered "mismatch" do not count; writes of unknown outcome do.
+/// Checks that each key of a register history is written by one process, with plain writes. Failed operations do not count, and
+/// neither does a cas that answered "mismatch". Writes of unknown outcome do count.
 ///
 /// # Errors
 /// The first operation, in the order of the input, that shows the contrary.

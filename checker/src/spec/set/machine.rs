@@ -1,8 +1,8 @@
-//! Sets as a machine: a state is an array of bits, one an element that the actions name.
+//! Sets as a machine: a state is an array of bits, one for each element that the actions name.
 //!
-//! To add, remove or look for an element takes the logarithm of the number of elements, to read the whole set the
-//! comparison of two numbers, for what a read returned is made an array once, with the machine. See [`Arrays`] for why
-//! equal sets are one number.
+//! Adding, removing or looking for an element takes time logarithmic in the number of elements. Reading the whole set only
+//! compares two numbers, because the result of each read is turned into an array once, when the machine is made. See [`Arrays`]
+//! for why equal sets are one number.
 
 use crate::bits::{has, with, without};
 use crate::limits::{Meter, Stop};
@@ -64,7 +64,7 @@ impl<'a> SetMachine<'a> {
             let answer = match ret {
                 None => None,
                 Some(SetRet::Answer(answer)) => Some(*answer),
-                // A list with repetitions, in ascending order, is no set.
+                // A sorted list with repetitions is not a set.
                 Some(SetRet::Elements(elements))
                     if *op == SetOp::Read && elements.is_sorted_by(|a, b| a < b) =>
                 {
