@@ -1,12 +1,13 @@
-//! Sets of small numbers, a bit for each. `bitvec` does what is done to them. This is the one module that works on whole words, for sets that are
-//! asked, joined and compared at every step of a search: through `bitvec` a search of registers takes 1.4 times as long, and one of who took what
-//! from a queue twice (docs/performance.md says on which machine figures are measured).
+//! Sets of small numbers, one bit for each number. `bitvec` provides the operations on them. This is the only module that works
+//! on whole words. It is for sets that are queried, joined and compared at every step of a search. With `bitvec`, a search of
+//! registers takes 1.4 times as long, and a search of who took what from a queue takes twice as long (docs/performance.md names
+//! the machine for these figures).
 
 use bitvec::prelude::{BitSlice, Lsb0};
 use bitvec::view::BitView;
 use word::{Word, of, of_mut};
 
-/// `bitvec` takes no words that are longer than those of the machine.
+/// `bitvec` does not accept words that are longer than the machine's words.
 #[cfg(not(target_pointer_width = "32"))]
 mod word {
     pub(super) type Word = u64;
@@ -20,7 +21,7 @@ mod word {
     }
 }
 
-/// Half as long ones, the lower half first: so the members keep their places.
+/// Words of half the length, the lower half first, so that the members keep their positions.
 #[cfg(target_pointer_width = "32")]
 mod word {
     pub(super) use bytemuck::{cast_slice as of, cast_slice_mut as of_mut};
@@ -30,49 +31,49 @@ mod word {
 /// A set of any size; member `i` is bit `i % 64` of word `i / 64`.
 pub(crate) type Bits = BitSlice<Word, Lsb0>;
 
-/// The set that words hold.
+/// The set that these words hold.
 #[inline]
 pub(crate) fn bits(words: &[u64]) -> &Bits {
     of(words).view_bits()
 }
 
-/// The set that words hold.
+/// The set that these words hold.
 #[inline]
 pub(crate) fn bits_mut(words: &mut [u64]) -> &mut Bits {
     of_mut(words).view_bits_mut()
 }
 
-/// Whether a set has a number: as [`bits`] tells, for those who ask at every step.
+/// Whether a set contains a number. Gives the same answer as [`bits`], for callers that ask at every step.
 #[inline]
 pub(crate) fn contains(words: &[u64], member: usize) -> bool {
     has(words[member / 64], member % 64)
 }
 
-/// Puts a number in, likewise.
+/// Inserts a number, working on whole words.
 #[inline]
 pub(crate) fn insert(words: &mut [u64], member: usize) {
     words[member / 64] = with(words[member / 64], member % 64);
 }
 
-/// Takes a number out, likewise.
+/// Removes a number, working on whole words.
 #[inline]
 pub(crate) fn remove(words: &mut [u64], member: usize) {
     words[member / 64] = without(words[member / 64], member % 64);
 }
 
-/// Whether a set of numbers below 64 has one.
+/// Whether a set of numbers below 64 contains `member`.
 #[inline]
 pub(crate) fn has(set: u64, member: usize) -> bool {
     set >> member & 1 != 0
 }
 
-/// The set with one more.
+/// The set with `member` added.
 #[inline]
 pub(crate) fn with(set: u64, member: usize) -> u64 {
     set | 1 << member
 }
 
-/// The set without one.
+/// The set with `member` removed.
 #[inline]
 pub(crate) fn without(set: u64, member: usize) -> u64 {
     set & !(1 << member)
@@ -88,7 +89,7 @@ pub(crate) fn members(mut set: u64) -> impl Iterator<Item = usize> {
     })
 }
 
-/// The members of a set, ascending, for those who ask at every step.
+/// Visits the members of a set in ascending order, for callers that do this at every step.
 #[inline]
 pub(crate) fn each(words: &[u64], mut visit: impl FnMut(usize)) {
     for (index, &word) in words.iter().enumerate() {
@@ -96,7 +97,7 @@ pub(crate) fn each(words: &[u64], mut visit: impl FnMut(usize)) {
     }
 }
 
-/// How many members a set has, likewise.
+/// The number of members of a set, counted on whole words.
 #[inline]
 pub(crate) fn size(words: &[u64]) -> u32 {
     words.iter().map(|word| word.count_ones()).sum()
@@ -130,14 +131,14 @@ pub(crate) fn common(a: &[u64], b: &[u64]) -> Vec<u64> {
     a.iter().zip(b).map(|(a, b)| a & b).collect()
 }
 
-/// Whether every member of one set is in another one of that size.
+/// Whether every member of `a` is in `b`. Both sets have the same size.
 #[inline]
 pub(crate) fn is_within(a: &[u64], b: &[u64]) -> bool {
-    // Without a way out in the middle: the sets are short.
+    // No early exit, because the sets are short.
     a.iter().zip(b).map(|(a, b)| a & !b).fold(0, |all, word| all | word) == 0
 }
 
-/// Calls `visit` with every member of `a` that is not in `b`, ascending, until it gives an error.
+/// Calls `visit` with every member of `a` that is not in `b`, in ascending order, until it returns an error.
 #[inline]
 pub(crate) fn each_apart<E>(
     a: &[u64],
@@ -154,7 +155,7 @@ pub(crate) fn each_apart<E>(
     Ok(())
 }
 
-/// The set with every member that is so much more than one of them; what lies beyond the words is left out.
+/// The set, plus each of its members increased by `by`. Members that do not fit in the words are left out.
 pub(crate) fn with_shifted(set: &[u64], by: usize, words: usize) -> Vec<u64> {
     let mut all = set.to_vec();
     all.resize(words, 0);

@@ -1,6 +1,6 @@
 //! Evidence for a verdict that someone else can check without trusting the engine.
 //!
-//! All of it is in operation ids. An `info` operation is everywhere in a certificate (it happened) or nowhere.
+//! All evidence uses operation ids. An `info` operation appears everywhere in a certificate (it happened) or nowhere.
 
 pub mod rules;
 
@@ -8,7 +8,7 @@ use crate::history::{History, KeyId, OpId, ProcessId};
 use crate::isolation::{Refuted, Witnessed};
 use crate::model::Model;
 
-/// A core of at most this many operations can be judged by enumerating orders: larger ones are said to be exhausted.
+/// A core of at most this many operations can be checked by enumerating orders. Larger cores are marked as exhausted.
 pub(crate) const ENUMERABLE: usize = 12;
 
 /// Evidence for either verdict.
@@ -65,20 +65,20 @@ pub enum Witness {
         /// The bound.
         bound: Staleness,
     },
-    /// It would have millions of entries and is not written down.
+    /// The witness would have millions of entries, so it is not written.
     Omitted,
-    /// The guarantees read off recorded replica logs: nothing is existential, the logs are the evidence.
+    /// The guarantees were checked on recorded replica logs. Nothing has to be searched for: the logs are the evidence.
     Logs,
     /// Isolation levels: a commit order, and who read from whom.
     Transactions(Witnessed),
-    /// buffered-durable-linearizable: one view, and what each crash took back.
+    /// buffered-durable-linearizable: one view, and the operations that each crash undid.
     Recovered {
-        /// All operations that took effect, lost ones too.
+        /// All operations that took effect, including lost ones.
         view: Vec<OpId>,
         /// In the order of time.
         crashes: Vec<Recovery>,
     },
-    /// Where vector clocks count: a witness of the [encoded](crate::model::clocks::encode) history.
+    /// For histories whose vector clocks matter: a witness of the [encoded](crate::model::clocks::encode) history.
     Clocked {
         /// The model for which it was encoded.
         model: Model,
@@ -87,31 +87,31 @@ pub enum Witness {
     },
 }
 
-/// What a crash took back.
+/// The operations that a crash undid.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Recovery {
     /// How many operations of the view come before the crash.
     pub after: usize,
-    /// The store fell back to the state that it had when so many operations of the view had taken effect; as many as `after` if
-    /// nothing was lost.
+    /// The store fell back to its state after this many operations of the view. Equal to `after` if nothing was lost.
     pub back_to: usize,
 }
 
 /// How stale reads are, at most.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Staleness {
-    /// Each read returns one of the last so many writes; the initial value counts as the first write. 1 or more.
+    /// Each read returns one of the last k writes, where k is this number (1 or more). The initial value counts as the first
+    /// write.
     Versions(u32),
-    /// Reads are as fresh as if each had started so much earlier, in the history's clock.
+    /// Reads are as fresh as if each had started this much earlier, on the history's clock.
     Time(u64),
 }
 
 /// A legal total order of some operations.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct View {
-    /// Whose view, where views are by process.
+    /// The process of the view, if views are by process.
     pub process: Option<ProcessId>,
-    /// Of which key, where views are by key.
+    /// The key of the view, if views are by key.
     pub key: Option<KeyId>,
     /// The operations in order.
     pub order: Vec<OpId>,
@@ -125,7 +125,7 @@ pub enum Refutation {
     Cycle {
         /// The cycle: the `to` of each edge is the `from` of the next, and of the last that of the first.
         edges: Vec<Edge>,
-        /// Forced orders that the derivations in the cycle rest on, each derived from earlier ones alone; often none.
+        /// Forced orders that the derivations in the cycle use. Each is derived only from earlier ones. Often empty.
         lemmas: Vec<Edge>,
     },
     /// A one-step violation.
@@ -134,14 +134,14 @@ pub enum Refutation {
         kind: OneStep,
         /// The read (or other observer) that breaks it.
         read: OpId,
-        /// The operations it breaks it with, in the order the rule names them.
+        /// The other operations involved, in the order in which the rule names them.
         with: Vec<OpId>,
     },
-    /// A sub-history that violates the model by itself and cannot be mended by putting back what was left out.
+    /// A sub-history that violates the model by itself. Adding the other operations back cannot repair it.
     Core {
         /// The operations of the sub-history.
         operations: Vec<OpId>,
-        /// Those among them whose results are cut off, as a prefix of the history leaves them.
+        /// The operations among them whose results are cut off, as in a prefix of the history.
         pending: Vec<OpId>,
         /// The operation that cannot be placed.
         stuck: Option<OpId>,
@@ -154,21 +154,21 @@ pub enum Refutation {
     Transactions(Refuted),
     /// Answers of a versioned store that contradict one another.
     Versions {
-        /// The operations: first the one that does not fit. None where watchers alone show it.
+        /// The operations, starting with the one that does not fit. Empty if watchers alone show the violation.
         operations: Vec<OpId>,
-        /// The revision at which it shows.
+        /// The revision at which the violation shows.
         revision: i64,
         /// One sentence, without its full stop, that names the operation, the revision and the key.
         text: Box<str>,
     },
     /// A promise of a protocol is broken.
     Promise {
-        /// How.
+        /// How it is broken.
         violation: tribunal_protocols::Violation,
-        /// The operations of its events: first the one that does not fit.
+        /// The operations of its events, starting with the one that does not fit.
         operations: Vec<OpId>,
     },
-    /// Where only vector clocks show it: a refutation of the [encoded](crate::model::clocks::encode) history.
+    /// For violations that only vector clocks show: a refutation of the [encoded](crate::model::clocks::encode) history.
     Clocked {
         /// The model for which it was encoded.
         model: Model,
@@ -180,7 +180,7 @@ pub enum Refutation {
 }
 
 impl Refutation {
-    /// A refutation of the encoding of a history, as one of the history.
+    /// Turns a refutation of the encoded history into a refutation of the history itself.
     #[must_use]
     pub fn clocked(self, history: &History, model: Model) -> Self {
         let operations = self.named().into_iter().filter(|op| op.index() < history.len()).collect();
@@ -192,7 +192,7 @@ impl Refutation {
         Self::Core { operations, pending: Vec::new(), stuck: None, longest: Vec::new(), exhausted }
     }
 
-    /// The same with other ids.
+    /// The same refutation with other ids.
     pub(crate) fn renamed(&self, name: &dyn Fn(OpId) -> OpId) -> Self {
         let all = |ops: &[OpId]| -> Vec<OpId> { ops.iter().map(|&op| name(op)).collect() };
         let edge = |edge: &Edge| {
@@ -217,7 +217,7 @@ impl Refutation {
                 longest: all(longest),
                 exhausted: *exhausted,
             },
-            // Their numbers mean something in one history alone.
+            // Their numbers are valid in one history only.
             Self::Promise { operations, .. } | Self::Clocked { operations, .. } => {
                 Self::core(all(operations), true)
             }
@@ -269,17 +269,18 @@ pub enum OneStep {
     MissingWrite,
     /// It read a value that is written only after it has ended: one such write.
     FutureRead,
-    /// Whichever write it read from, more writes came between than the model allows: the writes that did.
+    /// Whichever write it read from, more writes came between than the model allows. Names the writes that came between.
     Outdated,
-    /// A final look at a set lacks an element that was put in, and that nobody took out: what put it in, unless it was there at first.
+    /// A final read of a set lacks an element that was added and never removed. Names the add, unless the element was there
+    /// initially.
     Lost,
-    /// A final look at a set shows an element that was taken out: what took it out.
+    /// A final read of a set shows an element that was removed. Names the removal.
     Returned,
-    /// A list of a set's elements has one twice.
+    /// A list of a set's elements contains an element twice.
     Repeated,
-    /// A final read of a counter is no sum of what was added.
+    /// A final read of a counter is not a sum of the added amounts.
     WrongSum,
-    /// A transaction found another value than it had itself read or written there just before.
+    /// A transaction read a value that differs from the one it had itself read or written there just before.
     Torn,
 }
 
@@ -319,7 +320,7 @@ impl OneStep {
         }
     }
 
-    /// Whether it is told by values alone: neither time nor the order of a process has a part in it.
+    /// Whether values alone show the violation, without time or program order.
     #[must_use]
     pub fn is_timeless(self) -> bool {
         matches!(self, Self::ThinAir | Self::Torn)

@@ -1,19 +1,19 @@
-//! What others found out about a history, kept with it for the next question.
+//! Facts that other modules derived from a history, cached with it for the next check.
 
 use std::any::Any;
 use std::fmt;
 use std::sync::{Arc, OnceLock};
 
-/// One thing of a type that those know who keep it. A copy of the history begins without, since it may be changed before anybody
-/// sees it.
+/// One cached value, whose type only the caller knows. A copy of the history starts with an empty cache, because the copy may be
+/// changed before it is used.
 #[derive(Default)]
 pub(crate) struct Kept(OnceLock<Arc<dyn Any + Send + Sync>>);
 
 impl Kept {
-    /// What is kept, or what `find` finds now.
+    /// Returns the cached value, or calls `find` now.
     ///
     /// # Panics
-    /// If something of another type is kept.
+    /// If the cached value has another type.
     pub(crate) fn get_or_find<T: Any + Send + Sync>(&self, find: impl FnOnce() -> T) -> Arc<T> {
         let kept = self.0.get_or_init(|| Arc::new(find()));
         Arc::clone(kept).downcast().expect("one type is kept")

@@ -1,4 +1,4 @@
-//! Limits: time, memory, interruption; a check that reaches one ends in `unknown`.
+//! Limits on time and memory, and interruption. A check that reaches a limit ends as `unknown`.
 
 mod asked;
 mod guard;
@@ -24,8 +24,8 @@ use std::time::{Duration, Instant};
 pub struct Limits {
     /// Time for one history and model.
     pub timeout: Option<Duration>,
-    /// Bytes that the tables of one check may take together (memo, states, steps). What the process holds besides, the
-    /// history first of all, is the caller's to subtract.
+    /// Bytes that the tables of one check may take together (memo, states, steps). The caller must subtract the other memory of
+    /// the process, above all the history.
     pub memory: Option<u64>,
     /// Set to true to end the check soon.
     pub interrupt: Option<Arc<AtomicBool>>,
@@ -45,7 +45,7 @@ pub enum Stop {
     Interrupted,
     /// The number of steps that the caller gave was used up.
     Budget,
-    /// A stream went on with something that only operations could judge that had been let go.
+    /// A stream continued with something that cannot be checked without operations that were already dropped.
     Forgotten,
 }
 
@@ -83,7 +83,7 @@ impl Watch {
         Self { deadline, interrupt: limits.interrupt.clone() }
     }
 
-    /// Which of them is reached.
+    /// The limit that is reached, if any.
     pub(crate) fn over(&self) -> Option<Stop> {
         if self.interrupt.as_ref().is_some_and(|flag| flag.load(Ordering::Relaxed)) {
             return Some(Stop::Interrupted);
@@ -91,7 +91,7 @@ impl Watch {
         self.deadline.is_some_and(|deadline| Instant::now() >= deadline).then_some(Stop::Timeout)
     }
 
-    /// The time that is left; the longest there is, if there is no limit.
+    /// The time that is left, or the maximum duration if there is no limit.
     fn left(&self) -> Duration {
         self.deadline.map_or(Duration::MAX, |deadline| deadline.saturating_duration_since(Instant::now()))
     }
@@ -105,9 +105,9 @@ pub struct Meter {
     spent: Arc<AtomicU64>,
     /// Set once another thread of the same check has its answer.
     done: Arc<AtomicBool>,
-    /// Of one of several parts: which part has the answer so far, and which one this is.
+    /// For one of several parts: which part has the answer so far, and which part this is.
     part: Option<(Arc<AtomicUsize>, usize)>,
-    /// Where long searches leave what they know.
+    /// Where long searches save their state.
     saved: Option<Arc<SavedSearches>>,
 }
 
@@ -125,7 +125,7 @@ impl Meter {
         }
     }
 
-    /// The same limits for one thread that works on [parts](Self::begin_part), of which `answered` is the least that has the answer.
+    /// The same limits for one thread that works on [parts](Self::begin_part). `answered` is the lowest part that has the answer.
     pub(crate) fn of_parts(&self, answered: &Arc<AtomicUsize>) -> Self {
         Self {
             watch: self.watch.clone(),
@@ -137,19 +137,19 @@ impl Meter {
         }
     }
 
-    /// Goes on with the part of that number, which is interrupted, too, once a part of a lower number has the answer.
+    /// Continues with the part of that number. It is also interrupted once a part with a lower number has the answer.
     pub(crate) fn begin_part(&mut self, number: usize) {
         if let Some((_, own)) = &mut self.part {
             *own = number;
         }
     }
 
-    /// The same; long searches leave there what they know.
+    /// The same meter, with a place where long searches save their state.
     pub(crate) fn saving(self, saved: Option<&Arc<SavedSearches>>) -> Self {
         Self { saved: saved.cloned(), ..self }
     }
 
-    /// Where long searches leave what they know.
+    /// Where long searches save their state.
     pub(crate) fn saved(&self) -> Option<&SavedSearches> {
         self.saved.as_deref()
     }
@@ -183,7 +183,7 @@ impl Meter {
         if step & 0xffff == 0xffff { self.check() } else { Ok(()) }
     }
 
-    /// What tells of time and interruption alone, for work that has no other use for the meter.
+    /// A watch for time and interruption only, for work that does not need the rest of the meter.
     pub(crate) fn watch(&self) -> Watch {
         self.watch.clone()
     }
@@ -197,7 +197,7 @@ impl Meter {
     /// Takes `bytes` more for tables.
     ///
     /// # Errors
-    /// If that is over the limit; the bytes stay taken.
+    /// If that is over the limit. The bytes stay charged.
     pub fn charge(&self, bytes: usize) -> Result<(), Stop> {
         let before = self.spent.fetch_add(bytes as u64, Ordering::Relaxed);
         if before + bytes as u64 > self.memory { Err(Stop::Memory) } else { Ok(()) }
@@ -208,7 +208,7 @@ impl Meter {
         self.spent.fetch_sub(bytes as u64, Ordering::Relaxed);
     }
 
-    /// Makes what was charged for some tables what they take now.
+    /// Updates the charge for some tables to their current size.
     ///
     /// # Errors
     /// As [`charge`](Self::charge).
@@ -221,7 +221,7 @@ impl Meter {
         Ok(())
     }
 
-    /// Takes note that some tables have grown or shrunk, whatever the limit is.
+    /// Records that some tables have grown or shrunk, without checking the limit.
     pub(crate) fn shift(&self, before: u64, now: u64) {
         self.spent.fetch_add(now.wrapping_sub(before), Ordering::Relaxed);
     }
@@ -243,7 +243,7 @@ impl Meter {
     }
 }
 
-/// Bytes that a procedure's tables take: given back when it ends.
+/// The bytes that a procedure's tables take. They are refunded when it ends.
 #[derive(Debug)]
 pub(crate) struct Charged<'a> {
     meter: &'a Meter,
@@ -251,12 +251,12 @@ pub(crate) struct Charged<'a> {
 }
 
 impl<'a> Charged<'a> {
-    /// None yet.
+    /// Starts with no bytes charged.
     pub(crate) fn new(meter: &'a Meter) -> Self {
         Self { meter, bytes: 0 }
     }
 
-    /// So many are taken now.
+    /// Sets the number of bytes that are taken now.
     ///
     /// # Errors
     /// If that is over the limit.

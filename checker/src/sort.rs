@@ -1,26 +1,26 @@
 //! Sorting by a key, compiled once.
 //!
-//! The standard library's sorts are compiled anew for each type and each way to compare, some thousand lines at a time, and so many
-//! callers would make up a good part of the build. Here each key becomes a 64-bit number in the same order, and one sort puts these in
-//! order, each with the place of its item. A key is asked for once an item, not once a comparison.
+//! The standard library's sorts are compiled again for each type and each comparison, a few thousand lines each time. With this
+//! many callers, that would be a large part of the build. Here each key becomes a 64-bit number with the same order, and one sort
+//! orders these numbers, each with the position of its item. A key is computed once per item, not once per comparison.
 
 use crate::limits;
 use std::cmp::{Ordering, Reverse};
 
-/// Items in the order of a key; those with equal keys as they came.
+/// The items, sorted by a key. Items with equal keys keep their order.
 ///
 /// # Complexity
-/// O(n log n), and 16 bytes an item for the time being.
+/// O(n log n), and 16 temporary bytes per item.
 pub(crate) fn sorted<T: Copy, K: Key>(items: impl IntoIterator<Item = T>, key: impl Fn(T) -> K) -> Vec<T> {
     let mut items: Vec<T> = items.into_iter().collect();
     by_key(&mut items, key);
     items
 }
 
-/// Sorts items by a key; those with equal keys stay as they stand.
+/// Sorts items by a key. Items with equal keys keep their order.
 ///
 /// # Complexity
-/// O(n log n), or O(n) if they are in order; 16 bytes an item, and a copy of it, for the time being.
+/// O(n log n), or O(n) if they are in order. Temporary memory: 16 bytes and one copy per item.
 pub(crate) fn by_key<T: Copy, K: Key>(items: &mut [T], key: impl Fn(T) -> K) {
     let mut ranks: Vec<(u64, u32)> =
         items.iter().zip(0..).map(|(&item, at)| (key(item).rank(), at)).collect();
@@ -33,11 +33,11 @@ pub(crate) fn by_key<T: Copy, K: Key>(items: &mut [T], key: impl Fn(T) -> K) {
     }
 }
 
-/// Sorts items as `compare` says; equal ones stay as they stand. For keys that are no numbers, where there are not many: a comparison is
-/// a call.
+/// Sorts items by `compare`. Equal items keep their order. Use it for a small number of keys that are not numbers, because each
+/// comparison is a function call.
 ///
 /// # Complexity
-/// O(n log n), and 16 bytes an item for the time being.
+/// O(n log n), and 16 temporary bytes per item.
 pub(crate) fn by<T>(items: &mut [T], compare: impl Fn(&T, &T) -> Ordering) {
     let mut places = places(items.len(), &|a, b| compare(&items[a], &items[b]));
     for at in 0..items.len() {
@@ -61,7 +61,7 @@ fn places(count: usize, compare: &dyn Fn(usize, usize) -> Ordering) -> Vec<usize
     places
 }
 
-/// Sorts what all callers sort; false if it was in order.
+/// The one sort that all callers share. Returns false if the ranks were already in order.
 fn put_in_order(ranks: &mut [(u64, u32)]) -> bool {
     if ranks.is_sorted() {
         return false;

@@ -1,5 +1,5 @@
-//! The synchronisation primitives of the search, and how its threads share work: the one place where an exploration of
-//! interleavings swaps them.
+//! The synchronisation primitives of the search, and how its threads share work. This is the only place where an exploration of
+//! interleavings replaces them.
 //!
 //! Locks come from the standard library, threads from rayon's current pool. In this crate's own tests, a scheduler that
 //! explores interleavings takes the place of both while [`explored`] says so: every step of a search from lock to
@@ -54,7 +54,7 @@ pub(crate) fn join<A: Send, B: Send>(a: impl FnOnce() -> A + Send, b: impl FnOnc
     rayon::join_context(|_| a(), b)
 }
 
-/// What `work` makes of each item, in the order of the items.
+/// The result of `work` for each item, in the order of the items.
 pub(crate) fn map<T: Sync, R: Send>(items: &[T], work: impl Fn(&T) -> R + Send + Sync) -> Vec<R> {
     #[cfg(test)]
     if explored::is_on() {

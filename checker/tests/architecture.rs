@@ -1,22 +1,21 @@
-//! Holds the directions in which the modules of the checker may use each other, and the sizes of the whole repository, by reading
-//! the sources.
+//! Reads the sources to check which modules of the checker may use each other, and the size limits of the whole repository.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-/// What a reader takes in at once: the lines of a file, the files of a folder.
+/// What a reader can take in at once: the maximum lines of a file and files of a folder.
 const LINES: usize = 400;
 const FILES: usize = 20;
 
-/// What ends so is code. Data are not read side by side: a litmus history, a snapshot, a schema.
+/// Files with these extensions are code. Data files, such as litmus histories, snapshots and schemas, are not read side by side.
 const CODE: &[&str] = &["rs", "py", "pyi", "js", "css", "sh", "go"];
 
 /// A part of the checker (path prefixes under `src/`), and the modules at the crate's root that it may name.
 ///
-/// The two judges that keep the engine honest, `naive` and `certificate::verify`, share only meaning with it: what a
-/// history is, what a data type does, what a certificate says, what a model is called, what a limit is; and sets of bits.
+/// `naive` and `certificate::verify` check the engine, so they share only definitions with it: histories, data types,
+/// certificates, the names of models, and limits. They also share sets of bits.
 const ALLOWED: &[(&str, &[&str])] = &[
     ("naive", &["bits", "history", "spec", "evidence", "isolation", "model", "limits", "naive"]),
     ("problem", &["history", "spec", "evidence", "isolation", "model", "limits", "sort", "sync", "problem"]),
@@ -33,7 +32,7 @@ const ALLOWED: &[(&str, &[&str])] = &[
     ("limits", &["limits"]),
     ("verdict", &["evidence", "limits"]),
     ("model", &["history", "isolation", "model"]),
-    // Makes small what others have judged: they are handed in.
+    // Shrinks what others have checked. The checks are passed in.
     ("minimise", &["history", "spec", "evidence", "model", "limits", "problem", "sort", "minimise"]),
     (
         "engine",
@@ -70,7 +69,7 @@ const ALLOWED: &[(&str, &[&str])] = &[
     ),
 ];
 
-/// Where no module needs another one in a circle, at any depth.
+/// Parts whose modules must not depend on each other in a cycle, at any depth.
 const WITHOUT_CIRCLES: &[&str] = &["engine", "minimise", "problem", "shrink"];
 
 #[test]
@@ -99,7 +98,8 @@ fn modules_depend_in_one_direction() {
     assert!(judged > ALLOWED.len(), "the sources were found");
 }
 
-/// What a recording may say beside operations and their times. `problem` turns it into windows and orders; who judges asks for nothing else.
+/// What a recording may contain besides operations and their times. `problem` turns it into windows and orders, and the checking
+/// code uses only those.
 const FEATURES: &[&str] = &[
     "OperationLevel",
     "held_to(",
@@ -138,7 +138,7 @@ fn no_module_needs_another_in_a_circle() {
     let mut found = Vec::new();
     for member in members.into_iter().chain(["protocols", "transactions", "versions", ""]) {
         let root = workspace.join(member).join("src");
-        // By folder and module, what its files name of their neighbours.
+        // By folder and module, the neighbouring modules that its files name.
         let mut uses: BTreeMap<PathBuf, BTreeMap<String, BTreeSet<String>>> = BTreeMap::new();
         for file in sources(&root) {
             let name = file.strip_prefix(&root).expect("below src").with_extension("");
@@ -157,7 +157,7 @@ fn no_module_needs_another_in_a_circle() {
         }
         assert!(!uses.is_empty() || member == "python", "{member}: the sources were found");
         for (folder, mut modules) in uses {
-            // What needs nothing that is left is in no circle.
+            // A module that needs none of the remaining modules is not in a cycle.
             loop {
                 let left: BTreeSet<String> = modules.keys().cloned().collect();
                 modules.retain(|_, needs| !needs.is_disjoint(&left));
@@ -175,7 +175,7 @@ fn no_module_needs_another_in_a_circle() {
     assert!(found.is_empty(), "folders with modules in a circle:\n{}", found.join("\n"));
 }
 
-/// Of the whole repository, not of this crate alone: its files as git lists them, new ones included.
+/// This covers the whole repository, not only this crate: all files that git lists, including new ones.
 #[test]
 fn files_and_folders_stay_small() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("the workspace");
@@ -189,7 +189,7 @@ fn files_and_folders_stay_small() {
     let mut too_large = Vec::new();
     for file in listed.split_terminator('\0').map(Path::new) {
         let is_code = file.extension().is_some_and(|extension| CODE.iter().any(|code| extension == *code));
-        // What was deleted is listed until that is committed.
+        // A deleted file is listed until the deletion is committed.
         let Some(text) = fs::read_to_string(root.join(file)).ok().filter(|_| is_code) else { continue };
         let lines = text.lines().count();
         if lines > LINES {
@@ -205,7 +205,7 @@ fn files_and_folders_stay_small() {
     assert!(too_large.is_empty(), "to be split by subject:\n{}", too_large.join("\n"));
 }
 
-/// Whether a file has nothing but tests: those may compare with anything.
+/// Whether a file has only tests. Tests may use any module for comparison.
 fn is_test(name: &str) -> bool {
     name.split(['/', '\\', '.']).any(|part| part == "tests")
 }
@@ -214,8 +214,8 @@ fn without_tests(text: &str) -> &str {
     text.split("#[cfg(test)]\nmod tests {").next().unwrap_or_default()
 }
 
-/// Every path that the code of a module names from the crate's root or from a module above, as one from the root. Unit tests
-/// aside.
+/// Every path that the code of a module names from the crate's root or from a module above, as a path from the root. Unit tests
+/// are skipped.
 fn paths_named(text: &str, here: &[String]) -> Vec<Vec<String>> {
     let lines = without_tests(text).lines().filter(|line| !line.trim_start().starts_with("//"));
     let code: String = lines.collect::<Vec<_>>().join("\n");
@@ -231,7 +231,7 @@ fn paths_named(text: &str, here: &[String]) -> Vec<Vec<String>> {
     found
 }
 
-/// Follows a path, and each branch of one in braces; gives what stands behind it.
+/// Follows a path, and each of its branches in braces. Returns the number of bytes that it consumed.
 fn expand(mut rest: &str, mut path: Vec<String>, found: &mut Vec<Vec<String>>) -> usize {
     let length = rest.len();
     loop {
@@ -266,7 +266,7 @@ fn is_part(name: &str, part: &str) -> bool {
     name.strip_prefix(part).is_some_and(|rest| rest.starts_with('/') || rest.starts_with('.'))
 }
 
-/// Every module at the crate's root that the code names, comments aside.
+/// Every module at the crate's root that the code names, ignoring comments.
 fn modules_named(text: &str) -> BTreeSet<String> {
     let code: String =
         text.lines().filter(|line| !line.trim_start().starts_with("//")).collect::<Vec<_>>().join("\n");

@@ -54,7 +54,7 @@ fn judge(spec: &Revised, calls: &[Call<Op, (u64, i64)>], model: Model) -> Verdic
 
 #[test]
 fn a_true_order_is_replayed_once() {
-    // Concurrent all of them: a search would have to guess.
+    // All calls are concurrent, so a search would have to guess.
     let calls: Vec<_> = (0..40_u32)
         .flat_map(|i| {
             let at = i64::from(i);
@@ -72,7 +72,7 @@ fn a_true_order_is_replayed_once() {
 
 #[test]
 fn a_false_order_decides_nothing() {
-    // The revisions are swapped: consistent all the same.
+    // The revisions are swapped, but the history is still consistent.
     let lying = [call(0, Op::Write(1), (0, 2), 0, 1), call(1, Op::Write(2), (0, 1), 2, 3)];
     assert!(matches!(judge(&Revised::default(), &lying, Model::Linearizable), Verdict::Consistent(_)));
     // In the order of the revisions it would be fine, but real time says no.
@@ -83,7 +83,7 @@ fn a_false_order_decides_nothing() {
     ];
     assert!(matches!(judge(&Revised::default(), &stale, Model::Linearizable), Verdict::Violated(_)));
     assert!(matches!(judge(&Revised::default(), &stale, Model::Sequential), Verdict::Consistent(_)));
-    // And here the process's own order does.
+    // Here the process's own order forbids it.
     let own = [
         call(0, Op::Write(1), (0, 1), 0, 1),
         call(0, Op::Write(2), (0, 2), 2, 3),

@@ -1,4 +1,4 @@
-//! A limit holds whatever the work does, also code that its user wrote.
+//! A limit holds whatever the work does, even in code that the user wrote.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -11,7 +11,7 @@ use tribunal_checker::limits::{Limits, Stop};
 use tribunal_checker::model::Model;
 use tribunal_checker::verdict::Verdict;
 
-/// A data type whose steps do not come back before somebody says so.
+/// A data type whose steps do not return until a flag is set.
 #[derive(Clone, Debug)]
 struct Endless(Arc<AtomicBool>);
 

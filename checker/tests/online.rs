@@ -1,5 +1,5 @@
-//! Streams judged event by event, and their prefixes checked whole: what a judge says stands, whatever follows, and at the
-//! end of every prefix it says what a check of that prefix does.
+//! Streams checked event by event, compared with whole checks of their prefixes. A verdict of the online checker stays valid
+//! whatever follows. At the end of every prefix, it agrees with a check of that prefix.
 
 #[path = "online/effort.rs"]
 mod effort;
@@ -147,12 +147,12 @@ fn is_violated(history: &History, model: Model, spec: Option<SpecKind>) -> Optio
     }
 }
 
-/// How a stream is judged.
+/// How a stream is checked.
 #[derive(Clone, Copy, Debug)]
 struct Way {
     model: Model,
     spec: Option<SpecKind>,
-    /// Each value is written once, and the judge knows.
+    /// Each value is written once, and the checker knows that.
     unique: bool,
     own_initials: bool,
 }
@@ -171,7 +171,7 @@ impl Way {
         stream
     }
 
-    /// What the judge says at the end of these events.
+    /// The verdict of the online checker at the end of these events.
     fn ends(self, history: &History, events: &[(OpId, bool)]) -> Option<bool> {
         let mut stream = self.stream(history);
         for &event in events {
@@ -191,7 +191,7 @@ impl Way {
 fn agrees(history: &History, way: Way) {
     let list = events(history);
     let Way { model, spec, .. } = way;
-    // What a safe register returns beside a write may be written later.
+    // The value that a safe register returns during a write may be written later.
     let at_once = model.needs_times() && model != Model::Safe || way.unique;
     let mut stream = way.stream(history);
     let mut reported = false;
@@ -213,7 +213,7 @@ fn agrees(history: &History, way: Way) {
             Standing::Fine => assert!(!reported),
             Standing::Unknown(stop) => panic!("{stop}"),
         }
-        // What has come fitted a data type that has no function of this operation's name.
+        // The earlier events fitted a data type that has no function of this operation's name.
         if reported && spec.is_none() && infer(&prefix).ok() != stream.online.spec() {
             return;
         }
@@ -222,7 +222,7 @@ fn agrees(history: &History, way: Way) {
             "{way:?}: event {at} turns what was reported: {list:?} of {history:?}"
         );
         let waiting = !reported && stream.online.waiting(&mut stream.builder) > 0;
-        // These are judged whole, now and then.
+        // These types are checked whole, now and then.
         let whole = matches!(stream.online.spec(), Some(SpecKind::PriorityBag | SpecKind::GrowingIds));
         let excused = waiting || !at_once || whole || stream.online.spec().is_none();
         assert!(
@@ -230,7 +230,7 @@ fn agrees(history: &History, way: Way) {
             "{way:?}: event {at} of {list:?} proves a violation: {history:?}"
         );
         if violated.is_none() && reported {
-            // A second writer came later, so a check of the whole does not judge at all.
+            // A second writer came later, so a check of the whole history gives no verdict.
             continue;
         }
         let ended = way.ends(history, &list[..=at]);
@@ -265,7 +265,7 @@ fn by_program_order() -> impl Strategy<Value = Model> {
         Model::Processor,
         Model::Slow,
     ];
-    // The guarantees are fifteen.
+    // There are fifteen sets of guarantees.
     let both = others.into_iter().cycle().take(16).chain(sets);
     prop::sample::select(both.collect::<Vec<_>>())
 }
@@ -292,12 +292,12 @@ proptest! {
     fn every_data_type(
         (kind, history) in prop::sample::select(SpecKind::ALL.to_vec())
             .prop_flat_map(|kind| (Just(kind), testing::of_kind(kind, 9, Some(true))))
-            // Of leases a stream is refused.
+            // A stream with leases is refused.
             .prop_filter("no leases", |(_, history)| history.ops().all(|op| history.until(op).is_none())),
         model in prop::sample::select(vec![Model::Linearizable, Model::Linearizable, Model::Sequential]),
         named in any::<bool>(),
     ) {
-        // Permits are a mutex's, too.
+        // Operations on permits also fit a mutex.
         let named = named || kind == SpecKind::Semaphore;
         agrees(&history, Way::of(model, named.then_some(kind)));
     }
@@ -345,7 +345,7 @@ fn a_limit_is_told() {
 
 #[test]
 fn increments_that_answer_with_the_sum() {
-    // Of equal calls the one that is answered first need not be the first that took effect.
+    // Among equal calls, the one that is answered first need not be the first that took effect.
     for (sums, violated) in [([2, 1], false), ([2, 2], true), ([3, 1], true)] {
         let mut builder = HistoryBuilder::new();
         let add = [Micro::new(Function::Inc, builder.anonymous_key(), Value::ABSENT)];

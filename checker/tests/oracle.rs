@@ -150,7 +150,7 @@ fn agree_on(kind: SpecKind, history: &History) -> Result<(), TestCaseError> {
         };
         let verified = verify(history, model, kind, &certificate, &VerifyOptions::default());
         prop_assert_eq!(verified, Ok(Verification::Verified), "{} {}: {:?}", kind, model, certificate);
-        // To start threads takes longer than all the rest.
+        // Starting threads takes longer than all the rest.
         if history.fingerprint().is_multiple_of(8) {
             let threads = check(history, model, &options(kind, 3)).expect("as with one thread");
             prop_assert_eq!(found, threads);

@@ -1,6 +1,6 @@
-//! The rules by which the edges of a cycle are derived: what each claims, from what, in which models.
+//! The rules that derive the edges of a cycle: the claim of each rule, its premises, and the models in which it holds.
 //!
-//! An edge says that its `from` comes before its `to`. Some orders stand in the history (**base** orders):
+//! An edge says that its `from` comes before its `to`. Some orders come directly from the history (**base** orders):
 //!
 //! | `why` | from → to |
 //! |---|---|
@@ -43,11 +43,11 @@
 //!   [`TRANSITIVE`]); or one of the arbitration of a key ([`OVERWRITTEN`], reads-from into a cas, program order, or
 //!   happens-before among its writes); or a reads-from edge, or one derived by [`READS_INITIAL`], and a way back.
 //!
-//! Everything that a cycle names must have happened: it is `ok`, or what an operation that happened reads from. A cas that
-//! answered "mismatch" takes part in one-view models only, and has no place in a rule.
+//! Every operation that a cycle names must have happened: it is `ok`, or an operation that happened reads from it. A cas that
+//! answered "mismatch" takes part in one-view models only, and no rule uses it.
 
-/// A write before a read that reads from another write is before that other write: else the read would have returned it,
-/// or something later.
+/// If a write is before a read that reads from another write, it is before that other write. Otherwise the read would have
+/// returned its value, or a later one.
 pub const OVERWRITTEN: &str = "overwritten";
 
 /// A read of the initial state is before every write to its key.
@@ -56,10 +56,10 @@ pub const READS_INITIAL: &str = "reads-initial";
 /// A read is before every write that is after the one it reads from.
 pub const FROM_READ: &str = "from-read";
 
-/// The ends of a way.
+/// The start of a way is before its end.
 pub const TRANSITIVE: &str = "transitive";
 
-/// A hold that comes before an acquire that it excludes has ended before it.
+/// If a hold comes before an acquire that it excludes, the hold ended before that acquire.
 pub const EXCLUSION: &str = "exclusion";
 
 /// A hold that never ends comes after every acquire that it excludes.

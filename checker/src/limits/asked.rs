@@ -1,13 +1,13 @@
-//! Which procedures a check may ask, and which it asked: for people who want to know how an answer came about, and for tests that ask whether
-//! it depends on one procedure alone.
+//! Which procedures a check may run, and which it ran. This is for people who want to know how an answer was found, and for tests
+//! of whether an answer depends on a single procedure.
 //!
-//! A thread has the [`Procedures`] with it as it has its limits ([`Here`](super::Here)).
+//! A thread carries its [`Procedures`] in the same way as its limits ([`Here`](super::Here)).
 
 use super::scope::{entered, procedures};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
-/// What may be asked, and what was.
+/// The procedures that may run, and the ones that did run.
 #[derive(Debug, Default)]
 pub struct Procedures {
     without: Vec<String>,
@@ -16,28 +16,28 @@ pub struct Procedures {
     passed: Mutex<Vec<(&'static str, &'static str)>>,
 }
 
-/// A procedure that was asked.
+/// A procedure that was run.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub struct Asked {
-    /// Its name, as [`PROCEDURES`](crate::engine::PROCEDURES) has it.
+    /// Its name in [`PROCEDURES`](crate::engine::PROCEDURES).
     pub name: &'static str,
-    /// How often.
+    /// How often it ran.
     pub times: u64,
     /// How often it had the answer.
     pub answers: u64,
-    /// How long it took, the procedures that it asked itself included; of all threads together.
+    /// How long it took on all threads together, including the procedures that it ran itself.
     pub time: Duration,
 }
 
 impl Procedures {
-    /// All but these.
+    /// All procedures except these.
     #[must_use]
     pub fn without(names: Vec<String>) -> Arc<Self> {
         Arc::new(Self { without: names, ..Self::default() })
     }
 
-    /// Does some work in which these are asked.
+    /// Runs `work` with these procedures.
     ///
     /// # Examples
     /// ```
@@ -59,13 +59,13 @@ impl Procedures {
         work()
     }
 
-    /// What was asked so far, in the order in which it came up.
+    /// The procedures run so far, in the order of their first use.
     #[must_use]
     pub fn asked(&self) -> Vec<Asked> {
         self.asked.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
-    /// The procedures that were never asked, each with the first premise that it lacked.
+    /// The procedures that never ran, each with its first premise that did not hold.
     #[must_use]
     pub fn passed(&self) -> Vec<(&'static str, &'static str)> {
         let (asked, mut passed) =
@@ -74,7 +74,7 @@ impl Procedures {
         passed
     }
 
-    /// The procedure that began last among those that run now.
+    /// Of the procedures that are running now, the one that began last.
     #[must_use]
     pub fn running(&self) -> Option<&'static str> {
         self.running.lock().unwrap_or_else(PoisonError::into_inner).last().copied()
@@ -91,15 +91,15 @@ impl Procedures {
     }
 }
 
-/// Asks a procedure that may have no answer; one that is left out has none.
+/// Runs a procedure that may have no answer. A procedure that is turned off has none.
 pub(crate) fn ask_for_answer<T>(name: &'static str, procedure: impl FnOnce() -> Option<T>) -> Option<T> {
     if is_left_out(name) { None } else { search_by(name, Option::is_some, procedure) }
 }
 
-/// The same for one that may fail.
+/// Like `ask_for_answer`, for a procedure that may fail.
 ///
 /// # Errors
-/// Its own.
+/// The error of the procedure.
 pub(crate) fn try_ask<T, E>(
     name: &'static str,
     procedure: impl FnOnce() -> Result<Option<T>, E>,
@@ -107,7 +107,7 @@ pub(crate) fn try_ask<T, E>(
     ask_for_answer(name, || procedure().transpose()).transpose()
 }
 
-/// Asks a complete search, which nobody can do without: it comes last.
+/// Runs a complete search. It comes last, so it cannot be turned off.
 pub(crate) fn search_by<T>(
     name: &'static str,
     has_answer: impl Fn(&T) -> bool,
@@ -136,7 +136,7 @@ pub(crate) fn is_used(name: &'static str) -> bool {
     is_used
 }
 
-/// Notes why a procedure is not asked.
+/// Notes why a procedure is not run.
 pub(crate) fn pass(name: &'static str, why: &'static str) {
     let Some(procedures) = procedures() else { return };
     let mut passed = procedures.passed.lock().unwrap_or_else(PoisonError::into_inner);

@@ -1,11 +1,11 @@
 //! The last line of defence: a caller gets its answer soon after a limit, whatever the work does.
 //!
-//! Work is ended by code that asks for its limits. A step of a data type that its user wrote asks nobody, and it may not come back. So the
-//! work is done by threads that can be left behind, and the caller waits for it no longer than [`GRACE`] beyond the limit. What is left
-//! behind goes on, unheard, until it ends by itself, or the process does.
+//! Work stops when its code checks the limits. A step of a user-defined data type does not check them, and may never return. So
+//! the work runs on threads that can be abandoned, and the caller waits at most [`GRACE`] beyond the limit. Abandoned work
+//! continues until it ends by itself or the process ends, and its result is ignored.
 //!
-//! A program that judges many small histories has threads that it can leave behind itself, and need not pay for others: it says so with
-//! [`watched`].
+//! A program that checks many small histories may have its own threads that it can abandon. It calls [`watched`] to avoid the
+//! cost of more threads.
 
 use super::{Here, Limits, Stop, Watch};
 use rayon::{ThreadPool, ThreadPoolBuilder};
@@ -15,32 +15,32 @@ use std::sync::mpsc::{RecvTimeoutError, channel};
 use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
-/// How long after a limit work is waited for.
+/// How long to wait for work after a limit.
 pub const GRACE: Duration = Duration::from_secs(1);
 
-/// How often a caller that waits looks whether it is interrupted.
+/// How often a waiting caller checks whether it is interrupted.
 const LOOK: Duration = Duration::from_millis(20);
 
-/// The stack of a thread that judges: what a user's data type computes recurses.
+/// The stack size of a checking thread. User-defined data types are computed recursively.
 const STACK: usize = 8 << 20;
 
 thread_local! {
     static WATCHED: Cell<bool> = const { Cell::new(false) };
 }
 
-/// Pools that nobody uses at the moment: each works for one caller at a time.
+/// Pools that are idle at the moment. Each pool works for one caller at a time.
 static IDLE: Mutex<Vec<ThreadPool>> = Mutex::new(Vec::new());
 
-/// Says that somebody else sees to it that what this thread does has an end: limits are kept by those who ask for them, and
-/// [`check`](crate::engine::check) and its like start no threads to be left behind.
+/// Declares that the caller itself makes sure that this thread's work ends. Limits then apply only where code checks them, and
+/// [`check`](crate::engine::check) and similar functions start no threads that could be abandoned.
 pub fn watched() {
     WATCHED.set(true);
 }
 
-/// Does some work that ends at the limits, or is left behind [`GRACE`] later.
+/// Runs work that ends at the limits, or is abandoned [`GRACE`] later.
 ///
 /// # Errors
-/// The limit at which it was left behind.
+/// The limit at which the work was abandoned.
 pub(crate) fn in_time<T: Send + 'static>(
     limits: &Limits,
     work: impl FnOnce() -> T + Send + 'static,
@@ -49,7 +49,7 @@ pub(crate) fn in_time<T: Send + 'static>(
     if !is_limited || WATCHED.get() || cfg!(panic = "abort") {
         return Ok(work());
     }
-    // Where the system gives no threads, nothing can be left behind.
+    // If the system provides no threads, nothing can be abandoned.
     let Some(pool) = pool(limits.threads.unwrap_or_else(rayon::current_num_threads)) else {
         return Ok(work());
     };
@@ -58,7 +58,7 @@ pub(crate) fn in_time<T: Send + 'static>(
     let here = Here::new();
     pool.spawn(move || {
         let _entered = here.enter();
-        // Nobody listens any more to what was left behind.
+        // Nobody waits for the result of abandoned work.
         _ = sender.send(catch_unwind(AssertUnwindSafe(work)));
     });
     let mut over: Option<(Stop, Instant)> = None;
@@ -80,7 +80,7 @@ pub(crate) fn in_time<T: Send + 'static>(
     }
 }
 
-/// A pool of so many threads that nobody uses.
+/// An idle pool with this many threads.
 fn pool(threads: usize) -> Option<ThreadPool> {
     let mut idle = IDLE.lock().unwrap_or_else(PoisonError::into_inner);
     if let Some(at) = idle.iter().position(|pool| pool.current_num_threads() == threads) {

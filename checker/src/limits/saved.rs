@@ -1,15 +1,15 @@
-//! What long searches have learnt, in bytes: so that one which was ended goes on in another run.
+//! The state of long searches as bytes, so that a stopped search can continue in another run.
 
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
 use std::time::{Duration, Instant};
 
-/// What the long searches of some checks have learnt: hand it to the engine's `resume`.
+/// The saved state of the long searches of some checks. Pass it to the engine's `resume`.
 ///
-/// While a search runs, it [saves](Self::ask) what it knows when it is asked to, and when a limit ends it. What a search knows is
-/// found by the content of what it searches, so checks of several histories may share this; it means something to this version of the
-/// crate alone. A search that has its answer leaves that.
+/// A running search [saves](Self::ask) its state on request, and when a limit stops it. A state is looked up by the content that
+/// is searched, so checks of several histories may share this. It is valid only for this version of the crate. A search that has
+/// found its answer saves the answer.
 ///
 /// # Example
 /// ```
@@ -22,12 +22,12 @@ use std::time::{Duration, Instant};
 #[derive(Default, Debug)]
 pub struct SavedSearches {
     states: Mutex<BTreeMap<u128, Arc<Vec<u8>>>>,
-    /// How many times the searches were asked.
+    /// How many times the searches were asked to save.
     asked: AtomicU64,
-    /// For each search that runs, up to which time it has answered.
+    /// For each running search, the last request that it has answered.
     running: Mutex<Vec<Weak<AtomicU64>>>,
     is_new: AtomicBool,
-    /// What saving took since somebody asked for that, in nanoseconds.
+    /// The time spent on saving since it was last queried, in nanoseconds.
     took: AtomicU64,
 }
 
@@ -38,12 +38,12 @@ impl FromIterator<(u128, Arc<Vec<u8>>)> for SavedSearches {
 }
 
 impl SavedSearches {
-    /// Asks all searches that run to save what they know. They do so in a moment.
+    /// Asks all running searches to save their state. They do so shortly after.
     pub fn ask(&self) {
         self.asked.fetch_add(1, Ordering::Relaxed);
     }
 
-    /// Whether a search has not saved yet what it was asked for.
+    /// Whether some search was asked to save and has not done so yet.
     #[must_use]
     pub fn is_waiting(&self) -> bool {
         let asked = self.asked.load(Ordering::Relaxed);
@@ -58,25 +58,25 @@ impl SavedSearches {
         self.is_new.load(Ordering::Relaxed)
     }
 
-    /// What is saved: for each search its name and what it knows.
+    /// The name and the saved state of each search.
     #[must_use]
     pub fn states(&self) -> Vec<(u128, Arc<Vec<u8>>)> {
         self.is_new.store(false, Ordering::Relaxed);
         lock(&self.states).iter().map(|(&name, state)| (name, Arc::clone(state))).collect()
     }
 
-    /// How long searches stood still to save, since the last call of this.
+    /// How long searches paused to save, since the last call of this method.
     #[must_use]
     pub fn took(&self) -> Duration {
         Duration::from_nanos(self.took.swap(0, Ordering::Relaxed))
     }
 
-    /// What the search of that name knew.
+    /// The saved state of the search of that name.
     fn find(&self, name: u128) -> Option<Arc<Vec<u8>>> {
         lock(&self.states).get(&name).cloned()
     }
 
-    /// Keeps what a search knows.
+    /// Stores the state of a search.
     fn keep(&self, name: u128, state: Vec<u8>, took: Duration) {
         lock(&self.states).insert(name, Arc::new(state));
         self.took.fetch_add(u64::try_from(took.as_nanos()).unwrap_or(u64::MAX), Ordering::Relaxed);
@@ -84,34 +84,34 @@ impl SavedSearches {
     }
 }
 
-/// A search that runs, and is asked now and then for what it knows.
+/// A running search, which is asked now and then to save its state.
 #[derive(Debug)]
 pub(crate) struct Running {
     name: u128,
-    /// Up to which time it has answered.
+    /// The last request that it has answered.
     answered: Arc<AtomicU64>,
 }
 
 impl Running {
-    /// A search by a name that none but the same one has.
+    /// Starts a search. Only an identical search has the same name.
     pub(crate) fn begin(searches: &SavedSearches, name: u128) -> Self {
         let answered = Arc::new(AtomicU64::new(0));
         lock(&searches.running).push(Arc::downgrade(&answered));
         Self { name, answered }
     }
 
-    /// What it knew when it was ended.
+    /// Its state when it was last stopped.
     pub(crate) fn before(&self, searches: &SavedSearches) -> Option<Arc<Vec<u8>>> {
         searches.find(self.name)
     }
 
-    /// Whether somebody waits for what it knows.
+    /// Whether somebody is waiting for its state.
     #[inline]
     pub(crate) fn is_asked(&self, searches: &SavedSearches) -> bool {
         self.answered.load(Ordering::Relaxed) < searches.asked.load(Ordering::Relaxed)
     }
 
-    /// Saves what it knows.
+    /// Saves its state.
     pub(crate) fn save(&self, searches: &SavedSearches, known: impl FnOnce() -> Vec<u8>) {
         let (begin, asked) = (Instant::now(), searches.asked.load(Ordering::Relaxed));
         searches.keep(self.name, known(), begin.elapsed());

@@ -1,12 +1,12 @@
 //! The limits under which a thread works, for code that has no [`Meter`](super::Meter) at hand.
 //!
-//! A search looks at its meter between two steps, and ends with what it has found out. What stands before, between and behind searches
-//! (tables, sorts, small parts, explanations) serves many callers, and each of them would have to remember to hand a limit on. Nobody has to:
-//! [`within`] says once, where work enters the crate, what limits it, and every shared building block [asks](ask) there. Once a limit is
-//! reached, that ends the work as a panic would, but in silence, and `within` gives the limit. Threads that help take the limits along
-//! ([`Here`]).
+//! A search checks its meter between two steps, and ends with what it has found so far. The code before, between and after
+//! searches (tables, sorts, small parts, explanations) has many callers, and each would have to remember to pass a limit on. To
+//! avoid that, [`within`] sets the limits once, where work enters the crate, and every shared building block [checks](ask) them.
+//! When a limit is reached, the work unwinds like a panic, but silently, and `within` returns the limit. Helper threads take the
+//! limits with them ([`Here`]).
 //!
-//! A program that is built to abort on a panic cannot be ended so: there the meters of the searches are all that is asked.
+//! A program that is built to abort on a panic cannot be stopped this way. There, only the meters of the searches are checked.
 
 use super::{Limits, Procedures, Stop, Watch};
 use std::cell::RefCell;
@@ -14,7 +14,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::sync::{Arc, OnceLock};
 use std::time::{Duration, Instant};
 
-/// So much later than its meter a search is ended from here: it shall say what it knows, and save it.
+/// A search is stopped from here this much later than by its meter, so that it has time to report and save its state.
 const LATER: Duration = Duration::from_millis(250);
 
 thread_local! {
@@ -42,23 +42,23 @@ impl Scope {
     }
 }
 
-/// What a thread works under: to be taken to another one that helps it.
+/// The context that a thread works under, to be passed to a helper thread.
 #[derive(Clone, Default, Debug)]
 pub(crate) struct Here {
     scope: Option<Arc<Scope>>,
     procedures: Option<Arc<Procedures>>,
 }
 
-/// Gives a thread back what it had before.
+/// Restores the previous context of a thread.
 pub(crate) struct Entered(Here);
 
 impl Here {
-    /// That of this thread.
+    /// The context of this thread.
     pub(crate) fn new() -> Self {
         HERE.with_borrow(Clone::clone)
     }
 
-    /// This thread works under it, until the result is dropped.
+    /// This thread works under this context until the result is dropped.
     pub(crate) fn enter(&self) -> Entered {
         Entered(HERE.replace(self.clone()))
     }
@@ -70,20 +70,20 @@ impl Drop for Entered {
     }
 }
 
-/// This thread asks these procedures, until the result is dropped.
+/// This thread uses these procedures until the result is dropped.
 pub(super) fn entered(procedures: Arc<Procedures>) -> Entered {
     Here { procedures: Some(procedures), ..Here::new() }.enter()
 }
 
-/// The procedures that this thread may ask, if somebody wants to know.
+/// The procedures that this thread may run, if they are being tracked.
 pub(super) fn procedures() -> Option<Arc<Procedures>> {
     HERE.with_borrow(|here| here.procedures.clone())
 }
 
-/// Does some work; whatever asks in it ends it soon after a limit of time, or an interruption.
+/// Runs `work`. A call of `ask` inside it stops it soon after a time limit or an interruption.
 ///
 /// # Errors
-/// What ended it.
+/// The limit that stopped it.
 pub(crate) fn within<T>(limits: &Limits, work: impl FnOnce() -> T) -> Result<T, Stop> {
     if limits.timeout.is_none() && limits.interrupt.is_none() {
         return Ok(work());
@@ -96,14 +96,15 @@ pub(crate) fn within<T>(limits: &Limits, work: impl FnOnce() -> T) -> Result<T, 
     })
 }
 
-/// Does some work that has nothing to do with what this thread has under way: a thread that waits for others takes on whatever there is.
-/// The limits of the one do not end the other.
+/// Runs work that is unrelated to this thread's current work, so that the limits of one do not stop the other. This is needed
+/// because a thread that waits for others takes on any available work.
 pub fn apart<T>(work: impl FnOnce() -> T) -> T {
     let _entered = Here::default().enter();
     work()
 }
 
-/// Ends the work of this thread if its limits are reached. Costs a few dozen nanoseconds: for what takes microseconds or more.
+/// Stops the work of this thread if its limits are reached. Costs a few dozen nanoseconds, so use it for steps of microseconds or
+/// more.
 pub(crate) fn ask() {
     let over = HERE.with_borrow(|here| here.scope.as_ref().and_then(|scope| scope.over()));
     if let Some(stop) = over.filter(|_| cfg!(panic = "unwind")) {
@@ -111,7 +112,7 @@ pub(crate) fn ask() {
     }
 }
 
-/// As [`ask`], at every 4,096th step: for loops whose steps take less.
+/// Like [`ask`], at every 4,096th step. For loops with shorter steps.
 #[inline]
 pub(crate) fn ask_at(step: usize) {
     if step & 0xfff == 0xfff {
@@ -119,7 +120,7 @@ pub(crate) fn ask_at(step: usize) {
     }
 }
 
-/// As [`ask`], before something is done with so many items, if they are many.
+/// Like [`ask`], but only if `items` is large. Call it before working on that many items.
 #[inline]
 pub(crate) fn ask_for(items: usize) {
     if items > 0xfff {

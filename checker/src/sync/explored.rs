@@ -1,8 +1,8 @@
 //! Locks and threads under a scheduler that explores interleavings; see the [module above](super).
 //!
-//! A lock made while the exploration is on belongs to the scheduler: each time it is taken or given back, any of the
-//! threads may go on. The threads of an exploration are coroutines of one thread of the system, so the switch is a variable
-//! of that thread, and tests that run beside it notice nothing.
+//! A lock made during an exploration belongs to the scheduler: each time it is taken or released, any of the threads may
+//! continue. The threads of an exploration are coroutines of one system thread. So the switch is a variable of that thread, and
+//! tests that run in parallel are not affected.
 
 use std::cell::Cell;
 use std::ops::{Deref, DerefMut};
@@ -35,7 +35,7 @@ pub(crate) fn explore(seed: u64, iterations: usize, scenario: impl Fn() + Send +
 }
 
 pub(super) fn join<A: Send, B: Send>(a: impl FnOnce() -> A + Send, b: impl FnOnce() -> B + Send) -> (A, B) {
-    // A thread that waits for an inner scope would be woken by the end of an outer one: so this one does nothing else.
+    // The end of an outer scope would wake a thread that waits for an inner one. So this thread does nothing else.
     shuttle::thread::scope(|scope| {
         let (a, b) = (scope.spawn(a), scope.spawn(b));
         (a.join().expect("it did not panic"), b.join().expect("it did not panic"))

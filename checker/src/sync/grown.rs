@@ -1,6 +1,6 @@
 //! Rows that are added and never change: read without a lock.
 //!
-//! They stand in chunks, each twice as large as the one before it, so that none ever moves.
+//! They are stored in chunks, each twice as large as the one before it, so that no row ever moves.
 
 use std::sync::OnceLock;
 

@@ -1,15 +1,15 @@
 //! Work shared by the threads of rayon's current pool.
 //!
-//! Callers pass closures of their own, and rayon's machinery would be compiled once for each of them: a tenth of this crate's
-//! code, once. So it is compiled once for all, for [`spread`], which calls through a pointer for each stretch of items.
+//! Callers pass their own closures, and rayon's machinery would be compiled for each of them. That once made up a tenth of this
+//! crate's code. So it is compiled only for [`spread`], which calls through a pointer for each stretch of items.
 
 use crate::limits::Here;
 use std::ops::Range;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Mutex, PoisonError};
 
-/// Does the work on stretches that make up the range, halved as long as `splits` allows. As rayon does it, a half that
-/// another thread took is split anew: where threads are idle there is work for them.
+/// Does the work on stretches that make up the range, halving them as long as `splits` allows. As in rayon, a half that another
+/// thread took is split again, so that idle threads find work.
 fn spread(range: Range<usize>, splits: usize, work: &(dyn Fn(Range<usize>) + Sync)) {
     if range.len() < 2 || splits == 0 {
         return work(range);
@@ -25,11 +25,11 @@ fn spread(range: Range<usize>, splits: usize, work: &(dyn Fn(Range<usize>) + Syn
     );
 }
 
-/// What `work` makes of each number below `count`, in order; its first argument is made anew for each stretch of numbers
+/// The result of `work` for each number below `count`, in order. Its first argument is created anew for each stretch of numbers
 /// that one thread takes.
 ///
 /// # Errors
-/// The error of the least number that failed; what is not begun by then is left.
+/// The error of the smallest number that failed. Work that has not begun by then is skipped.
 pub(crate) fn try_map_with<S, R: Send, E: Send>(
     count: usize,
     state: impl Fn() -> S + Sync,
@@ -52,14 +52,14 @@ pub(crate) fn try_map_with<S, R: Send, E: Send>(
             *made[index].lock().unwrap_or_else(PoisonError::into_inner) = Some(result);
         }
     });
-    // Nothing before the least failure was left out, and `collect` ends there.
+    // Nothing before the first failure was skipped, and `collect` ends there.
     made.into_iter().filter_map(|slot| slot.into_inner().unwrap_or_else(PoisonError::into_inner)).collect()
 }
 
 /// [`try_map_with`] without a state.
 ///
 /// # Errors
-/// As there.
+/// As for `try_map_with`.
 pub(crate) fn try_map<R: Send, E: Send>(
     count: usize,
     work: impl Fn(usize) -> Result<R, E> + Sync,
@@ -73,7 +73,7 @@ pub(crate) fn map_numbers<R: Send>(count: usize, work: impl Fn(usize) -> R + Syn
     made
 }
 
-/// What `work` makes of the least number below `count` of which it makes something.
+/// The result of `work` for the smallest number below `count` for which it returns one.
 pub(crate) fn find_first<R: Send>(count: usize, work: impl Fn(usize) -> Option<R> + Sync) -> Option<R> {
     try_map(count, |index| work(index).map_or(Ok(()), Err)).err()
 }

@@ -1,18 +1,18 @@
-//! Threads that do a few things one after the other, and stay awake in between.
+//! Threads that run a few phases one after the other, and stay awake in between.
 //!
-//! Those of a pool sleep as soon as they find nothing to do, and are woken for whatever comes next. Linux may wake two of them on one
-//! processor then, where they take turns for tens of milliseconds while another processor is idle; on virtual machines it often does. New
-//! threads begin where nobody works, and who does not sleep stays there. So that is what a team is made of: for work that takes longer
-//! than to start them, and no longer than a moment.
+//! The threads of a pool sleep as soon as they find nothing to do, and are woken for the next task. Linux may then wake two of
+//! them on one processor, where they take turns for tens of milliseconds while another processor is idle. On virtual machines
+//! this happens often. New threads start on an idle processor, and stay there if they do not sleep. So a team is made of new
+//! threads. Use it for work that is short, but longer than starting the threads.
 
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Mutex, MutexGuard, OnceLock, TryLockError};
 use std::thread;
 
-/// Held by the only team of the process: two would be in each other's way.
+/// Held by the only team of the process, because two teams would get in each other's way.
 static ONLY: Mutex<()> = Mutex::new(());
 
-/// So often a member looks whether the others are done before it lets threads of others go first.
+/// How many times a member checks whether the others are done before it yields to other threads.
 const LOOKS: u32 = 200;
 
 /// As many members as rayon's current pool has threads, or one where another team is at work.
@@ -21,7 +21,7 @@ pub(crate) struct Team {
     _only: Option<MutexGuard<'static, ()>>,
 }
 
-/// Counts a task as done, also if it panicked: the others would wait for ever.
+/// Counts a task as done even if it panicked, because otherwise the others would wait for ever.
 struct Done<'a>(&'a AtomicUsize);
 
 impl Drop for Done<'_> {
@@ -53,15 +53,15 @@ impl Team {
         (0..self.size).map(|_| OnceLock::new()).collect()
     }
 
-    /// Does all tasks of each phase, one for each member, when those of the phase before are done. What a task that panicked should have
-    /// left behind is missing in the phases behind it.
+    /// Runs the tasks of each phase, one for each member, after those of the previous phase are done. If a task panics, its
+    /// results are missing in the later phases.
     pub(crate) fn run(&self, phases: &[&(dyn Fn(usize) + Sync)]) {
         let (begun, done) = (AtomicUsize::new(0), AtomicUsize::new(0));
         let work = || {
             loop {
                 let task = begun.fetch_add(1, Ordering::Relaxed);
                 let Some(phase) = phases.get(task / self.size) else { return };
-                // All of the phase before have begun: whoever has one is at it, or waits for less.
+                // All tasks of the previous phase have begun. A member that has one is running it, or waits for an earlier phase.
                 let before = task - task % self.size;
                 for look in 0_u32.. {
                     if done.load(Ordering::Acquire) >= before {
@@ -74,7 +74,7 @@ impl Team {
             }
         };
         thread::scope(|scope| {
-            // Those that cannot be started are done without.
+            // The team does without the threads that cannot be started.
             _ = (1..self.size).try_for_each(|_| thread::Builder::new().spawn_scoped(scope, work).map(drop));
             work();
         });
@@ -123,7 +123,7 @@ mod tests {
                     seen.fetch_add(1, Ordering::Relaxed);
                 }];
             assert!(catch_unwind(AssertUnwindSafe(|| team.run(&phases))).is_err());
-            // Whoever has panicked does no more.
+            // A member that has panicked does no more work.
             assert!(seen.into_inner() >= 3);
         });
     }

@@ -15,7 +15,7 @@ use proptest::prelude::*;
 /// What random register histories are made of.
 #[derive(Clone, Copy, Debug)]
 pub struct Registers {
-    /// At most so many operations, at least half of them.
+    /// The maximum number of operations. A history has at least half as many.
     pub operations: usize,
     /// How many values are written, besides `null`, which is the initial value.
     pub values: u8,
@@ -151,7 +151,7 @@ pub fn replicas(operations: usize) -> impl Strategy<Value = History> {
     })
 }
 
-/// A history in the making.
+/// A history under construction.
 struct Making {
     builder: HistoryBuilder,
     timed: bool,
@@ -375,7 +375,7 @@ impl Making {
             .datum(&Datum::map(vec![("ann".into(), Datum::Int(ann)), ("bob".into(), Datum::Int(bob))]))
     }
 
-    /// A priority of two, and a value of two.
+    /// One of two priorities, and one of two values.
     fn pair(&mut self, raw: &Raw) -> Value {
         let items = [raw.values.0, raw.values.1].map(|item| Datum::Int(i64::from(item % 2)));
         self.builder.datum(&Datum::List(items.into()))

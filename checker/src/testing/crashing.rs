@@ -1,5 +1,5 @@
-//! Random small histories of systems that crash: recorded from a run, in which crashes cut operations off and sometimes lose what was
-//! done last; then perhaps an answer is exchanged for another.
+//! Random small histories of systems that crash. Each is recorded from a run in which crashes cut operations off and sometimes
+//! lose the last ones. Afterwards, an answer may be swapped for another.
 //!
 //! ```text
 //! P0  ├── write 1 ──╳        ├── read 1 ──┤        cut off: it took effect before the crash, after it, or never
@@ -38,7 +38,7 @@ impl Did {
     }
 }
 
-/// A crash: when, whom it ends, and whether what was done last is lost.
+/// A crash: its time, its target, and whether the last operations are lost.
 struct Crash {
     time: i64,
     whom: u64,
@@ -56,7 +56,7 @@ impl Crash {
     }
 }
 
-/// A random history of a data type, with so many operations and up to three crashes. The same seed gives the same one.
+/// A random history of a data type, with this many operations and up to three crashes. The same seed gives the same history.
 ///
 /// # Panics
 /// If the type is none of those that are recorded as functions of keys and values.
@@ -116,7 +116,7 @@ fn run(kind: SpecKind, steps: &mut [Step], crashes: &[Crash], random: &mut Rando
     let mut order: Vec<usize> = (0..steps.len()).collect();
     order.sort_by_key(|&step| steps[step].moment.unwrap_or(i64::MAX));
     let (mut now, mut next) = (State::default(), 0);
-    // What a crash may go back to.
+    // The states that a crash may go back to.
     let mut since = vec![now.clone()];
     let mut crashes = crashes.iter().peekable();
     for step in order {
@@ -139,7 +139,7 @@ fn run(kind: SpecKind, steps: &mut [Step], crashes: &[Crash], random: &mut Rando
             continue;
         }
         now = after;
-        // A flush that was answered mostly keeps what it says.
+        // An answered flush usually keeps its promise.
         if step.did.function == Function::Sync && step.outcome == Outcome::Ok && random.chance(85) {
             since.clear();
         }
@@ -247,7 +247,7 @@ fn act(kind: SpecKind, process: i64, now: &mut State, fresh: i64, random: &mut R
     }
 }
 
-/// Two operations that do the same get each other's results.
+/// Two operations with the same function swap their results.
 fn exchange(steps: &mut [Step], random: &mut Random) {
     let one = random.below(steps.len() as u64) as usize;
     let same = |&other: &usize| other != one && steps[other].did.function == steps[one].did.function;

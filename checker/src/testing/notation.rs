@@ -10,7 +10,7 @@ use crate::history::{Datum, Function, History, HistoryBuilder, Micro, Operation,
 /// line by line. Header lines: `initial x=0`, `guard x=L`.
 ///
 /// # Panics
-/// If the text is not of that form or no history.
+/// If the text is not of that form, or is not a valid history.
 #[must_use]
 pub fn history(text: &str) -> History {
     let mut draft = Draft::default();
@@ -25,7 +25,7 @@ pub fn history(text: &str) -> History {
     draft.builder.finish().expect("a well-formed history")
 }
 
-/// A history in the making.
+/// A history under construction.
 #[derive(Default, Debug)]
 pub struct Draft {
     /// The builder, for what the notation cannot say.

@@ -1,5 +1,5 @@
-//! Small things are small: whatever a history of up to eight operations looks like, judging it takes little work. Work is
-//! counted as requests for memory, so that the machine does not matter.
+//! Checking any history of up to eight operations takes little work. Work is counted as requests for memory, so that the machine
+//! does not matter.
 
 use proptest::prelude::*;
 use proptest::strategy::ValueTree;
@@ -37,7 +37,7 @@ unsafe impl GlobalAlloc for Counting {
 #[global_allocator]
 static ALLOCATOR: Counting = Counting;
 
-/// Judges histories by a model; the most requests that one needed.
+/// Checks histories against a model. Returns the most requests that one of them needed.
 fn judge(model: Model, kind: SpecKind, histories: impl Strategy<Value = History>) -> u64 {
     let mut runner = TestRunner::deterministic();
     let options = Options { spec: Some(kind), ..Options::default() };
