@@ -24,9 +24,9 @@ type TB interface {
 }
 
 // Check fails the test if the history is not linearizable, and says why. It also fails if there is no verdict: if the history is
-// empty or cannot be read, if no result in it could have been wrong, or if the time was up.
+// empty or cannot be read, if no result in it could have been wrong, or if the check ran out of time.
 //
-// The history is a Recorder, what Operations gives, or a bytes.Reader of a file in any format that the program reads.
+// The history is a Recorder, the result of Operations, or a bytes.Reader of a file in any format that the program reads.
 //
 // The options are those of the command "tribunal check":
 //
@@ -56,7 +56,7 @@ func Check(t TB, history io.WriterTo, options ...string) {
 	os.Remove(file)
 }
 
-// save writes a history to a new file, and gives its name.
+// save writes a history to a new file, and returns its name.
 func save(test string, history io.WriterTo) (string, error) {
 	folder := os.Getenv("TRIBUNAL_REPORT_DIR")
 	if folder != "" {
@@ -79,7 +79,7 @@ func save(test string, history io.WriterTo) (string, error) {
 	return file.Name(), nil
 }
 
-// run runs a check. Shortly before the test must end, it ends the check, too: so the test can still report how far that came.
+// run runs a check. It stops the check shortly before the test's deadline, so the test can still report how far the check got.
 func run(check *exec.Cmd, t TB) error {
 	if err := check.Start(); err != nil {
 		return err
@@ -92,7 +92,7 @@ func run(check *exec.Cmd, t TB) error {
 	return check.Wait()
 }
 
-// command gives the command "tribunal check".
+// command returns the command "tribunal check".
 func command(format string, options []string, input string) (*exec.Cmd, error) {
 	program := os.Getenv("TRIBUNAL")
 	if program == "" {
@@ -134,9 +134,9 @@ type Result struct {
 	}
 }
 
-// Results gives the results of a history, one for each model. The history and the options are those of Check.
+// Results returns the results of a history, one for each model. The history and the options are those of Check.
 //
-// The error is nil if each model has a verdict, or if one is violated. A violation is no error.
+// The error is nil if each model has a verdict, or if one is violated. A violation is not an error.
 func Results(history io.WriterTo, options ...string) ([]Result, error) {
 	check, err := command("--format=jsonl", options, "-")
 	if err != nil {

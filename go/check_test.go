@@ -17,7 +17,7 @@ const (
 	stale = `{"process":1,"f":"read","key":"x","value":null,"start":30,"end":40}` + "\n"
 )
 
-// search gives a history whose search takes long: many overlapping enqueues of few values.
+// search returns a history whose search takes long: many overlapping enqueues of few values.
 func search(t *testing.T) *bytes.Reader {
 	t.Helper()
 	needProgram(t)

@@ -15,7 +15,7 @@ import (
 	tribunal "example.com/tribunal/go"
 )
 
-// program is the file of the program, or empty.
+// program is the path of the program, or empty.
 var program = func() string {
 	name := os.Getenv("TRIBUNAL")
 	if name == "" {
@@ -63,7 +63,7 @@ func (p *probe) Errorf(format string, args ...any) {
 	p.failure += fmt.Sprintf(format, args...)
 }
 
-// failure gives what Check says of a history, and the files that it leaves.
+// failure returns the message of Check for a history, and the files that it leaves.
 func failure(t *testing.T, history io.WriterTo, options ...string) (string, []string) {
 	t.Helper()
 	folder := t.TempDir() + "/new"
@@ -81,7 +81,7 @@ func failure(t *testing.T, history io.WriterTo, options ...string) (string, []st
 	return p.failure, files
 }
 
-// verdicts gives the verdicts on a history, and fails the test if there are none.
+// verdicts returns the verdicts on a history, and fails the test if there are none.
 func verdicts(t *testing.T, history io.WriterTo, options ...string) string {
 	t.Helper()
 	results, err := tribunal.Results(history, options...)

@@ -11,7 +11,7 @@ import (
 // Operations makes a history of porcupine's operations. They are taken as they are: values of any struct type with the fields
 // ClientId, Input, Call, Output and Return.
 //
-// Describe says what one operation was, as the client of a Recorder would have recorded it. Its times are those of the operation:
+// Describe records one operation, as the client of a Recorder would have done. Its times are those of the operation:
 //
 //	history := tribunal.Operations(operations, func(client *tribunal.Client, input, output any) {
 //		in, out := input.(request), output.(response)
@@ -23,11 +23,11 @@ import (
 //	})
 //	tribunal.Check(t, history, "--initial=")
 //
-// An operation whose Return is math.MaxInt64 has never returned. One for which Describe makes no call is left out. What porcupine's
-// model has as its initial state is the option --initial.
+// An operation whose Return is math.MaxInt64 has never returned. An operation is left out if Describe makes no call for it.
+// Use the option --initial for the initial state of porcupine's model.
 //
-// Describe may be nil if the exported fields of Input and Output tell all: those of the models of etcd's robustness tests do, and
-// so do fields that are called Op, Key and Value.
+// Describe may be nil if the exported fields of Input and Output describe the whole operation. This is true for the models of
+// etcd's robustness tests, and for fields that are called Op, Key and Value.
 func Operations[O any](operations []O, describe func(client *Client, input, output any)) io.WriterTo {
 	if describe == nil {
 		return encoded(operations)
@@ -36,7 +36,7 @@ func Operations[O any](operations []O, describe func(client *Client, input, outp
 	clients, ends := map[int64]*Client{}, map[int64]int64{}
 	for _, operation := range operations {
 		id, start, end := field(operation, "ClientId").Int(), field(operation, "Call").Int(), field(operation, "Return").Int()
-		// Porcupine does not ask that a client does one thing at a time, nor even that it has a number.
+		// Porcupine does not require that a client makes one call at a time, or even that it has a number.
 		if clients[id] == nil || start <= ends[id] {
 			clients[id] = recorder.Client()
 		}
@@ -53,7 +53,7 @@ func Operations[O any](operations []O, describe func(client *Client, input, outp
 	return recorder
 }
 
-// field gives a field of a struct.
+// field returns a field of a struct.
 func field(operation any, name string) reflect.Value {
 	value := reflect.Indirect(reflect.ValueOf(operation)).FieldByName(name)
 	if !value.IsValid() {
@@ -62,7 +62,7 @@ func field(operation any, name string) reflect.Value {
 	return value
 }
 
-// lines is a history that is written already, or why it is not.
+// lines is a history that is already encoded, or the error that prevented this.
 type lines struct {
 	text []byte
 	err  error
@@ -76,7 +76,7 @@ func (l lines) WriteTo(w io.Writer) (int64, error) {
 	return int64(n), err
 }
 
-// encoded gives the operations in JSON, one a line.
+// encoded returns the operations in JSON, one a line.
 func encoded[O any](operations []O) lines {
 	var text []byte
 	for _, operation := range operations {

@@ -10,7 +10,7 @@ import (
 	"testing"
 )
 
-// What the README tells a newcomer to do works, but for the installation of the program.
+// The steps in the README work. The installation of the program is not tested.
 func TestReadme(t *testing.T) {
 	needProgram(t)
 	readme, err := os.ReadFile("README.md")

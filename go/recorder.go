@@ -14,15 +14,15 @@ import (
 	"unicode/utf8"
 )
 
-// epoch is where the clock of all recorders begins. Times since then are monotonic, whatever happens to the clock on the wall.
+// epoch is where the clock of all recorders begins. Times since then are monotonic, whatever happens to the wall clock.
 var epoch = time.Now()
 
 func now() int64 { return int64(time.Since(epoch)) }
 
 // A Recorder records what the clients of a system ask and what they get. Its zero value is ready for use, by many goroutines.
 type Recorder struct {
-	// Fails tells whether an error proves that a call had no effect, as a refused connection does. After all other errors
-	// nobody knows whether the call took effect. If Fails is nil, that is so after every error.
+	// Fails reports whether an error proves that a call had no effect, as a refused connection does. After all other errors
+	// nobody knows whether the call took effect. If Fails is nil, every error leaves the outcome unknown.
 	Fails func(error) bool
 
 	// Stream gets a line of JSON for each call and for each answer, at the moment when it happens. If the test is killed, the
@@ -35,7 +35,7 @@ type Recorder struct {
 	err       error
 }
 
-// Client gives a new client. A client does one thing at a time, so each goroutine takes its own.
+// Client returns a new client. A client does one thing at a time, so each goroutine takes its own.
 func (r *Recorder) Client() *Client { return &Client{recorder: r} }
 
 // WriteTo writes the history in JSON Lines: one operation a line. A call that has not ended is of unknown outcome.
@@ -72,18 +72,18 @@ func (r *Recorder) stream(event string, call *Call, time int64) {
 	r.keep(err)
 }
 
-// keep remembers the first error: WriteTo returns it, so no check passes without a part of the history.
+// keep remembers the first error: WriteTo returns it, so an incomplete history never passes a check.
 func (r *Recorder) keep(err error) {
 	if r.err == nil && err != nil {
 		r.err = fmt.Errorf("tribunal: the recording is not complete: %w", err)
 	}
 }
 
-// A Client is somebody who does one thing at a time.
+// A Client makes one call at a time.
 type Client struct {
 	recorder *Recorder
 	process  int
-	// Whether the process may make the next call. If its last call has no known end, it may still be under way.
+	// Whether the process may make the next call. If its last call has no known end, that call may still be running.
 	free bool
 }
 
@@ -129,7 +129,7 @@ func (c *Client) Call(f string, key any, value ...any) *Call {
 	call := &Call{client: c, process: c.process, members: asked.text}
 	r.calls = append(r.calls, call)
 	r.stream("invoke", call, now())
-	// As late as possible: what stands in front of it is no part of the call.
+	// Take the time as late as possible, because the work above is not part of the call.
 	call.start = now()
 	return call
 }
@@ -144,7 +144,7 @@ func (c *Client) Call(f string, key any, value ...any) *Call {
 //
 //	client.Call("read", "x").Returns(store.Get("x"))
 //
-// That is so for function calls only: Go may look up m["x"] before it begins the call, so that needs a line of its own.
+// This holds for function calls only: Go may look up m["x"] before it begins the call, so that needs a line of its own.
 //
 // A call that nobody ends is of unknown outcome. Only the first end of a call counts.
 type Call struct {
@@ -157,13 +157,13 @@ type Call struct {
 }
 
 // Done ends a call that returns nothing but an error. If err is not nil, nobody knows whether the call took effect, unless
-// Recorder.Fails tells.
+// Recorder.Fails reports that it had no effect.
 func (c *Call) Done(err error) { c.finish(now(), Members{}, err) }
 
-// Returns ends a call with what it returned. If err is not nil, the result counts for nothing, and the rest is as with Done.
+// Returns ends a call with what it returned. If err is not nil, the result is ignored, and err is treated as in Done.
 //
-// Of a cas the result is whether it matched. If a read found nothing, the result is nil, and err must be nil, too: an error
-// would say that nobody knows.
+// The result of a cas is whether it matched. If a read found nothing, the result is nil, and err must be nil, too: an error
+// would mean that the outcome is unknown.
 func (c *Call) Returns(result any, err error) { c.finish(now(), result, err) }
 
 // Found ends a call that returned a value and whether there was one, as Load of a sync.Map does.
@@ -197,13 +197,13 @@ func (c *Call) finish(end int64, result any, err error) {
 	c.end, c.outcome = end, outcome
 	c.members = append(c.members, answered.text...)
 	r.stream(outcome, c, end)
-	// A client that did not wait for this answer has gone on as another process, and stays that one.
+	// A client that did not wait for this answer has continued as a new process, and keeps that process.
 	if outcome != "info" && c.client.process == c.process {
 		c.client.free = true
 	}
 }
 
-// Members are further members of an operation, by the names that they have in the history. They may stand among the values of
+// Members are further members of an operation, by the names that they have in the history. They may appear among the values of
 // Client.Call, and in the place of the result of Call.Returns:
 //
 //	client.Call("acquire", nil, tribunal.Members{"lock": "L", "mode": "shared"})
@@ -216,7 +216,7 @@ type members struct {
 	err  error
 }
 
-// add adds a member, or in its place those that the value consists of.
+// add adds a member, or, if the value is a Members, all members in it.
 func (m *members) add(name string, value any) {
 	if several, ok := value.(Members); ok {
 		for name, value := range several {
@@ -231,8 +231,8 @@ func (m *members) add(name string, value any) {
 	m.text = append(append(strconv.AppendQuote(append(m.text, ','), name), ':'), text...)
 }
 
-// plain gives a value such that encoding/json tells it from all others. Bytes are the same value as the text of these bytes, for
-// most stores take either. If a text is not UTF-8, encoding/json would replace a part of it, so it is written in hexadecimal.
+// plain returns a value that encoding/json keeps distinct from all others. Bytes equal the text with the same bytes, because
+// most stores accept both. If a text is not UTF-8, encoding/json would replace a part of it, so it is written in hexadecimal.
 func plain(value any) any {
 	switch value.(type) {
 	case json.Marshaler, encoding.TextMarshaler:

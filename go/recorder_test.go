@@ -15,7 +15,7 @@ import (
 	tribunal "example.com/tribunal/go"
 )
 
-// A store is a map with a lock. Where it is torn, an increment gives the lock back between its read and its write.
+// A store is a map with a lock. If it is torn, an increment releases the lock between its read and its write.
 type store struct {
 	sync.Mutex
 	values map[string]int
@@ -82,7 +82,7 @@ func TestMapUnderGoroutines(t *testing.T) {
 	}
 }
 
-// A line is an operation as it stands in a history.
+// A line is an operation as it appears in a history.
 type line struct {
 	Type, F, Outcome string
 	Process          int
@@ -142,7 +142,7 @@ func TestHowCallsEnd(t *testing.T) {
 	}
 }
 
-// What a client timed out on may happen later: a reader that sees it first, and then no more, shows a violation all the same.
+// A call that timed out may take effect later. It is still a violation if a reader sees its effect and then no longer sees it.
 func TestTimeoutMayTakeEffect(t *testing.T) {
 	needProgram(t)
 	var recorder tribunal.Recorder

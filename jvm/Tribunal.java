@@ -43,7 +43,7 @@ public final class Tribunal {
 
     private Tribunal() {}
 
-    /** What a check found out. */
+    /** The answer of a check. */
     public enum Verdict {
         /** At least one order of the calls explains every result. */
         CONSISTENT,
@@ -56,7 +56,7 @@ public final class Tribunal {
     /**
      * The result of a check.
      *
-     * @param verdict what was found out
+     * @param verdict the answer of the check
      * @param report what the program prints for people, with a picture of a violation
      */
     public record Result(Verdict verdict, String report) {}
@@ -226,7 +226,7 @@ public final class Tribunal {
         }
 
         /**
-         * Gives a new client of this recorder. All its calls are those of one client, whatever threads make them.
+         * Returns a new client of this recorder. All its calls are those of one client, whatever threads make them.
          *
          * <p>You need it only where a thread does the work of several clients, or a client moves from thread to thread.
          */
@@ -260,8 +260,8 @@ public final class Tribunal {
         }
 
         /**
-         * Starts a call without a value. It is for what {@code run} and {@code call} cannot do: calls whose answer comes to
-         * another thread, or tells by a status whether the call had an effect.
+         * Starts a call without a value. Use it where {@code run} and {@code call} do not work: if the answer arrives in
+         * another thread, or if a status says whether the call had an effect.
          *
          * <pre>{@code
          * try (var call = recorder.start("delete", "x")) {
@@ -294,7 +294,7 @@ public final class Tribunal {
             call.client = client.get();
             call.process = call.client.begin(processes);
             calls.add(call);
-            // This comes last, for what stands before it is no part of the call.
+            // This comes last, because the work above is not part of the call.
             call.start = System.nanoTime() - ORIGIN;
             return call;
         }
@@ -352,7 +352,7 @@ public final class Tribunal {
 
         /** Adds any other member of an operation that {@code docs/recording.md} lists, such as {@code "version"}. */
         public synchronized Call with(String member, Object value) {
-            // First the value: one that is refused leaves nothing behind.
+            // Encode the value first, so that a refused value changes nothing.
             String json = json(value);
             members.append(',').append(json(member)).append(':').append(json);
             return this;
@@ -363,13 +363,13 @@ public final class Tribunal {
             end("ok");
         }
 
-        /** The call took effect, and this is what came back. */
+        /** The call took effect, and returned this result. */
         public synchronized void ok(Object result) {
             end("ok");
             with("result", result);
         }
 
-        /** The call certainly had no effect. In doubt, use {@link #close}. */
+        /** The call certainly had no effect. If you are not sure, use {@link #close}. */
         public void fail() {
             end("fail");
         }
@@ -404,7 +404,7 @@ public final class Tribunal {
         }
     }
 
-    /** Somebody who does one thing at a time. */
+    /** A client, which makes one call at a time. */
     private static final class Client {
         private boolean isBusy;
         /** None before the first call, and none after a call of unknown outcome: that call may still take effect. */
@@ -473,13 +473,13 @@ public final class Tribunal {
         }
     }
 
-    /** The elements of an array, or the text that its bytes are in UTF-8. */
+    /** The elements of an array, or a text if it holds bytes in UTF-8. */
     private static Object content(Object array) {
         if (array instanceof byte[] bytes) {
             try {
                 return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes));
             } catch (CharacterCodingException e) {
-                // They are no text, so they are numbers.
+                // The bytes are not UTF-8, so they are recorded as numbers.
             }
         }
         return IntStream.range(0, Array.getLength(array)).mapToObj(i -> Array.get(array, i)).toList();
@@ -493,7 +493,7 @@ public final class Tribunal {
             } else if (point < ' ') {
                 out.append(String.format("\\u%04x", point));
             } else if (point == 0xFFFD || point >= Character.MIN_SURROGATE && point <= Character.MAX_SURROGATE) {
-                // U+FFFD has digits, too. So texts that differ never become the same.
+                // U+FFFD itself also gets its digits, so different texts never become the same.
                 out.append(String.format("\uFFFD%04x", point));
             } else {
                 out.appendCodePoint(point);

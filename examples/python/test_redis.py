@@ -56,13 +56,13 @@ class Server:
         self._process.wait()
 
     def connect(self) -> redis.Redis:
-        """Connect a client that gives up soon, and never asks twice: a write sent twice would be two writes."""
+        """Connect a client that gives up soon, and never retries: a write sent twice would be two writes."""
         patience = {"socket_timeout": 0.5, "socket_connect_timeout": 0.5}
         return redis.Redis(port=self.port, **patience, retry=None)
 
 
 def work(server: Server, recorder: tribunal.Recorder, number: int) -> None:
-    """Write and read, and go on whatever happens: an exception leaves a call of unknown outcome behind."""
+    """Write and read, and continue after errors. An exception leaves the outcome of its call unknown."""
     connection = server.connect()
     for i in range(CALLS):
         key = f"k{i % 3}"
@@ -92,14 +92,14 @@ def load(server: Server, recorder: tribunal.Recorder) -> None:
 
 
 def test_what_is_logged_survives(recorder: tribunal.Recorder, tmp_path: Path) -> None:
-    """The fixture checks when the test is over: what was acknowledged must still be there."""
+    """The fixture checks after the test: every acknowledged write must still be there."""
     server = Server(tmp_path, logs=True)
     load(server, recorder)
     server.kill()
 
 
 def test_what_is_not_logged_is_lost(tmp_path: Path) -> None:
-    """The same without a log: the violation is the lost write."""
+    """Without a log, a write is lost, which is a violation."""
     recorder = tribunal.Recorder()
     server = Server(tmp_path, logs=False)
     # A value that is there before the server dies, and that nobody replaces.

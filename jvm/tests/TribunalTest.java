@@ -99,7 +99,7 @@ class TribunalTest {
         equal(5, Files.readAllLines(history).size());
         equal(Verdict.VIOLATED, Tribunal.result(history).verdict());
         contains(thrown(AssertionError.class, () -> Tribunal.check(history)).getMessage(), "VIOLATED");
-        // What the order of each process allows is no violation of a weaker model.
+        // A weaker model accepts this history, because the order of each process allows it.
         Tribunal.check(recorder, "--model", "sequential");
         Files.delete(history);
     }
@@ -154,7 +154,7 @@ class TribunalTest {
         recorder.call("read", "x", () -> 1);
         equal(1, processes(recorder).size());
         Tribunal.check(recorder);
-        // Whoever reads what a refused call wrote is wrong.
+        // A read of the value of a refused write is a violation.
         recorder.call("read", "x", () -> 2);
         violated(recorder);
     }
@@ -193,7 +193,7 @@ class TribunalTest {
 
     enum Colour { RED }
 
-    /** What Java has, and the JSON that it must become. */
+    /** Java values, and the JSON that they must become. */
     static Map<Object, String> forms() {
         var forms = new LinkedHashMap<Object, String>();
         forms.put("plain", "\"plain\"");
@@ -239,7 +239,7 @@ class TribunalTest {
         contains(lines(recorder).get(0), "\"value\":[1],");
     }
 
-    /** The program tells each of these values from the next one, and knows it again. */
+    /** The program distinguishes each of these values from the next one, and treats it as equal to itself. */
     static void valuesAreRead() throws Exception {
         Object before = "before";
         for (Object value : forms().keySet()) {
@@ -322,7 +322,7 @@ class TribunalTest {
         void run(int thread) throws Exception;
     }
 
-    /** Runs a client in each of so many threads, to its end. */
+    /** Runs a client in each of this many threads, and waits until all have ended. */
     static void inThreads(int threads, Client client) throws Exception {
         var pool = Executors.newFixedThreadPool(threads);
         try {
