@@ -4,6 +4,7 @@
 //! and travel on as options that cannot be wrong. Results go to standard output (or `-o FILE`), everything else to standard error.
 
 mod args;
+#[cfg_attr(not(feature = "check"), path = "cli/commands/only_check.rs")]
 mod commands;
 mod config;
 mod console;

@@ -124,13 +124,16 @@
 //! recorder, and few and small dependencies (a test pins them); with `formats`, files of every format; with `quorum`, quorum
 //! configurations. No async runtime is needed, and any will do. Rust 1.88 or later; a later minimum is a minor version.
 
-#[cfg(feature = "check")]
+// A build with the command `check` alone does not use the parts that only the other commands need.
+#![cfg_attr(all(feature = "verdict", not(feature = "check")), allow(dead_code, unused_imports))]
+
+#[cfg(feature = "verdict")]
 pub mod cli;
-#[cfg(feature = "check")]
+#[cfg(feature = "verdict")]
 mod report;
 
 /// Of the reports, what tells about a violation: for messages.
-#[cfg(not(feature = "check"))]
+#[cfg(not(feature = "verdict"))]
 mod report {
     mod crashes;
     mod explain;

@@ -100,7 +100,7 @@ fn hides_a_write(history: &History, refutation: &Refutation) -> bool {
 }
 
 /// The part as a certificate of the whole: for the caller to verify.
-#[cfg(feature = "check")]
+#[cfg(feature = "verdict")]
 pub(crate) fn as_core(part: &Shrunk) -> Refutation {
     Refutation::Core {
         operations: part.operations.clone(),

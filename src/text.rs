@@ -26,7 +26,7 @@ pub(crate) fn clean(text: &str) -> Cow<'_, str> {
 }
 
 /// A text of several lines in which nothing else acts; [`clean`].
-#[cfg(feature = "check")]
+#[cfg(feature = "verdict")]
 pub(crate) fn clean_lines(text: &str) -> Cow<'_, str> {
     let acts = |c| c != '\n' && acts(c);
     if text.contains(acts) { text.chars().map(|c| escaped(c, acts(c))).collect() } else { text.into() }

@@ -1,11 +1,11 @@
 //! Crashes in pictures: a line through the rows of the processes that it ends.
 
-#[cfg(feature = "check")]
+#[cfg(feature = "verdict")]
 use super::notation::{embed, process};
 use tribunal_checker::history::{Crash, History, NEVER, OpId, Outcome, ProcessId};
 
 /// A crash in words: of whom.
-#[cfg(feature = "check")]
+#[cfg(feature = "verdict")]
 pub(crate) fn crash_text(history: &History, kind: &tribunal_checker::history::EventKind) -> String {
     match kind.crash() {
         Some(Crash::Process(id)) => format!("crash of {}", process(history, id)),

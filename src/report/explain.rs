@@ -25,7 +25,7 @@ mod story;
 mod tell;
 
 pub(crate) use explanation::{Explanation, Lane, Missed, Name, Walk, in_time, spans};
-#[cfg(feature = "check")]
+#[cfg(feature = "verdict")]
 pub(crate) use {
     explanation::{correction, said},
     story::written,

@@ -1,12 +1,12 @@
 //! How text for people may look: colours, characters, width.
 
-#[cfg(feature = "check")]
+#[cfg(feature = "verdict")]
 mod terminal;
 
 pub(crate) use crate::text::width as plain_width;
-#[cfg(feature = "check")]
+#[cfg(feature = "verdict")]
 use anstyle::{AnsiColor, Style};
-#[cfg(feature = "check")]
+#[cfg(feature = "verdict")]
 pub(crate) use terminal::{Color, color, colors_wanted};
 
 /// How text for people may look.
@@ -21,7 +21,7 @@ pub(crate) struct Look {
 
 /// What a piece of text is, for its colour.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[cfg_attr(not(feature = "check"), expect(dead_code, reason = "messages of tests have no colours"))]
+#[cfg_attr(not(feature = "verdict"), expect(dead_code, reason = "messages of tests have no colours"))]
 pub(crate) enum Role {
     Plain,
     Good,
@@ -37,20 +37,20 @@ pub(crate) enum Role {
 
 impl Look {
     /// `text` in the colour of its role.
-    #[cfg(feature = "check")]
+    #[cfg(feature = "verdict")]
     pub(crate) fn paint(&self, role: Role, text: &str) -> String {
         let style = self.style(role);
         format!("{style}{text}{style:#}")
     }
 
     /// Messages of tests have no colours.
-    #[cfg(not(feature = "check"))]
+    #[cfg(not(feature = "verdict"))]
     #[expect(clippy::unused_self, reason = "the signature of the one above")]
     pub(crate) fn paint(&self, _: Role, text: &str) -> String {
         text.to_owned()
     }
 
-    #[cfg(feature = "check")]
+    #[cfg(feature = "verdict")]
     fn style(&self, role: Role) -> Style {
         if !self.color {
             return Style::new();

@@ -13,7 +13,7 @@
 
 mod arrows;
 mod canvas;
-#[cfg(feature = "check")]
+#[cfg(feature = "verdict")]
 pub(super) mod figure;
 mod layout;
 

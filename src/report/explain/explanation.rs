@@ -46,7 +46,7 @@ pub(crate) struct Walk {
     pub(crate) steps: Vec<(OpId, String)>,
 }
 
-#[cfg(feature = "check")]
+#[cfg(feature = "verdict")]
 impl Explanation {
     /// What helps to find an operation in the log, besides its line: its time of day, its ids.
     pub(crate) fn marks(&self, history: &History, op: OpId) -> String {
@@ -77,14 +77,14 @@ pub(crate) struct Name {
 }
 
 /// What an operation did, in a sentence.
-#[cfg(feature = "check")]
+#[cfg(feature = "verdict")]
 pub(crate) fn said(history: &History, names: &[Name], op: OpId) -> String {
     let name = names.iter().find(|name| name.op == op);
     name.map_or_else(|| crate::report::notation::did(history, op), |name| name.sentence.clone())
 }
 
 /// What stands behind the words for an operation that does not fit: what it should have found.
-#[cfg(feature = "check")]
+#[cfg(feature = "verdict")]
 pub(crate) fn correction(instead: Option<&str>, names: &[Name], op: OpId) -> String {
     let is_said = names.iter().any(|name| name.op == op && name.corrected);
     instead.filter(|_| !is_said).map_or_else(String::new, |instead| format!(" ({instead})"))

@@ -1,0 +1,32 @@
+//! Takes the place of `commands.rs` in the small build of `cargo verdict`, which has the command `check` alone.
+
+mod check;
+
+use super::console::Console;
+use super::exit::Exit;
+use super::{Failure, caught};
+use clap::Subcommand;
+use std::ffi::OsString;
+
+#[derive(Subcommand, Debug)]
+pub(super) enum Command {
+    /// Check histories against consistency models (the only command of this small build)
+    Check(Box<check::CheckArgs>),
+    #[command(external_subcommand)]
+    Other(Vec<OsString>),
+}
+
+/// Runs `check`, or says how to get the other commands.
+pub(super) fn run(
+    command: Command,
+    _: fn() -> clap::Command,
+    console: &mut Console<'_>,
+) -> Result<Exit, Failure> {
+    match command {
+        Command::Check(args) => check::run(*args, console),
+        Command::Other(_) => Err(Failure::Usage(
+            "this small build has only the command `check`; `cargo install --path .` builds all commands"
+                .into(),
+        )),
+    }
+}
