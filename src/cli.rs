@@ -207,6 +207,10 @@ fn advice(error: &clap::Error) -> Option<String> {
             let is_input = word == "-" || Path::new(word).exists();
             is_input.then(|| format!("`{word}` is no command; to check it: tribunal check {word}"))
         }
+        #[cfg(not(feature = "check"))]
+        Misuse::InvalidValue if word(ContextKind::InvalidValue) == Some("html") => {
+            Some(commands::LEFT_OUT.into())
+        }
         Misuse::UnknownArgument => {
             let form = word(ContextKind::InvalidArg)?.strip_prefix("--")?;
             let is_form = ["json", "jsonl", "junit", "github", "html"].contains(&form);

@@ -5,6 +5,7 @@ mod crashes;
 mod explain;
 mod export;
 mod github;
+#[cfg(feature = "check")]
 mod html;
 mod human;
 mod joiner;
@@ -20,11 +21,13 @@ mod profile;
 pub(crate) mod quorum;
 mod record;
 mod timeline;
+#[cfg(feature = "check")]
 mod verification;
 
 pub(crate) use explain::{Explanation, explain};
 pub(crate) use export::{dot, trace};
 pub(crate) use github::plain;
+#[cfg(feature = "check")]
 pub(crate) use html::svg;
 pub(crate) use human::picture;
 pub(crate) use joiner::Joiner;
@@ -35,6 +38,7 @@ pub(crate) use piece::{Piece, Renderer};
 pub(crate) use profile::Standing;
 pub(crate) use record::{Carried, Kind, Record};
 pub(crate) use timeline::draw;
+#[cfg(feature = "check")]
 pub(crate) use verification::{Verification, Worth};
 
 use serde::{Deserialize, Serialize};
@@ -234,6 +238,7 @@ pub(crate) enum ReportFormat {
     /// Annotations of GitHub workflows
     Github,
     /// One self-contained page
+    #[cfg(feature = "check")]
     Html,
     /// For programs that have this one inside, and show results themselves: see `report/whole.rs`
     #[value(hide = true)]

@@ -3,6 +3,7 @@
 
 use super::case::Case;
 use super::github::Annotations;
+#[cfg(feature = "check")]
 use super::html::{Page, Section};
 use super::piece::{Piece, Renderer};
 use super::record::{Carried, Kind, Named, Record};
@@ -45,10 +46,11 @@ impl Renderer {
                 let told =
                     people.render(outcomes, history, certificates).into_iter().map(|piece| match piece {
                         Piece::Text(text) | Piece::Told(text, _) => text,
-                        Piece::Case(_) | Piece::Section(_) => String::new(),
+                        _ => String::new(),
                     });
                 vec![Piece::Text(json::whole::line(told.collect(), outcomes, history, certificates))]
             }
+            #[cfg(feature = "check")]
             ReportFormat::Html => {
                 vec![Piece::Section(Box::new(Section::of(outcomes, history, self.unknown_passes)))]
             }
@@ -71,6 +73,7 @@ impl Renderer {
             ReportFormat::Junit | ReportFormat::Github => {
                 cases().map(|case| Piece::Case(Box::new(case))).collect()
             }
+            #[cfg(feature = "check")]
             ReportFormat::Html => vec![Piece::Section(Box::new(Section::of_cases(cases().collect())))],
         }
     }
@@ -99,6 +102,7 @@ pub(crate) struct Joiner {
     first: bool,
     /// Of a format that begins with sums: what is written at the end.
     cases: Vec<Case>,
+    #[cfg(feature = "check")]
     page: Page,
     annotations: Annotations,
     named: Named,
@@ -111,6 +115,7 @@ impl Joiner {
             renderer,
             first: true,
             cases: Vec::new(),
+            #[cfg(feature = "check")]
             page: Page::default(),
             annotations: Annotations::default(),
             named: Named::default(),
@@ -135,6 +140,7 @@ impl Joiner {
                 }
                 github::plain(&text)
             }
+            #[cfg(feature = "check")]
             Piece::Section(section) => {
                 self.page.add(*section);
                 String::new()
@@ -156,6 +162,7 @@ impl Joiner {
             ReportFormat::Human if self.renderer.quiet && self.named.kind.is_none() => String::new(),
             ReportFormat::Human => github::plain(&human::totals(totals, &self.named, &self.renderer.look)),
             ReportFormat::Junit => junit::document(&self.cases),
+            #[cfg(feature = "check")]
             ReportFormat::Html => std::mem::take(&mut self.page).finish(totals),
             ReportFormat::Github => std::mem::take(&mut self.annotations).finish(),
         }

@@ -1,6 +1,7 @@
 //! How results are written, and a rendered part of them.
 
 use super::case::Case;
+#[cfg(feature = "check")]
 use super::html::Section;
 use super::record::Kind;
 use super::{Look, ReportFormat};
@@ -30,5 +31,6 @@ pub(crate) enum Piece {
     /// For test reports.
     Case(Box<Case>),
     /// For the page.
+    #[cfg(feature = "check")]
     Section(Box<Section>),
 }

@@ -8,6 +8,9 @@ use super::{Failure, caught};
 use clap::Subcommand;
 use std::ffi::OsString;
 
+/// The message for a user who asks for more.
+pub(super) const LEFT_OUT: &str = "this small build has only the command `check`, without HTML reports; `cargo install --path .` builds the whole program";
+
 #[derive(Subcommand, Debug)]
 pub(super) enum Command {
     /// Check histories against consistency models (the only command of this small build)
@@ -24,9 +27,6 @@ pub(super) fn run(
 ) -> Result<Exit, Failure> {
     match command {
         Command::Check(args) => check::run(*args, console),
-        Command::Other(_) => Err(Failure::Usage(
-            "this small build has only the command `check`; `cargo install --path .` builds all commands"
-                .into(),
-        )),
+        Command::Other(_) => Err(Failure::Usage(LEFT_OUT.into())),
     }
 }

@@ -9,7 +9,7 @@
 
 use super::object;
 use crate::report::record::Carried;
-use crate::report::{Answer, Outcome, html};
+use crate::report::{Answer, Outcome};
 use serde::Serialize;
 use serde_json::value::RawValue;
 use tribunal_checker::history::History;
@@ -25,6 +25,7 @@ struct Line {
 #[derive(Serialize)]
 struct Member {
     result: Box<RawValue>,
+    #[cfg(feature = "check")]
     picture: Option<String>,
     part: Option<String>,
 }
@@ -56,7 +57,8 @@ fn member(outcome: &Outcome, history: Option<&History>, certificates: Carried) -
     });
     Member {
         result: result.expect("a result is JSON"),
-        picture: shown.map(|(history, explanation)| html::svg(history, explanation)),
+        #[cfg(feature = "check")]
+        picture: shown.map(|(history, explanation)| crate::report::svg(history, explanation)),
         part,
     }
 }
