@@ -1,13 +1,12 @@
 //! A table of several histories, told apart by the values of some columns: what an engine's shuffle hands to a worker.
 //!
-//! One thread finds out whose each row of a part is; then some threads take the rows in, each those of its own histories.
+//! One thread finds the history of each row in a part. Then several threads read the rows, each for its own histories.
 
 use crate::cells::{Column, spelled};
 use crate::{Part, Rows};
-use arrow_array::{RecordBatch, RecordBatchReader, UInt32Array};
-use arrow_schema::Schema;
-use arrow_select::concat::concat_batches;
-use arrow_select::take::take_record_batch;
+use arrow_array::{ArrayRef, RecordBatch, RecordBatchOptions, RecordBatchReader, make_array};
+use arrow_data::transform::MutableArrayData;
+use arrow_schema::{ArrowError, Schema, SchemaRef};
 use rustc_hash::FxHashMap;
 use std::sync::Arc;
 use tribunal_formats::columns::{Cell, Heading, Table};
@@ -22,22 +21,48 @@ pub struct Groups {
     pub recordings: Vec<Recording>,
 }
 
+/// The same as [`Groups`], with the keys in several batches.
+#[derive(Debug)]
+pub struct GroupsInParts {
+    /// The columns of the keys.
+    pub schema: SchemaRef,
+    /// A row for each history, batch after batch.
+    pub keys: Vec<RecordBatch>,
+    /// The histories, in the same order.
+    pub recordings: Vec<Recording>,
+}
+
 /// Reads a table in which each row belongs to the history that its values in the columns `by` name; without such columns it is
 /// one history.
 ///
 /// # Errors
 /// If a column is not there, or the table's owner fails.
+#[cfg(feature = "concat")]
 pub fn read_groups(
     batches: impl RecordBatchReader,
     by: &[String],
     options: &ReadOptions,
 ) -> Result<Groups, FormatError> {
+    let GroupsInParts { schema, keys, recordings } = read_groups_in_parts(batches, by, options)?;
+    let keys = arrow_select::concat::concat_batches(&schema, &keys).map_err(|error| broken(&error))?;
+    Ok(Groups { keys, recordings })
+}
+
+/// The same as `read_groups`, but it does not join the batches of keys.
+///
+/// # Errors
+/// If a column is not there, or the table's owner fails.
+pub fn read_groups_in_parts(
+    batches: impl RecordBatchReader,
+    by: &[String],
+    options: &ReadOptions,
+) -> Result<GroupsInParts, FormatError> {
     let schema = batches.schema();
     let names: Vec<&str> = schema.fields().iter().map(|field| field.name().as_str()).collect();
     let apart = by.iter().map(|name| place(&names, name)).collect::<Result<Vec<usize>, _>>()?;
     let own = Schema::new(apart.iter().map(|&at| schema.field(at).clone()).collect::<Vec<_>>());
     let own = Arc::new(own);
-    // What tells histories apart need not be anything else.
+    // A column that tells histories apart need not be a member of an operation.
     let heading = || {
         let name = |(at, &name)| if apart.contains(&at) { as_member(name) } else { name };
         Heading::new(names.iter().enumerate().map(name))
@@ -52,7 +77,7 @@ pub fn read_groups(
     for part in rows.parts(batches) {
         let part = part?;
         let columns = rows.columns(&part, &counts)?;
-        owners.find(&part, &columns);
+        owners.find(&part, &columns).map_err(|error| broken(&error))?;
         let threads = shares.len();
         for at in owners.before..owners.titles.len() {
             shares[at % threads].tables.push(Table::new(NAME, options));
@@ -67,8 +92,6 @@ pub fn read_groups(
             in_parallel(shares.iter_mut().enumerate(), take);
         }
     }
-    let keys = concat_batches(&own, &owners.firsts)
-        .map_err(|error| FormatError::io(NAME, 0, &std::io::Error::other(error.to_string())))?;
     let mut shares: Vec<_> =
         in_parallel(shares.into_iter(), Share::finish).into_iter().map(Vec::into_iter).collect();
     let threads = shares.len();
@@ -78,13 +101,30 @@ pub fn read_groups(
         let history = recording.history.map_err(|error| FormatError { file: name.clone(), ..error });
         Recording { name: name.into(), history, ..recording }
     });
-    Ok(Groups { keys, recordings: recordings.collect() })
+    Ok(GroupsInParts { schema: own, keys: owners.firsts, recordings: recordings.collect() })
+}
+
+fn broken(error: &ArrowError) -> FormatError {
+    FormatError::io(NAME, 0, &std::io::Error::other(error.to_string()))
+}
+
+/// A copy of some rows of a batch.
+fn copied(batch: &RecordBatch, rows: &[usize]) -> Result<RecordBatch, ArrowError> {
+    let copy = |column: &ArrayRef| {
+        let all = column.to_data();
+        let mut some = MutableArrayData::try_new(vec![&all], false, rows.len())?;
+        rows.iter().try_for_each(|&row| some.try_extend(0, row, row + 1))?;
+        Ok(make_array(some.freeze()))
+    };
+    let columns = batch.columns().iter().map(copy).collect::<Result<_, ArrowError>>()?;
+    let options = RecordBatchOptions::new().with_row_count(Some(rows.len()));
+    RecordBatch::try_new_with_options(batch.schema(), columns, &options)
 }
 
 /// The name of a table in errors.
 const NAME: &str = "table";
 
-/// Fewer rows are taken in before another thread has begun.
+/// With fewer rows, the work is done before another thread has started.
 const WORTHWHILE: usize = 1 << 10;
 
 /// Does something with each item, the first one on this thread; the results are in the order of the items.
@@ -145,10 +185,10 @@ impl Share<'_> {
     }
 }
 
-/// Whose the rows are.
+/// Finds the history of each row.
 #[derive(Default)]
 struct Owners<'a> {
-    /// The columns that tell it.
+    /// The columns that tell the histories apart.
     apart: &'a [usize],
     names: &'a [&'a str],
     /// The number of each history, by the bytes of its cells in these columns: each column has cells of one type, so equal values
@@ -166,7 +206,7 @@ struct Owners<'a> {
 
 impl Owners<'_> {
     /// Finds the histories of a part's rows.
-    fn find(&mut self, part: &Part, columns: &[(usize, Column<'_>)]) {
+    fn find(&mut self, part: &Part, columns: &[(usize, Column<'_>)]) -> Result<(), ArrowError> {
         self.before = self.titles.len();
         self.found.clear();
         let column = |at| columns.iter().find(|column| column.0 == at).map(|column| &column.1);
@@ -180,18 +220,16 @@ impl Owners<'_> {
                     apart.iter().map(|(name, column)| format!("{name}={}", spelled(cell(*column, row))));
                 self.titles.push(values.collect::<Vec<_>>().join(", ").into());
                 self.known.insert(own.as_slice().into(), self.titles.len() - 1);
-                #[expect(clippy::cast_possible_truncation, reason = "a part is short")]
-                begun.push(row as u32);
+                begun.push(row);
                 self.titles.len() - 1
             });
             self.found.push(owner);
         }
         if !begun.is_empty() {
             // Copied, so that the part need not be kept for them.
-            let part = part.rows.project(self.apart).expect("the columns are there");
-            self.firsts
-                .push(take_record_batch(&part, &UInt32Array::from(begun)).expect("the rows are there"));
+            self.firsts.push(copied(&part.rows.project(self.apart)?, &begun)?);
         }
+        Ok(())
     }
 }
 

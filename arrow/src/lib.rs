@@ -26,7 +26,9 @@ mod files;
 mod groups;
 
 pub use files::install;
-pub use groups::{Groups, read_groups};
+#[cfg(feature = "concat")]
+pub use groups::read_groups;
+pub use groups::{Groups, GroupsInParts, read_groups_in_parts};
 
 use arrow_array::{RecordBatch, RecordBatchReader};
 use arrow_schema::ArrowError;
@@ -34,7 +36,7 @@ use cells::Column;
 use tribunal_formats::columns::{Cell, Heading, Table};
 use tribunal_formats::{ErrorKind, FormatError, ReadOptions, Recording};
 
-/// Rows that are looked at together: what must be converted first takes no more room than they do.
+/// The number of rows in a part. It limits the memory for columns that must be converted.
 const ROWS: usize = 1 << 16;
 
 /// Reads a table as one history. `name` stands in results and errors; the lines of errors are rows, from 1.
@@ -48,7 +50,7 @@ pub fn read(batches: impl RecordBatchReader, name: &str, options: &ReadOptions) 
 
 /// Reads a table that has only some of the columns in `names`: those at the places that `columns` lists.
 ///
-/// Some threads take in a part each, and this one takes their rows over, behind those of its own part.
+/// Several threads read one part each. This thread appends their rows after those of its own part.
 fn read_some(
     batches: impl RecordBatchReader,
     names: &[&str],
@@ -67,7 +69,7 @@ fn read_some(
             for part in parts.by_ref().take(threads) {
                 match part {
                     Ok(part) => some.push(part),
-                    // What is wrong in the rows before it comes first.
+                    // An error in earlier rows comes first.
                     Err(error) => {
                         end = Err(error);
                         break;
@@ -89,7 +91,7 @@ fn read_some(
                 for (part, piece) in others {
                     let piece = piece.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic))?;
                     if !table.absorb(piece) {
-                        // What comes behind such rows is mostly like them.
+                        // The rows after such rows are usually like them.
                         threads = 1;
                         rows.push_all(part, &counts, &mut heading, &mut table)?;
                     }
@@ -104,7 +106,7 @@ fn read_some(
     table.finish(&heading)
 }
 
-/// How the rows of a table are gone through.
+/// Walks through the rows of a table.
 #[derive(Clone, Copy)]
 struct Rows<'a> {
     names: &'a [&'a str],
@@ -176,13 +178,13 @@ impl Rows<'_> {
         self.each(part, counts, &mut |number, cells| table.push(heading, number, cells))
     }
 
-    /// What the table's owner could not deliver.
+    /// The error for a batch that the table's owner could not deliver.
     fn broken(&self, error: &ArrowError) -> FormatError {
         let error = std::io::Error::other(error.to_string());
         FormatError::io(self.name, 0, &error)
     }
 
-    /// A column of a type that says nothing here.
+    /// The error for a column of an unsupported type.
     fn strange(&self, at: usize, what: &str) -> FormatError {
         let found = format!("the column {} of type {what}", self.names[at]);
         let expected = "numbers, texts, times, yes and no, or lists and structs of them";

@@ -4,7 +4,7 @@ use crate::options::{Reading, options};
 use crate::stream::{Stream, Table};
 use crate::supervised;
 use arrow_array::{ArrayRef, Int64Array, RecordBatch, StringArray};
-use arrow_schema::{Field, Schema};
+use arrow_schema::{Field, Schema, SchemaRef};
 use pyo3::exceptions::PyValueError;
 use pyo3::prelude::*;
 use pyo3::pybacked::PyBackedBytes;
@@ -18,12 +18,12 @@ pub(crate) struct Histories {
     /// The text that they were read from.
     pub(crate) lines: Arc<tribunal::formats::Lines>,
     recordings: Mutex<Vec<Recording>>,
-    /// What tells those of one table apart.
-    keys: Option<RecordBatch>,
+    /// The columns that tell the histories of one table apart, and their values in batches.
+    keys: Option<(SchemaRef, Vec<RecordBatch>)>,
 }
 
 impl Histories {
-    /// Hands them over.
+    /// Takes the histories out.
     pub(crate) fn take(&self) -> Vec<Recording> {
         std::mem::take(&mut self.recordings.lock().unwrap_or_else(PoisonError::into_inner))
     }
@@ -36,31 +36,43 @@ impl Histories {
         self.recordings.lock().unwrap_or_else(PoisonError::into_inner).len()
     }
 
-    /// A table with a row for each history: what tells it apart, and these columns beside.
+    /// A table with a row for each history: the values that tell it apart, and then these columns.
     fn table(
         &self,
         texts: Vec<(String, Vec<Option<String>>)>,
         numbers: Vec<(String, Vec<Option<i64>>)>,
     ) -> PyResult<Table> {
-        let (mut fields, mut columns) = (Vec::new(), Vec::new());
-        if let Some(keys) = &self.keys {
-            fields.extend(keys.schema().fields().iter().map(|field| field.as_ref().clone()));
-            columns.extend(keys.columns().iter().cloned());
-        }
         let texts =
             texts.into_iter().map(|(name, texts)| (name, Arc::new(StringArray::from(texts)) as ArrayRef));
         let numbers =
             numbers.into_iter().map(|(name, ints)| (name, Arc::new(Int64Array::from(ints)) as ArrayRef));
-        for (name, column) in texts.chain(numbers) {
-            fields.push(Field::new(name, column.data_type().clone(), true));
-            columns.push(column);
+        let (names, columns): (Vec<String>, Vec<ArrayRef>) = texts.chain(numbers).unzip();
+        let Some((keys, parts)) = &self.keys else {
+            return Err(PyValueError::new_err("these histories are not the groups of a table"));
+        };
+        let rows: usize = parts.iter().map(RecordBatch::num_rows).sum();
+        if columns.iter().any(|column| column.len() != rows) {
+            return Err(PyValueError::new_err("each column needs one value for each history"));
         }
-        let batch = RecordBatch::try_new(Arc::new(Schema::new(fields)), columns);
-        batch.map(Table::new).map_err(|error| PyValueError::new_err(error.to_string()))
+        let field = |(name, column): (String, &ArrayRef)| {
+            Arc::new(Field::new(name, column.data_type().clone(), true))
+        };
+        let fields = keys.fields().iter().cloned().chain(names.into_iter().zip(&columns).map(field));
+        let schema = Arc::new(Schema::new(fields.collect::<Vec<_>>()));
+        let mut end = 0;
+        let batches = parts.iter().map(|part| {
+            let start = end;
+            end += part.num_rows();
+            let beside = columns.iter().map(|column| column.slice(start, part.num_rows()));
+            RecordBatch::try_new(Arc::clone(&schema), part.columns().iter().cloned().chain(beside).collect())
+        });
+        let batches =
+            batches.collect::<Result<_, _>>().map_err(|error| PyValueError::new_err(error.to_string()))?;
+        Ok(Table::new(schema, batches))
     }
 }
 
-/// The error of an input that holds no history at all, as the history that it should have held.
+/// Turns the error of an input without any history into one failed history.
 fn failed(name: &str, error: FormatError) -> Vec<Recording> {
     let format = tribunal::formats::Format::Native;
     vec![Recording { name: name.into(), format, history: Err(error), notes: Vec::new() }]
@@ -69,7 +81,7 @@ fn failed(name: &str, error: FormatError) -> Vec<Recording> {
 /// The error of a table that holds no histories.
 fn raised(py: Python<'_>, error: &FormatError) -> PyErr {
     let column = Some(error.column).filter(|&column| column > 0);
-    // The place stands in front of the message.
+    // The place comes before the message.
     let text = error.to_string();
     let message = text.split_once(": ").map_or(text.as_str(), |(_, message)| message);
     let class = py.import("tribunal._errors").and_then(|errors| errors.getattr("HistoryError"));
@@ -79,7 +91,7 @@ fn raised(py: Python<'_>, error: &FormatError) -> PyErr {
     }
 }
 
-/// Reads the histories that stand in some bytes, of any format.
+/// Reads the histories in some bytes, of any format.
 #[pyfunction]
 pub(crate) fn parse(
     py: Python<'_>,
@@ -112,8 +124,8 @@ pub(crate) fn read_table(
     let stream = Stream::open(table, Arc::clone(&interrupt))?;
     let work = move || match by {
         None => Ok((vec![tribunal_arrow::read(stream, &name, &options)], None)),
-        Some(by) => match tribunal_arrow::read_groups(stream, &by, &options) {
-            Ok(groups) => Ok((groups.recordings, Some(groups.keys))),
+        Some(by) => match tribunal_arrow::read_groups_in_parts(stream, &by, &options) {
+            Ok(groups) => Ok((groups.recordings, Some((groups.schema, groups.keys)))),
             Err(error) => Err(error),
         },
     };

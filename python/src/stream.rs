@@ -29,7 +29,7 @@ impl Stream {
             )
         })?;
         let stream = capsule.pointer_checked(Some(STREAM))?.cast::<FFI_ArrowArrayStream>();
-        // SAFETY: a capsule of this name holds a stream, by the interface's rules; what is left in it is one that was released.
+        // SAFETY: by the interface's rules, a capsule of this name holds a stream. `from_raw` leaves a released stream in it.
         let stream = unsafe { FFI_ArrowArrayStream::from_raw(stream.as_ptr()) };
         let batches = RecordBatchStreamReader::try_new(stream)
             .map_err(|error| PyValueError::new_err(format!("the table cannot be read: {error}")))?;
@@ -57,13 +57,14 @@ impl RecordBatchReader for Stream {
 /// A table that speaks Arrow's C stream interface: `pyarrow.table(…)`, `polars.DataFrame(…)` and others take it.
 #[pyclass(frozen, module = "tribunal._native")]
 pub(crate) struct Table {
-    batch: RecordBatch,
+    schema: SchemaRef,
+    batches: Vec<RecordBatch>,
 }
 
 impl Table {
-    /// Of one batch.
-    pub(crate) fn new(batch: RecordBatch) -> Self {
-        Self { batch }
+    /// A table of batches that have this schema.
+    pub(crate) fn new(schema: SchemaRef, batches: Vec<RecordBatch>) -> Self {
+        Self { schema, batches }
     }
 }
 
@@ -71,10 +72,10 @@ impl Table {
 impl Table {
     /// The number of rows.
     fn __len__(&self) -> usize {
-        self.batch.num_rows()
+        self.batches.iter().map(RecordBatch::num_rows).sum()
     }
 
-    /// The table as a stream; types are as they are, whatever is asked for.
+    /// The table as a stream. The columns keep their types, whatever schema is requested.
     #[pyo3(signature = (requested_schema = None))]
     fn __arrow_c_stream__<'py>(
         &self,
@@ -82,7 +83,8 @@ impl Table {
         requested_schema: Option<Bound<'py, PyAny>>,
     ) -> PyResult<Bound<'py, PyCapsule>> {
         drop(requested_schema);
-        let batches = RecordBatchIterator::new([Ok(self.batch.clone())], self.batch.schema());
+        let batches =
+            RecordBatchIterator::new(self.batches.clone().into_iter().map(Ok), Arc::clone(&self.schema));
         // A stream that nobody took is released when the capsule is dropped.
         PyCapsule::new_with_value(py, FFI_ArrowArrayStream::new(Box::new(batches)), STREAM)
     }

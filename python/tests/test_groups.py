@@ -1,4 +1,4 @@
-"""Tables of many histories, and the doors to the engines."""
+"""Tables of many histories, and the functions for Spark and Dask."""
 
 import json
 
@@ -28,7 +28,7 @@ def test_a_row_for_each_group():
         assert judged["verdict"].to_pylist() == ["violated", "consistent", "violated"]
         assert judged["operations"].to_pylist() == [4, 3, 4]
         evidence = judged["evidence"][0].as_py().encode()
-        assert not tribunal.check(evidence), "it can be judged again anywhere"
+        assert not tribunal.check(evidence), "it can be checked again anywhere"
         assert json.loads(judged["certificate"][2].as_py())
 
 
@@ -44,6 +44,21 @@ def test_groups_by_text_and_number_and_nothing():
     wrong = tribunal.judge_groups(RUNS.assign(f=["drain", *RUNS["f"][1:]]), by="run")
     assert wrong["verdict"].to_pylist() == ["error", "consistent", "violated"]
     assert "drain" in wrong["reason"][0].as_py()
+
+
+def test_groups_that_begin_in_different_batches():
+    """Each batch has its own dictionary. Together they have more entries than the type of the codes can count."""
+    names = [f"run {number}" for number in range(100)]
+    batches, expected = [], []
+    for first in (0, 2, 4):
+        rows = [(code, row) for code in (first, first + 1) for row in (STALE if code % 3 else STALE[:3])]
+        codes = pyarrow.array([code for code, _ in rows], pyarrow.int8())
+        table = pyarrow.Table.from_pylist([row for _, row in rows])
+        batches.append(table.append_column("run", pyarrow.DictionaryArray.from_arrays(codes, list(names))))
+        expected += [(names[code], "violated" if code % 3 else "consistent") for code in (first, first + 1)]
+    checked = tribunal.judge_groups(pyarrow.concat_tables(batches), by="run")
+    assert [(row["run"], row["verdict"]) for row in checked.to_pylist()] == expected
+    assert checked.schema.field("run").type == batches[0].schema.field("run").type
 
 
 dask = pytest.importorskip("dask")
