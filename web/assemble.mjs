@@ -14,7 +14,7 @@ const version = /^version = "(.+)"$/m.exec(readFileSync(join(root, "Cargo.toml")
 rmSync(dist, { recursive: true, force: true });
 mkdirSync(join(dist, "page"), { recursive: true });
 
-// The package for Node: what the page lists is asked from the program in it.
+// The package for Node. The lists on the page come from the program in it.
 cpSync(join(here, "node"), join(dist, "node"), { recursive: true });
 copyFileSync(program, join(dist, "node", "tribunal.wasm"));
 const manifest = JSON.parse(readFileSync(join(here, "node", "package.json"), "utf8"));
@@ -58,7 +58,7 @@ const figuresOf = (folder) => files(folder).filter((path) => path.endsWith(".his
 });
 const figures = folders.map((folder) => [folder, figuresOf(folder)]);
 
-/** A figure that violates a model, best one that few other models mind; else one that satisfies it. */
+/** A figure that violates the model and few other models, if there is one; else a figure that satisfies it. */
 function of(model) {
   const others = ({ expected }) => [...expected.values()].filter((holds) => holds === "no").length;
   const told = figures.flatMap(([, of]) => of).filter(({ expected }) => expected.has(model));
@@ -111,7 +111,7 @@ const examples = [
   },
 ];
 
-// The page. The program is compressed here, for not every server does that.
+// The page. The program is compressed here, because not every server does that.
 const page = join(dist, "page");
 cpSync(join(here, "page"), page, { recursive: true });
 const shim = join(here, "node_modules/@bjorn3/browser_wasi_shim");

@@ -1,8 +1,8 @@
-//! The columns of a batch, to be asked cell by cell: integers, texts and their dictionaries where they stand, anything else as the
-//! JSON that it would be.
+//! The columns of a batch, read cell by cell. Integers, texts and their dictionaries are read in place. Anything else is converted
+//! to JSON.
 //!
 //! Times and durations are nanoseconds. A float that is whole is an integer: data frames make floats of integers where a cell
-//! of the column is missing. What is no number (NaN) is missing.
+//! of the column is missing. NaN is a missing cell.
 
 use arrow_array::cast::AsArray;
 use arrow_array::types::{
@@ -34,7 +34,7 @@ pub(crate) enum Column<'a> {
     Made(Vec<Made>),
 }
 
-/// A cell that had to be made.
+/// A cell that had to be converted.
 pub(crate) enum Made {
     Missing,
     Int(i64),
@@ -45,7 +45,7 @@ impl<'a> Column<'a> {
     /// Makes a column ready.
     ///
     /// # Errors
-    /// Its type, if no cell of that type means anything.
+    /// The name of its type, if that type is not supported.
     pub(crate) fn new(array: &'a ArrayRef) -> Result<Self, String> {
         use DataType::{
             Boolean, Date32, Date64, Decimal128, Dictionary, Duration, Float16, Float32, Float64, Int8,
@@ -137,13 +137,13 @@ fn widened<T: ArrowPrimitiveType<Native: Into<i64>>>(array: &ArrayRef) -> Column
     Column::Ints(Cow::Owned(ints), array.nulls())
 }
 
-/// Cells that are made one by one.
+/// Cells that are converted one by one.
 fn made<T: ArrowPrimitiveType>(array: &ArrayRef, cell: impl Fn(T::Native) -> Made) -> Column<'_> {
     let values = array.as_primitive::<T>();
     Column::Made(values.iter().map(|value| value.map_or(Made::Missing, &cell)).collect())
 }
 
-/// Times of another unit, in nanoseconds; more digits than 64 bits hold are kept, to be refused as a time.
+/// Times of another unit, in nanoseconds. A number too large for 64 bits is kept as text, and refused later as a time.
 fn scaled<T: ArrowPrimitiveType<Native: Into<i64>>>(array: &ArrayRef, nanoseconds: i64) -> Column<'_> {
     made::<T>(array, |time| {
         let time: i64 = time.into();
@@ -152,7 +152,7 @@ fn scaled<T: ArrowPrimitiveType<Native: Into<i64>>>(array: &ArrayRef, nanosecond
     })
 }
 
-/// The largest float below which every whole number is one.
+/// Below this, a float can hold every whole number.
 const EXACT: f64 = 9_007_199_254_740_992.0;
 
 fn of_float(float: f64, text: impl FnOnce() -> String) -> Made {
@@ -169,7 +169,7 @@ fn of_float(float: f64, text: impl FnOnce() -> String) -> Made {
     }
 }
 
-/// A decimal number, as text, without the zeros that say nothing.
+/// A decimal number, as text, without trailing zeros.
 fn of_decimal(text: &str, has_fraction: bool) -> Made {
     let text = if has_fraction { text.trim_end_matches('0').trim_end_matches('.') } else { text };
     text.parse().map_or_else(|_| Made::Json(text.into()), Made::Int)

@@ -2,8 +2,8 @@
 
     python benches/engines.py spark|dask|local [OPERATIONS] [MEGABYTES]
 
-Two worker processes of so many megabytes each on this machine; `local` is Spark in this process, and nothing is killed. Two
-of the keys are violated. The package should be built as published ones are: `maturin develop --release`.
+It uses two worker processes with that many megabytes each. `local` is Spark in this process, and nothing is killed. Two
+of the keys are violated. Build the package for full speed: `maturin develop --release`.
 """
 
 from __future__ import annotations
@@ -87,7 +87,7 @@ def spark(path: str, megabytes: int, after: float) -> Any:
 
 
 def local(path: str, megabytes: int, after: float) -> Any:
-    """Check with two threads of Spark in this process; tell its start apart."""
+    """Check with two threads of Spark in this process, and measure its start separately."""
     import tribunal.spark
 
     begin = time.monotonic()

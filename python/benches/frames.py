@@ -1,8 +1,8 @@
-"""How long a frame takes beside the program, on the same data, and how much memory.
+"""Compares the time and memory of a frame with those of the program, on the same data.
 
     python benches/frames.py [OPERATIONS]
 
-The package should be built as published ones are: `maturin develop --release`.
+Build the package for full speed: `maturin develop --release`.
 """
 
 from __future__ import annotations
@@ -27,7 +27,7 @@ PROGRAM = Path(sysconfig.get_path("scripts")) / "tribunal"
 
 
 def resident() -> float:
-    """Tell how many megabytes the process holds, on Linux."""
+    """Return how many megabytes the process holds, on Linux."""
     line = next(
         line for line in Path("/proc/self/status").read_text().splitlines() if line.startswith("VmRSS")
     )
@@ -35,7 +35,7 @@ def resident() -> float:
 
 
 def timed(what: str, size: float, work: Callable[[], Any]) -> None:
-    """Print what some work took, the least of three times."""
+    """Print the shortest time of three runs."""
     before, peak, done = resident(), [0.0], threading.Event()
 
     def watch() -> None:
@@ -85,7 +85,7 @@ def main() -> None:
 
 
 def size(frame: Any) -> float:
-    """Tell how many megabytes a frame holds."""
+    """Return how many megabytes a frame holds."""
     if isinstance(frame, pandas.DataFrame):
         return float(frame.memory_usage(deep=True).sum()) / 1e6
     return (frame.nbytes if isinstance(frame, pyarrow.Table) else frame.estimated_size()) / 1e6

@@ -1,6 +1,6 @@
 //! The Python package's part in Rust: the program, the histories that the interpreter holds, and Arrow between the two.
 //!
-//! What Python calls is thin: arguments as the command line has them, results as JSON. `python/tribunal` makes both fit for people.
+//! The interface is thin: arguments as on the command line, results as JSON. `python/tribunal` makes both easy to use.
 
 mod files;
 mod histories;
@@ -32,7 +32,7 @@ mod _native {
     use super::{call, is_local, main, members, returns_value};
 }
 
-/// The program `tribunal`: gives its exit code.
+/// Runs the program `tribunal`, and returns its exit code.
 #[pyfunction]
 fn main(py: Python<'_>, args: Vec<OsString>) -> i32 {
     files::install();
@@ -45,7 +45,7 @@ fn returns_value(function: &str) -> bool {
     tribunal::formats::returns_value(function)
 }
 
-/// What the columns of these names hold, by tribunal's own names of members.
+/// The member of an operation that each column holds, found from the column's name.
 #[pyfunction]
 fn members(names: Vec<String>) -> Vec<Option<&'static str>> {
     let heading = Heading::new(names.iter().map(String::as_str));
@@ -64,8 +64,8 @@ fn is_local(model: &str) -> Option<bool> {
     })
 }
 
-/// Runs a command on histories that the interpreter holds, or on the files that the arguments name: gives its exit code, what it
-/// wrote, and what it complained of.
+/// Runs a command on histories that the interpreter holds, or on the files that the arguments name. Returns its exit code, its
+/// standard output and its standard error.
 ///
 /// Other threads go on meanwhile, and an interrupt ends the work.
 #[pyfunction]

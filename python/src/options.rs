@@ -1,4 +1,4 @@
-//! How histories that the interpreter holds are to be read: the options of the command line, by their names.
+//! The options for reading histories that the interpreter holds. They have the names of the command line.
 
 use pyo3::exceptions::PyValueError;
 use pyo3::prelude::*;

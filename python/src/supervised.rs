@@ -11,7 +11,7 @@ use std::time::Duration;
 /// How often the interpreter is asked whether it was interrupted.
 const TICK: Duration = Duration::from_millis(50);
 
-/// As much as the program's own first thread has.
+/// The same stack size as the program's main thread.
 const STACK: usize = 8 << 20;
 
 /// Does some work on a thread of its own, while the interpreter's other threads go on. After Ctrl-C (or whatever else the
@@ -24,7 +24,7 @@ pub(crate) fn run<T: Send + 'static>(
     watched(py, interrupt, &mut || Ok(()), work)
 }
 
-/// The same, and calls `look` many times a second. Its error ends the work as an interrupt does.
+/// Like `run`, and calls `look` many times a second. An error from `look` ends the work as an interrupt does.
 pub(crate) fn watched<T: Send + 'static>(
     py: Python<'_>,
     interrupt: &Arc<AtomicBool>,
@@ -33,7 +33,7 @@ pub(crate) fn watched<T: Send + 'static>(
 ) -> PyResult<T> {
     let (sender, mut receiver) = sync_channel(1);
     thread::Builder::new().name("tribunal".into()).stack_size(STACK).spawn(move || {
-        // Nobody waits any more only when the interpreter ends.
+        // The receiver is gone only when the interpreter ends.
         _ = sender.send(work());
     })?;
     let mut raised = None;

@@ -157,7 +157,7 @@ def test_arguments_that_mean_nothing():
 
 
 def test_frames_as_people_have_them():
-    """Gaps make floats of integers; times are times; objects are what they are; an index is none."""
+    """Missing cells turn integers into floats. Times and objects keep their meaning. The index is not a column."""
     frame = pandas.DataFrame(STALE)
     frame.loc[3, "value"] = numpy.nan
     assert frame["value"].dtype == float

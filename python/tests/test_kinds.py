@@ -56,7 +56,7 @@ SPECS = (
 
 @pytest.mark.parametrize("spec", SPECS)
 def test_random_histories(spec, tmp_path):
-    """Valid ones, and some that a changed result may have made invalid: whatever it is, all kinds say the same."""
+    """Valid histories, and some with a changed result that may be invalid. All kinds of input give the same verdict."""
     found = set()
     for seed in range(CASES):
         history = tribunal.generate(
@@ -81,7 +81,7 @@ def test_random_histories(spec, tmp_path):
 
 
 def test_large_tables_are_read_in_parts(tmp_path):
-    """Several threads read them, and nothing of what is told depends on that."""
+    """Several threads read them, and the results do not depend on that."""
     history = tribunal.generate(200_000, keys=5, processes=8, violation="stale-read")
     (tmp_path / "history.jsonl").write_text(history.to_jsonl())
     frame = polars.DataFrame([dict(operation) for operation in history])

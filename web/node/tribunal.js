@@ -4,12 +4,12 @@
 const { readFileSync } = require("node:fs");
 const { join, parse, relative } = require("node:path");
 
-// Node calls its WASI experimental in a warning at each start: a user of this program can do nothing about that.
+// At each start, Node warns that its WASI is experimental. A user of this program can do nothing about that.
 const warn = process.emitWarning;
 process.emitWarning = (warning, ...rest) => (/WASI/.test(String(warning)) ? undefined : warn.call(process, warning, ...rest));
 const { WASI } = require("node:wasi");
 
-// In Node 20, a path that the program opens can end the process in a "fast" call, which must not collect garbage and does.
+// In Node 20, opening a path can crash the process: a "fast" call collects garbage although it must not.
 require("node:v8").setFlagsFromString("--no-turbo-fast-api-calls");
 
 const { root } = parse(process.cwd());

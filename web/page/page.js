@@ -1,4 +1,4 @@
-// The page: what to check, the worker that runs the program, and what came of it.
+// The page: the input, the worker that runs the program, and the result.
 
 const $ = (id) => document.getElementById(id);
 const ANSWERS = {
@@ -14,14 +14,14 @@ const LONGEST_LINK = 60_000;
 let lists;
 let program;
 let worker;
-/** Files that were opened; null where the text counts. */
+/** The opened files, or null if the text is the input. */
 let opened = null;
-/** The name of the text: it may tell the format. */
+/** The file name of the text, which may show the format. */
 let name = "history";
 
 // ---- what to check
 
-/** The arguments of a command line: spaces part them, unless they stand in quotes. */
+/** The arguments of a command line. Spaces separate them, except inside quotes. */
 const words = (text) => [...text.matchAll(/"([^"]*)"|'([^']*)'|(\S+)/g)].map(([, a, b, c]) => a ?? b ?? c);
 
 function request() {
@@ -31,7 +31,7 @@ function request() {
   if (command !== "quorum" && $("spec").value) args.push("--spec", $("spec").value);
   args.push(...words($("more").value));
   const files = opened ?? [{ name, bytes: new TextEncoder().encode($("text").value) }];
-  // What lies in one folder is one recording, or several that belong together.
+  // The files of one folder are one recording, or several that belong together.
   const paths = [...new Set(files.map((file) => file.name.split("/")[0]))];
   return { command, args, files, paths };
 }
@@ -69,7 +69,7 @@ function take(files) {
       write(only, new TextDecoder("utf-8", { fatal: true }).decode(bytes));
       return run();
     } catch {
-      // It is no text: the program knows what it is.
+      // It is not text. The program finds its format.
     }
   }
   open(files);

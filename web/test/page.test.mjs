@@ -1,4 +1,4 @@
-// The page in Chromium: its verdicts are those of the native program, which stands in TRIBUNAL or on the path.
+// The page in Chromium must give the verdicts of the native program, which TRIBUNAL names or which is on the path.
 import assert from "node:assert/strict";
 import { execFileSync, spawnSync } from "node:child_process";
 import { createReadStream, existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
@@ -58,7 +58,7 @@ async function ask(action, on = page) {
   return answer(on);
 }
 
-/** What the native program says of a text. */
+/** The output of the native program for a text. */
 function exit(args, name, text) {
   const path = join(folder, name);
   writeFileSync(path, text);
@@ -125,7 +125,7 @@ test("text of a history stays text", async () => {
   assert.equal(alerts, 0);
 });
 
-test("100,000 operations are judged, and a run can be cancelled", async () => {
+test("100,000 operations are checked, and a run can be cancelled", async () => {
   const path = join(folder, "large.jsonl");
   execFileSync(native, ["generate", "-n", "100000", "--seed", "1", "-o", path]);
   assert.ok(statSync(path).size > 1e6);

@@ -1,7 +1,7 @@
-"""What the doors to the engines share: how a table is taken apart, what a worker does, and what comes out.
+"""The code that Spark and Dask share: how a table is split, what a worker does, and the result.
 
-An engine brings together what belongs together, by a shuffle; a worker gets some groups at a time, as Arrow, and hands back a row
-for each that is not consistent, and the number of the others.
+The engine brings the rows of each group together with a shuffle. A worker gets some groups at a time, as Arrow. It returns a row
+for each group that is not consistent, and the number of the other groups.
 """
 
 from __future__ import annotations
@@ -15,13 +15,13 @@ from tribunal._errors import TribunalError, UsageError
 from tribunal._groups import NUMBERS, TEXTS, judge_groups
 from tribunal._judge import call, check
 
-#: What a group smaller than this costs is no burden to a worker.
+#: A group with fewer operations than this is no burden to a worker.
 SMALL = 200_000
-#: A worker gets about so many operations at a time.
+#: A worker gets about this many operations at a time.
 PART = 500_000
-#: So many groups are brought here with their evidence, from each part.
+#: Each part returns at most this many groups with their evidence.
 SHOWN = 100
-#: What a model that is about all objects together takes on one machine, roughly, for each operation.
+#: The rough memory for each operation on one machine, with a model that covers all objects together.
 BYTES = 350
 
 _GRAVITY = ("violated", "error", "unknown", "inapplicable", "consistent")
@@ -35,7 +35,7 @@ class Columns(NamedTuple):
 
     @classmethod
     def of(cls, names: Sequence[str], by: Union[str, Sequence[str], None]) -> Columns:
-        """Find them by their names, as the program does."""
+        """Find the columns by their names, as the program does."""
         members: dict[str, str] = {}
         for name, member in zip(names, _native.members(list(names))):
             if member is not None and (member not in members or name == member):
@@ -58,26 +58,26 @@ class Columns(NamedTuple):
 
     @property
     def order(self) -> list[str]:
-        """By these columns operations are in order, whichever way they came."""
-        # Calls and answers stand one behind the other, whole operations have times.
+        """The columns that put the operations in order, in whatever order they arrived."""
+        # Calls and answers have an order of their own. Whole operations have times.
         wanted = ("index", "time") if "type" in self.members else ("start", "end")
         return [self.members[member] for member in wanted if member in self.members]
 
     @property
     def used(self) -> list[str]:
-        """All that a worker needs."""
+        """All columns that a worker needs."""
         return list(dict.fromkeys([*self.by, *self.members.values()]))
 
     def apart(
         self, model: str, spec: Optional[str], examples: Sequence[Mapping[str, Any]], operations: int
     ) -> list[str]:
-        """Name the columns by which operations are taken apart: by key, too, where the model is about one object at a time.
+        """Name the columns that split the operations. The key is one of them if the model checks one object at a time.
 
-        A history that is of one piece is refused.
+        A history that cannot be split is refused.
         """
         is_local = _native.is_local(model)
         if is_local is None:
-            call(["models", model])  # It says which ones there are.
+            call(["models", model])  # This raises an error that lists the models.
         # A definition may say that calls on several keys belong together.
         spans = str(spec).endswith(".rhai") or any(self._is_transaction(example) for example in examples)
         if is_local and not spans:
@@ -103,7 +103,7 @@ class Columns(NamedTuple):
         return is_steps or str(example[self.members["f"]]).lower() in ("txn", "transaction", "tx")
 
     def data_type(self, examples: Sequence[Mapping[str, Any]]) -> Optional[str]:
-        """Tell the data type by an operation of each function: a key may have seen too few of them to show it."""
+        """Find the data type from one operation of each function, because a single key may have too few functions to show it."""
         import pyarrow
 
         kept = ("f", "key", "value", "result", "old", "new", "lock", "ok")
@@ -112,7 +112,7 @@ class Columns(NamedTuple):
             {"process": place, **{member: example[name] for member, name in names.items()}}
             for place, example in enumerate(examples)
         ]
-        # Whether it is consistent does not matter, and without times this is the model that takes every type.
+        # The verdict does not matter here. Without times, this is the model that accepts every type.
         return check(pyarrow.Table.from_pylist(rows), "sequential").spec if rows else None
 
 
@@ -124,7 +124,7 @@ class Judge(NamedTuple):
     options: dict[str, Any]
 
     def __call__(self, batches: Iterable[Any]) -> Iterator[Any]:
-        """Check all groups of a part of the table; give batches of Arrow."""
+        """Check all groups in a part of the table, and return Arrow batches."""
         import pyarrow
 
         batches = iter(batches)
@@ -136,12 +136,12 @@ class Judge(NamedTuple):
             yield first
             yield from batches
 
-        # They go to the engine as they come: the part is never here as a whole.
+        # The batches go to the checker as they arrive, so the whole part is never held here.
         reader = pyarrow.RecordBatchReader.from_batches(first.schema, every())
         yield from self.summary(judge_groups(reader, self.model, self.apart, **self.options)).to_batches()
 
     def summary(self, judged: Any) -> Any:
-        """Keep the groups that are not consistent, as far as they are few; of the others their number."""
+        """Keep a limited number of the groups that are not consistent, and count the others."""
         import pyarrow
 
         verdicts = judged["verdict"].to_pylist()
@@ -165,7 +165,7 @@ class Judge(NamedTuple):
 
 
 def judged_here(table: Any, columns: Columns, model: str, options: Mapping[str, Any]) -> Trial:
-    """Check a table that is small enough for this process as the workers would."""
+    """Check a small table in this process, in the same way as the workers would."""
     function = table[columns.members["f"]]
     examples = [
         row
@@ -182,7 +182,7 @@ def judged_here(table: Any, columns: Columns, model: str, options: Mapping[str, 
 
 
 class Trial:
-    """What came out of a table that many workers checked. It is true if every history satisfies the model."""
+    """The result for a table that many workers checked. It is true if every history satisfies the model."""
 
     def __init__(
         self,
@@ -198,22 +198,22 @@ class Trial:
         self.model = model
         """The model."""
         self.apart = list(apart)
-        """The columns by which the table was taken apart."""
+        """The columns by which the table was split."""
         self.counts = {verdict: count for verdict, count in counts.items() if count}
-        """How many groups have which verdict."""
+        """The number of groups with each verdict."""
         self.groups = sorted(
-            # What was only counted has no number of operations.
+            # A row that only counts groups has no number of operations.
             ({name: row[name] for name in (*self.apart, *TEXTS, *NUMBERS)} for row in found if _is_told(row)),
             key=lambda row: _GRAVITY.index(row["verdict"]),
         )
-        """The groups that are not consistent, violations first, each with what ``judge_groups`` says of it."""
+        """The groups that are not consistent, violations first. Each has its row from ``judge_groups``."""
         self.skewed = [dict(row) for row in skewed]
-        """Groups so large that they were checked by themselves, after the others, with their numbers of operations."""
+        """The groups that were so large that they were checked alone, after the others, with their numbers of operations."""
 
     @property
     def verdict(self) -> str:
-        """The verdict that one machine gives on all of it."""
-        # A part in which nothing could have been wrong takes nothing from the others.
+        """The verdict that one machine gives for the whole table."""
+        # A part with nothing to check does not change the verdict of the others.
         told = [verdict for verdict in self.counts if verdict != "inapplicable"]
         return next(iter(told), "inapplicable")
 
@@ -248,13 +248,13 @@ _TOLD = 10
 
 
 def _is_told(row: Mapping[str, Any]) -> bool:
-    """Tell a group from a number of groups; engines make a missing integer a float that is none."""
+    """Tell the row of a group from a row that counts groups. Engines turn a missing integer into NaN."""
     operations = row["operations"]
     return operations is not None and operations == operations
 
 
 def explained(error: BaseException) -> BaseException:
-    """Say what the workers lack, where that is known."""
+    """Say what is missing on the workers, if that is known."""
     if "No module named 'tribunal'" not in str(error):
         return error
     return TribunalError(

@@ -1,4 +1,4 @@
-"""What goes wrong, as exceptions."""
+"""The exceptions of the package."""
 
 from __future__ import annotations
 
@@ -11,21 +11,21 @@ class TribunalError(ValueError):
 
 
 class UsageError(TribunalError):
-    """An argument that means nothing."""
+    """An invalid argument."""
 
     @classmethod
     def of_program(cls, complaint: str) -> UsageError:
-        """Make what the program says of its command line a sentence about arguments."""
+        """Turn the program's message about its command line into a message about arguments."""
         lines = [line.strip() for line in _without_prefix(complaint.strip()).splitlines()]
         kept = [line for line in lines if line and not line.startswith(("For more information", "Usage:"))]
         return cls(re.sub(r"'--([a-z-]+)(?: <[^>]*>)?'", _argument, "; ".join(kept)))
 
 
 class HistoryError(TribunalError):
-    """A history that cannot be read, or not be checked by that model.
+    """A history that cannot be read, or that cannot be checked by that model.
 
-    ``file``, ``line`` and ``column`` say where, from 1; ``None`` where the error concerns all of it. In a table the line is
-    the row and the column the column's number; in a list the line is the operation.
+    ``file``, ``line`` and ``column`` give the place, counted from 1. They are ``None`` if the error has no single place. In a
+    table, the line is the row and the column is the number of the column. In a list, the line is the operation.
     """
 
     def __init__(

@@ -1,4 +1,4 @@
-"""Tables of many histories: a row for each, which is what the group maps of Spark, Dask and Ray take."""
+"""Checks a table of many histories and returns a row for each, as the group maps of Spark, Dask and Ray expect."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from tribunal._inputs import Source, is_table, prepare
 from tribunal._judge import Options, call, results_of
 from tribunal._results import Result
 
-#: Columns of texts that each history gets.
+#: The text columns of the result.
 TEXTS = ("verdict", "reason", "summary", "picture", "evidence", "certificate")
 #: Columns of integers.
 NUMBERS = ("operations",)
@@ -22,16 +22,16 @@ def judge_groups(
 ) -> Any:
     """Check each history of a table: Arrow in, Arrow out.
 
-    The columns ``by`` tell the histories apart; without them the table is one. The result has a row for each: its values in
-    these columns, ``verdict`` (as in a ``Result``, or ``error``), ``reason``, ``summary``, the ``picture`` of a violation,
+    The columns ``by`` tell the histories apart. Without them the table is one history. The result has a row for each:
+    its values in ``by``, ``verdict`` (as in a ``Result``, or ``error``), ``reason``, ``summary``, a violation's ``picture``,
     the ``evidence`` (as JSON Lines, the operations that violate the model by themselves, to be checked again anywhere), the
     ``certificate``, and the number of ``operations``. The options are those of ``check``.
 
     The result is a ``pyarrow.Table`` where pyarrow is installed, else a table that speaks Arrow's C stream interface.
 
     >>> import functools, tribunal
-    >>> judge = functools.partial(tribunal.judge_groups, by=["run"])
-    >>> # Spark: df.groupBy("run").applyInArrow(lambda table: judge(table), tribunal.spark.schema(df, ["run"]))
+    >>> check = functools.partial(tribunal.judge_groups, by=["run"])
+    >>> # Spark: df.groupBy("run").applyInArrow(lambda table: check(table), tribunal.spark.schema(df, ["run"]))
     """
     if not is_table(table):
         raise UsageError("judge_groups takes a table; check_all takes histories of every kind")
@@ -41,7 +41,7 @@ def judge_groups(
     histories = source.histories
     assert histories is not None, "a table is in memory"
     args = ["check", "--format=whole", f"--model={model}", *settled.args, "-"]
-    # Without a history there would be standard input to check.
+    # Without a history, the program would check standard input.
     rows = [_row(result) for result in results_of(call(args, source)[1])] if len(histories) else []
     made = histories.table(
         [(name, [row[name] for row in rows]) for name in TEXTS],

@@ -11,7 +11,7 @@ Path = Union[str, "os.PathLike[str]"]
 
 
 class History(list[dict[str, Any]]):
-    """Operations as dicts, with what is said of all of them in ``header`` (data type, initial values).
+    """Operations as dicts. ``header`` describes the whole history (data type, initial values).
 
     ``pandas.DataFrame(history)`` is a frame of the operations.
     """
@@ -48,7 +48,7 @@ class History(list[dict[str, Any]]):
 
 
 def encode(value: Mapping[str, Any]) -> str:
-    """One object as a line of JSON. What is no number (NaN) is a cell that a data frame had no value for: it is left out."""
+    """One object as a line of JSON. NaN is left out, because it marks a missing cell of a data frame."""
     try:
         return _ENCODER.encode(value)
     except ValueError as error:
@@ -59,7 +59,7 @@ def encode(value: Mapping[str, Any]) -> str:
 
 
 def _plain(value: Any) -> Any:
-    """Make what JSON does not know something that it knows."""
+    """Convert a value that JSON does not have to one that it has."""
     for name in ("tolist", "isoformat"):  # Numbers and arrays of numpy; dates.
         method = getattr(value, name, None)
         if method is not None:

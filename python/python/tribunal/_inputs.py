@@ -1,4 +1,4 @@
-"""Whatever holds a history, made ready for the program."""
+"""Prepares each kind of input for the program."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ Source = Any
 
 
 class Input(NamedTuple):
-    """What the program is given: an argument, and the histories that it stands for, if they are in memory."""
+    """An input of the program: an argument, and its histories if they are in memory."""
 
     argument: str
     histories: Optional[_native.Histories] = None
@@ -26,14 +26,14 @@ class Input(NamedTuple):
 def prepare(
     source: Source, reading: Mapping[str, Any], name: str = "history", by: Optional[Sequence[str]] = None
 ) -> Input:
-    """Read what is in memory; leave files to the program."""
+    """Read an input that is in memory, and leave files to the program."""
     if isinstance(source, (str, os.PathLike)):
         text = os.fspath(source)
         if isinstance(text, str) and "\n" in text:
             return Input("-", _native.parse(text.encode(), name, dict(reading)))
         if not os.path.exists(text):
             raise FileNotFoundError(errno.ENOENT, os.strerror(errno.ENOENT), text)
-        # What looks like an option, or like standard input, is a file here.
+        # A path that looks like an option, or like standard input, is still a file here.
         return Input(os.path.join(os.curdir, text) if text.startswith("-") else text)
     if isinstance(source, (bytes, bytearray, memoryview)):
         return Input("-", _native.parse(bytes(source), name, dict(reading)))
@@ -45,13 +45,13 @@ def prepare(
 
 
 def is_table(source: Source) -> bool:
-    """Tell whether columns are to be had."""
+    """Return whether the source has columns."""
     is_lazy = type(source).__module__.startswith("polars.") and hasattr(source, "collect")
     return hasattr(source, "__arrow_c_stream__") or is_lazy or _is_pandas(source)
 
 
 def _collected(frame: Any) -> Any:
-    """Fetch a lazy frame; give columns without any value a type, for polars hands on those without one in a form of its own."""
+    """Fetch a lazy frame. Give empty columns a type, because polars exports columns without a type in its own form."""
     import polars
 
     if isinstance(frame, polars.LazyFrame):
@@ -83,7 +83,7 @@ def _read_table(
             columns = None
     if columns is not None:
         return _native.read_table(columns, name, apart, dict(reading))
-    # A column of numbers and lists together is no column elsewhere.
+    # Arrow cannot hold a column that mixes numbers and lists.
     if apart is not None:
         raise TypeError("histories are told apart in tables that Arrow can hold: make each column one type")
     rows = frame.astype(object).where(frame.notna(), None).to_dict("records")
@@ -91,7 +91,7 @@ def _read_table(
 
 
 def _without_gaps(row: Mapping[str, Any]) -> dict[str, Any]:
-    """Read a row as one of a table: a cell without a value says nothing, but for a result; a whole float is an integer."""
+    """Read a row as in a table. A missing cell is left out unless it is a result. A whole float is an integer."""
     cells = {name: value for name, value in row.items() if value is not None or name == "value"}
     return {
         name: int(value) if isinstance(value, float) and value.is_integer() else value

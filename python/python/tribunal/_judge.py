@@ -19,12 +19,12 @@ class _Unset:
         return "…"
 
 
-#: Nothing was said: ``None`` is a value.
+#: Marks an argument that was not given, because ``None`` is a value.
 UNSET: Any = _Unset()
 
 
 class Options(NamedTuple):
-    """How histories are read and checked, as the command line has it."""
+    """The options for reading and checking, in the form of the command line."""
 
     reading: dict[str, Any]
     args: list[str]
@@ -42,7 +42,7 @@ class Options(NamedTuple):
             args.append(f"--initial={_value(initial, is_table(source))}")
         reading = {name: options.get(name) for name in ("format", "keyed", "nil_read", "order", "spec")}
         if str(reading["spec"]).endswith(".rhai"):
-            # Of a type that a file defines, the readers know that it is none of theirs.
+            # If a file defines the type, the readers must know that it is not a built-in one.
             reading["spec"] = "custom"
         if options.get("threads") is not None:
             reading["threads"] = str(options["threads"])
@@ -50,7 +50,7 @@ class Options(NamedTuple):
 
 
 def arguments(options: Mapping[str, Any]) -> list[str]:
-    """Spell options as the command line has them."""
+    """Write options in the form of the command line."""
     args = []
     for name, value in options.items():
         option = f"--{name.replace('_', '-')}"
@@ -68,7 +68,7 @@ def arguments(options: Mapping[str, Any]) -> list[str]:
 
 
 def _value(value: Any, in_table: bool) -> str:
-    """Spell a value: as JSON; beside a table as a cell of it, where a text may be a number, and a whole float is an integer."""
+    """Write a value as JSON. For a table, write it as a cell: a text may be a number, and a whole float is an integer."""
     if in_table and isinstance(value, str):
         return value
     if in_table and isinstance(value, float) and value.is_integer():
@@ -79,7 +79,7 @@ def _value(value: Any, in_table: bool) -> str:
 def call(
     args: Sequence[str], source: Optional[Input] = None, data: Optional[bytes] = None
 ) -> tuple[int, str, str]:
-    """Run a command; raise what it says of its arguments."""
+    """Run a command. Raise an error if it refuses its arguments."""
     with _progress.shown() as show:
         code, out, complaint = _native.call(["tribunal", *args], source and source.histories, data, show)
     if code == 2 and not out:
@@ -93,7 +93,7 @@ def _results(command: str, source: Input, args: Sequence[str]) -> list[Result]:
 
 
 def results_of(lines: str) -> list[Result]:
-    """Read what the program writes for programs that have it inside."""
+    """Read the output that the program writes for programs that embed it."""
     found = []
     for line in lines.splitlines():
         told = json.loads(line)
@@ -135,11 +135,11 @@ def check(
     dicts; a ``Recorder``; a data frame, or anything else that speaks Arrow's C stream interface. The options are those of
     ``tribunal check``: ``timeout`` in seconds, ``certificates="inline"`` for the evidence of long histories, too.
 
-    Other threads go on meanwhile; Ctrl-C ends the check.
+    Other threads keep running, and Ctrl-C ends the check.
 
     Raises:
-        HistoryError: if the history cannot be read, or is none that the model is about.
-        UsageError: if an argument means nothing.
+        HistoryError: if the history cannot be read, or the model does not apply to it.
+        UsageError: if an argument is invalid.
 
     """
     options = Options.of(
@@ -174,8 +174,8 @@ def check_all(
 ) -> Results:
     """Check several histories by several models: a folder, a list of paths, a file or a list with many histories.
 
-    A table is taken apart by the columns ``by``. The other options are those of ``check``. A history that cannot be read, or
-    not be checked, has a result with the verdict ``error``: it does not stop the others.
+    The columns ``by`` split a table. The other options are those of ``check``. A history that cannot be read or
+    checked has a result with the verdict ``error``. It does not stop the others.
     """
     chosen = [models] if isinstance(models, str) else list(models)
     apart = [by] if isinstance(by, str) else by
@@ -205,7 +205,7 @@ def profile(history: Source, *, require: Union[str, Sequence[str], None] = None,
     if len(names) != 1:
         _one(results, "profile them one by one")
     for result in results:
-        # What cannot be read can be checked by no model.
+        # No model can check a history that cannot be read.
         if result.error is not None and result.spec is None:
             raise result.error
     return Profile(results)
@@ -228,7 +228,7 @@ def shrink(history: Source, model: str = "linearizable", **options: Any) -> Opti
     if code == 0:
         return None
     if code == 2:
-        # It says what is wrong, and where.
+        # This raises an error that says what is wrong, and where.
         check(history, model, name=name, **options)
     raise HistoryError(told.strip() or "there is nothing to check")
 
@@ -242,7 +242,7 @@ def certify(
 ) -> Certified:
     """Check a certificate again, with code that shares nothing with the engine.
 
-    ``certificate`` is a result, what its ``to_dict`` gives, a bare certificate with its ``model``, or a file of one of them.
+    ``certificate`` is a result, the value of its ``to_dict``, a bare certificate with its ``model``, or a file with one of them.
     """
     if isinstance(certificate, (str, os.PathLike)):
         with open(certificate, "rb") as file:
@@ -284,7 +284,7 @@ def generate(operations: int = 1000, **options: Any) -> History:
 def quorum(configuration: Union[Mapping[str, Any], Path, None] = None, **options: Any) -> Quorum:
     """Check a quorum configuration: is it safe, what does it survive, what does it cost.
 
-    ``configuration`` is a file, or what one would say; the options are those of ``tribunal quorum``: ``quorum(n=5, r=2, w=4)``.
+    ``configuration`` is a file, or the content of one. The options are those of ``tribunal quorum``: ``quorum(n=5, r=2, w=4)``.
     """
     args, data = ["quorum"], None
     for option, value in options.items():

@@ -33,7 +33,7 @@ class _Terminal:
 
 @contextmanager
 def shown() -> Iterator[Optional[Callable[[str], None]]]:
-    """Give a function that shows a line in the place of the last one, if somebody watches. Remove the line at the end."""
+    """Yield a function that replaces the shown line, if there is a screen. Remove the line at the end."""
     show: Optional[Callable[[str], None]] = None
     if "IPython.display" in sys.modules and hasattr(sys.modules["IPython"].get_ipython(), "kernel"):
         show = _Notebook()

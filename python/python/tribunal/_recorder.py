@@ -20,12 +20,12 @@ if TYPE_CHECKING:
 Raised = Union[type[BaseException], tuple[type[BaseException], ...]]
 _Value = TypeVar("_Value")
 
-#: No value was given: ``None`` is one.
+#: Marks a value that was not given, because ``None`` is a value.
 _NOTHING: Any = object()
 
 
 def _as_it_is(value: Any) -> Any:
-    """Give a value as it is now, whatever becomes of the object later."""
+    """Copy a value, so that later changes to the object are not recorded."""
     if value is None or isinstance(value, (str, int, float)):
         return value
     return json.loads(encode({"value": value}))["value"]
@@ -34,8 +34,8 @@ def _as_it_is(value: Any) -> Any:
 class Recorder:
     """Records the calls of one test run.
 
-    A call is a block: what happens in it happens between the call's start and its end. Whether an exception leaves it says how
-    it ended: without one it took effect, with one nobody knows, unless the exception is one of ``fails``, by which the system
+    A call is a block: the block runs between the call's start and its end. If the block ends without an exception, the call took
+    effect. After an exception the outcome is unknown, unless the exception is one of ``fails``: with those the system
     says that nothing happened. Exceptions are passed on.
 
     >>> recorder = Recorder()
@@ -48,7 +48,7 @@ class Recorder:
     >>> len(recorder.history())
     2
 
-    Each thread, and each task of asyncio, is a client of its own. Whoever does the work of several clients in one of them takes
+    Each thread and each asyncio task is a separate client. If one of them does the work of several clients, take
     a ``client`` for each.
 
     ``stream`` is a file that is written as the test runs: it outlives a process that is killed.
@@ -62,7 +62,7 @@ class Recorder:
         clock: Callable[[], int] = time.monotonic_ns,
         **header: Any,
     ) -> None:
-        """Record from now on; ``header`` is what is said of the whole history: ``spec``, ``initial``."""
+        """Start to record. ``header`` describes the whole history: ``spec``, ``initial``."""
         self._fails = fails
         self._clock = clock
         self._header = header
@@ -79,7 +79,7 @@ class Recorder:
         return Client(self)
 
     def call(self, f: str, key: Any = None, value: Any = _NOTHING, **members: Any) -> Call:
-        """Record a call of this thread's, or this task's, client: see ``Client.call``."""
+        """Record a call by the client of this thread or task: see ``Client.call``."""
         try:
             owner: Any = asyncio.current_task()
         except RuntimeError:
@@ -98,7 +98,7 @@ class Recorder:
         self._write(remark)
 
     def history(self) -> History:
-        """What was recorded so far. A call that has not ended is of unknown outcome."""
+        """The history so far. A call that has not ended has an unknown outcome."""
         return History([*self._remarks, *(call.operation() for call in list(self._calls))], self._header)
 
     def check(self, model: str = "linearizable", **options: Any) -> Result:
@@ -128,7 +128,7 @@ class Recorder:
 
 
 class Client:
-    """Somebody who does one thing at a time."""
+    """A client, which makes one call at a time."""
 
     def __init__(self, recorder: Recorder) -> None:
         self._recorder = recorder
@@ -138,7 +138,7 @@ class Client:
     def call(self, f: str, key: Any = None, value: Any = _NOTHING, **members: Any) -> Call:
         """Record a call: ``with client.call("write", "x", 1): …``, also ``async with``.
 
-        ``f``, ``key`` and ``value`` are what the history has under these names; so are ``members``, such as ``lock`` or ``old``.
+        ``f``, ``key`` and ``value`` go into the history under these names. So do ``members``, such as ``lock`` or ``old``.
         """
         operation = {"f": f, **{name: _as_it_is(member) for name, member in members.items()}}
         if key is not None:
@@ -158,7 +158,7 @@ class Client:
     def _end(self, is_known: bool) -> None:
         self._running = None
         if not is_known:
-            # What it began may still happen: it goes on as somebody else.
+            # Its call may still take effect, so the client continues as a new process.
             self._process = None
 
 
@@ -177,13 +177,13 @@ class Call:
         self._end: Optional[int] = None
 
     def returns(self, value: _Value) -> _Value:
-        """Record what the call returned, as it is now; gives it back."""
+        """Record the value that the call returned, as it is now, and return it."""
         member = "value" if returns_value(self._operation["f"]) else "result"
         self._operation[member] = _as_it_is(value)
         return value
 
     def answers(self, yes: bool) -> bool:
-        """Record whether a ``cas`` matched, or an element was there; gives it back."""
+        """Record whether a ``cas`` matched, or an element was there, and return that answer."""
         self._operation["ok"] = yes
         return yes
 
@@ -196,7 +196,7 @@ class Call:
         self._outcome = "info"
 
     def operation(self) -> dict[str, Any]:
-        """Give the call as an operation of a history."""
+        """Return the call as an operation of a history."""
         operation = {"process": self._process, **self._operation, "start": self._start}
         if self._end is None or self._outcome == "info":
             operation["outcome"] = "info"
@@ -214,7 +214,7 @@ class Call:
         if recorder._stream is not None:
             recorder._write(self._event("invoke", recorder._clock()))
         recorder._calls.append(self)
-        # As late as possible: what stands in front of it is no part of the call.
+        # As late as possible, because the code before it is not part of the call.
         self._start = recorder._clock()
         return self
 

@@ -1,4 +1,4 @@
-"""What came out, for programs, for people and for notebooks."""
+"""Results, for programs, for people and for notebooks."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ class Explanation(NamedTuple):
 
 
 class Result:
-    """What is said of one history and one model. It is true if the history satisfies the model.
+    """The result for one history and one model. It is true if the history satisfies the model.
 
     >>> import tribunal
     >>> bool(tribunal.check([{"process": 0, "f": "read", "value": 7, "start": 1, "end": 2}]))
@@ -38,7 +38,7 @@ class Result:
         self._picture: Optional[str] = member["picture"]
         self._part: Optional[str] = member["part"]
         self.text: str = text
-        """What the program tells people: the verdict, and a picture of a violation."""
+        """The program's report: the verdict, and a picture of a violation."""
 
     @property
     def history(self) -> str:
@@ -59,13 +59,13 @@ class Result:
     def verdict(self) -> str:
         """``consistent``, ``violated``, ``unknown`` (a limit came first) or ``inapplicable`` (there was nothing to check).
 
-        Among the results of several histories also ``error``.
+        Among the results of several histories it can also be ``error``.
         """
         return str(self._record["verdict"])
 
     @property
     def reason(self) -> Optional[str]:
-        """Of an unknown verdict the limit; of an inapplicable one what the history lacks."""
+        """The limit that made the verdict unknown, or what the history lacks if the model does not apply."""
         return self._record.get("reason")
 
     @property
@@ -80,12 +80,12 @@ class Result:
 
     @property
     def notes(self) -> list[str]:
-        """What a reader of the verdict should know besides."""
+        """Further notes on the verdict."""
         return list(self._record.get("notes", ()))
 
     @property
     def certificate(self) -> Optional[dict[str, Any]]:
-        """The evidence, for ``certify``; of long histories it is there if it is short, or asked for."""
+        """The evidence, for ``certify``. A long history has it only if the evidence is short or was asked for."""
         return self._record.get("certificate")
 
     @property
@@ -151,7 +151,7 @@ class Results(Sequence[Result]):
 
     @property
     def violated(self) -> Results:
-        """The violations alone."""
+        """Only the violations."""
         return Results([result for result in self if result.verdict == "violated"])
 
     def to_dicts(self) -> list[dict[str, Any]]:
@@ -162,7 +162,7 @@ class Results(Sequence[Result]):
         return bool(self._results) and all(self._results)
 
     def __str__(self) -> str:
-        # The results of one history are told together.
+        # The results of one history share one text.
         return "".join(dict.fromkeys(result.text for result in self)).rstrip("\n")
 
     def __repr__(self) -> str:
@@ -185,7 +185,7 @@ class Profile(Mapping[str, Result]):
     def __init__(self, results: Sequence[Result]) -> None:
         self._results = {result.model: result for result in results}
         self.text = results[0].text
-        """What the program tells people: the models as a picture, stronger above weaker."""
+        """The program's report: the models as a picture, stronger above weaker."""
 
     @property
     def strongest(self) -> list[str]:
@@ -225,7 +225,7 @@ class Shrunk(NamedTuple):
     history: History
     """The part as a history; each operation has its place in the whole as its ``id``."""
     text: str
-    """What the program tells people, with a picture."""
+    """The program's report, with a picture."""
 
     def __str__(self) -> str:
         return self.text.rstrip("\n")
@@ -238,7 +238,7 @@ class Shrunk(NamedTuple):
 
 
 class Certified(NamedTuple):
-    """What a certificate is worth. It is true if it proves its verdict."""
+    """The result of checking a certificate. It is true if the certificate proves its verdict."""
 
     verification: str
     """``verified``, ``refuted`` or ``unverified``."""
@@ -250,13 +250,13 @@ class Certified(NamedTuple):
 
 
 class Quorum:
-    """What is said of a quorum configuration. It is true if it is safe, and all that was required is met."""
+    """The result for a quorum configuration. It is true if the configuration is safe and meets all requirements."""
 
     def __init__(self, record: Mapping[str, Any], text: str, holds: bool) -> None:
         self._record = dict(record)
         self._holds = holds
         self.text = text
-        """What the program tells people."""
+        """The program's report."""
 
     @property
     def verdict(self) -> str:
@@ -299,7 +299,7 @@ def _section(result: Result) -> str:
     if about:
         text += f"<p>{html.escape(str(about))}</p>"
     if result.svg:
-        # As an image: its styles are its own, and no text of the history can be more than text.
+        # As an image, it keeps its own styles, and no text of the history can act as markup.
         picture = base64.b64encode(result.svg.encode()).decode()
         alt = html.escape(str(about), quote=True)
         text += f'<img alt="{alt}" src="data:image/svg+xml;base64,{picture}" style="max-width:100%">'

@@ -10,28 +10,28 @@ import pyarrow
 from distributed import WorkerPlugin, get_client
 from tornado.ioloop import PeriodicCallback
 
-#: What waits to be sent, or to be written, may take this part of a worker's memory.
+#: Data that waits to be sent or written may take this share of a worker's memory.
 SHARE = 10
-#: Where a worker has less, Arrow takes its memory from the system, which gets it back at once: that is slower by a third.
+#: If a worker has less, Arrow uses the system's allocator, which frees memory at once. That is slower by a third.
 SCARCE = 1_500_000_000
 
 
 class Tidy(WorkerPlugin):  # type: ignore[misc]
-    """Returns what Arrow keeps for later, twice a second, and lets a shuffle hold back only what a worker has room for.
+    """Frees Arrow's unused memory twice a second, and limits the buffers of a shuffle to what a worker has room for.
 
-    A worker is paused for all that its process takes: what a shuffle has left in Arrow's hands would pause it for good. And a
-    shuffle may hold back 1 GiB that waits to be sent, whatever the worker's limit is: a small one would be ended for it, again
+    Dask pauses a worker by the memory of its whole process, so memory that Arrow keeps after a shuffle would pause it forever.
+    A shuffle may also buffer 1 GiB that waits to be sent, whatever the worker's limit is. Dask would end a small worker again
     and again.
     """
 
     name = "tribunal-tidy"
 
     def setup(self, worker: Any) -> None:
-        """Begin; a worker that takes the place of a lost one does, too."""
+        """Start. This also runs on a worker that replaces a lost one."""
         self.timer = PeriodicCallback(lambda: pyarrow.default_memory_pool().release_unused(), 500)
         worker.loop.add_callback(self.timer.start)
         self.limits, self.pool = [], pyarrow.default_memory_pool()
-        # Neither is promised to be there: without them the shuffle goes on as it is set.
+        # Dask does not promise that these exist. Without them the shuffle keeps its settings.
         with suppress(AttributeError, KeyError):
             shuffle, room = worker.plugins["shuffle"], worker.memory_manager.memory_limit
             for limiter in (shuffle.memory_limiter_comms, shuffle.memory_limiter_disk) if room else ():
@@ -50,7 +50,7 @@ class Tidy(WorkerPlugin):  # type: ignore[misc]
 
 @contextmanager
 def tidy() -> Iterator[None]:
-    """Let the workers of the present client tidy up meanwhile, if there is one."""
+    """Let the workers of the current client, if there is one, free memory during the block."""
     try:
         client = get_client()
     except ValueError:

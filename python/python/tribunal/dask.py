@@ -1,8 +1,8 @@
-"""Checks tables of any size with Dask, which shuffles, spills, and begins again what a lost worker had.
+"""Checks tables of any size with Dask, which shuffles, spills, and repeats the work of a lost worker.
 
 >>> import dask.dataframe, tribunal.dask  # doctest: +SKIP
->>> trial = tribunal.dask.check(dask.dataframe.read_parquet("traces/"), "linearizable", by="run")  # doctest: +SKIP
->>> print(trial)  # doctest: +SKIP
+>>> result = tribunal.dask.check(dask.dataframe.read_parquet("traces/"), "linearizable", by="run")  # doctest: +SKIP
+>>> print(result)  # doctest: +SKIP
 """
 
 from __future__ import annotations
@@ -37,7 +37,7 @@ class _Partition(NamedTuple):
 
 
 def _nothing(frame: Any, apart: Sequence[str]) -> Any:
-    """Give a summary without rows."""
+    """Return a summary without rows."""
     import pandas
 
     columns = {name: frame[name].iloc[:0] for name in apart}
@@ -52,12 +52,12 @@ def check(
 ) -> Trial:
     """Check the histories of a Dask frame, or of the Parquet files that a path names.
 
-    The columns ``by`` tell histories apart; where the model checks each object by itself, their keys are checked apart, too. What
-    is so large that one worker would be left alone with it is checked at the end, with all that the others used. The options are
+    The columns ``by`` tell histories apart. If the model checks each object by itself, its keys are checked separately. A group
+    that would keep one worker busy alone is checked at the end, with all cores of a worker. The options are
     those of ``tribunal.check``.
 
     Raises:
-        UsageError: if a history cannot be taken apart: with what one machine needs for it.
+        UsageError: if a history cannot be split. The message says how much memory one machine needs for it.
 
     """
     workers: AbstractContextManager[None] = nullcontext()
@@ -127,7 +127,7 @@ def _check(df: Any, model: str, by: Union[str, Sequence[str], None], options: di
 
 
 def _examples(frame: Any, function: str) -> Any:
-    """Give a row of each function, with how many there are."""
+    """Return one row of each function, with the number of such rows."""
     counts = frame.groupby(function, dropna=False)[function].transform("size")
     is_first = ~frame[function].duplicated()
     return frame[is_first].assign(_count=counts[is_first])

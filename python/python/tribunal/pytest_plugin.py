@@ -6,7 +6,7 @@
     def test_store(recorder): ...
 
 A test fails if its history violates the model, if no verdict was found, or if the history proves nothing: no result could have
-been wrong, or nothing overlapped. What failed is saved (in ``TRIBUNAL_REPORT_DIR``, else in the directory for temporary files),
+been wrong, or nothing overlapped. The history is then saved (in ``TRIBUNAL_REPORT_DIR``, else in the temporary directory),
 and the message says how to check it again.
 """
 
@@ -29,12 +29,12 @@ from tribunal._recorder import Recorder
 _RECORDER = pytest.StashKey[Recorder]()
 _NUMBERS = itertools.count()
 
-#: What the marker says of the recorder, not of the check.
+#: The options of the marker that are for the recorder, not for the check.
 _OF_RECORDER = ("fails", "stream", "clock")
 
 
 def pytest_configure(config: pytest.Config) -> None:
-    """Make the marker known."""
+    """Register the marker."""
     config.addinivalue_line(
         "markers",
         "tribunal(model='linearizable', overlapping=True, …): how the fixture `recorder` checks: the options of tribunal.check; "
@@ -54,7 +54,7 @@ def recorder(request: pytest.FixtureRequest) -> Generator[Recorder, None, None]:
 
 @pytest.hookimpl(hookwrapper=True)
 def pytest_runtest_call(item: pytest.Item) -> Generator[None, Any, None]:
-    """Check behind the test, as a part of it."""
+    """Check the history after the test, as a part of it."""
     outcome = yield
     recorder = item.stash.get(_RECORDER, None)
     if recorder is None:
@@ -96,7 +96,7 @@ def _judge(item: pytest.Item, recorder: Recorder) -> Optional[str]:
 
 
 def overlaps(history: History) -> bool:
-    """Tell whether two calls on one object were under way at the same time, and both took effect."""
+    """Return whether two calls on one object ran at the same time, and both took effect."""
     until: dict[str, int] = {}
     done = [operation for operation in history if "f" in operation and "outcome" not in operation]
     for operation in sorted(done, key=lambda operation: int(operation["start"])):

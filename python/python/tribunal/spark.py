@@ -1,8 +1,8 @@
-"""Checks tables of any size with Spark, which shuffles, spills, and begins again what a lost worker had.
+"""Checks tables of any size with Spark, which shuffles, spills, and repeats the work of a lost worker.
 
 >>> import tribunal.spark  # doctest: +SKIP
->>> trial = tribunal.spark.check("traces/*.parquet", "linearizable", by="run")  # doctest: +SKIP
->>> print(trial)  # doctest: +SKIP
+>>> result = tribunal.spark.check("traces/*.parquet", "linearizable", by="run")  # doctest: +SKIP
+>>> print(result)  # doctest: +SKIP
 """
 
 from __future__ import annotations
@@ -21,16 +21,16 @@ from tribunal._groups import NUMBERS, TEXTS
 
 _COUNT = "operations"
 _PLACE = "_place"
-#: Files, or rows of this process, of so many bytes are checked in this process: some millions of operations.
+#: Files or local rows of up to this many bytes are checked in this process. That is some millions of operations.
 _HERE = 32_000_000
-#: So many operations are checked here, too, if their number is known or once they are counted.
+#: Up to this many operations are also checked in this process, once their number is known.
 _FEW = 2_000_000
 
 
 def session(master: str = "local[*]", **settings: Any) -> Any:
     """Start Spark, or take the session that runs. ``settings`` are Spark's, with ``_`` for the dots.
 
-    What it asks of the environment is set where it is missing: an address that the machine knows itself by
+    It sets two environment variables if they are missing: an address of this machine
     (``SPARK_LOCAL_IP``), and the interpreter that has this package (``PYSPARK_PYTHON``).
     """
     from pyspark.sql import SparkSession
@@ -52,7 +52,7 @@ def _prepare() -> None:
 
 
 def schema(df: Any, by: Union[str, Sequence[str]]) -> Any:
-    """Give the schema of what ``judge_groups`` makes of the groups of ``df``: for ``applyInArrow``."""
+    """Return the schema of the result of ``judge_groups`` for the groups of ``df``, for ``applyInArrow``."""
     from pyspark.sql.types import LongType, StringType, StructField, StructType
 
     apart = [by] if isinstance(by, str) else by
@@ -66,13 +66,13 @@ def check(
 ) -> Trial:
     """Check the histories of a Spark frame, or of the Parquet files that a path names.
 
-    The columns ``by`` tell histories apart; where the model checks each object by itself, their keys are checked apart, too. What
-    is so large that one worker would be left alone with it is checked at the end, with all that the others used. A table of up to
-    two million operations, or 32 MB of files, is checked in this process: that is done before workers have begun. The options are
+    The columns ``by`` tell histories apart. If the model checks each object by itself, its keys are checked separately. A group
+    that would keep one worker busy alone is checked at the end, with all cores of a worker. A table of up to
+    two million operations, or 32 MB of files, is checked in this process, which is faster than starting workers. The options are
     those of ``tribunal.check``.
 
     Raises:
-        UsageError: if a history cannot be taken apart: with what one machine needs for it.
+        UsageError: if a history cannot be split. The message says how much memory one machine needs for it.
 
     """
     from pyspark.sql import functions as F  # noqa: N812
@@ -135,7 +135,7 @@ def check(
 
 
 def _is_small(df: Any) -> bool:
-    """Ask Spark, which knows it of files and of rows that came from this process."""
+    """Ask Spark for the size. It knows the size of files, and of rows that came from this process."""
     try:
         stats = df._jdf.queryExecution().optimizedPlan().stats()
         rows = stats.rowCount()
@@ -147,7 +147,7 @@ def _is_small(df: Any) -> bool:
 
 
 def _wake(spark: Any, workers: int) -> threading.Thread:
-    """Let the workers start their Python while the engine still looks at the table: the first of a session takes seconds."""
+    """Start Python on the workers while Spark still reads the table, because the first start in a session takes seconds."""
 
     def wake() -> None:
         with suppress(Exception):
@@ -159,17 +159,17 @@ def _wake(spark: Any, workers: int) -> threading.Thread:
 
 
 def _nothing(batches: Iterable[Any]) -> Iterator[Any]:
-    """Load what checks, and give no rows."""
+    """Load the checker, and return no rows."""
     import pyarrow  # noqa: F401
 
     return (batch for batch in batches if False)
 
 
 def _brought(df: Any) -> Any:
-    """Bring a small table here: to take it apart would cost more than to check it."""
+    """Fetch a small table, because splitting it would cost more than checking it."""
     try:
         return df.toArrow()
-    except Exception:  # What was packed very well, or has long values, may not fit.
+    except Exception:  # A table that is well compressed, or has long values, may not fit.
         return None
 
 
@@ -183,14 +183,14 @@ def _functions(df: Any, function: str) -> list[Any]:
 
 
 def _examples(df: Any, function: str, counted: list[Any]) -> list[dict[str, Any]]:
-    """Give an operation of each function."""
+    """Return one operation of each function."""
     from pyspark.sql import functions as F  # noqa: N812
 
-    # Rows are looked for by their numbers, in a second pass: to carry them through the first would sort the table.
+    # A second pass finds the rows by their numbers, because carrying them through the first pass would sort the table.
     places = [row[_PLACE] for row in counted]
     found = _numbered(df).filter(F.col(_PLACE).isin(places)).drop(_PLACE).collect()
     if {row[function] for row in found} != {row[function] for row in counted}:
-        # A table that is made anew may have its rows in another order.
+        # A table that is computed again may have its rows in another order.
         found = df.dropDuplicates([function]).collect()
     return [row.asDict(recursive=True) for row in found]
 
@@ -204,10 +204,10 @@ def _numbered(df: Any) -> Any:
 def _workers(spark: Any) -> int:
     try:
         context = spark.sparkContext
-    except Exception:  # Of Spark Connect nobody sees the workers.
+    except Exception:  # Spark Connect does not show its workers.
         return int(spark.conf.get("spark.sql.shuffle.partitions"))
     if context.master.startswith("local") and "PYSPARK_PYTHON" not in os.environ:
-        # The workers stand beside this process, and would else run whichever python3 comes first.
+        # The workers run on this machine. Without this they would use the first python3 on the path.
         context.pythonExec = sys.executable
     return int(context.defaultParallelism)
 
