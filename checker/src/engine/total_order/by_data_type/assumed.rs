@@ -15,7 +15,7 @@
 //! ```
 //!
 //! If what is assumed is in conflict, there is no view if what is certain is in conflict by itself. Else
-//! [`pairing`](super::pairing) tells for queues and stacks, unless there are too many clients. Then, and for priority queues,
+//! [`pairing`](super::pairing) tells, unless there are too many clients, or a priority queue has unknown outcomes. Then
 //! other assumptions are tried: [`repair`] pairs equal values otherwise; a value that stood in the way leaves earlier. After
 //! that, a search must tell, of the values in conflict first ([`Clue::Doubt`]).
 //!
@@ -91,6 +91,7 @@ pub(super) fn decide(
     }
     match ask_for_answer("pairing", || pairing::pair(decoder, kind, line, meter)) {
         Some(Found::Pairs(pairs)) => return judge(decoder, &paired(decoder, kind, line, &pairs)?, line),
+        Some(Found::Order(view)) => return Some(Answer::Order(line.ops(&view))),
         Some(Found::Stuck(last)) => return Some(stuck(line, last, &[last])),
         None => {}
     }

@@ -2,8 +2,9 @@
 //!
 //! What is [assumed](super::assumed) is right for most histories, and there is no quicker way. Where it is in conflict, these
 //! searches tell: they are complete, and take time in proportion to the length of the history, however long it is, for a given
-//! number of clients. A pairing is all they say; the procedure for values that occur once makes the view.
+//! number of clients. A pairing is all they say; the procedure for values that occur once makes the view. Only the search for priority queues gives the view itself.
 
+mod priority_queue;
 mod queue;
 mod side;
 mod stack;
@@ -11,7 +12,8 @@ mod stack;
 use super::timeline::Timeline;
 use crate::history::{Function, Value};
 use crate::limits::Meter;
-use crate::spec::{Decoder, SpecKind};
+use crate::sort;
+use crate::spec::{Decoder, PriorityQueue, PriorityQueueOp, RecordedSpec, SpecKind};
 use rustc_hash::FxHashMap;
 
 /// What an item does; values by number.
@@ -30,16 +32,24 @@ enum Does {
 pub(super) enum Found {
     /// There is a view in which these items are pairs: an insertion, and what took its value.
     Pairs(Vec<(u32, u32)>),
-    /// There is none. A completed removal that cannot be served.
+    /// These items are a view.
+    Order(Vec<u32>),
+    /// There is none. A completed operation that cannot be served.
     Stuck(u32),
 }
 
 /// Pairs the items of a container that starts empty; `None` where that takes too much, or the result of a removal that
 /// happened is unknown.
-pub(super) fn pair(decoder: &Decoder<'_>, kind: SpecKind, line: &Timeline, meter: &Meter) -> Option<Found> {
+pub(super) fn pair(
+    decoder: &mut Decoder<'_>,
+    kind: SpecKind,
+    line: &Timeline,
+    meter: &Meter,
+) -> Option<Found> {
     let search = match kind {
         SpecKind::Queue => queue::pair,
         SpecKind::Stack => stack::pair,
+        SpecKind::PriorityQueue => return priority_queue::pair(line, &ascending(decoder, line)?, meter),
         _ => return None,
     };
     search(line, &does(decoder, line)?, meter)
@@ -53,7 +63,9 @@ fn does(decoder: &Decoder<'_>, line: &Timeline) -> Option<Vec<Does>> {
     };
     let of = |(item, &op): (u32, _)| {
         Some(match decoder.history().function(op) {
-            Function::Enqueue | Function::Push => Does::Insert(number(decoder.item(op).ok()?)),
+            Function::Enqueue | Function::Push | Function::Insert => {
+                Does::Insert(number(decoder.item(op).ok()?))
+            }
             _ => match decoder.taken(op) {
                 Some(Some(value)) => Does::Remove(number(value)),
                 Some(None) => Does::FindNothing,
@@ -63,6 +75,32 @@ fn does(decoder: &Decoder<'_>, line: &Timeline) -> Option<Vec<Does>> {
         })
     };
     (0..).zip(&line.op).map(of).collect()
+}
+
+/// What the items of a priority queue do, with the values numbered in ascending order. `None` if a value comes out that never goes in, or if
+/// two different values are equal in the order.
+fn ascending(decoder: &mut Decoder<'_>, line: &Timeline) -> Option<Vec<Does>> {
+    let mut does = does(decoder, line)?;
+    let (mut values, mut ranks) = (Vec::new(), vec![None; does.len()]);
+    for (&does, &op) in does.iter().zip(&line.op) {
+        if let Does::Insert(number) = does
+            && ranks[number as usize].replace(0).is_none()
+        {
+            let (PriorityQueueOp::Insert(value), _) = PriorityQueue::decode(decoder, op).ok()? else {
+                return None;
+            };
+            values.push((value, number));
+        }
+    }
+    sort::by(&mut values, |a, b| a.0.cmp(&b.0));
+    values.is_sorted_by(|a, b| a.0 < b.0).then_some(())?;
+    (0..).zip(values).for_each(|(rank, (_, number))| ranks[number as usize] = Some(rank));
+    for does in &mut does {
+        if let Does::Insert(number) | Does::Remove(number) = does {
+            *number = ranks[*number as usize]?;
+        }
+    }
+    Some(does)
 }
 
 #[cfg(test)]

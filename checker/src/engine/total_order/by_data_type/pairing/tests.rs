@@ -28,6 +28,7 @@ fn recorded(kind: SpecKind, mut raws: Vec<Raw>) -> History {
     raws.sort_by_key(|raw| raw.2);
     let (insert, remove) = match kind {
         SpecKind::Queue => (Function::Enqueue, Function::Dequeue),
+        SpecKind::PriorityQueue => (Function::Insert, Function::Poll),
         _ => (Function::Push, Function::Pop),
     };
     let (mut builder, mut content) = (HistoryBuilder::new(), Vec::new());
@@ -44,6 +45,10 @@ fn recorded(kind: SpecKind, mut raws: Vec<Raw>) -> History {
                 let taken = match kind {
                     _ if content.is_empty() || !takes_effect => None,
                     SpecKind::Queue => Some(content.remove(0)),
+                    SpecKind::PriorityQueue => {
+                        content.sort_unstable();
+                        content.pop()
+                    }
                     _ => content.pop(),
                 };
                 changed.map_or(taken, |changed| (changed < 3).then_some(changed))
@@ -76,21 +81,28 @@ fn agrees(kind: SpecKind, history: &History) -> Result<(), TestCaseError> {
     let mut decoder = Decoder::new(history);
     let options = NaiveOptions { spec: Some(kind), ..NaiveOptions::default() };
     let is_consistent = judge(history, MODEL, &options).expect("it fits").is_consistent();
-    match pair(&decoder, kind, &line, &Meter::unlimited()).expect("few are in flight") {
-        Found::Stuck(_) => prop_assert!(!is_consistent, "{history:?}"),
-        Found::Pairs(pairs) => {
-            prop_assert!(is_consistent, "{history:?}");
+    let view = match pair(&mut decoder, kind, &line, &Meter::unlimited()) {
+        // A priority queue passes where a value comes out that never went in.
+        None if kind != SpecKind::PriorityQueue => panic!("few are in flight"),
+        None | Some(Found::Stuck(_)) => {
+            prop_assert!(!is_consistent, "{history:?}");
+            return Ok(());
+        }
+        Some(Found::Order(view)) => line.ops(&view),
+        Some(Found::Pairs(pairs)) => {
             let container = assumed::paired(&decoder, kind, &line, &pairs).expect("it fits");
             let by = if kind == SpecKind::Queue { queue::judge } else { stack::judge };
             let decision = by(&mut decoder, &container, &line);
             let Some(Answer::Order(view)) = decision else {
                 return Err(TestCaseError::fail(format!("{pairs:?} {decision:?} {history:?}")));
             };
-            let certificate = Certificate::Witness(Witness::View(view));
-            let verified = verify(history, MODEL, kind, &certificate, &VerifyOptions::default());
-            prop_assert_eq!(verified, Ok(Verification::Verified), "{:?}", history);
+            view
         }
-    }
+    };
+    prop_assert!(is_consistent, "{history:?}");
+    let certificate = Certificate::Witness(Witness::View(view));
+    let verified = verify(history, MODEL, kind, &certificate, &VerifyOptions::default());
+    prop_assert_eq!(verified, Ok(Verification::Verified), "{:?}", history);
     Ok(())
 }
 
@@ -115,6 +127,12 @@ proptest! {
     #[test]
     fn queues_are_paired(raws in prop::collection::vec(raw(0.08), 0..10)) {
         agrees(SpecKind::Queue, &recorded(SpecKind::Queue, raws))?;
+    }
+
+    #[test]
+    fn priority_queues_are_ordered(mut raws in prop::collection::vec(raw(0.08), 0..12)) {
+        raws.iter_mut().for_each(|raw| (raw.2, raw.4) = (raw.2 / 2, 7));
+        agrees(SpecKind::PriorityQueue, &recorded(SpecKind::PriorityQueue, raws))?;
     }
 
     #[test]
