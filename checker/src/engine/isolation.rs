@@ -61,7 +61,7 @@ pub(super) fn judge(
         let limits = Limits { work: Some(most), stop: Some(&stop), memory: None };
         found = search_by("search-of-transactions", has_answer, || trial.judge(level, limits));
         if matches!(found, Found::Unknown(_))
-            && let Some(order) = heuristic::serial_order(&bridge.transactions, level.strength(), &meter)
+            && let Some(order) = heuristic::order_of_transactions(&bridge.transactions, level, &meter)
             && let Some(witness) = trial.witness_of(level, order)
         {
             found = Found::Consistent(witness);

@@ -63,7 +63,7 @@ pub const PROCEDURES: &[Procedure] = &[
     ),
     procedure(
         "pairing",
-        "queues and stacks whose values repeat or whose removals lost their results",
+        "queues and stacks whose values repeat or whose removals lost their results, and priority queues whose values repeat",
         "few clients at a time",
     ),
     procedure(
@@ -94,7 +94,7 @@ pub const PROCEDURES: &[Procedure] = &[
     ),
     procedure(
         "local-search",
-        "registers, transactions, sets, queues and stacks, by moving operations until their order is legal",
+        "registers, transactions, sets, lists, queues and stacks, by moving operations until their order is legal",
         "a consistent history",
     ),
     procedure(

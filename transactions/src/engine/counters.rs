@@ -87,16 +87,17 @@ pub(super) fn judge(trial: &Trial<'_>, level: Level, budget: &Budget<'_>) -> Dec
 }
 
 impl Trial<'_> {
-    /// The witness of a level that a serial order gives. The caller must have replayed the order: it explains all reads, and it keeps what the
-    /// strength of the level asks for. `None` if it contradicts the orders of versions that the store recorded, or a read is wrong by itself.
+    /// The witness of a level that an order gives. A transaction that is in it twice reads at the first place and commits at the second one.
+    /// The caller must have replayed the order: it explains all reads, and it keeps what the level asks for. `None` if it contradicts the orders of versions that the store recorded, or a read is wrong by itself.
     /// O(n log n).
     #[must_use]
     pub fn witness_of(&self, level: Level, order: Vec<u32>) -> Option<Witness> {
-        let is_right = self.sources.faults.is_empty() && keeps_recorded(self.history, &order);
-        is_right.then(|| match level.isolation() {
-            Isolation::ReadUncommitted => Witness { commit_order: order, reads_from: Vec::new() },
-            _ => witness(self.history, order),
-        })
+        let mut witness = witness(self.history, order);
+        if level.isolation() == Isolation::ReadUncommitted {
+            witness.reads_from.clear();
+        }
+        (self.sources.faults.is_empty() && keeps_recorded(self.history, &witness.commit_order))
+            .then_some(witness)
     }
 }
 
@@ -111,23 +112,29 @@ fn core(level: Level, transactions: Vec<u32>) -> Violation {
     Violation { anomaly, level, key: None, proof: Proof::Core { transactions, exhausted } }
 }
 
-/// The sources of reads under an order of everything: whoever wrote the key last.
-fn witness(history: &History, commit_order: Vec<u32>) -> Witness {
+/// The sources of reads under an order of everything: whoever wrote the key last. A transaction reads at its first place in the order, and writes
+/// at its last one.
+fn witness(history: &History, mut order: Vec<u32>) -> Witness {
     let mut last: FxHashMap<u32, u32> = FxHashMap::default();
     let mut reads_from = Vec::new();
-    for &reader in &commit_order {
-        let ops = history.ops(reader);
-        for (position, op) in (0..).zip(ops) {
+    // For each transaction whether it has read, and how many of its places are left.
+    let mut places = vec![(false, 0_u32); history.len()];
+    order.iter().for_each(|&transaction| places[transaction as usize].1 += 1);
+    order.retain(|&reader| {
+        let (ops, (has_read, left)) = (history.ops(reader), &mut places[reader as usize]);
+        for (position, op) in (0..).zip(ops).filter(|_| !*has_read) {
             let external =
                 !ops[..position as usize].iter().any(|other| other.key == op.key && other.writes());
             if !op.writes() && external && history.outcome(reader) == Outcome::Committed {
                 reads_from.push(ReadFrom { reader, position, source: last.get(&op.key).copied() });
             }
         }
-        last.extend(ops.iter().filter(|op| op.writes()).map(|op| (op.key, reader)));
-    }
+        (*has_read, *left) = (true, *left - 1);
+        last.extend(ops.iter().filter(|op| *left == 0 && op.writes()).map(|op| (op.key, reader)));
+        *left == 0
+    });
     reads_from.sort_unstable_by_key(|read| (read.reader, read.position));
-    Witness { commit_order, reads_from }
+    Witness { commit_order: order, reads_from }
 }
 
 /// A transaction whose counters have another total than they can have. Where nobody recorded what they held at first, two

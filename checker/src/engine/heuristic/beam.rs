@@ -11,7 +11,7 @@
 //! # Complexity
 //! O(n · w · k · (k + s)) for n steps, width w, k steps that may come next, and states of s words. [`Effort`] bounds the work.
 
-use super::steps::{Effort, Role, Step};
+use super::steps::{Effort, Role, Step, scattered};
 use super::widening::Widening;
 use crate::problem::{NONE, number};
 use crate::sort;
@@ -268,8 +268,7 @@ impl<'a> Search<'a> {
     fn place(&mut self, node: &mut Node, step: u32, is_kept: bool) -> Option<()> {
         self.world.apply(step, &mut node.state).then_some(())?;
         let (tally, rank) = (&mut node.tally, self.rank[step as usize]);
-        let hash = FxBuildHasher.hash_one(step + 1);
-        tally.set = tally.set.wrapping_add(FxBuildHasher.hash_one(hash ^ hash >> 29));
+        tally.set = tally.set.wrapping_add(scattered(step));
         if is_kept {
             self.trail.push((step, tally.last));
             tally.last = u32::try_from(self.trail.len() - 1).ok()?;

@@ -1,8 +1,9 @@
-//! The conflicts of queues and stacks, for the [local search](super::local).
+//! The conflicts of queues, stacks and priority queues, for the [local search](super::local).
 //!
 //! Each insertion is paired with a removal of its value, or with none. The two make a *stay*. A removal that found nothing is a stay without
 //! length. An order is legal if each value goes in before it comes out, nothing is found empty during a stay, and no two stays are in
-//! conflict: in a queue one lies inside the other, in a stack they overlap and neither lies inside the other.
+//! conflict: in a queue one lies inside the other, in a stack they overlap and neither lies inside the other, and in a priority queue the
+//! one of the smaller value ends during the other.
 //!
 //! So when a step passes its neighbour, only the conflict of their two stays can change. Where values repeat, or a removal lost its result,
 //! there is one more move: two stays exchange their removals.
@@ -24,11 +25,27 @@ pub(super) enum Transfer {
     FindEmpty,
 }
 
+/// Which value a removal takes.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) enum Takes {
+    Oldest,
+    Newest,
+    /// The one with the greatest number.
+    Greatest,
+}
+
+impl Transfer {
+    /// The value of a stay that begins so. That of a stay without length is less than all others.
+    pub(super) fn value(self) -> Option<u32> {
+        if let Self::Put(value) = self { Some(value) } else { None }
+    }
+}
+
 /// See the module. A stay has the number of its first step.
 pub(super) struct Containers<'a> {
     /// The container of each step, and what it does there.
     does: &'a [(u32, Transfer)],
-    is_stack: bool,
+    takes: Takes,
     /// For each step its stay, and for each stay its removal.
     stay: Vec<u32>,
     take: Vec<u32>,
@@ -46,7 +63,7 @@ impl<'a> Containers<'a> {
     /// Containers that begin empty. `None` if more is taken than was put in, or if the first order is too far from a legal one.
     pub(super) fn new(
         does: &'a [(u32, Transfer)],
-        is_stack: bool,
+        takes: Takes,
         layout: &mut Layout,
         effort: &mut Effort<'_>,
     ) -> Option<Self> {
@@ -54,7 +71,7 @@ impl<'a> Containers<'a> {
         sort::by_key(&mut line, |step| does[step as usize].0);
         let mut this = Self {
             does,
-            is_stack,
+            takes,
             stay: (0..number(does.len())).collect(),
             take: vec![NONE; does.len()],
             line: Vec::new(),
@@ -99,7 +116,8 @@ impl<'a> Containers<'a> {
             let sides = values.entry(value).or_default();
             sides[side].push_back(step);
             if !sides[0].is_empty() && !sides[1].is_empty() {
-                let put = if self.is_stack { sides[0].pop_back() } else { sides[0].pop_front() };
+                let put =
+                    if self.takes == Takes::Newest { sides[0].pop_back() } else { sides[0].pop_front() };
                 pairs.extend(put.zip(sides[1].pop_front()));
             }
         }
@@ -127,7 +145,12 @@ impl<'a> Containers<'a> {
         let (first, second) = (self.span(a).min(self.span(b)), self.span(a).max(self.span(b)));
         if a == b {
             first.1 < first.0
-        } else if self.is_stack && second.0 != second.1 {
+        } else if self.takes == Takes::Greatest {
+            let value = |stay: u32| self.does[stay as usize].1.value();
+            let (less, greater) = if value(a) < value(b) { (a, b) } else { (b, a) };
+            let (end, during) = (self.span(less).1, self.span(greater));
+            value(a) != value(b) && during.0 < end && end < during.1
+        } else if self.takes == Takes::Newest && second.0 != second.1 {
             second.0 < first.1 && first.1 < second.1
         } else {
             second.1 < first.1
@@ -240,7 +263,7 @@ impl Conflicts for Containers<'_> {
         match layout.below(4) {
             0 => self.try_another_pairing(layout, step).and(None),
             1 | 2 => {
-                let is_across = a == b || self.is_stack && layout.below(3) == 0;
+                let is_across = a == b || self.takes != Takes::Oldest && layout.below(3) == 0;
                 let target = self.at[end(b, side ^ usize::from(is_across))? as usize] as usize;
                 let own = self.at[step as usize] as usize;
                 // A long way is mostly gone in parts.

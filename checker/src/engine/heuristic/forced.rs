@@ -1,4 +1,4 @@
-//! Orders that every legal order of queues, stacks, sets and lists must contain. A cycle among them refutes sequential consistency.
+//! Orders that every legal order of containers, sets and lists must contain. A cycle among them refutes sequential consistency.
 //!
 //! # Algorithm
 //! Begin with the order of each process. A value that is put in once has a *stay*, from its insertion to its removal, or to the end if nobody
@@ -9,7 +9,8 @@
 //! | all | a value is found more often than it was put in, or outside its stay, or it is missed during its stay |
 //! | queue | in(a) < in(b), out(b) < out(a) |
 //! | stack | in(a) < in(b), in(b) < out(a), out(a) < out(b) |
-//! | list | a longer content before a shorter one |
+//! | priority queue | in(a) < out(b), out(b) < out(a), where a is greater than b |
+//! | list | a longer content before a shorter one; too few [places](Lists::has_places) for the appends |
 //!
 //! # Correctness
 //! Patterns name only steps that must have happened. These are totally ordered, so a pair that cannot hold is reversed. Values that are put in
@@ -19,7 +20,7 @@
 //! n² bits. A round takes O(n²) looks, and O(n) bits for each derived pair. [`Effort`] bounds the rounds.
 
 use super::cells::{Access, Cells};
-use super::containers::Transfer;
+use super::containers::{Takes, Transfer};
 use super::lists::{ListStep, Lists};
 use super::meaning::Meaning;
 use super::steps::{Effort, Role, Step};
@@ -34,6 +35,7 @@ const END: usize = usize::MAX;
 /// The stays in one container or of one element, and the steps that found none of them there.
 #[derive(Default)]
 struct Group {
+    /// In the order of their values.
     stays: Vec<(usize, usize)>,
     misses: Vec<usize>,
 }
@@ -68,18 +70,18 @@ pub(super) fn refute(
         step.after.iter().for_each(|&before| forced.order(before as usize, own));
     }
     forced.derives = derives;
-    let (groups, is_stack) = match meaning {
-        Meaning::Containers { does, is_stack } => (forced.containers(does), *is_stack),
-        Meaning::Cells(cells) => (forced.sets(cells), false),
+    let (groups, takes) = match meaning {
+        Meaning::Containers { does, takes } => (forced.containers(does), *takes),
+        Meaning::Cells(cells) => (forced.sets(cells), Takes::Oldest),
         Meaning::Lists(lists) => {
             forced.lists(lists);
-            (Vec::new(), false)
+            (Vec::new(), Takes::Oldest)
         }
     };
     while std::mem::take(&mut forced.has_grown) && !forced.is_refuted {
         forced.close();
-        for (group, &(put, take)) in
-            groups.iter().flat_map(|group| group.stays.iter().map(move |stay| (group, stay)))
+        for (group, (at, &(put, take))) in
+            groups.iter().flat_map(|group| group.stays.iter().enumerate().map(move |stay| (group, stay)))
         {
             if forced.is_refuted {
                 break;
@@ -87,10 +89,15 @@ pub(super) fn refute(
             effort.work += std::mem::take(&mut forced.work);
             effort.go_on(0, bytes)?;
             group.misses.iter().for_each(|&miss| forced.forbid(&[(put, miss), (miss, take)]));
-            for &(other_put, other_take) in &group.stays {
-                match is_stack {
-                    true => forced.forbid(&[(put, other_put), (other_put, take), (take, other_take)]),
-                    false => forced.forbid(&[(put, other_put), (other_take, take)]),
+            for &(other_put, other_take) in
+                if takes == Takes::Greatest { &group.stays[..at] } else { &group.stays }
+            {
+                match takes {
+                    Takes::Newest => {
+                        forced.forbid(&[(put, other_put), (other_put, take), (take, other_take)])
+                    }
+                    Takes::Oldest => forced.forbid(&[(put, other_put), (other_take, take)]),
+                    Takes::Greatest => forced.forbid(&[(put, other_take), (other_take, take)]),
                 }
             }
         }
@@ -230,7 +237,7 @@ impl Forced<'_> {
                 .enumerate()
                 .for_each(|(at, &element)| elements.entry((list, element)).or_default()[1].push(at));
         }
-        self.is_refuted |= lists.is_forked;
+        self.is_refuted |= lists.is_forked || !lists.has_places(self.steps);
         for ((list, _), [appends, indices]) in elements {
             match (&appends[..], &indices[..]) {
                 (&[append], &[at]) => ranked.push((list, 2 * at + 1, append)),

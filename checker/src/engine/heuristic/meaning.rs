@@ -1,14 +1,16 @@
 //! Recorded operations in the terms of the searches: as cells, containers or lists.
 
 use super::cells::{Access, Cells};
-use super::containers::Transfer;
+use super::containers::{Takes, Transfer};
 use super::lists::{ListStep, Lists};
 use crate::history::{Function, History, OpId, Outcome, Value};
 use crate::problem::number;
 use crate::spec::{self, Decoder, RecordedSpec, SequentialSpec, SpecKind, object_of};
 use crate::spec::{AppendListOp, AppendListRet, MultiRegisterOp, MultiRegisterRet, Piece};
+use crate::spec::{PriorityQueueOp, PriorityQueueRet};
 use crate::spec::{QueueOp, QueueRet, RegisterOp, RegisterRet, SetOp, SetRet, StackOp, StackRet};
 use rustc_hash::FxHashMap;
+use std::collections::BTreeMap;
 use std::hash::Hash;
 
 /// A read of a whole set reads a cell for each element. There are no more accesses than this.
@@ -17,7 +19,7 @@ const ACCESSES: usize = 1 << 22;
 /// What each step does.
 pub(super) enum Meaning {
     Cells(Cells),
-    Containers { does: Vec<(u32, Transfer)>, is_stack: bool },
+    Containers { does: Vec<(u32, Transfer)>, takes: Takes },
     Lists(Lists),
 }
 
@@ -32,8 +34,11 @@ impl Meaning {
             }
             SpecKind::Set => recorded.sets().map(Self::Cells),
             SpecKind::Bank => recorded.bank().map(Self::Cells),
-            SpecKind::Queue => recorded.queues().map(|does| Self::Containers { does, is_stack: false }),
-            SpecKind::Stack => recorded.stacks().map(|does| Self::Containers { does, is_stack: true }),
+            SpecKind::Queue => recorded.queues().map(|does| Self::Containers { does, takes: Takes::Oldest }),
+            SpecKind::Stack => recorded.stacks().map(|does| Self::Containers { does, takes: Takes::Newest }),
+            SpecKind::PriorityQueue => {
+                recorded.priority_queues().map(|does| Self::Containers { does, takes: Takes::Greatest })
+            }
             SpecKind::AppendList => recorded.lists().map(Self::Lists),
             _ => None,
         }
@@ -265,6 +270,34 @@ impl Recorded<'_> {
             };
             spec.initial.is_empty().then(|| does.push((stack, transfer)))
         })?;
+        Some(does)
+    }
+
+    /// Values are numbered in ascending order.
+    fn priority_queues(self) -> Option<Vec<(u32, Transfer)>> {
+        let (mut does, mut steps_of) = (Vec::new(), BTreeMap::<_, Vec<usize>>::new());
+        self.each(|queue, spec: &spec::PriorityQueue, op, ret| {
+            let (transfer, value) = match (op, ret) {
+                (PriorityQueueOp::Insert(value), None | Some(PriorityQueueRet::Inserted)) => {
+                    (Transfer::Put(0), Some(value))
+                }
+                (PriorityQueueOp::Poll, Some(PriorityQueueRet::Polled(None))) => (Transfer::FindEmpty, None),
+                (PriorityQueueOp::Poll, Some(PriorityQueueRet::Polled(value))) => (Transfer::Take(0), value),
+                (PriorityQueueOp::Poll, None) => (Transfer::TakeAny, None),
+                _ => return None,
+            };
+            if let Some(value) = value {
+                steps_of.entry(value).or_default().push(does.len());
+            }
+            spec.initial.is_empty().then(|| does.push((queue, transfer)))
+        })?;
+        for (rank, steps) in (0..).zip(steps_of.into_values()) {
+            for step in steps {
+                if let Transfer::Put(value) | Transfer::Take(value) = &mut does[step].1 {
+                    *value = rank;
+                }
+            }
+        }
         Some(does)
     }
 

@@ -36,18 +36,18 @@ impl Step {
         Self { role, after, start, end, due: if end == i64::MAX { start } else { start.midpoint(end) } }
     }
 
-    fn untimed(self, due: i64) -> Self {
+    /// The same step without times.
+    pub(super) fn untimed(self, due: i64) -> Self {
         Self { start: i64::MIN, end: i64::MAX, due, ..self }
     }
 }
 
-/// The steps of a store that writes in real time and reads from replicas that lag, with or without the order of each process.
-pub(super) fn with_stale_reads(steps: &[Step], keeps_processes: bool) -> Vec<Step> {
+/// The steps of a store that writes in real time and reads from replicas that lag.
+pub(super) fn with_stale_reads(steps: &[Step]) -> Vec<Step> {
     let starts = sort::sorted(steps.iter().map(|step| step.start), |start| start);
     let earlier = |start| starts[starts.partition_point(|&other| other < start).saturating_sub(LAG)];
     let stale = |step: &Step| Step {
         start: if step.role == Role::Observes { earlier(step.start) } else { step.start },
-        after: step.after.filter(|_| keeps_processes),
         ..*step
     };
     steps.iter().map(stale).collect()
@@ -90,6 +90,13 @@ pub(super) fn is_allowed(steps: &[Step], order: &[u32]) -> bool {
     order.iter().all(fits) && steps.iter().zip(done).all(|(step, done)| done || step.role == Role::Optional)
 }
 
+/// A hash of a number. Sums of such hashes are hashes of sets.
+pub(super) fn scattered(number: u32) -> u64 {
+    let hash = (u64::from(number) + 1).wrapping_mul(0x9e37_79b9_7f4a_7c15);
+    let hash = (hash ^ hash >> 29).wrapping_mul(0xbf58_476d_1ce4_e5b9);
+    hash ^ hash >> 32
+}
+
 /// A search goes on while it makes progress. A unit of work is about one look at a step.
 pub(super) struct Effort<'a> {
     pub work: u64,
@@ -97,13 +104,27 @@ pub(super) struct Effort<'a> {
     patience: u64,
     /// The least distance from the goal so far, and the work at that moment.
     pub best: (usize, u64),
+    /// Whether anybody still waits for the result.
+    pub is_needed: &'a dyn Fn() -> bool,
     charged: Charged<'a>,
     meter: &'a Meter,
 }
 
 impl<'a> Effort<'a> {
     pub(super) fn new(patience: u64, meter: &'a Meter) -> Self {
-        Self { work: 0, patience, best: (usize::MAX, 0), charged: Charged::new(meter), meter }
+        Self {
+            work: 0,
+            patience,
+            best: (usize::MAX, 0),
+            is_needed: &|| true,
+            charged: Charged::new(meter),
+            meter,
+        }
+    }
+
+    /// The effort of another search that gets only a share of the patience.
+    pub(super) fn share(&self, share: u64) -> Self {
+        Self { is_needed: self.is_needed, ..Self::new(self.patience / share, self.meter) }
     }
 
     /// `None` if a search must give up, which is so far from its goal and holds so many bytes.
@@ -112,6 +133,7 @@ impl<'a> Effort<'a> {
             self.best = (distance, self.work);
         }
         self.meter.check().and_then(|()| self.charged.now(bytes)).ok()?;
-        (self.work - self.best.1 <= self.patience && self.work / 16 <= self.patience).then_some(())
+        (self.work - self.best.1 <= self.patience && self.work / 16 <= self.patience && (self.is_needed)())
+            .then_some(())
     }
 }

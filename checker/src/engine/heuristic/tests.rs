@@ -1,6 +1,8 @@
 //! Each procedure alone on short random histories, against the enumerator and the verifier.
 
-use super::{Operations, sweep};
+use super::lists::{ListStep, Lists};
+use super::steps::{Role, Step};
+use super::{Operations, order_of_transactions, sweep};
 use crate::certificate::verify::{Verification, VerifyOptions, verify};
 use crate::evidence::{Certificate, Witness};
 use crate::history::{History, OpId};
@@ -13,6 +15,11 @@ use crate::spec::{Decoder, SpecKind, kept};
 use crate::testing::{cases, history, of_kind};
 use proptest::strategy::{Strategy, ValueTree};
 use proptest::test_runner::TestRunner;
+use tribunal_transactions::engine::Trial;
+use tribunal_transactions::history::{Builder, History as Transactions, NIL, Outcome};
+use tribunal_transactions::level::{Isolation, Level};
+use tribunal_transactions::naive::satisfied;
+use tribunal_transactions::verify::witness as verified;
 
 const PATIENCE: u64 = 1 << 14;
 
@@ -36,8 +43,9 @@ fn assert_verified(history: &History, model: Model, kind: SpecKind, order: Vec<O
 
 #[test]
 fn orders_are_verified_and_most_are_found() {
-    use SpecKind::{AppendList, MultiRegister, Queue, Register, Set, Stack};
-    for kind in [Register, MultiRegister, Set, Queue, Stack, AppendList] {
+    use SpecKind::{AppendList, Bank, MultiRegister, PriorityQueue, Queue, Register, Set, Stack};
+    let kinds = [Register, MultiRegister, Set, Queue, Stack, PriorityQueue, Bank, AppendList];
+    for (kind, is_local) in kinds.map(|kind| (kind, true)).into_iter().chain([(AppendList, false)]) {
         for model in [Model::Linearizable, Model::Sequential] {
             let (mut consistent, mut found) = (0, 0);
             for (history, holds) in judged(kind, model) {
@@ -46,7 +54,7 @@ fn orders_are_verified_and_most_are_found() {
                 let operations =
                     Operations { history: &history, kind, ops: &ops, meter: &Meter::unlimited() };
                 let order = match model {
-                    Model::Sequential => operations.order_by_process(PATIENCE),
+                    Model::Sequential => operations.order_by_process(is_local, PATIENCE),
                     _ => operations.order_in_time(model, &split(&history, model, &is_kept).after, PATIENCE),
                 };
                 consistent += usize::from(holds && operations.meaning(&ops).is_some());
@@ -63,7 +71,9 @@ fn orders_are_verified_and_most_are_found() {
 
 #[test]
 fn forced_orders_refute_only_what_is_violated_and_most_of_it() {
-    for kind in [SpecKind::Set, SpecKind::Queue, SpecKind::Stack, SpecKind::AppendList] {
+    for kind in
+        [SpecKind::Set, SpecKind::Queue, SpecKind::Stack, SpecKind::PriorityQueue, SpecKind::AppendList]
+    {
         let (mut violated, mut refuted) = (0, 0);
         for (history, holds) in judged(kind, Model::Sequential) {
             let ops: Vec<OpId> = history.ops().filter(|&op| kept(&history, kind, op)).collect();
@@ -75,6 +85,69 @@ fn forced_orders_refute_only_what_is_violated_and_most_of_it() {
         }
         assert!(2 * refuted > violated, "{kind:?}: {refuted} of {violated}");
     }
+}
+
+#[test]
+fn appends_of_one_element_need_enough_places() {
+    // The list is [1, 2]. The first process appends 1 and then reads it all. The second one does the same, or reads first.
+    let (append, read) = (ListStep::Append(1), ListStep::Read(2));
+    for (second, expected) in [([append, read], false), ([read, append], true)] {
+        let does = [append, read, second[0], second[1], ListStep::Append(2)].map(|does| (0, does)).into();
+        let lists = Lists { does, longest: vec![vec![1, 2]], ..Lists::default() };
+        let steps = [None, Some(0), None, Some(2), None].map(|after| Step::new(Role::Changes, after, 0, 0));
+        assert_eq!(lists.has_places(&steps), expected);
+    }
+}
+
+/// Up to five transactions on two registers. Each reads a snapshot of any age, so many have no serial order.
+fn with_snapshots(runner: &mut TestRunner) -> Transactions {
+    let one =
+        (0..3_u32, 0..3_usize, 0..8_u8, 0..8_i64, proptest::collection::vec((0..2_usize, 0..4_u64), 1..4));
+    let (mut builder, mut states) = (Builder::new(), vec![[NIL; 2]]);
+    let mut ends = [0; 3];
+    for (session, age, outcome, length, ops) in
+        proptest::collection::vec(one, 2..6).new_tree(runner).unwrap().current()
+    {
+        let start = ends[session as usize] + 1;
+        ends[session as usize] = start + length;
+        let outcome = if outcome == 0 { Outcome::Unknown } else { Outcome::Committed };
+        builder.begin(session, outcome, Some((start, start + length)));
+        let (mut seen, mut state) = (states[states.len().saturating_sub(1 + age)], states[states.len() - 1]);
+        for (key, value) in ops {
+            if value < 2 {
+                builder.read(key as u32, seen[key]);
+            } else {
+                builder.write(key as u32, value);
+                (seen[key], state[key]) = (value, value);
+            }
+        }
+        states.push(state);
+    }
+    builder.finish().unwrap()
+}
+
+#[test]
+fn orders_with_snapshots_are_verified_and_most_are_found() {
+    let (mut runner, mut wanted, mut found) = (TestRunner::deterministic(), 0, 0);
+    for _ in 0..cases(300) {
+        let history = with_snapshots(&mut runner);
+        let (trial, satisfied) = (Trial::new(&history).unwrap(), satisfied(&history, Level::ALL));
+        for &level in Level::ALL {
+            let witness = order_of_transactions(&history, level, &Meter::unlimited())
+                .and_then(|order| trial.witness_of(level, order));
+            if let Some(witness) = &witness {
+                assert!(satisfied.contains(&level), "{level} {history:?}");
+                assert_eq!(verified(&history, level, witness), Ok(()), "{level} {history:?}");
+            }
+            let needs_snapshots =
+                matches!(level.isolation(), Isolation::Snapshot | Isolation::PrefixConsistency)
+                    && satisfied.contains(&level)
+                    && !satisfied.contains(&Level::new(Isolation::Serializable, level.strength()));
+            wanted += usize::from(needs_snapshots);
+            found += usize::from(needs_snapshots && witness.is_some());
+        }
+    }
+    assert!(4 * found > 3 * wanted, "{found} of {wanted}");
 }
 
 #[test]

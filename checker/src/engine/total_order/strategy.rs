@@ -86,8 +86,8 @@ const IN_TIME: &[Row] = &[
     row!("reads-from-in-time", Register | MultiRegister, [CERTAIN], Asked, reads_from_in_time),
     // A short turn of the complete search decides most histories before the incomplete searches are tried.
     row!("search",       Register | MultiRegister | Bank, [CERTAIN, EVIDENCE, PATIENT], ShortTurn, search),
-    row!("local-search", Register | MultiRegister,        [CERTAIN, EVIDENCE, PATIENT], Patience,  guess),
-    row!("beam-search",  Bank,                            [CERTAIN, EVIDENCE, PATIENT], Patience,  guess),
+    row!("local-search", Register | MultiRegister,        [CERTAIN, EVIDENCE, PATIENT], Patience,  local),
+    row!("beam-search",  Bank,                            [CERTAIN, EVIDENCE, PATIENT], Patience,  beam),
     row!("search",       _,                               [],                           Last,      search),
 ];
 
@@ -96,13 +96,19 @@ const IN_TIME: &[Row] = &[
 const BY_PROCESS: &[Row] = &[
     row!("thin-air",   _,                        [EVIDENCE], OnePass, thin_air),
     row!("reads-from", Register | MultiRegister, [],         Eighth,  reads_from),
-    row!("search-by-process", Register | MultiRegister | Bank | Set | Queue | Stack | AppendList,
-                                                                          [CERTAIN, EVIDENCE, PATIENT], ShortTurn, chains),
-    row!("forced-orders", Set | Queue | Stack | AppendList,               [CERTAIN, EVIDENCE, PATIENT], Patience,  forced),
-    row!("local-search",  Register | MultiRegister | Set | Queue | Stack, [CERTAIN, EVIDENCE, PATIENT], Patience,  guess),
-    row!("beam-search",   Bank | AppendList,                              [CERTAIN, EVIDENCE, PATIENT], Patience,  guess),
-    row!("search-by-process", _,                                          [],                           Last,      chains),
+    row!("search-by-process", if is_guessed,  [CERTAIN, EVIDENCE, PATIENT], ShortTurn, chains),
+    row!("forced-orders", Set | Queue | Stack | PriorityQueue | AppendList,
+                                              [CERTAIN, EVIDENCE, PATIENT], Patience,  forced),
+    row!("beam-search",   Bank | AppendList,  [CERTAIN, EVIDENCE, PATIENT], Patience,  beam),
+    row!("local-search",  if |kind| is_guessed(kind) && kind != Bank,
+                                              [CERTAIN, EVIDENCE, PATIENT], Patience,  local),
+    row!("search-by-process", _,              [],                           Last,      chains),
 ];
+
+/// Whether an incomplete search looks for sequential orders of a data type.
+fn is_guessed(kind: SpecKind) -> bool {
+    matches!(kind, Register | MultiRegister | Bank | Set | Queue | Stack | PriorityQueue | AppendList)
+}
 
 /// Decides a part of a history by linearizable or strict.
 ///

@@ -190,14 +190,21 @@ fn refute_before(
     )
 }
 
-/// Local search or beam search: the data type says which.
-pub(super) fn guess(asked: &mut Question<'_, '_>, patience: u64) -> Passes {
+pub(super) fn local(asked: &mut Question<'_, '_>, patience: u64) -> Passes {
+    Ok(guess(asked, true, patience))
+}
+
+pub(super) fn beam(asked: &mut Question<'_, '_>, patience: u64) -> Passes {
+    Ok(guess(asked, false, patience))
+}
+
+fn guess(asked: &Question<'_, '_>, is_local: bool, patience: u64) -> Option<Answer> {
     let (part, operations) = (asked.part, asked.part.operations());
     let order = match part.model {
-        Model::Sequential => operations.order_by_process(patience),
+        Model::Sequential => operations.order_by_process(is_local, patience),
         model => operations.order_in_time(model, part.after, patience),
     };
-    Ok(order.map(Answer::Order))
+    order.map(Answer::Order)
 }
 
 /// Forced orders check the smaller parts too, because a search would be lost in most of them.
