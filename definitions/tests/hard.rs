@@ -57,6 +57,9 @@ fn few_values_and_many_clients() {
         ("-n 300 -p 10 --spec stack --untimed", "sequential", "local-search"),
         ("-n 300 -p 10 --spec set --untimed", "sequential", "local-search"),
         ("-n 300 -p 10 --spec append-list --untimed", "sequential", "beam-search"),
+        ("-n 500 -p 23 --spec append-list --values 5 --info 0.05 --untimed", "sequential", "local-search"),
+        ("-n 300 -p 15 --spec priority-queue --untimed", "sequential", "local-search"),
+        ("-n 5000 -p 10 --spec priority-queue --values 5", "linearizable", "pairing"),
         (
             "-n 300 -p 10 --spec queue -m sequential --violation swapped-removals",
             "sequential",
@@ -114,6 +117,45 @@ fn a_bank_with_unknown_outcomes_at_several_levels() {
         .for_each(|level| assert!(holds("bank", &bank, level, "beam-search")));
 }
 
+/// The threads try several guesses side by side.
+#[test]
+fn the_order_that_is_found_does_not_depend_on_the_threads() {
+    let history = history(&generated("-n 300 -p 15 -k 4 --values 5 --cas 0.2 -m sequential"));
+    let verdicts = [1, 4].map(|threads| {
+        let pool = rayon::ThreadPoolBuilder::new().num_threads(threads).build().unwrap();
+        let procedures = Procedures::without(vec!["linearization".into()]);
+        let verdict =
+            pool.install(|| procedures.during(|| check(&history, Model::Sequential, &Options::default())));
+        assert!(procedures.asked().iter().any(|asked| asked.name == "local-search" && asked.answers > 0));
+        verdict.unwrap().verdict
+    });
+    assert_eq!(verdicts[0], verdicts[1]);
+}
+
+/// Polls of a priority queue exchange their results, which mostly makes a violation.
+#[test]
+fn priority_queues_get_the_verdict_of_the_complete_search() {
+    let verdicts = (0..60_usize).into_par_iter().map(|seed| {
+        let mut lines = generated(&format!("-n 300 -p 8 --spec priority-queue --values 3 --seed {seed}"));
+        let polls: Vec<usize> = (0..lines.len()).filter(|&at| lines[at]["f"] == "poll").collect();
+        let (a, b) = (polls[seed], polls[seed + 1 + seed % 9]);
+        (lines[a]["value"], lines[b]["value"]) = (lines[b]["value"].clone(), lines[a]["value"].clone());
+        let [(found, is_paired), (expected, _)] =
+            [vec![], vec!["direct-priority-queue".into()]].map(|without| {
+                let procedures = Procedures::without(without);
+                let checked =
+                    procedures.during(|| check(&history(&lines), Model::Linearizable, &Options::default()));
+                let is_paired =
+                    procedures.asked().iter().any(|asked| asked.name == "pairing" && asked.answers > 0);
+                (matches!(checked.unwrap().verdict, Verdict::Consistent(_)), is_paired)
+            });
+        assert_eq!(found, expected, "{seed}");
+        is_paired.then_some(found)
+    });
+    let verdicts: Vec<_> = verdicts.collect();
+    assert!(verdicts.contains(&Some(true)) && verdicts.contains(&Some(false)), "{verdicts:?}");
+}
+
 #[test]
 fn an_unknown_result_says_what_to_record() {
     let notes = |generate: &str, memory| {
@@ -126,4 +168,9 @@ fn an_unknown_result_says_what_to_record() {
     let untimed = notes("-n 100 --spec queue --untimed", Some(1));
     assert!(!untimed.contains("values repeat") && untimed.contains("no times"), "{untimed}");
     assert_eq!(notes("-n 100 --spec queue --values 3", None), "");
+    let lost = notes("-n 200 -p 30 --spec queue --values 3 --info 0.1", Some(1));
+    for cause in ["a removal of unknown outcome", "many operations overlap"] {
+        assert!(lost.contains(cause) && !repeated.contains(cause), "{cause}: {lost}");
+    }
+    assert!(notes("-n 100 --spec set --values 3 --untimed", Some(1)).contains("values repeat"));
 }
