@@ -1,13 +1,16 @@
 """Times programs on hard histories, and on some easy ones beside them.
 
     python3 benches/hard.py target/release/tribunal [ANOTHER_BUILD ...] [--only TEXT] [--runs 30]
+    python3 benches/hard.py target/release/tribunal --procedures
 
 A cell has the verdict, the median and the slowest wall time in seconds, the number of runs, and the peak memory.
 A program may come with options for `check`, such as "target/release/tribunal --without sweep".
+With --procedures, each optional procedure gets a history on which it pays, and the program runs with it and without it.
 """
 
 import argparse
 import json
+import math
 import os
 import random
 import shlex
@@ -19,11 +22,14 @@ from concurrent.futures import ProcessPoolExecutor
 from pathlib import Path
 from typing import Any
 
+import named_types
+
 Line = dict[str, Any]
 
 MILLION = "-n 1000000 --values 5"
 STALE = "--violation stale-read"
 # `shuffled` keeps only the order of each process: neither times nor the order of the lines tell anything.
+# `coarse` divides the times by 8, so that most operations start when the last one of their process ends.
 FEW = "shuffled -n 1000 -p 23 --values 5"
 ONCE = "shuffled -n 1000 -p 10"
 STRICT = "strict-serializable"
@@ -49,6 +55,9 @@ CASES = [
     ("sequential-queue", "sequential", f"{FEW} --spec queue"),
     ("sequential-stack", "sequential", f"{FEW} --spec stack"),
     ("sequential-set", "sequential", f"{FEW} --spec set"),
+    ("sequential-list", "sequential", f"{FEW} --spec append-list --info 0.05"),
+    ("sequential-list-stale", "sequential", f"{FEW} --spec append-list -m sequential {STALE}"),
+    ("sequential-priority-queue", "sequential", f"{FEW} --spec priority-queue"),
     ("sequential-list-once", "sequential", f"{ONCE} --spec append-list"),
     ("sequential-queue-once", "sequential", f"{ONCE} --spec queue"),
     (
@@ -58,10 +67,52 @@ CASES = [
     ),
     ("bank-strict", STRICT, "bank 10000 30"),
     ("bank-snapshots", "snapshot-isolation", "bank 10000 30"),
+    *((f"bank-seed-{seed}", "serializable", f"bank 10000 30 {seed}") for seed in range(2, 8)),
+    ("snapshots-strong", "strong-snapshot-isolation", "snapshots 2000 20 5"),
+    ("snapshots-stale", "snapshot-isolation", "snapshots 2000 20 20 20000"),
     ("transactions-strict", STRICT, f"-n 5000 -p 20 -k 10 --values 5 --info 0.02 -m {STRICT}"),
     ("transactions-skewed", "serializable", "-n 1000 -p 10 -k 10 --values 5 -m serializable"),
     ("predicates", "serializable", "predicates 1000 10"),
     ("priority-queue", "linearizable", "-n 100000 -p 10 --values 5 --spec priority-queue"),
+    ("priority-queue-40", "linearizable", "-n 100000 -p 40 --values 5 --spec priority-queue"),
+]
+
+CROWD = "-n 50000 -p 30 --spec"
+# For each optional procedure of `check --without` a model and a history that take longer without it.
+PROCEDURES = [
+    ("columns", "linearizable", "-n 300000 -p 10"),
+    ("thin-air", "sequential", "shuffled -n 3000 -p 23 -k 5 --values 5 --violation thin-air"),
+    ("ties", "linearizable", "coarse -n 20000 -p 10 --spec queue"),
+    ("direct-register", "linearizable", "-n 100000 -p 100 --cas 0.3"),
+    ("direct-counter", "linearizable", f"{CROWD} counter"),
+    ("direct-set", "linearizable", f"{CROWD} set"),
+    ("direct-lock", "linearizable", f"{CROWD} semaphore"),
+    ("direct-bag", "linearizable", f"{CROWD} bag"),
+    ("direct-ids", "linearizable", f"{CROWD} growing-ids"),
+    ("direct-deque", "linearizable", "named deque.long-queue"),
+    ("direct-calls", "linearizable", "named versioned-register.maybe"),
+    ("direct-queue", "linearizable", f"{CROWD} queue"),
+    ("direct-stack", "linearizable", f"{CROWD} stack"),
+    ("direct-list", "linearizable", "-n 5000 -p 30 --spec append-list"),
+    ("direct-priority-queue", "linearizable", f"{CROWD} priority-queue"),
+    ("pairing", "linearizable", "-n 20000 -p 10 --values 5 --spec queue"),
+    ("greedy", "linearizable", "-n 300000 -p 5 -k 10000 --values 5"),
+    ("sweep", "linearizable", "-n 100000 -p 30 --values 5"),
+    ("windows", "linearizable", "rounds 100 600"),
+    ("reads-from-in-time", "linearizable", "-n 5000 -p 50 -k 20 --spec multi-register"),
+    ("deadlines", "linearizable", "-n 1000 -p 150 --values 30 --reads 0.2"),
+    ("lost-values", "linearizable", "-n 200 -p 25 -k 3 --values 1000 --spec multi-register"),
+    ("local-search", "sequential", f"{FEW} --spec stack"),
+    ("beam-search", STRICT, "bank 10000 30"),
+    ("linearization", "sequential", "-n 50000 -p 20 --spec queue"),
+    ("reads-from", "sequential", "shuffled -n 10000 -p 16 -k 16 -m sequential"),
+    ("forced-orders", "sequential", f"{ONCE} --spec queue -m sequential --violation swapped-removals"),
+    ("stronger-model", "causal", "-n 50000 -p 10 -k 10 --values 5"),
+    ("nearly-linearizable", "causal", f"-n 20000 -p 10 -k 3 --values 5 {STALE}"),
+    ("saturation", "causal", "-n 20000 -p 20 -k 20 -m causal"),
+    ("write-orders", "processor", "-n 1000 -p 5 -k 5 --values 5 -m processor"),
+    ("assumed-sources", "causal", "-n 1000 -p 5 -k 5 --values 5 -m causal"),
+    ("transactions-in-time", STRICT, f"-n 1000 -p 10 -k 10 --values 5 -m {STRICT} {STALE}"),
 ]
 
 
@@ -70,7 +121,7 @@ def clients(count: int, processes: int, draw: random.Random) -> list[tuple[float
     free, names, calls = [0] * processes, list(range(processes)), []
     for _ in range(count):
         client = free.index(min(free))
-        start, length = free[client] + 1 + int(draw.expovariate(1 / 300)), 2 + int(draw.expovariate(1e-4))
+        start, length = (free[client] + 1 + int(draw.expovariate(1 / 300)), 2 + int(draw.expovariate(1e-4)))
         free[client] = start + length
         line: Line = {"process": names[client], "start": start}
         if draw.random() < 0.05:
@@ -110,18 +161,62 @@ def store(kind: str, count: int, processes: int, seed: int = 1) -> list[Line]:
     return [header, *(line for _, line in calls)]
 
 
+def snapshots(count: int, processes: int, values: int, lag: int = 0) -> list[Line]:
+    """A store of 30 registers with snapshot isolation. A snapshot may be `lag` older than its transaction."""
+    draw = random.Random(1)
+    calls = clients(count, processes, draw)
+    versions: list[list[tuple[float, int | None]]] = [[(-math.inf, None)] for _ in range(30)]
+    for moment, line in sorted(calls, key=lambda call: call[0]):
+        snapshot = draw.uniform(line["start"] - lag, max(moment, line["start"]))
+        keys = draw.sample(range(30), 4)
+        reads = {
+            key: next(value for at, value in reversed(versions[key]) if at < snapshot) for key in keys[:3]
+        }
+        writes = {key: draw.randint(1, values) for key in keys[draw.randint(2, 4) :]}
+        line |= {
+            "f": "txn",
+            "value": [*(["r", *pair] for pair in reads.items()), *(["w", *pair] for pair in writes.items())],
+        }
+        if any(versions[key][-1][0] >= snapshot for key in writes):
+            line.setdefault("outcome", "fail")
+        elif moment >= 0:
+            for key, value in writes.items():
+                versions[key].append((moment, value))
+    return [line for _, line in calls]
+
+
+def rounds(count: int, processes: int) -> list[Line]:
+    """A register that gets a new value before each round. In a round all clients overlap, and each reads or writes its name."""
+    draw, lines = random.Random(1), []
+    for begin in range(0, 2000 * count, 2000):
+        held = -begin
+        lines.append({"process": 0, "f": "write", "value": held, "start": begin, "end": begin + 1})
+        for moment, client in enumerate(draw.sample(range(1, processes + 1), processes), begin + 500):
+            function, held = draw.choice([("read", held), ("write", client)])
+            times = {"start": moment - draw.randrange(400), "end": moment + draw.randrange(400)}
+            lines.append({"process": client, "f": function, "value": held, **times})
+    return lines
+
+
 def make(program: str, recipe: str, path: Path) -> None:
     """Writes the history of a case."""
     words = recipe.split()
     if words[0] in ("bank", "predicates"):
         lines = store(words[0], *map(int, words[1:]))
+    elif words[0] == "snapshots":
+        lines = snapshots(*map(int, words[1:]))
+    elif words[0] == "rounds":
+        lines = rounds(*map(int, words[1:]))
+    elif words[0] == "named":
+        named_types.write(words[1], path, path.with_suffix(".wrong"))
+        return
     else:
         command = [
             program,
             "generate",
             "-o",
             str(path),
-            *(word.replace("shuffled", "--untimed") for word in words),
+            *(word.replace("shuffled", "--untimed") for word in words if word != "coarse"),
         ]
         # Not each seed has a place for a violation.
         runs = (
@@ -130,11 +225,13 @@ def make(program: str, recipe: str, path: Path) -> None:
         )
         if all(run.returncode for run in runs):
             sys.exit(f"this makes no history: {shlex.join(command)}")
-        if words[0] != "shuffled":
+        if words[0] not in ("shuffled", "coarse"):
             return
-        lines = sorted(
-            map(json.loads, path.read_text().splitlines()), key=lambda line: line.get("process", -1)
-        )
+        lines = [json.loads(line) for line in path.read_text().splitlines()]
+        if words[0] == "shuffled":
+            lines.sort(key=lambda line: line.get("process", -1))
+        for line in lines:
+            line |= {clock: line[clock] // 8 for clock in ("start", "end") if clock in line}
     path.write_text("".join(json.dumps(line) + "\n" for line in lines))
 
 
@@ -145,7 +242,7 @@ def run(command: list[str]) -> tuple[str, float, int]:
     _, status, usage = os.wait4(child.pid, 0)
     child.returncode = os.waitstatus_to_exitcode(status)
     verdict = {0: "consistent", 1: "violated", 3: "unknown"}.get(child.returncode, "error")
-    return verdict, time.perf_counter() - begin, usage.ru_maxrss >> (20 if sys.platform == "darwin" else 10)
+    return (verdict, time.perf_counter() - begin, usage.ru_maxrss >> (20 if sys.platform == "darwin" else 10))
 
 
 def main() -> None:
@@ -155,6 +252,7 @@ def main() -> None:
     )
     parser.add_argument("programs", nargs="+", type=shlex.split)
     parser.add_argument("--only", default="", help="only the cases whose names have this text")
+    parser.add_argument("--procedures", action="store_true", help="compare the first program without each")
     parser.add_argument("--runs", type=int, default=30)
     parser.add_argument("--seconds", type=float, default=60, help="a cell gets no more runs after so long")
     parser.add_argument("--timeout", default="10s")
@@ -164,22 +262,27 @@ def main() -> None:
     )
     args = parser.parse_args()
     args.folder.mkdir(parents=True, exist_ok=True)
-    print(
-        "| history |",
-        " | ".join(map(shlex.join, args.programs)),
-        "|\n|" + " --- |" * (1 + len(args.programs)),
+    heads = (
+        ["procedure", "with it", "without it"]
+        if args.procedures
+        else ["history", *map(shlex.join, args.programs)]
     )
-    for name, model, recipe in (case for case in CASES if args.only in case[0]):
-        path = args.folder / f"{name}.jsonl"
+    print("|", " | ".join(heads), "|\n|" + " --- |" * len(heads))
+    for name, model, recipe in PROCEDURES if args.procedures else CASES:
+        if args.only not in name:
+            continue
+        first = args.programs[0]
+        programs = [first, [*first, "--without", name]] if args.procedures else args.programs
+        path = args.folder / f"{'for-' * args.procedures}{name}.jsonl"
         if not path.exists():
             # The peak memory of a child is at least that of its parent, so this process must stay small.
             with ProcessPoolExecutor(1) as pool:
-                pool.submit(make, args.programs[0][0], recipe, path).result()
+                pool.submit(make, first[0], recipe, path).result()
         options = ["-m", model, "--timeout", args.timeout, "--threads", args.threads, str(path)]
-        cells: list[list[tuple[str, float, int]]] = [[] for _ in args.programs]
+        cells: list[list[tuple[str, float, int]]] = [[] for _ in programs]
         # The programs take turns, so that noise hits them alike.
         for _ in range(args.runs):
-            for (program, *more), runs in zip(args.programs, cells, strict=True):
+            for (program, *more), runs in zip(programs, cells, strict=True):
                 if not runs or (runs[0][0] != "unknown" and sum(one[1] for one in runs) < args.seconds):
                     runs.append(run([program, "check", *more, *options]))
         print(f"| {name} |", end="")

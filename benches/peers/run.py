@@ -1,6 +1,7 @@
 """Judges the same histories by tribunal, porcupine and FPTLin, whole processes one after the other, and prints a table.
 
     python3 benches/peers/run.py PORCUPINE FPTLIN [--operations N]... [--clients N] [--limit SECONDS]
+                                 [--only TYPE] [--tribunal PROGRAM]
 
 PORCUPINE: what `go build` makes of this folder. FPTLIN: what https://github.com/focs-lab/fptlin builds; commit 271f0e2 was
 measured: later ones, built with GCC 12, refuse their own examples of linearizable queues. Either may be "-". Needs GNU time.
@@ -75,11 +76,11 @@ def as_fptlin(name: str, history: Path, out: Path) -> None:
             file.write(f"{operation['process']} {operation['start']} {operation['end']} {said}\n")
 
 
-def measure(program: str, history: Path, verdict: Verdict, limit: float) -> str:
+def measure(program: str, words: list[str], history: Path, verdict: Verdict, limit: float) -> str:
     """Seconds, peak and verdict of a checker."""
     if program == "-":
         return ""
-    command = [os.path.abspath(program), *(["check"] if program == str(TRIBUNAL) else []), str(history)]
+    command = [os.path.abspath(program), *words, str(history)]
     with tempfile.NamedTemporaryFile() as cost:
         timed = ["/usr/bin/time", "--format", "%e %M", "--output", cost.name, "timeout", str(limit), *command]
         done = subprocess.run(timed, capture_output=True, text=True, check=False)
@@ -100,12 +101,18 @@ def main() -> None:
     parser.add_argument("--operations", type=int, action="append")
     parser.add_argument("--clients", type=int, default=10)
     parser.add_argument("--limit", type=float, default=10)
+    parser.add_argument("--only", choices=TYPES, help="only this data type")
+    parser.add_argument("--tribunal", help="a program that is built already")
     given = parser.parse_args()
-    subprocess.run(["cargo", "build", "--release", "--quiet"], cwd=ROOT, check=True)
+    if not given.tribunal:
+        subprocess.run(["cargo", "build", "--release", "--quiet"], cwd=ROOT, check=True)
+    tribunal = os.path.abspath(given.tribunal or TRIBUNAL)
     print("| data type, values, operations | tribunal | porcupine | FPTLin |\n| --- | --- | --- | --- |")
     with tempfile.TemporaryDirectory() as folder:
         history, text = Path(folder) / "history.jsonl", Path(folder) / "history.log"
         for kind, (options, theirs) in TYPES.items():
+            if given.only not in (None, kind):
+                continue
             for values in ("unique", "10"):
                 for length in given.operations or [100, 1_000, 10_000]:
                     made = [
@@ -116,13 +123,13 @@ def main() -> None:
                         "--values",
                         values,
                     ]
-                    command = [str(TRIBUNAL), "generate", *options, *made, "--output", str(history)]
+                    command = [tribunal, "generate", *options, *made, "--output", str(history)]
                     subprocess.run(command, check=True, stderr=subprocess.DEVNULL)
                     as_fptlin(theirs, history, text)
-                    checkers: list[tuple[str, Path, Verdict]] = [
-                        (str(TRIBUNAL), history, lambda code, _: OURS.get(code, "error")),
-                        (given.porcupine, history, lambda _, said: said.strip()),
-                        (given.fptlin, text, lambda _, said: FPTLIN.get(said.strip(), "error")),
+                    checkers: list[tuple[str, list[str], Path, Verdict]] = [
+                        (tribunal, ["check"], history, lambda code, _: OURS.get(code, "error")),
+                        (given.porcupine, [], history, lambda _, said: said.strip()),
+                        (given.fptlin, [], text, lambda _, said: FPTLIN.get(said.strip(), "error")),
                     ]
                     cells = [measure(*checker, given.limit) for checker in checkers]
                     named = "values once" if values == "unique" else "ten values"
