@@ -36,11 +36,11 @@ pub(crate) fn advice(history: &History, model: Model, spec: SpecKind, verdict: &
                     overwrites |= micro.function == Function::Write && !read.contains(&micro.key());
                 }
                 Function::Add if spec == SpecKind::Set => {
-                    repeats |= !written.insert((micro.key(), micro.value))
+                    repeats |= !written.insert((micro.key(), micro.value));
                 }
                 Function::Transfer | Function::Inc => sums = true,
                 Function::Dequeue | Function::Pop | Function::Poll => {
-                    removes |= history.outcome(op) == Outcome::Info
+                    removes |= history.outcome(op) == Outcome::Info;
                 }
                 Function::Read => drop(read.insert(micro.key())),
                 _ => {}

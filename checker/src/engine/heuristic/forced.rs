@@ -94,7 +94,7 @@ pub(super) fn refute(
             {
                 match takes {
                     Takes::Newest => {
-                        forced.forbid(&[(put, other_put), (other_put, take), (take, other_take)])
+                        forced.forbid(&[(put, other_put), (other_put, take), (take, other_take)]);
                     }
                     Takes::Oldest => forced.forbid(&[(put, other_put), (other_take, take)]),
                     Takes::Greatest => forced.forbid(&[(put, other_take), (other_take, take)]),
