@@ -10,7 +10,8 @@ use super::registers::Registers;
 use super::steps::{self, Effort, Step};
 use super::sums;
 use crate::limits::Meter;
-use crate::{sort, sync};
+use crate::sort;
+use crate::sync;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use tribunal_transactions::level::Strength;
 
