@@ -35,7 +35,7 @@ pub use columns::MicroOp;
 pub(crate) use columns::Singles;
 pub use crashes::Crash;
 pub(crate) use custom::Defined;
-pub use custom::{CustomCall, CustomFault, CustomType, custom_call};
+pub use custom::{CallTimes, CustomCall, CustomFault, CustomType, custom_call};
 pub use datum::Datum;
 pub use effect::Effect;
 pub use error::HistoryError;

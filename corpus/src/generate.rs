@@ -42,6 +42,7 @@ use random::Random;
 use tribunal_checker::history::{History, OpId};
 use tribunal_checker::isolation::{Isolation, Level, Strength};
 use tribunal_checker::model::Model;
+use tribunal_checker::spec::named::Definition;
 use tribunal_checker::spec::{Scope, SpecKind};
 
 /// What to generate; [`Generate::new`] gives the defaults.
@@ -179,9 +180,13 @@ impl Generate {
     /// Refuses models of which there are no histories to be had.
     fn check_model(&self) -> Result<(), GenerateError> {
         let (model, spec) = (self.model, self.spec);
+        let waits = spec.definition().is_some_and(Definition::waits);
+        if waits && !self.timed {
+            return Err(GenerateError::Untimed { spec });
+        }
         let satisfied = match model {
             // Who waits for a lock gets it later than at its call.
-            Model::Strict => spec.scope() != Scope::Lock,
+            Model::Strict => spec.scope() != Scope::Lock && !waits,
             Model::Linearizable | Model::Sequential => true,
             model => spec == SpecKind::Register && Replicas::satisfy(model),
         };

@@ -5,11 +5,18 @@ use serde_json::{Value, json};
 use std::collections::BTreeMap;
 use std::fs;
 use std::sync::Mutex;
+use tribunal::checker::certificate::verify::{Verification, VerifyOptions, verify};
+use tribunal::checker::certificate::{Certificate, Refutation};
+use tribunal::checker::spec::SpecKind;
 use tribunal::checker::verdict::Verdict;
+use tribunal::formats::{ReadOptions, read_bytes};
 use tribunal::spec::Registers;
 use tribunal::{Calls, Limits, Model, check};
 use tribunal_definitions::differences::{Differences, cases};
-use tribunal_definitions::generate::{Random, SPECS, history};
+use tribunal_definitions::generate::{Random, SPECS, history, longer};
+use tribunal_definitions::named::NAMED;
+use tribunal_definitions::record::History;
+use tribunal_definitions::satisfies;
 
 /// Runs the program, and gives its exit code and what it printed.
 fn run(args: &[&str], input: &str) -> (i32, String) {
@@ -99,7 +106,9 @@ fn monitor_says_what_check_says_at_every_event() {
                 let (whole, _) = run(&["check", "-q", "-m", model, "-"], &text);
                 let (followed, said) = run(&["monitor", "-m", model, "-"], &text);
                 // What only the whole history tells is refused; and what is violated stays so, whatever comes then.
-                if whole == 2 || followed == 2 && said.contains("checked as it comes") {
+                if whole == 2
+                    || followed == 2 && said.contains("checked as it comes") && !NAMED.contains(&spec)
+                {
                     break;
                 }
                 if whole != followed {
@@ -133,7 +142,7 @@ fn a_built_in_type_printed_as_a_definition_says_the_same() {
         // A definition is about plain calls (docs/own-types.md).
         let more = ["versions", "level", "mode", "until", "drain", "permits", "fence", "flush", "sync"];
         let has_locks = *spec == *"register" && text.contains("\"lock\"");
-        if more.iter().any(|member| text.contains(&format!("\"{member}\"")))
+        if !NAMED.contains(&spec) && more.iter().any(|member| text.contains(&format!("\"{member}\"")))
             || *spec == *"counter" && text.contains("\"result\"")
             || has_locks
         {
@@ -146,6 +155,107 @@ fn a_built_in_type_printed_as_a_definition_says_the_same() {
             let said: String = said.chars().take(100).filter(|letter| !letter.is_numeric()).collect();
             differences.add(format!("{spec} as a definition: {defined}, not {built_in}: {said}"), text);
         }
+    });
+    differences.tell(|_, text| text.to_owned());
+}
+
+/// A certificate that only claims a violation. The verifier must find out by itself whether that is true.
+#[test]
+fn the_verifier_confirms_exactly_the_violations_of_calls_by_name() {
+    let claim = Certificate::Refutation(Refutation::Core {
+        operations: vec![],
+        pending: vec![],
+        stuck: None,
+        longest: vec![],
+        exhausted: true,
+    });
+    let (differences, counts) = (Differences::default(), Mutex::new([0; 3]));
+    (0..cases(100)).into_par_iter().for_each(|seed| {
+        for (at, spec) in NAMED.iter().enumerate() {
+            let random = &mut Random(seed << 8 | at as u64);
+            let is_long = seed % 4 == 0;
+            let text = if is_long { longer(random, spec) } else { history(random, spec) };
+            let Ok(read) =
+                read_bytes(text.as_bytes(), "case", &ReadOptions::new()).unwrap().remove(0).history
+            else {
+                continue;
+            };
+            for name in ["linearizable", "strict", "strict-linearizable", "durable-linearizable"] {
+                // What is too long for the definition is held to the engine.
+                let holds = match is_long {
+                    true => Some(run(&["check", "-q", "-m", name, "-"], &text).0)
+                        .filter(|&code| code != 2)
+                        .map(|code| code != 1),
+                    false => satisfies(&History::read(&text), name),
+                };
+                let (model, kind) = (Model::from_name(name).unwrap(), SpecKind::from_name(spec).unwrap());
+                let (Some(holds), Ok(found)) =
+                    (holds, verify(&read, model, kind, &claim, &VerifyOptions::default()))
+                else {
+                    continue;
+                };
+                match (found, holds) {
+                    (Verification::Verified, false) => counts.lock().unwrap()[0] += 1,
+                    (Verification::Refuted(_), true) => counts.lock().unwrap()[1] += 1,
+                    (Verification::Unverified(why), _) if why.contains("by itself") => {
+                        counts.lock().unwrap()[2] += u64::from(!holds);
+                    }
+                    (found, _) => differences.add(format!("{spec}, {name} is {holds}: {found:?}"), &text),
+                }
+            }
+        }
+    });
+    differences.tell(|_, text| text.to_owned());
+    let [confirmed, refuted, missed] = counts.into_inner().unwrap();
+    assert!(confirmed > 100 && refuted > 100 && 10 * missed < confirmed, "{confirmed} {refuted} {missed}");
+}
+
+#[test]
+fn generated_calls_by_name_are_what_they_claim() {
+    let differences = Differences::default();
+    NAMED.par_iter().for_each(|spec| {
+        let mut planted = 0;
+        for seed in 0..cases(20) {
+            for model in ["linearizable", "sequential", "strict"]
+                .into_iter()
+                .filter(|&model| (*spec, model) != ("barrier", "strict"))
+            {
+                let (operations, more) = (
+                    if *spec == "barrier" { 4 } else { 7 },
+                    ["", "-k 2", "--info 0.2 --fail 0.1", "--values 2"],
+                );
+                let args = format!(
+                    "generate --spec {spec} -m {model} -n {operations} -p 3 --seed {seed} {}",
+                    more[seed as usize % 4]
+                );
+                for plant in ["", "--violation thin-air"] {
+                    let (code, said) =
+                        run(&format!("{args} {plant}").split_whitespace().collect::<Vec<_>>(), "");
+                    if code == 2 && said.contains("no place") {
+                        continue;
+                    }
+                    // The definition reads a call that waits as one line.
+                    let lines =
+                        said.lines().filter(|line| line.starts_with('{') && !line.contains("\"leave\""));
+                    let text: String =
+                        lines.map(|line| line.replace("\"arrive\"", "\"await\"") + "\n").collect();
+                    planted += u64::from(!plant.is_empty());
+                    // The definitions of these know only texts as keys, and only a few tags.
+                    let holds = match ["tagged-register", "map", "ordered-map", "hash", "ordered-set"]
+                        .contains(spec)
+                    {
+                        true => Some(run(&["check", "-q", "-m", model, "-"], &text).0)
+                            .filter(|&code| code != 2)
+                            .map(|code| code != 1),
+                        false => satisfies(&History::read(&text), model),
+                    };
+                    if code != 0 || holds != Some(plant.is_empty()) {
+                        differences.add(format!("{spec} -m {model} {plant}"), &said);
+                    }
+                }
+            }
+        }
+        assert!(planted > cases(20), "{spec}: {planted}");
     });
     differences.tell(|_, text| text.to_owned());
 }

@@ -71,6 +71,11 @@ impl FormatError {
         self
     }
 
+    /// The same error as one of a [call](ErrorKind::Call). That of a malformed history stays, because its kind holds its message.
+    pub(crate) fn of_call(self) -> Self {
+        if matches!(self.kind, ErrorKind::History(_)) { self } else { self.kind(ErrorKind::Call) }
+    }
+
     /// What the builder of histories refused; `line` is where the operation stood.
     #[must_use]
     pub fn history(file: &str, line: u64, error: HistoryError) -> Self {

@@ -2,6 +2,8 @@
 
 use std::fmt;
 use std::num::NonZero;
+use tribunal_checker::spec::SpecKind;
+use tribunal_checker::spec::named::Definition;
 
 /// A history format.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
@@ -200,6 +202,9 @@ pub struct ReadOptions {
     pub order: Option<EventOrder>,
     /// The specification, which beats the one that a header names.
     pub spec: Option<String>,
+    /// Data types that the user defines and whose calls are [declared](Definition::declared), by name. A history is read as one of them if
+    /// `spec` or its header has that name, or if its functions show it. The history then has that name as its specification.
+    pub types: Vec<(String, &'static Definition)>,
     /// How many threads may parse; all cores where absent. The histories are the same at any number.
     pub threads: Option<NonZero<usize>>,
 }
@@ -223,6 +228,24 @@ impl ReadOptions {
     pub fn threads(mut self, threads: usize) -> Self {
         self.threads = NonZero::new(threads);
         self
+    }
+
+    /// The data type of that name, if its calls go by name and are known.
+    #[inline]
+    pub(crate) fn definition(&self, spec: Option<&str>) -> Option<&'static Definition> {
+        let spec = spec?;
+        let own = self.types.iter().find(|(name, _)| name == spec);
+        own.map(|own| own.1).or_else(|| SpecKind::named(spec)?.definition())
+    }
+
+    /// The same, of the data type that the options name.
+    pub(crate) fn asked(&self) -> Option<&'static Definition> {
+        self.definition(self.spec.as_deref())
+    }
+
+    /// Whether they name a type of the user's that declares no calls. Its lines are taken as they stand.
+    pub(crate) fn takes_any_call(&self) -> bool {
+        self.spec.as_deref() == Some(SpecKind::Custom.name()) && self.asked().is_none()
     }
 
     /// The number of threads to parse with.

@@ -1,6 +1,6 @@
 //! Reading: from a path, a stream or bytes to the histories they hold.
 
-use crate::error::{ErrorKind, FormatError};
+use crate::error::FormatError;
 use crate::etcd_report;
 use crate::format::{Format, ReadOptions};
 use crate::input::{self, Input};
@@ -149,7 +149,7 @@ fn first(
                 | Format::JepsenLog
         );
         let is_odd = || met.load(Ordering::Relaxed) || usage::could_tell_more(&recording.history);
-        if by_rows && options.spec.as_deref() != Some("custom") && is_odd() && can_repeat() {
+        if by_rows && !options.takes_any_call() && is_odd() && can_repeat() {
             open = Some(Open { before, by_line: recording });
             return ControlFlow::Break(());
         }
@@ -173,10 +173,7 @@ fn again(
             before -= 1;
             return ControlFlow::Continue(());
         }
-        // An error of a line is told as that line says it.
-        let is_of_line = recording.history.as_ref().is_err_and(|error| error.kind != ErrorKind::Call);
-        let by_line = by_line.take().filter(|by_line| by_line.history.is_err() && is_of_line);
-        sink(by_line.unwrap_or(recording))
+        sink(recording.or_by_line(by_line.take()))
     })
 }
 
@@ -193,6 +190,7 @@ fn read_input(
     options: &ReadOptions,
     sink: Sink<'_>,
 ) -> Result<(), FormatError> {
+    let sink: Sink<'_> = &mut |recording: Recording| sink(recording.noted(options));
     // Who quotes a part of a log shows where he left something out.
     while is_gap(input.peek(HEAD)?.trim_ascii_start().split(|&byte| byte == b'\n').next().unwrap_or_default())
     {

@@ -1,11 +1,11 @@
 //! What reading hands on, and what every format's reader is told.
 
-use crate::error::FormatError;
+use crate::error::{ErrorKind, FormatError};
 use crate::format::{Format, ReadOptions};
 use std::ops::ControlFlow;
 use std::sync::atomic::{AtomicBool, Ordering};
 use tribunal_checker::history::{History, HistoryBuilder};
-use tribunal_checker::spec::named::split_waits;
+use tribunal_checker::spec::named::{split_waits, unchecked};
 
 /// One history of an input, or why it is none.
 #[derive(Clone, Debug)]
@@ -18,6 +18,30 @@ pub struct Recording {
     pub history: Result<History, FormatError>,
     /// What a reader of the verdict should know: lines that were set aside, choices that were made.
     pub notes: Vec<String>,
+}
+
+impl Recording {
+    /// The same, with a note about what its data type leaves unchecked.
+    pub(crate) fn noted(mut self, options: &ReadOptions) -> Self {
+        if let Ok(history) = &self.history {
+            self.notes
+                .extend(options.definition(history.declared_spec()).and_then(|of| unchecked(of, history)));
+        }
+        self
+    }
+
+    /// This recording of a whole history, or the one that was read line by line. An error of a line is told as that line says it.
+    pub(crate) fn or_by_line(self, by_line: Option<Self>) -> Self {
+        let is_better = |by_line: &Self| match (&self.history, &by_line.history) {
+            // The lines were understood, which the first reading did not manage.
+            (Err(FormatError { kind: ErrorKind::History(_), .. }), Err(first)) => {
+                matches!(first.kind, ErrorKind::History(_))
+            }
+            (Err(error), Err(_)) => error.kind != ErrorKind::Call,
+            _ => false,
+        };
+        by_line.filter(is_better).unwrap_or(self)
+    }
 }
 
 /// Where recordings go, one by one; a break ends the reading.
@@ -72,9 +96,19 @@ impl<'a> Source<'a> {
             builder.set_spec(spec);
         }
         builder.settle_puts();
-        split_waits(&mut builder).and_then(|()| builder.finish()).map_err(|error| {
+        let definition = self.options.definition(builder.spec());
+        let split = definition.map_or(Ok(()), |definition| split_waits(definition, &mut builder));
+        let history = split.and_then(|()| builder.finish()).map_err(|error| {
             let line = error.line();
             FormatError::history(self.name, line, error)
-        })
+        })?;
+        if definition.is_some_and(|of| of.is_own && of.waits()) && !history.is_timed() && !history.is_empty()
+        {
+            let expected = "\"start\" and \"end\", because a call of this data type waits for others";
+            return Err(
+                FormatError::new(self.name, 0, 0, "operations without times", expected).kind(ErrorKind::Call)
+            );
+        }
+        Ok(history)
     }
 }

@@ -1,8 +1,7 @@
 //! What a definition says about itself: its calls and its examples.
 
-use crate::data::datum;
-use crate::script::{Program, Script, ScriptError, located};
-use rhai::{Dynamic, Position, Scope};
+use crate::script::{Program, Script, ScriptError, given, located};
+use rhai::Position;
 use tribunal_checker::history::Datum;
 
 /// What `calls()` and `examples()` of a definition give.
@@ -29,7 +28,12 @@ impl Script {
     /// ```
     pub fn about(&self) -> Result<About, ScriptError> {
         Ok(About {
-            calls: self.told("calls", "#{ name: \"what it does\" }", calls)?,
+            calls: match self.declared() {
+                Some(declared) => {
+                    declared.calls().map(|call| (call.name.into(), call.meaning.into())).collect()
+                }
+                None => self.told("calls", "[#{ name: \"…\", means: \"what it does\" }]", calls)?,
+            },
             examples: self.told("examples", "[#{ says: \"…\", right: true, history: `…` }]", examples)?,
         })
     }
@@ -41,17 +45,8 @@ impl Script {
         read: fn(Datum) -> Option<Vec<T>>,
     ) -> Result<Vec<T>, ScriptError> {
         let Program { engine, tree, name, .. } = &*self.program;
-        if tree.iter_functions().all(|found| found.name != function) {
-            return Ok(Vec::new());
-        }
-        let given = engine.call_fn::<Dynamic>(&mut Scope::new(), tree, function, ());
-        let given = given.map_err(|error| {
-            located(name, Position::NONE, format!("`{function}`: {}", error.unwrap_inner()))
-        })?;
-        datum(given)
-            .ok()
-            .and_then(read)
-            .ok_or_else(|| located(name, Position::NONE, format!("`{function}` must give {form}")))
+        let Some(given) = given(name, engine, tree, function)? else { return Ok(Vec::new()) };
+        read(given).ok_or_else(|| located(name, Position::NONE, format!("`{function}` must give {form}")))
     }
 }
 

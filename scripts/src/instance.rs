@@ -7,7 +7,8 @@ use crate::unknown::in_every_way;
 use rhai::{Dynamic, EvalAltResult, ImmutableString, Scope};
 use std::fmt;
 use std::sync::{Arc, OnceLock};
-use tribunal_checker::history::{CustomCall, CustomFault, CustomType, Datum};
+use tribunal_checker::history::{CallTimes, CustomCall, CustomFault, CustomType, Datum, NEVER};
+use tribunal_checker::spec::named::Call;
 
 /// The definition, and what went wrong with it first.
 pub(crate) struct Instance {
@@ -27,12 +28,14 @@ struct Asked<'a> {
     given: Option<&'a Datum>,
     state: Option<&'a Datum>,
     call: Option<&'a CustomCall>,
+    times: Option<CallTimes>,
     /// `None`: not known.
     result: Option<&'a Datum>,
 }
 
 impl Asked<'_> {
-    fn argument(&self, argument: Argument) -> Dynamic {
+    /// `declared` is what the definition declares about the call.
+    fn argument(&self, argument: Argument, declared: Option<&Call>) -> Dynamic {
         let call = |member: fn(&CustomCall) -> &Datum| self.call.map(member);
         let datum = match argument {
             Argument::Given => self.given,
@@ -41,7 +44,20 @@ impl Asked<'_> {
             Argument::F => call(|call| &call.function),
             Argument::Key => call(|call| &call.key),
             Argument::Value => call(|call| &call.argument),
-            Argument::Result => return self.result.map_or_else(|| Dynamic::from(Unknown), dynamic),
+            Argument::Declared(name) => {
+                declared.zip(self.call).map(|(of, call)| of.argument(name, &call.argument))
+            }
+            Argument::Deadline => {
+                return self.times.and_then(|times| times.until).map_or(Dynamic::UNIT, Dynamic::from_int);
+            }
+            Argument::End => return Dynamic::from_int(self.times.map_or(NEVER, |times| times.end)),
+            Argument::Result => {
+                return match (self.result, declared) {
+                    (None, _) => Dynamic::from(Unknown),
+                    (Some(result), Some(of)) => dynamic(&of.returns.sorted(result.clone())),
+                    (Some(result), None) => dynamic(result),
+                };
+            }
         };
         datum.map_or(Dynamic::UNIT, dynamic)
     }
@@ -60,13 +76,21 @@ impl Instance {
         Self { program, fault: OnceLock::new() }
     }
 
+    /// What the definition declares about a call.
+    fn declared(&self, call: &CustomCall) -> Option<&'static Call> {
+        let Datum::Text(name) = &call.function else { return None };
+        self.program.declared?.call(name)
+    }
+
     /// Calls a function of the definition.
     ///
     /// # Errors
     /// If it fails: where, and why.
     fn ask(&self, function: &str, arguments: &[Argument], asked: &Asked<'_>) -> Result<Dynamic, String> {
         let Program { engine, tree, name, source, .. } = &*self.program;
-        let arguments: Vec<Dynamic> = arguments.iter().map(|&argument| asked.argument(argument)).collect();
+        let declared = asked.call.and_then(|call| self.declared(call));
+        let arguments: Vec<Dynamic> =
+            arguments.iter().map(|&argument| asked.argument(argument, declared)).collect();
         // Its statements run, too: constants are there only then.
         let answer = engine.call_fn::<Dynamic>(&mut Scope::new(), tree, function, arguments.clone());
         answer.map(Dynamic::flatten).map_err(|error| {
@@ -161,18 +185,40 @@ impl CustomType for Instance {
     }
 
     fn step(&self, state: &Datum, call: &CustomCall, result: Option<&Datum>, next: &mut Vec<Datum>) {
+        self.timed_step(state, call, CallTimes::NONE, result, next);
+    }
+
+    fn timed_step(
+        &self,
+        state: &Datum,
+        call: &CustomCall,
+        times: CallTimes,
+        result: Option<&Datum>,
+        next: &mut Vec<Datum>,
+    ) {
         if self.fault.get().is_some() {
             return;
         }
-        let asked = Asked { state: Some(state), call: Some(call), result, given: None };
+        let asked = Asked { state: Some(state), call: Some(call), result, times: Some(times), given: None };
         match self.after(&asked, state) {
+            Ok(states)
+                if self.program.reads.is_none()
+                    && self.observes(call)
+                    && states.iter().any(|after| after != state) =>
+            {
+                let text = format!(
+                    "{}: `step` changes the state in a call that only looks; if a look may settle what the state had left open, add `fn reads() {{ false }}`",
+                    self.program.name
+                );
+                self.fail(text, Some(call), result);
+            }
             Ok(states) => next.extend(states),
             Err(text) => self.fail(text, Some(call), result),
         }
     }
 
     fn observes(&self, call: &CustomCall) -> bool {
-        let Some(reads) = &self.program.reads else { return false };
+        let Some(reads) = &self.program.reads else { return self.declared(call).is_some_and(Call::looks) };
         let answer = self.ask("reads", reads, &Asked { call: Some(call), ..Asked::default() });
         match answer.map(|answer| answer.as_bool()) {
             Ok(Ok(answer)) => return answer,
@@ -189,7 +235,10 @@ impl CustomType for Instance {
     }
 
     fn partition(&self, call: &CustomCall) -> Option<Datum> {
-        let Some(partition) = &self.program.partition else { return Some(call.key.clone()) };
+        let Some(partition) = &self.program.partition else {
+            return (!self.program.declared.is_some_and(|declared| declared.is_whole))
+                .then(|| call.key.clone());
+        };
         let asked = Asked { call: Some(call), ..Asked::default() };
         let part = self
             .ask("partition", partition, &asked)
@@ -205,7 +254,7 @@ impl CustomType for Instance {
 
     fn explain(&self, state: &Datum, call: &CustomCall, result: Option<&Datum>) -> Option<String> {
         let explain = self.program.explain.as_ref()?;
-        let asked = Asked { state: Some(state), call: Some(call), result, given: None };
+        let asked = Asked { state: Some(state), call: Some(call), result, ..Asked::default() };
         // A verdict stands without it.
         let answer = self.ask("explain", explain, &asked).ok()?;
         answer.try_cast::<ImmutableString>().map(|text| text.to_string())

@@ -1,10 +1,13 @@
 //! A definition, read once and shared by all histories.
 
+use crate::data::datum;
 use crate::engine::engine;
-use rhai::{AST, Engine, EvalAltResult, ParseErrorType, Position};
+use rhai::{AST, Dynamic, Engine, EvalAltResult, ParseErrorType, Position, Scope};
 use std::fmt;
 use std::sync::Arc;
 use thiserror::Error;
+use tribunal_checker::history::Datum;
+use tribunal_checker::spec::named::Definition;
 
 /// A definition that cannot be read.
 #[derive(Clone, PartialEq, Eq, Debug, Error)]
@@ -31,7 +34,8 @@ pub struct ScriptError {
 /// | `partition(f, key, value)` | optional: the part of the object that the call works on, `()` = all of it; without it each key is an object of its own |
 /// | `explain(state, f, value, result)` | optional: why the call cannot have had that result, as a text |
 /// | `picture(state)` | optional: the state as reports show it, as a text |
-/// | `calls()`, `examples()` | optional: see [`about`](Self::about) |
+/// | `calls()` | optional: a list that [declares](Self::declared) each call, with its other names, its arguments and its kind of answer |
+/// | `examples()` | optional: see [`about`](Self::about) |
 ///
 /// Arguments are given by their names: each function may leave some out, and ask for `key` and `process`, too. A step may take 50,000
 /// operations of the language, and values of 4,000 elements or a mebibyte of text.
@@ -67,6 +71,7 @@ pub(crate) struct Program {
     pub(crate) engine: Engine,
     pub(crate) tree: AST,
     pub(crate) source: Box<str>,
+    pub(crate) declared: Option<&'static Definition>,
     pub(crate) initial: Vec<Argument>,
     pub(crate) step: Vec<Argument>,
     pub(crate) reads: Option<Vec<Argument>>,
@@ -94,19 +99,28 @@ pub(crate) enum Argument {
     Key,
     Value,
     Result,
+    /// An argument that the definition declares.
+    Declared(&'static str),
+    /// The `until` of a call. Rhai keeps that word for itself.
+    Deadline,
+    End,
 }
 
 impl Argument {
-    const CALL: &[(&str, Self)] =
-        &[("process", Self::Process), ("f", Self::F), ("key", Self::Key), ("value", Self::Value)];
-    const STEP: &[(&str, Self)] = &[
-        ("state", Self::State),
-        ("process", Self::Process),
-        ("f", Self::F),
-        ("key", Self::Key),
-        ("value", Self::Value),
-        ("result", Self::Result),
-    ];
+    const STATE: (&str, Self) = ("state", Self::State);
+    const RESULT: (&str, Self) = ("result", Self::Result);
+    const TIMES: [(&str, Self); 2] = [("deadline", Self::Deadline), ("end", Self::End)];
+
+    /// What a call is made of.
+    fn of_call(declared: Option<&Definition>) -> Vec<(&'static str, Self)> {
+        let value = if declared.is_some() { Self::Declared("value") } else { Self::Value };
+        let mut all = vec![("process", Self::Process), ("f", Self::F), ("key", Self::Key), ("value", value)];
+        for parameter in declared.into_iter().flat_map(Definition::calls).flat_map(|call| call.parameters) {
+            let one = (parameter.name, Self::Declared(parameter.name));
+            all.extend((!all.contains(&one)).then_some(one));
+        }
+        all
+    }
 }
 
 impl Script {
@@ -130,6 +144,21 @@ impl Script {
             };
             located(name, at, format!("{kind}{help}"))
         })?;
+        let declared = declared(name, &engine, &tree)?;
+        let call = Argument::of_call(declared);
+        let answered = [&[Argument::STATE][..], &call, &[Argument::RESULT]].concat();
+        let timed = [&answered[..], if declared.is_some() { &Argument::TIMES } else { &[] }].concat();
+        let mut names = timed.iter().enumerate();
+        if let Some((_, (word, _))) =
+            names.find(|(at, one)| timed[..*at].iter().any(|other| other.0 == one.0))
+        {
+            return Err(whole(
+                name,
+                format!(
+                    "`calls`: an argument cannot be named {word}, because that means something else in `step`"
+                ),
+            ));
+        }
         let arguments = |function: &str, known| arguments(name, &tree, function, known);
         let needed = |function: &str, form: &str, known| {
             let missing = || whole(name, format!("`{function}` is missing: write `fn {form} {{ … }}`"));
@@ -137,11 +166,12 @@ impl Script {
         };
         let program = Program {
             initial: needed("initial", "initial()", &[("given", Argument::Given)])?,
-            step: needed("step", "step(state, f, value, result)", Argument::STEP)?,
-            reads: arguments("reads", Argument::CALL)?,
-            partition: arguments("partition", Argument::CALL)?,
-            explain: arguments("explain", Argument::STEP)?,
-            picture: arguments("picture", &[("state", Argument::State)])?,
+            step: needed("step", "step(state, f, value, result)", &timed)?,
+            reads: arguments("reads", &call)?,
+            partition: arguments("partition", &call)?,
+            explain: arguments("explain", &answered)?,
+            picture: arguments("picture", &[Argument::STATE])?,
+            declared,
             name: name.into(),
             engine,
             tree,
@@ -149,6 +179,49 @@ impl Script {
         };
         Ok(Self { program: Arc::new(program) })
     }
+
+    /// How its calls are read, if `calls()` gives a list that declares them. Readers need it among the types of their options.
+    ///
+    /// `step` may then ask for each declared argument by its name, for `deadline` (the call's `until`), and for `end`.
+    ///
+    /// # Examples
+    /// ```
+    /// let script = tribunal_scripts::Script::new("seats.rhai", r#"
+    ///     fn calls() { [#{ name: "buy", also: "book", takes: ["seat"], answers: "done" }] }
+    ///     fn initial() { [] }
+    ///     fn step(state, seat, result) { if result == !(seat in state) { state + [seat] } }
+    /// "#)?;
+    /// assert!(script.declared().unwrap().call("buy").unwrap().is_called("book"));
+    /// # Ok::<(), tribunal_scripts::ScriptError>(())
+    /// ```
+    #[must_use]
+    pub fn declared(&self) -> Option<&'static Definition> {
+        self.program.declared
+    }
+}
+
+/// What a function without arguments gives; `None` if it is not there, and null if it gives no JSON value.
+pub(crate) fn given(
+    name: &str,
+    engine: &Engine,
+    tree: &AST,
+    function: &str,
+) -> Result<Option<Datum>, ScriptError> {
+    if !tree.iter_functions().any(|found| found.name == function && found.params.is_empty()) {
+        return Ok(None);
+    }
+    let given = engine.call_fn::<Dynamic>(&mut Scope::new(), tree, function, ());
+    let given = given.map_err(|error| whole(name, format!("`{function}`: {}", error.unwrap_inner())))?;
+    Ok(Some(datum(given).unwrap_or(Datum::Null)))
+}
+
+/// The calls that a definition declares: `calls()` gives a list that has objects.
+fn declared(name: &str, engine: &Engine, tree: &AST) -> Result<Option<&'static Definition>, ScriptError> {
+    let is_list = |calls: &Datum| matches!(calls, Datum::List(all) if all.iter().any(|one| matches!(one, Datum::Map(_))));
+    let calls = given(name, engine, tree, "calls")?.filter(is_list);
+    calls
+        .map(|calls| Definition::declared(name, &calls).map_err(|why| whole(name, format!("`calls`: {why}"))))
+        .transpose()
 }
 
 /// What a function asks for; `None` if it is not there.

@@ -1,6 +1,6 @@
 //! The options that several subcommands share.
 
-use super::data_type::{DataType, DataTypeParser};
+use super::data_type::{DataType, DataTypeParser, Listed, ListedParser};
 use super::units;
 use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 use clap::error::ErrorKind;
@@ -24,6 +24,10 @@ pub(super) struct ReadArgs {
     /// Data type, or a file that defines one: my-type.rhai [default: the header's, else found from the functions]
     #[arg(long, value_name = "SPEC", value_parser = DataTypeParser)]
     spec: Option<DataType>,
+
+    /// A definition that a history is checked by if its functions or its header show it: my-type.rhai; may be repeated
+    #[arg(long, value_name = "FILE", value_parser = ListedParser)]
+    types: Vec<Listed>,
 
     /// Initial value of every key: JSON, or a text as it stands [default: the header's, else null]
     #[arg(long, value_name = "VALUE", value_parser = units::value, allow_hyphen_values = true)]
@@ -95,12 +99,23 @@ impl ReadArgs {
             OrderArg::Time => Some(EventOrder::Time),
             OrderArg::None => None,
         });
+        self.spec.iter().for_each(|of| of.ask_for(&mut options));
         options.spec = self.spec().map(|spec| spec.name().to_owned());
+        options.types.extend(self.listed().filter_map(|(name, of)| Some((name.to_owned(), of.declared()?))));
         options.nil_read = self.nil_read.map(|meaning| match meaning {
             NilReadArg::Initial => NilRead::Initial,
             NilReadArg::Any => NilRead::Any,
         });
         options
+    }
+
+    /// The definitions of `--types`, each once, by name. Of files with the same name, the later ones go by their paths.
+    fn listed(&self) -> impl Iterator<Item = (&str, &DataType)> {
+        self.types.iter().enumerate().filter_map(|(at, own)| {
+            let earlier = &self.types[..at];
+            let name = if earlier.iter().any(|other| other.stem == own.stem) { &own.path } else { &own.stem };
+            earlier.iter().all(|other| other.path != own.path).then_some((&**name, &own.of))
+        })
     }
 
     /// The data type that was asked for.
@@ -135,7 +150,8 @@ impl ReadArgs {
             _ => history,
         };
         let history = if self.excerpt { history.as_excerpt() } else { history };
-        match &self.spec {
+        let listed = self.listed().find(|own| history.declared_spec() == Some(own.0));
+        match self.spec.as_ref().or(listed.map(|own| own.1)) {
             Some(of) => of.give(history),
             // What promises no order shows once the type is known.
             None if matches!(self.order, Some(OrderArg::None)) => match infer(&history) {
@@ -294,7 +310,11 @@ impl TypedValueParser for Offered {
 
 /// Data types by name.
 pub(super) fn spec_parser() -> impl TypedValueParser<Value = SpecKind> {
-    let names = SpecKind::ALL.iter().map(|spec| spec.name()).chain(["cas-register", "protocol"]);
+    let names = SpecKind::ALL
+        .iter()
+        .chain(SpecKind::NAMED)
+        .map(|spec| spec.name())
+        .chain(["cas-register", "protocol"]);
     PossibleValuesParser::new(names).map(|name| SpecKind::from_name(&name).expect("only names of specs pass"))
 }
 

@@ -2,6 +2,7 @@
 //!
 //! A table for each command, in it a key for each of its long options. What the file says becomes arguments in front of those on
 //! the command line, and only for options that stand there not; so both mean the same, and are checked by the same code.
+//! `types` may stand before all tables. It then holds for each command that has this option.
 
 use super::Failure;
 use clap::error::ErrorKind;
@@ -13,6 +14,9 @@ use toml::de::{DeTable, DeValue};
 
 /// The file that is read where none is named.
 const FILE: &str = "tribunal.toml";
+
+/// The option that may be given once for all commands.
+const TYPES: &str = "types";
 
 /// The id of `--config` among the arguments.
 const OPTION: &str = "config_file";
@@ -91,6 +95,15 @@ impl Reader<'_> {
         for (name, value) in table.get_ref() {
             let at = name.span().start;
             let name: &str = name.get_ref();
+            if name == TYPES {
+                if let Some((_, option)) = options(command).find(|(long, _)| *long == TYPES) {
+                    let args = arguments(name, option, value.get_ref()).map_err(|what| self.at(at, &what))?;
+                    self.check(command, &args).map_err(|what| self.at(at, &what))?;
+                    let is_beaten = given.value_source(TYPES) == Some(ValueSource::CommandLine);
+                    added.extend(args.into_iter().filter(|_| !is_beaten).map(OsString::from));
+                }
+                continue;
+            }
             let of = self.program.find_subcommand(name).filter(|command| is_configurable(command));
             let (Some(of), DeValue::Table(entries)) = (of, value.get_ref()) else {
                 let known = self.program.get_subcommands().filter(|command| is_configurable(command));

@@ -7,6 +7,8 @@ use std::ffi::OsStr;
 use std::path::Path;
 use tribunal_checker::history::History;
 use tribunal_checker::spec::SpecKind;
+use tribunal_checker::spec::named::Definition;
+use tribunal_formats::ReadOptions;
 #[cfg(feature = "scripts")]
 use tribunal_scripts::Script;
 
@@ -34,12 +36,67 @@ impl DataType {
         }
     }
 
+    /// How its calls are read, if a file defines it and declares them.
+    pub(super) fn declared(&self) -> Option<&'static Definition> {
+        match self {
+            Self::BuiltIn(_) => None,
+            #[cfg(feature = "scripts")]
+            Self::Defined { script, .. } => script.declared(),
+        }
+    }
+
+    /// Lets the readers take every history for one of this type.
+    pub(super) fn ask_for(&self, options: &mut ReadOptions) {
+        let name = self.kind().name();
+        options.spec = Some(name.into());
+        options.types.extend(self.declared().map(|declared| (name.to_owned(), declared)));
+    }
+
     /// The history with what its calls mean.
     pub(super) fn give(&self, history: History) -> History {
         match self {
             Self::BuiltIn(_) => history,
             #[cfg(feature = "scripts")]
             Self::Defined { script, .. } => history.with_type(script.for_history()),
+        }
+    }
+}
+
+/// A definition that histories may be of without `--spec`.
+#[derive(Clone, Debug)]
+pub(super) struct Listed {
+    /// The name of its file without the ending. A header may name it so.
+    pub(super) stem: String,
+    pub(super) path: String,
+    pub(super) of: DataType,
+}
+
+/// Files that define a data type and declare its calls.
+#[derive(Clone)]
+pub(super) struct ListedParser;
+
+impl TypedValueParser for ListedParser {
+    type Value = Listed;
+
+    fn parse_ref(&self, command: &Command, arg: Option<&Arg>, value: &OsStr) -> Result<Listed, clap::Error> {
+        let path = Path::new(value);
+        let refused = |why: &str| {
+            clap::Error::raw(ErrorKind::ValueValidation, format!("{}: {why}\n", path.display()))
+                .with_cmd(command)
+        };
+        let name = path.file_stem().unwrap_or_default().to_string_lossy().into_owned();
+        if path.extension().is_none_or(|extension| extension != EXTENSION) {
+            return Err(refused("expected a file whose name ends in .rhai"));
+        }
+        if SpecKind::from_name(&name).is_some() {
+            return Err(refused("a built-in data type has this name; give the file another one"));
+        }
+        let of = DataTypeParser.parse_ref(command, arg, value)?;
+        match of.declared() {
+            Some(_) => Ok(Listed { stem: name, path: path.display().to_string(), of }),
+            None => Err(refused(
+                "it declares no calls, so no history shows it; add `fn calls() { [#{ name: \"…\" }] }`, or use --spec",
+            )),
         }
     }
 }

@@ -34,7 +34,10 @@ fn every_model_and_data_type_that_is_listed_is_explained() {
 #[test]
 fn data_types_are_what_their_tables_say() {
     let folder = folder(&[]);
-    for name in names(&out(&["specs"])) {
+    let names = names(&out(&["specs"]));
+    assert!(names.contains(&"protocol".to_owned()));
+    // A protocol has promises in the place of functions.
+    for name in names.into_iter().filter(|name| name != "protocol") {
         let text = out(&["specs", &name]);
         let (right, page) = match text.split_once("\nWrong: ") {
             Some((right, _)) => (right, "docs/named-types.md"),

@@ -12,7 +12,8 @@
 //! - A **one-step** violation is looked up in the history.
 //!
 //! A certificate that is larger than what can be enumerated, or that says of itself that it is no proof (`exhausted`),
-//! is [`Verification::Unverified`]: neither believed nor refuted.
+//! is [`Verification::Unverified`]: neither believed nor refuted. For data types whose calls go by name, `core::sweep` then
+//! tries the orders of the whole history, as far as its budget goes.
 //!
 //! # Complexity
 //! Views, reads-from and arbitrations take time O(n log n) in the length of the history and of the certificate, and a few
@@ -290,13 +291,20 @@ impl<'a> Case<'a> {
                     "a crash may take the store back: one step shows no more than that nothing wrote a value",
                 )
             }
-            Refutation::Core { exhausted: true, .. } => Err(Fault::Unverified(
-                "the search was complete, but no part of the history small enough to be enumerated was found"
-                    .into(),
-            )),
-            Refutation::Core { operations, pending, stuck, longest, exhausted: false } => {
-                self.orders.known(stuck.iter().chain(longest))?;
-                core::check(self, operations, pending)
+            Refutation::Core { operations, pending, stuck, longest, exhausted } => {
+                let checked = if *exhausted {
+                    let why = "the search was complete, but no part of the history small enough to be enumerated was found";
+                    Err(Fault::Unverified(why.into()))
+                } else {
+                    self.orders.known(stuck.iter().chain(longest))?;
+                    core::check(self, operations, pending)
+                };
+                match checked {
+                    Err(Fault::Unverified(why)) if core::sweep::takes(self.spec) => {
+                        core::sweep::check(self, stuck.or(operations.last().copied()), &why)
+                    }
+                    checked => checked,
+                }
             }
             Refutation::OneStep { kind, read, with } => one_step::check(self, *kind, *read, with),
             Refutation::Versions { .. } => fault::refuted("the history is of no versioned store"),

@@ -3,7 +3,7 @@
 //! Their operations are [calls](Function::Call): any name, any arguments, any result. What these mean is for a [`CustomType`] to
 //! say, which goes along with the history, and with every part of it.
 
-use super::{Datum, Function, History, KeyId, Micro, OpId, Outcome, Value};
+use super::{Datum, Function, History, KeyId, Micro, NEVER, OpId, Outcome, Value};
 use rustc_hash::FxHashMap;
 use std::fmt::Debug;
 use std::sync::{Arc, OnceLock};
@@ -19,6 +19,20 @@ pub struct CustomCall {
     pub key: Datum,
     /// The argument; null where there is none.
     pub argument: Datum,
+}
+
+/// What a call may know of the history's clock.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub struct CallTimes {
+    /// From when on what it does may end.
+    pub until: Option<i64>,
+    /// It has returned by this time. [`NEVER`] where that is not known, or where no call of the history has an `until`.
+    pub end: i64,
+}
+
+impl CallTimes {
+    /// Those of a call that knows nothing of the clock.
+    pub const NONE: Self = Self { until: None, end: NEVER };
 }
 
 /// What went wrong in a definition.
@@ -41,6 +55,19 @@ pub trait CustomType: Debug + Send + Sync {
     /// Appends to `next` every state that the call may leave when it runs in `state` and answers `result`; `None` = the answer is
     /// not known, any will do. Must be a function of its arguments alone.
     fn step(&self, state: &Datum, call: &CustomCall, result: Option<&Datum>, next: &mut Vec<Datum>);
+
+    /// The same for a type in which things expire. A later `end` must never allow less.
+    fn timed_step(
+        &self,
+        state: &Datum,
+        call: &CustomCall,
+        times: CallTimes,
+        result: Option<&Datum>,
+        next: &mut Vec<Datum>,
+    ) {
+        let _ = times;
+        self.step(state, call, result, next);
+    }
 
     /// Whether the call leaves every state as it is, wherever it is legal. Answering `false` costs time only.
     fn observes(&self, call: &CustomCall) -> bool;
@@ -149,6 +176,13 @@ impl History {
             key: datum(key),
             argument: datum(argument),
         })
+    }
+
+    /// What a call may know of the clock.
+    #[must_use]
+    pub fn call_times(&self, op: OpId) -> CallTimes {
+        let has_end = self.has_deadlines() && self.is_timed() && self.latest(op).is_none();
+        CallTimes { until: self.until(op), end: if has_end { self.end(op) } else { NEVER } }
     }
 
     /// Name, key, argument and result of a call.

@@ -10,7 +10,7 @@ pub(crate) use register::as_register;
 use super::{
     Decoder, Interned, Machine, NextStates, Object, RecordedSpec, SequentialSpec, SpecError, SpecKind,
 };
-use crate::history::{CustomCall, CustomType, Datum, Defined, Function, History, OpId, Value};
+use crate::history::{CallTimes, CustomCall, CustomType, Datum, Defined, Function, History, OpId, Value};
 use crate::limits::{Meter, Stop};
 use std::sync::Arc;
 
@@ -21,9 +21,9 @@ pub struct Custom {
     initial: Datum,
 }
 
-/// Caller, name, key and argument of a call.
+/// Caller, name, key and argument of a call, and its times.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub struct CustomOp([Value; 4]);
+pub struct CustomOp([Value; 4], CallTimes);
 
 impl Custom {
     /// The same, with another instance of the definition.
@@ -36,7 +36,7 @@ impl Custom {
         self.defined.data.get(&value).cloned().unwrap_or(Datum::Null)
     }
 
-    fn call(&self, CustomOp([process, function, key, argument]): CustomOp) -> CustomCall {
+    fn call(&self, CustomOp([process, function, key, argument], _): CustomOp) -> CustomCall {
         CustomCall {
             process: self.datum(process),
             function: self.datum(function),
@@ -57,7 +57,7 @@ impl SequentialSpec for Custom {
 
     fn step(&self, state: &Datum, op: &CustomOp, ret: Option<&Value>, next: &mut Vec<Datum>) {
         let result = ret.map(|&ret| self.datum(ret));
-        self.defined.of.step(state, &self.call(*op), result.as_ref(), next);
+        self.defined.of.timed_step(state, &self.call(*op), op.1, result.as_ref(), next);
     }
 
     fn observes(&self, op: &CustomOp, _: Option<&Value>) -> bool {
@@ -93,7 +93,10 @@ impl RecordedSpec for Custom {
         let asks_key = decoder.history().custom_type().is_some_and(|of| of.asks_key());
         let key = if asks_key { key } else { Value::NULL };
         let is_known = result.is_known() && decoder.history().outcome(op) == crate::history::Outcome::Ok;
-        Ok((CustomOp([process, name, key, argument]), is_known.then_some(result)))
+        Ok((
+            CustomOp([process, name, key, argument], decoder.history().call_times(op)),
+            is_known.then_some(result),
+        ))
     }
 
     fn machine<'a>(

@@ -9,6 +9,8 @@
 //! | `table` | the state of every such type |
 //! | `call`, `returns`, `value` | what a call takes, and how it says what it may answer |
 //! | `recorded` | how a call stands in a history |
+//! | `declared` | the calls of a type that its user defines, for the readers |
+//! | `simulated` | an object that a generator can call |
 //!
 //! # Examples
 //! ```
@@ -19,23 +21,26 @@
 //! ```
 
 mod call;
+mod declared;
 mod definition;
 mod recorded;
 mod returns;
+mod simulated;
 mod table;
 pub(super) mod types;
 pub(crate) mod value;
 
 pub(crate) use call::Invocation;
 pub use call::{Call, Parameter};
-pub use definition::{Definition, Example};
-pub use recorded::{describe, record_answer, record_call, split_waits};
+pub use definition::{Definition, Example, Misfit};
+pub use recorded::{describe, record_answer, record_call, split_waits, unchecked};
 pub use returns::Returns;
+pub use simulated::Simulated;
 pub(crate) use table::Table;
 
 use super::decode::bad_initial;
 use super::{Decoder, Object, RecordedSpec, SequentialSpec, SpecError, SpecKind};
-use crate::history::{Datum, Function, History, NEVER, OpId, Value};
+use crate::history::{CallTimes, Datum, Function, History, OpId, Value};
 use call::{Effect, Step};
 
 /// One object of such a type.
@@ -143,6 +148,7 @@ impl RecordedSpec for Named {
         let Some((row, call)) = definition.calls().enumerate().find(|(_, call)| call.name == text) else {
             return Err(decoder.bad_value(op, name, "a call of the data type that the history was read as"));
         };
+        let CallTimes { until, end } = history.call_times(op);
         // What does not matter is left out, because a search saves work on calls that are equal.
         let invocation = Invocation {
             row,
@@ -153,12 +159,8 @@ impl RecordedSpec for Named {
             },
             key: if definition.is_whole { datum(key) } else { Datum::Null },
             argument: datum(argument),
-            until: history.until(op),
-            end: if history.has_deadlines() && history.is_timed() && history.latest(op).is_none() {
-                history.end(op)
-            } else {
-                NEVER
-            },
+            until,
+            end,
         };
         Ok((invocation, history.custom_result(op).map(|result| call.returns.sorted(result))))
     }

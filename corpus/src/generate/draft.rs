@@ -6,6 +6,7 @@ use tribunal_checker::history::{
     Datum, Function, History, HistoryBuilder, KeyId, LockId, Micro, Operation, Outcome, ProcessId, Value,
 };
 use tribunal_checker::model::Model;
+use tribunal_checker::spec::named::{Call, Definition, record_answer, record_call, split_waits};
 use tribunal_checker::spec::{Scope, SpecKind};
 
 /// `null`, among the values of rows, which else are the integers that they are.
@@ -102,6 +103,15 @@ impl Range {
     }
 }
 
+/// What an operation of a type whose calls go by name did.
+#[derive(Clone, Debug)]
+pub(super) struct Called {
+    pub(super) call: &'static Call,
+    pub(super) key: Datum,
+    pub(super) argument: Datum,
+    pub(super) result: Option<Datum>,
+}
+
 /// A recording.
 #[derive(Debug, Default)]
 pub(super) struct Draft {
@@ -111,6 +121,9 @@ pub(super) struct Draft {
     pub(super) lists: Vec<Vec<(i64, u32)>>,
     /// The accesses of transactions.
     pub(super) accesses: Vec<Access>,
+    /// For each row its call, where calls go by name; and the initial value of their objects.
+    pub(super) calls: Vec<Called>,
+    pub(super) initial: Option<Datum>,
 }
 
 impl Draft {
@@ -137,9 +150,13 @@ impl Draft {
     /// Makes the history.
     pub(super) fn finish(self, options: &Generate) -> Result<History, GenerateError> {
         let mut writer = Writer::new(options, &self);
-        for row in &self.rows {
-            writer.push(row, options)?;
+        for (at, row) in self.rows.iter().enumerate() {
+            writer.push(row, options.spec.definition().zip(self.calls.get(at)), options)?;
         }
+        options
+            .spec
+            .definition()
+            .map_or(Ok(()), |definition| split_waits(definition, &mut writer.builder))?;
         Ok(writer.builder.finish()?)
     }
 }
@@ -172,21 +189,37 @@ impl<'a> Writer<'a> {
             let accounts = builder.datum(&Datum::map(accounts.collect()));
             builder.set_initial(accounts);
         }
+        if let Some(initial) = &draft.initial {
+            let initial = builder.datum(initial);
+            builder.set_initial(initial);
+        }
         let named = options.keys > 1
             || options.spec.scope() != Scope::Key
             || draft.rows.iter().any(|row| row.object > 0 || row.function.is_sync());
         Self { draft, spec: options.spec, builder, named, processes: Vec::new(), micros: Vec::new() }
     }
 
-    fn push(&mut self, row: &Row, options: &Generate) -> Result<(), GenerateError> {
+    fn push(
+        &mut self,
+        row: &Row,
+        called: Option<(&Definition, &Called)>,
+        options: &Generate,
+    ) -> Result<(), GenerateError> {
         let process = self.process(row.process);
         let mut micros = std::mem::take(&mut self.micros);
         micros.clear();
-        self.micros_of(row, &mut micros);
+        let answer = match called {
+            Some((definition, called)) => self.call(definition, called, row.outcome, &mut micros),
+            None => {
+                self.micros_of(row, &mut micros);
+                row.answer
+            }
+        };
         let ended = row.outcome != Outcome::Info;
         let operation = Operation {
             outcome: row.outcome,
-            answer: row.answer,
+            answer,
+            shared: called.is_some_and(|(_, called)| called.call.looks()),
             start: options.timed.then_some(row.start.into()),
             end: (options.timed && ended).then_some(row.end.into()),
             ..Operation::new(process, row.function, &micros)
@@ -198,6 +231,26 @@ impl<'a> Writer<'a> {
         }
         self.micros = micros;
         Ok(())
+    }
+
+    /// The micro-operations of a call by name, and its yes or no.
+    fn call(
+        &mut self,
+        definition: &Definition,
+        called: &Called,
+        outcome: Outcome,
+        micros: &mut Vec<Micro>,
+    ) -> Option<bool> {
+        let (key, argument) = (self.builder.datum(&called.key), self.builder.datum(&called.argument));
+        micros.extend(
+            record_call(definition, called.call, key, argument, &mut self.builder)
+                .expect("its arguments were drawn to fit"),
+        );
+        let result = self.builder.datum(called.result.as_ref().filter(|_| outcome == Outcome::Ok)?);
+        let answer;
+        (micros[3].value, answer) =
+            record_answer(called.call, result, &self.builder).expect("the data type gave the answer");
+        answer
     }
 
     fn micros_of(&mut self, row: &Row, micros: &mut Vec<Micro>) {

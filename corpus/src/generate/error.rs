@@ -60,6 +60,11 @@ pub enum GenerateError {
         /// The violation.
         violation: Violation,
     },
+    /// Calls of the data type wait for each other, which only times can show.
+    Untimed {
+        /// The data type.
+        spec: SpecKind,
+    },
     /// The history has no place for the violation.
     NoPlace {
         /// The violation.
@@ -106,6 +111,9 @@ impl std::fmt::Display for GenerateError {
             }
             Self::NeedsTimes { violation } => {
                 write!(f, "{violation} is a violation only where times are recorded")
+            }
+            Self::Untimed { spec } => {
+                write!(f, "{} needs times, because its calls wait for each other", spec.with_article())
             }
             Self::NoPlace { violation } => write!(
                 f,

@@ -9,6 +9,7 @@ mod ids;
 mod list;
 mod lock;
 mod multi;
+mod named;
 mod register;
 mod replicas;
 mod set;
@@ -76,6 +77,9 @@ pub(super) fn of(options: &Generate) -> Box<dyn Object> {
     }
     if !options.model.is_one_view() {
         return Box::new(Replicas::new(options));
+    }
+    if let Some(definition) = options.spec.definition() {
+        return Box::new(named::Named::new(options, definition));
     }
     match options.spec {
         SpecKind::Counter => Box::new(counter::Counters::new(options)),

@@ -53,7 +53,7 @@ macro_rules! violations {
 }
 
 violations! {
-    /// An operation returns what nobody ever put in. Planted: that operation.
+    /// An operation returns what nobody ever put in; a call by name gives an answer that no state gives. Planted: that operation.
     ThinAir = "thin-air", [
         Register, Counter, AppendList, Set, Queue, Stack, PriorityQueue, MultiRegister, Bag, AtLeastOnce, PriorityBag,
         LwwRegister, MvRegister
@@ -155,7 +155,11 @@ impl Violation {
     /// The violations of a data type.
     #[must_use]
     pub fn of(spec: SpecKind) -> Vec<Self> {
-        Self::ALL.iter().copied().filter(|violation| violation.facts().specs.contains(&spec)).collect()
+        Self::ALL.iter().copied().filter(|violation| violation.is_of(spec)).collect()
+    }
+
+    fn is_of(self, spec: SpecKind) -> bool {
+        self.facts().specs.contains(&spec) || self == Self::ThinAir && spec.definition().is_some()
     }
 
     /// Refuses a history in which it would be no violation.
@@ -169,7 +173,7 @@ impl Violation {
             Model::Session(set) if set != Guarantees::ALL => self == Self::ThinAir,
             _ => facts.weak,
         };
-        if !facts.specs.contains(&spec) || !violates {
+        if !self.is_of(spec) || !violates {
             return Err(GenerateError::NotOf { violation: self, model, spec });
         }
         let weakly_stale = self == Self::StaleRead && !model.is_one_view();

@@ -39,12 +39,12 @@ pub(crate) fn says_more(head: &[u8], options: &ReadOptions) -> bool {
         .collect();
     let is_of_map = |word: &&[u8]| {
         let word = String::from_utf8_lossy(word).replace(['-', '_'], "").to_lowercase();
-        let mut calls =
-            SpecKind::NAMED.iter().filter_map(|kind| kind.definition()).flat_map(Definition::calls);
+        let built_in = SpecKind::NAMED.iter().filter_map(|kind| kind.definition());
+        let mut calls = built_in.chain(options.types.iter().map(|own| own.1)).flat_map(Definition::calls);
         Verb::called(&word).is_none_or(|verb| matches!(verb.function(), Function::Inc | Function::Expire))
             && calls.any(|call| call.is_called(&word))
     };
-    options.spec.as_deref().and_then(SpecKind::named).is_some()
+    options.asked().is_some()
         || words.iter().any(is_of_map)
         || names.iter().any(|name| is_version(&String::from_utf8_lossy(name)))
 }

@@ -8,6 +8,7 @@ pub mod columns;
 mod custom;
 mod follow;
 mod ids;
+mod kept;
 mod layouts;
 mod line;
 mod operation;
@@ -90,7 +91,7 @@ impl<'s, 'k> Reader<'s, 'k> {
                 return self.begin_with(Err(*error));
             }
             Err(Fault { error, torn, .. }) => {
-                if !torn || !self.draft.set_aside(line) {
+                if !torn || !self.draft.set_aside(line, false) {
                     self.draft.reject(*error);
                 }
             }

@@ -50,9 +50,46 @@ fn words(line: &str) -> impl Iterator<Item = &str> {
         .flat_map(|word| word.split_inclusive([')', ']']))
 }
 
+/// The same with other spellings of steps made the usual ones: `r₁(A)`, `w1(A,5)`, and `T1:R(A), T2:Commit`.
+fn respelled(text: &str) -> String {
+    let labelled = |word: &str| {
+        let (number, action) = word.trim().strip_prefix('T')?.split_once(':')?;
+        let (name, item) = action.trim().split_at(action.trim().find('(').unwrap_or(action.trim().len()));
+        let name = name.to_lowercase();
+        let is_step =
+            ["r", "w", "c", "a", "read", "write", "commit", "abort"].contains(&&*name) && !item.contains(' ');
+        is_step.then(|| format!("{}{number}{item}", &name[..1]))
+    };
+    // One label in a line is the textbook notation of a process.
+    let has_labels = text.lines().any(|line| line.split([',', ';']).filter_map(labelled).count() > 1);
+    let (mut usual, mut is_inside) = (String::with_capacity(text.len()), false);
+    for (at, letter) in text.char_indices() {
+        is_inside = matches!(letter, '(' | '[') || is_inside && !matches!(letter, ')' | ']' | '\n');
+        usual.push(match letter {
+            '₀'..='₉' => char::from_digit(u32::from(letter) - u32::from('₀'), 10).unwrap_or(letter),
+            ',' if is_inside
+                && text[at + 1..].starts_with(|next: char| next.is_ascii_digit() || next == '-') =>
+            {
+                '='
+            }
+            _ => letter,
+        });
+    }
+    if !has_labels {
+        return usual;
+    }
+    let line = |line: &str| {
+        line.split([',', ';'])
+            .map(|word| labelled(word).unwrap_or_else(|| word.into()) + " ")
+            .collect::<String>()
+            + "\n"
+    };
+    usual.lines().map(line).collect()
+}
+
 /// Whether a text is a schedule.
 pub(crate) fn is_schedule(head: &[u8]) -> bool {
-    let text = String::from_utf8_lossy(&head[..head.len().min(1 << 10)]);
+    let text = respelled(&String::from_utf8_lossy(&head[..head.len().min(1 << 10)]));
     text.lines().flat_map(words).take(2).filter_map(step).count() == 2
 }
 
@@ -62,7 +99,7 @@ pub(crate) fn is_schedule(head: &[u8]) -> bool {
 /// If the input cannot be read.
 pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -> Result<(), FormatError> {
     let bytes = input.rest()?;
-    let text = String::from_utf8_lossy(&bytes);
+    let text = respelled(&String::from_utf8_lossy(&bytes));
     let lines: Vec<(&str, u32)> =
         text.lines().zip(1..).filter(|line| words(line.0).next().is_some()).collect();
     for lines in lines.chunk_by(|_, next| !next.0.starts_with(['S', 'H'])) {
@@ -99,6 +136,7 @@ struct Transaction {
     first: Option<(u32, i64)>,
     last: i64,
     is_aborted: bool,
+    is_over: bool,
 }
 
 fn history(steps: &[(Step<'_>, u32)], source: &Source<'_>) -> Result<History, FormatError> {
@@ -112,6 +150,11 @@ fn history(steps: &[(Step<'_>, u32)], source: &Source<'_>) -> Result<History, Fo
     for (&(step, line), now) in steps.iter().zip(1..) {
         let (own, is_access) =
             (numbers.partition_point(|&number| number < step.transaction), step.action.needs_subject());
+        if std::mem::replace(&mut all[own].is_over, !is_access) {
+            let found = format!("a step of T{} behind its commit or abort", step.transaction);
+            let expected = "a new number for a transaction that starts again";
+            return Err(FormatError::new(source.name, line.into(), 0, &found, expected));
+        }
         let subject = if is_access { log.name(step.item) } else { NONE };
         log.push(Event { subject, line, ..Event::new(step.action, own as u32) });
         all[own].first.get_or_insert((line, now));
@@ -166,6 +209,10 @@ mod tests {
         for (text, is) in [
             ("r1(A) w2(A) c2 w1(A) c1", true),
             ("R1(A); W1(A); a1;", true),
+            ("r₁(A) w₂(A)", true),
+            ("w1(x,5) r2(x)", true),
+            ("T1:R(A), T2:W(A), T2:Commit", true),
+            ("T1: R(A)1, W(B)2\nT2: R(B)2", false),
             ("r1(A)", false),
             ("r1 w2", false),
             ("{\"process\":1}", false),

@@ -25,18 +25,18 @@ mod workloads;
 pub(crate) use answers::is_error;
 pub(crate) use doubt::could_tell_more;
 pub(crate) use members::is_word;
-pub(crate) use named::is_version;
+pub(crate) use named::{is_version, nearer};
 pub(crate) use start::begin;
 pub(crate) use workloads::FINAL;
 
 use crate::error::ErrorKind;
+use crate::format::ReadOptions;
 use crate::header::Header;
 use crate::json::{self, Fault, Scanner, Token};
 use crate::names::{Member, event_type};
 use crate::native::Cell;
 use rustc_hash::FxHashMap;
 use tribunal_checker::history::{Datum, Function, Outcome};
-use tribunal_checker::spec::SpecKind;
 
 /// A line, and what it says.
 #[derive(Clone, Debug)]
@@ -144,8 +144,10 @@ pub(crate) struct Retold {
     pub(crate) notes: Vec<String>,
     /// What keys held at first, where the history is a part of a longer one.
     pub(crate) initial_of: Vec<(Datum, Datum)>,
-    /// Its data type, if the calls of that go by name.
-    pub(crate) kind: Option<SpecKind>,
+    /// The name of its data type, if the calls of that go by name.
+    pub(crate) kind: Option<String>,
+    /// The first function that keeps it from being of such a type, if that type has most of its functions.
+    pub(crate) near: Option<named::Wrong>,
 }
 
 impl Usage {
@@ -215,27 +217,32 @@ impl Usage {
         self.rows.iter().any(|row| row.get(Member::Type).is_some())
     }
 
-    /// The same in tribunal's words. `spec` is the data type that was asked for; `header` is tribunal's, if the history
-    /// has one; `may_be_nameless`: the format's clients often have no names.
+    /// The same in tribunal's words. `header` is tribunal's, if the history has one;
+    /// `may_be_nameless`: the format's clients often have no names.
     ///
     /// # Errors
     /// If something could change a verdict and means nothing known: its line, what it is, and how to say it.
     pub(crate) fn retell(
         mut self,
-        spec: Option<&str>,
+        options: &ReadOptions,
         header: Option<&Header>,
         may_be_nameless: bool,
     ) -> Result<Retold, ((u64, String, String), ErrorKind)> {
         let mut notes = Vec::new();
+        let spec = options.spec.as_deref().or_else(|| header?.spec.as_deref());
+        let own = named::own_types(&self.rows, options, spec);
+        let arguments =
+            named::claim_members(&mut self.rows, &own).map_err(|wrong| (wrong, ErrorKind::Call))?;
         clients::settle(&mut self.rows, may_be_nameless, &mut notes);
-        members::settle(&mut self.rows, &mut notes);
+        members::settle(&mut self.rows, &arguments, &mut notes);
         start::newest_last(&mut self.rows, &mut notes);
         let ops = pairs(&self.rows);
-        let kind = named::settle(&mut self.rows, &ops, spec, header, &mut notes)
+        let kind = named::settle(&mut self.rows, &ops, &own, spec, header, &mut notes)
             .map_err(|wrong| (wrong, ErrorKind::Call))?;
         if kind.is_some() {
-            return Ok(Retold { rows: self.rows, notes, initial_of: Vec::new(), kind });
+            return Ok(Retold { rows: self.rows, notes, initial_of: Vec::new(), kind, near: None });
         }
+        let near = spec.is_none().then(|| named::near(&self.rows, options)).flatten();
         let begun_with = workloads::settle(&mut self.rows, &mut notes);
         let is_part = start::complete(&mut self.rows, &mut notes);
         let ops = pairs(&self.rows);
@@ -259,7 +266,7 @@ impl Usage {
             ));
         }
         initial_of.extend(begun_with);
-        Ok(Retold { rows: self.rows, notes, initial_of, kind })
+        Ok(Retold { rows: self.rows, notes, initial_of, kind, near })
     }
 }
 

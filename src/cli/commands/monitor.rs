@@ -1,5 +1,6 @@
 //! `tribunal monitor`: checks a history while it is recorded.
 
+mod by_name;
 mod lines;
 mod tail;
 mod trial;
@@ -14,6 +15,7 @@ use crate::cli::progress::Progress;
 use crate::cli::units;
 use crate::cli::watchdog::{self, Watchdog};
 use crate::report::{Answer, Joiner, Look, Outcome, Renderer, ReportFormat, Role, Totals};
+use by_name::{ByName, Moment};
 use clap::Args;
 use lines::{Came, Lines};
 use std::path::PathBuf;
@@ -121,8 +123,9 @@ pub(super) fn run(args: &MonitorArgs, console: &mut Console<'_>) -> Result<Exit,
         tally: Tally::default(),
         progress,
         output: &mut output,
-        follower: Follower::new(&name, &options, args.read.initial()).in_order(),
+        follower: Follower::new(&name, &options, args.read.initial()).in_order().keeping(),
         trial: None,
+        by_name: None,
         passing: false,
     };
     monitor.follow(&lines)?;
@@ -150,6 +153,8 @@ struct Monitor<'a, 'o> {
     notes: Vec<String>,
     /// Of the history that is being read; `None` before its first line, and when its result is told.
     trial: Option<Trial>,
+    /// The same, where its calls go by name.
+    by_name: Option<ByName>,
     /// The result of the history is told.
     passing: bool,
 }
@@ -225,7 +230,7 @@ impl Monitor<'_, '_> {
                 self.tell_fault(&error)?;
                 Ok(true)
             }
-            Ok(Followed::Nothing) => Ok(true),
+            Ok(Followed::Nothing) => self.check_kept(Moment::Line),
             Ok(Followed::History) => {
                 let goes_on = self.conclude()?;
                 (self.trial, self.passing) = (None, false);
@@ -255,6 +260,9 @@ impl Monitor<'_, '_> {
     /// There is time; false ends everything.
     fn idle(&mut self) -> Result<bool, Failure> {
         if self.watchdog.interrupted() {
+            if !self.check_kept(Moment::Signal)? {
+                return Ok(false);
+            }
             let trial = self.trial.take();
             let name = self.follower.name();
             let trial = match trial {
@@ -269,7 +277,7 @@ impl Monitor<'_, '_> {
         if let Some(trial) = &mut self.trial {
             trial.idle(self.follower.stream());
         }
-        self.tell_if_decided()
+        Ok(self.check_kept(Moment::Pause)? && self.tell_if_decided()?)
     }
 
     /// The file has another content, which is read from its beginning. False ends everything.
@@ -285,7 +293,7 @@ impl Monitor<'_, '_> {
         self.warn(&format!("{} {what}: reading it from its new beginning", self.name));
         self.notes.push(format!("behind line {} the file {what}", self.follower.line_number()));
         let goes_on = self.hear_held(true)? && self.conclude()?;
-        self.follower = Follower::new(self.name, self.options, self.args.read.initial()).in_order();
+        self.follower = Follower::new(self.name, self.options, self.args.read.initial()).in_order().keeping();
         (self.trial, self.passing) = (None, false);
         self.notes = vec![format!("the file {what}: this is what it held from then on")];
         Ok(goes_on)
@@ -324,9 +332,23 @@ impl Monitor<'_, '_> {
 
     /// The history is complete; false ends everything.
     fn conclude(&mut self) -> Result<bool, Failure> {
-        let Some(trial) = &mut self.trial else { return Ok(true) };
+        let Some(trial) = &mut self.trial else { return self.check_kept(Moment::End) };
         trial.finish(self.follower.stream());
         self.tell_if_decided()
+    }
+
+    /// Checks a history whose calls go by name, if it is time; false ends everything.
+    fn check_kept(&mut self, moment: Moment) -> Result<bool, Failure> {
+        if self.passing || self.follower.kept().is_none() {
+            return Ok(true);
+        }
+        let kept = self.by_name.get_or_insert_with(|| ByName::begin(self.judge, self.args.model));
+        let Some((mut outcome, history)) = kept.check(self.judge, &self.follower, moment) else {
+            return Ok(true);
+        };
+        outcome.notes.extend(self.notes.drain(..).chain(self.follower.notes()));
+        self.tell(&outcome, history.as_ref())?;
+        Ok(!matches!(outcome.answer, Answer::Violated(_)) || self.args.keep_going)
     }
 
     /// The stream has ended.
@@ -334,7 +356,7 @@ impl Monitor<'_, '_> {
         if !self.hear_held(true)? {
             return Ok(());
         }
-        if self.trial.is_none() && !self.passing {
+        if self.trial.is_none() && !self.passing && self.follower.kept().is_none() {
             self.trial = Some(Trial::begin(self.judge, self.args, self.follower.name())?);
         }
         self.conclude().map(drop)
@@ -354,7 +376,7 @@ impl Monitor<'_, '_> {
 
     /// Prints a result at once.
     fn tell(&mut self, outcome: &Outcome, history: Option<&History>) -> Result<(), Failure> {
-        self.passing = true;
+        (self.passing, self.by_name) = (true, None);
         let operations = outcome.size.operations;
         let readable = !matches!(outcome.answer, Answer::Error { .. });
         self.tally.add(&Tally {

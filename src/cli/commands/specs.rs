@@ -119,7 +119,7 @@ fn begun(file: &Path) -> Result<String, Failure> {
 }
 
 fn list(console: &mut Console<'_>) -> Result<(), Failure> {
-    let all = || SpecKind::ALL.iter().chain(SpecKind::NAMED);
+    let all = || SpecKind::ALL.iter().chain(SpecKind::NAMED).chain(&[SpecKind::Protocol]);
     let width = all().map(|spec| spec.name().len()).max().unwrap_or(0);
     for spec in all() {
         writeln!(console.stdout, "{:width$}  {}", spec.name(), spec.description())?;

@@ -21,7 +21,9 @@ pub(super) fn reason(history: &History, stuck: OpId, before: &[OpId]) -> Option<
     for &op in &before {
         let (call, result, mut seen) = (history.custom_call(op)?, history.custom_result(op), HashSet::new());
         let mut next = Vec::new();
-        states.iter().for_each(|state| of.step(state, &call, result.as_ref(), &mut next));
+        states.iter().for_each(|state| {
+            of.timed_step(state, &call, history.call_times(op), result.as_ref(), &mut next);
+        });
         next.retain(|state| seen.insert(state.clone()));
         states = next;
     }

@@ -4,6 +4,7 @@ use crate::support::{Ran, folder, objects, run_in};
 use serde_json::{Map, Value, json};
 use std::collections::BTreeSet;
 use tribunal::checker::spec::SpecKind;
+use tribunal::checker::spec::named::Example;
 
 fn run(args: &[&str], text: &str) -> Ran {
     run_in(folder(&[("history", text)]).path(), &[args, &["history"]].concat())
@@ -70,6 +71,27 @@ fn edn(value: &Value) -> String {
     }
 }
 
+/// An example in each format, with the option that stands for its header. The fourth text has events in JSON.
+fn in_every_format(example: &Example) -> (Option<String>, [String; 5]) {
+    let mut lines: Vec<Line> =
+        example.history.lines().map(|line| serde_json::from_str(line).unwrap()).collect();
+    let option = ["initial", "spec"]
+        .iter()
+        .find_map(|name| Some(format!("--{name}={}", lines[0].get(*name)?).replace('"', "")));
+    lines.retain(|line| line.contains_key("f"));
+    let as_events =
+        |write: fn(&Value) -> String| events(&lines).iter().map(|event| write(event) + "\n").collect();
+    let converted = run(&["convert", "--format", "jsonl"], example.history).out;
+    (
+        option,
+        [example.history.to_owned(), converted, csv(&lines), as_events(Value::to_string), as_events(edn)],
+    )
+}
+
+fn claimed(example: &Example) -> &'static str {
+    if example.is_right { "consistent" } else { "violated" }
+}
+
 #[test]
 fn every_example_tells_its_type_and_gets_its_verdict_in_every_format() {
     let mut wrong = Vec::new();
@@ -77,31 +99,92 @@ fn every_example_tells_its_type_and_gets_its_verdict_in_every_format() {
         let examples = kind.definition().unwrap().examples;
         assert!(examples[0].is_right && examples.iter().any(|example| !example.is_right), "{kind}");
         for example in examples {
-            let mut lines: Vec<Line> =
-                example.history.lines().map(|line| serde_json::from_str(line).unwrap()).collect();
-            let option = ["initial", "spec"]
-                .iter()
-                .find_map(|name| Some(format!("--{name}={}", lines[0].get(*name)?).replace('"', "")));
-            lines.retain(|line| line.contains_key("f"));
-            let as_events = |write: fn(&Value) -> String| {
-                events(&lines).iter().map(|event| write(event) + "\n").collect()
-            };
-            let converted = run(&["convert", "--format", "jsonl"], example.history).out;
-            for text in [
-                example.history.to_owned(),
-                converted,
-                csv(&lines),
-                as_events(Value::to_string),
-                as_events(edn),
-            ] {
+            let (option, texts) = in_every_format(example);
+            for text in texts {
                 let found = verdict(option.as_deref().as_slice(), &text);
-                if found != format!("{kind} {}", if example.is_right { "consistent" } else { "violated" }) {
+                if found != format!("{kind} {}", claimed(example)) {
                     wrong.push(format!("{}: {found}\n{text}", example.says));
                 }
             }
         }
     }
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+}
+
+#[test]
+fn monitor_gives_every_example_its_verdict() {
+    for kind in SpecKind::NAMED {
+        for example in kind.definition().unwrap().examples {
+            let (option, texts) = in_every_format(example);
+            let option = option.unwrap_or_else(|| "--keep-going".into());
+            let spec = format!("--spec={kind}");
+            let mut args = vec!["monitor", &spec, &option];
+            args.dedup();
+            let ran = run(&args, &texts[3]);
+            assert_eq!(ran.code, i32::from(!example.is_right), "{}: {}{}", example.says, ran.out, ran.err);
+            assert_eq!(ran.out.contains("proves it"), !example.is_right, "{}", ran.out);
+        }
+    }
+}
+
+/// The twin is named by `--spec`, or found among those of `tribunal.toml`.
+#[test]
+fn a_twin_in_rhai_gives_the_examples_of_a_built_in_type_their_verdicts() {
+    let (mut wrong, mut twins) = (Vec::new(), 0);
+    for kind in SpecKind::NAMED {
+        let source = run_in(folder(&[]).path(), &["specs", "--source", kind.name()]);
+        twins += i32::from(source.code == 0);
+        for example in kind.definition().unwrap().examples.iter().filter(|_| source.code == 0) {
+            let (option, texts) = in_every_format(example);
+            for (at, text) in texts.iter().enumerate() {
+                let folder = folder(&[
+                    ("twin.rhai", &source.out),
+                    ("tribunal.toml", "types = [\"twin.rhai\"]"),
+                    ("history", text),
+                ]);
+                // The converted text names the built-in type.
+                let is_found = at != 1;
+                let ways = [
+                    ("check --spec twin.rhai", true),
+                    ("check", is_found),
+                    ("monitor --spec twin.rhai", at == 3),
+                ];
+                for (command, _) in ways.iter().filter(|way| way.1) {
+                    let args: Vec<&str> = command
+                        .split(' ')
+                        .chain(["--format", "jsonl", "history"])
+                        .chain(option.as_deref())
+                        .collect();
+                    let ran = run_in(folder.path(), &args);
+                    if !ran.out.contains(&format!("\"spec\":\"custom\",\"verdict\":\"{}\"", claimed(example)))
+                    {
+                        wrong.push(format!("{command}: {}{}\n{text}", ran.out, ran.err));
+                    }
+                }
+            }
+        }
+    }
+    assert!(wrong.is_empty() && twins >= 5, "{}", wrong.join("\n"));
+}
+
+#[test]
+fn a_long_planted_violation_is_found_and_certified() {
+    for kind in SpecKind::NAMED.iter().map(|kind| kind.name()) {
+        let generate = |more: &[&str]| {
+            run_in(
+                folder(&[]).path(),
+                &[&["generate", "--spec", kind, "-n", "120", "-p", "3"], more].concat(),
+            )
+            .out
+        };
+        let (right, wrong) = (generate(&[]), generate(&["--violation", "thin-air"]));
+        assert_eq!(verdict(&[], &right), format!("{kind} consistent"));
+        let results = run(&["check", "--format", "json", "--certificates", "inline"], &wrong).out;
+        let folder = folder(&[("right", &right), ("wrong", &wrong), ("results.json", &results)]);
+        let ran = run_in(folder.path(), &["certify", "wrong", "results.json"]);
+        assert!(ran.code == 0 && ran.out.contains("violated: verified"), "{kind}: {}{}", ran.out, ran.err);
+        assert_ne!(run_in(folder.path(), &["certify", "right", "results.json"]).code, 0, "{kind}");
+    }
 }
 
 /// Each case of `words.txt` has what must be said, and then its lines. A line that is no object is the next call of one client.
@@ -144,8 +227,7 @@ fn reports_say_what_a_call_should_have_found() {
 fn commands_that_cannot_take_these_types_say_so() {
     let call = "{\"process\":1,\"type\":\"invoke\",\"f\":\"peek-front\"}\n";
     for (args, said) in [
-        (&["monitor", "--spec", "deque"][..], "`tribunal check` takes them"),
-        (&["convert", "--spec", "deque", "--format", "hist"], "jsonl only"),
+        (&["convert", "--spec", "deque", "--format", "hist"][..], "jsonl only"),
         (&["check", "--order", "none"], "which a bag does not have"),
     ] {
         let ran = run(args, call);

@@ -40,6 +40,7 @@
 
 mod left_out;
 mod one_key;
+pub(super) mod sweep;
 
 use super::Case;
 use super::fault::{Fault, refuted};

@@ -173,6 +173,8 @@ impl Online {
             let whole = may_need_all(kind) && any(&|op| needs_all(history, kind, op));
             (whole, lists && any(&|op| appends(history, op)))
         });
+        // The state that a call by name leaves may depend on its answer, so it cannot take effect before that has come.
+        self.whole |= kind.definition().is_some();
         // Which value comes first is known when all are.
         let whole = self.whole || matches!(kind, SpecKind::PriorityBag | SpecKind::GrowingIds);
         // A prefix need not show that there are lists.

@@ -23,6 +23,7 @@ macro_rules! any {
         }
 
         /// An operation on it, with its result, if that was recorded.
+        #[derive(PartialEq, Eq, Hash)]
         pub(crate) enum AnyOp {
             $($type(<$type as SequentialSpec>::Op, Option<<$type as SequentialSpec>::Ret>),)+
         }

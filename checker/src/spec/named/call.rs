@@ -39,6 +39,8 @@ pub struct Call {
     pub is_on_all: bool,
     /// It may say in `until` when what it did ends.
     pub expires: bool,
+    /// Words that mean this call, and no other, where a history also has one of the words behind them.
+    pub(super) beside: &'static [(&'static str, &'static str)],
     pub(super) effect: Effect,
     pub(super) step: fn(&mut Step<'_>),
 }
@@ -58,6 +60,7 @@ impl Call {
             meaning: "",
             is_on_all: false,
             expires: false,
+            beside: &[],
             effect,
             step,
         }
@@ -94,6 +97,19 @@ impl Call {
     #[must_use]
     pub fn looks(&self) -> bool {
         self.effect == Effect::Looks
+    }
+
+    /// Whether it waits for other calls. It then stands for the calls `arrive` and `leave`.
+    #[must_use]
+    pub fn waits(&self) -> bool {
+        self.effect == Effect::Waits
+    }
+
+    /// The argument of this name in a `value`; null if there is none.
+    #[must_use]
+    pub fn argument<'a>(&self, name: &str, value: &'a Datum) -> &'a Datum {
+        let mut arguments = self.arguments(value);
+        arguments.find(|(parameter, _)| parameter.name == name).map_or(&Datum::Null, |(_, value)| value)
     }
 
     /// Whether it can be called with this `value`.
@@ -146,7 +162,8 @@ pub struct Parameter {
 
 impl Parameter {
     /// What is put in.
-    pub(super) const VALUE: Self = Self::new("value", "new newvalue item element member data");
+    pub(super) const VALUE: Self =
+        Self::new("value", "new newvalue item element member data body messagebody");
 
     pub(super) const fn new(name: &'static str, also: &'static str) -> Self {
         Self { name, also, what: "not null", is_optional: false, fits: |value| *value != Datum::Null }
@@ -206,8 +223,7 @@ pub(super) struct Step<'a> {
 impl<'a> Step<'a> {
     /// The argument of this name; null if there is none.
     pub(super) fn argument(&self, name: &str) -> &'a Datum {
-        let mut arguments = self.call.arguments(&self.op.argument);
-        arguments.find(|(parameter, _)| parameter.name == name).map_or(&Datum::Null, |(_, value)| value)
+        self.call.argument(name, &self.op.argument)
     }
 
     /// The argument `limit`; without one there is no limit.

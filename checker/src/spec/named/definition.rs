@@ -25,6 +25,10 @@ pub struct Definition {
     pub dialect: Dialect,
     /// Words of which a history needs one to be taken for this type without its name; `None`: it needs none.
     pub shown_by: Option<&'static [&'static str]>,
+    /// Why an answer is wrong, as a clause such as `the lock was free`. Without one, reports name the right answers.
+    pub explain: fn(&Misfit<'_>) -> Option<String>,
+    /// A user defines it, in the file that `description` names. It then tells how calls are read, and not what they do.
+    pub is_own: bool,
     /// Its calls, in groups that types may share.
     pub(super) calls: &'static [&'static [Call]],
     /// The state that an initial value stands for; `None` if it stands for none.
@@ -51,6 +55,8 @@ impl Definition {
         is_whole: false,
         dialect: |_, _| None,
         shown_by: None,
+        explain: |_| None,
+        is_own: false,
         calls: &[],
         initial: |given| (*given == Datum::Null).then(Table::default),
         picture: |state| state.iter().map(|(_, value)| plain(value)).collect(),
@@ -71,9 +77,34 @@ impl Definition {
         self.calls().find(|call| call.name == name)
     }
 
+    /// The one call that a word stands for, if the other words of the history settle that. `has` tells whether it has a word.
+    #[must_use]
+    pub fn meant(&self, word: &str, has: &dyn Fn(&str) -> bool) -> Option<&'static str> {
+        let fits = |(own, others): &(&str, &str)| *own == word && others.split_whitespace().any(has);
+        (self.dialect)(word, has)
+            .or_else(|| Some(self.calls().find(|call| call.beside.iter().any(fits))?.name))
+    }
+
+    /// Whether one of its calls waits for others.
+    #[must_use]
+    pub fn waits(&self) -> bool {
+        self.calls().any(Call::waits)
+    }
+
     pub(crate) fn row(&self, row: usize) -> &'static Call {
         self.calls().nth(row).expect("an invocation names a call of its type")
     }
+}
+
+/// What a report knows of a wrong answer.
+#[derive(Clone, Copy, Debug)]
+pub struct Misfit<'a> {
+    /// What the call answered.
+    pub result: Option<&'a Datum>,
+    /// The picture of the state that it met.
+    pub held: &'a str,
+    /// What it could have answered there, for people; empty if it had no answer.
+    pub answers: &'a str,
 }
 
 /// A history, and whether it is linearizable.

@@ -3,7 +3,7 @@
 //! It is a [`Function::Call`] with name, key, argument and result. Two flags tell the rest of the checker what it needs without the
 //! definition: `shared` says that the call only looks, and its yes or no says whether it may have changed something.
 
-use super::call::{Call, Effect};
+use super::call::Call;
 use super::definition::Definition;
 use super::returns::Returns;
 use super::value::plain;
@@ -30,7 +30,8 @@ pub fn record_call(
     if !call.takes(&builder.values().get(argument).unwrap_or(Datum::Null)) {
         return Err(call.expected());
     }
-    let object = builder.key(if definition.is_whole { Value::NULL } else { key });
+    // A user's type says later which calls work on the same part.
+    let object = builder.key(if definition.is_whole || definition.is_own { Value::NULL } else { key });
     Ok(custom_call(object, [builder.text(call.name), key, argument, Value::ABSENT]))
 }
 
@@ -55,14 +56,36 @@ pub fn record_answer(
 ///
 /// # Errors
 /// If the history gets too long.
-pub fn split_waits(builder: &mut HistoryBuilder) -> Result<(), HistoryError> {
-    let definition = builder.spec().and_then(SpecKind::from_name).and_then(SpecKind::definition);
-    for call in definition.into_iter().flat_map(Definition::calls).filter(|call| call.effect == Effect::Waits)
-    {
+pub fn split_waits(definition: &Definition, builder: &mut HistoryBuilder) -> Result<(), HistoryError> {
+    for call in definition.calls().filter(|call| call.waits()) {
         let names = [call.name, "arrive", "leave"].map(|name| builder.text(name));
         builder.split_calls(names)?;
     }
     Ok(())
+}
+
+/// A note about what a check of the history leaves out: how long a key lived, where no `until` says when it may expire.
+///
+/// A `ttl` cannot stand for that. It counts on the store's clock, in a unit that the history does not name.
+#[must_use]
+pub fn unchecked(definition: &Definition, history: &History) -> Option<String> {
+    let expiring = definition.calls().filter(|call| call.expires);
+    let names: Vec<Value> =
+        expiring.filter_map(|call| history.values().find(&Datum::text(call.name))).collect();
+    let is_open = |&op: &OpId| {
+        names.contains(&history.micro(op).value)
+            && history.outcome(op) != Outcome::Fail
+            && history.until(op).is_none()
+    };
+    let calls = match history.ops().take_while(|_| !names.is_empty()).filter(is_open).count() {
+        0 => return None,
+        1 => "1 operation sets".into(),
+        many => format!("{many} operations set"),
+    };
+    Some(format!(
+        "ttl was not checked: {calls} an expiry without \"until\", so the key may be gone at any time after that; \
+         record in \"until\" the earliest time at which it may expire"
+    ))
 }
 
 /// A call for people: `write-if(x, a, expected 3) → ok`. `None` if the history is of no such type. `clip` gets each text of the user's.

@@ -82,7 +82,8 @@ impl Returns {
     }
 
     /// An answer whose order does not count, as a sorted list.
-    pub(super) fn sorted(self, answer: Datum) -> Datum {
+    #[must_use]
+    pub fn sorted(self, answer: Datum) -> Datum {
         let mut items = match (self, answer) {
             (Self::Set | Self::Entries, Datum::List(items)) => items,
             (Self::Entries, Datum::Map(members)) => {

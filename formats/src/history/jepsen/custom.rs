@@ -6,25 +6,24 @@ use crate::error::FormatError;
 use tribunal_checker::history::{
     Function, OpId, Operation, Outcome, ProcessId, Response, Value, custom_call,
 };
-use tribunal_checker::spec::SpecKind;
 use tribunal_checker::spec::named::{Call, Definition, record_answer, record_call};
 
 impl Mapper<'_> {
     /// Whether the calls of the history are of such a type.
     pub(super) fn is_custom(&self) -> bool {
-        self.source.options.spec.as_deref() == Some(SpecKind::Custom.name()) || self.definition().is_some()
+        self.source.options.takes_any_call() || self.definition().is_some()
     }
 
-    /// The built-in type whose calls go by name, once the events were put into its words.
+    /// The type whose calls are known by name, once the events were put into its words.
     fn definition(&self) -> Option<&'static Definition> {
-        SpecKind::named(self.builder.spec()?)?.definition()
+        self.source.options.definition(self.builder.spec())
     }
 
     fn named_call(&self, name: Value) -> Option<&'static Call> {
         self.definition()?.call(&self.builder.values().plain(name))
     }
 
-    /// Notes when what a call of a built-in type did may end, and which consistency it was asked for.
+    /// Notes when what such a call did may end, and which consistency it was asked for.
     fn with_details(&mut self, event: &Event<'_>, op: OpId) -> OpId {
         if self.definition().is_some() {
             self.beside(event, op);

@@ -94,12 +94,10 @@ impl<'a> Mapper<'a> {
             Some(true) => Keys::Keyed,
             Some(false) => Keys::Plain { forced: true },
             // Nothing is known of its values.
-            None if source.options.spec.as_deref() == Some(SpecKind::Custom.name()) => {
-                Keys::Plain { forced: true }
-            }
+            None if source.options.takes_any_call() => Keys::Plain { forced: true },
             None => Keys::Undecided(Vec::new()),
         };
-        let is_named = source.options.spec.as_deref().and_then(SpecKind::named).is_some();
+        let is_named = source.options.asked().is_some();
         Self {
             source,
             rules,

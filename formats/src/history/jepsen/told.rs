@@ -5,12 +5,13 @@ use super::event::{Event, Form, Name};
 use super::json::Events;
 use super::mapper::{Keys, Mapper};
 use crate::edn::Lexer;
-use crate::error::{ErrorKind, FormatError};
+use crate::error::FormatError;
 use crate::format::Format;
 use crate::input::Position;
 use crate::json;
 use crate::objects;
 use crate::scan::Stop;
+use crate::usage;
 use tribunal_checker::history::Datum;
 
 /// A member: its name, what it says, and where that stands.
@@ -35,14 +36,13 @@ impl Mapper<'_> {
     /// Takes in what was held, in tribunal's words.
     pub(super) fn retell(&mut self) -> Result<(), FormatError> {
         let Some(told) = self.told.take() else { return Ok(()) };
-        let retold = told.retell(self.source.options.spec.as_deref(), None, false).map_err(
-            |((line, found, expected), kind)| {
+        let retold =
+            told.retell(self.source.options, None, false).map_err(|((line, found, expected), kind)| {
                 FormatError::new(self.source.name, line, 0, &found, expected).kind(kind)
-            },
-        )?;
+            })?;
         self.notes.extend(retold.notes);
-        if let Some(kind) = retold.kind {
-            self.builder.set_spec(kind.name());
+        if let Some(kind) = &retold.kind {
+            self.builder.set_spec(kind);
             self.keys = Keys::Plain { forced: true };
         }
         let mut form = Form::default();
@@ -59,7 +59,11 @@ impl Mapper<'_> {
                     |mut error| {
                         // Columns count in what was made of the line.
                         error.column = 0;
-                        if retold.kind.is_some() { error.kind(ErrorKind::Call) } else { error }
+                        if retold.kind.is_some() {
+                            error.of_call()
+                        } else {
+                            usage::nearer(error, retold.near.as_ref())
+                        }
                     },
                 )?;
             }

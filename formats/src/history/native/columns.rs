@@ -198,7 +198,7 @@ impl<'s> Table<'s> {
         if row.has(Field::Type) || !row.has(Field::F) {
             return self.line(heading, number, cells);
         }
-        if is_custom(self.source.options.spec.as_deref()) {
+        if is_custom(self.source.options, self.source.options.spec.as_deref()) {
             let has = |field: Field| members.iter().any(|member| member.1 == field);
             let result = if has(Field::Result) { Field::Result } else { Field::Value };
             let is_told = row.has(result) || row.has(Field::Ok);

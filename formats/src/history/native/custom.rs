@@ -10,6 +10,7 @@
 use super::parts::{Parts, process};
 use super::row::{Field, Row};
 use crate::error::FormatError;
+use crate::format::ReadOptions;
 use crate::jepsen::flat;
 use crate::json::Token;
 use crate::meaning::Spelled;
@@ -20,17 +21,11 @@ use tribunal_checker::spec::named::{Call, Definition, record_answer, record_call
 
 /// Whether the calls of a history are of such a type.
 #[inline]
-pub(super) fn is_custom(spec: Option<&str>) -> bool {
-    spec == Some(SpecKind::Custom.name()) || definition(spec).is_some()
+pub(super) fn is_custom(options: &ReadOptions, spec: Option<&str>) -> bool {
+    spec == Some(SpecKind::Custom.name()) || options.definition(spec).is_some()
 }
 
-/// The built-in type of that name, if its calls go by name.
-#[inline]
-pub(super) fn definition(spec: Option<&str>) -> Option<&'static Definition> {
-    SpecKind::named(spec?)?.definition()
-}
-
-/// Reads a call of a built-in type, in tribunal's own words. Anything else is an error, after which the history is read
+/// Reads a call that the data type declares, in tribunal's own words. Anything else is an error, after which the history is read
 /// [as a whole](crate::usage).
 pub(super) fn named_parts(
     definition: &Definition,

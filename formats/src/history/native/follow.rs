@@ -3,11 +3,11 @@
 use super::line::{Draft, Scratch};
 use super::row::Field;
 use super::turns::{Held, Turn, Turns};
-use super::{duplicate, name, scan};
+use super::{duplicate, kept, name, scan};
 use crate::error::{ErrorKind, FormatError};
 use crate::format::{Format, ReadOptions};
 use crate::input::{Line, LineEnd};
-use crate::recording::Source;
+use crate::recording::{Recording, Source};
 use rustc_hash::FxHashMap;
 use tribunal_checker::history::{Datum, HistoryBuilder, OpId};
 
@@ -59,6 +59,8 @@ pub struct Follower<'s> {
     turns: Turns,
     /// Early lines are held back.
     waits: bool,
+    /// The header, and all lines of a history whose calls go by name; `None` if the caller does not ask for them.
+    kept: Option<Vec<Held>>,
 }
 
 impl<'s> Follower<'s> {
@@ -81,6 +83,7 @@ impl<'s> Follower<'s> {
             keys: 0,
             turns: Turns::off(),
             waits: false,
+            kept: None,
         };
         follower.settle();
         follower
@@ -93,6 +96,27 @@ impl<'s> Follower<'s> {
         self.waits = self.source.options.order.is_none();
         self.turns = self.turns();
         self
+    }
+
+    /// The same, but the lines of a history whose calls go by name are kept. Each is [`Followed::Nothing`], and
+    /// [`read_kept`](Self::read_kept) gives the history. Without this such a history is an error.
+    #[must_use]
+    pub fn keeping(self) -> Self {
+        Self { kept: Some(Vec::new()), ..self }
+    }
+
+    /// How many lines of this history are kept; `None` if its calls do not go by name.
+    #[must_use]
+    pub fn kept(&self) -> Option<usize> {
+        self.kept.as_ref().filter(|_| self.draft.is_custom()).map(Vec::len)
+    }
+
+    /// The history that so many of the kept lines are, and the number of the last of them. The initial value is the header's.
+    #[must_use]
+    pub fn read_kept(&self, count: usize) -> (Recording, u64) {
+        let lines = self.kept.as_deref().unwrap_or_default();
+        let lines = &lines[..count.min(lines.len())];
+        (kept::read(self.source, &self.name, lines), lines.last().map_or(0, |line| line.number))
     }
 
     /// Whether lines wait for their turn.
@@ -152,10 +176,11 @@ impl<'s> Follower<'s> {
         let end = if whole { LineEnd::Newline } else { LineEnd::Input };
         let bytes = bytes.strip_suffix(b"\r").unwrap_or(bytes);
         let line = Line { bytes, number, offset, end };
+        let keeps = self.kept().is_some();
         let row = match scan(&line, &self.source, &mut self.scratch) {
             Ok(Some(row)) => row,
             Ok(None) => return Ok(Followed::Nothing),
-            Err(fault) if fault.torn && self.draft.set_aside(&line) => return Ok(Followed::Nothing),
+            Err(fault) if fault.torn && self.draft.set_aside(&line, keeps) => return Ok(Followed::Nothing),
             Err(fault) => return Err(*fault.error),
         };
         if row.has(Field::History) && !row.has(Field::F) {
@@ -173,6 +198,12 @@ impl<'s> Follower<'s> {
             ));
         }
         let header = row.has(Field::Tribunal);
+        if let Some(kept) = self.kept.as_mut().filter(|_| header || keeps) {
+            kept.push(Held { bytes: bytes.into(), whole, number, offset });
+            if !header {
+                return Ok(Followed::Nothing);
+            }
+        }
         self.draft.take(&row, &mut self.scratch);
         let taken = self.draft.last()?;
         if header || self.draft.builder().key_count() > self.keys {
@@ -199,6 +230,7 @@ impl<'s> Follower<'s> {
         self.draft = Draft::followed(self.source, &self.name);
         self.turns = self.turns();
         self.keys = 0;
+        self.kept.iter_mut().for_each(Vec::clear);
         self.settle();
         error.map_or(Ok(()), Err)
     }

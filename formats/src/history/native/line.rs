@@ -215,7 +215,7 @@ impl<'s> Draft<'s> {
         self.style(row, Style::Operations)?;
         let spec = spec(&self.source, self.header.as_ref());
         let Scratch { micros, form, .. } = scratch;
-        let parts = parts(row, Phase::Whole, spec, &mut self.builder, micros, form)?;
+        let parts = parts(row, Phase::Whole, self.source.options, spec, &mut self.builder, micros, form)?;
         let (start, end) = self.interval(row)?;
         let mut outcome = outcome(row)?;
         // Whether it wrote is what it would have answered.
@@ -263,7 +263,7 @@ impl<'s> Draft<'s> {
             None => false,
         };
         // Of a data type that the user defines a call may have any name.
-        fits && self.error.is_none() && !custom::is_custom(spec(&self.source, self.header.as_ref()))
+        fits && self.error.is_none() && !self.is_custom()
     }
 
     /// Whether its lines are calls and answers.
@@ -300,9 +300,15 @@ impl<'s> Draft<'s> {
         matches!(spec(&self.source, self.header.as_ref()), Some("register" | "cas-register"))
     }
 
-    /// Its data type, if that is built in and its calls go by name.
+    /// Whether its calls go by name.
+    #[inline]
+    pub(super) fn is_custom(&self) -> bool {
+        custom::is_custom(self.source.options, spec(&self.source, self.header.as_ref()))
+    }
+
+    /// Its data type, if its calls go by name and are known.
     fn definition(&self) -> Option<&'static Definition> {
-        custom::definition(spec(&self.source, self.header.as_ref()))
+        self.source.options.definition(spec(&self.source, self.header.as_ref()))
     }
 
     /// Header, crash, annotation or log.

@@ -7,6 +7,7 @@ use super::custom;
 use super::parts::{Parts, process};
 use super::row::{Field, Row};
 use crate::error::FormatError;
+use crate::format::ReadOptions;
 use crate::input::Position;
 use crate::jepsen::{Event, Form, flat};
 use crate::json::Token;
@@ -30,16 +31,17 @@ pub(super) enum Phase {
 pub(super) fn parts(
     row: &Row<'_>,
     phase: Phase,
+    options: &ReadOptions,
     spec: Option<&str>,
     builder: &mut HistoryBuilder,
     micros: &mut Vec<Micro>,
     form: &mut Form,
 ) -> Result<Parts, FormatError> {
-    if let Some(definition) = custom::definition(spec) {
+    if let Some(definition) = options.definition(spec) {
         let answered = phase == Phase::Whole && outcome(row)? == Outcome::Ok;
         return custom::named_parts(definition, row, answered, builder, micros);
     }
-    if custom::is_custom(spec) {
+    if custom::is_custom(options, spec) {
         return custom::parts(row, phase == Phase::Whole, builder, micros);
     }
     let process = process(row, builder)?;

@@ -25,7 +25,7 @@ use super::line::{Draft, Scratch};
 use super::row::Field;
 use super::{Reader, scan};
 use crate::error::FormatError;
-use crate::input::{Input, Part};
+use crate::input::{Input, Line, LineEnd, Part};
 use crate::recording::{Heed, Sink, Source};
 use std::any::Any;
 use std::collections::{BTreeMap, VecDeque};
@@ -43,6 +43,9 @@ const UNREAD: usize = 512 << 10;
 
 /// So many parts of a file there are for each thread, if they are not too small for that: no thread is left without one for long.
 const SHARES: usize = 8;
+
+/// A header is no longer than this, as a rule.
+const HEAD: usize = 4 << 10;
 
 /// Parts in flight for each thread.
 const AHEAD: usize = 2;
@@ -68,6 +71,7 @@ pub(super) fn read_parts(
     // What fits one part is not worth a thread.
     let is_long = source.options.parsers() > 1
         && !matches!(source.words, Heed::Together)
+        && !declares_calls(input.peek(HEAD)?, source)
         && match input.left_in_file() {
             Some(left) => left > size,
             None => input.peek(size)?.len() == size,
@@ -79,6 +83,18 @@ pub(super) fn read_parts(
         reader.finish();
     }
     Ok(())
+}
+
+/// Whether the first line is a header that names a type whose calls go by name. A part would not know that, and misread its lines.
+fn declares_calls(head: &[u8], source: &Source<'_>) -> bool {
+    let bytes = head.split(|&byte| byte == b'\n').next().unwrap_or_default();
+    let (line, mut scratch) =
+        (Line { bytes, number: 1, offset: 0, end: LineEnd::Newline }, Scratch::default());
+    let spec = scan(&line, source, &mut scratch)
+        .ok()
+        .flatten()
+        .and_then(|row| row.string(Field::Spec).ok()?.map(|spec| spec.to_string()));
+    source.options.spec.is_none() && source.options.definition(spec.as_deref()).is_some()
 }
 
 /// What became of a part.

@@ -6,6 +6,7 @@ use std::io::Write;
 use tribunal_checker::history::{
     Datum, Event, EventKind, Function, History, LogLine, MicroOp, NEVER, OpId, OperationLevel, Outcome, Value,
 };
+use tribunal_checker::spec::SpecKind;
 
 /// Writes a history: its name, a header, its operations, and events and logs where they stood.
 pub(crate) fn write(history: &History, out: &mut dyn Write) -> Result<(), WriteError> {
@@ -123,6 +124,13 @@ fn event(history: &History, event: &Event, text: &mut String) {
     text.push_str("}\n");
 }
 
+/// Whether a call has an argument that may not be left out, even where it is null.
+fn needs_argument(history: &History, op: OpId) -> bool {
+    let definition = history.declared_spec().and_then(SpecKind::named).and_then(SpecKind::definition);
+    let call = definition.and_then(|of| of.call(&history.values().plain(history.micro(op).value)));
+    call.is_some_and(|call| call.parameters.iter().any(|parameter| !parameter.is_optional))
+}
+
 fn operation(history: &History, op: OpId, text: &mut String) -> Result<(), WriteError> {
     let function = history.function(op);
     text.push_str("{\"process\":");
@@ -132,7 +140,7 @@ fn operation(history: &History, op: OpId, text: &mut String) -> Result<(), Write
             let is_said = if name == "result" {
                 history.outcome(op) == Outcome::Ok
             } else {
-                micro.value != Value::NULL
+                micro.value != Value::NULL || name == "value" && needs_argument(history, op)
             };
             if is_said && micro.value.is_known() {
                 member(history, text, name, micro.value);

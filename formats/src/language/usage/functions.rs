@@ -72,7 +72,7 @@ const OTHERS: &[(&str, &str)] = &[
 ];
 
 pub(super) fn plain(name: &str) -> String {
-    name.chars().filter(|c| !matches!(c, '_' | '-' | ' ' | ':')).flat_map(char::to_lowercase).collect()
+    name.chars().filter(|c| !matches!(c, '_' | '-' | ' ' | ':' | '.')).flat_map(char::to_lowercase).collect()
 }
 
 /// Whether a function says by its name that it gives back what was there.

@@ -15,8 +15,8 @@ pub(crate) fn is_word(name: &str) -> bool {
     word(name).is_some_and(|word| !matches!(word, Word::Lasts(_)))
 }
 
-/// Gives members tribunal's names.
-pub(super) fn settle(rows: &mut [Told], notes: &mut Vec<String>) {
+/// Gives members tribunal's names. Those named in `arguments` are arguments of the user's data type, and stay as they are.
+pub(super) fn settle(rows: &mut [Told], arguments: &[&str], notes: &mut Vec<String>) {
     // Without a commit, `start_ts` is a word for a time; so is a `clock` that is no vector.
     let has_commits = rows.iter().any(|row| row.get(Member::CommitTs).is_some());
     for said in rows.iter_mut().flat_map(|row| &mut row.said) {
@@ -29,7 +29,7 @@ pub(super) fn settle(rows: &mut [Told], notes: &mut Vec<String>) {
     let strange: BTreeSet<Box<str>> =
         strange.filter(|said| said.member.is_none()).map(|said| said.name.clone()).collect();
     let (mut objects, mut lasts) = (Vec::new(), None);
-    for name in strange {
+    for name in strange.into_iter().filter(|name| !arguments.contains(&&*super::functions::plain(name))) {
         match word(&name) {
             Some(Word::Clock(member, _)) => clock(rows, &name, member),
             Some(Word::Lasts(unit)) => lasts = lasts.or(Some((name, unit))),

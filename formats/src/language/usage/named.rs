@@ -5,141 +5,130 @@
 //!
 //! | file | job |
 //! | --- | --- |
+//! | `types` | the types that a history may be of: built-in ones, and the user's |
 //! | `heard` | collects what the lines of an operation say |
+//! | `errors` | what errors and codes say |
 //! | `versions` | finds conditional writes, and which version a member is |
 //! | `fit` | reads an operation as one call of a type |
 
+mod errors;
 mod fit;
 mod heard;
 mod members;
+mod types;
 mod versions;
 
 pub(crate) use members::is_version;
+pub(crate) use types::nearer;
+pub(super) use types::{claim_members, near, own_types};
 
 use super::{Op, Told, functions};
 use crate::header::Header;
-use crate::names::Member;
 use heard::Heard;
-use rustc_hash::{FxHashMap, FxHashSet};
+use rustc_hash::FxHashMap;
 use std::collections::{BTreeMap, BTreeSet};
 use tribunal_checker::history::Datum;
 use tribunal_checker::spec::SpecKind;
-use tribunal_checker::spec::named::{Call, Definition};
+use tribunal_checker::spec::named::Call;
+use types::Type;
 
 /// A line, what stands there, and what should.
-type Wrong = (u64, String, String);
+pub(crate) type Wrong = (u64, String, String);
 
-/// These are taken only where versions show it.
-const VERSIONED: [SpecKind; 2] = [SpecKind::VersionedRegister, SpecKind::TaggedRegister];
-
-/// Puts the history into tribunal's words if it is of such a type, and tells the type.
+/// Puts the history into tribunal's words if it is of such a type, and tells the type's name. `own` are the user's types that it may be of.
 ///
 /// # Errors
 /// If it is of such a type and an operation fits no call, or if it may be of two.
 pub(super) fn settle(
     rows: &mut [Told],
     ops: &[Op],
+    own: &[Type<'_>],
     spec: Option<&str>,
     header: Option<&Header>,
     notes: &mut Vec<String>,
-) -> Result<Option<SpecKind>, Wrong> {
-    let asked = spec.and_then(SpecKind::named);
-    let has_header = header.is_some();
-    let kinds = match spec {
+) -> Result<Option<String>, Wrong> {
+    let named = spec.and_then(SpecKind::named);
+    let (is_asked, has_header) = (named.is_some() || spec.is_some() && !own.is_empty(), header.is_some());
+    let built_in = match spec {
         None => SpecKind::NAMED,
         // A header with a capacity means this unless the calls say more.
         Some("bounded-queue") if has_header => &[SpecKind::Deque],
-        Some(_) => asked.as_slice(),
+        Some(_) => named.as_slice(),
     };
-    let is_client =
-        |row: &Told| !matches!(row.get(Member::Process), Some(Datum::Text(name)) if **name == *"nemesis");
-    let ops: Vec<Op> = ops.iter().copied().filter(|op| is_client(&rows[op.call])).collect();
-    let spelled: FxHashSet<&str> =
-        ops.iter().map(|op| rows[op.call].function().unwrap_or_default()).collect();
-    let words: BTreeSet<String> = spelled.into_iter().map(functions::plain).collect();
-    let knows = |kind: &SpecKind| {
-        let is_shown =
-            definition(*kind).shown_by.is_none_or(|some| some.iter().any(|word| words.contains(*word)));
-        asked.is_some()
-            || is_shown && words.iter().all(|word| !calls(definition(*kind), word, &words).is_empty())
-    };
-    let mut kinds: Vec<SpecKind> = kinds.iter().copied().filter(knows).collect();
-    let is_new = asked.is_some()
+    let ops: Vec<Op> = ops.iter().copied().filter(|op| types::is_client(&rows[op.call])).collect();
+    let words = types::words(ops.iter().map(|op| &rows[op.call]));
+    let built_in = built_in
+        .iter()
+        .filter_map(|&kind| Type::built_in(kind))
+        .filter(|kind| is_asked || kind.knows(&words));
+    let mut kinds: Vec<Type<'_>> = if own.is_empty() { built_in.collect() } else { own.to_vec() };
+    let is_new = is_asked
+        || !own.is_empty()
         || !functions::have_a_type(&words, spec) && !ops.iter().any(|op| heard::has_steps(&rows[op.call]));
-    let may_be_versioned = kinds.iter().any(|kind| VERSIONED.contains(kind))
+    let may_be_versioned = kinds.iter().any(Type::has_versions)
         && (is_new || !header.is_some_and(|header| header.versions) && versions::occur(rows));
     if kinds.is_empty() || !is_new && !may_be_versioned {
         return Ok(None);
     }
-    let mut heard = heard::all(rows, &ops, &words);
-    let is_sure = kinds.iter().all(|kind| VERSIONED.contains(kind)) && is_new;
+    let mut heard = heard::all(rows, &ops, &words, &own.iter().map(|own| own.definition).collect::<Vec<_>>());
+    let is_sure = kinds.iter().all(Type::has_versions) && is_new;
     match may_be_versioned
         .then(|| versions::settle(&mut heard, is_sure, has_header, notes))
         .transpose()?
         .flatten()
     {
-        Some(kind) => kinds = vec![if kinds.contains(&kind) { kind } else { kinds[0] }],
-        None if is_new => kinds.retain(|kind| !VERSIONED.contains(kind)),
+        Some(_) if !own.is_empty() => kinds.retain(Type::has_versions),
+        Some(shown) => {
+            kinds = vec![*kinds.iter().find(|kind| kind.name == shown.name()).unwrap_or(&kinds[0])];
+        }
+        None if is_new => kinds.retain(|kind| !kind.has_versions()),
         None => return Ok(None),
     }
     let (kind, calls) = choose(&kinds, &heard, &words)?;
     let mut renamed = BTreeSet::new();
     for ((heard, call), op) in heard.iter().zip(calls).zip(&ops) {
-        let (argument, result) = fit::arguments(definition(kind), call.0, heard)?;
+        let (argument, result) = fit::arguments(kind.definition, call.0, heard)?;
         let (outcome, result) = fit::answer(call, heard, result)?;
         // Without its answer a look tells nothing, and its arguments could be taken for one.
         let is_empty = call.0.looks() && result.is_none() && call.0.takes(&Datum::Null);
         heard.write(rows, *op, call.0, if is_empty { Datum::Null } else { argument }, outcome, result);
         renamed.insert((heard.word, call.0.name));
     }
-    renamed.retain(|(word, name)| *word != name.replace('-', ""));
+    notes.extend(heard::unclear(&heard));
+    if kind.definition.is_own && !is_asked {
+        notes.push(format!("its functions show that it is of {kind}"));
+    }
+    renamed.retain(|(word, name)| *word != functions::plain(name));
     if !renamed.is_empty() {
         let renamed: Vec<String> = renamed.iter().map(|(word, name)| format!("{word} as {name}")).collect();
-        notes.push(format!(
-            "functions were read as those of {}: {}",
-            kind.with_article(),
-            renamed.join(", ")
-        ));
+        notes.push(format!("functions were read as those of {kind}: {}", renamed.join(", ")));
     }
-    Ok(Some(kind))
-}
-
-fn definition(kind: SpecKind) -> &'static Definition {
-    kind.definition().expect("its calls go by name")
-}
-
-/// The calls that a word may stand for, the one of that very name first.
-fn calls(definition: &Definition, word: &str, words: &BTreeSet<String>) -> Vec<&'static Call> {
-    let mut calls: Vec<_> = match (definition.dialect)(word, &|other| words.contains(other)) {
-        Some(name) => definition.call(name).into_iter().collect(),
-        None => definition.calls().filter(|call| call.is_called(word)).collect(),
-    };
-    calls.sort_by_key(|call| call.name.replace('-', "") != word);
-    calls
+    Ok(Some(kind.name.into()))
 }
 
 /// A call, and whether all its recorded answers are null because it returns nothing.
 type Reading = (&'static Call, bool);
 
-/// The one type that fits, with the call of each operation. Of types that read all alike the first is the plainest.
-fn choose(
-    kinds: &[SpecKind],
+/// The one type that fits, with the call of each operation. Of types that read all alike the first is the plainest, if they are built in.
+fn choose<'a>(
+    kinds: &[Type<'a>],
     heard: &[Heard<'_>],
     words: &BTreeSet<String>,
-) -> Result<(SpecKind, Vec<Reading>), Wrong> {
-    let (mut chosen, mut wrong): (Option<(SpecKind, Vec<Reading>)>, Option<Wrong>) = (None, None);
+) -> Result<(Type<'a>, Vec<Reading>), Wrong> {
+    let (mut chosen, mut wrong): (Option<(Type<'a>, Vec<Reading>)>, Option<Wrong>) = (None, None);
     for &kind in kinds {
         match (read_as(kind, heard, words), &chosen) {
             // The type that fits longest is most likely meant.
             (Err(error), _) => wrong = wrong.filter(|first| first.0 >= error.0).or(Some(error)),
             (Ok(calls), None) => chosen = Some((kind, calls)),
-            (Ok(calls), Some((_, first))) if calls.iter().zip(first).all(|(a, b)| a.0.name == b.0.name) => {}
+            (Ok(calls), Some((_, first)))
+                if !kind.definition.is_own && calls.iter().zip(first).all(|(a, b)| a.0.name == b.0.name) => {}
             (Ok(_), Some((first, _))) => {
-                let found = format!("calls that fit {} and {}", first.with_article(), kind.with_article());
+                let found = format!("calls that fit {first} and {kind}");
                 return Err((
                     heard[0].line,
                     found,
-                    format!("the name of the type: --spec {first} or --spec {kind}"),
+                    format!("the name of the type: --spec {} or --spec {}", first.option(), kind.option()),
                 ));
             }
         }
@@ -148,12 +137,12 @@ fn choose(
 }
 
 /// The call of each operation. Operations that have the same word and the same kind of arguments are the same call.
-fn read_as(kind: SpecKind, heard: &[Heard<'_>], words: &BTreeSet<String>) -> Result<Vec<Reading>, Wrong> {
-    let definition = definition(kind);
-    let named =
-        |(line, found, expected): Wrong| (line, found, format!("{expected}; see `tribunal specs {kind}`"));
-    let meanings: FxHashMap<&str, _> =
-        words.iter().map(|word| (&**word, calls(definition, word, words))).collect();
+fn read_as(kind: Type<'_>, heard: &[Heard<'_>], words: &BTreeSet<String>) -> Result<Vec<Reading>, Wrong> {
+    let definition = kind.definition;
+    let named = |(line, found, expected): Wrong| {
+        (line, found, format!("{expected}; see `tribunal specs {}`", kind.option()))
+    };
+    let meanings: FxHashMap<&str, _> = words.iter().map(|word| (&**word, kind.calls(word, words))).collect();
     let mut groups: BTreeMap<(&str, Vec<&str>), Vec<usize>> = BTreeMap::new();
     for (at, op) in heard.iter().enumerate() {
         let calls = &meanings[op.word];

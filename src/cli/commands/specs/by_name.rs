@@ -22,6 +22,16 @@ pub(super) fn built_in(
     console: &mut Console<'_>,
 ) -> Result<Exit, Failure> {
     writeln!(console.stdout, "{kind}: {}\n", definition.description)?;
+    calls(definition, console)?;
+    writeln!(console.stdout, "\nInitial value: {}.", definition.starts_with)?;
+    definition.notes.lines().try_for_each(|line| writeln!(console.stdout, "{line}"))?;
+    let examples =
+        definition.examples.iter().map(|example| (example.says, example.is_right, example.history));
+    run_examples(&DataType::BuiltIn(kind), &examples.collect::<Vec<_>>(), console)
+}
+
+/// Prints each call with its arguments, its answer and its other names.
+fn calls(definition: &Definition, console: &mut Console<'_>) -> Result<(), Failure> {
     for call in definition.calls() {
         let parameters = call
             .parameters
@@ -31,16 +41,12 @@ pub(super) fn built_in(
         if call.returns != Returns::Nothing {
             write!(console.stdout, " → {}", call.returns.description())?;
         }
-        writeln!(console.stdout, "\n      {}", call.meaning)?;
+        writeln!(console.stdout, "\n      {}", clip(call.meaning, LONGEST))?;
         if !call.also.is_empty() {
             writeln!(console.stdout, "      also: {}", call.also)?;
         }
     }
-    writeln!(console.stdout, "\nInitial value: {}.", definition.starts_with)?;
-    definition.notes.lines().try_for_each(|line| writeln!(console.stdout, "{line}"))?;
-    let examples =
-        definition.examples.iter().map(|example| (example.says, example.is_right, example.history));
-    run_examples(&DataType::BuiltIn(kind), &examples.collect::<Vec<_>>(), console)
+    Ok(())
 }
 
 /// Describes a definition.
@@ -51,7 +57,8 @@ pub(super) fn defined(
     console: &mut Console<'_>,
 ) -> Result<Exit, Failure> {
     let about = script.about().map_err(|error| Failure::Usage(error.to_string()))?;
-    for (name, meaning) in &about.calls {
+    script.declared().map_or(Ok(()), |declared| calls(declared, console))?;
+    for (name, meaning) in about.calls.iter().filter(|_| script.declared().is_none()) {
         writeln!(console.stdout, "  {}\n      {}", clip(name, LONGEST), clip(meaning, LONGEST))?;
     }
     if about.examples.is_empty() {
@@ -96,7 +103,7 @@ fn run_examples(
 
 fn is_linearizable(of: &DataType, text: &str) -> Result<bool, String> {
     let mut options = ReadOptions::new();
-    options.spec = Some(of.kind().name().into());
+    of.ask_for(&mut options);
     let mut read = read_bytes(text.as_bytes(), "example", &options).map_err(|error| error.to_string())?;
     let recording = read.pop().filter(|_| read.is_empty()).ok_or("it is not one history")?;
     let history = of.give(recording.history.map_err(|error| error.to_string())?);

@@ -8,6 +8,7 @@ use std::collections::HashMap;
 use tribunal_checker::history::{Datum, History, OpId, Outcome};
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecKind;
+use tribunal_checker::spec::named::Misfit;
 use tribunal_checker::steps::Steps;
 
 /// So many answers are named, and so many changes that overlap the call.
@@ -29,19 +30,15 @@ pub(in crate::report::explain) fn reason(
     let answers = answers.join(" or ") + if steps.answers.len() > FEW { " or …" } else { "" };
     let [first, later] = [steps.unfit, last].map(|step| embed(&steps.holds(step).to_string(), LONGEST));
     let held = if first == later { first } else { format!("{first}, and later {later}") };
-    let names_tag = matches!(history.custom_result(misfit), Some(Datum::Map(told)) if told.iter().any(|one| *one.0 == *"version"));
-    let why = match spec {
-        SpecKind::Barrier if answers.is_empty() => "too few parties had arrived".into(),
-        SpecKind::Barrier => "its round had no such index left".into(),
-        SpecKind::Latch => format!("the latch had {held}"),
-        SpecKind::RwLock if held == "nothing" => "the lock was free".into(),
-        SpecKind::RwLock => format!("the lock was held by {held}"),
-        SpecKind::TaggedRegister if names_tag && answers == "ok" => {
-            "that version had stood for another value".into()
-        }
-        SpecKind::VersionedRegister | SpecKind::TaggedRegister => format!("the key held {held}"),
-        _ if answers.is_empty() => format!("that cannot be done with {held}"),
-        _ => format!("the right answer was {answers}"),
+    let result = history.custom_result(misfit);
+    let why = match (spec.definition()?.explain)(&Misfit {
+        result: result.as_ref(),
+        held: &held,
+        answers: &answers,
+    }) {
+        Some(why) => why,
+        None if answers.is_empty() => format!("that cannot be done with {held}"),
+        None => format!("the right answer was {answers}"),
     };
     let rival = (steps.unfit > steps.behind).then(|| steps.order[steps.unfit - 1]);
     let when = match rival {

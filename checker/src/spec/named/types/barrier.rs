@@ -18,6 +18,16 @@ pub(in crate::spec) static DEFINITION: Definition = Definition {
         };
         state.iter().filter_map(show).collect()
     },
+    explain: |wrong| {
+        Some(
+            if wrong.answers.is_empty() {
+                "too few parties had arrived"
+            } else {
+                "its round had no such index left"
+            }
+            .into(),
+        )
+    },
     asks_process: true,
     calls: &[&[
         Call::new("await", Waits, Returns::DoneOrNumber, |_| {})

@@ -63,7 +63,8 @@ pub(in crate::spec) static DEFINITION: Definition = Definition {
     ..Definition::USUAL
 };
 
-const FIELD: Parameter = Parameter::new("field", "");
+const FIELD: Parameter = Parameter::new("field", "")
+    .must_be("a text or a number", |field| !matches!(field, Datum::Null | Datum::List(_) | Datum::Map(_)));
 
 fn set(step: &mut Step<'_>) {
     let (field, value) = (step.argument("field"), step.argument("value"));

@@ -9,6 +9,7 @@ pub(in crate::spec) static DEFINITION: Definition = Definition {
         number(given).filter(|&count| count >= 0).map(|count| Table::default().add(COUNT, count))
     },
     picture: |state| vec![format!("count {}", state.count(COUNT))],
+    explain: |wrong| Some(format!("the latch had {}", wrong.held)),
     calls: &[&[
         Call::new("count-down", Changes, Returns::Nothing, |step| add(step, -1))
             .with(AMOUNT)

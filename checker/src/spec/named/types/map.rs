@@ -8,7 +8,7 @@ use super::prelude::*;
 pub(in crate::spec) static DEFINITION: Definition = Definition {
     description: "keys whose calls answer as in Java and Redis: old values, lengths, sums, expiry",
     notes: "A key that expires may be gone for each call that returns at \"until\" or later, on the history's clock; without \"until\" at any time.\n\
-            \"ttl\" is not judged, and a key may live longer. Once it was seen to be gone, it stays so. A new value ends the expiry; append and increment keep it.",
+            \"ttl\" is not checked, and a key may live longer. Once it was seen to be gone, it stays so. A new value ends the expiry; append and increment keep it.",
     starts_with: "any value",
     initial: |given| Some(stored(&Table::default(), &Datum::Null, given)),
     picture: |state| {

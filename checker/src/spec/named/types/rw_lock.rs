@@ -13,6 +13,10 @@ pub(in crate::spec) static DEFINITION: Definition = Definition {
         };
         state.iter().map(show).collect()
     },
+    explain: |wrong| match wrong.held {
+        "nothing" => Some("the lock was free".into()),
+        held => Some(format!("the lock was held by {held}")),
+    },
     asks_process: true,
     calls: &[&[
         Call::new("read-lock", Tries, Returns::Done, |step| lock(step, READ))

@@ -23,6 +23,10 @@ pub(in crate::spec) static DEFINITION: Definition = Definition {
         None => Vec::new(),
     },
     learns: |answer| matches!(answer, Datum::List(_) | Datum::Map(_)),
+    explain: |wrong| match wrong.result.and_then(|told| member(told, "version")) {
+        Some(_) if wrong.answers == "ok" => Some("that version had stood for another value".into()),
+        _ => Some(format!("the key held {}", wrong.held)),
+    },
     calls: &[&[
         Call { step: read, ..READ },
         Call { step: |step| write(step, step.state), ..WRITE },

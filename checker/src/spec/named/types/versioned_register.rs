@@ -13,6 +13,7 @@ pub(in crate::spec) static DEFINITION: Definition = Definition {
     picture: |state| {
         state.iter().flat_map(|(version, value)| [plain(value), format!("at version {version}")]).collect()
     },
+    explain: |wrong| Some(format!("the key held {}", wrong.held)),
     calls: &[&[
         Call { step: read, ..READ },
         Call { step: write, ..WRITE },

@@ -74,9 +74,13 @@ impl Draft<'_> {
             && self.header.as_ref().is_none_or(|header| !header.versions && header.spec.is_none())
     }
 
-    /// Whether a call of a built-in type may have an argument or an answer in another place than tribunal's.
+    /// Whether a call that the data type declares may have an argument or an answer in another place than tribunal's.
     fn may_say_more(&self, row: &Row<'_>, found: &Found) -> bool {
         let Some(definition) = self.definition() else { return false };
+        // Its arguments may have the names of members that mean something else here.
+        if definition.is_own {
+            return true;
+        }
         let is_open = |(range, means): &(Range<usize>, Means)| match means {
             Means::Member(_) => false,
             Means::Remark => row

@@ -54,7 +54,8 @@ impl Draft<'_> {
             None => {
                 let spec = spec(&self.source, self.header.as_ref());
                 let Scratch { micros, form, .. } = scratch;
-                let parts = parts(row, Phase::Call, spec, &mut self.builder, micros, form)?;
+                let parts =
+                    parts(row, Phase::Call, self.source.options, spec, &mut self.builder, micros, form)?;
                 self.call(row, parts, time, scratch)?
             }
             Some(outcome) => self.answer(row, outcome, time, scratch)?,
@@ -111,7 +112,7 @@ impl Draft<'_> {
         time: i64,
         scratch: &mut Scratch,
     ) -> Result<OpId, FormatError> {
-        if custom::is_custom(spec(&self.source, self.header.as_ref())) {
+        if self.is_custom() {
             return self.custom_answer(row, outcome, time);
         }
         let (process, mut verb) = (process(row, &mut self.builder)?, verb(row)?);

@@ -1,7 +1,6 @@
 //! The end of a history, and histories that are put together from parts.
 
 use super::{Draft, Style};
-use crate::error::ErrorKind;
 use crate::input::Line;
 use crate::order;
 use crate::recording::Recording;
@@ -35,7 +34,7 @@ impl Draft<'_> {
             }
         };
         // The kind keeps this error from being replaced by that of the first reading, which knew no such function.
-        let history = history.map_err(|error| if is_named { error.kind(ErrorKind::Call) } else { error });
+        let history = history.map_err(|error| if is_named { error.of_call() } else { error });
         self.notes.extend(order::fences(self.fences));
         self.notes.extend(self.strangers.into_note());
         Recording { notes: self.notes, ..self.source.recording(&self.name, history) }
@@ -69,10 +68,11 @@ impl Draft<'_> {
 
     /// Sets the torn last line of a history of calls and answers aside; false if the history has another style. A call
     /// whose answer is torn is of unknown outcome, and of a call that is torn itself nobody has seen anything yet. An
-    /// operation line, though, may be torn whose effects others have seen.
-    pub(in crate::history::native) fn set_aside(&mut self, line: &Line<'_>) -> bool {
-        let has_events =
-            self.style == Some(Style::Events) || self.told.as_ref().is_some_and(|told| told.has_events());
+    /// operation line, though, may be torn whose effects others have seen. `has_events`: the caller knows that it has.
+    pub(in crate::history::native) fn set_aside(&mut self, line: &Line<'_>, has_events: bool) -> bool {
+        let has_events = has_events
+            || self.style == Some(Style::Events)
+            || self.told.as_ref().is_some_and(|told| told.has_events());
         if !has_events || self.error.is_some() {
             return false;
         }

@@ -44,20 +44,21 @@ impl Draft<'_> {
     /// Takes in what was held, in tribunal's words; what keys held at first, if that follows.
     pub(super) fn retell(&mut self) -> Vec<(Datum, Datum)> {
         let Some(told) = self.told.take().filter(|_| self.error.is_none()) else { return Vec::new() };
-        let spec = super::spec(&self.source, self.header.as_ref()).map(str::to_owned);
-        let retold =
-            match told.retell(spec.as_deref(), self.header.as_ref(), self.source.format == Format::Porcupine)
-            {
-                Ok(retold) => retold,
-                Err(((line, found, expected), kind)) => {
-                    let error = FormatError::new(self.source.name, line, 0, &found, expected);
-                    self.reject(error.kind(kind));
-                    return Vec::new();
-                }
-            };
+        let retold = match told.retell(
+            self.source.options,
+            self.header.as_ref(),
+            self.source.format == Format::Porcupine,
+        ) {
+            Ok(retold) => retold,
+            Err(((line, found, expected), kind)) => {
+                let error = FormatError::new(self.source.name, line, 0, &found, expected);
+                self.reject(error.kind(kind));
+                return Vec::new();
+            }
+        };
         self.notes.extend(retold.notes);
         if let Some(kind) = retold.kind {
-            self.header.get_or_insert_default().spec = Some(kind.name().into());
+            self.header.get_or_insert_default().spec = Some(kind);
         }
         let mut scratch = Scratch::default();
         for row in &retold.rows {
@@ -66,6 +67,7 @@ impl Draft<'_> {
             }
             self.take_told(row, &mut scratch);
         }
+        self.error = self.error.take().map(|error| usage::nearer(error, retold.near.as_ref()));
         retold.initial_of
     }
 

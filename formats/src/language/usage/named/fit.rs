@@ -3,7 +3,8 @@
 use super::super::answers::words::Tells;
 use super::super::answers::yes_or_no;
 use super::super::functions::plain;
-use super::heard::{Heard, word};
+use super::errors::word;
+use super::heard::Heard;
 use super::members::place;
 use super::{Reading, Wrong};
 use tribunal_checker::history::{Datum, Outcome};
@@ -37,7 +38,7 @@ pub(super) fn arguments<'a>(
                     (Returns::Number, "count" | "n")
                         | (
                             Returns::Value | Returns::Versioned,
-                            "item" | "element" | "data" | "old" | "oldvalue"
+                            "item" | "element" | "data" | "body" | "messagebody" | "old" | "oldvalue"
                         )
                 ) =>
             {

@@ -1,16 +1,17 @@
 //! What the lines of an operation say, before it is known which call it is.
 
-use super::super::answers::words::{Tells, status, tells};
+use super::super::answers::words::Tells;
 use super::super::answers::{is_error, outcome, yes_or_no};
 use super::super::functions::plain;
 use super::super::{Op, Said, Told};
+use super::errors::{blames_version, error, error_blames_version};
 use super::members::{known, place};
 use crate::names::{self, Member};
 use rustc_hash::{FxHashMap, FxHashSet};
 use std::collections::BTreeSet;
 use tribunal_checker::history::{Datum, Outcome};
 use tribunal_checker::spec::SpecKind;
-use tribunal_checker::spec::named::Call;
+use tribunal_checker::spec::named::{Call, Definition};
 
 /// An operation.
 #[derive(Debug)]
@@ -36,32 +37,27 @@ pub(super) struct Heard<'a> {
     pub(super) tells: Option<Tells>,
     /// A status or an error says in so many words that a version did not fit.
     pub(super) blames_version: bool,
+    /// An error that was not understood, and that has made its outcome unknown.
+    unclear: Option<Datum>,
     /// The version that it found or made.
     pub(super) version: Option<Datum>,
     /// The places of the members that were taken, in the call and in the answer.
     taken: [Vec<usize>; 2],
 }
 
-/// Errors of systems that have conditional writes.
-const BAD_VERSION: &[&str] =
-    &["errversion", "badversion", "wrongversion", "versionmismatch", "versionconflict"];
+/// Members that name the key in some systems, and members that have the code of an answer.
+const KEYS: &[&str] = &["path", "znode", "messagegroupid"];
+const CODES: &[&str] = &["statuscode", "httpstatus", "code", "rc"];
 
-fn bare(text: &str) -> String {
-    let text = plain(text.rsplit(['.', '$']).next().unwrap_or(text));
-    text.trim_end_matches("exception").trim_end_matches("error").into()
-}
-
-/// What a word in the place of an answer says.
-pub(super) fn word(value: &Datum) -> Option<Tells> {
-    match value {
-        Datum::Text(text) => tells(text).or_else(|| match &*bare(text) {
-            word if word == "nodeexists" || BAD_VERSION.contains(&word) => Some(Tells::No),
-            "nonode" => Some(Tells::Nothing),
-            "maybe" | "errmaybe" | "connectionloss" => Some(Tells::Lost),
-            _ => None,
-        }),
-        _ => None,
-    }
+/// A note about the errors that were not understood.
+pub(super) fn unclear(all: &[Heard<'_>]) -> Option<String> {
+    let mut unclear = all.iter().filter_map(|op| Some((op.line, op.unclear.as_ref()?)));
+    let (line, error) = unclear.next()?;
+    let error: String = error.to_string().chars().take(60).collect();
+    Some(format!(
+        "errors that mean nothing here count as an unknown outcome: {error} (line {line}, {} in all)",
+        1 + unclear.count()
+    ))
 }
 
 /// Whether the value of a line has the steps of a transaction, which may go by any name.
@@ -71,8 +67,17 @@ pub(super) fn has_steps(row: &Told) -> bool {
     matches!(row.get(Member::Value), Some(Datum::List(steps)) if steps.iter().any(is_step))
 }
 
-/// All operations.
-pub(super) fn all<'a>(rows: &[Told], ops: &[Op], words: &'a BTreeSet<String>) -> Vec<Heard<'a>> {
+/// All operations. `own` are the user's types that they may be of; without any, they are of a built-in one.
+pub(super) fn all<'a>(
+    rows: &[Told],
+    ops: &[Op],
+    words: &'a BTreeSet<String>,
+    own: &[&Definition],
+) -> Vec<Heard<'a>> {
+    let types: Vec<&Definition> = match own {
+        [] => SpecKind::NAMED.iter().filter_map(|kind| kind.definition()).collect(),
+        own => own.to_vec(),
+    };
     let (mut names, mut spellings) = (FxHashMap::default(), FxHashMap::default());
     // Jepsen's independent keys: each value is `[key value]`, and a call without an argument shows it.
     let values = || ops.iter().filter_map(|op| rows[op.call].some(Member::Value));
@@ -106,23 +111,40 @@ pub(super) fn all<'a>(rows: &[Told], ops: &[Op], words: &'a BTreeSet<String>) ->
             ok: None,
             tells: None,
             blames_version: false,
+            unclear: None,
             version: None,
             taken: Default::default(),
         };
+        let mut codes = Vec::new();
         for (side, row) in lines.into_iter().flatten().enumerate() {
             for (at, said) in row.said.iter().enumerate().filter(|(_, said)| may_be_argument(said)) {
-                let Some(name) = *names.entry(&*said.name).or_insert_with(|| known(&said.name)) else {
+                let (name, is_key, is_code) = *names.entry(&*said.name).or_insert_with(|| {
+                    let is = |names: &[&str]| names.contains(&&*plain(&said.name));
+                    (known(&said.name, &types), is(KEYS), is(CODES))
+                });
+                let Some(name) = name else {
+                    if is_code && matches!(said.value, Datum::Int(_)) {
+                        codes.push(&said.value);
+                        heard.taken[side].push(at);
+                    } else if is_key && heard.key.as_ref().is_none_or(|key| *key == said.value) {
+                        heard.key = Some(said.value.clone());
+                        heard.taken[side].push(at);
+                    }
                     continue;
                 };
                 heard.taken[side].push(at);
-                let member = (name, said.value.clone());
+                let member = match (name, &said.value) {
+                    // HTTP's way to write only where the key is missing.
+                    ("ifnonematch", Datum::Text(any)) if **any == *"*" => ("ifmatch", Datum::Int(0)),
+                    (name, value) => (name, value.clone()),
+                };
                 if !heard.members.contains(&member) {
                     [&mut heard.members, &mut heard.answer_members][side].push(member);
                 }
             }
         }
         if let Some(answer) = op.answer {
-            heard.hear_answer(&rows[answer]);
+            heard.hear_answer(&rows[answer], &codes);
         }
         all.push(heard);
     }
@@ -141,10 +163,10 @@ pub(super) fn all<'a>(rows: &[Told], ops: &[Op], words: &'a BTreeSet<String>) ->
             heard.result = told((heard, op)).map(|told| told.0.clone());
         }
         if is_keyed {
-            heard.split_key();
+            heard.split_key(&types);
         }
     }
-    mark_strange(&mut all);
+    mark_strange(&mut all, &types);
     all
 }
 
@@ -153,15 +175,18 @@ fn may_be_argument(said: &Said) -> bool {
 }
 
 /// Finds the answers that are words and no values: nobody passed them to a call that has a value as its argument.
-fn mark_strange(all: &mut [Heard<'_>]) {
+fn mark_strange(all: &mut [Heard<'_>], types: &[&Definition]) {
     let mut passes = FxHashMap::default();
     let mut passed = FxHashSet::default();
     for heard in &*all {
         let has_value = *passes.entry(heard.word).or_insert_with(|| {
-            let mut calls = SpecKind::NAMED.iter().flat_map(|&kind| super::definition(kind).calls());
-            // `push` goes by a dialect.
-            heard.word == "push"
-                || calls.any(|call| call.is_called(heard.word) && place(call, "value").is_some())
+            let mut calls = types.iter().flat_map(|of| of.calls().map(move |call| (of, call)));
+            calls.any(|(of, call)| {
+                let is_meant =
+                    [false, true].iter().any(|&has| of.meant(heard.word, &|_| has) == Some(call.name));
+                (is_meant || call.is_called(heard.word))
+                    && (place(call, "value").is_some() || of.is_own && !call.parameters.is_empty())
+            })
         });
         let values =
             heard.value.iter().filter(|_| has_value).chain(heard.members.iter().map(|member| &member.1));
@@ -177,7 +202,7 @@ fn mark_strange(all: &mut [Heard<'_>]) {
 }
 
 impl Heard<'_> {
-    fn hear_answer(&mut self, row: &Told) {
+    fn hear_answer(&mut self, row: &Told, codes: &[&Datum]) {
         self.outcome = row.event().flatten().unwrap_or(Outcome::Ok);
         self.result = row.get(Member::Result).cloned();
         self.ok = row.get(Member::Ok).and_then(yes_or_no);
@@ -187,10 +212,12 @@ impl Heard<'_> {
             .filter(|said| said.member.is_none() && is_error(&said.name))
             .map(|said| &said.value);
         let odd_ok = row.get(Member::Ok).filter(|_| self.ok.is_none());
-        for said in row.get(Member::Outcome).into_iter().chain(odd_ok).chain(errors) {
+        for said in
+            row.get(Member::Outcome).into_iter().chain(odd_ok).chain(errors).chain(codes.iter().copied())
+        {
             let said =
                 if let Datum::List(words) = said { words.first().unwrap_or(&Datum::Null) } else { said };
-            self.blames_version |= blames_version(said);
+            self.blames_version |= error_blames_version(said);
             let (code, named) = match said {
                 Datum::Null | Datum::Bool(_) | Datum::Int(0) => continue,
                 Datum::Text(text) if matches!(&**text, "" | "nil" | "<nil>" | "None") => continue,
@@ -198,25 +225,30 @@ impl Heard<'_> {
                 Datum::Int(code) => (Some(*code), None),
                 _ => (None, None),
             };
-            match (named, code.and_then(status).or_else(|| word(said))) {
+            match (named, error(said, code)) {
                 (Some(Outcome::Ok), _) | (_, Some(Tells::Done)) => {}
                 (Some(Outcome::Fail), _) => self.outcome = Outcome::Fail,
                 // Too many requests, or no right to ask: that says nothing about the object.
-                (_, Some(Tells::No)) if code.is_some_and(|code| code != 409 && code != 412) => {
+                (_, Some(Tells::No)) if code.is_some_and(|code| code > 0 && code != 409 && code != 412) => {
                     self.outcome = Outcome::Fail;
                 }
                 (_, Some(tells @ (Tells::No | Tells::Nothing))) => self.tells = Some(tells),
                 // An error that says no more leaves the outcome open.
-                _ => self.tells = self.tells.or(Some(Tells::Lost)),
+                (named, tells) => {
+                    self.tells = self.tells.or(Some(Tells::Lost));
+                    self.unclear = (named.is_none() && tells.is_none()).then(|| said.clone());
+                }
             }
         }
+        self.unclear.take_if(|_| self.outcome != Outcome::Ok || self.tells != Some(Tells::Lost));
         self.blames_version |= self.result.as_ref().is_some_and(blames_version);
     }
 
-    fn split_key(&mut self) {
+    fn split_key(&mut self, types: &[&Definition]) {
         let is_on_all = |call: &Call| call.is_on_all && call.is_called(self.word);
         let is_range = |two: &[Datum]| {
-            two[1] != Datum::Null && super::definition(SpecKind::OrderedMap).calls().any(is_on_all)
+            two[1] != Datum::Null
+                && types.iter().filter(|of| of.is_whole).flat_map(|of| of.calls()).any(is_on_all)
         };
         let Some(Datum::List(mut two)) =
             self.value.take_if(|value| matches!(value, Datum::List(two) if !is_range(two)))
@@ -263,8 +295,4 @@ impl Heard<'_> {
             }
         }
     }
-}
-
-fn blames_version(said: &Datum) -> bool {
-    matches!(said, Datum::Text(text) if text.len() > 8 && BAD_VERSION.contains(&&*bare(text)))
 }

@@ -1,8 +1,7 @@
 //! The names of members that are arguments or versions.
 
 use super::super::functions::plain;
-use tribunal_checker::spec::SpecKind;
-use tribunal_checker::spec::named::Call;
+use tribunal_checker::spec::named::{Call, Definition};
 
 /// Names of the version that a write expects.
 pub(super) const EXPECTED: &[&str] = &[
@@ -59,11 +58,17 @@ pub(super) fn place(call: &Call, name: &str) -> Option<usize> {
 const OPTIONS: &[&str] =
     &["reverse", "descending", "inclusive", "nx", "xx", "keepttl", "ifnonematch", "priority"];
 
-/// The name of an argument or a version that a member has.
-pub(super) fn known(name: &str) -> Option<&'static str> {
-    let calls = SpecKind::NAMED.iter().flat_map(|&kind| super::definition(kind).calls());
-    let names =
-        calls.flat_map(|call| call.parameters).flat_map(|of| of.also.split_whitespace().chain([of.name]));
+/// All names of the arguments of a type.
+pub(super) fn arguments(definition: &Definition) -> impl Iterator<Item = &'static str> + use<> {
+    definition
+        .calls()
+        .flat_map(|call| call.parameters)
+        .flat_map(|of| of.also.split_whitespace().chain([of.name]))
+}
+
+/// The name that a member has, if it is a version or an argument of one of these types.
+pub(super) fn known(name: &str, types: &[&Definition]) -> Option<&'static str> {
+    let names = types.iter().flat_map(|definition| arguments(definition));
     let plain = plain(name);
     names.chain(self::names()).chain(OPTIONS.iter().copied()).find(|known| *known == plain)
 }

@@ -3,11 +3,12 @@
 //! On a read, `version` is the one that was there. On a write people use it for the expected one, or for the new one. The reads tell
 //! which: they show a value with the version that its write names, or with a later one.
 
-use super::super::Told;
 use super::super::answers::words::Tells;
 use super::super::answers::{is_error, yes_or_no};
+use super::super::{Said, Told};
 use super::Wrong;
-use super::heard::{Heard, word};
+use super::errors::{blames_version, error, error_blames_version, word};
+use super::heard::Heard;
 use super::members::{EITHER, EXPECTED, TAGS, TOLD, is_version, named};
 use crate::names::Member;
 use rustc_hash::FxHashSet;
@@ -21,6 +22,17 @@ pub(super) fn occur(rows: &[Told]) -> bool {
         .flat_map(|row| &row.said)
         .filter(|said| matches!(said.member, None | Some(Member::Version)));
     said.map(|said| &*said.name).collect::<FxHashSet<_>>().into_iter().any(is_version)
+}
+
+/// Whether a line names the version that it expects, or is refused for its version.
+pub(super) fn are_conditions(rows: &[Told]) -> bool {
+    let is_one =
+        |said: &Said| said.member.is_none() && named(&said.name).is_some_and(|name| EXPECTED.contains(&name));
+    rows.iter().flat_map(|row| &row.said).any(|said| {
+        is_one(said)
+            || blames_version(&said.value)
+            || is_error(&said.name) && error_blames_version(&said.value)
+    })
 }
 
 fn find<'a>(members: &'a [(&str, Datum)], names: &[&str]) -> Option<&'a Datum> {
@@ -66,7 +78,7 @@ fn unpack(op: &mut Heard<'_>) {
             (_, Some(Member::Value)) => op.result = Some(value).filter(|_| is_read),
             (_, Some(_)) => op.ok = yes_or_no(&value),
             _ if value == Datum::Null || value == Datum::text("") => {}
-            _ => op.tells = word(&value).or(Some(Tells::Lost)).filter(|&tells| tells != Tells::Done),
+            _ => op.tells = error(&value, None).or(Some(Tells::Lost)).filter(|&tells| tells != Tells::Done),
         }
     }
 }
@@ -109,7 +121,14 @@ pub(super) fn settle(
                 .any(|op| find(&op.members, EITHER).is_some() && find(&op.answer_members, EITHER).is_some());
         let starts_at_zero = writes().any(|op| find(&op.members, EITHER) == Some(&Datum::Int(0)));
         is_expected = match is_wanted {
-            true => names_both || !first.is_one_line || next.max(other) > same || same == 0 && starts_at_zero,
+            // ZooKeeper's call always names the expected one.
+            true if first.word == "setdata" => true,
+            true => {
+                names_both
+                    || !first.is_one_line
+                    || next.max(other) > same
+                    || same == 0 && (starts_at_zero || repeats_a_read(all))
+            }
             // Files that tribunal wrote have a header, and keep their meaning.
             false => !has_header && (names_both || next > same || same == 0 && starts_at_zero && other > 0),
         };
@@ -150,6 +169,13 @@ pub(super) fn settle(
         op.answer_members.retain(|(name, _)| !TOLD.contains(name) && !EITHER.contains(name));
     }
     Ok(Some(if is_tagged { SpecKind::TaggedRegister } else { SpecKind::VersionedRegister }))
+}
+
+/// Whether a write that was done names a version that a read showed.
+fn repeats_a_read(all: &[Heard<'_>]) -> bool {
+    let read: FxHashSet<_> = all.iter().filter_map(|op| Some((&op.key, shown(op)?.1))).collect();
+    let mut done = all.iter().filter(|op| !reads(op) && op.outcome == Outcome::Ok && !is_refused(op));
+    done.any(|op| find(&op.members, EITHER).is_some_and(|version| read.contains(&(&op.key, version))))
 }
 
 /// How many reads show a value with the version that a write of it names, with the next one, and not with the one that is named.

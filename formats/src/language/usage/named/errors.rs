@@ -1,0 +1,72 @@
+//! What the errors and codes of systems say.
+
+use super::super::answers::words::{Tells, status, tells};
+use super::super::functions::plain;
+use tribunal_checker::history::Datum;
+
+/// Errors that say that a version did not fit.
+const BAD_VERSION: &[&str] =
+    &["errversion", "badversion", "wrongversion", "versionmismatch", "versionconflict"];
+
+/// Other refusals that may stand anywhere in the text of an error.
+const REFUSED: &[&str] = &[
+    "conditionalcheckfailed",
+    "preconditionfailed",
+    "nodeexists",
+    "nodealreadyexists",
+    "queuefull",
+    "dequefull",
+];
+
+/// ZooKeeper's return codes: a wrong version, a node that exists, and one that does not.
+const CODES: [(i64, Tells); 3] = [(-103, Tells::No), (-110, Tells::No), (-101, Tells::Nothing)];
+
+fn bare(text: &str) -> String {
+    let text = plain(text.rsplit(['.', '$']).next().unwrap_or(text));
+    text.trim_end_matches("exception").trim_end_matches("error").into()
+}
+
+/// Whether one to three neighbouring words of a text are one of these.
+fn mentions(text: &str, phrases: &[&str]) -> bool {
+    let words: Vec<String> =
+        text.split(|c: char| !c.is_alphanumeric()).filter(|word| !word.is_empty()).map(bare).collect();
+    (1..=3).flat_map(|count| words.windows(count)).any(|some| phrases.contains(&&*some.concat()))
+}
+
+/// What a word in the place of an answer says.
+pub(super) fn word(value: &Datum) -> Option<Tells> {
+    match value {
+        Datum::Text(text) => tells(text).or_else(|| match &*bare(text) {
+            word if word == "nodeexists" || BAD_VERSION.contains(&word) => Some(Tells::No),
+            "nonode" => Some(Tells::Nothing),
+            "maybe" | "errmaybe" | "connectionloss" => Some(Tells::Lost),
+            _ => None,
+        }),
+        _ => None,
+    }
+}
+
+/// What an error says: a code, a word, or a sentence around such a word.
+pub(super) fn error(said: &Datum, code: Option<i64>) -> Option<Tells> {
+    let by_code =
+        code.and_then(|code| status(code).or_else(|| Some(CODES.iter().find(|one| one.0 == code)?.1)));
+    by_code.or_else(|| word(said)).or_else(|| match said {
+        Datum::Text(text) if mentions(text, BAD_VERSION) || mentions(text, REFUSED) => Some(Tells::No),
+        // Cassandra's "no node was available" says nothing about a key.
+        Datum::Text(text) if text.contains("= NoNode ") || mentions(text, &["nodedoesnot"]) => {
+            Some(Tells::Nothing)
+        }
+        _ => None,
+    })
+}
+
+/// Whether an answer says that a version did not fit.
+pub(super) fn blames_version(said: &Datum) -> bool {
+    matches!(said, Datum::Text(text) if text.len() > 8 && BAD_VERSION.contains(&&*bare(text)))
+}
+
+/// The same of an error, which may be a sentence.
+pub(super) fn error_blames_version(said: &Datum) -> bool {
+    *said == Datum::Int(CODES[0].0)
+        || matches!(said, Datum::Text(text) if text.len() > 8 && mentions(text, BAD_VERSION))
+}

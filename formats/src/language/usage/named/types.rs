@@ -1,0 +1,171 @@
+//! The data types that a history may be of: the built-in ones, and those that the user has defined.
+
+use super::super::{Told, functions};
+use super::{Wrong, members, versions};
+use crate::error::FormatError;
+use crate::format::ReadOptions;
+use crate::names::{Member, Verb};
+use rustc_hash::{FxHashMap, FxHashSet};
+use std::collections::BTreeSet;
+use std::fmt;
+use tribunal_checker::history::Datum;
+use tribunal_checker::spec::SpecKind;
+use tribunal_checker::spec::named::{Call, Definition, Returns};
+
+/// A data type whose calls go by name.
+#[derive(Clone, Copy, Debug)]
+pub(in crate::language::usage) struct Type<'a> {
+    /// What a header calls it.
+    pub(super) name: &'a str,
+    pub(super) definition: &'static Definition,
+}
+
+impl Type<'_> {
+    pub(super) fn built_in(kind: SpecKind) -> Option<Self> {
+        Some(Self { name: kind.name(), definition: kind.definition()? })
+    }
+
+    /// What `--spec` calls it.
+    pub(super) fn option(&self) -> &str {
+        if self.definition.is_own { self.definition.description } else { self.name }
+    }
+
+    /// Whether its answers have versions. Such a type is taken only where versions show it.
+    pub(super) fn has_versions(&self) -> bool {
+        self.definition.calls().any(|call| call.returns == Returns::Versioned)
+    }
+
+    /// Whether a history with these words may be of it.
+    pub(super) fn knows(&self, words: &BTreeSet<String>) -> bool {
+        self.definition.shown_by.is_none_or(|some| some.iter().any(|word| words.contains(*word)))
+            && words.iter().all(|word| !self.calls(word, words).is_empty())
+    }
+
+    /// The calls that a word may stand for, the one of that very name first.
+    pub(super) fn calls(&self, word: &str, words: &BTreeSet<String>) -> Vec<&'static Call> {
+        let mut calls: Vec<_> = match self.definition.meant(word, &|other| words.contains(other)) {
+            Some(name) => self.definition.call(name).into_iter().collect(),
+            None => self.definition.calls().filter(|call| call.is_called(word)).collect(),
+        };
+        calls.sort_by_key(|call| functions::plain(call.name) != word);
+        calls
+    }
+}
+
+impl fmt::Display for Type<'_> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match SpecKind::named(self.name).filter(|_| !self.definition.is_own) {
+            Some(kind) => f.write_str(&kind.with_article()),
+            None => write!(f, "the type in {}", self.definition.description),
+        }
+    }
+}
+
+pub(super) fn is_client(row: &Told) -> bool {
+    !matches!(row.get(Member::Process), Some(Datum::Text(name)) if **name == *"nemesis")
+}
+
+/// The functions of these calls, in small letters without joints.
+pub(super) fn words<'a>(calls: impl Iterator<Item = &'a Told>) -> BTreeSet<String> {
+    let spelled: FxHashSet<&str> = calls.map(|row| row.function().unwrap_or_default()).collect();
+    spelled.into_iter().map(functions::plain).collect()
+}
+
+/// The user's types that the history may be of: the one that is named, or those that have all its functions where no plain type has.
+pub(in crate::language::usage) fn own_types<'a>(
+    rows: &[Told],
+    options: &'a ReadOptions,
+    spec: Option<&str>,
+) -> Vec<Type<'a>> {
+    let all = options.types.iter().map(|(name, definition)| Type { name, definition });
+    if spec.is_some() || options.types.is_empty() {
+        return all.filter(|own| Some(own.name) == spec).collect();
+    }
+    let words = words(rows.iter().filter(|row| is_call(row)));
+    let is_plain = functions::have_a_type(&words, None);
+    let fits = |own: &Type<'_>| !is_plain || own.has_versions() && versions::are_conditions(rows);
+    all.filter(|own| !words.is_empty() && own.knows(&words) && fits(own)).collect()
+}
+
+/// The first call that the nearest type lacks. That type has more of the history's functions than it lacks, and one that no plain type has.
+pub(in crate::language::usage) fn near(rows: &[Told], options: &ReadOptions) -> Option<Wrong> {
+    let calls = || rows.iter().filter(|row| is_call(row));
+    let words = words(calls());
+    let own = options.types.iter().map(|(name, definition)| Type { name, definition });
+    let has = |kind: &Type<'_>, word: &str| !kind.calls(word, &words).is_empty();
+    let lacking = |kind: &Type<'_>| words.iter().filter(|word| !has(kind, word)).count();
+    let kind = own
+        .chain(SpecKind::NAMED.iter().filter_map(|&kind| Type::built_in(kind)))
+        .filter(|kind| words.iter().any(|word| has(kind, word) && Verb::called(word).is_none()))
+        .min_by_key(lacking)
+        .filter(|kind| (1..words.len().div_ceil(2)).contains(&lacking(kind)))?;
+    let row = calls().find(|row| !has(&kind, &functions::plain(row.function().unwrap_or_default())))?;
+    let expected = format!(
+        "a function of {kind}, like most others here; see `tribunal specs {}`; leave these operations out, or define a type: \
+         `tribunal specs --for HISTORY > my-type.rhai`",
+        kind.option()
+    );
+    Some((row.line, format!("`{}`", row.function()?), expected))
+}
+
+/// An error about a function that no plain type has gives way to the one of the nearest type.
+pub(crate) fn nearer(error: FormatError, near: Option<&Wrong>) -> FormatError {
+    match near.filter(|_| error.expected.starts_with("a function")) {
+        Some((line, found, expected)) => FormatError::new(&error.file, *line, 0, found, expected).of_call(),
+        None => error,
+    }
+}
+
+fn is_call(row: &Told) -> bool {
+    row.is_operation() && row.event().is_none_or(|answer| answer.is_none()) && is_client(row)
+}
+
+/// Lets the members that are arguments of these types mean nothing else, such as `id` or `account`. Gives their names.
+///
+/// # Errors
+/// If an argument has the name of a member that every history needs.
+pub(in crate::language::usage) fn claim_members(
+    rows: &mut [Told],
+    own: &[Type<'_>],
+) -> Result<Vec<&'static str>, Wrong> {
+    use Member::{End, F, Index, Key, Outcome, Process, Start, Time, Until, Value};
+    let mut names = Vec::new();
+    for (kind, name) in
+        own.iter().flat_map(|kind| members::arguments(kind.definition).map(move |name| (kind, name)))
+    {
+        match Member::called(name) {
+            Some(Value) if name == Value.name() => {}
+            Some(
+                member @ (Process
+                | F
+                | Key
+                | Value
+                | Start
+                | End
+                | Outcome
+                | Member::Ok
+                | Member::Type
+                | Member::Result
+                | Time
+                | Index
+                | Until),
+            ) => {
+                let expected = format!("another name, because that one means \"{}\"", member.name());
+                return Err((0, format!("an argument \"{name}\" of {kind}"), expected));
+            }
+            _ => names.push(name),
+        }
+    }
+    let mut claimed = FxHashMap::default();
+    for row in rows.iter_mut().filter(|row| !names.is_empty() && row.is_operation()) {
+        for said in row.said.iter_mut().filter(|said| said.member.is_some()) {
+            if *claimed
+                .entry(said.name.clone())
+                .or_insert_with(|| names.contains(&&*functions::plain(&said.name)))
+            {
+                said.member = None;
+            }
+        }
+    }
+    Ok(names)
+}
