@@ -80,6 +80,12 @@ impl Console<'_> {
         Progress::new(&self.meter, screen, Box::new(lengths))
     }
 
+    /// Shows the steps of work that is not about histories, if somebody watches.
+    pub(super) fn progress_of_steps(&self, output: &OutputArgs) -> Progress {
+        self.meter.show_only_steps();
+        self.progress(&[], output)
+    }
+
     /// Starts to watch over the work of a run: a host ends it by its flag, else signals do. What is not told `patience` later, when all
     /// has to end, is given up.
     pub(super) fn watch_over(&self, memory: Option<u64>, patience: Duration) -> Arc<Watchdog> {

@@ -19,6 +19,8 @@ const TICK: Duration = Duration::from_millis(200);
 #[derive(Default, Debug)]
 pub(super) struct Meter {
     is_shown: AtomicBool,
+    /// The work is not about histories: only its steps are shown.
+    has_only_steps: AtomicBool,
     bytes: AtomicU64,
     /// Inputs that are read to their end.
     inputs: AtomicUsize,
@@ -35,6 +37,38 @@ pub(super) struct Step {
     text: String,
     procedures: Option<Arc<Procedures>>,
     limit: Option<Instant>,
+    begin: Instant,
+    /// How many parts are done, and how many there are; 0 if that is not known.
+    parts: [AtomicU64; 2],
+}
+
+impl Step {
+    /// Says how many parts of all are done.
+    pub(super) fn reach(&self, done: u64, all: u64) {
+        self.parts[0].store(done.min(all), Relaxed);
+        self.parts[1].store(all, Relaxed);
+    }
+
+    /// `writing the history, 40%, about 3s left`.
+    fn line(&self, elapsed: Duration) -> String {
+        let [done, all] = self.parts.each_ref().map(|parts| parts.load(Relaxed));
+        let mut parts = vec![clip(&self.text, 80)];
+        parts.extend(done.saturating_mul(100).checked_div(all).map(|share| format!("{share}%")));
+        parts.extend(
+            left(elapsed, done, all).map(|left| format!("about {left:#} left")).or_else(|| self.timeout()),
+        );
+        parts.join(", ")
+    }
+
+    fn timeout(&self) -> Option<String> {
+        Some(format!("timeout in {:#}", HumanDuration(self.limit?.saturating_duration_since(Instant::now()))))
+    }
+}
+
+/// The time that the rest takes at the same speed.
+fn left(elapsed: Duration, done: u64, all: u64) -> Option<HumanDuration> {
+    let seconds = elapsed.as_secs_f64() * all.checked_sub(done)? as f64 / done as f64;
+    Duration::try_from_secs_f64(seconds).ok().map(HumanDuration)
 }
 
 impl Meter {
@@ -49,6 +83,11 @@ impl Meter {
             let left = length.unwrap_or(u64::MAX).saturating_sub(own.fetch_add(bytes as u64, Relaxed));
             self.bytes.fetch_add(left.min(bytes as u64), Relaxed);
         }
+    }
+
+    /// From now on the line has no count of histories.
+    pub(super) fn show_only_steps(&self) {
+        self.has_only_steps.store(true, Relaxed);
     }
 
     pub(super) fn input_ends(&self) {
@@ -71,8 +110,15 @@ impl Meter {
         time: Option<Duration>,
     ) -> Option<Arc<Step>> {
         self.is_shown().then(|| {
-            let limit = time.and_then(|time| Instant::now().checked_add(time));
-            let step = Arc::new(Step { text: text.to_string(), procedures, limit });
+            let begin = Instant::now();
+            let limit = time.and_then(|time| begin.checked_add(time));
+            let step = Arc::new(Step {
+                text: text.to_string(),
+                procedures,
+                limit,
+                begin,
+                parts: Default::default(),
+            });
             let mut steps = lock(&self.steps);
             steps.retain(|step| step.strong_count() > 0);
             steps.push(Arc::downgrade(&step));
@@ -90,6 +136,10 @@ impl Meter {
 
     /// The text of the line. `lengths` are those of all inputs, where they are known.
     fn line(&self, lengths: &[Option<u64>], elapsed: Duration) -> String {
+        let step = lock(&self.steps).iter().find_map(Weak::upgrade);
+        if self.has_only_steps.load(Relaxed) {
+            return step.map(|step| step.line(step.begin.elapsed())).unwrap_or_default();
+        }
         let [inputs, found, done] = [&self.inputs, &self.found, &self.done].map(|count| count.load(Relaxed));
         let (bytes, all_bytes) = (self.bytes.load(Relaxed), lengths.iter().copied().sum::<Option<u64>>());
         let unread = lengths.len().saturating_sub(inputs);
@@ -107,11 +157,7 @@ impl Meter {
             None if bytes > 0 && unread > 0 => parts.push(format!("{} read", HumanBytes(bytes))),
             None => {}
         }
-        let step = lock(&self.steps).iter().find_map(Weak::upgrade);
-        let left = |done: u64, all: u64| {
-            let seconds = elapsed.as_secs_f64() * all.checked_sub(done)? as f64 / done as f64;
-            Duration::try_from_secs_f64(seconds).ok().map(HumanDuration)
-        };
+        let left = |done: u64, all: u64| left(elapsed, done, all);
         parts.extend(match (all, reading) {
             (Some(all), _) if done > 1 && done + 1 < all => {
                 left(done as u64, all as u64).map(|left| format!("about {left:#} left"))
@@ -119,9 +165,7 @@ impl Meter {
             (_, Some(all)) if done > 0 || step.is_none() => {
                 left(bytes, all).map(|left| format!("about {left:#} left to read"))
             }
-            _ => step.as_ref().and_then(|step| step.limit).map(|limit| {
-                format!("timeout in {:#}", HumanDuration(limit.saturating_duration_since(Instant::now())))
-            }),
+            _ => step.as_ref().and_then(|step| step.timeout()),
         });
         if let Some(step) = step {
             let procedure = step.procedures.as_ref().and_then(|procedures| procedures.running());
@@ -129,6 +173,29 @@ impl Meter {
             parts.push(clip(&step.text, 80));
         }
         parts.join(", ")
+    }
+}
+
+/// A writer that tells a step how many of the expected lines it has got.
+pub(super) struct Lines<W> {
+    pub(super) to: W,
+    pub(super) step: Option<Arc<Step>>,
+    pub(super) done: u64,
+    pub(super) all: u64,
+}
+
+impl<W: io::Write> io::Write for Lines<W> {
+    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        let written = self.to.write(bytes)?;
+        if let Some(step) = &self.step {
+            self.done += bytes[..written].iter().map(|&byte| u64::from(byte == b'\n')).sum::<u64>();
+            step.reach(self.done, self.all);
+        }
+        Ok(written)
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        self.to.flush()
     }
 }
 
@@ -257,5 +324,15 @@ mod tests {
         (0..6).for_each(|_| meter.history_found());
         (0..2).for_each(|_| meter.history_done());
         assert_eq!(meter.line(&lengths, elapsed), "2 of 6 histories, about 20s left");
+    }
+
+    #[test]
+    fn the_time_left_of_a_step_follows_from_its_parts() {
+        let meter = Meter::default();
+        meter.is_shown.store(true, Relaxed);
+        let step = meter.step(format_args!("writing"), None, None).unwrap();
+        assert_eq!(step.line(Duration::from_secs(10)), "writing");
+        step.reach(1, 4);
+        assert_eq!(step.line(Duration::from_secs(10)), "writing, 25%, about 30s left");
     }
 }

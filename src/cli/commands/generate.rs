@@ -4,6 +4,8 @@ use super::Failure;
 use crate::cli::args::{OutputArgs, format_parser, model_parser, spec_parser};
 use crate::cli::console::{Console, Output};
 use crate::cli::exit::Exit;
+use crate::cli::progress::Lines;
+use crate::report::count;
 use clap::Args;
 use clap::builder::{PossibleValuesParser, TypedValueParser};
 use tribunal_checker::history::NEVER;
@@ -107,8 +109,10 @@ pub(in crate::cli) struct GenerateArgs {
 pub(super) fn run(args: &GenerateArgs, console: &mut Console<'_>) -> Result<Exit, Failure> {
     let crashes = args.crashes.unwrap_or(if args.model.is_recovery() { 3 } else { 0 });
     if crashes > 0 && args.untimed {
-        return Err(Failure::Usage("a crash without a time tells nothing: leave out --untimed".into()));
+        return Err(Failure::Usage("a crash needs a time: leave out --untimed".into()));
     }
+    let progress = console.progress_of_steps(&args.output);
+    let making = progress.step(format_args!("making {}", count(args.operations, "operation")), None, None);
     let loses = args.model == Model::BufferedDurableLinearizable;
     let generated = if loses { generate_losing(&args.options(), crashes) } else { generate(&args.options()) };
     let mut generated = generated.map_err(|error| Failure::Usage(error.to_string()))?;
@@ -117,11 +121,24 @@ pub(super) fn run(args: &GenerateArgs, console: &mut Console<'_>) -> Result<Exit
         generated.history = generated.history.crashed_at(&times);
     }
     let mut output = Output::open(&args.output, &mut *console.stdout)?;
-    match write(&generated.history, args.format, &mut output) {
+    drop(making);
+    // The line would stand between the operations on a terminal.
+    let progress = (!output.terminal).then_some(progress);
+    let step =
+        progress.as_ref().and_then(|progress| progress.step(format_args!("writing the history"), None, None));
+    let lines_each = match args.format.name() {
+        "jsonl" => 1,
+        "edn" => 2,
+        _ => 0,
+    };
+    let mut lines =
+        Lines { to: &mut output, step, done: 0, all: lines_each * generated.history.len() as u64 };
+    match write(&generated.history, args.format, &mut lines) {
         Err(tribunal_formats::WriteError::Io(error)) => return Err(error.into()),
         Err(error) => return Err(Failure::Usage(error.to_string())),
         Ok(()) => output.finish()?,
     }
+    drop(progress);
     if let Some(violation) = args.violation {
         let planted: Vec<String> = generated.planted.iter().map(ToString::to_string).collect();
         writeln!(console.stderr, "planted {}: operations {}", violation.name(), planted.join(", "))?;

@@ -44,13 +44,17 @@ pub(in crate::cli) struct MergeArgs {
 pub(super) fn run(args: &MergeArgs, console: &mut Console<'_>) -> Result<Exit, Failure> {
     let mut stdin = console.take_stdin();
     let mut parts = Vec::new();
-    for path in &args.results {
+    let progress = console.progress_of_steps(&args.output);
+    let step = progress.step(format_args!("reading results"), None, None);
+    for (done, path) in (0..).zip(&args.results) {
+        step.iter().for_each(|step| step.reach(done, args.results.len() as u64));
         let name = path.to_string_lossy().into_owned();
         let text =
             read(path, &mut stdin).map_err(|error| Failure::Usage(format!("cannot read {name}: {error}")))?;
         parts.extend(Part::read(&name, &text).map_err(Failure::Usage)?);
     }
     let Merged { histories, complaints, unknown, require_ops, required } = parts::merge(parts);
+    drop(progress);
     let unknown_passes = args.unknown.or(unknown) == Some(UnknownArg::Warn);
     let require_ops = args.require_ops.or(require_ops).unwrap_or(0);
     let mut output = Output::open(&args.output, &mut *console.stdout)?;

@@ -151,7 +151,9 @@ pub(super) fn run(args: &QuorumArgs, console: &mut Console<'_>) -> Result<Exit, 
     inputs::spare(args.config.as_slice(), &args.output)?;
     let mut outcome = flags::read(args, &mut console.take_stdin())
         .and_then(|value| quorum_config::decode(&value))
-        .and_then(|config| evaluate::evaluate(&config, args.timeout, args.quorums))
+        .and_then(|config| {
+            evaluate::evaluate(&config, args.timeout, args.quorums, &console.progress_of_steps(&args.output))
+        })
         .map_err(|error| Failure::Usage(error.to_string()))?;
     let mut output = Output::open(&args.output, &mut *console.stdout)?;
     output.print(&match args.format {

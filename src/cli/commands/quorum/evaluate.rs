@@ -1,6 +1,6 @@
 //! A configuration to everything that is reported of it.
 
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use tribunal_formats::quorum_config::{QuorumConfig, Staleness, Subject};
 use tribunal_quorum::dialect::{self, DialectReport};
@@ -10,6 +10,7 @@ use tribunal_quorum::{
     measure, minimal_quorums, what_ifs,
 };
 
+use crate::cli::progress::Meter;
 use crate::report::quorum::{Listing, Outcome, Product, Stale, Visibility};
 
 /// Systems of more replicas are not asked for their load unless a workload is given.
@@ -17,16 +18,33 @@ const MOST_UNASKED: usize = 128;
 /// The probability of freshness whose time is given.
 const NEARLY_SURE: f64 = 0.999;
 
+/// The limits of the work, and where it shows how far it is.
+struct Work<'a> {
+    limits: Limits,
+    meter: &'a Meter,
+}
+
+impl Work<'_> {
+    /// Does one step, and shows `text` meanwhile.
+    fn step<T>(&self, text: &str, work: impl FnOnce(&Limits) -> T) -> T {
+        let left = self.limits.deadline.map(|deadline| deadline.saturating_duration_since(Instant::now()));
+        let _step = self.meter.step(format_args!("{text}"), None, left);
+        work(&self.limits)
+    }
+}
+
 /// Checks first, then measures: where time runs out, the verdict is what is left.
 pub(super) fn evaluate(
     config: &QuorumConfig,
     timeout: Duration,
     quorums: usize,
+    meter: &Meter,
 ) -> Result<Outcome, QuorumError> {
-    let limits = Limits::within(timeout);
+    let work = Work { limits: Limits::within(timeout), meter };
     match &config.subject {
         Subject::System { system, rules } => {
-            let judgement = judge(system, rules, &limits)?;
+            let judgement =
+                work.step("checking that the quorums meet", |limits| judge(system, rules, limits))?;
             let asked = config.workload.clone();
             let unasked = || (system.replicas().len() <= MOST_UNASKED).then(|| Workload::reads(0.5));
             // Stand-ins answer in the replicas' place, whatever the thresholds are.
@@ -38,16 +56,17 @@ pub(super) fn evaluate(
                 asked.or_else(unasked).as_ref(),
                 [sloppy; 2],
                 quorums,
-                &limits,
+                &work,
             )?;
             if !sloppy {
-                outcome.what_ifs = what_ifs(system, rules, &limits);
+                outcome.what_ifs =
+                    work.step("trying other configurations", |limits| what_ifs(system, rules, limits));
             }
             Ok(outcome)
         }
         Subject::Product(settings) => {
             let DialectReport { product, mut system, judgement, statements, pairs } =
-                dialect::judge(settings, &limits)?;
+                work.step("checking the settings", |limits| dialect::judge(settings, limits))?;
             for replica in system.replicas_mut() {
                 replica.fail_p = config.fail_p;
             }
@@ -58,7 +77,7 @@ pub(super) fn evaluate(
             let workload = config.workload.clone().or_else(unasked);
             let outlives = settings.outlives_replicas();
             let mut outcome =
-                measured(config, &system, judgement, workload.as_ref(), outlives, quorums, &limits)?;
+                measured(config, &system, judgement, workload.as_ref(), outlives, quorums, &work)?;
             outcome.product = Some(Product { name: product, statements, pairs });
             Ok(outcome)
         }
@@ -72,25 +91,29 @@ fn measured(
     workload: Option<&Workload>,
     outlives: [bool; 2],
     quorums: usize,
-    limits: &Limits,
+    work: &Work<'_>,
 ) -> Result<Outcome, QuorumError> {
     let down = system.set_of("down", &config.down)?;
-    let mut measures = measure(system, workload, &down, limits);
+    let mut measures = work.step("computing resilience, availability and load", |limits| {
+        measure(system, workload, &down, limits)
+    });
     for (tolerance, outlives) in [&mut measures.reads, &mut measures.writes].into_iter().zip(outlives) {
         if outlives {
             *tolerance = tolerance.unbounded(system);
         }
     }
     let listed = |formula: &Formula| -> Option<Result<Listing, Stopped>> {
-        let list =
-            || minimal_quorums(formula, quorums, limits).map(|(quorums, all)| Listing { quorums, all });
-        (quorums > 0).then(list)
+        let list = || work.step("listing quorums", |limits| minimal_quorums(formula, quorums, limits));
+        (quorums > 0).then(|| list().map(|(quorums, all)| Listing { quorums, all }))
     };
     Ok(Outcome {
         requirements: config.require.hold(&measures),
         what_ifs: Vec::<WhatIf>::new(),
         listings: [listed(system.reads()), listed(system.writes())],
-        staleness: config.staleness.as_ref().map(|asked| stale(asked, limits)),
+        staleness: config
+            .staleness
+            .as_ref()
+            .map(|asked| work.step("simulating stale reads", |limits| stale(asked, limits))),
         product: None,
         system: system.clone(),
         judgement,
