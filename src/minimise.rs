@@ -4,11 +4,12 @@ use std::borrow::Cow;
 use tribunal_checker::certificate::{OneStep, Refutation};
 use tribunal_checker::engine::{Options, crashed};
 use tribunal_checker::history::{Function, History, MicroOp, OpId, Outcome};
-use tribunal_checker::limits::Limits;
+use tribunal_checker::limits::{Limits, Meter};
 use tribunal_checker::model::Model;
 use tribunal_checker::shrink::{ShrinkOptions, Shrunk, shrink};
 use tribunal_checker::spec::SpecKind;
 use tribunal_checker::steps::{Steps, steps};
+use tribunal_versions::{self as store, log, stream};
 
 /// How many operations the parts that are tried for a report may have together, beside so many for each operation of the
 /// history: to explain must not take longer than to check.
@@ -40,6 +41,31 @@ pub(crate) struct Smallest {
     pub(crate) part: Option<Shrunk>,
     /// How the history goes up to it, where the model asks for one order.
     pub(crate) steps: Option<Steps>,
+    /// What is wrong, where the answers carry their order.
+    pub(crate) numbered: Option<Numbered>,
+}
+
+/// A violation of a store, a log or a stream as data. A certificate has only its sentence.
+pub(crate) enum Numbered {
+    Store(store::Violation),
+    Log(log::Finding),
+    Stream(stream::Violation),
+}
+
+impl Numbered {
+    /// Repeats the check of the history.
+    fn of(history: &History, limits: &Limits) -> Option<Self> {
+        let meter = Meter::start(limits);
+        let limits = store::Limits { stop: &|| meter.check().is_err(), ..store::Limits::default() };
+        if let Some(store::Verdict::Violated(found)) = history.store().map(|of| store::judge(of, &limits)) {
+            return Some(Self::Store(found));
+        }
+        if let Some(stream::Verdict::Violated(found)) = history.stream().map(|of| stream::judge(of, &limits))
+        {
+            return Some(Self::Stream(found));
+        }
+        log::judge(history.log()?).into_iter().next().map(Self::Log)
+    }
 }
 
 /// A smallest violated part of a [settled] history for a report, with bounded effort, which is counted in work, and within the limits; `settle` as in
@@ -59,7 +85,7 @@ pub(crate) fn smallest(
         refutation,
         Refutation::Transactions(_) | Refutation::Versions { .. } | Refutation::Promise { .. }
     ) {
-        return Smallest::default();
+        return Smallest { numbered: Numbered::of(history, limits), ..Smallest::default() };
     }
     let tables = TABLES + TABLES_EACH * history.len() as u64;
     let memory = Some(limits.memory.map_or(tables, |most| most.min(tables)));
@@ -71,17 +97,17 @@ pub(crate) fn smallest(
         && history.len() > LONG
         && model != Model::Sequential
     {
-        return Smallest { part: None, steps: steps(history, model, spec, &[*stuck], &check) };
+        return Smallest { steps: steps(history, model, spec, &[*stuck], &check), ..Smallest::default() };
     }
     let effort = EFFORT + EFFORT_EACH * history.len() as u64;
     let options = ShrinkOptions { check, effort };
     let shrunk = shrink(history, model, spec, refutation, &options);
     if matches!(refutation, Refutation::Clocked { .. }) {
-        return Smallest { part: Some(shrunk), steps: None };
+        return Smallest { part: Some(shrunk), ..Smallest::default() };
     }
     let steps = steps(history, model, spec, &shrunk.operations, &options.check);
     let is_true = shrunk.refutation().is_some_and(|told| !hides_a_write(history, &told));
-    Smallest { part: is_true.then_some(shrunk), steps }
+    Smallest { part: is_true.then_some(shrunk), steps, numbered: None }
 }
 
 /// Whether a part's refutation says that nobody wrote a value which the whole history writes: true of the part alone.

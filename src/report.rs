@@ -231,7 +231,7 @@ pub(crate) enum ReportFormat {
     Human,
     /// One JSON array
     Json,
-    /// One JSON object a line
+    /// One JSON object on each line
     Jsonl,
     /// JUnit XML, for CI systems
     Junit,

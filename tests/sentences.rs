@@ -7,6 +7,10 @@
 mod claims;
 #[path = "sentences/log.rs"]
 mod log;
+#[path = "sentences/numbered.rs"]
+mod numbered;
+#[path = "sentences/pictures.rs"]
+mod pictures;
 #[path = "cli/support.rs"]
 #[expect(dead_code, reason = "shared with the tests of the command line")]
 mod support;
@@ -98,7 +102,17 @@ fn every_sentence_is_true_of_the_whole_recording() {
                 if result["verdict"] != "violated" {
                     continue;
                 }
-                match Recording::new(&lines, &result).kind() {
+                let recording = Recording::new(&lines, &result);
+                match recording.correction().filter(|_| recording.has_true_lane()) {
+                    Some(kind) => *kinds.entry(kind).or_default() += 1,
+                    None => wrong.push(format!(
+                        "{spec} {seed} {}: {}\n{}",
+                        result["model"],
+                        result["explanation"],
+                        if is_long { "" } else { &text }
+                    )),
+                }
+                match recording.kind() {
                     Some(kind) => *kinds.entry(kind).or_default() += 1,
                     None => wrong.push(format!(
                         "{spec} {seed} {}: {}\n{}",
@@ -112,7 +126,7 @@ fn every_sentence_is_true_of_the_whole_recording() {
     }
     println!("{} sentences of {} kinds: {kinds:#?}", kinds.values().sum::<usize>(), kinds.len());
     assert!(wrong.is_empty(), "false, or of an unknown kind:\n{}", wrong.join("\n"));
-    assert!(kinds.len() >= 35);
+    assert!(kinds.len() >= 55);
 }
 
 #[test]

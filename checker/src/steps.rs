@@ -17,9 +17,11 @@
 
 mod course;
 mod named;
+mod part;
 mod possible;
 
 pub use course::{Held, course};
+pub use part::{after_each, allowed};
 
 use crate::engine::{Options, answer, check};
 use crate::evidence::{Refutation, Witness};

@@ -189,7 +189,7 @@ pub(super) fn clocked(history: &History, model: Model, settle: i64) -> Cow<'_, H
 #[derive(Args, Clone, Debug)]
 #[command(next_help_heading = "Limits")]
 pub(super) struct LimitArgs {
-    /// Threads [default: one a core]
+    /// Threads [default: one for each core]
     #[arg(long, value_name = "N")]
     threads: Option<NonZeroUsize>,
 

@@ -218,7 +218,7 @@ impl Watchdog {
             && process::is_own()
         {
             let look = Look::detect(stderr().is_terminal());
-            eprintln!("{}: ended ({stop}) before all results were told", look.paint(Role::Bad, "error"));
+            eprintln!("{}: ended ({stop}) before all results were printed", look.paint(Role::Bad, "error"));
             std::process::exit(Exit::Unknown as i32);
         }
         let stop = self.over().or_else(|| (held > memory).then_some(Stop::Memory));

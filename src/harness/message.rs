@@ -95,8 +95,8 @@ pub(super) fn explained<S: SequentialSpec>(
 
 fn others_do_not_matter(others: usize) -> String {
     match others {
-        1 => "The other call does not matter for this.".into(),
-        others => format!("The other {others} calls do not matter for this."),
+        1 => "The other operation does not matter for this.".into(),
+        others => format!("The other {others} operations do not matter for this."),
     }
 }
 

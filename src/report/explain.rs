@@ -69,7 +69,7 @@ pub(crate) fn explain(
     smallest: &Smallest,
 ) -> Explanation {
     if let Some(explanation) = protocols::tell(history, refutation, smallest) {
-        return explanation;
+        return story::view::add(history, model, spec, explanation);
     }
     let explanation = explained(history, model, spec, refutation, smallest);
     near::add(history, model, spec, story::view::add(history, model, spec, explanation))
@@ -90,12 +90,14 @@ fn explained(
         let guilty = operations.first().copied();
         let told =
             Told::sentence(text.to_string(), guilty.into_iter().collect(), operations.clone(), Vec::new());
-        return made(told, nearest(operations, guilty), false, &|op| op);
+        let told = made(told, nearest(operations, guilty), false, &|op| op);
+        return story::versions::add(history, smallest.numbered.as_ref(), told);
     }
     if let Refutation::Transactions(refuted) = refutation {
         let (told, names) = isolation::tell(history, refuted);
         let shown = nearest(&told.named, told.guilty.first().copied());
-        return Explanation { names, ..made(told, shown, false, &|op| op) };
+        let told = Explanation { names, ..made(told, shown, false, &|op| op) };
+        return story::transactions::add(history, &refuted.0, told);
     }
     if let Some(steps) = &smallest.steps {
         return story::tell(history, model, spec, steps, smallest.part.as_ref());
@@ -185,7 +187,8 @@ impl Part<'_> {
                     Some((stuck, reason)) => {
                         Told::sentence(reason.sentence, vec![stuck], reason.with, Vec::new())
                     }
-                    None => self.by_orders(*stuck),
+                    // A write has no answer that could be wrong.
+                    None => self.by_orders(stuck.filter(|&op| self.history.function(op) != Function::Write)),
                 }
             }
             Refutation::Transactions(refuted) => isolation::tell(self.history, refuted).0,

@@ -234,7 +234,7 @@ impl Page {
                                         @else { a href={ "#h" (section.order) } { (clip(&section.name)) } }
                                     }
                                     td { span class={ "word small " (colour(section)) } { (gist(section)) } }
-                                    td { (shortened(gravest(section).map_or("", |case| &case.message), 120)) }
+                                    td { (shortened(gravest(section).map_or("", |case| &case.message), 240)) }
                                 }
                             }
                         }

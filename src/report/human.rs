@@ -252,13 +252,12 @@ pub(crate) fn picture(history: &History, explanation: &Explanation, look: &Look)
 
 /// The order of operations up to the one that does not fit, each with what the object held after it.
 fn walk(history: &History, explanation: &Explanation, look: &Look) -> String {
-    let Some(Walk { earlier, steps }) = &explanation.walk else {
-        let told = "there are no further steps to show: the operations above contradict each other";
+    let Some(Walk { name, earlier, steps }) = &explanation.walk else {
+        let told = "there are no further steps to show, because the operations above contradict each other";
         return paragraph(told, "  ", look, Role::Faint) + "\n";
     };
     let told = |op: OpId| format!("{}  {}", place(history, op), explanation.did(history, op));
     let width = steps.iter().map(|step| plain_width(&told(step.0))).max().unwrap_or(0).min(look.width / 2);
-    let name = explanation.lane.as_ref().map_or("state", |lane| lane.name.as_str());
     let mut text = format!("  step by step: each operation, and the row \"{name}\" after it\n");
     if *earlier > 0 {
         text.push_str(&look.paint(Role::Faint, &format!("  … {} before\n", count(*earlier, "step"))));

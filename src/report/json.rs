@@ -28,9 +28,23 @@ pub(super) struct ExplanationObject<'a> {
     operations: Vec<u32>,
     orders: Vec<OrderObject>,
     text: &'a str,
+    /// The operations that do not fit, and what they should have done.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    wrong: Vec<u32>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    instead: Option<&'a str>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    state: Option<StateObject<'a>>,
     /// The ids in the recording, by operation.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     ids: BTreeMap<u32, BTreeMap<String, String>>,
+}
+
+/// The lane of the picture.
+#[derive(Serialize)]
+struct StateObject<'a> {
+    name: &'a str,
+    held: &'a [(i64, String)],
 }
 
 #[derive(Serialize)]
@@ -58,6 +72,9 @@ impl<'a> ExplanationObject<'a> {
             operations: ids(&explanation.operations),
             orders: explanation.orders.iter().map(order).collect(),
             text: &explanation.text,
+            wrong: ids(&explanation.guilty),
+            instead: explanation.instead.as_deref(),
+            state: explanation.lane.as_ref().map(|lane| StateObject { name: &lane.name, held: &lane.held }),
             ids: explanation
                 .operations
                 .iter()

@@ -182,7 +182,7 @@ impl Picture {
         let hidden = |edge: &&Edge| match edge.why {
             Why::ProgramOrder | Why::RealTime => false,
             // With a lane, arrows only show how a client came to know of a write.
-            _ if explanation.lane.is_some() => edge.why == Why::ReadsFrom,
+            _ if explanation.lane.is_some() => matches!(edge.why, Why::ReadsFrom | Why::Sync),
             // Where a read is told to be wrong, the arrow is what leaps over the truth.
             Why::ReadsFrom => explanation.circle || explanation.guilty.contains(&edge.to),
             _ => explanation.circle,
@@ -297,7 +297,7 @@ fn held(lane: &Lane, layout: &Layout, available: usize, look: &Look) -> String {
         line.push_str(mark);
         line.push_str(&fitting(&text.replace('…', look.pick("…", "...")), room));
     }
-    line.trim_end().to_owned()
+    line.trim_end_matches([' ', '│', '|']).to_owned()
 }
 
 /// As much of a text as fits; nothing where that says nothing.

@@ -83,7 +83,7 @@ fn what_is_missing_or_comes_twice_is_told() {
         (&[one, three][..], "missing: shard 2/3"),
         (&[one, one, two, three], "shard 1/3 is in 1-of-3.results already"),
         (&[one, "cut", three], "was the run cut short?"),
-        (&[one, "lost", three], "results, and"),
+        (&[one, "lost", three], "results, but it has"),
         (&[one, "other-run", three], "of another run"),
         (&[one, two, three, "1-of-2.results"], "of another partition"),
     ] {

@@ -12,7 +12,7 @@ pub(crate) struct Recording<'a> {
     sentence: &'a str,
 }
 
-fn fits(pattern: &str, text: &str) -> bool {
+pub(crate) fn fits(pattern: &str, text: &str) -> bool {
     let Some((head, rest)) = pattern.split_once('*') else { return pattern == text };
     text.strip_prefix(head)
         .is_some_and(|text| (0..=text.len()).any(|at| text.get(at..).is_some_and(|text| fits(rest, text))))
@@ -22,6 +22,9 @@ fn fits(pattern: &str, text: &str) -> bool {
 macro_rules! claims {
     ($of:expr; $($form:literal => $holds:expr,)*) => { $(if fits(&format!($form), $of) && $holds { return Some($form); })* };
 }
+
+#[path = "corrections.rs"]
+mod corrections;
 
 fn who(op: &Op) -> String {
     format!("P{}", op["process"])

@@ -57,6 +57,56 @@ fn staleness_has_a_unit() {
     assert!(out.contains("delta = 50 ms"), "{out}");
 }
 
+/// The first line of progress that has `word` in it. The work goes on in its thread.
+fn first_progress(
+    command: &'static str,
+    word: &str,
+    mut out: impl tribunal::cli::Terminal + Send + 'static,
+) -> String {
+    let (mut host, line) = (tribunal::cli::Host::default(), Arc::<Mutex<String>>::default());
+    host.progress = Some(Arc::clone(&line));
+    let work =
+        std::thread::spawn(move || host.run(command.split(' '), std::io::empty(), &mut out, &mut Vec::new()));
+    while !line.lock().unwrap().contains(word) && !work.is_finished() {
+        std::thread::sleep(std::time::Duration::from_millis(50));
+    }
+    line.lock().unwrap().clone()
+}
+
+/// A reader that takes some bytes, and then waits until the other end of its channel is dropped.
+struct Stalls(usize, std::sync::mpsc::Receiver<()>);
+
+impl std::io::Write for Stalls {
+    fn write(&mut self, bytes: &[u8]) -> std::io::Result<usize> {
+        if self.0 == 0 {
+            _ = self.1.recv_timeout(std::time::Duration::from_secs(60));
+            return Err(std::io::ErrorKind::BrokenPipe.into());
+        }
+        self.0 = self.0.saturating_sub(bytes.len());
+        Ok(bytes.len())
+    }
+
+    fn flush(&mut self) -> std::io::Result<()> {
+        Ok(())
+    }
+}
+
+impl tribunal::cli::Terminal for Stalls {}
+
+#[test]
+fn generate_shows_how_much_is_written() {
+    let (_alive, ends) = std::sync::mpsc::channel();
+    let seen = first_progress("tribunal generate -n 50000", "left", Stalls(1 << 20, ends));
+    assert!(seen.contains("writing the history, ") && seen.contains("%, about "), "{seen}");
+}
+
+#[test]
+fn quorum_shows_its_step() {
+    let command = "tribunal quorum -n 31 -r 1 -w 1 --delay exponential:1 --trials 10000000 --timeout 4s";
+    let seen = first_progress(command, "simulating", Vec::new());
+    assert!(seen.contains("simulating stale reads, timeout in") && !seen.contains("histor"), "{seen}");
+}
+
 #[test]
 fn progress_names_the_count_and_the_procedure() {
     let (mut host, line) = (tribunal::cli::Host::default(), Arc::<Mutex<String>>::default());
@@ -72,4 +122,11 @@ fn progress_names_the_count_and_the_procedure() {
     interrupt.store(true, Ordering::SeqCst);
     assert_eq!(work.join().unwrap(), 3);
     assert!(seen.contains("0 of 1 history, timeout in") && seen.ends_with("linearizable: -"), "{seen}");
+}
+
+#[test]
+fn a_second_delivery_is_shrunk_with_the_first() {
+    let twice = "1: Enq(q)m0@[0,1] Enq(q)m1@[2,3]\n2: Deq(q)m0@[4,5] Deq(q)m1@[6,7]\n3: Deq(q)m1@[8,9]\n";
+    let out = run_in(folder(&[("h", twice)]).path(), &["shrink", "h"]).out;
+    assert!(out.contains("3 of 5 operations show it") && out.contains("Enq(q)m1"), "{out}");
 }

@@ -227,13 +227,13 @@ impl Violation {
                 format!("nobody can have made revision {revision}{changed}{told}")
             }
             Fault::RealTime => format!(
-                "{} was over before {} began, but its answer has revision {revision} and comes after it",
+                "{} had revision {revision} and was over before {} began, but the revisions put them in the other order",
                 one(0),
                 one(1)
             ),
             Fault::Answer(mismatch) => {
                 let made = match self.operations.get(1) {
-                    Some(_) => format!(", since {}", one(1)),
+                    Some(_) => format!(", after {}", one(1)),
                     None => String::new(),
                 };
                 format!("{}, at revision {revision}, {}{made}", one(0), differs(history, mismatch))
@@ -299,7 +299,7 @@ fn differs(history: &History, mismatch: &Mismatch) -> String {
     };
     match mismatch {
         Mismatch::Entry { told, held: was } => format!(
-            "has {} = {} of revision {}{}, but {}",
+            "returned {} = {} of revision {}{}, but {}",
             text(history.key(told.key)),
             value(history, told.value),
             told.modified,

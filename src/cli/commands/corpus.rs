@@ -39,7 +39,7 @@ pub(in crate::cli) struct CorpusArgs {
 
 #[derive(ValueEnum, Clone, Copy, PartialEq, Eq, Debug)]
 enum CorpusFormat {
-    /// A line a history
+    /// One line for each history
     Human,
     /// One JSON object for each history and model
     Jsonl,

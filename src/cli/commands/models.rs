@@ -64,7 +64,7 @@ fn list(look: &Look) -> String {
         let name = look.paint(Role::Name, &format!("{:width$}", model.name()));
         text.push_str(&format!("{name}  {}\n", about(model).line));
     }
-    text.push_str("\nEach implies those below it, but for recoverable-linearizable and transient-atomic, of which neither implies the other;\nlinearizable implies durable-linearizable.\n");
+    text.push_str("\nEach implies those below it, except that recoverable-linearizable and transient-atomic do not imply each other;\nlinearizable implies durable-linearizable.\n");
     text.push_str(&levels::list(look));
     text.push_str(&promises::list(look));
     text.push_str("\n`tribunal models NAME` explains one.\n");

@@ -9,7 +9,7 @@ use crate::cli::exit::{Exit, Tally};
 use crate::cli::inputs::{self, Input};
 use crate::cli::watchdog::{self, Watchdog};
 use crate::minimise::Smallest;
-use crate::report::{Look, count, explain, picture, plain};
+use crate::report::{Explanation, Look, count, explain, picture, plain};
 use crate::text::{clean, clean_lines};
 use clap::Args;
 use exports::{Export, Exports};
@@ -20,7 +20,7 @@ use std::sync::Arc;
 use std::time::Instant;
 use tribunal_checker::certificate::Refutation;
 use tribunal_checker::engine::{self, Judgement, Options, violates};
-use tribunal_checker::history::{History, OpId};
+use tribunal_checker::history::{Function, History, OpId};
 use tribunal_checker::limits::{Limits, Stop};
 use tribunal_checker::model::Model;
 use tribunal_checker::shrink::{ShrinkOptions, Shrunk, shrink};
@@ -206,9 +206,13 @@ impl Session<'_> {
                 let steps = is_plain
                     .then(|| steps(&history, model, spec, &shrunk.operations, &options.check))
                     .flatten();
-                let smallest = Smallest { part: Some(shrunk), steps };
-                self.tell(&name, &history, spec, &refutation, &smallest)?;
-                let Some(shrunk) = smallest.part else { return Ok(()) };
+                let smallest = Smallest { part: Some(shrunk), steps, numbered: None };
+                let explanation = explain(&history, self.args.model, spec, &refutation, &smallest);
+                let Some(mut shrunk) = smallest.part else { return Ok(()) };
+                keep_sources(&history, &mut shrunk, &explanation.operations, |part| {
+                    violates(part, model, spec, &options.check) == Some(true)
+                });
+                self.tell(&name, &history, &shrunk, explanation)?;
                 watchdog.meter().aside(|| self.print(&name, &history, spec, &shrunk, output))
             }
         }
@@ -219,17 +223,14 @@ impl Session<'_> {
         &mut self,
         name: &str,
         history: &History,
-        spec: SpecKind,
-        refutation: &Refutation,
-        smallest: &Smallest,
+        shrunk: &Shrunk,
+        mut explanation: Explanation,
     ) -> Result<(), Failure> {
-        let Some(shrunk) = &smallest.part else { return Ok(()) };
         let mut message = self.found(history, shrunk);
         if !shrunk.minimal {
-            message.push_str("; a limit was reached, and a smaller part may do");
+            message.push_str("; a limit was reached, so there may be a smaller part");
         }
         self.say(name, &message);
-        let mut explanation = explain(history, self.args.model, spec, refutation, smallest);
         explanation.ids = self.lines.ids(history, &explanation.operations);
         self.remarks.push_str(&picture(history, &explanation, &self.look));
         Ok(self.exports.write(history, Some(&explanation), name)?)
@@ -291,6 +292,33 @@ impl Session<'_> {
         out.extend(format!("expect: {} no\n", self.args.model).bytes());
         out.extend(text);
         out
+    }
+}
+
+/// A message that was delivered twice shrinks to one delivery of a message that nobody sent, which looks like another bug. So where a
+/// part takes a value without putting it in, it gets back the `shown` operations on that value, if it is still violated with them.
+fn keep_sources(
+    history: &History,
+    shrunk: &mut Shrunk,
+    shown: &[OpId],
+    is_violated: impl Fn(&History) -> bool,
+) {
+    let takes =
+        |op: &OpId| matches!(history.function(*op), Function::Dequeue | Function::Pop | Function::Poll);
+    let value = |op: &OpId| history.micros(*op).next().map(|micro| (micro.key(), micro.value));
+    let is_put = |ops: &[OpId], take: &OpId| ops.iter().any(|op| !takes(op) && value(op) == value(take));
+    let lacks = |op: &&OpId| is_put(shown, op) && !is_put(&shrunk.operations, op);
+    let lacking: Vec<_> = shrunk.operations.iter().filter(|op| takes(op)).filter(lacks).map(value).collect();
+    if lacking.is_empty() {
+        return;
+    }
+    let mut operations = shrunk.operations.clone();
+    operations.extend(shown.iter().filter(|op| lacking.contains(&value(op))));
+    operations.sort_unstable();
+    operations.dedup();
+    let part = history.subset(&operations, &shrunk.pending);
+    if is_violated(&part) {
+        (shrunk.operations, shrunk.history, shrunk.judgement) = (operations, part, None);
     }
 }
 

@@ -22,7 +22,7 @@ pub(crate) struct Explanation {
     pub(crate) circle: bool,
     /// The operations violate the model by themselves.
     pub(crate) complete: bool,
-    /// What the object held, where one order tells it.
+    /// What the object held.
     pub(crate) lane: Option<Lane>,
     /// What the wrong operation should have found.
     pub(crate) instead: Option<String>,
@@ -31,6 +31,8 @@ pub(crate) struct Explanation {
     /// The way up to the violation, where one order tells it.
     pub(crate) walk: Option<Walk>,
     pub(crate) missed: Option<Missed>,
+    /// Of transactions: the key on which the violation shows.
+    pub(crate) key: Option<KeyId>,
     /// Of the log of a protocol: the picture of its events, which stands in the place of operations.
     pub(crate) figure: Option<Figure>,
     /// The names and values of the ids on the operations' lines.
@@ -40,6 +42,8 @@ pub(crate) struct Explanation {
 /// The last steps before a violation.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(crate) struct Walk {
+    /// What the state after each step is called: `x holds`.
+    pub(crate) name: String,
     /// How many come before them.
     pub(crate) earlier: usize,
     /// Each operation, with what the object held after it.

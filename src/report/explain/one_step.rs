@@ -22,6 +22,14 @@ impl Part<'_> {
     /// The write that a read should have seen, and what it should have returned.
     pub(super) fn missed(&self, kind: OneStep, read: OpId, with: &[OpId]) -> Option<(Missed, String)> {
         let write = match kind {
+            OneStep::MissingWrite => {
+                let write = *with.first()?;
+                let key = self.history.micros(write).next()?.key();
+                return Some((
+                    Missed { read, write, key },
+                    format!("should come after {}", words(self.history, write)),
+                ));
+            }
             OneStep::StaleRead => *with.get(1)?,
             OneStep::StaleInitial | OneStep::Lost | OneStep::Returned | OneStep::Outdated => *with.first()?,
             _ => return None,
@@ -98,7 +106,7 @@ impl Part<'_> {
                         other(0)
                     )
                 }
-                _ => format!("a replica's log has {what}, but not {} in its place before it", other(0)),
+                _ => format!("A replica's log has {what}, but not {} in its place before it", other(0)),
             },
             _ => format!("{what} breaks the rule {}", kind.name()),
         }

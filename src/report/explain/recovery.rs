@@ -2,7 +2,7 @@
 
 use super::Explanation;
 use super::tell::Told;
-use crate::report::notation::{count, words};
+use crate::report::notation::{did, words};
 use tribunal_checker::history::{Function, History, OpId, Outcome};
 use tribunal_checker::model::Model;
 
@@ -49,12 +49,13 @@ pub(super) fn nothing_left(history: &History, stuck: Option<OpId>) -> Told {
     let Some(guilty) = stuck.or(last) else {
         return Told::sentence("no order explains it".into(), Vec::new(), others, Vec::new());
     };
-    let what = words(history, guilty);
+    let what = did(history, guilty);
     let flushed = match flushes.first() {
         Some(&flush) => format!("; everything before {} must survive", words(history, flush)),
         None => String::new(),
     };
-    let crashes = count(history.crashes().count(), "crash");
-    let sentence = format!("{what} does not fit, whatever was lost in {crashes}{flushed}");
+    let sentence = format!(
+        "{what}, but a crash may lose only the last changes, and no such loss explains all results{flushed}"
+    );
     Told::sentence(sentence, vec![guilty], others, Vec::new())
 }

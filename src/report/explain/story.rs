@@ -3,7 +3,11 @@
 //! The sentence is true of the whole history: it is made from all that was done to the object with the values that it speaks of, not from the
 //! smallest part.
 
+mod expected;
 mod instead;
+mod shown;
+pub(super) mod transactions;
+pub(super) mod versions;
 pub(super) mod view;
 
 use super::object::is_only_order;
@@ -115,6 +119,14 @@ pub(super) fn tell(
             operations.extend(ops.iter().filter(|&&op| history.start(op) <= history.end(misfit)).rfind(puts));
         }
     }
+    // So is every value that a shown operation took out.
+    let takes = |op: &OpId| shown::is_container(spec) && history.function(*op).returns_value();
+    for take in operations.iter().copied().filter(takes).collect::<Vec<_>>() {
+        let puts = |op: &&OpId| !takes(op) && history.micro(**op).value == history.micro(take).value;
+        if !operations.iter().any(|op| puts(&op)) {
+            operations.extend(ops.iter().filter(|&&op| history.start(op) <= history.end(take)).rfind(puts));
+        }
+    }
     // What began later says nothing, unless the sentence rests on it.
     let is_early = |op: &OpId| !in_time || history.start(*op) <= history.end(misfit) || named.contains(op);
     if operations.iter().any(|op| *op != misfit && is_early(op)) {
@@ -138,7 +150,7 @@ pub(super) fn tell(
         complete,
         lane: lane(history, spec, steps, &operations, is_whole),
         instead: instead::instead(history, spec, steps, &operations, is_whole),
-        walk: Some(walk(history, spec, steps)),
+        walk: Some(walk(history, spec, steps, is_whole)),
         operations,
         ..Explanation::default()
     }
@@ -264,7 +276,7 @@ fn noun(spec: SpecKind) -> &'static str {
         SpecKind::Stack => "stack",
         SpecKind::Queue | SpecKind::PriorityQueue | SpecKind::PriorityBag | SpecKind::BoundedQueue => "queue",
         SpecKind::Bag => "bag",
-        SpecKind::AtLeastOnce => "queue",
+        SpecKind::AtLeastOnce | SpecKind::Deque | SpecKind::WorkQueue | SpecKind::MessageGroup => "queue",
         SpecKind::Counter => "counter",
         SpecKind::Mutex | SpecKind::ReentrantMutex => "lock",
         SpecKind::Semaphore => "semaphore",
@@ -273,18 +285,27 @@ fn noun(spec: SpecKind) -> &'static str {
     }
 }
 
-/// What the object held from the first operation that is shown to the last.
-fn lane(history: &History, spec: SpecKind, steps: &Steps, shown: &[OpId], is_whole: bool) -> Option<Lane> {
+/// What the state of the object is called.
+fn title(history: &History, spec: SpecKind, steps: &Steps, is_whole: bool) -> String {
     let own = object(history, steps.misfit).unwrap_or_else(|| noun(spec).into());
-    let name = match spec {
-        SpecKind::Echo => return None,
+    match spec {
         SpecKind::Ids => "ids given".to_owned(),
         SpecKind::GrowingIds => "last id".to_owned(),
-        SpecKind::MultiRegister | SpecKind::Bank => "state".to_owned(),
+        SpecKind::MultiRegister | SpecKind::Bank if !is_whole => "state after these".to_owned(),
+        SpecKind::MultiRegister | SpecKind::Bank | SpecKind::Echo => "state".to_owned(),
         SpecKind::Mutex | SpecKind::ReentrantMutex => format!("{own} held by"),
         _ if is_whole => format!("{own} holds"),
         _ => format!("{own} after these"),
-    };
+    }
+}
+
+/// What the object held from the first operation that is shown to the last. There is no lane if it held so much that the values which
+/// matter might not be seen.
+fn lane(history: &History, spec: SpecKind, steps: &Steps, shown: &[OpId], is_whole: bool) -> Option<Lane> {
+    let is_by_value = is_by_value(history, spec, steps.misfit);
+    if spec == SpecKind::Echo || is_by_value && steps.holds(steps.behind).more > 0 {
+        return None;
+    }
     let spans = spans(history, shown);
     let from = spans.values().map(|span| span.0).min()?;
     // Where time does not count, a step is drawn at its operation, unless an earlier step is drawn later.
@@ -298,21 +319,12 @@ fn lane(history: &History, spec: SpecKind, steps: &Steps, shown: &[OpId], is_who
         steps.moments.clone()
     };
     let first = moments.partition_point(|&moment| moment < from);
-    let values = shown.iter().flat_map(|&op| history.micros(op));
-    let values: Vec<String> = values.map(|micro| history.values().plain(micro.value).into_owned()).collect();
+    let values = shown::values(history, spec, shown);
     let holds = |after: usize| {
-        let mut contents = steps.holds(after);
-        if is_by_value(history, spec, steps.misfit) {
-            // A value whose operations are not shown would come from nowhere.
-            let is_shown = |item: &str| {
-                item == "\"\""
-                    || values.iter().any(|value| item == value || item.split('×').next() == Some(value))
-            };
-            contents.items.iter_mut().filter(|item| !is_shown(item)).for_each(|item| *item = "…".into());
-            contents.items.extend((std::mem::take(&mut contents.more) > 0).then(|| "…".into()));
-            contents.items.dedup_by(|a, b| a == "…" && a == b);
-        }
-        written(history, spec, &contents)
+        let contents = steps.holds(after);
+        // A value whose operations are not shown would come from nowhere.
+        let hides = is_by_value || shown::is_container(spec);
+        written(history, spec, &if hides { shown::only(contents, &values, !is_by_value) } else { contents })
     };
     let mut held = vec![(from, holds(first))];
     // What overlaps the misfit may as well have come after it.
@@ -332,12 +344,16 @@ fn lane(history: &History, spec: SpecKind, steps: &Steps, shown: &[OpId], is_who
         last = Some(at);
     }
     held.dedup_by(|later, earlier| later.1 == earlier.1);
-    Some(Lane { name, held })
+    shown::says_something(&held).then(|| Lane { name: title(history, spec, steps, is_whole), held })
 }
 
 /// The last steps before the misfit.
-fn walk(history: &History, spec: SpecKind, steps: &Steps) -> Walk {
+fn walk(history: &History, spec: SpecKind, steps: &Steps, is_whole: bool) -> Walk {
     let earlier = steps.behind.saturating_sub(WALKED);
     let step = |step: usize| (steps.order[step], written(history, spec, &steps.holds(step + 1)));
-    Walk { earlier, steps: (earlier..steps.behind).map(step).collect() }
+    Walk {
+        name: title(history, spec, steps, is_whole),
+        earlier,
+        steps: (earlier..steps.behind).map(step).collect(),
+    }
 }

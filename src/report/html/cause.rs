@@ -53,7 +53,8 @@ pub(super) fn cause(told: &Explanation, history: &History) -> Cause {
     };
     let marks = operations.iter().map(|&op| (op, told.marks(history, op))).collect();
     // What the object held says it better than arrows.
-    let mut orders = if lane.is_some() { Vec::new() } else { orders };
+    let mut orders = orders;
+    orders.retain(|edge| lane.is_none() || told.circle && edge.why == Why::Sync);
     // Recorded facts come before conclusions.
     orders.sort_by_key(|edge| matches!(edge.why, Why::Derived { .. }));
     let mut arrows: Vec<Arrow> = orders.iter().map(|edge| arrow(history, edge)).collect();

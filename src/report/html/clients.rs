@@ -72,7 +72,7 @@ pub(super) fn draw(outcomes: &[Outcome], history: &History) -> Markup {
                 span .range {}
             }
             div .lanes { canvas tabindex="0" role="img" aria-label="Timeline. Arrows pan, plus and minus zoom. The table below has the same operations." {} }
-            pre .recorded aria-live="polite" { "Click an operation to see its recorded line. Drag to pan. Ctrl and the wheel zoom." }
+            pre .recorded aria-live="polite" { "Click an operation to see its recorded line. Drag to pan. Hold Ctrl and turn the wheel to zoom." }
             p .faint {
                 @if history.is_timed() && origin.is_none() { "Times count from " (history.time(axis.first)) ". " }
                 @if !history.is_timed() { "There are no times: operations stand in the order of the input. " }

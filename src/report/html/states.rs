@@ -29,11 +29,11 @@ pub(super) fn of(outcomes: &[Outcome], history: &History, near: &[OpId], wrong: 
     let Some(spec) = outcomes
         .iter()
         .find_map(|outcome| outcome.spec)
-        .filter(|_| history.is_timed() && !history.is_picture())
+        .filter(|_| history.is_timed() && !history.is_protocol())
     else {
         return Vec::new();
     };
-    let by_key = history.has(Function::Txn) || spec == SpecKind::MultiRegister;
+    let by_key = history.is_picture() || history.has(Function::Txn) || spec == SpecKind::MultiRegister;
     let is_decided = |outcome: &Outcome| {
         outcome.model.is_in_real_time()
             && matches!(outcome.answer, Answer::Consistent(_) | Answer::Violated(_))
@@ -97,7 +97,12 @@ fn last_writes(history: &History, key: KeyId, ops: &[OpId], near: &HashSet<OpId>
     } else {
         value(history, history.key_name(key), 24)
     };
-    (!held.is_empty()).then(|| States { name: format!("{name} last write"), held })
+    let what = match (history.stream(), history.log()) {
+        (Some(_), _) => "tail",
+        (_, Some(_)) if !name.starts_with("offset of ") => "last record",
+        _ => "last write",
+    };
+    (!held.is_empty()).then(|| States { name: format!("{name} {what}"), held })
 }
 
 /// `[[name,[[operation,text,from,length],…]],…]`, for the operations that the page has.

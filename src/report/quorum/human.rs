@@ -159,9 +159,11 @@ fn measures(text: &mut String, outcome: &Outcome, look: &Look) {
     match measures.nondominated {
         // A product's quorums are not the reader's to choose.
         _ if outcome.product.is_some() => {}
-        Ok(true) => text.push_str("  quorums nondominated: none can be smaller or added\n"),
+        Ok(true) => {
+            text.push_str("  quorums nondominated: it is not safe to make one smaller, or to add one\n")
+        }
         Ok(false) => {
-            text.push_str("  quorums dominated: others could be smaller, or more be added, as safely\n");
+            text.push_str("  quorums dominated: it is safe to make some smaller, or to add more\n");
         }
         Err(_) => {}
     }

@@ -135,7 +135,7 @@ impl Finding {
                 )
             }
             Anomaly::InconsistentOffsets => {
-                format!("{} has {record}, where others were told {before}", who(0))
+                format!("{} has {record}, but others got {before} at that offset", who(0))
             }
             Anomaly::TornTransaction => {
                 format!("other records of {} were polled, but {record} was lost", who(0))
@@ -144,7 +144,7 @@ impl Finding {
                 format!("{} and {} both consumed {record}, and both committed", who(1), who(0))
             }
             Anomaly::CommitSkip => {
-                format!("{} committed an offset behind {record}, which its group never consumed", who(0))
+                format!("{} committed an offset past {record}, which its group never consumed", who(0))
             }
             Anomaly::AbortedCommit | Anomaly::LostCommit => {
                 let (group, partition) = (log.value(self.value), log.partition(self.partition));
@@ -152,7 +152,7 @@ impl Finding {
                 let why = if self.anomaly == Anomaly::LostCommit {
                     "had committed another one before"
                 } else {
-                    "is what committed it"
+                    "was the only one to commit it"
                 };
                 format!(
                     "{} found group {group}{offset} in partition {partition}, but {} {why}",
@@ -160,9 +160,9 @@ impl Finding {
                     who(1)
                 )
             }
-            Anomaly::Duplicate => format!("{record} stands at another offset, too"),
-            Anomaly::AbortedRead => format!("{} has {record}, which {} sent", who(0), who(1)),
-            Anomaly::UnwrittenRead => format!("{} has {record}, which nobody sent", who(0)),
+            Anomaly::Duplicate => format!("{record} is also at another offset"),
+            Anomaly::AbortedRead => format!("{} got {record}, which {} sent", who(0), who(1)),
+            Anomaly::UnwrittenRead => format!("{} got {record}, which nobody sent", who(0)),
             Anomaly::Cycle | Anomaly::RealtimeCycle => {
                 let last = who(self.operations.len().saturating_sub(1));
                 let between = match self.operations.len() {
@@ -172,23 +172,29 @@ impl Finding {
                 };
                 let how =
                     if self.anomaly == Anomaly::Cycle { "polled what was sent by" } else { "came after" };
-                format!("{} has {record}, which {last} sent, and that {how} {between}", who(0))
+                format!("{} got {record}, which {last} sent, and that {how} {between}", who(0))
             }
-            Anomaly::PrecommittedRead => format!("{} has {record}, which it sent itself", who(0)),
+            Anomaly::PrecommittedRead => format!("{} got {record}, which it sent itself", who(0)),
             Anomaly::InternalNonmonotonicPoll | Anomaly::NonmonotonicPoll => {
-                format!("{} has {record} behind {before}, which does not stand before it", who(0))
+                format!("{} got {record} after {before}, so it went back in the log", who(0))
             }
             Anomaly::InternalPollSkip | Anomaly::PollSkip => {
-                format!("{} has {record} behind {before}, and skipped what stands between them", who(0))
+                format!(
+                    "{} got {record} right after {before}, so it skipped the records between them",
+                    who(0)
+                )
             }
             Anomaly::GroupSkip => {
                 format!(
-                    "{} has {record}, and nobody of its consumer group polled what follows {before}",
+                    "{} got {record}, but nobody in its consumer group polled the record after {before}",
                     who(0)
                 )
             }
             Anomaly::InternalNonmonotonicSend | Anomaly::NonmonotonicSend => {
-                format!("{} of {record} came behind {before}, which does not stand before it", who(0))
+                format!(
+                    "{} of {record} came after its send of {before}, but the log has them in the other order",
+                    who(0)
+                )
             }
         };
         let more = match self.count {

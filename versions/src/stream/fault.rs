@@ -80,7 +80,7 @@ impl Violation {
                 format!("{}{}, though {} was over before it began", one(0), answered(0), one(1))
             }
             Fault::Expected { tail } => {
-                format!("{} was done, though it asked for the tail at {place} and it was at {tail}", one(0))
+                format!("{} succeeded, though it asked for the tail at {place} and it was at {tail}", one(0))
             }
             Fault::Fence { held } => {
                 let asked = match self.operations.first().map(|&op| stream.operation(op).action) {
@@ -88,9 +88,9 @@ impl Violation {
                     _ => None,
                 };
                 let since =
-                    if self.operations.len() > 1 { format!(", since {}", one(1)) } else { String::new() };
+                    if self.operations.len() > 1 { format!(" after {}", one(1)) } else { String::new() };
                 format!(
-                    "{} at {place} was done with the fencing token {}, though the stream had {}{since}",
+                    "{} succeeded with the fencing token {}, though the stream had {}{since}",
                     one(0),
                     token(asked),
                     token(held)

@@ -90,7 +90,13 @@ impl AnyState {
 fn of_sequence(sequence: &Sequence, history: &History) -> Contents {
     match sequence.as_text() {
         Some(text) => Contents::of([text.to_string()]),
-        None => Contents::of(sequence.elements().iter().map(|element| of_element(element, history))),
+        None => {
+            // Of a long list the end matters.
+            let elements = sequence.elements();
+            let cut = if elements.len() > SHOWN { elements.len() - SHOWN / 3 } else { 0 };
+            let last = elements.iter().skip(cut).map(|element| of_element(element, history));
+            Contents::of((cut > 0).then(|| "…".into()).into_iter().chain(last))
+        }
     }
 }
 

@@ -157,7 +157,7 @@ fn shards(parts: Vec<Part>) -> Merged {
         }
         if part.results.len() != closing.results {
             let (told, there) = (closing.results, part.results.len());
-            complain(format!("shard {shard} tells of {told} results, and {there} are there"));
+            complain(format!("shard {shard} says that it has {told} results, but it has {there}"));
         }
         placed.extend(place(part.results, &closing.positions));
     }

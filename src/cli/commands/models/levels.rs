@@ -51,7 +51,7 @@ const fn about(isolation: Isolation) -> About {
             example: "A w(x)1 w(y)1|B r(x)null r(y)1",
         },
         Isolation::TransactionalCausal => About {
-            line: "who sees a transaction sees what that one saw, and what his session did before",
+            line: "a transaction sees all that a visible transaction saw, and what its own session did before",
             definition: "As read-atomic, and what a visible transaction sees is visible.",
             source: "Akkoorath et al., Cure, 2016; Biswas & Enea, On the Complexity of Checking Transactional Consistency, 2019",
             example: "A w(x)1|B r(x)1 w(y)1|C r(y)1 r(x)null",
@@ -70,7 +70,7 @@ const fn about(isolation: Isolation) -> About {
             example: "A w(x)1|B w(y)1|C r(x)1 r(y)null|D r(x)null r(y)1",
         },
         Isolation::Snapshot => About {
-            line: "everybody reads from a snapshot, and nobody overwrites what is newer than his",
+            line: "each transaction reads from a snapshot, and overwrites nothing that is newer than its snapshot",
             definition: "The visible transactions are a prefix of the commit order that holds every earlier writer of a key that the \
                          transaction writes.",
             source: "Berenson et al., A Critique of ANSI SQL Isolation Levels, 1995; Cerone & Gotsman, Analysing Snapshot Isolation, 2016",
@@ -83,8 +83,8 @@ const fn about(isolation: Isolation) -> About {
             example: REAL_TIME,
         },
         Isolation::RepeatableRead => About {
-            line: "serializable, but for what predicates did not return",
-            definition: "Where no read is one of a predicate, it is serializable.",
+            line: "serializable, except for rows that a predicate did not return (phantoms)",
+            definition: "Without predicate reads it is the same as serializable.",
             source: "Adya, Weak Consistency, 1999: PL-2.99",
             example: SKEW,
         },
@@ -172,10 +172,10 @@ pub(super) fn explain(level: Level, look: &Look) -> String {
     let strength = match level.strength() {
         Strength::Free => "It matters neither who ran a transaction nor when.",
         Strength::Session => {
-            "The commit order keeps the order of each session, and from read-atomic up everybody sees what his session did before."
+            "The commit order keeps the order of each session, and from read-atomic up a transaction sees what its session did before."
         }
         Strength::RealTime => {
-            "The commit order keeps sessions and real time, and from read-atomic up everybody sees what had ended before he began."
+            "The commit order keeps sessions and real time, and from read-atomic up a transaction sees what had ended before it began."
         }
     };
     say("", &format!("{} {strength}", about.definition));

@@ -2,7 +2,7 @@
 
 use super::{FEW, LONGEST, written};
 use crate::report::notation::{embed, found, who};
-use tribunal_checker::history::{Function, History, OpId, Outcome, Value};
+use tribunal_checker::history::{Datum, Function, History, OpId, Outcome, Value};
 use tribunal_checker::spec::SpecKind;
 use tribunal_checker::steps::Steps;
 
@@ -17,7 +17,12 @@ pub(super) fn instead(
     let misfit = steps.misfit;
     let function = history.function(misfit);
     let named = |one: &String| embed(one, LONGEST);
-    let possible: Vec<String> = steps.possible.iter().flatten().filter(|_| is_whole).map(named).collect();
+    // Where time does not count, the state in one order is not the only one that a read may return.
+    let is_one_order = steps.moments.is_empty()
+        && function == Function::Read
+        && !matches!(spec, SpecKind::Register | SpecKind::Counter);
+    let possible: Vec<String> =
+        steps.possible.iter().flatten().filter(|_| is_whole && !is_one_order).map(named).collect();
     let mine = history.micros(misfit).next()?.value;
     let mut same = shown.iter().filter(|&&op| {
         op != misfit
@@ -35,8 +40,14 @@ pub(super) fn instead(
             format!("{other} also took {mine}")
         });
     }
+    if spec.definition().is_some() {
+        return of_call(history, spec, steps);
+    }
     let holders = steps.holds(steps.behind);
-    let is_held = spec != SpecKind::Semaphore && !holders.items.is_empty();
+    // If the lock changed hands meanwhile, the last holder is the one that left no room.
+    let holder =
+        [steps.holds(steps.order.len()), holders.clone()].into_iter().find(|held| !held.items.is_empty());
+    let holder = holder.filter(|_| spec != SpecKind::Semaphore);
     Some(match (function, history.answer(misfit), &possible[..]) {
         // A value that was delivered before would be allowed too, but nobody waits for it.
         (Function::Dequeue, ..) if spec == SpecKind::AtLeastOnce && mine == Value::NULL => {
@@ -47,14 +58,13 @@ pub(super) fn instead(
         (_, _, [one, other]) => format!("should be {one} or {other}"),
         (_, _, [some @ .., last]) if some.len() < FEW => format!("should be {} or {last}", some.join(", ")),
         (_, _, [one, ..]) => format!("should be {one} or one of {} other values", possible.len() - 1),
-        (Function::Acquire, None | Some(true), _) if is_held => {
-            format!("held by {}", written(history, spec, &holders))
+        (Function::Acquire, None | Some(true), _) if holder.is_some() => {
+            format!("held by {}", written(history, spec, &holder?))
         }
         (Function::Acquire, None | Some(true), _) if !history.returned(misfit).is_known() => {
             "should wait".into()
         }
-        (Function::Acquire | Function::Enqueue, Some(false), _) => "should succeed".into(),
-        (Function::Release, None | Some(true), _) => "should fail".into(),
+        (Function::Enqueue, None | Some(true), _) if spec != SpecKind::BoundedQueue => return None,
         (Function::Echo, ..) => format!("should be {}", found(history, mine)),
         (Function::Generate, ..) if spec == SpecKind::GrowingIds => "should be greater".into(),
         (Function::Read, ..)
@@ -72,13 +82,38 @@ pub(super) fn instead(
         {
             format!("expected {}", written(history, spec, &holders))
         }
-        (Function::Contains | Function::Remove, Some(false), _) => "should find it".into(),
-        (Function::Contains | Function::Remove, _, _) => "should not find it".into(),
-        (Function::Add, Some(false), _) => "should not be there".into(),
-        (Function::Add, _, _) => "should be there already".into(),
-        (Function::Cas, Some(false), _) => "should succeed".into(),
-        (Function::Cas, _, _) => "should fail".into(),
-        (Function::Generate, ..) => "should be a new one".into(),
+        _ => return opposite(history, misfit).map(String::from),
+    })
+}
+
+/// The other answer of an operation that has only two.
+pub(super) fn opposite(history: &History, op: OpId) -> Option<&'static str> {
+    Some(match (history.function(op), history.answer(op) == Some(false)) {
+        (Function::Acquire | Function::Release | Function::Enqueue | Function::Cas, true) => "should succeed",
+        (Function::Release | Function::Cas, false) => "should fail",
+        (Function::Enqueue, false) => "should find the queue full",
+        (Function::Contains | Function::Remove, true) => "should find it",
+        (Function::Contains | Function::Remove, false) => "should not find it",
+        (Function::Add, true) => "should not be there",
+        (Function::Add, false) => "should be there already",
+        (Function::Generate, _) => "should be a new one",
         _ => return None,
+    })
+}
+
+/// What a call that goes by name should have answered in the order that comes closest.
+fn of_call(history: &History, spec: SpecKind, steps: &Steps) -> Option<String> {
+    let answers: Vec<String> = steps.answers.iter().take(3).map(|answer| embed(answer, LONGEST)).collect();
+    let more = if steps.answers.len() > answers.len() { " or …" } else { "" };
+    let is_tag = matches!(history.custom_result(steps.misfit), Some(Datum::Map(_)));
+    let name = history.custom_call(steps.misfit)?.function.to_string();
+    Some(match (spec, &answers[..]) {
+        _ if steps.unfit > steps.order.len() => return None,
+        (SpecKind::TaggedRegister, [ok]) if is_tag && ok == "ok" => "should get a new version".into(),
+        (SpecKind::Barrier | SpecKind::Latch | SpecKind::RwLock, []) if !name.contains("unlock") => {
+            "should wait".into()
+        }
+        (_, []) => "should fail".into(),
+        _ => format!("expected {}{more}", answers.join(" or ")),
     })
 }

@@ -3,28 +3,63 @@
 //! Under the weaker models and for transactions, it shows the key as the client of the wrong read knew it: the values that it read or wrote,
 //! and the write that it should have seen. Under models of real time, it shows what the answered operations had left.
 
-use super::LONGEST;
+use super::{LONGEST, expected, shown};
 use crate::report::explain::{Explanation, Lane, Walk, in_time, spans};
 use crate::report::notation::{found, value, who};
 use tribunal_checker::history::{Function, History, KeyId, MicroOp, OpId, Outcome, Value};
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecKind;
 
-/// Gives an explanation a lane and a walk, if it has none.
+/// Gives an explanation what it still lacks: a wrong operation, a lane, a walk, and what should have happened.
 pub(in crate::report::explain) fn add(
     history: &History,
     model: Model,
     spec: SpecKind,
     mut told: Explanation,
 ) -> Explanation {
-    if told.lane.is_some() || history.is_picture() {
+    if history.is_picture() {
         return told;
     }
     let order = in_time(history, &told.operations);
-    let Some(&read) = order.iter().rfind(|op| told.guilty.contains(op)) else { return told };
-    let mut keys = history.micros(read).filter_map(MicroOp::key);
-    let only = keys.next().filter(|&first| keys.all(|key| key == first));
-    let Some(key) = told.missed.and_then(|missed| missed.key).or(only) else { return told };
+    if told.guilty.is_empty() {
+        // Of operations that contradict each other, people blame the last one that has an answer to be wrong.
+        let answers = |op: &&OpId| {
+            let is_plain = matches!(
+                history.function(**op),
+                Function::Write
+                    | Function::Append
+                    | Function::Push
+                    | Function::Insert
+                    | Function::Release
+                    | Function::Sync
+            ) || history.function(**op) == Function::Enqueue && spec != SpecKind::BoundedQueue;
+            history.outcome(**op) == Outcome::Ok && !is_plain
+        };
+        told.guilty.extend(order.iter().rfind(answers));
+    }
+    let wrong = order.iter().rfind(|op| told.guilty.contains(op)).filter(|_| told.lane.is_none());
+    if let Some((name, held)) = wrong.and_then(|&wrong| lane(history, (model, spec), &told, &order, wrong)) {
+        told = with_lane(history, told, name, held);
+    }
+    told.instead = told.instead.take().or_else(|| expected::of(history, model, spec, &told));
+    told
+}
+
+/// The name of the lane, and from when on it holds what.
+fn lane(
+    history: &History,
+    (model, spec): (Model, SpecKind),
+    told: &Explanation,
+    order: &[OpId],
+    read: OpId,
+) -> Option<(String, Vec<(i64, String)>)> {
+    let keys = || history.micros(read).filter_map(MicroOp::key);
+    let is_written =
+        |&key: &KeyId| order.iter().any(|&op| op != read && shown::writes(history, op, key).next().is_some());
+    let key = told.missed.and_then(|missed| missed.key).or(told.key).or_else(|| keys().find(is_written));
+    let Some(key) = key.or_else(|| keys().next()) else {
+        return shown::lane(history, spec, (order, read), None);
+    };
     let name = match history.key_name(key) {
         Value::NULL => super::noun(spec).to_owned(),
         name => value(history, name, LONGEST),
@@ -34,29 +69,45 @@ pub(in crate::report::explain) fn add(
         && (model.is_in_real_time()
             || model.is_stale_view()
             || model.is_one_writer()
+            || spec == SpecKind::Counter
             || matches!(model, Model::Eventual | Model::Strict));
-    let (name, mut held) = match spec {
-        SpecKind::Register | SpecKind::MultiRegister if is_txn || !by_time => {
-            (format!("{} should see {name}", who(history, read)), known(history, &told, &order, read, key))
-        }
-        _ if is_txn || !by_time => return told,
-        SpecKind::Counter => (format!("added to {name}"), answered(history, &order, key)),
-        SpecKind::Set => (format!("changes of {name}"), answered(history, &order, key)),
-        _ => (format!("last write to {name}"), answered(history, &order, key)),
+    let own = match spec {
+        SpecKind::Register | SpecKind::MultiRegister if is_txn || !by_time => Some((
+            format!("{} should see {name}", who(history, read)),
+            known(history, told, order, read, key),
+        )),
+        _ if is_txn || !by_time => None,
+        SpecKind::Counter => Some((format!("added to {name}"), answered(history, order, key))),
+        SpecKind::Set => Some((format!("changes of {name}"), answered(history, order, key))),
+        _ => Some((format!("last write to {name}"), answered(history, order, key))),
     };
-    if held.is_empty() {
-        return told;
-    }
+    own.filter(|own| shown::says_something(&own.1))
+        .or_else(|| shown::lane(history, spec, (order, read), Some((key, &name))))
+}
+
+/// Adds a lane, and the walk along it. `held` is in the order of time.
+pub(super) fn with_lane(
+    history: &History,
+    mut told: Explanation,
+    name: String,
+    held: Vec<(i64, String)>,
+) -> Explanation {
+    let order = in_time(history, &told.operations);
     let spans = spans(history, &order);
-    held.insert(0, (spans[&order[0]].0, String::new()));
-    held.dedup_by(|later, earlier| later.1 == earlier.1);
+    let Some(begin) = order.first().map(|op| spans[op].0).filter(|_| !held.is_empty()) else { return told };
+    let mut drawn = vec![(begin, String::new())];
+    for (time, text) in held {
+        drawn.pop_if(|last| last.0 >= time);
+        drawn.push((time.max(begin), text));
+    }
+    drawn.dedup_by(|later, earlier| later.1 == earlier.1);
+    let end = |op: OpId| spans[&op].1.unwrap_or(spans[&op].0);
     let after = |op: OpId| {
-        let end = spans[&op].1.unwrap_or(spans[&op].0);
-        held.iter().rfind(|held| held.0 <= end).map_or_else(String::new, |held| held.1.clone())
+        drawn.iter().rfind(|held| held.0 <= end(op)).map_or_else(String::new, |held| held.1.clone())
     };
     let steps = order.iter().filter(|op| !told.guilty.contains(op)).map(|&op| (op, after(op))).collect();
-    told.walk = Some(Walk { earlier: 0, steps });
-    told.lane = Some(Lane { name, held });
+    told.walk.get_or_insert(Walk { name: name.clone(), earlier: 0, steps });
+    told.lane = Some(Lane { name, held: drawn });
     told
 }
 

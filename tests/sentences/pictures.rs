@@ -1,0 +1,115 @@
+//! No data type and no model lacks the lane of the object's state, the wrong operation, or what that should have done.
+
+use super::run;
+use super::support::objects;
+use serde_json::{Value, json};
+use std::collections::BTreeSet;
+use tribunal::SpecKind;
+
+/// Collects what the violations among some results lack.
+#[derive(Default)]
+struct Survey {
+    specs: BTreeSet<String>,
+    models: BTreeSet<String>,
+    lacking: Vec<String>,
+}
+
+impl Survey {
+    fn add(&mut self, name: &str, results: &[Value]) {
+        for result in results.iter().filter(|result| result["verdict"] == "violated") {
+            let (told, spec) = (&result["explanation"], result["spec"].as_str().unwrap());
+            self.specs.insert(spec.into());
+            self.models.insert(result["model"].as_str().unwrap().into());
+            let shows_something = |held: &Value| !["", "…"].contains(&held[1].as_str().unwrap());
+            // An echo holds nothing.
+            let has_lane = spec == "echo"
+                || told["state"]["held"].as_array().is_some_and(|held| held.iter().any(shows_something));
+            if !has_lane || !told["wrong"].is_array() || !told["instead"].is_string() {
+                self.lacking.push(format!("{name} {}: {told}", result["model"]));
+            }
+        }
+    }
+}
+
+#[test]
+fn every_data_type_has_a_lane_and_a_correction() {
+    let mut survey = Survey::default();
+    let check = |spec: SpecKind, models: &str, text: String| {
+        run(&format!("check --threads 1 --format jsonl --spec {spec} -m {models} -"), text)
+    };
+    for &spec in SpecKind::ALL {
+        for violation in tribunal_corpus::Violation::ALL.iter().map(|violation| violation.name()) {
+            for (model, size, models) in [
+                ("linearizable", 24, "linearizable,sequential"),
+                ("linearizable", 300, "linearizable"),
+                ("eventual", 40, "eventual"),
+                ("serializable", 40, "serializable"),
+            ] {
+                let keys = if spec == SpecKind::MultiRegister || model == "serializable" { 3 } else { 1 };
+                let lines = run(
+                    &format!(
+                        "generate --spec {spec} -m {model} -n {size} -p 3 -k {keys} --violation {violation}"
+                    ),
+                    String::new(),
+                );
+                let text = lines.iter().map(|line| format!("{line}\n")).collect();
+                if !lines.is_empty() {
+                    survey.add(&format!("{spec} {violation} {size}"), &check(spec, models, text));
+                }
+            }
+        }
+    }
+    // No violation of these can be planted.
+    for (spec, models, [put, get]) in [
+        (SpecKind::LwwRegister, "linearizable,eventual", ["write", "read"]),
+        (SpecKind::BoundedQueue, "linearizable,sequential --initial 3", ["enqueue", "dequeue"]),
+    ] {
+        let line = |(at, f, value): (u8, _, u8)| {
+            format!("{}\n", json!({"process": 0, "f": f, "value": value, "start": 2 * at, "end": 2 * at + 1}))
+        };
+        let wrong = if spec == SpecKind::LwwRegister { 1 } else { 2 };
+        survey.add(
+            spec.name(),
+            &check(spec, models, [(0, put, 1), (1, put, 2), (2, get, wrong)].map(line).concat()),
+        );
+    }
+    for &spec in SpecKind::NAMED {
+        for example in spec.definition().unwrap().examples.iter().filter(|example| !example.is_right) {
+            survey.add(example.says, &check(spec, "linearizable,sequential", example.history.into()));
+        }
+    }
+    assert!(survey.lacking.is_empty(), "{}", survey.lacking.join("\n"));
+    for spec in SpecKind::ALL.iter().chain(SpecKind::NAMED) {
+        assert!(survey.specs.contains(spec.name()), "no violation of {spec} was tried");
+    }
+}
+
+#[test]
+fn every_model_has_a_lane_and_a_correction() {
+    let mut survey = Survey::default();
+    let folders = std::fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/corpus/litmus")).unwrap();
+    for file in folders.flat_map(|folder| std::fs::read_dir(folder.unwrap().path())).flatten() {
+        let (path, mut out) = (file.unwrap().path(), Vec::new());
+        let text = std::fs::read_to_string(&path).unwrap();
+        let expected =
+            text.lines().filter_map(|line| line.strip_prefix("expect:")).flat_map(|line| line.split(','));
+        let models: Vec<&str> = expected.filter_map(|one| one.trim().strip_suffix(" no")).collect();
+        if !models.is_empty() {
+            let args = ["tribunal", "check", "--threads=1", "--format=jsonl", "-m", &models.join(","), "-"];
+            tribunal::cli::Host::default().run(
+                args,
+                std::io::Cursor::new(text.clone()),
+                &mut out,
+                &mut Vec::new(),
+            );
+            survey.add(
+                &path.file_name().unwrap().to_string_lossy(),
+                &objects(&String::from_utf8(out).unwrap()),
+            );
+        }
+    }
+    assert!(survey.lacking.is_empty(), "{}", survey.lacking.join("\n"));
+    for model in tribunal::Model::NAMED {
+        assert!(survey.models.contains(&model.to_string()), "no violation of {model} was tried");
+    }
+}
