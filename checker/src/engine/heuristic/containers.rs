@@ -145,16 +145,22 @@ impl<'a> Containers<'a> {
         let (first, second) = (self.span(a).min(self.span(b)), self.span(a).max(self.span(b)));
         if a == b {
             first.1 < first.0
-        } else if self.takes == Takes::Greatest {
-            let value = |stay: u32| self.does[stay as usize].1.value();
-            let (less, greater) = if value(a) < value(b) { (a, b) } else { (b, a) };
-            let (end, during) = (self.span(less).1, self.span(greater));
-            value(a) != value(b) && during.0 < end && end < during.1
         } else if self.takes == Takes::Newest && second.0 != second.1 {
             second.0 < first.1 && first.1 < second.1
+        } else if self.takes == Takes::Greatest {
+            self.ends_during_a_greater_one(a, b)
         } else {
             second.1 < first.1
         }
+    }
+
+    // Inlined, it makes the search of stacks slower.
+    #[inline(never)]
+    fn ends_during_a_greater_one(&self, a: u32, b: u32) -> bool {
+        let value = |stay: u32| self.does[stay as usize].1.value();
+        let (less, greater) = if value(a) < value(b) { (a, b) } else { (b, a) };
+        let (end, during) = (self.span(less).1, self.span(greater));
+        value(a) != value(b) && during.0 < end && end < during.1
     }
 
     /// Brings the conflict of two stays up to date. Gives the weight that this adds.
