@@ -68,6 +68,7 @@ CASES = [
     ("bank-strict", STRICT, "bank 10000 30"),
     ("bank-snapshots", "snapshot-isolation", "bank 10000 30"),
     *((f"bank-seed-{seed}", "serializable", f"bank 10000 30 {seed}") for seed in range(2, 8)),
+    *((f"bank-jepsen-{seed}", "snapshot-isolation", f"jepsen 10000 30 {seed}") for seed in range(1, 8)),
     ("snapshots-strong", "strong-snapshot-isolation", "snapshots 2000 20 5"),
     ("snapshots-stale", "snapshot-isolation", "snapshots 2000 20 20 20000"),
     ("transactions-strict", STRICT, f"-n 5000 -p 20 -k 10 --values 5 --info 0.02 -m {STRICT}"),
@@ -161,6 +162,25 @@ def store(kind: str, count: int, processes: int, seed: int = 1) -> list[Line]:
     return [header, *(line for _, line in calls)]
 
 
+def as_jepsen(bank: list[Line]) -> str:
+    """A bank as Jepsen records it: events in EDN, without the first balances."""
+    events = []
+    for line in bank[1:]:
+        outcome, steps = line.get("outcome", "ok"), [(ord(key) - ord("a"), n) for _, key, n in line["value"]]
+        if line["value"][0][0] == "r":
+            function, asked = "read", "nil"
+            answer = "{" + " ".join(f"{key} {n}" for key, n in steps) + "}" if outcome == "ok" else "nil"
+        else:
+            function, asked = "transfer", f"{{:from {steps[0][0]} :to {steps[1][0]} :amount {steps[1][1]}}}"
+            answer = asked
+        for at, kind, value in (
+            (line["start"], "invoke", asked),
+            (line.get("end", line["start"]), outcome, answer),
+        ):
+            events.append((at, f":type :{kind} :f :{function} :value {value} :process {line['process']}"))
+    return "".join(f"{{{event} :time {at}}}\n" for at, event in sorted(events, key=lambda event: event[0]))
+
+
 def snapshots(count: int, processes: int, values: int, lag: int = 0) -> list[Line]:
     """A store of 30 registers with snapshot isolation. A snapshot may be `lag` older than its transaction."""
     draw = random.Random(1)
@@ -203,6 +223,9 @@ def make(program: str, recipe: str, path: Path) -> None:
     words = recipe.split()
     if words[0] in ("bank", "predicates"):
         lines = store(words[0], *map(int, words[1:]))
+    elif words[0] == "jepsen":
+        path.write_text(as_jepsen(store("bank", *map(int, words[1:]))))
+        return
     elif words[0] == "snapshots":
         lines = snapshots(*map(int, words[1:]))
     elif words[0] == "rounds":
@@ -273,7 +296,7 @@ def main() -> None:
             continue
         first = args.programs[0]
         programs = [first, [*first, "--without", name]] if args.procedures else args.programs
-        path = args.folder / f"{'for-' * args.procedures}{name}.jsonl"
+        path = args.folder / f"{'for-' * args.procedures}{name}.{'edn' if 'jepsen' in name else 'jsonl'}"
         if not path.exists():
             # The peak memory of a child is at least that of its parent, so this process must stay small.
             with ProcessPoolExecutor(1) as pool:

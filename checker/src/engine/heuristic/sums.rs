@@ -91,7 +91,10 @@ struct Search<'a> {
 
 /// Whether each step only adds to accounts or reads all of them, at a known time, and reads are frequent.
 pub(super) fn applies(steps: &[Step], cells: &Cells) -> bool {
-    let accounts = cells.initial.len();
+    if cells.initial.len() > 64 || cells.initial.contains(&None) {
+        return false;
+    }
+    let accounts = gap::accounts(&cells.accesses).count_ones() as usize;
     let is_plain = |(own, step): (u32, &Step)| {
         let (mut read, mut adds) = (0_u64, 0);
         for &(cell, access) in cells.of(own) {
@@ -107,10 +110,7 @@ pub(super) fn applies(steps: &[Step], cells: &Cells) -> bool {
             sort::sorted(steps.iter().filter(|step| step.role != Role::Optional), |step| step.start);
         certain.split(|step| step.role == Role::Observes).all(|gap| gap.len() <= GAP)
     };
-    (2..=64).contains(&accounts)
-        && !cells.initial.contains(&None)
-        && (0..).zip(steps).all(is_plain)
-        && has_short_gaps()
+    accounts >= 2 && (0..).zip(steps).all(is_plain) && has_short_gaps()
 }
 
 /// A legal order of all steps that must happen and of some optional ones, if the search finds one. It must [apply](applies).

@@ -1,8 +1,10 @@
 //! Each procedure alone on short random histories, against the enumerator and the verifier.
 
+use super::beam::World;
+use super::cells::{Access, Cells};
 use super::lists::{ListStep, Lists};
-use super::steps::{Role, Step};
-use super::{Operations, order_of_transactions, sweep};
+use super::steps::{Effort, Role, Step, is_allowed};
+use super::{Operations, order_of_transactions, sums, sweep};
 use crate::certificate::verify::{Verification, VerifyOptions, verify};
 use crate::evidence::{Certificate, Witness};
 use crate::history::{History, OpId};
@@ -97,6 +99,30 @@ fn appends_of_one_element_need_enough_places() {
         let steps = [None, Some(0), None, Some(2), None].map(|after| Step::new(Role::Changes, after, 0, 0));
         assert_eq!(lists.has_places(&steps), expected);
     }
+}
+
+/// In Jepsen's bank the table of the accounts is a cell too, which no step touches.
+#[test]
+fn gaps_are_found_beside_a_cell_that_is_no_account() {
+    let mut cells = Cells { initial: vec![Some(7), Some(5), Some(5)], ..Cells::default() };
+    let transfer = |amount| [(1, Access::Take(amount)), (2, Access::Add(amount))];
+    let read = |held| [(1, Access::Read(held)), (2, Access::Read(10 - held))];
+    let calls = [
+        (transfer(1), Role::Changes, 9),
+        (transfer(2), Role::Optional, i64::MAX),
+        (transfer(4), Role::Optional, i64::MAX),
+        (read(2), Role::Observes, 9),
+        (read(3), Role::Observes, 9),
+    ];
+    let steps = calls.map(|(accesses, role, end)| {
+        cells.accesses.extend(accesses);
+        cells.ends.push(cells.accesses.len());
+        Step::new(role, None, 0, end)
+    });
+    assert!(sums::applies(&steps, &cells));
+    let order = sums::search(&steps, &cells, &mut Effort::new(PATIENCE, &Meter::unlimited())).unwrap();
+    assert!(is_allowed(&steps, &order) && cells.replays(&order));
+    assert_eq!(order, [1, 4, 0, 3]);
 }
 
 /// Up to five transactions on two registers. Each reads a snapshot of any age, so many have no serial order.

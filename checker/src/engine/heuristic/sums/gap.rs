@@ -6,7 +6,7 @@ use crate::problem::number;
 use crate::sort;
 use rustc_hash::FxHashMap;
 
-/// The most work for the gaps before one read, and the most gaps that one search gives.
+/// The most work for the gaps before one read, and the most gaps that one search gives. All reads together get the work of 16.
 const WORK: u64 = 1 << 20;
 const FOUND: usize = 1 << 12;
 
@@ -41,8 +41,9 @@ pub(super) struct Gaps<'a> {
     cells: &'a Cells,
     /// For each step a hash of what it adds. The hash of a sum is the sum of the hashes.
     hashes: Vec<u64>,
-    /// For each step the accounts that it touches.
+    /// For each step the accounts that it touches, and all accounts. A cell that no step touches is no account.
     accounts: Vec<u64>,
+    all: u64,
     /// The open transfers by end. Bit i of a set stands for the i-th.
     open: Vec<u32>,
     /// For each of them the set of itself and of those that end before it starts.
@@ -75,6 +76,11 @@ fn amount(access: Access) -> u64 {
     }
 }
 
+/// The set of the cells of these accesses.
+pub(super) fn accounts(accesses: &[(u32, Access)]) -> u64 {
+    accesses.iter().fold(0, |set, access| set | 1 << access.0)
+}
+
 fn members(set: u64) -> impl Iterator<Item = usize> {
     std::iter::successors(Some(set), |set| Some(set & set.wrapping_sub(1)))
         .take_while(|&set| set != 0)
@@ -83,7 +89,7 @@ fn members(set: u64) -> impl Iterator<Item = usize> {
 
 impl<'a> Gaps<'a> {
     pub(super) fn new(steps: &'a [Step], cells: &'a Cells) -> Self {
-        let all = || (0..number(steps.len())).map(|step| cells.of(step).iter());
+        let each = || (0..number(steps.len())).map(|step| cells.of(step));
         let hash = |sum: u64, &(cell, access): &(u32, Access)| {
             sum.wrapping_add(scattered(cell).wrapping_mul(amount(access)))
         };
@@ -91,8 +97,9 @@ impl<'a> Gaps<'a> {
         Self {
             steps,
             cells,
-            hashes: all().map(|accesses| accesses.fold(0, hash)).collect(),
-            accounts: all().map(|accesses| accesses.fold(0, |set, access| set | 1 << access.0)).collect(),
+            hashes: each().map(|accesses| accesses.iter().fold(0, hash)).collect(),
+            accounts: each().map(accounts).collect(),
+            all: accounts(&cells.accesses),
             open: Vec::new(),
             needs: Vec::new(),
             touching: vec![0; count],
@@ -126,9 +133,9 @@ impl<'a> Gaps<'a> {
         self.open.clear();
         self.open.extend(open.iter().filter(|step| !is_read(step)).filter(is_ready).take(64));
         let mut reads: Vec<(u32, u64)> = Vec::new();
-        let held = (0..)
-            .zip(state)
-            .fold(0_u64, |sum, (cell, &value)| sum.wrapping_add(scattered(cell).wrapping_mul(value)));
+        let held = members(self.all)
+            .map(|cell| scattered(number(cell)).wrapping_mul(state[cell]))
+            .fold(0, u64::wrapping_add);
         for &read in open.iter().filter(is_read).filter(is_ready) {
             let mut forced = self.ended_before(read);
             if let Some(before) = steps[read as usize].after.filter(|&before| !is_placed(before)) {
@@ -161,7 +168,7 @@ impl<'a> Gaps<'a> {
             self.spare_of.entry(self.hashes[step as usize]).or_insert(step);
         }
         for (read, forced) in reads {
-            self.most = self.work + WORK;
+            self.most = (self.work + WORK).min(16 * WORK);
             (self.read, self.hash, self.wrong) = (read, self.hashes[read as usize].wrapping_sub(held), 0);
             for &(cell, access) in self.cells.of(read) {
                 let lacks = amount(access).wrapping_sub(state[cell as usize]);
