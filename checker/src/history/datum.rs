@@ -166,8 +166,16 @@ fn text(input: &mut &[u8]) -> Box<str> {
 }
 
 impl PartialEq for Datum {
+    #[inline]
     fn eq(&self, other: &Self) -> bool {
-        self.cmp(other) == Ordering::Equal
+        match (self, other) {
+            (Self::Int(a), Self::Int(b)) => a == b,
+            (Self::Bool(a), Self::Bool(b)) => a == b,
+            (Self::Null, Self::Null) => true,
+            _ => {
+                std::mem::discriminant(self) == std::mem::discriminant(other) && compare(self, other).is_eq()
+            }
+        }
     }
 }
 
@@ -195,20 +203,25 @@ impl PartialOrd for Datum {
 }
 
 impl Ord for Datum {
+    #[inline]
     fn cmp(&self, other: &Self) -> Ordering {
-        match (self, other) {
-            (Self::Int(a), Self::Int(b)) => a.cmp(b),
-            (Self::Bool(a), Self::Bool(b)) => a.cmp(b),
-            (Self::Text(a), Self::Text(b)) => a.cmp(b),
-            (Self::List(a), Self::List(b)) => a.cmp(b),
-            (Self::Map(a), Self::Map(b)) => a.cmp(b),
-            (Self::Big(a), Self::Big(b)) => compare_digits(a, b),
-            (Self::Float(a), Self::Float(b)) => (a + 0.0).total_cmp(&(b + 0.0)),
-            _ if rank(self) == 2 && rank(other) == 2 => {
-                approximate(self).total_cmp(&approximate(other)).then_with(|| kind(self).cmp(&kind(other)))
-            }
-            _ => rank(self).cmp(&rank(other)),
+        if let (Self::Int(a), Self::Int(b)) = (self, other) { a.cmp(b) } else { compare(self, other) }
+    }
+}
+
+fn compare(one: &Datum, other: &Datum) -> Ordering {
+    match (one, other) {
+        (Datum::Int(a), Datum::Int(b)) => a.cmp(b),
+        (Datum::Bool(a), Datum::Bool(b)) => a.cmp(b),
+        (Datum::Text(a), Datum::Text(b)) => a.cmp(b),
+        (Datum::List(a), Datum::List(b)) => a.cmp(b),
+        (Datum::Map(a), Datum::Map(b)) => a.cmp(b),
+        (Datum::Big(a), Datum::Big(b)) => compare_digits(a, b),
+        (Datum::Float(a), Datum::Float(b)) => (a + 0.0).total_cmp(&(b + 0.0)),
+        _ if rank(one) == 2 && rank(other) == 2 => {
+            approximate(one).total_cmp(&approximate(other)).then_with(|| kind(one).cmp(&kind(other)))
         }
+        _ => rank(one).cmp(&rank(other)),
     }
 }
 

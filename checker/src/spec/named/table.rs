@@ -20,6 +20,21 @@ use std::ops::Range;
 use std::sync::{Arc, LazyLock};
 
 static PRIORITIES: LazyLock<RandomState> = LazyLock::new(RandomState::new);
+static SEED: LazyLock<u64> = LazyLock::new(|| PRIORITIES.hash_one(()));
+
+/// The priority of a key. Null is the cell that types change most often, so it stands at the root.
+fn priority(key: &Datum) -> u64 {
+    let mix = |word: u64| {
+        let word = (word ^ *SEED).wrapping_mul(0x9e37_79b9_7f4a_7c15);
+        (word ^ word >> 32).wrapping_mul(0xd6e8_feb8_6659_fd93).rotate_left(17)
+    };
+    match key {
+        Datum::Null => u64::MAX,
+        Datum::Int(number) => mix(number.cast_unsigned()),
+        Datum::List(items) => items.iter().fold(0, |sum, item| mix(sum ^ priority(item))),
+        _ => PRIORITIES.hash_one(key),
+    }
+}
 
 /// Keys in order, each with a value.
 #[derive(Clone, Default, Debug)]
@@ -132,13 +147,13 @@ impl Table {
         // The hashes of entries are added up, so they must not be linear in key and value.
         let hash = FxBuildHasher.hash_one((&key, &value));
         let hash = (hash ^ hash >> 29).wrapping_mul(hash | 1).rotate_left(23);
-        self.insert(Arc::new(Entry { priority: PRIORITIES.hash_one(&key), hash, key, value }))
+        self.insert(Arc::new(Entry { priority: priority(&key), hash, key, value }))
     }
 
     fn insert(&self, new: Arc<Entry>) -> Self {
         let Some(node) = self.0.as_ref().filter(|node| !new.is_above(&node.entry)) else {
-            let place = self.rank(|key| *key < new.key);
-            return Self::node(new, self.take(place), self.skip(place));
+            let (left, right) = self.split(&new.key);
+            return Self::node(new, left, right);
         };
         let Node { entry, left, right, .. } = &**node;
         match new.key.cmp(&entry.key) {
@@ -148,10 +163,39 @@ impl Table {
         }
     }
 
+    /// The entries before a key that is not in the table, and those after it.
+    fn split(&self, key: &Datum) -> (Self, Self) {
+        let Some(node) = &self.0 else { return Default::default() };
+        let Node { entry, left, right, .. } = &**node;
+        if *key < entry.key {
+            let (before, after) = left.split(key);
+            let after = if before.is_empty() {
+                self.clone()
+            } else {
+                Self::node(entry.clone(), after, right.clone())
+            };
+            (before, after)
+        } else {
+            let (before, after) = right.split(key);
+            (
+                if after.is_empty() { self.clone() } else { Self::node(entry.clone(), left.clone(), before) },
+                after,
+            )
+        }
+    }
+
     /// The table without a key.
     pub(crate) fn without(&self, key: &Datum) -> Self {
-        let place = self.rank(|other| other < key);
-        self.cut(place..place + usize::from(self.get(key).is_some()))
+        self.remove(key).unwrap_or_else(|| self.clone())
+    }
+
+    fn remove(&self, key: &Datum) -> Option<Self> {
+        let Node { entry, left, right, .. } = &**self.0.as_ref()?;
+        Some(match key.cmp(&entry.key) {
+            Ordering::Less => Self::node(entry.clone(), left.remove(key)?, right.clone()),
+            Ordering::Equal => left.join(right),
+            Ordering::Greater => Self::node(entry.clone(), left.clone(), right.remove(key)?),
+        })
     }
 
     /// The table without the entries at these places.

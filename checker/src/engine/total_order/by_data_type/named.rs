@@ -11,18 +11,19 @@ mod versions;
 
 use super::{NONE, Timeline, stuck};
 use crate::engine::total_order::answer::Answer;
-use crate::history::{Datum, OpId};
-use crate::limits::{self, Meter, ask_for_answer};
+use crate::history::{Datum, History, OpId};
+use crate::limits::{Meter, ask_for_answer};
 use crate::spec::named::Table;
 use crate::spec::{Decoder, Named, RecordedSpec, SequentialSpec, SpecKind, object_of};
-use call::Call;
-use rustc_hash::{FxBuildHasher, FxHashMap};
-use std::hash::BuildHasher;
+use call::Calls;
+use rustc_hash::FxHashMap;
 use sweep::{MUST, Sweep, Swept, World};
 use versions::Lost;
 
-/// Configurations that a sweep may make for each operation. Where it needs more, a search depth first is likely to be faster.
+/// Configurations that a sweep may make for each operation. Where it needs more, the complete search is likely to be faster.
 const EFFORT: u64 = 40;
+/// Operations that lie more than this many events before a dead end are far from it.
+const FAR: u32 = 128;
 
 /// Decides one object; `None` = a search must. `after` has the operations that program order puts behind others which they touch.
 pub(super) fn decide(
@@ -34,21 +35,7 @@ pub(super) fn decide(
 ) -> Option<Answer> {
     let history = decoder.history();
     let spec = Named::of_kind(kind, history, object_of(history, kind, *line.op.first()?)?).ok()?;
-    let mut calls = Vec::with_capacity(line.op.len());
-    for (&id, &ret) in line.op.iter().zip(&line.ret) {
-        limits::ask_at(calls.len());
-        let (op, result) = Named::decode_as(kind, decoder, id).ok()?;
-        let (name, part) =
-            (spec.definition.row(op.row).name, spec.part_of(&op).map(|part| FxBuildHasher.hash_one(part)));
-        calls.push(Call {
-            name,
-            part,
-            op,
-            result,
-            is_quiet: history.changed_nothing(id),
-            is_lost: ret == NONE,
-        });
-    }
+    let calls = Calls::new(kind, &spec, line, decoder);
     let item: FxHashMap<OpId, u32> =
         line.op.iter().copied().zip(0..).take_while(|_| !after.is_empty()).collect();
     let sweep = || {
@@ -59,49 +46,86 @@ pub(super) fn decide(
         }
         sweep
     };
-    let decision = |swept: Swept| match swept {
+    let answer = |swept: Swept| match swept {
+        _ if calls.is_misfit.get() => None,
         Swept::Order(order) => Some(Answer::Order(line.ops(&order))),
         Swept::Stuck(last, conflict) => Some(stuck(line, last, &conflict)),
         Swept::Open => None,
     };
+    let repaired = || {
+        let mut all = Vec::with_capacity(line.op.len());
+        all.extend(calls.iter());
+        (!calls.is_misfit.get()).then(|| answer(queue::decide(kind, &spec, &all, sweep())))?
+    };
     if matches!(kind, SpecKind::Deque | SpecKind::WorkQueue | SpecKind::MessageGroup)
-        && let Some(decided) =
-            ask_for_answer("direct-deque", || decision(queue::decide(kind, &spec, &calls, sweep())))
+        && let answer @ Some(_) = ask_for_answer("direct-deque", repaired)
     {
-        return Some(decided);
+        return answer;
     }
-    let world = Defined { spec: &spec, calls: &calls, lost: Lost::new(kind, &spec, &calls) };
-    let certain: Vec<u32> =
-        (0..).zip(&calls).filter(|(_, call)| !call.is_lost).map(|(item, _)| item).collect();
-    decision(sweep().run(&world, spec.initial(), &certain, EFFORT))
+    let lost = if line.ret.contains(&NONE) { Lost::new(kind, &spec, calls.iter()) } else { Lost::default() };
+    let world =
+        Defined { spec: &spec, calls: &calls, lost, has_leaves: kind == SpecKind::Barrier, history, line };
+    answer(world.decide(sweep()))
 }
 
 /// An object as its definition has it.
-struct Defined<'a> {
+struct Defined<'a, 'h> {
     spec: &'a Named,
-    calls: &'a [Call],
+    calls: &'a Calls<'a, 'h>,
     lost: Lost,
+    has_leaves: bool,
+    history: &'a History,
+    line: &'a Timeline,
 }
 
-impl World for Defined<'_> {
+impl Defined<'_, '_> {
+    fn decide(&self, mut sweep: Sweep<'_>) -> Swept {
+        let Timeline { call, ret, .. } = self.line;
+        let certain: Vec<u32> =
+            (0..).zip(ret).filter(|(_, ret)| **ret != NONE).map(|(item, _)| item).collect();
+        let rank = match sweep.dive(self, self.spec.initial(), &certain) {
+            Ok(order) => return Swept::Order(order),
+            Err(rank) => rank,
+        };
+        // Counts and scans tie all parts together, which makes a sweep slow. They change nothing, so what is violated without the
+        // earlier ones is violated with them.
+        if rank > FAR && certain.iter().take(FAR as usize).any(|&item| self.part(item).is_some()) {
+            let counts = |&item: &u32| {
+                call[item as usize] < rank + FAR
+                    && (ret[item as usize] > rank - FAR || !self.is_quiet(item) || self.part(item).is_some())
+            };
+            let fewer: Vec<u32> = certain.iter().copied().filter(counts).collect();
+            // An operation that returns after the last call may need one that was left out.
+            if let Swept::Stuck(last, conflict) = sweep.run(self, self.spec.initial(), &fewer, EFFORT)
+                && ret[last as usize] < rank + FAR
+            {
+                return Swept::Stuck(last, conflict);
+            }
+        }
+        sweep.run(self, self.spec.initial(), &certain, EFFORT)
+    }
+}
+
+impl World for Defined<'_, '_> {
     type State = Table;
 
     fn step(&self, state: &Table, item: u32, next: &mut dyn FnMut(Table)) {
-        let call = &self.calls[item as usize];
-        self.spec.run(state, &call.op, call.result.as_ref(), &mut |_: &Datum, after| next(after));
+        if let Some(call) = self.calls.get(item) {
+            self.spec.run(state, &call.op, call.result.as_ref(), &mut |_: &Datum, after| next(after));
+        }
     }
 
     fn is_quiet(&self, item: u32) -> bool {
-        self.calls[item as usize].is_quiet
+        self.history.changed_nothing(self.line.op[item as usize])
     }
 
     fn is_harmless(&self, item: u32) -> bool {
-        // Who leaves a barrier uses up only what was given to itself.
-        self.calls[item as usize].name == "leave"
+        // A process that leaves a barrier uses up only what was given to itself.
+        self.has_leaves && self.calls.get(item).is_some_and(|call| call.name == "leave")
     }
 
     fn part(&self, item: u32) -> Option<u64> {
-        self.calls[item as usize].part.filter(|_| self.lost.is_empty())
+        self.calls.get(item)?.part.filter(|_| self.lost.is_empty())
     }
 
     fn lost(&self, state: &Table) -> [&[(u32, bool)]; 2] {

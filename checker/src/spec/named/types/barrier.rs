@@ -1,7 +1,8 @@
 //! Barrier: Java's `CyclicBarrier`, Python's `threading.Barrier`, `pthread_barrier_wait`.
 //!
 //! A call that waits for others has no one moment. As in the dual data structures of Scherer and Scott it has two: it arrives, and it
-//! leaves. The state counts `[WAITS, process]` and `[FREE, process]`, and has `[INDEX, n]` for each index given out in this round.
+//! leaves. The state has under `ROUND` the number of the round, how many wait in it, and their indexes. Under each process
+//! that has not left it has the round in which it arrived, or a list of them.
 
 use super::prelude::*;
 
@@ -10,14 +11,7 @@ pub(in crate::spec) static DEFINITION: Definition = Definition {
     notes: "Each await counts as two operations, arrive and leave. A caller that waits for ever is no violation.",
     starts_with: "the number of parties",
     initial: |given| matches!(given, Datum::Int(1..)).then(Table::default),
-    picture: |state| {
-        let show = |(cell, _)| match items(cell) {
-            [what, who] if what == WAITS => Some(format!("{}:waits", client(who))),
-            [what, who] if what == FREE => Some(format!("{}:may-leave", client(who))),
-            _ => None,
-        };
-        state.iter().filter_map(show).collect()
-    },
+    picture,
     explain: |wrong| {
         Some(
             if wrong.answers.is_empty() {
@@ -61,34 +55,82 @@ pub(in crate::spec) static DEFINITION: Definition = Definition {
     ..Definition::USUAL
 };
 
-const WAITS: &Datum = &Datum::Int(0);
-const INDEX: &Datum = &Datum::Int(1);
-const FREE: &Datum = &Datum::Int(2);
+const ROUND: &Datum = &Datum::Null;
+
+/// The number of this round, how many wait in it, and their indexes in ascending order.
+fn round(state: &Table) -> (i64, i64, &[Datum]) {
+    match state.get(ROUND).map(items) {
+        Some([Datum::Int(round), Datum::Int(waiting), indexes @ ..]) => (*round, *waiting, indexes),
+        _ => (0, 0, &[]),
+    }
+}
+
+/// The rounds in which a process has arrived without leaving, oldest first.
+fn arrivals<'a>(state: &'a Table, who: &Datum) -> &'a [Datum] {
+    match state.get(who) {
+        Some(Datum::List(rounds)) => rounds,
+        one => one.map_or(&[], std::slice::from_ref),
+    }
+}
+
+fn with_arrivals(state: &Table, who: &Datum, rounds: &[Datum]) -> Table {
+    match rounds {
+        [] => state.without(who),
+        [one] => state.with(who.clone(), one.clone()),
+        _ => state.with(who.clone(), Datum::List(rounds.to_vec())),
+    }
+}
+
+fn picture(state: &Table) -> Vec<String> {
+    let now = Datum::Int(round(state).0);
+    let show = |waits: bool, name: &'static str| {
+        let is_so =
+            |who: &&Datum| *who != ROUND && arrivals(state, who).iter().any(|round| (*round == now) == waits);
+        state
+            .iter()
+            .map(|(who, _)| who)
+            .filter(is_so)
+            .map(|who| format!("{}:{name}", client(who)))
+            .collect::<Vec<_>>()
+    };
+    [show(true, "waits"), show(false, "may-leave")].concat()
+}
 
 fn arrive(step: &mut Step<'_>) {
     let (parties, answer) = (number(step.given).unwrap_or(1), step.result.unwrap_or(&Datum::Bool(true)));
-    let mut after = step.state.add(&pair(WAITS, &step.op.process), 1);
-    match answer {
+    let ((now, waiting, indexes), who) = (round(step.state), &step.op.process);
+    let place = match answer {
         Datum::Bool(false) => return step.finds(answer),
-        Datum::Int(index) if !(0..parties).contains(index) || after.count(&pair(INDEX, answer)) > 0 => return,
-        Datum::Int(_) => after = after.add(&pair(INDEX, answer), 1),
-        _ => {}
+        Datum::Int(index) => match indexes.binary_search(answer) {
+            Err(place) if (0..parties).contains(index) => Some(place),
+            _ => return,
+        },
+        _ => None,
+    };
+    let mut next = Vec::with_capacity(3 + indexes.len());
+    if waiting + 1 == parties {
+        next.extend([now + 1, 0].map(Datum::Int));
+    } else {
+        next.extend([now, waiting + 1].map(Datum::Int));
+        next.extend_from_slice(indexes);
+        place.into_iter().for_each(|place| next.insert(2 + place, answer.clone()));
     }
-    let below = |what: &Datum| 0..after.rank(|cell| items(cell)[0] < *what);
-    let waiting =
-        || after.range(below(INDEX)).map(|(cell, count)| (&items(cell)[1], number(count).unwrap_or(0)));
-    if waiting().map(|(_, count)| count).sum::<i64>() == parties {
-        after =
-            waiting().fold(after.cut(below(FREE)), |next, (who, count)| next.add(&pair(FREE, who), count));
-    }
-    step.may(answer, |_| after);
+    step.may(answer, |state| {
+        let arrived = match arrivals(state, who) {
+            [] => with_arrivals(state, who, &[Datum::Int(now)]),
+            earlier => with_arrivals(state, who, &[earlier, &[Datum::Int(now)]].concat()),
+        };
+        arrived.with(Datum::Null, Datum::List(next))
+    });
 }
 
 fn leave(step: &mut Step<'_>) {
-    let (free, answer) = (pair(FREE, &step.op.process), step.result.unwrap_or(&Datum::Bool(true)));
+    let (who, answer) = (&step.op.process, step.result.unwrap_or(&Datum::Bool(true)));
     if *answer == Datum::Bool(false) {
         step.finds(answer);
-    } else if step.state.count(&free) > 0 {
-        step.may(answer, |state| state.add(&free, -1));
+    } else if let [oldest, rest @ ..] = arrivals(step.state, who)
+        && *oldest != Datum::Int(round(step.state).0)
+    {
+        step.may(answer, |state| with_arrivals(state, who, rest));
     }
 }

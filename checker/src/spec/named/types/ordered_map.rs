@@ -85,6 +85,9 @@ pub(super) fn picture(state: &Table) -> Vec<String> {
 /// The places of the keys that a call is about.
 fn places(step: &Step<'_>) -> Range<usize> {
     let [from, to, prefix] = ["from", "to", "prefix"].map(|name| step.argument(name));
+    if [from, to, prefix].iter().all(|bound| **bound == Datum::Null) {
+        return 0..step.state.len().min(step.limit());
+    }
     let is_not_behind = |key: &Datum| match (key, prefix) {
         (Datum::Text(text), Datum::Text(prefix)) if text.starts_with(&**prefix) => true,
         _ => *prefix == Datum::Null || key < prefix,

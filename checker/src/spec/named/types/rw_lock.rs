@@ -1,4 +1,4 @@
-//! Read-write lock with upgrade and downgrade. The state counts the holds of each `[process, mode]`.
+//! Read-write lock with upgrade and downgrade. The state has for each holder a list: how many holds of each mode it has.
 
 use super::prelude::*;
 
@@ -7,11 +7,8 @@ pub(in crate::spec) static DEFINITION: Definition = Definition {
     notes: "A holder may take the lock again, and gives each hold back by itself. False is right only where a hold was in the way.\n\
             If your lock also refuses for other reasons, such as a waiting writer, record those calls with \"outcome\":\"fail\".",
     picture: |state| {
-        let show = |(cell, _)| {
-            let (who, mode) = hold(cell);
-            format!("{}:{}", client(who), ["read", "upgradable", "write"][mode as usize])
-        };
-        state.iter().map(show).collect()
+        let show = |(who, mode)| format!("{}:{}", client(who), ["read", "upgradable", "write"][mode as usize]);
+        holds(state).map(show).collect()
     },
     explain: |wrong| match wrong.held {
         "nothing" => Some("the lock was free".into()),
@@ -71,22 +68,46 @@ fn mode(name: &Datum) -> Option<i64> {
     }
 }
 
-fn hold(cell: &Datum) -> (&Datum, i64) {
-    (&items(cell)[0], number(&items(cell)[1]).unwrap_or(READ))
+/// Each process with each mode in which it holds the lock.
+fn holds(state: &Table) -> impl Iterator<Item = (&Datum, i64)> {
+    state.iter().flat_map(|(who, counts)| {
+        (0..)
+            .zip(items(counts))
+            .filter(|(_, count)| **count != Datum::Int(0))
+            .map(move |(mode, _)| (who, mode))
+    })
+}
+
+fn counts(state: &Table, who: &Datum) -> [i64; 3] {
+    state
+        .get(who)
+        .map_or([0; 3], |counts| std::array::from_fn(|mode| number(&items(counts)[mode]).unwrap_or(0)))
+}
+
+/// The state in which a process has given one hold back, and taken another one.
+fn moved(state: &Table, who: &Datum, from: Option<i64>, to: Option<i64>) -> Table {
+    let mut counts = counts(state, who);
+    from.into_iter().for_each(|mode| counts[mode as usize] -= 1);
+    to.into_iter().for_each(|mode| counts[mode as usize] += 1);
+    if counts == [0; 3] {
+        state.without(who)
+    } else {
+        state.with(who.clone(), Datum::List(counts.map(Datum::Int).into()))
+    }
 }
 
 /// The processes whose holds do not go together with one of this mode.
 fn in_the_way(state: &Table, mode: i64) -> impl Iterator<Item = &Datum> {
-    state.iter().map(|(cell, _)| hold(cell)).filter(move |(_, held)| held + mode >= WRITE).map(|(who, _)| who)
+    holds(state).filter(move |(_, held)| held + mode >= WRITE).map(|(who, _)| who)
 }
 
 fn lock(step: &mut Step<'_>, mode: i64) {
     let caller = &step.op.process;
     if in_the_way(step.state, mode).all(|who| who == caller) {
-        step.may(&Datum::Bool(true), |state| state.add(&pair(caller, &Datum::Int(mode)), 1));
+        step.may(&Datum::Bool(true), |state| moved(state, caller, None, Some(mode)));
     }
     // A lock that is not reentrant refuses its own holder, too.
-    if in_the_way(step.state, mode).next().is_some() {
+    if step.result != Some(&Datum::Bool(true)) && in_the_way(step.state, mode).next().is_some() {
         step.finds(&Datum::Bool(false));
     }
 }
@@ -101,12 +122,10 @@ fn unlock(step: &mut Step<'_>) {
 /// Gives back the first of these holds that the caller has, and takes another one in the same moment.
 fn change(step: &mut Step<'_>, from: &[i64], to: Option<i64>) {
     let caller = &step.op.process;
-    let cell = |mode: i64| pair(caller, &Datum::Int(mode));
-    let Some(held) = from.iter().map(|&mode| cell(mode)).find(|cell| step.state.count(cell) > 0) else {
+    let counts = counts(step.state, caller);
+    let Some(&held) = from.iter().find(|&&mode| counts[mode as usize] > 0) else {
         return step.finds(&Datum::Bool(false));
     };
     let is_free = to.is_none_or(|to| in_the_way(step.state, to).all(|who| who == caller));
-    step.only_if(is_free, |state| {
-        to.into_iter().fold(state.add(&held, -1), |state, to| state.add(&cell(to), 1))
-    });
+    step.only_if(is_free, |state| moved(state, caller, Some(held), to));
 }

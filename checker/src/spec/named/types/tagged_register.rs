@@ -127,6 +127,7 @@ fn on_condition(step: &mut Step<'_>, creates: bool, then: fn(&mut Step<'_>, &Tab
         then(step, &state);
     }
     match step.result.and_then(|told| member(told, "found")).unwrap_or(tag) {
+        _ if step.result.is_some() && !is_refused => {}
         Datum::Null => step.finds(&Datum::Bool(false)),
         found if same(found, expected) => {}
         found => {

@@ -1,7 +1,17 @@
 //! An operation, as these procedures take it.
 
+use super::{NONE, Timeline};
 use crate::history::Datum;
+use crate::limits;
 use crate::spec::named::Invocation;
+use crate::spec::{Decoder, Named, RecordedSpec, SpecKind};
+use rustc_hash::FxBuildHasher;
+use std::cell::{Cell, RefCell};
+use std::hash::BuildHasher;
+use std::rc::Rc;
+
+/// This many decoded calls are kept.
+const RECENT: usize = 256;
 
 /// A call with its answer.
 pub(super) struct Call {
@@ -14,4 +24,54 @@ pub(super) struct Call {
     pub is_quiet: bool,
     /// Its outcome is not known.
     pub is_lost: bool,
+}
+
+/// The calls of a timeline. Each is decoded when it is needed, because to hold all of them takes longer than to check them.
+pub(super) struct Calls<'a, 'h> {
+    kind: SpecKind,
+    spec: &'a Named,
+    line: &'a Timeline,
+    decoder: RefCell<&'a mut Decoder<'h>>,
+    recent: RefCell<Vec<Option<(u32, Rc<Call>)>>>,
+    /// An operation did not fit the type. No answer counts then, and the search names the error.
+    pub is_misfit: Cell<bool>,
+}
+
+impl<'a, 'h> Calls<'a, 'h> {
+    pub(super) fn new(
+        kind: SpecKind,
+        spec: &'a Named,
+        line: &'a Timeline,
+        decoder: &'a mut Decoder<'h>,
+    ) -> Self {
+        let recent = RefCell::new(vec![None; RECENT.min(line.op.len())]);
+        Self { kind, spec, line, decoder: RefCell::new(decoder), recent, is_misfit: Cell::new(false) }
+    }
+
+    pub(super) fn get(&self, item: u32) -> Option<Rc<Call>> {
+        let kept = &mut self.recent.borrow_mut()[item as usize % RECENT];
+        if kept.as_ref().is_none_or(|kept| kept.0 != item) {
+            *kept = Some((item, Rc::new(self.decode(item as usize)?)));
+        }
+        kept.as_ref().map(|kept| Rc::clone(&kept.1))
+    }
+
+    /// All of them in order, up to the first that does not fit.
+    pub(super) fn iter(&self) -> impl Iterator<Item = Call> {
+        (0..self.line.op.len()).inspect(|&item| limits::ask_at(item)).map_while(|item| self.decode(item))
+    }
+
+    fn decode(&self, item: usize) -> Option<Call> {
+        let (id, decoder) = (self.line.op[item], &mut **self.decoder.borrow_mut());
+        let (op, result) =
+            Named::decode_as(self.kind, decoder, id).inspect_err(|_| self.is_misfit.set(true)).ok()?;
+        Some(Call {
+            name: self.spec.definition.row(op.row).name,
+            part: self.spec.part_of(&op).map(|part| FxBuildHasher.hash_one(part)),
+            op,
+            result,
+            is_quiet: decoder.history().changed_nothing(id),
+            is_lost: self.line.ret[item] == NONE,
+        })
+    }
 }

@@ -16,6 +16,12 @@ pub(super) struct Config<S> {
     pub last: u32,
 }
 
+impl<S> Config<S> {
+    pub(super) fn new(state: S) -> Self {
+        Self { state, placed: 0, used: Vec::new(), cost: 0, last: 0 }
+    }
+}
+
 /// Configurations, without those for which an earlier one is as good.
 pub(super) struct Configs<S> {
     pub all: Vec<Config<S>>,

@@ -8,7 +8,8 @@
 //! A [sweep](super::sweep) finds an order in which only the sizes are right. A replay finds where a call shows a value `v` while another
 //! value `u` is nearer to that end. Each such place gives a clause: `u` and `v` went in the other way round, or `u` was out by then, or not
 //! in yet. Parts that the times forbid are dropped. The last part of a clause must hold; otherwise one part is wished for, with a
-//! weight that grows while the clause stays false (Morris' breakout method). The operations around each false clause are swept again.
+//! weight that grows while the clause stays false (Morris' breakout method). A few operations are [shifted](shift) to keep each new wish. Where that fails,
+//! the operations around it are swept again.
 //!
 //! # Why it is correct
 //! Sizes and clauses hold in every legal order. So there is none if a clause is empty, or if a sweep of all operations gets stuck. An order is
@@ -18,6 +19,7 @@
 //! A round is linear. There are at most [`ROUNDS`] of them.
 
 mod moves;
+mod shift;
 
 use super::NONE;
 use super::call::Call;
@@ -53,6 +55,8 @@ struct Repair<'a> {
     order: Vec<u32>,
     /// The place of each operation in the order.
     place: Vec<usize>,
+    /// The state before each place, and after the last.
+    states: Vec<(i64, i64)>,
     clauses: Vec<Clause>,
     known: FxHashSet<Vec<(u32, u32)>>,
     /// The calls that clear, each with the latest return up to it.
@@ -101,8 +105,16 @@ pub(super) fn decide(kind: SpecKind, spec: &Named, calls: &[Call], sweep: Sweep<
         (item, latest)
     });
     let (clears, place) = (clears.collect(), vec![0; calls.len()]);
-    let mut repair =
-        Repair { all, sweep, order, place, clauses: Vec::new(), known: FxHashSet::default(), clears };
+    let mut repair = Repair {
+        states: vec![(all.initial.into(), 0); order.len() + 1],
+        all,
+        sweep,
+        order,
+        place,
+        clauses: Vec::new(),
+        known: FxHashSet::default(),
+        clears,
+    };
     if let Err(swept) = repair.run() {
         return if is_exact { swept } else { Swept::Open };
     }
@@ -117,26 +129,28 @@ pub(super) fn decide(kind: SpecKind, spec: &Named, calls: &[Call], sweep: Sweep<
 impl Repair<'_> {
     fn run(&mut self) -> Result<(), Swept> {
         let (whole, initial) = (0..self.order.len(), (self.all.initial.into(), 0));
-        self.reorder(whole.clone(), initial)?;
+        match self.sweep.dive(&self.all, initial, &self.order) {
+            Ok(order) => self.adopt(whole.clone(), &order),
+            Err(_) => self.reorder(whole.clone())?,
+        }
         let (mut fewest, mut since) = (usize::MAX, 0);
         for round in 0..ROUNDS {
             self.replay();
-            let windows = self.wish()?;
-            if windows.is_empty() {
+            let broken = self.wish()?;
+            if broken.is_empty() {
                 return Ok(());
             }
-            let size = windows.len() + windows.iter().map(Range::len).sum::<usize>();
+            let windows = self.shift_all(&broken);
+            let size = broken.len() + windows.iter().map(Range::len).sum::<usize>();
             if size < fewest {
                 (fewest, since) = (size, round);
             } else if round - since > PATIENCE.min(self.order.len()) {
                 break;
             }
-            let (mut state, mut done) = (initial, 0);
             for window in windows {
-                let before = self.after(done..window.start, state);
-                (state, done) = (self.after(window.clone(), before), window.end);
-                if self.reorder(window.clone(), before).is_err() || self.after(window, before) != state {
-                    self.reorder(whole.clone(), initial)?;
+                let after = self.states[window.end];
+                if self.reorder(window.clone()).is_err() || self.states[window.end] != after {
+                    self.reorder(whole.clone())?;
                     break;
                 }
             }
@@ -144,21 +158,21 @@ impl Repair<'_> {
         Err(Swept::Open)
     }
 
-    fn after(&self, places: Range<usize>, mut state: (i64, i64)) -> (i64, i64) {
-        self.order[places]
-            .iter()
-            .for_each(|&item| self.all.step(&{ state }, item, &mut |after| state = after));
-        state
-    }
-
     /// Sweeps the operations at these places again.
-    fn reorder(&mut self, places: Range<usize>, state: (i64, i64)) -> Result<(), Swept> {
-        match self.sweep.run(&self.all, state, &self.order[places.clone()], EFFORT) {
-            Swept::Order(order) => self.order[places.clone()].copy_from_slice(&order),
+    fn reorder(&mut self, places: Range<usize>) -> Result<(), Swept> {
+        match self.sweep.run(&self.all, self.states[places.start], &self.order[places.clone()], EFFORT) {
+            Swept::Order(order) => self.adopt(places, &order),
             other => return Err(other),
         }
-        places.for_each(|place| self.place[self.order[place] as usize] = place);
         Ok(())
+    }
+
+    fn adopt(&mut self, places: Range<usize>, order: &[u32]) {
+        self.order[places.clone()].copy_from_slice(order);
+        for (place, &item) in places.zip(order) {
+            self.place[item as usize] = place;
+            self.all.step(&{ self.states[place] }, item, &mut |after| self.states[place + 1] = after);
+        }
     }
 
     /// Adds a clause for each value that is not where a call shows it. It ends at a clause that the times leave empty.
@@ -244,11 +258,11 @@ impl Repair<'_> {
         Clause { pairs, wished: 0, weight: 0, about }
     }
 
-    /// Turns the clauses into wishes, and tells the places around the false ones.
-    fn wish(&mut self) -> Result<Vec<Range<usize>>, Swept> {
+    /// Turns the clauses into wishes, and returns those that are not kept, each with its margin.
+    fn wish(&mut self) -> Result<Vec<(u32, u32, usize)>, Swept> {
         let (wishes, place) = (&mut self.sweep.wishes, &self.place);
         let holds = |&(first, then): &(u32, u32)| place[first as usize] < place[then as usize];
-        let mut windows = Vec::new();
+        let mut broken = Vec::new();
         for Clause { pairs, wished, weight, about } in &mut self.clauses {
             if let Some(&(first, then)) = pairs.get(*wished).filter(|_| *weight > 0) {
                 if holds(&(first, then)) {
@@ -277,18 +291,9 @@ impl Repair<'_> {
             if !holds(&(first, then)) {
                 // What must hold gets more room, because all is swept again if it does not fit.
                 let margin = if *weight == MUST { margin + 3 * MARGIN } else { margin };
-                windows.push(
-                    place[then as usize].saturating_sub(margin)
-                        ..self.order.len().min(place[first as usize] + 1 + margin),
-                );
+                broken.push((first, then, margin));
             }
         }
-        windows.sort_by_key(|window| window.start);
-        windows.dedup_by(|next, joined| {
-            let meets = next.start < joined.end;
-            joined.end = if meets { joined.end.max(next.end) } else { joined.end };
-            meets
-        });
-        Ok(windows)
+        Ok(broken)
     }
 }

@@ -15,6 +15,8 @@
 //! # Complexity
 //! Linear in the operations; the caller says how many configurations each may take.
 
+mod depth;
+
 use super::Timeline;
 use super::config::{Config, Configs, slots};
 use crate::limits::Meter;
@@ -95,7 +97,7 @@ impl<'a> Sweep<'a> {
             in_slot: [0; 128],
             flying: 0,
             quiet: 0,
-            trail: Vec::new(),
+            trail: vec![(0, 0)],
             is_exact: true,
             credit: 0,
         }
@@ -103,33 +105,59 @@ impl<'a> Sweep<'a> {
 
     /// The cheapest order of some operations, which all have happened, with at most `effort` configurations for each.
     pub(super) fn run<W: World>(&mut self, world: &W, state: W::State, items: &[u32], effort: u64) -> Swept {
-        items.iter().for_each(|&item| self.slot_of[item as usize] = AHEAD);
-        (self.flying, self.quiet, self.is_exact, self.credit, self.trail) =
-            (0, 0, true, SLACK * effort, vec![(0, 0)]);
-        let swept = self.pass(world, state, items, effort);
-        items.iter().for_each(|&item| self.slot_of[item as usize] = OVER);
+        let events = self.begin(items, effort);
+        let swept = self.pass(world, state, &events, effort);
+        self.end(items);
         swept.unwrap_or(Swept::Open)
     }
 
-    fn pass<W: World>(&mut self, world: &W, state: W::State, items: &[u32], effort: u64) -> Option<Swept> {
-        let line = self.line;
-        let mut events: Vec<(u32, u32)> = [&line.call, &line.ret]
-            .iter()
-            .flat_map(|ranks| items.iter().map(|&item| (ranks[item as usize], item)))
-            .collect();
+    /// Returns the calls and returns of these operations in order, each as its rank and its operation.
+    fn begin(&mut self, items: &[u32], effort: u64) -> Vec<(u32, u32)> {
+        items.iter().for_each(|&item| self.slot_of[item as usize] = AHEAD);
+        (self.flying, self.quiet, self.is_exact, self.credit) = (0, 0, true, SLACK * effort);
+        self.trail.truncate(1);
+        let mut events = Vec::with_capacity(2 * items.len());
+        for ranks in [&self.line.call, &self.line.ret] {
+            events.extend(items.iter().map(|&item| (ranks[item as usize], item)));
+        }
         events.sort();
-        let mut frontier = vec![Config { state, placed: 0, used: Vec::new(), cost: 0, last: 0 }];
+        events
+    }
+
+    fn end(&mut self, items: &[u32]) {
+        items.iter().for_each(|&item| self.slot_of[item as usize] = OVER);
+    }
+
+    /// Puts an operation in flight.
+    fn occupy(&mut self, world: &impl World, item: u32, slot: usize) {
+        (self.slot_of[item as usize], self.in_slot[slot]) = (slot as u8, item);
+        self.flying |= 1 << slot;
+        self.quiet =
+            self.quiet & !(1 << slot) | u128::from(world.is_quiet(item) || world.is_harmless(item)) << slot;
+    }
+
+    /// Takes an operation out of flight, and marks it as [`AHEAD`] or [`OVER`].
+    fn vacate(&mut self, item: u32, mark: u8) {
+        self.flying &= !(1 << self.slot_of[item as usize]);
+        self.slot_of[item as usize] = mark;
+    }
+
+    fn pass<W: World>(
+        &mut self,
+        world: &W,
+        state: W::State,
+        events: &[(u32, u32)],
+        effort: u64,
+    ) -> Option<Swept> {
+        let mut frontier = vec![Config::new(state)];
         let (mut seen, mut served) = (Configs { all: Vec::new(), table: HashTable::new() }, Vec::new());
-        for (count, (rank, item)) in events.into_iter().enumerate() {
+        for (count, &(rank, item)) in events.iter().enumerate() {
             if count % 64 == 0 {
                 self.meter.check().ok()?;
             }
             if self.slot_of[item as usize] == AHEAD {
                 let slot = slots(!self.flying).next()?;
-                (self.slot_of[item as usize], self.in_slot[slot]) = (slot as u8, item);
-                self.flying |= 1 << slot;
-                self.quiet = self.quiet & !(1 << slot)
-                    | u128::from(world.is_quiet(item) || world.is_harmless(item)) << slot;
+                self.occupy(world, item, slot);
                 self.credit += effort;
                 frontier.iter_mut().for_each(|config| self.place_quiet(world, config, 1 << slot));
                 continue;
@@ -143,8 +171,7 @@ impl<'a> Sweep<'a> {
                 return self.is_exact.then(|| Swept::Stuck(item, around.chain([item]).collect()));
             }
             frontier.iter_mut().for_each(|config| config.placed &= !due);
-            self.flying &= !due;
-            self.slot_of[item as usize] = OVER;
+            self.vacate(item, OVER);
         }
         let mut order: Vec<u32> = self.order(frontier[0].last).collect();
         order.reverse();
@@ -166,7 +193,6 @@ impl<'a> Sweep<'a> {
         seen: &mut Configs<W::State>,
         served: &mut Vec<Config<W::State>>,
     ) -> Option<()> {
-        let line = self.line;
         while !layer.is_empty() {
             served.extend(layer.extract_if(.., |config| config.placed & due != 0));
             for at in self.admit(layer, seen) {
@@ -175,12 +201,7 @@ impl<'a> Sweep<'a> {
                 for slot in flying {
                     self.place(world, config, self.in_slot[slot], false, layer)?;
                 }
-                for lost in world.lost(&config.state) {
-                    let called = lost.iter().take_while(|lost| line.call[lost.0 as usize] < rank);
-                    for &(item, is_remembered) in called.filter(|lost| !config.used.contains(&lost.0)) {
-                        self.place(world, config, item, is_remembered, layer)?;
-                    }
-                }
+                self.place_lost(world, config, rank, layer)?;
             }
         }
         seen.clear();
@@ -271,6 +292,24 @@ impl<'a> Sweep<'a> {
         }
         let work = (next.len() - first) * (1 + config.used.len() / 16) + usize::from(own == 0);
         self.credit = self.credit.checked_sub(work as u64).filter(|_| self.trail.len() < 1 << 28)?;
+        Some(())
+    }
+
+    /// Adds the configurations in which one more operation of unknown outcome, called before this rank, has had an effect.
+    fn place_lost<W: World>(
+        &mut self,
+        world: &W,
+        config: &Config<W::State>,
+        rank: u32,
+        next: &mut Vec<Config<W::State>>,
+    ) -> Option<()> {
+        let line = self.line;
+        for lost in world.lost(&config.state) {
+            let called = lost.iter().take_while(|lost| line.call[lost.0 as usize] < rank);
+            for &(item, is_remembered) in called.filter(|lost| !config.used.contains(&lost.0)) {
+                self.place(world, config, item, is_remembered, next)?;
+            }
+        }
         Some(())
     }
 

@@ -22,6 +22,7 @@ use crate::spec::{Named, SequentialSpec, SpecKind};
 use rustc_hash::FxHashMap;
 
 /// The calls of unknown outcome, each with whether its use must be remembered; in the order in which they began.
+#[derive(Default)]
 pub(super) struct Lost {
     is_tagged: bool,
     anywhere: Vec<(u32, bool)>,
@@ -46,38 +47,42 @@ fn expected(call: &Call) -> Option<&Datum> {
     }
 }
 
+/// The tag that an answer shows, and its value.
+fn shown(call: &Call) -> Option<(&Datum, &Datum)> {
+    match items(call.result.as_ref()?) {
+        [value, tag] => Some((tag, value)),
+        _ => member(call.result.as_ref()?, "version").zip(written(call)),
+    }
+}
+
 /// The value of a tagged register.
 fn held(state: &Table) -> Option<&Datum> {
     items(state.get(&Datum::Null)?).first()
 }
 
 impl Lost {
-    pub(super) fn new(kind: SpecKind, spec: &Named, calls: &[Call]) -> Self {
-        let mut lost = Self {
-            is_tagged: kind == SpecKind::TaggedRegister,
-            anywhere: Vec::new(),
-            needing: FxHashMap::default(),
-        };
+    pub(super) fn new(kind: SpecKind, spec: &Named, calls: impl Iterator<Item = Call>) -> Self {
+        let mut lost = Self { is_tagged: kind == SpecKind::TaggedRegister, ..Self::default() };
         let (mut value_of, mut writes) = (FxHashMap::default(), FxHashMap::<Datum, u32>::default());
-        if lost.is_tagged && calls.iter().any(|call| call.is_lost) {
-            for value in calls.iter().filter_map(written).chain(held(&spec.initial())) {
-                *writes.entry(normal(value)).or_default() += 1;
-            }
-            let shown = calls.iter().filter_map(|call| match items(call.result.as_ref()?) {
-                [value, tag] => Some((tag, value)),
-                _ => member(call.result.as_ref()?, "version").zip(written(call)),
-            });
-            value_of.extend(shown.map(|(tag, value)| (normal(tag), normal(value))));
-            // These fit other states, too.
-            value_of.retain(|tag, _| {
-                !matches!(tag, Datum::Null | Datum::Int(0))
-                    && !matches!(tag, Datum::Text(any) if **any == *"*")
-            });
+        let (mut deletes, mut unknown) = (false, Vec::new());
+        if lost.is_tagged {
+            writes.extend(held(&spec.initial()).map(|value| (normal(value), 1)));
         }
-        let deletes = calls.iter().any(|call| call.name.starts_with("delete") && !call.is_quiet);
-        for (item, call) in (0..).zip(calls).filter(|(_, call)| call.is_lost) {
+        for (item, call) in (0..).zip(calls) {
+            deletes |= call.name.starts_with("delete") && !call.is_quiet;
+            if lost.is_tagged {
+                written(&call).into_iter().for_each(|value| *writes.entry(normal(value)).or_default() += 1);
+                value_of.extend(shown(&call).map(|(tag, value)| (normal(tag), normal(value))));
+            }
+            unknown.extend(call.is_lost.then_some((item, call)));
+        }
+        // These fit other states, too.
+        value_of.retain(|tag, _| {
+            !matches!(tag, Datum::Null | Datum::Int(0)) && !matches!(tag, Datum::Text(any) if **any == *"*")
+        });
+        for (item, call) in unknown {
             let has_versions = lost.is_tagged || kind == SpecKind::VersionedRegister;
-            let needs = expected(call).filter(|_| has_versions).and_then(|expected| {
+            let needs = expected(&call).filter(|_| has_versions).and_then(|expected| {
                 match (lost.is_tagged, number(expected)) {
                     (true, _) => value_of
                         .get(&normal(expected))
