@@ -174,3 +174,48 @@ fn an_unknown_result_says_what_to_record() {
     }
     assert!(notes("-n 100 --spec set --values 3 --untimed", Some(1)).contains("values repeat"));
 }
+
+/// Long histories of each named type in which two late answers are exchanged. They are too long to be enumerated, so the complete search
+/// gives the expected verdict, and the verifier checks each order.
+#[test]
+fn long_histories_of_named_types_agree_with_the_complete_search() {
+    let named = tribunal_definitions::named::NAMED;
+    let cases: Vec<_> = named
+        .iter()
+        .flat_map(|spec| (0..tribunal_definitions::differences::cases(4)).map(move |seed| (spec, seed)))
+        .collect();
+    let verdict = |&(spec, seed): &(&&str, u64)| {
+        let options = format!("-n 400 -p 4 --spec {spec} --seed {seed}");
+        let mut lines = generated(&options);
+        let is_late = |&at: &usize| at > 300 + seed as usize % 50 && !lines[at]["result"].is_null();
+        let late: Vec<usize> = (0..lines.len()).filter(is_late).collect();
+        let differs =
+            |a: usize, b: usize| lines[a]["f"] == lines[b]["f"] && lines[a]["result"] != lines[b]["result"];
+        let pair = late.iter().find_map(|&a| Some((a, *late.iter().find(|&&b| differs(a, b))?)));
+        if let Some((a, b)) = pair.filter(|_| seed % 4 > 0) {
+            (lines[a]["result"], lines[b]["result"]) =
+                (lines[b]["result"].clone(), lines[a]["result"].clone());
+        }
+        let (history, mut limited) = (history(&lines), Options::default());
+        limited.limits.memory = Some(1 << 25);
+        let search = Procedures::without(vec!["ties".into(), "direct-calls".into()]);
+        let expected = search.during(|| check(&history, Model::Linearizable, &limited)).unwrap().verdict;
+        let found = check(&history, Model::Linearizable, &limited).unwrap();
+        match (found.verdict, expected) {
+            (Verdict::Consistent(witness), Verdict::Consistent(_) | Verdict::Unknown(_)) => {
+                let certificate = Certificate::Witness(witness);
+                let verified =
+                    verify(&history, found.model, found.spec, &certificate, &VerifyOptions::default());
+                assert_eq!(verified, Ok(Verification::Verified), "{options}");
+                Some(true)
+            }
+            (Verdict::Violated(_), Verdict::Violated(_)) => Some(false),
+            (_, Verdict::Unknown(_)) => None,
+            differing => panic!("{options}: {differing:?}"),
+        }
+    };
+    let verdicts: Vec<bool> = cases.par_iter().filter_map(verdict).collect();
+    for wanted in [true, false] {
+        assert!(verdicts.iter().filter(|&&verdict| verdict == wanted).count() >= named.len(), "{verdicts:?}");
+    }
+}

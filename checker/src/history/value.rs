@@ -240,6 +240,12 @@ impl Values {
         }
     }
 
+    /// Whether a value is this text.
+    pub(crate) fn is_text_of(&self, value: Value, text: &str) -> bool {
+        let is_it = |row| matches!(self.row(row), [b's', _, _, _, _, own @ ..] if own == text.as_bytes());
+        value.interned().map_or_else(|| Value::short_text(text) == Some(value), is_it)
+    }
+
     /// True for a list.
     #[inline]
     pub(crate) fn is_list(&self, value: Value) -> bool {

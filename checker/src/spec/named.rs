@@ -144,8 +144,9 @@ impl RecordedSpec for Named {
             return Err(decoder.unknown_function(op, kind, Self::FUNCTIONS));
         };
         let datum = |value: Value| history.values().get(value).unwrap_or(Datum::Null);
-        let text = history.values().plain(name);
-        let Some((row, call)) = definition.calls().enumerate().find(|(_, call)| call.name == text) else {
+        let Some((row, call)) =
+            definition.calls().enumerate().find(|(_, call)| history.values().is_text_of(name, call.name))
+        else {
             return Err(decoder.bad_value(op, name, "a call of the data type that the history was read as"));
         };
         let CallTimes { until, end } = history.call_times(op);

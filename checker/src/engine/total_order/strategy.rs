@@ -64,6 +64,7 @@ macro_rules! row {
 #[rustfmt::skip]
 const IN_TIME: &[Row] = &[
     // Log-linear and final. Most of them pass where values repeat.
+    row!("direct-calls", if |kind| kind.definition().is_some(), [CERTAIN, ONE_OBJECT], Direct, direct),
     row!("thin-air",              MultiRegister, [CERTAIN],                          Direct, thin_air),
     row!("ties",                  _,             [CERTAIN, TIES, FIXED_ORDER],       Direct, ties),
     row!("direct-register",       Register,      [CERTAIN, ONE_OBJECT],              Direct, direct),
@@ -76,7 +77,6 @@ const IN_TIME: &[Row] = &[
     row!("direct-lock",  Mutex | ReentrantMutex | Semaphore,    [CERTAIN, ONE_OBJECT], Direct, direct),
     row!("direct-bag",   Bag | AtLeastOnce,                     [CERTAIN, ONE_OBJECT], Direct, direct),
     row!("direct-ids",   Ids | GrowingIds,                      [CERTAIN, ONE_OBJECT], Direct, direct),
-    row!("direct-calls", if |kind| kind.definition().is_some(), [CERTAIN, ONE_OBJECT], Direct, direct),
     // One pass over a register whose values repeat.
     row!("greedy",  Register, [CERTAIN, WHOLE, NO_TIES, SMALL_PART, NOT_FOR_VIEW], OnePass, greedy),
     row!("sweep",   Register, [CERTAIN, WHOLE, ONE_OBJECT, WORTH_A_PASS],          OnePass, sweep),

@@ -306,6 +306,16 @@ impl<'s> Draft<'s> {
         custom::is_custom(self.source.options, spec(&self.source, self.header.as_ref()))
     }
 
+    /// The data type that its header names.
+    pub(super) fn declared(&self) -> Option<&str> {
+        self.header.as_ref()?.spec.as_deref()
+    }
+
+    /// The same draft as a piece of a history whose header names this type.
+    pub(super) fn of_type(self, spec: Option<String>) -> Self {
+        Self { header: spec.map(|spec| Header { spec: Some(spec), ..Header::default() }), ..self }
+    }
+
     /// Its data type, if its calls go by name and are known.
     fn definition(&self) -> Option<&'static Definition> {
         self.source.options.definition(spec(&self.source, self.header.as_ref()))

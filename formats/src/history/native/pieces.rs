@@ -25,7 +25,7 @@ use super::line::{Draft, Scratch};
 use super::row::Field;
 use super::{Reader, scan};
 use crate::error::FormatError;
-use crate::input::{Input, Line, LineEnd, Part};
+use crate::input::{Input, Part};
 use crate::recording::{Heed, Sink, Source};
 use std::any::Any;
 use std::collections::{BTreeMap, VecDeque};
@@ -43,9 +43,6 @@ const UNREAD: usize = 512 << 10;
 
 /// So many parts of a file there are for each thread, if they are not too small for that: no thread is left without one for long.
 const SHARES: usize = 8;
-
-/// A header is no longer than this, as a rule.
-const HEAD: usize = 4 << 10;
 
 /// Parts in flight for each thread.
 const AHEAD: usize = 2;
@@ -71,30 +68,21 @@ pub(super) fn read_parts(
     // What fits one part is not worth a thread.
     let is_long = source.options.parsers() > 1
         && !matches!(source.words, Heed::Together)
-        && !declares_calls(input.peek(HEAD)?, source)
         && match input.left_in_file() {
             Some(left) => left > size,
             None => input.peek(size)?.len() == size,
         };
-    if is_long && in_pieces(input, &mut reader, size)?.is_break() {
-        return Ok(());
+    if is_long {
+        // The first line may be a header, which says how the pieces are to be read.
+        let first = input.next_line()?.map_or(ControlFlow::Continue(()), |line| reader.line(&line));
+        if first.is_break() || in_pieces(input, &mut reader, size)?.is_break() {
+            return Ok(());
+        }
     }
     if reader.lines(input)?.is_continue() {
         reader.finish();
     }
     Ok(())
-}
-
-/// Whether the first line is a header that names a type whose calls go by name. A part would not know that, and misread its lines.
-fn declares_calls(head: &[u8], source: &Source<'_>) -> bool {
-    let bytes = head.split(|&byte| byte == b'\n').next().unwrap_or_default();
-    let (line, mut scratch) =
-        (Line { bytes, number: 1, offset: 0, end: LineEnd::Newline }, Scratch::default());
-    let spec = scan(&line, source, &mut scratch)
-        .ok()
-        .flatten()
-        .and_then(|row| row.string(Field::Spec).ok()?.map(|spec| spec.to_string()));
-    source.options.spec.is_none() && source.options.definition(spec.as_deref()).is_some()
 }
 
 /// What became of a part.
@@ -133,6 +121,8 @@ struct Work<'s, 'r> {
     changed: Condvar,
     /// The history up to the part whose turn it is. Only one thread at a time wants it.
     history: Mutex<Draft<'s>>,
+    /// The data type that the header of that history names.
+    spec: Mutex<Option<String>>,
 }
 
 impl<'s, 'r> Work<'s, 'r> {
@@ -142,6 +132,10 @@ impl<'s, 'r> Work<'s, 'r> {
 
     fn history(&self) -> MutexGuard<'_, Draft<'s>> {
         self.history.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    fn spec(&self) -> MutexGuard<'_, Option<String>> {
+        self.spec.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// What the other threads do.
@@ -171,7 +165,8 @@ impl<'s, 'r> Work<'s, 'r> {
     ) -> HistoryBuilder {
         // The reading thread could wait for ever.
         let work = AssertUnwindSafe(|| {
-            let parsed = part.read(self.source.name, 1, |input| parse(input, room, self.source, scratch));
+            let piece = Draft::within(*self.source, "", room).of_type(self.spec().clone());
+            let parsed = part.read(self.source.name, 1, |input| parse(input, piece, self.source, scratch));
             let mut queue = self.queue();
             queue.early.insert(number, (part, parsed));
             self.settle(queue).rooms.pop().unwrap_or_default()
@@ -235,8 +230,14 @@ fn in_pieces<'s>(
         panic: None,
     };
     let history = std::mem::replace(&mut reader.draft, Draft::new(*source, ""));
-    let work =
-        Work { source, queue: Mutex::new(queue), changed: Condvar::new(), history: Mutex::new(history) };
+    let spec = Mutex::new(history.declared().map(Into::into));
+    let work = Work {
+        source,
+        spec,
+        queue: Mutex::new(queue),
+        changed: Condvar::new(),
+        history: Mutex::new(history),
+    };
     let done = thread::scope(|scope| {
         // A thread that cannot be started is done without.
         let mut helpers = (1..threads).map(|_| {
@@ -278,6 +279,7 @@ fn feed<'s, 'r>(
             let read = part.read(reader.source.name, line, |part| {
                 reader.lines(part).map(|flow| (flow, part.place().line))
             });
+            *work.spec() = reader.draft.declared().map(Into::into);
             std::mem::swap(&mut reader.draft, &mut *work.history());
             let (flow, line) = read?;
             if flow.is_break() {
@@ -324,11 +326,10 @@ fn feed<'s, 'r>(
 /// The piece of a part that holds nothing but operation lines without a fault.
 fn parse<'s>(
     input: &mut Input<'_>,
-    room: HistoryBuilder,
+    mut piece: Draft<'s>,
     source: &'s Source<'s>,
     scratch: &mut Scratch,
 ) -> Option<Parsed<'s>> {
-    let mut piece = Draft::within(*source, "", room);
     loop {
         let (length, plain) = piece.plain(input.bytes(), input.place().line, &mut scratch.layouts);
         input.pass_lines(length, plain);

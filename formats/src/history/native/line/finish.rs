@@ -51,8 +51,8 @@ impl Draft<'_> {
             return Some(HistoryBuilder::new());
         }
         let fits = piece.style.is_none_or(|style| self.style.is_none_or(|ours| ours == style));
-        // A piece does not know the header, so it may have read its lines as those of another type.
-        let fits = fits && self.definition().is_some() == piece.definition().is_some();
+        // The type decides what a line means, so a piece counts only if it was read as the same type.
+        let fits = fits && self.declared() == piece.declared();
         if !fits || !self.ids.is_disjoint(&piece.ids) || !self.same_unit(&mut piece) {
             return None;
         }

@@ -99,6 +99,30 @@ proptest! {
     }
 }
 
+/// Lines whose meaning depends on the type, under the header of each type.
+#[test]
+fn pieces_are_read_as_the_type_of_their_history() {
+    let calls = [
+        r#""f":"add","value":1"#,
+        r#""f":"add","value":1,"result":true"#,
+        r#""f":"put","key":"x","value":1"#,
+        r#""f":"enqueue","value":1,"ok":false"#,
+        r#""f":"unlock""#,
+        r#""f":"write","value":1"#,
+    ];
+    for kind in tribunal_checker::spec::SpecKind::ALL {
+        for call in calls {
+            let lines = (0..20).map(|at| format!("{{\"process\":0,{call},\"start\":{at},\"end\":{at}}}\n"));
+            let lines: String = lines.collect();
+            let header = format!("{{\"tribunal\":1,\"spec\":\"{kind}\"}}\n");
+            let text = format!(
+                "{header}{lines}{{\"history\":\"b\"}}\n{lines}{{\"history\":\"c\"}}\n{header}{lines}"
+            );
+            assert_eq!(seen(text.as_bytes(), 150), seen(text.as_bytes(), 0), "{kind} {call}");
+        }
+    }
+}
+
 #[test]
 fn most_operations_are_read_in_pieces() {
     use std::fmt::Write;
