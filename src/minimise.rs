@@ -54,7 +54,7 @@ pub(crate) enum Numbered {
 
 impl Numbered {
     /// Repeats the check of the history.
-    fn of(history: &History, limits: &Limits) -> Option<Self> {
+    pub(crate) fn of(history: &History, limits: &Limits) -> Option<Self> {
         let meter = Meter::start(limits);
         let limits = store::Limits { stop: &|| meter.check().is_err(), ..store::Limits::default() };
         if let Some(store::Verdict::Violated(found)) = history.store().map(|of| store::judge(of, &limits)) {

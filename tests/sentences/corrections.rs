@@ -78,7 +78,8 @@ impl Recording<'_> {
                 .flat_map(|some| some.split(", "))
                 .all(|one| one != v && (!is_plain || one == "nothing" || self.was_put(&r["key"], one)))
         };
-        let elements: Vec<String> = got(r).as_array().into_iter().flatten().map(text).collect();
+        let found = (is(r, "contains") && !no).then(|| got(r));
+        let elements: Vec<String> = got(r).as_array().into_iter().flatten().chain(found).map(text).collect();
         let total: i64 = self.header["initial"].as_object().map_or(0, |of| of.values().map(number).sum());
         claims! { said;
             "nobody wrote {v} there" => !self.was_put(&r["key"], &v),

@@ -2,6 +2,7 @@
 
 use super::claims::fits;
 use super::run;
+use super::support::{folder, run_in};
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 
@@ -287,4 +288,13 @@ fn a_store_is_told_truly() {
         first(told, &claims).filter(|_| !told.lane.is_empty() && told.lane.iter().all(is_true))
     };
     hold(("etcd-report", ""), store, kind, 5);
+}
+
+#[test]
+fn the_exported_picture_has_the_lane_too() {
+    let append = |at: u8, tail: u8| json!({"process": at, "f": "append", "key": "s", "value": [at], "tail": tail, "start": 2 * at, "end": 2 * at + 1});
+    let folder = folder(&[("h", &format!("{LOG}{}\n{}\n", append(0, 1), append(1, 1)))]);
+    run_in(folder.path(), &["shrink", "h", "--export", "svg=h.svg"]);
+    let svg = std::fs::read_to_string(folder.path().join("h.svg")).unwrap();
+    assert!(svg.contains("tail of s") && svg.contains("class=\"instead\""), "{svg}");
 }

@@ -8,7 +8,7 @@ use crate::cli::console::{Console, Output};
 use crate::cli::exit::{Exit, Tally};
 use crate::cli::inputs::{self, Input};
 use crate::cli::watchdog::{self, Watchdog};
-use crate::minimise::Smallest;
+use crate::minimise::{Numbered, Smallest};
 use crate::report::{Explanation, Look, count, explain, picture, plain};
 use crate::text::{clean, clean_lines};
 use clap::Args;
@@ -206,7 +206,8 @@ impl Session<'_> {
                 let steps = is_plain
                     .then(|| steps(&history, model, spec, &shrunk.operations, &options.check))
                     .flatten();
-                let smallest = Smallest { part: Some(shrunk), steps, numbered: None };
+                let numbered = Numbered::of(&history, &options.check.limits);
+                let smallest = Smallest { part: Some(shrunk), steps, numbered };
                 let explanation = explain(&history, self.args.model, spec, &refutation, &smallest);
                 let Some(mut shrunk) = smallest.part else { return Ok(()) };
                 keep_sources(&history, &mut shrunk, &explanation.operations, |part| {

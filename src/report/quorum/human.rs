@@ -160,7 +160,7 @@ fn measures(text: &mut String, outcome: &Outcome, look: &Look) {
         // A product's quorums are not the reader's to choose.
         _ if outcome.product.is_some() => {}
         Ok(true) => {
-            text.push_str("  quorums nondominated: it is not safe to make one smaller, or to add one\n")
+            text.push_str("  quorums nondominated: it is not safe to make one smaller, or to add one\n");
         }
         Ok(false) => {
             text.push_str("  quorums dominated: it is safe to make some smaller, or to add more\n");

@@ -2,7 +2,7 @@
 //! that these would fit with that answer.
 
 use super::instead::opposite;
-use super::shown::{changes, effects, holders, total, writes};
+use super::shown::{WRITTEN, changes, effects, holders, total, writes};
 use super::{FEW, LONGEST};
 use crate::report::explain::{Explanation, spans};
 use crate::report::notation::{embed, found, value, who, words};
@@ -37,8 +37,13 @@ pub(super) fn of(history: &History, model: Model, spec: SpecKind, told: &Explana
     let at_start = |held: &[(i64, String)]| {
         held.iter().rfind(|held| held.0 <= start && !held.1.is_empty()).map(|held| held.1.clone())
     };
-    let in_lane =
-        || told.lane.as_ref().and_then(|lane| at_start(&lane.held)).filter(|held| !held.contains('…'));
+    let in_lane = || {
+        told.lane
+            .as_ref()
+            .filter(|lane| !lane.name.starts_with(WRITTEN))
+            .and_then(|lane| at_start(&lane.held))
+            .filter(|held| !held.contains('…'))
+    };
     let mine = history.micros(wrong).next()?;
     let other_value = || {
         in_lane().filter(|held| *held != found(history, mine.value)).map(|held| format!("expected {held}"))

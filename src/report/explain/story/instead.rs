@@ -1,5 +1,6 @@
 //! The few words beside the operation that does not fit.
 
+use super::shown::changes;
 use super::{FEW, LONGEST, written};
 use crate::report::notation::{embed, found, who};
 use tribunal_checker::history::{Datum, Function, History, OpId, Outcome, Value};
@@ -15,14 +16,33 @@ pub(super) fn instead(
     is_whole: bool,
 ) -> Option<String> {
     let misfit = steps.misfit;
-    let function = history.function(misfit);
+    let (function, key) = (history.function(misfit), history.micros(misfit).next()?.key());
     let named = |one: &String| embed(one, LONGEST);
     // Where time does not count, the state in one order is not the only one that a read may return.
     let is_one_order = steps.moments.is_empty()
         && function == Function::Read
         && !matches!(spec, SpecKind::Register | SpecKind::Counter);
-    let possible: Vec<String> =
-        steps.possible.iter().flatten().filter(|_| is_whole && !is_one_order).map(named).collect();
+    // The steps end with the misfit. An operation that was still open then may have been refused later.
+    let was_refused = |name: &str| {
+        let is_named = |value: Value| history.values().plain(value) == name;
+        let puts = |op: &OpId| {
+            history.micros(*op).last().is_some_and(|last| {
+                last.key() == key && !last.function.returns_value() && is_named(last.value)
+            })
+        };
+        let mut answers = history.ops().filter(puts).map(|op| changes(history, op)).peekable();
+        answers.peek().is_some()
+            && !answers.any(|changed| changed)
+            && !key.is_some_and(|key| spec == SpecKind::Register && is_named(history.initial(key)))
+    };
+    let may_refuse = matches!(spec, SpecKind::Register | SpecKind::BoundedQueue);
+    let possible: Vec<String> = steps
+        .possible
+        .iter()
+        .flatten()
+        .filter(|one| is_whole && !is_one_order && !(may_refuse && was_refused(one)))
+        .map(named)
+        .collect();
     let mine = history.micros(misfit).next()?.value;
     let mut same = shown.iter().filter(|&&op| {
         op != misfit

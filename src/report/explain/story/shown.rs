@@ -8,6 +8,9 @@ use tribunal_checker::history::{Datum, Function, History, KeyId, MicroOp, OpId, 
 use tribunal_checker::spec::{Contents, SpecKind, object_of};
 use tribunal_checker::steps::after_each;
 
+/// How the name of a lane begins that is a list of values, and not a state.
+pub(super) const WRITTEN: &str = "written to";
+
 /// The name of a lane, and from when on it holds what.
 type Drawn = (String, Vec<(i64, String)>);
 
@@ -124,7 +127,7 @@ fn of_key(history: &History, effects: &[(i64, OpId)], wrong: OpId, key: KeyId, n
         last.extend(all.peek().map(|_| "…".into()));
         last.reverse();
         let text = if last.is_empty() { "nothing".into() } else { last.join(" ") };
-        return (format!("written to {name}"), vec![(i64::MIN, text)]);
+        return (format!("{WRITTEN} {name}"), vec![(i64::MIN, text)]);
     }
     let is_other = |op: OpId| began(&op) && effects.iter().all(|effect| effect.1 != op);
     let has_others = history.ops().any(|op| is_other(op) && writes(history, op, key).next().is_some());
@@ -144,6 +147,7 @@ pub(super) fn values(history: &History, spec: SpecKind, shown: &[OpId]) -> Vec<S
         Some(Datum::Text(text)) => vec![text.into()],
         Some(Datum::List(all)) => all.iter().map(|one| one.to_string().trim_matches('"').into()).collect(),
         Some(argument) => vec![argument.to_string()],
+        None if is_container(spec) && !changes(history, op) => Vec::new(),
         None => {
             let micros =
                 history.micros(op).filter(|micro| !is_container(spec) || !micro.function.returns_value());
