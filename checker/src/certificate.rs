@@ -1,4 +1,4 @@
-//! Certificates: what an engine says together with its verdict, and the verifier that holds it to the history.
+//! Certificates: the evidence that an engine returns with its verdict, and the verifier that checks it against the history.
 
 pub mod verify;
 

@@ -1,19 +1,19 @@
 //! Checks certificates with code that shares nothing with the engine.
 //!
-//! Problem: an engine that is fast is hard to believe. A certificate reduces belief to checking: this module sees the
-//! history, the model's name, the data type and the certificate, and answers whether the certificate proves its verdict.
-//! It shares with the engine only what a history is, what a data type does, and what a certificate says.
+//! Problem: a fast engine is hard to trust. With a certificate, a check replaces trust. This module gets the history, the model's
+//! name, the data type and the certificate, and answers whether the certificate proves its verdict. It shares only three things
+//! with the engine: the history types, the data types and the certificate format.
 //!
-//! - A **witness** is checked in full: who is in each view, that it extends the orders the model demands, and that the
-//!   data type allows it; or what the reads-from and the arbitration must satisfy.
-//! - A **core** is a part of the history that violates the model by itself, small enough to be enumerated by
-//!   [`naive`](crate::naive), and such that what was left out could not have mended it: `core` argues why.
-//! - A **cycle** is checked edge by edge; its rules stand in [`rules`](super::rules).
+//! - A **witness** is checked in full. Each view must hold the right operations, extend the orders that the model demands, and be
+//!   legal for the data type. For other witnesses, the conditions on reads-from and arbitration are checked.
+//! - A **core** is a part of the history that violates the model by itself. It must be small enough for [`naive`](crate::naive)
+//!   to enumerate, and the operations left out must not be able to repair it. `core` has the proof.
+//! - A **cycle** is checked edge by edge. Its rules are in [`rules`](super::rules).
 //! - A **one-step** violation is looked up in the history.
 //!
-//! A certificate that is larger than what can be enumerated, or that says of itself that it is no proof (`exhausted`),
-//! is [`Verification::Unverified`]: neither believed nor refuted. For data types whose calls go by name, `core::sweep` then
-//! tries the orders of the whole history, as far as its budget goes.
+//! A certificate that is too large to enumerate, or that says it is no proof (`exhausted`), is [`Verification::Unverified`]:
+//! neither accepted nor refuted. For data types with named calls, `core::sweep` then tries the orders of the whole history until
+//! its budget ends.
 //!
 //! # Complexity
 //! Views, reads-from and arbitrations take time O(n log n) in the length of the history and of the certificate, and a few
@@ -57,25 +57,25 @@ use tribunal_transactions::verify::Fault as Unexplained;
 pub struct VerifyOptions {
     /// eventual: how long after the last write's end a read must start to be final, in the history's clock.
     pub settle: i64,
-    /// What enumerating a core may spend.
+    /// The limits for enumerating a core.
     pub limits: Limits,
 }
 
-/// What a certificate is worth.
+/// The result of checking a certificate.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Verification {
     /// It proves its verdict.
     Verified,
-    /// It does not, and says something untrue: why.
+    /// It says something untrue. Holds the reason.
     Refuted(String),
-    /// It may be right, but cannot be checked: why.
+    /// It may be right, but cannot be checked. Holds the reason.
     Unverified(String),
 }
 
-/// Checks a certificate of a history and a model; `spec` is the data type that the history was judged as.
+/// Checks a certificate of a history and a model. `spec` is the data type that the history was checked as.
 ///
 /// # Errors
-/// If the history itself cannot be judged by the model: no times where it needs them, operations that do not fit.
+/// If the history itself cannot be checked against the model: times that the model needs are missing, or operations do not fit.
 ///
 /// # Examples
 /// ```
@@ -190,7 +190,7 @@ fn verified(
     Case { history, model, spec, orders: Orders::new(history), options }.verify(certificate)
 }
 
-/// Linearizable, where operations have versions: an order must agree with them, and they may refute the history.
+/// Linearizability where operations have versions. An order must agree with the versions, and they may refute the history.
 fn with_versions(
     history: &History,
     spec: SpecKind,
@@ -210,7 +210,7 @@ fn with_versions(
                 Verification::Unverified("all orders were tried, and versions are not enumerated here".into())
             }
         }),
-        // What is violated without the versions is; else they say more.
+        // A violation without the versions is also one with them. Otherwise the versions say more.
         Certificate::Refutation(_) => match settled {
             Some(Ok(settled)) if plain != Ok(Verification::Verified) => {
                 verified(&settled, Model::Linearizable, spec, certificate, options)
@@ -243,7 +243,7 @@ impl<'a> Case<'a> {
         }
     }
 
-    /// The same, judged by another model.
+    /// This case with another model.
     fn with_model(&self, model: Model) -> Case<'a> {
         Case { model, orders: self.orders.clone(), ..*self }
     }
@@ -282,7 +282,7 @@ impl<'a> Case<'a> {
             _ if matches!(self.model, Model::Isolation(_)) => {
                 fault::refuted("a level of transactions is refuted by transactions")
             }
-            // What was overwritten may come back.
+            // An overwritten value may come back.
             Refutation::Cycle { .. } if self.model.is_recovery() => {
                 fault::refuted("no order is forced where a crash may take the store back")
             }

@@ -6,7 +6,7 @@ use crate::history::{History, OpId};
 use crate::naive::eventual::converged::observe;
 use crate::spec::SpecKind;
 
-/// That the final observations are those that are listed, and all is right; or that the operation named breaks the rule.
+/// Checks that the listed observations are the final ones and all are right, or that the named operation breaks the rule.
 pub(super) fn check(
     history: &History,
     spec: SpecKind,

@@ -1,34 +1,39 @@
 //! Cores: parts of a history that violate a model by themselves.
 //!
-//! Problem: a part of a history may violate a model although the whole does not, because what would explain it was left
-//! out. A core proves a violation only if what was left out could not have mended it.
+//! Problem: a part of a history may violate a model although the whole does not, because the operations that explain it were left
+//! out. A core proves a violation only if the operations left out could not have repaired it.
 //!
 //! # Why it is sound
-//! Suppose the whole history H is consistent; show that a core C that passes [`check`] is. `pending` operations of C are
-//! `info` there: that only allows more, for they may take the place and the result that they had in H.
+//! Suppose the whole history H is consistent. We show that a core C that passes [`check`] is consistent too. The `pending`
+//! operations of C are `info` there. That only allows more, because they may take the place and the result that they had in H.
 //!
-//! **Registers, every model.** Take what makes H consistent (which `info` operations happened, views, reads-from,
-//! arbitration, visible sets, sync order) and keep what concerns C. Orders among operations of C are those of H, or
-//! fewer: program order, real time, causal order and happens-before of C are contained in those of H. A read or cas of C
-//! reads in H from the initial state or from a write of its value to its key, and all of those are in C: it reads from
-//! the same one, and nothing that C keeps came between. A mismatched cas finds in C the value that it found in H, for all
-//! writes to its key are in C. Visible sets, restricted, keep their rules. A hold of a lock in C is a hold in H, and ends
-//! no later, for the releases of its process are in C. **eventual**: all operations on its keys are in C, none of them
-//! pending, so its final reads are those of H.
+//! **Registers, every model.** Take the witness of H (which `info` operations happened, views, reads-from, arbitration, visible
+//! sets, sync order) and restrict it to C. Program order, real time, causal order and happens-before of C are contained in those
+//! of H. In H, a read or cas of C reads from the initial state or from a write of its value to its key, and all these writes are
+//! in C. So it reads from the same one in C, and no operation of C came between. A mismatched cas finds in C the value that it
+//! found in H, because all writes to its key are in C. The restricted visible sets keep their rules. A hold of a lock in C is a
+//! hold in H, and ends no later, because the releases of its process are in C. **eventual**: all operations on its keys are in C
+//! and none is pending, so its final reads are those of H.
 //!
-//! **k-atomic, delta-atomic.** As below: a write that is left out only brings others nearer to those who read them.
+//! **k-atomic, delta-atomic.** As below. Leaving out a write only brings other writes nearer to their readers.
 //!
-//! **One view, any data type.** Objects do not depend on each other, so look at one. Let K be the operations of C on it
-//! that are not pending and may fail to fit (an increment, an append and a put are legal everywhere and return nothing, so
-//! they may also stand behind all of these). Of a view of H take the shortest beginning that holds all of K, and of that the operations in
-//! C. What was left out of C may change the state only if it is in that beginning, hence not if all of K precedes it in
-//! the model's order (program order, time). Otherwise it must not matter: it observes only, or works on a part of the
-//! object that C does not touch, or (in a queue, stack or priority queue) on a value that C does not name (`left_out::containers` says
-//! when), or (in a string or list) no read of C shows it (`left_out::lists`), or (of a lock) it belongs to a hold that is left out
-//! as a whole (`left_out::locks`), or is a write from which no read or cas of C reads: C
-//! needs another value, or the read comes before it in the model's order, or another operation of C on the key comes between the two,
-//! which writes or finds another value, so that the value read was written behind that. Nor does a mismatched cas of C find
-//! it: that comes before it, or a write of C comes between the two. So the operations in C are legal in this order, which is a view of C. An `info` cas of C that happened in H as a mismatch did not happen in C.
+//! **One view, any data type.** Objects do not depend on each other, so look at one. Let K be the operations of C on it that are
+//! not pending and may fail to fit. (An increment, an append and a put are legal everywhere and return nothing, so they may also
+//! come after all of K.) Take the shortest prefix of a view of H that holds all of K, and keep the operations of C in it. An
+//! operation left out of C can change the state only if it is in that prefix. It is not in it if all of K precedes it in the
+//! model's order (program order, time). Otherwise it must not matter, for one of these reasons:
+//!
+//! - It only observes, or works on a part of the object that C does not touch.
+//! - In a queue, stack or priority queue, it works on a value that C does not name (`left_out::containers` says when).
+//! - In a string or list, no read of C shows it (`left_out::lists`).
+//! - Of a lock, it belongs to a hold that is left out as a whole (`left_out::locks`).
+//! - It is a write from which no read or cas of C reads: C needs another value, or the read comes before it in the model's order,
+//!   or another operation of C on the key comes between the two and writes or finds another value, so that the value read was
+//!   written after that operation. Also, no mismatched cas of C finds it: the cas comes before it, or a write of C comes between
+//!   the two.
+//!
+//! So the operations in C are legal in this order, which is a view of C. An `info` cas of C that happened in H as a mismatch did
+//! not happen in C.
 //!
 //! ```text
 //! W(1)  ├──┤                   may be left out: W(2) stands between it and the read
@@ -52,7 +57,7 @@ use crate::spec::{SpecKind, kept, object_of};
 use left_out::LeftOut;
 use rustc_hash::FxHashSet;
 
-/// That the core proves a violation.
+/// Checks that the core proves a violation.
 ///
 /// # Complexity
 /// O(nm) for m operations of the core, and the enumeration.
@@ -119,7 +124,7 @@ impl<'a> Core<'a> {
             exact: FxHashSet::default(),
         };
         for &op in operations {
-            // A pending read tells nothing; a pending cas still reads, if it happened.
+            // A pending read shows nothing. A pending cas still reads, if it happened.
             if certain(&op) || history.function(op) == Function::Cas {
                 core.needs.extend(read_of(history, op));
                 core.needs.extend(reads_of_transaction(case, op));
@@ -134,14 +139,14 @@ impl<'a> Core<'a> {
         Ok(core)
     }
 
-    /// Nothing that was left out could have mended the core.
+    /// Checks that no operation left out could have repaired the core.
     fn is_closed(&self) -> Result<(), Fault> {
         let history = self.case.history;
         let outside =
             history.ops().filter(|op| !self.members.contains(op) && history.outcome(*op) != Outcome::Fail);
         let mending = match self.case.model {
             model if model.is_one_view() || model.is_stale_view() => self.mending_in_one_view(outside)?,
-            // What overlaps a read of a safe register frees it: leaving that out may be what violates.
+            // An overlapping write frees a read of a safe register. Leaving that write out may cause the violation.
             model if model.is_one_writer() => return refuted(format!("a violation of {model} is one step")),
             Model::Eventual if !self.pending.is_empty() => {
                 return refuted(
@@ -159,7 +164,7 @@ impl<'a> Core<'a> {
         }
     }
 
-    /// An operation that changes an object of the core in a way that matters, and not after everything certain of the
+    /// An operation that changes an object of the core in a way that matters, and that is not after all certain operations of the
     /// core on that object.
     fn mending_in_one_view(&self, outside: impl Iterator<Item = OpId>) -> Result<Option<OpId>, Fault> {
         let Case { history, spec, .. } = *self.case;
@@ -181,8 +186,8 @@ impl<'a> Core<'a> {
         LeftOut { case, members, pending, candidates: early.collect() }.first_that_matters()
     }
 
-    /// Where a crash may take the store back, what was overwritten long ago may come back: of registers every write counts that a
-    /// read may have seen, of other types whatever may have changed an object of the core.
+    /// If a crash may roll the store back, a value overwritten long ago may return. So for registers, every write counts that a
+    /// read may have seen. For other types, every operation counts that may have changed an object of the core.
     fn mending_after_a_loss(&self, mut early: impl Iterator<Item = OpId>) -> Result<Option<OpId>, Fault> {
         if matches!(self.case.spec, SpecKind::Register | SpecKind::MultiRegister) {
             let found = |(key, _): (KeyId, Value)| self.exact.contains(&key);
@@ -192,7 +197,7 @@ impl<'a> Core<'a> {
         Ok(LeftOut { case, members, pending, candidates: early.collect() }.changing()?.first().copied())
     }
 
-    /// It is legal everywhere, and has no result: nothing before it can make it fit or not.
+    /// Whether the operation is legal everywhere and has no result, so that earlier operations cannot affect whether it fits.
     fn is_blind(&self, op: OpId) -> bool {
         let function = self.case.history.function(op);
         function == Function::Append
@@ -200,13 +205,13 @@ impl<'a> Core<'a> {
             || self.case.spec == SpecKind::AppendList && self.case.history.function(op) == Function::Put
     }
 
-    /// It writes a value that a read or cas of the core reads.
+    /// Whether the operation writes a value that a read or cas of the core reads.
     fn explains(&self, op: OpId) -> bool {
         self.writes(op).any(|write| self.needs.contains(&write))
     }
 
-    /// It writes a value that a read or cas of the core reads, and may be what it reads from: not if the order of one view
-    /// puts it behind the read, or an operation that overrules it between the two.
+    /// Whether the operation writes a value that a read or cas of the core reads, and may be its source. It is not the source if
+    /// the order of one view puts it after the read, or puts an operation that overrules it between the two.
     fn mends_a_read(&self, op: OpId) -> bool {
         if !self.case.model.is_one_view() || self.case.spec != SpecKind::Register {
             return self.explains(op);
@@ -225,7 +230,7 @@ impl<'a> Core<'a> {
         )
     }
 
-    /// It writes to the key of a mismatched cas of the core, and may be what that found.
+    /// Whether the operation writes to the key of a mismatched cas of the core, and that cas may have found its value.
     fn disturbs(&self, op: OpId) -> bool {
         let Case { history, model, spec, .. } = *self.case;
         if !model.is_one_view() || spec != SpecKind::Register {
@@ -252,7 +257,7 @@ impl<'a> Core<'a> {
         write_of(history, op).into_iter().chain(parts)
     }
 
-    /// It releases a lock that an acquire of the core, of the same process, took.
+    /// Whether the operation releases a lock that its process acquired in the core.
     fn releases(&self, op: OpId) -> bool {
         let history = self.case.history;
         let takes = |&member: &OpId| {
@@ -263,14 +268,14 @@ impl<'a> Core<'a> {
         history.function(op) == Function::Release && self.members.iter().any(takes)
     }
 
-    /// It is on a key of the core.
+    /// Whether the operation is on a key of the core.
     fn shares_key(&self, op: OpId) -> bool {
         let keys = |op| self.case.history.micros(op).filter_map(MicroOp::key);
         keys(op).any(|key| self.members.iter().any(|&member| keys(member).any(|other| other == key)))
     }
 }
 
-/// What the reads of a transaction read.
+/// The keys and values that a transaction reads.
 fn reads_of_transaction(case: &Case<'_>, op: OpId) -> impl Iterator<Item = (KeyId, Value)> {
     let txn = case.history.function(op) == Function::Txn;
     let reads = case.history.micros(op).filter(move |micro| txn && micro.function == Function::Read);

@@ -1,10 +1,10 @@
-//! Cycles of forced orders: every edge on its own, then what the cycle as a whole shows.
+//! Cycles of forced orders. Each edge is checked on its own, then the cycle as a whole.
 //!
-//! The rules, and what an order means in each model, stand in [`rules`](crate::evidence::rules). Each family of
-//! models has a file here that says why its cycles cannot be.
+//! The rules, and what an order means in each model, are in [`rules`](crate::evidence::rules). Each family of models has a file
+//! here that explains why its cycles are impossible.
 //!
 //! # Complexity
-//! A pass over the history for who may have written what is read, then linear in the certificate, up to logarithms.
+//! One pass over the history to find the possible writers of the values read, then linear in the certificate, up to logarithms.
 
 mod pasts;
 mod scope;
@@ -22,7 +22,7 @@ use crate::model::Model;
 use crate::spec::{SpecKind, kept};
 use sources::Sources;
 
-/// That the cycle proves a violation.
+/// Checks that the cycle proves a violation.
 pub(super) fn check(case: &Case<'_>, edges: &[Edge], lemmas: &[Edge]) -> Result<(), Fault> {
     let named = named(edges.iter().chain(lemmas));
     case.orders.known(&named)?;
@@ -94,12 +94,12 @@ impl Facts<'_> {
         self.case.orders.program(a, b)
     }
 
-    /// `b` can have read from `a` alone.
+    /// Whether `a` is the only possible source of `b`.
     fn reads_from(&self, a: OpId, b: OpId) -> bool {
         self.sources.of(b) == Some(Some(a))
     }
 
-    /// It can have read the initial state alone.
+    /// Whether the initial state is the only possible source of the read.
     fn reads_initial(&self, read: OpId) -> bool {
         self.sources.of(read) == Some(None)
     }
@@ -121,7 +121,7 @@ impl Facts<'_> {
         key(a).is_some() && key(a) == key(b)
     }
 
-    /// Everything named takes part in the model and is known to have happened.
+    /// Checks that every named operation takes part in the model and is known to have happened.
     fn all_happened(&self, named: &[OpId]) -> Result<(), Fault> {
         let Case { history, model, .. } = *self.case;
         let takes_part = |op: OpId| match model.is_synchronised() && self.is_sync(op) {
@@ -136,7 +136,8 @@ impl Facts<'_> {
         }
     }
 
-    /// The two ends of an overwriting: writes to one key, and the read at the end of the way, which reads from `to`.
+    /// Checks that both ends of an overwriting are writes to one key. Returns the read at the end of the path, which reads from
+    /// `to`.
     fn overwriting(&self, from: OpId, to: OpId, way: &[OpId]) -> Option<OpId> {
         let &read = way.last()?;
         let apart = from != to && from != read;
@@ -149,7 +150,7 @@ impl Facts<'_> {
     }
 }
 
-/// That an edge's reason does not hold.
+/// The fault for an edge whose reason does not hold.
 fn unjustified<T>(edge: &Edge) -> Result<T, Fault> {
     let why = match &edge.why {
         Why::ProgramOrder => "program order",
@@ -161,7 +162,7 @@ fn unjustified<T>(edge: &Edge) -> Result<T, Fault> {
     refuted(format!("operation {} is not shown to be before {} by {why}", edge.from, edge.to))
 }
 
-/// The links of a way from `from` through `way`.
+/// The links of a path from `from` through `way`.
 fn links(from: OpId, way: &[OpId]) -> impl Iterator<Item = (OpId, OpId)> + Clone {
     std::iter::once(from).chain(way.iter().copied()).zip(way.iter().copied())
 }

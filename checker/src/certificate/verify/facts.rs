@@ -1,5 +1,5 @@
-//! What all checks look up: the orders that a recording shows, what its operations do to registers, and the orders and sources that
-//! a certificate gives.
+//! Facts that all checks look up: the orders that a recording shows, the effect of its operations on registers, and the orders
+//! and sources that a certificate gives.
 
 pub(super) mod causal;
 pub(super) mod clocks;

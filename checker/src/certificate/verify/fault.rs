@@ -10,7 +10,7 @@ use thiserror::Error;
 #[derive(Clone, PartialEq, Eq, Debug, Error)]
 #[non_exhaustive]
 pub enum VerifyError {
-    /// The model speaks of time and the history has none.
+    /// The model needs times, and the history has none.
     #[error("{}", unfit::no_times(.model))]
     NoTimes {
         /// The model.
@@ -30,19 +30,19 @@ pub enum VerifyError {
     /// The history does not fit the data type.
     #[error(transparent)]
     Spec(#[from] SpecError),
-    /// The history cannot be judged, not even in part.
+    /// The history cannot be checked, not even in part.
     #[error(transparent)]
     Naive(NaiveError),
 }
 
-/// What ends a check early.
+/// A reason to end a check early.
 #[derive(Debug)]
 pub(super) enum Fault {
     /// The certificate says something untrue.
     Refuted(String),
     /// It cannot be checked.
     Unverified(String),
-    /// The history cannot be judged.
+    /// The history cannot be checked.
     Input(VerifyError),
 }
 

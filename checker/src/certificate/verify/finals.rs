@@ -6,9 +6,9 @@
 //! process has no final read that could be wrong. An `info` write that happened has no end, so its key has no final
 //! read.
 //!
-//! A witness lists final reads: for a key without `info` writes all of them; for a key with some, none if one of them
-//! happened, or all if none did, and then no read may return what only they wrote. An `info` cas of a value that is not
-//! there cannot have happened.
+//! A witness lists final reads. For a key without `info` writes, it lists all of them. For a key with `info` writes, it lists
+//! none if one of these writes happened, and all if none did. In the latter case no read may return a value that only they wrote.
+//! An `info` cas of a value that is not there cannot have happened.
 
 use super::Case;
 use super::fault::{Fault, refuted};
@@ -19,7 +19,7 @@ use crate::history::{Function, KeyId, OpId, Outcome, Value};
 use crate::spec::{SpecKind, kept};
 use rustc_hash::{FxHashMap, FxHashSet};
 
-/// That the listed reads are the final ones, and agree. O(n), unless many `info` cas depend on each other.
+/// Checks that the listed reads are the final ones, and agree. O(n), unless many `info` cas depend on each other.
 pub(super) fn check(case: &Case<'_>, witness: &Witness) -> Result<(), Fault> {
     let Witness::FinalReads(listed) = witness else { return refuted("eventual needs the final reads") };
     case.orders.places(listed)?;
@@ -66,7 +66,7 @@ fn agree(case: &Case<'_>, writers: &Writers, finals: &[OpId], written: bool) -> 
     }
 }
 
-/// What the operations on a key say together.
+/// A summary of the operations on a key.
 #[derive(Clone, Default)]
 struct KeyFacts {
     /// When the last `ok` write ended.
@@ -119,7 +119,7 @@ fn gather(case: &Case<'_>, writers: &Writers) -> Vec<KeyFacts> {
     all
 }
 
-/// Who wrote what.
+/// The writers of each value.
 struct Writers {
     /// For each key and value a writer, and whether there is another.
     of: FxHashMap<(KeyId, Value), (OpId, bool)>,
@@ -128,7 +128,7 @@ struct Writers {
 }
 
 impl Writers {
-    /// All `ok` writers, and of the `info` ones on keys that are `open` all that may have happened together.
+    /// All `ok` writers and, on `open` keys, all `info` writers that may have happened together.
     fn possible(case: &Case<'_>, open: &dyn Fn(KeyId) -> bool) -> Self {
         let history = case.history;
         let info = history.ops().filter(|&op| {
@@ -159,13 +159,13 @@ impl Writers {
         }
     }
 
-    /// Another operation wrote it.
+    /// Whether another operation wrote the value read.
     fn explain(&self, op: OpId, read: Option<(KeyId, Value)>) -> bool {
         let writer = read.and_then(|read| self.of.get(&read));
         writer.is_some_and(|&(first, more)| more || first != op)
     }
 
-    /// What the operation reads, if anything, is the initial value or was written by another one.
+    /// Whether the value that the operation reads, if any, is the initial value or was written by another operation.
     fn explains(&self, case: &Case<'_>, op: OpId) -> bool {
         let read = read_of(case.history, op);
         read.is_none_or(|(key, value)| value == case.history.initial(key)) || self.explain(op, read)

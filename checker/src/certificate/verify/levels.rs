@@ -1,4 +1,4 @@
-//! Orders where operations have levels: what each must come after.
+//! Orders for operations with levels: what each operation must come after.
 
 use super::Case;
 use super::fault::{Fault, refuted};
@@ -8,7 +8,7 @@ use crate::history::{OpId, OperationLevel, Outcome};
 use crate::model::Model;
 
 impl Case<'_> {
-    /// Operations may have been promised less than the model asks.
+    /// Whether some operations may have a weaker guarantee than the model.
     pub(super) fn has_levels(&self) -> bool {
         self.model == Model::Linearizable && self.history.has_levels()
     }
@@ -29,11 +29,12 @@ impl Case<'_> {
     }
 }
 
-/// That an order, given by its `places`, has each operation behind what its process did before, as far as its level asks. O(n).
+/// Checks that an order, given by its `places`, puts each operation after the earlier ones of its process, as far as its level
+/// requires. O(n).
 pub(super) fn extends_program_order(case: &Case<'_>, places: &[u32]) -> Result<(), Fault> {
     let history = case.history;
     for process in processes(history) {
-        // The last one in the order, and the last of those that found something out.
+        // The last operation in the order, and the last one that observed something.
         let mut last: [Option<OpId>; 2] = [None; 2];
         for &op in history.program_order(process).iter().filter(|op| places[op.index()] != ABSENT) {
             let place = |op: OpId| places[op.index()];
@@ -58,7 +59,7 @@ pub(super) fn extends_program_order(case: &Case<'_>, places: &[u32]) -> Result<(
     Ok(())
 }
 
-/// Forced orders are argued with real time and program order: the operations that such a refutation names must respect both.
+/// Forced orders rely on real time and program order. So the operations that such a refutation names must respect both.
 pub(super) fn allows(case: &Case<'_>, refutation: &Refutation) -> Result<(), Fault> {
     let by_orders = match refutation {
         Refutation::Cycle { .. } => true,

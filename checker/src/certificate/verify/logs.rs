@@ -1,10 +1,12 @@
-//! The client-centric guarantees read off replica logs (Terry et al. 1994).
+//! Checks the client-centric guarantees from replica logs (Terry et al. 1994).
 //!
-//! A read at replica S depends on the last write to its key that S's log named before the read stood in the input.
-//! read-your-writes: every earlier write of its process was in that log. monotonic-reads: so was what its process's
-//! earlier reads depended on. monotonic-writes: a log that names a write has the earlier writes of its process before
-//! it. writes-follow-reads: and what the earlier reads of its process, and the write itself if it is a cas, depended on.
-//! A read returns what it depends on, or the initial value.
+//! A read at replica S depends on the last write to its key that S's log named before the read appears in the input. A read
+//! returns the value of that write, or the initial value.
+//! - read-your-writes: every earlier write of its process was in that log.
+//! - monotonic-reads: every write that its process's earlier reads depended on was in that log.
+//! - monotonic-writes: a log that names a write has the earlier writes of its process before it.
+//! - writes-follow-reads: such a log has before it the writes on which the earlier reads of its process depended, and on which
+//!   the write itself depended if it is a cas.
 //!
 //! # Complexity
 //! O((n + length of the logs) · replicas), up to logarithms.
@@ -18,7 +20,7 @@ use crate::model::{Guarantees, Model};
 use crate::naive::NaiveError;
 use rustc_hash::FxHashMap;
 
-/// That the logs show the guarantees.
+/// Checks that the logs show the guarantees.
 pub(super) fn check(case: &Case<'_>, set: Guarantees) -> Result<(), Fault> {
     let logs = Logs::new(case);
     for process in processes(case.history) {
@@ -30,14 +32,14 @@ pub(super) fn check(case: &Case<'_>, set: Guarantees) -> Result<(), Fault> {
     Ok(())
 }
 
-/// That a guarantee is broken, as the certificate says:
+/// Checks that a guarantee is broken as the certificate says:
 ///
-/// - `with` empty, or the write that a read's log says it must return: it returns something else.
+/// - `with` is empty, or names the write that the read must return by its log: the read returns something else.
 /// - a read and `[w]`: its replica lacked w, which its process wrote (read-your-writes) or an earlier read of its process
 ///   depended on (monotonic-reads).
 /// - a write and `[w]`: a log names it without w before it, which its process wrote earlier (monotonic-writes) or an earlier
 ///   read of its process, or itself if it is a cas, depended on (writes-follow-reads).
-/// - `[w, r]`: the same, r being the read that depended on w.
+/// - `[w, r]`: as above, where r is the read that depended on w.
 pub(super) fn missing(case: &Case<'_>, op: OpId, with: &[OpId]) -> Result<(), Fault> {
     let Model::Session(set) = case.model else {
         return refuted(format!("{} does not look at logs", case.model));
@@ -68,9 +70,9 @@ pub(super) fn missing(case: &Case<'_>, op: OpId, with: &[OpId]) -> Result<(), Fa
 
 struct Logs<'a> {
     case: &'a Case<'a>,
-    /// Where a replica's log first names a write: its place in the log, and how many operations stood before the line.
+    /// Where a replica's log first names a write: its place in the log, and the number of operations before that line.
     named: FxHashMap<(ReplicaId, OpId), (usize, u32)>,
-    /// The writes to a key in a replica's log, in its order, with how many operations stood before their lines.
+    /// The writes to a key in a replica's log, in log order, each with the number of operations before its line.
     by_key: FxHashMap<(ReplicaId, KeyId), Vec<(u32, OpId)>>,
 }
 
@@ -98,7 +100,7 @@ impl<'a> Logs<'a> {
         (0..self.case.history.replica_count()).map(ReplicaId::from_index)
     }
 
-    /// The last write to the read's key that its replica had applied; its own write, if it is a cas, not counted.
+    /// The last write to the read's key that its replica had applied. The own write of a cas does not count.
     fn depends_on(&self, read: OpId) -> Option<OpId> {
         let replica = self.case.history.replica(read)?;
         let key = self.case.history.micro(read).key()?;
@@ -156,7 +158,7 @@ impl<'a> Logs<'a> {
     }
 }
 
-/// It is a write that did not fail.
+/// Whether the operation is a write that did not fail.
 fn takes_part(case: &Case<'_>, write: OpId) -> bool {
     let history = case.history;
     history.outcome(write) != Outcome::Fail && write_of(history, write).is_some()
@@ -166,20 +168,20 @@ fn takes_part(case: &Case<'_>, write: OpId) -> bool {
 struct Walk<'a> {
     logs: &'a Logs<'a>,
     set: Guarantees,
-    /// For each replica what holds of everything that the process's reads depended on so far.
+    /// For each replica, a summary of the writes that the process's reads depended on so far.
     depended: Vec<Bound>,
-    /// The same of everything that it wrote so far.
+    /// For each replica, a summary of the writes of the process so far.
     wrote: Vec<Bound>,
 }
 
 /// What a replica's log says of several writes.
 #[derive(Clone, Copy, Default)]
 struct Bound {
-    /// One is not in the log at all.
+    /// One of the writes is not in the log at all.
     absent: bool,
-    /// The last place of one, and one.
+    /// The last place of any of the writes.
     place: usize,
-    /// The last position of a line that names one, and one.
+    /// The last position of a line that names any of the writes.
     position: u32,
     any: bool,
 }

@@ -12,7 +12,7 @@ use crate::history::{Function, KeyId, OpId, Outcome, Value};
 use crate::model::{Guarantees, Model};
 use crate::spec::{SpecKind, kept};
 
-/// That the violation is there.
+/// Checks that the violation is in the history.
 pub(super) fn check(case: &Case<'_>, kind: OneStep, read: OpId, with: &[OpId]) -> Result<(), Fault> {
     case.orders.known(with.iter().chain([&read]))?;
     match kind {
@@ -30,8 +30,8 @@ pub(super) fn check(case: &Case<'_>, kind: OneStep, read: OpId, with: &[OpId]) -
     }
 }
 
-/// Nothing wrote (or enqueued, pushed, inserted) the value: every model is violated, for an operation never reads from
-/// itself and failed ones took no effect.
+/// Nothing wrote (or enqueued, pushed, inserted) the value. This violates every model, because an operation never reads from
+/// itself and failed operations took no effect.
 fn thin_air(case: &Case<'_>, read: OpId) -> Result<(), Fault> {
     let history = case.history;
     if history.outcome(read) != Outcome::Ok {
@@ -116,8 +116,8 @@ fn stale_read(case: &Case<'_>, read: OpId, with: &[OpId]) -> Result<(), Fault> {
     sees(case, key, later, read)
 }
 
-/// Two final reads of a key differ, or one returns a value that nothing wrote although there was a write. No `info` write
-/// may be there: had it happened, there would be no final read.
+/// Two final reads of a key differ, or one returns a value that nothing wrote although there was a write. The key must have no
+/// `info` write: if that write had happened, there would be no final read.
 fn diverged(case: &Case<'_>, read: OpId, with: &[OpId]) -> Result<(), Fault> {
     let (key, value) = certain_read(case, read)?;
     if case.model != Model::Eventual {
@@ -139,7 +139,7 @@ fn diverged(case: &Case<'_>, read: OpId, with: &[OpId]) -> Result<(), Fault> {
     if differs { Ok(()) } else { refuted(format!("the final read {read} is as it should be")) }
 }
 
-/// A read that took effect and whose value is known: its key and value.
+/// The key and value of a read that took effect and whose value is known.
 fn certain_read(case: &Case<'_>, read: OpId) -> Result<(KeyId, Value), Fault> {
     let known = case.history.outcome(read) == Outcome::Ok && kept(case.history, SpecKind::Register, read);
     match read_of(case.history, read).filter(|_| known && case.spec == SpecKind::Register) {
@@ -148,8 +148,8 @@ fn certain_read(case: &Case<'_>, read: OpId) -> Result<(KeyId, Value), Fault> {
     }
 }
 
-/// The read cannot but see the write: the write took effect, and by program order or the model's order of time it is
-/// before the read in every view, causal past or visible set of the model.
+/// Checks that the read must see the write: the write took effect, and by program order or the model's order of time it is before
+/// the read in every view, causal past or visible set of the model.
 fn sees(case: &Case<'_>, key: KeyId, write: OpId, read: OpId) -> Result<(), Fault> {
     let on_key = write_of(case.history, write).is_some_and(|(other, _)| other == key);
     if !on_key || case.history.outcome(write) != Outcome::Ok {

@@ -13,7 +13,7 @@ use crate::model::Model;
 use crate::spec::{kept, object_of};
 use rustc_hash::FxHashMap;
 
-/// That the witness proves the model.
+/// Checks that the witness proves the model.
 pub(super) fn check(case: &Case<'_>, witness: &Witness) -> Result<(), Fault> {
     match witness {
         Witness::View(order) => one(case, order),
@@ -22,13 +22,13 @@ pub(super) fn check(case: &Case<'_>, witness: &Witness) -> Result<(), Fault> {
     }
 }
 
-/// One view: it holds what it must, extends program order and the model's order of time, and is legal.
+/// Checks a single view: it holds the required operations, extends program order and the model's order of time, and is legal.
 fn one(case: &Case<'_>, order: &[OpId]) -> Result<(), Fault> {
     respects_orders(case, order)?;
     replay::legal(case, order)
 }
 
-/// A view holds what it must, and extends program order and the model's order of time.
+/// Checks that a view holds the required operations, and extends program order and the model's order of time.
 pub(super) fn respects_orders(case: &Case<'_>, order: &[OpId]) -> Result<(), Fault> {
     let places = case.orders.places(order)?;
     holds_everything(case, &places)?;
@@ -39,12 +39,12 @@ pub(super) fn respects_orders(case: &Case<'_>, order: &[OpId]) -> Result<(), Fau
     extends_time(case, order)
 }
 
-/// Several views: each operation is in one of them, and so is each object as a whole; each is legal; and together with
-/// program order and the model's order of time they have no cycle.
+/// Checks several views. Each operation is in one of them, and so is each object as a whole. Each view is legal. Together with
+/// program order and the model's order of time, the views have no cycle.
 ///
-/// Then some total order extends all of them; restricted to an object it is that object's view, so it is legal, for
-/// objects do not depend on each other: it is one view of everything. (For linearizability this is Herlihy and Wing's
-/// locality, and holds where an operation starts as its process's previous one ends too.) `legal` tells of one view's order.
+/// Then some total order extends all of them. Restricted to an object, it is that object's view. So it is legal, because objects
+/// do not depend on each other, and it is one view of everything. (For linearizability this is Herlihy and Wing's locality. It
+/// also holds if an operation starts just as the previous one of its process ends.) `legal` checks the order of one view.
 pub(super) fn several(
     case: &Case<'_>,
     views: &[View],
@@ -68,7 +68,7 @@ pub(super) fn several(
     acyclic::check(case, views)
 }
 
-/// Every `ok` operation that the data type judges is there, and nothing that it does not judge.
+/// The view has every `ok` operation that the data type checks, and no operation that it ignores.
 fn holds_everything(case: &Case<'_>, places: &[u32]) -> Result<(), Fault> {
     for op in case.history.ops() {
         let present = places[op.index()] != ABSENT;
@@ -85,7 +85,7 @@ fn holds_everything(case: &Case<'_>, places: &[u32]) -> Result<(), Fault> {
 
 /// The view extends the model's order of time: no operation comes before one that had to precede it.
 ///
-/// One pass: if any operation before this one in the view had to come after it, the one that started last did.
+/// One pass is enough: if any earlier operation in the view had to come after this one, so did the one that started last.
 fn extends_time(case: &Case<'_>, order: &[OpId]) -> Result<(), Fault> {
     let mut latest: Option<OpId> = None;
     for &op in order {

@@ -1,7 +1,7 @@
 //! **regular** and **safe**: registers that one process writes.
 //!
-//! The writer's `ok` writes to a key are in its program order, so those before a read (by time, or by program order) are a
-//! beginning of it; those that overlap the read follow. A write of unknown outcome has no end: it overlaps every read
+//! The writer's `ok` writes to a key are in its program order. So the writes before a read (by time or by program order) are a
+//! prefix of them, and the writes that overlap the read come next. A write of unknown outcome has no end: it overlaps every read
 //! that it is not after.
 
 use super::Case;
@@ -15,7 +15,7 @@ use crate::model::Model;
 use crate::spec::{SpecKind, kept};
 use rustc_hash::{FxHashMap, FxHashSet};
 
-/// That each read reads from what it may. O(n log n).
+/// Checks that each read has an allowed source. O(n log n).
 pub(super) fn check(case: &Case<'_>, witness: &Witness) -> Result<(), Fault> {
     let Witness::ReadsFrom(pairs) = witness else {
         return refuted(format!("{} needs what each read reads from", case.model));
@@ -71,7 +71,7 @@ impl Writes {
         keys
     }
 
-    /// Whether one of them overlaps a read; `before` of the certain ones are before it.
+    /// Whether one of the writes overlaps a read. `before` is the number of certain writes before the read.
     fn overlap(&self, case: &Case<'_>, read: OpId, before: usize) -> bool {
         // The first of them that is not before the read: the others start later.
         let first = [self.certain.get(before), self.unknown.first()];

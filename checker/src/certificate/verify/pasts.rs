@@ -1,7 +1,7 @@
 //! Witnesses of causal-weak and causal-convergent: reads-from, and for the latter an arbitration.
 //!
-//! Each read is held against the writes to its key in its causal past. Of one process's `ok` writes only the last one in
-//! the past matters: it is after the others, in causal order and so in the arbitration.
+//! Each read is checked against the writes to its key in its causal past. Of one process's `ok` writes, only the last one in the
+//! past matters, because it is after the others in causal order and so in the arbitration.
 //!
 //! # Complexity
 //! O(nk) time for n operations of k processes, up to logarithms. causal-weak keeps for each write a clock of the processes
@@ -17,7 +17,7 @@ use crate::history::{KeyId, OpId, Outcome, ProcessId};
 use crate::model::Model;
 use rustc_hash::FxHashMap;
 
-/// That the witness proves the model.
+/// Checks that the witness proves the model.
 pub(super) fn check(case: &Case<'_>, witness: &Witness) -> Result<(), Fault> {
     match (case.model, witness) {
         (Model::CausalWeak, Witness::ReadsFrom(pairs)) => weak(case, pairs),
@@ -52,7 +52,7 @@ fn convergent(case: &Case<'_>, pairs: &ReadsFrom, order: &[OpId]) -> Result<(), 
     })
 }
 
-/// For every beginning of every lane, the last place of its writes in the arbitration.
+/// For every prefix of every lane, the last place of its writes in the arbitration.
 struct Latest(FxHashMap<KeyId, Vec<Vec<u32>>>);
 
 impl Latest {
@@ -97,7 +97,7 @@ struct Weak<'a> {
     case: &'a Case<'a>,
     sources: &'a Sources,
     lanes: &'a Lanes,
-    /// The clock of each write visited, of the processes in its key's lanes.
+    /// The clock of each visited write, restricted to the processes in its key's lanes.
     pasts: FxHashMap<OpId, Box<[u32]>>,
     exposed: FxHashMap<OpId, Vec<(ProcessId, u32)>>,
 }

@@ -1,8 +1,8 @@
 //! Witnesses of fifo, processor, cache, slow and causal: views by process, by key, or both.
 //!
-//! A view may be left out if its process has no reads of its own but those of cas (cache: if nothing reads the key). If
-//! there is a cas at all, some view must be there (slow: of its key): every view holds every cas, so without the reads of
-//! its own process it is a view for every process that has none. If there is none, program order itself orders the writes.
+//! A view may be left out if its process has no reads of its own except cas (cache: if nothing reads the key). If there is any
+//! cas, at least one view must be present (slow: one of its key). Every view holds every cas, so without the reads of its own
+//! process it serves for every process that has no reads. If there is no cas, program order itself orders the writes.
 //!
 //! # Complexity
 //! O(m log m) for views of m operations in all, and O(n).
@@ -18,7 +18,7 @@ use crate::history::{KeyId, OpId, Outcome, ProcessId, Value};
 use crate::model::Model;
 use rustc_hash::{FxHashMap, FxHashSet};
 
-/// That the witness proves the model.
+/// Checks that the witness proves the model.
 pub(super) fn check(case: &Case<'_>, witness: &Witness) -> Result<(), Fault> {
     match (case.model, witness) {
         (Model::Causal, Witness::Causal { views, reads_from }) => {
@@ -38,10 +38,10 @@ pub(super) fn check(case: &Case<'_>, witness: &Witness) -> Result<(), Fault> {
     }
 }
 
-/// Whose view it is, of what.
+/// The process and the key of a view.
 type Owner = (Option<ProcessId>, Option<KeyId>);
 
-/// The views that must be there are, each once, and hold what they must; says which `info` operations happened.
+/// Checks that each required view is present once and holds the required operations. Returns the `info` operations that happened.
 fn hold_what_they_must(case: &Case<'_>, views: &[View]) -> Result<FxHashSet<OpId>, Fault> {
     let counts = Counts::new(case);
     let (mut owners, mut marks) = (FxHashSet::default(), vec![ABSENT; case.history.len()]);
@@ -81,11 +81,11 @@ fn kind(model: Model) -> (bool, bool) {
 
 /// How many `ok` operations views must hold.
 struct Counts {
-    /// Writes and cas, by key if the model's views are.
+    /// Writes and cas, by key if the model's views are by key.
     writes: FxHashMap<Option<KeyId>, usize>,
     /// Reads and cas of each owner.
     reads: FxHashMap<Owner, usize>,
-    /// Those who have reads that are no cas.
+    /// The owners that have reads other than cas.
     readers: FxHashSet<Owner>,
     /// Where there are cas: the keys, if the model's views are by key.
     cas: FxHashSet<Option<KeyId>>,
@@ -123,7 +123,7 @@ impl Counts {
     }
 }
 
-/// Checks who is in a view; says which of them are `info`.
+/// Checks the members of a view, and reports which of them are `info`.
 fn members(
     case: &Case<'_>,
     view: &View,

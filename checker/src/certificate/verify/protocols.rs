@@ -1,4 +1,4 @@
-//! Evidence about promises is held to their definitions: those of `tribunal_protocols` for logs, and the one here for timestamps.
+//! Checks evidence about promises against their definitions: in `tribunal_protocols` for logs, and here for timestamps.
 
 use super::{Verification, VerifyError, VerifyOptions};
 use crate::evidence::{Certificate, Refutation, Witness};
@@ -10,7 +10,7 @@ use crate::spec::SpecKind;
 use tribunal_protocols::definition::{self, ENUMERABLE};
 use tribunal_protocols::{Options, Promise, Promises, applies};
 
-/// What evidence is worth, where it is about promises or vector clocks count.
+/// Checks evidence that is about promises, or for which vector clocks count.
 pub(super) fn check(
     history: &History,
     model: Model,
@@ -21,7 +21,7 @@ pub(super) fn check(
     if history.is_protocol() || matches!(model, Model::Protocol(_)) {
         return Some(Ok(of_promises(history, model, certificate, options)));
     }
-    // All four guarantees imply each of them.
+    // The four guarantees together imply each single one.
     let model = match (model, certificate) {
         (
             Model::Session(_),
@@ -38,7 +38,7 @@ pub(super) fn check(
         Certificate::Witness(_) => {
             return Some(Ok(Verification::Unverified("it says nothing about the vector clocks".into())));
         }
-        // What is violated without the clocks is violated with them.
+        // A violation without the clocks is also one with them.
         Certificate::Refutation(_) => return None,
     };
     Some(super::verified(&encoded, by, spec, &inner, options))
@@ -127,7 +127,7 @@ fn breaks(all: &Stamped<'_>, promise: Promise, one: &Committed) -> bool {
     }
 }
 
-/// Runs all that a transaction sees, then the transaction: whether it reads something else, or conflicts with a writer beside it.
+/// Runs all that a transaction sees, then the transaction. True if it reads something else or conflicts with a concurrent writer.
 fn misfits(all: &Stamped<'_>, one: &Committed, by_snapshot: bool) -> bool {
     let history = all.history;
     let datum = |value: Value| history.values().get(value).unwrap_or(Datum::Null);
@@ -155,7 +155,7 @@ fn misfits(all: &Stamped<'_>, one: &Committed, by_snapshot: bool) -> bool {
             return !by_snapshot && beside.contains(&key)
                 || !shows(all.kinds[at], &state[at], &unknown[at], &found);
         };
-        // For each row, all that the look may return of it.
+        // For each row, everything that the look may return for it.
         let mut rows = Vec::new();
         for row in keys().filter(|row| !all.looks.contains_key(row)) {
             let name = datum(history.key_name(row));

@@ -1,8 +1,9 @@
-//! Witnesses of a store that may lose what it did last: one view, and how far each crash took it back.
+//! Witnesses of a store that may lose its latest operations: one view, and how far each crash rolled it back.
 //!
-//! The view holds all operations, lost ones too, and respects program order and time as that of linearizable does. A crash stands at a
-//! place of it: what comes before did not start after the crash, and what comes behind had not ended before. What it takes back is
-//! the end of what was done since the crash before, and holds nothing that a flush had made durable.
+//! The view holds all operations, including lost ones, and respects program order and time as for linearizable. Each crash has a
+//! place in the view. The operations before that place did not start after the crash, and those after it had not ended before the
+//! crash. A crash undoes a suffix of the operations since the previous crash. This suffix holds nothing that a flush had made
+//! durable.
 //!
 //! # Complexity
 //! O(n log n), and a step of the data type for each operation.
@@ -17,7 +18,7 @@ use crate::spec::{AnySpec, AnyState, Decoder, Object, SpecKind, object_of};
 use rustc_hash::{FxHashMap, FxHashSet};
 use std::collections::hash_map::Entry;
 
-/// That the view and the crashes prove that the store is buffered-durable-linearizable.
+/// Checks that the view and the crashes prove that the store is buffered-durable-linearizable.
 pub(super) fn check(case: &Case<'_>, view: &[OpId], crashes: &[Recovery]) -> Result<(), Fault> {
     one_view::respects_orders(&case.with_model(Model::Linearizable), view)?;
     let mut times: Vec<i64> = case.history.crashes().filter_map(|(_, time)| time).collect();
@@ -36,7 +37,7 @@ pub(super) fn check(case: &Case<'_>, view: &[OpId], crashes: &[Recovery]) -> Res
     Replay { case, view, crashes }.run()
 }
 
-/// Each crash behind the one before, and no state from before that one.
+/// Checks that each crash comes after the previous one, and restores no state from before that one.
 fn stand_in_order(view: &[OpId], crashes: &[Recovery]) -> Result<(), Fault> {
     let mut before = 0;
     for (number, &Recovery { after, back_to }) in crashes.iter().enumerate() {
@@ -48,7 +49,7 @@ fn stand_in_order(view: &[OpId], crashes: &[Recovery]) -> Result<(), Fault> {
     Ok(())
 }
 
-/// No operation on the wrong side of a crash.
+/// Checks that no operation is on the wrong side of a crash.
 fn stand_in_time(history: &History, view: &[OpId], crashes: &[Recovery], times: &[i64]) -> Result<(), Fault> {
     let wrong =
         |op: OpId, time: i64| refuted(format!("operation {op} is on the wrong side of the crash at {time}"));
@@ -74,7 +75,7 @@ fn stand_in_time(history: &History, view: &[OpId], crashes: &[Recovery], times: 
     Ok(())
 }
 
-/// Nothing is lost that a completed flush came after.
+/// Checks that no operation before a completed flush is lost.
 fn keep_what_was_flushed(
     case: &Case<'_>,
     view: &[OpId],
@@ -83,7 +84,7 @@ fn keep_what_was_flushed(
 ) -> Result<(), Fault> {
     let history = case.history;
     let is_flush = |&op: &OpId| history.function(op) == Function::Sync && history.outcome(op) == Outcome::Ok;
-    // By end: the latest start of a flush up to each, and for each process the last flush.
+    // With flushes sorted by end: the latest start of a flush up to each one, and the last flush of each process.
     let mut flushes: Vec<OpId> = history.ops().filter(is_flush).collect();
     flushes.sort_unstable_by_key(|&op| history.end(op));
     let (mut done, mut latest) = (0, i64::MIN);
@@ -116,7 +117,7 @@ struct Replay<'a> {
     crashes: &'a [Recovery],
 }
 
-/// An object: what it may hold now, and what it then held when the last state was left that a crash takes it back to.
+/// The states that an object may have now, each with its state at the last point that a crash rolls back to.
 struct Held {
     spec: AnySpec,
     states: Vec<(AnyState, AnyState)>,
@@ -128,7 +129,7 @@ impl Replay<'_> {
         let mut decoder = Decoder::new(history);
         let mut objects: FxHashMap<Object, Held> = FxHashMap::default();
         let mut crashes = self.crashes.iter().peekable();
-        // What was worked on since the last crash; the others hold what they held then.
+        // The objects used since the last crash. The others are unchanged since then.
         let mut touched: FxHashSet<Object> = FxHashSet::default();
         let mut is_kept = false;
         for place in 0..=self.view.len() {
@@ -179,7 +180,7 @@ impl Replay<'_> {
     }
 }
 
-/// Does something with all that some objects may hold.
+/// Applies a function to all possible states of some objects.
 fn each(
     objects: &mut FxHashMap<Object, Held>,
     touched: &FxHashSet<Object>,
@@ -192,8 +193,9 @@ fn each(
     }
 }
 
-/// The history as a model sees it once crashes have ended what was under way. What a certificate about transactions says of those in
-/// doubt is supposed: a witness names those that happened; a refutation may count on those whose values others saw.
+/// The history as a model sees it once crashes have ended the operations in progress. For transactions in doubt, the
+/// certificate's claim is assumed: a witness names those that happened, and a refutation may rely on those whose values others
+/// saw.
 pub(super) fn after_crashes(
     history: &History,
     model: Model,

@@ -1,18 +1,18 @@
 //! Witnesses of the client-centric guarantees: reads-from and an arbitration.
 //!
-//! Problem: the least visible sets that the guarantees demand, for every read; then the last write to its key in it, by
-//! the arbitration, must be what it reads from.
+//! Problem: find for every read the least visible set that the guarantees demand. The read must read from the last write to its
+//! key in that set, by the arbitration.
 //!
-//! Representation: everything visible to a read is
-//! - what it reads from, and on through `info` cas where writes follow reads;
-//! - of each process, what a beginning of its reads reads from: those whose visible sets it takes over;
-//! - of each process, a beginning of its `ok` writes: its own by read-your-writes, others' by monotonic-writes.
+//! Representation: the writes visible to a read are
+//! - its source, and further sources through `info` cas where writes follow reads;
+//! - for each process, the sources of a prefix of its reads: the reads whose visible sets it inherits;
+//! - for each process, a prefix of its `ok` writes: its own by read-your-writes, those of others by monotonic-writes.
 //!
-//! So two counters for each process, joined along these steps: reads-from; read to read (monotonic-reads), write to write
-//! (monotonic-writes), write to read (read-your-writes), read to write (writes-follow-reads), the last also inside a cas.
-//! If the steps have a cycle, a write would be visible to a read before it that it must follow: refuted. The latest write
-//! in a beginning is looked up in running maxima, by key for the check of the read, and over all keys for what the
-//! arbitration must put before a write that follows the read.
+//! So two counters for each process are enough. They are joined along these steps: reads-from, read to read (monotonic-reads),
+//! write to write (monotonic-writes), write to read (read-your-writes), and read to write (writes-follow-reads, also inside a
+//! cas). If the steps have a cycle, a write would be visible to a read that it must follow, so the witness is refuted. The latest
+//! write in a prefix is looked up in running maxima. Maxima by key serve to check the read. Maxima over all keys give the writes
+//! that the arbitration must put before a write that follows the read.
 //!
 //! # Complexity
 //! O(nk) time for n operations of k processes, up to logarithms; a row of 2k counters while something still needs it.
@@ -30,7 +30,7 @@ use crate::history::{OpId, Outcome};
 use crate::model::Guarantees;
 use sweep::Sweep;
 
-/// That the witness proves the guarantees.
+/// Checks that the witness proves the guarantees.
 pub(super) fn check(case: &Case<'_>, set: Guarantees, witness: &Witness) -> Result<(), Fault> {
     let Witness::Arbitrated { reads_from, arbitration: order } = witness else {
         return refuted(format!("{set} needs reads-from and an arbitration"));
@@ -82,7 +82,8 @@ impl Session<'_> {
         self.places[write.index()] + 1
     }
 
-    /// What a read brings into a visible set: what it reads from, and on through `info` cas where writes follow reads.
+    /// The writes that a read adds to a visible set: its source, and further sources through `info` cas where writes follow
+    /// reads.
     fn brings(&self, read: OpId) -> impl Iterator<Item = OpId> {
         let chain = if self.asks(Guarantees::WRITES_FOLLOW_READS) { usize::MAX } else { 1 };
         self.sources.chain(self.case, read).take(chain)

@@ -1,10 +1,10 @@
 //! **k-atomic** and **delta-atomic**: one view, or views that fit together, in which reads may be stale.
 //!
-//! k-atomic: the orders are those of linearizable; a read returns one of the last k writes to its key, the initial value
-//! being the first write; everything else finds the last value. delta-atomic: registers as they are, but reads start earlier:
-//! one that is moved at all is ordered by time alone.
+//! k-atomic: the orders are those of linearizable. A read returns one of the last k writes to its key, where the initial value
+//! counts as the first write. All other operations find the last value. delta-atomic: registers behave as usual, but reads start
+//! earlier. A read that is moved at all is ordered by time alone.
 //!
-//! A witness proves that its bound will do, not that no smaller one does.
+//! A witness proves that its bound is enough, not that it is the smallest.
 
 use super::Case;
 use super::fault::{Fault, refuted};
@@ -16,7 +16,7 @@ use crate::model::Model;
 use crate::spec::{Decoder, RecordedSpec, Register, RegisterOp, RegisterRet};
 use rustc_hash::FxHashMap;
 
-/// That the witness proves the model. O(n log n).
+/// Checks that the witness proves the model. O(n log n).
 pub(super) fn check(case: &Case<'_>, witness: &Witness) -> Result<(), Fault> {
     let Witness::Stale { views, bound } = witness else {
         return refuted(format!("{} needs views and the bound that they keep", case.model));
@@ -48,7 +48,7 @@ struct Written {
     at: FxHashMap<Value, u32>,
 }
 
-/// That each read returns one of the last k values in this order, and every cas finds what it must.
+/// Checks that each read returns one of the last k values in this order, and that every cas finds the value it needs.
 fn recent(case: &Case<'_>, k: u32, order: &[OpId]) -> Result<(), Fault> {
     let mut decoder = Decoder::new(case.history);
     let mut keys: FxHashMap<KeyId, Written> = FxHashMap::default();

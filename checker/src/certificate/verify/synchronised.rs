@@ -1,8 +1,8 @@
 //! Witnesses of weak, release and entry: an order of the synchronisation operations, reads-from, and for each key an
 //! arbitration.
 //!
-//! The order extends program order and real time, and no two holds overlap that exclude each other. Happens-before is
-//! looked up in [`happens`]. Then, with "before" for happens-before or one process's program order:
+//! The order extends program order and real time, and two holds that exclude each other do not overlap. Happens-before is looked
+//! up in [`happens`]. With "before" meaning happens-before or one process's program order, these conditions must hold:
 //!
 //! 1. a write has nothing before it that the arbitration of its key puts after it;
 //! 2. no read is before the write that it reads from;
@@ -23,7 +23,7 @@ use crate::evidence::Witness;
 use crate::history::{KeyId, OpId, Outcome};
 use rustc_hash::FxHashMap;
 
-/// That the witness proves the model.
+/// Checks that the witness proves the model.
 pub(super) fn check(case: &Case<'_>, witness: &Witness) -> Result<(), Fault> {
     let Witness::Synchronised { sync_order, reads_from, arbitration: by_key } = witness else {
         return refuted(format!("{} needs an order of the synchronisation operations", case.model));
@@ -54,11 +54,11 @@ fn one_order_a_key(case: &Case<'_>, by_key: &[Vec<OpId>]) -> Result<(), Fault> {
     Ok(())
 }
 
-/// What the conditions speak of.
+/// The data that the conditions refer to.
 struct Scene<'a> {
     case: &'a Case<'a>,
     sources: &'a Sources,
-    /// Each write's place in the arbitrations, one key's behind the other's.
+    /// Each write's place in the arbitrations, one key after the other.
     places: &'a [u32],
 }
 
@@ -71,7 +71,7 @@ impl Scene<'_> {
         self.case.history.micro(op).key().expect("a register has a key")
     }
 
-    /// (1) and (3) for an operation and a write to its key that is before it.
+    /// Checks (1) and (3) for an operation and an earlier write to its key.
     fn behind(&self, write: OpId, op: OpId) -> Result<(), Fault> {
         let place = |op: OpId| self.places[op.index()];
         if self.writes(op) && place(write) > place(op) {
@@ -88,7 +88,7 @@ impl Scene<'_> {
         }
     }
 
-    /// The conditions within each process, and that what a cas reads from is arbitrated before it.
+    /// Checks the conditions within each process, and that the source of a cas is before the cas in the arbitration.
     fn own_process(&self) -> Result<(), Fault> {
         for process in processes(self.case.history) {
             let mut last: FxHashMap<KeyId, OpId> = FxHashMap::default();

@@ -49,7 +49,7 @@ fn assert_verified(found: &Verification) {
     assert_eq!(*found, Verification::Verified);
 }
 
-/// Refuted, with a reason that says this.
+/// Asserts a refutation whose reason contains `why`.
 #[track_caller]
 fn assert_refuted(found: &Verification, why: &str) {
     assert!(matches!(found, Verification::Refuted(reason) if reason.contains(why)), "{found:?}");

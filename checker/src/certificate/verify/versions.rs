@@ -1,4 +1,4 @@
-//! Evidence about a versioned store: an order is run by a plain store, a contradiction is enumerated where that is possible.
+//! Evidence about a versioned store. An order is replayed on a plain store. A contradiction is enumerated if that is possible.
 
 use super::Verification;
 use crate::evidence::{Certificate, Refutation, Witness};
@@ -33,10 +33,10 @@ pub(super) fn stream(stream: &Stream, certificate: &Certificate) -> Verification
     )
 }
 
-/// Why operations and a revision contradict what is certain; or that nothing certain does.
+/// Returns why operations and a revision contradict the certain facts, or an error if they do not.
 type Refute<'c> = &'c dyn Fn(&[usize], i64) -> Result<String, String>;
 
-/// What checks evidence about something whose answers tell their order.
+/// The functions that check evidence about a store whose results show their order.
 struct Checks<'c> {
     /// Whether an order explains everything.
     verify: &'c dyn Fn(&[usize]) -> Result<(), String>,
@@ -70,14 +70,14 @@ fn check_by(certificate: &Certificate, few: bool, checks: &Checks<'_>) -> Verifi
     }
 }
 
-/// That the versions of operations agree with an order of them, if they count the changes of each key, or all changes.
+/// Checks that the versions of operations agree with an order of them, if versions count the changes of each key, or all changes.
 pub(super) fn agree(history: &crate::history::History, order: &[OpId]) -> Verification {
     let is_right = |together: bool| {
         let mut counted = std::collections::HashMap::new();
         order.iter().all(|&op| {
             let key = history.micros(op).next().map(|micro| (micro.key(), micro.lock()));
             let last = counted.entry(key.filter(|_| !together)).or_insert(None::<(i64, i64)>);
-            // Whether something was changed is not always recorded: then it may have made a version, or not.
+            // It is not always recorded whether an operation changed something. Then it may or may not have made a version.
             let is_told = history.outcome(op) == Outcome::Ok
                 && match history.function(op) {
                     Function::Add | Function::Remove => history.answer(op).is_some(),
@@ -115,7 +115,7 @@ pub(super) fn clash(clash: Clash, certificate: &Certificate) -> Verification {
     }
 }
 
-/// The offsets of a log are the evidence. That there is no anomaly is seen by looking again; one is checked by its definition.
+/// The offsets of a log are the evidence. "No anomaly" is checked by searching again. An anomaly is checked by its definition.
 pub(super) fn offsets(log: &tribunal_versions::log::Log, certificate: &Certificate) -> Verification {
     match certificate {
         Certificate::Witness(Witness::Logs) if tribunal_versions::log::judge(log).is_empty() => {

@@ -1,5 +1,5 @@
-//! Whether an operation that a core leaves out may have changed what the core's operations meet: first as any data type tells, then
-//! as this one does.
+//! Whether an operation that a core leaves out may have changed the state that the core's operations see. The rules for all data
+//! types come first, then those of the specific type.
 
 mod containers;
 mod lists;
@@ -17,14 +17,14 @@ pub(super) struct LeftOut<'a> {
     pub(super) case: &'a Case<'a>,
     /// The core's operations.
     pub(super) members: &'a FxHashSet<OpId>,
-    /// Those of them whose results do not count.
+    /// The members whose results do not count.
     pub(super) pending: &'a [OpId],
-    /// What is left out, as far as the core's operations may have come after it.
+    /// The operations left out that may have come before operations of the core.
     pub(super) candidates: Vec<OpId>,
 }
 
 impl LeftOut<'_> {
-    /// The first operation that may have changed what the core's operations meet.
+    /// The first operation that may have changed the state that the core's operations see.
     pub(super) fn first_that_matters(mut self) -> Result<Option<OpId>, Fault> {
         self.candidates = self.changing()?;
         Ok(match self.case.spec {
@@ -49,8 +49,8 @@ impl LeftOut<'_> {
     }
 }
 
-/// Finds those of `candidates` that may have changed the state of an object of the members: they do more than observe, and
-/// work on the part of the object that a member works on (elements of a set do not depend on each other).
+/// Finds the `candidates` that may have changed the state of an object of the members. They do more than observe, and work on a
+/// part of the object that a member works on (elements of a set do not depend on each other).
 struct Changing<'a> {
     case: &'a Case<'a>,
     members: &'a [OpId],
@@ -91,7 +91,7 @@ impl Changing<'_> {
         Ok(found)
     }
 
-    /// The object, operation and result, if the data type judges it.
+    /// The object, operation and result, if the data type checks this operation.
     fn decode(&self, decoder: &mut Decoder<'_>, op: OpId) -> Result<Option<(Object, AnyOp)>, SpecError> {
         let (history, kind) = (self.case.history, self.case.spec);
         let Some(object) = object_of(history, kind, op).filter(|_| kept(history, kind, op)) else {

@@ -1,9 +1,9 @@
 //! Transactions on several keys, of which one key alone shows the violation.
 //!
 //! # Why it is sound
-//! Leave out of a legal order of transactions all accesses to other keys than one: what is left is a legal order of
-//! operations on a register, in the same times and program orders. So a core of that register's history refutes the
-//! transactions, although what the core's transactions read of other keys was left out.
+//! Take a legal order of transactions and drop the accesses to all keys but one. The rest is a legal order of operations on a
+//! register, with the same times and program orders. So a core of that register's history refutes the transactions, although it
+//! leaves out what the core's transactions read from other keys.
 
 use crate::certificate::verify::Case;
 use crate::certificate::verify::fault::{Fault, refuted};
@@ -11,10 +11,10 @@ use crate::certificate::verify::orders::Orders;
 use crate::history::{KeyId, MicroOp, OpId};
 use crate::spec::{MultiRegister, Object, RecordedSpec, SpecKind};
 
-/// That the core proves a violation on a key that all of its transactions access.
+/// Checks that the core proves a violation on a key that all of its transactions access.
 ///
 /// # Complexity
-/// That of a core for each of these keys, and O(n log n).
+/// The cost of checking a core for each of these keys, plus O(n log n).
 pub(super) fn check(case: &Case<'_>, operations: &[OpId], pending: &[OpId]) -> Result<(), Fault> {
     let spec = MultiRegister::of_object(case.history, Object::Whole)?;
     let touches = |op: OpId, key: KeyId| case.history.micros(op).filter_map(MicroOp::key).any(|of| of == key);

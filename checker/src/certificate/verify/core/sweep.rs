@@ -1,6 +1,6 @@
 //! Confirms a violation without a small core: it tries all orders of the operations on one object.
 //!
-//! A data type whose calls go by name has no rule for what a core may leave out. So a long history has no small core.
+//! A data type with named calls has no rule for what a core may leave out. So a long history has no small core.
 //!
 //! # Algorithm
 //! Calls and returns are taken in the order of time. A *way* is a state, with the open operations that have taken effect. When an
@@ -8,8 +8,8 @@
 //! object has no legal order.
 //!
 //! # Why it is sound
-//! A view of the history, cut down to one object, is a legal order of it. Cut that order behind each operation that returns: each
-//! piece has open operations only, so the sweep follows it. The shortcuts keep a way that can do as much as the one that is dropped:
+//! A view of the history, restricted to one object, is a legal order of it. Cut that order after each operation that returns.
+//! Each piece has open operations only, so the sweep follows it. A shortcut drops a way only if it keeps one that can do as much:
 //! - An operation that only observes takes effect as soon as it can. It changes nothing, so the others do not notice.
 //! - Of two ways that differ only in the operations of unknown outcome that they have used, the one that has used a subset is enough.
 //! - Of equal operations of unknown outcome, the earlier one is used first.
@@ -31,7 +31,7 @@ use std::collections::VecDeque;
 /// The ways that one return may lead through.
 const WAYS: usize = 1 << 17;
 
-/// The steps that any history may take, and those for each of its operations.
+/// The step budget of any history, and the extra budget for each of its operations.
 const STEPS: u64 = 1 << 24;
 const STEPS_EACH: u64 = 1 << 10;
 
@@ -40,7 +40,8 @@ pub(in crate::certificate::verify) fn takes(spec: SpecKind) -> bool {
     spec == SpecKind::Custom || spec.definition().is_some()
 }
 
-/// That some object has no legal order. The object of `suspect` comes first. `why` says why the certificate alone was not enough.
+/// Checks that some object has no legal order, starting with the object of `suspect`. `why` says why the certificate alone was
+/// not enough.
 pub(in crate::certificate::verify) fn check(
     case: &Case<'_>,
     suspect: Option<OpId>,
@@ -97,7 +98,7 @@ pub(in crate::certificate::verify) fn check(
 enum Found {
     NoOrder,
     Order,
-    /// The budget ended at the return of this operation, with so many returns behind it.
+    /// The budget ended at the return of this operation, after this many returns.
     TooMany {
         op: OpId,
         left: usize,
@@ -109,7 +110,7 @@ struct Op {
     op: AnyOp,
     is_certain: bool,
     observes: bool,
-    /// What was open at its call and must take effect before it.
+    /// The operations that were open at its call and must take effect before it.
     after: Vec<usize>,
 }
 
@@ -132,12 +133,12 @@ impl Way {
     }
 }
 
-/// Ways, of which none has used more than another with the same state and the same operations done.
+/// A set of ways. Among those with the same state and the same operations done, none has used more than another.
 #[derive(Default)]
 struct Ways(FxHashMap<(AnyState, Vec<usize>), Vec<Vec<usize>>>);
 
 impl Ways {
-    /// Adds a way, unless one is there that can do as much. Each comparison is a step.
+    /// Adds a way, unless an existing one can do as much. Each comparison counts as a step.
     fn add(&mut self, way: Way, steps: &mut u64) -> bool {
         let is_within = |few: &[usize], all: &[usize]| few.iter().all(|one| all.binary_search(one).is_ok());
         let others = self.0.entry((way.state, way.done)).or_default();
@@ -158,7 +159,7 @@ impl Ways {
     }
 }
 
-/// The calls and returns in the order of time, each with its operation. A return comes behind the calls of its instant.
+/// The calls and returns in the order of time, each with its operation. A return comes after the calls of the same instant.
 fn events(case: &Case<'_>, ids: &[OpId]) -> Vec<(bool, usize)> {
     let (history, mut events) = (case.history, Vec::new());
     for (at, &id) in ids.iter().enumerate() {

@@ -1,12 +1,12 @@
 //! Cycles of causal-weak and causal-convergent: causal order, and what causal pasts say of the arbitration.
 //!
 //! - A cycle of causal order is forbidden by itself.
-//! - One edge from a read of the initial state to a write, and a way of causal order back: the write is in the read's
-//!   causal past, and should have been seen.
-//! - One edge "w1 is overwritten by w2" and a way of causal order from w2 to w1: the read reads from w2, and w1 is in its
-//!   causal past and causally after w2. So what it reads from is not maximal in its past: both models forbid it.
-//! - causal-convergent: several such edges, with ways of causal order between them: all are orders of the arbitration,
-//!   which contains causal order.
+//! - One edge from a read of the initial state to a write, and a causal path back: the write is in the read's causal past, so the
+//!   read should have seen it.
+//! - One edge "w1 is overwritten by w2" and a causal path from w2 to w1: the read reads from w2, and w1 is in its causal past and
+//!   causally after w2. So its source is not maximal in its past, which both models forbid.
+//! - causal-convergent: several such edges, with causal paths between them. All are orders of the arbitration, which contains
+//!   causal order.
 
 use super::{Facts, links, unjustified};
 use crate::certificate::verify::fault::{Fault, refuted};
@@ -15,7 +15,7 @@ use crate::history::OpId;
 use crate::model::Model;
 use rustc_hash::FxHashSet;
 
-/// What an edge is.
+/// The kind of an edge.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Order {
     Causal,
@@ -23,7 +23,7 @@ enum Order {
     Initial,
 }
 
-/// That the cycle is one of those above.
+/// Checks that the cycle is one of those above.
 pub(super) fn check(facts: &Facts<'_>, edges: &[Edge], lemmas: &[Edge]) -> Result<(), Fault> {
     let mut pasts = Pasts { facts, causal: FxHashSet::default() };
     for lemma in lemmas {

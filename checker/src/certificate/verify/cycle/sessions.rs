@@ -2,18 +2,18 @@
 //!
 //! Walk along the edges and keep what is known about where the walk began, a write w:
 //!
-//! - at a **write** v: w is v, or before v in the arbitration (and, as long as the walk is a way, in every visible set that
+//! - at a **write** v: w is v, or before v in the arbitration (and, as long as the walk is a path, in every visible set that
 //!   contains v);
-//! - at a **read** r: some write that is w, or after it in the arbitration, is visible to r (on a way: w itself is).
+//! - at a **read** r: w, or some write after it in the arbitration, is visible to r (on a path, w itself is visible).
 //!
-//! Reads-from leads from a write to a read that sees it. Program order leads on where a guarantee that is asked for says
-//! so: monotonic-writes from write to write; read-your-writes from write to read; monotonic-reads from read to read;
-//! writes-follow-reads from read to write, and from the read of a cas to its write. What a cas reads from is before it in
-//! the arbitration in any case, and so is a write that is overwritten before the one that overwrites it; those two steps
-//! are no part of a way, for they say nothing of visible sets.
+//! Reads-from leads from a write to a read that sees it. Program order leads on if a required guarantee says so: monotonic-writes
+//! from write to write, read-your-writes from write to read, monotonic-reads from read to read, and writes-follow-reads from read
+//! to write and from the read of a cas to its write. In the arbitration, the source of a cas is always before the cas, and an
+//! overwritten write is before the write that overwrites it. These two steps are not part of a path, because they say nothing
+//! about visible sets.
 //!
-//! A walk that comes back to its first write shows a cycle of the arbitration. A way from a write to a read of its key's
-//! initial state contradicts that read.
+//! A walk that comes back to its first write shows a cycle of the arbitration. A path from a write to a read of its key's initial
+//! state contradicts that read.
 
 use super::{Facts, unjustified};
 use crate::certificate::verify::fault::{Fault, refuted};
@@ -21,7 +21,7 @@ use crate::evidence::{Edge, Why, rules};
 use crate::history::OpId;
 use crate::model::Guarantees;
 
-/// That the cycle is one of the arbitration, or contradicts a read of the initial state.
+/// Checks that the cycle is a cycle of the arbitration, or contradicts a read of the initial state.
 pub(super) fn check(
     facts: &Facts<'_>,
     guarantees: Guarantees,
@@ -60,7 +60,7 @@ struct Session<'a> {
 }
 
 impl Session<'_> {
-    /// That the edge's reason holds.
+    /// Checks that the edge's reason holds.
     fn edge(&self, edge: &Edge) -> Result<(), Fault> {
         let facts = self.facts;
         let &Edge { from, to, ref why } = edge;
@@ -76,7 +76,7 @@ impl Session<'_> {
         if holds { Ok(()) } else { unjustified(edge) }
     }
 
-    /// A way from a write to the read at its end.
+    /// Whether `way` is a path from a write to the read at its end.
     fn sees(&self, write: OpId, way: &[OpId]) -> bool {
         let mut at = At { write: true, read: false };
         let mut here = write;
@@ -87,7 +87,7 @@ impl Session<'_> {
         at.read
     }
 
-    /// A walk from a write along edges: of the arbitration, or a way.
+    /// Walks from a write along edges, either in the arbitration or as a path.
     fn walk(&self, write: OpId, edges: &[Edge], arbitration: bool) -> Option<At> {
         let mut at = At { write: true, read: false };
         for (place, edge) in edges.iter().enumerate() {

@@ -1,12 +1,12 @@
-//! Who can have written what is read.
+//! The possible writers of the values that are read.
 
 use crate::certificate::verify::Case;
 use crate::certificate::verify::registers::{read_of, write_of};
 use crate::history::{History, KeyId, OpId, Outcome, Value};
 use rustc_hash::{FxHashMap, FxHashSet};
 
-/// The named operations, and for each `info` one that may have been read from a reader: an `ok` one if there is any,
-/// else a cas, which may in turn have been read from.
+/// The named operations, and a reader for each `info` one that may have been read from. The reader is an `ok` operation if there
+/// is one. Otherwise it is a cas, which may in turn have been read from.
 fn with_readers(case: &Case<'_>, named: &[OpId]) -> Vec<OpId> {
     let history = case.history;
     let (mut all, mut begin) = (named.to_vec(), 0);
@@ -30,7 +30,7 @@ fn with_readers(case: &Case<'_>, named: &[OpId]) -> Vec<OpId> {
     all
 }
 
-/// For some operations, what each can have read from, if there is no choice; and which of them happened.
+/// The only possible source of some operations, where there is just one, and which of them happened.
 pub(super) struct Sources {
     /// A write, or the initial state.
     only: FxHashMap<OpId, Option<OpId>>,
@@ -39,12 +39,12 @@ pub(super) struct Sources {
 }
 
 impl Sources {
-    /// Looks through the history once for what may have written what the operations read.
+    /// Finds the possible writers of the values that the operations read, in one pass over the history.
     pub(super) fn new(case: &Case<'_>, named: &[OpId]) -> Self {
         let history = case.history;
         let named = with_readers(case, named);
         let reads = || named.iter().filter_map(|&op| Some((op, read_of(history, op)?)));
-        // The first three writers tell whether one is left besides the reader itself.
+        // The first three writers are enough to see whether only one is left besides the reader itself.
         let mut writers: FxHashMap<(KeyId, Value), Vec<OpId>> =
             reads().map(|(_, read)| (read, Vec::new())).collect();
         for op in history.ops().filter(|&op| history.outcome(op) != Outcome::Fail) {
@@ -64,7 +64,7 @@ impl Sources {
             }
         }
         let mut sources = Self { only, seen: FxHashSet::default() };
-        // A cas that happened because it was read from shows that what it read from happened.
+        // If a cas happened because it was read from, then its source happened too.
         loop {
             let happened = |&&op: &&OpId| sources.happened(history, op);
             let seen: FxHashSet<OpId> =
@@ -76,7 +76,7 @@ impl Sources {
         }
     }
 
-    /// What the operation read from, if there was no choice; `None` inside is the initial state.
+    /// The operation's source, if only one is possible. An inner `None` is the initial state.
     pub(super) fn of(&self, op: OpId) -> Option<Option<OpId>> {
         self.only.get(&op).copied()
     }

@@ -8,9 +8,11 @@
 //! **Happens-before** is built from it as each model says. Since the orders used here are forced, they are in every total
 //! order that the definition may choose.
 //!
-//! A cycle is then one of: the total order; the arbitration of a key, which contains happens-before and program order
-//! among the writes to the key, puts what a cas reads from before it, and what a read has behind it before what it reads
-//! from; or a read that is before the write it reads from, or after a write to its key while it reads the initial state.
+//! So there are three kinds of cycle:
+//! - A cycle of the total order.
+//! - A cycle of the arbitration of a key. The arbitration contains happens-before and program order among the writes to the key.
+//!   It puts the source of a cas before the cas, and the writes that precede a read before the source of that read.
+//! - A read that is before its source, or that reads the initial state after a write to its key.
 
 use super::{Facts, links, unjustified};
 use crate::certificate::verify::fault::{Fault, refuted};
@@ -20,7 +22,7 @@ use crate::history::{Function, OpId, Outcome};
 use crate::model::Model;
 use rustc_hash::FxHashSet;
 
-/// That the cycle is one of those above.
+/// Checks that the cycle is one of those above.
 pub(super) fn check(facts: &Facts<'_>, edges: &[Edge], lemmas: &[Edge]) -> Result<(), Fault> {
     let mut scene = Scene { facts, ordered: FxHashSet::default(), guarded: FxHashSet::default() };
     for lemma in lemmas {
@@ -69,7 +71,7 @@ struct Scene<'a> {
 }
 
 impl Scene<'_> {
-    /// That the edge's reason holds.
+    /// Checks that the edge's reason holds.
     fn edge(&self, edge: &Edge) -> Result<(), Fault> {
         let facts = self.facts;
         let &Edge { from, to, ref why } = edge;
@@ -142,7 +144,7 @@ impl Scene<'_> {
         a != b && self.is(a, Acquire) && self.is(b, Acquire) && self.same_lock(a, b) && excluded
     }
 
-    /// The release that ends the hold of an acquire; `Some(None)` if none ever does, `None` if that is not certain.
+    /// The release that ends the hold of an acquire. `Some(None)` if the hold never ends, `None` if that is not certain.
     fn end_of(&self, acquire: OpId) -> Option<Option<OpId>> {
         let history = self.facts.case.history;
         let own = history.program_order(history.process(acquire)).iter().copied();
@@ -188,13 +190,13 @@ impl Scene<'_> {
         }
     }
 
-    /// Happens-before along a way, or one step of program order.
+    /// Happens-before along a path, or one step of program order.
     fn way(&self, from: OpId, way: &[OpId]) -> bool {
         let one_step = matches!(*way, [to] if self.facts.program(from, to));
         one_step || !way.is_empty() && links(from, way).all(|(a, b)| self.happens_before(a, b))
     }
 
-    /// An edge is a step of happens-before; in entry it may say itself that it is.
+    /// Whether an edge is a step of happens-before. In entry, the edge's own reason may say so.
     fn steps(&self, edge: &Edge) -> bool {
         let stated = matches!(edge.why, Why::ProgramOrder | Why::RealTime | Why::Sync)
             || is_order_of_syncs(edge) && self.syncs(edge.from, edge.to);

@@ -1,10 +1,10 @@
 //! Cycles of strict, linearizable, sequential, fifo, processor, cache, slow and causal: orders in views.
 //!
-//! A view is a total order, so orders that hold in one view have no cycle. What holds where:
+//! A view is a total order, so orders that hold in one view have no cycle. The orders hold in these views:
 //!
-//! - Program order (slow, cache: among operations on one key) holds in every view for the operations that it has. Where a
-//!   step enters another process's read, that read is left by program order again, for reads-from into it holds in its own
-//!   process's view only: both steps together are program order.
+//! - Program order (slow, cache: among operations on one key) holds in every view, for the operations of that view. If a step
+//!   enters another process's read, the next step leaves it by program order, because reads-from into that read holds only in the
+//!   view of its own process. Both steps together are program order.
 //! - causal: reads-from is part of causal order, which every view respects between the operations that it has; a cycle
 //!   of causal order alone is forbidden by itself.
 //! - The rules about a read or cas hold in the views that have it: a read is in its process's view, or in the one view of
@@ -18,7 +18,7 @@ use crate::history::OpId;
 use crate::model::Model;
 use rustc_hash::FxHashMap;
 
-/// That the edges hold in some one view.
+/// Checks that there is one view in which all edges hold.
 pub(super) fn check(facts: &Facts<'_>, edges: &[Edge], lemmas: &[Edge]) -> Result<(), Fault> {
     let mut views = Views { facts, lemmas: FxHashMap::default() };
     if matches!(facts.case.model, Model::Slow | Model::Cache)
@@ -100,7 +100,7 @@ impl Views<'_> {
         self.program(a, b).or(self.time(a, b)).or(self.reads_from(a, b)).or(lemma)
     }
 
-    /// Where all links of a way hold.
+    /// Where all links of a path hold.
     fn way(&self, from: OpId, way: &[OpId]) -> Scope {
         links(from, way).fold(Scope::Everywhere, |scope, (a, b)| scope.and(self.link(a, b)))
     }

@@ -9,10 +9,10 @@ use crate::evidence::View;
 use crate::history::{KeyId, OpId, Outcome};
 use rustc_hash::FxHashMap;
 
-/// The views respect causal order, and in each a read's source is the latest write to its key.
+/// Checks that the views respect causal order, and that in each view a read's source is the latest write to its key.
 ///
-/// A view respects causal order iff together they have no cycle: a way of causal order from b to a, where a is before b
-/// in the view, would close one, and every cycle has such a way in it.
+/// A view respects causal order iff the two together have no cycle. A causal path from b to a, where a is before b in the view,
+/// would close a cycle, and every cycle contains such a path.
 ///
 /// # Complexity
 /// O(n) for each view.
@@ -46,7 +46,7 @@ fn reads_its_source(case: &Case<'_>, order: &[OpId], sources: &Sources) -> Resul
     Ok(())
 }
 
-/// Program order and reads-from of what happened.
+/// Program order and reads-from of the operations that happened.
 pub(in crate::certificate::verify) struct CausalOrder<'a> {
     case: &'a Case<'a>,
     sources: &'a Sources,
@@ -79,7 +79,7 @@ impl<'a> CausalOrder<'a> {
         &self.readers[self.begin[write.index()] as usize..self.begin[write.index() + 1] as usize]
     }
 
-    /// Everything that happened, in an order that extends causal order and `view`; refuted if they have a cycle.
+    /// All operations that happened, in an order that extends causal order and `view`. Refuted if the two have a cycle.
     pub(in crate::certificate::verify) fn sorted(&self, view: &[OpId]) -> Result<Vec<OpId>, Fault> {
         let mut after_in_view = vec![ABSENT; if view.is_empty() { 0 } else { self.case.history.len() }];
         for pair in view.windows(2) {
@@ -111,8 +111,8 @@ impl<'a> CausalOrder<'a> {
         }
     }
 
-    /// What comes directly after an operation: of its process everything up to the next `ok` operation, its readers, and
-    /// the next one in the view.
+    /// Visits the direct successors of an operation: the operations of its process up to the next `ok` one, its readers, and the
+    /// next operation in the view.
     fn successors(&self, op: OpId, after_in_view: &[u32], visit: &mut dyn FnMut(OpId)) {
         let history = self.case.history;
         if history.outcome(op) == Outcome::Ok {

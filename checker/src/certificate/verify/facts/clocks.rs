@@ -1,8 +1,7 @@
 //! Causal pasts as clocks.
 //!
-//! What precedes an operation in causal order is, of each process, a beginning of its `ok` operations: a clock counts them.
-//! Nothing comes after an `info` write in its process, so it is in the past of what reads from it, and of what comes
-//! after those readers: readers expose it.
+//! The causal past of an operation holds a prefix of each process's `ok` operations. A clock counts them. Nothing comes after an
+//! `info` write in its process. So that write is in the past of its readers and of their successors: the readers *expose* it.
 //!
 //! # Complexity
 //! O(nk) time for n operations of k processes. A clock is kept while something still needs it: one for each process, and
@@ -16,7 +15,7 @@ use crate::certificate::verify::fault::Fault;
 use crate::history::{KeyId, OpId, Outcome, ProcessId};
 use rustc_hash::FxHashMap;
 
-/// For each process, below which rank its `ok` operations are in the past.
+/// For each process a rank: its `ok` operations below that rank are in the past.
 pub(in crate::certificate::verify) type Clock = [u32];
 
 /// Calls `visit` with each operation and its past, in an order that extends causal order.
@@ -65,7 +64,7 @@ pub(in crate::certificate::verify) fn sweep(
 /// `info` operations that happened, each with the last operation that is before it in its process.
 struct Previous {
     info: FxHashMap<OpId, Option<OpId>>,
-    /// How often an operation is one.
+    /// How many `info` operations have each operation as their predecessor.
     needed: FxHashMap<OpId, usize>,
 }
 
@@ -85,7 +84,7 @@ fn previous(case: &Case<'_>, sources: &Sources) -> Previous {
     found
 }
 
-/// A clock that was kept; forgotten after its last use.
+/// Returns a kept clock, and drops it after its last use.
 fn take(kept: &mut FxHashMap<OpId, (Vec<u32>, usize)>, op: OpId) -> Vec<u32> {
     let (clock, needed) = kept.get_mut(&op).expect("what is needed was kept");
     *needed -= 1;
@@ -95,7 +94,7 @@ fn take(kept: &mut FxHashMap<OpId, (Vec<u32>, usize)>, op: OpId) -> Vec<u32> {
     kept.remove(&op).expect("it was just there").0
 }
 
-/// The operation and what is before it in its process are in the past.
+/// Adds the operation and its predecessors in its process to the past.
 fn count(case: &Case<'_>, clock: &mut Clock, op: OpId) {
     let own = &mut clock[case.history.process(op).index()];
     *own = (*own).max(case.orders.rank(op) + 1);
@@ -107,15 +106,15 @@ pub(in crate::certificate::verify) fn join(clock: &mut Clock, other: &Clock) {
     }
 }
 
-/// The writes to a key that a process's operations bring into the pasts of what comes after them, in program order.
+/// The writes to a key that a process's operations add to the pasts of their successors, in program order.
 #[derive(Default)]
 pub(in crate::certificate::verify) struct Lane {
-    /// The operation's rank; the write: itself, or an `info` write that it exposes.
+    /// The operation's rank, and the write: the operation itself, or an `info` write that it exposes.
     pub(in crate::certificate::verify) events: Vec<(u32, OpId)>,
 }
 
 impl Lane {
-    /// Those of the operations in the past.
+    /// The events of the operations in the past.
     pub(in crate::certificate::verify) fn below(&self, rank: u32) -> &[(u32, OpId)] {
         &self.events[..self.events.partition_point(|event| event.0 < rank)]
     }

@@ -3,7 +3,7 @@
 use crate::certificate::verify::fault::{Fault, refuted};
 use crate::history::{History, OpId, Outcome, ProcessId};
 
-/// Where an operation does not stand in any order.
+/// The place of an operation that is not in an order.
 pub(in crate::certificate::verify) const ABSENT: u32 = u32::MAX;
 
 /// The history's orders.
@@ -26,7 +26,7 @@ impl<'a> Orders<'a> {
         Self { history, rank }
     }
 
-    /// The place of an operation among its process's.
+    /// The place of an operation in its process.
     pub(in crate::certificate::verify) fn rank(&self, op: OpId) -> u32 {
         self.rank[op.index()]
     }
@@ -47,12 +47,12 @@ impl<'a> Orders<'a> {
         self.history.is_timed() && end.is_some_and(|end| end < self.history.start(b))
     }
 
-    /// The order of instants: of an `ok` operation the start.
+    /// The order of instants. The instant of an `ok` operation is its start.
     pub(in crate::certificate::verify) fn instants(&self, a: OpId, b: OpId) -> bool {
         self.history.outcome(a) == Outcome::Ok && self.history.start(a) < self.history.start(b)
     }
 
-    /// That the history has operations of these ids.
+    /// Checks that the history has operations with these ids.
     pub(in crate::certificate::verify) fn known<'i>(
         &self,
         ids: impl IntoIterator<Item = &'i OpId>,
@@ -65,7 +65,7 @@ impl<'a> Orders<'a> {
         }
     }
 
-    /// The place of each operation of the history in `order`, [`ABSENT`] for those not in it; each may be in it once.
+    /// The place of each operation of the history in `order`, or [`ABSENT`] if it is not there. No operation may appear twice.
     pub(in crate::certificate::verify) fn places<'i>(
         &self,
         order: impl IntoIterator<Item = &'i OpId> + Clone,
@@ -81,7 +81,7 @@ impl<'a> Orders<'a> {
         Ok(places)
     }
 
-    /// That an order, given by its `places`, extends program order as far as its operations go. O(n).
+    /// Checks that an order, given by its `places`, extends program order among its operations. O(n).
     pub(in crate::certificate::verify) fn extends_program_order(&self, places: &[u32]) -> Result<(), Fault> {
         for process in processes(self.history) {
             let mut last: Option<OpId> = None;

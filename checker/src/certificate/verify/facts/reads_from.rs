@@ -20,9 +20,8 @@ impl Sources {
     const NOTHING: u32 = u32::MAX;
     const INITIAL: u32 = u32::MAX - 1;
 
-    /// Checks an assignment: every read with a known result and every cas that happened is there once, and reads from
-    /// another operation that happened and wrote this value to its key, or, if it is the initial value, from the initial
-    /// state. O(n).
+    /// Checks an assignment. Every read with a known result and every cas that happened is listed once. Its source is another
+    /// operation that happened and wrote this value to its key or, for the initial value, the initial state. O(n).
     pub(in crate::certificate::verify) fn new(
         case: &Case<'_>,
         pairs: &ReadsFrom,
@@ -63,12 +62,12 @@ impl Sources {
         Ok(sources)
     }
 
-    /// It is a read, a write or a successful cas, and happened.
+    /// Whether the operation is a read, a write or a successful cas, and happened.
     pub(in crate::certificate::verify) fn takes_part(&self, case: &Case<'_>, op: OpId) -> bool {
         takes_part(case, op) && (case.history.outcome(op) == Outcome::Ok || self.happened.contains(&op))
     }
 
-    /// What an operation reads from: `None` if it reads nothing, `Some(None)` the initial state.
+    /// The source of an operation: `None` if it reads nothing, `Some(None)` for the initial state.
     pub(in crate::certificate::verify) fn of(&self, op: OpId) -> Option<Option<OpId>> {
         match self.of[op.index()] {
             Self::NOTHING => None,
@@ -82,8 +81,8 @@ impl Sources {
         self.of(op).flatten()
     }
 
-    /// Every write that an operation depends on through `info` operations alone: what it reads from, and if that is an
-    /// `info` cas what that reads from, and so on.
+    /// Every write that an operation depends on through `info` operations alone: its source, the source of that if it is an
+    /// `info` cas, and so on.
     pub(in crate::certificate::verify) fn chain(
         &self,
         case: &Case<'_>,
@@ -98,7 +97,7 @@ impl Sources {
     }
 }
 
-/// It is a read with a known result, a write or a cas of a register that did not fail or answer "mismatch".
+/// Whether the operation is a read with a known result, a write or a cas of a register, and did not fail or return "mismatch".
 pub(in crate::certificate::verify) fn takes_part(case: &Case<'_>, op: OpId) -> bool {
     let history = case.history;
     kept(history, SpecKind::Register, op)
@@ -106,8 +105,8 @@ pub(in crate::certificate::verify) fn takes_part(case: &Case<'_>, op: OpId) -> b
         && (read_of(history, op).is_some() || write_of(history, op).is_some())
 }
 
-/// Checks a list of writes in order: every `ok` write once, and any `info` ones, which happened then. Gives each
-/// operation's place.
+/// Checks an ordered list of writes. It has every `ok` write once, and may have `info` writes, which then count as happened.
+/// Returns each operation's place.
 pub(in crate::certificate::verify) fn arbitration(
     case: &Case<'_>,
     order: &[OpId],

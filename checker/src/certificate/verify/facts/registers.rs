@@ -32,7 +32,7 @@ pub(in crate::certificate::verify) fn mismatched(history: &History, op: OpId) ->
 }
 
 impl Case<'_> {
-    /// Everything that may have written to the key. O(n).
+    /// All operations that may have written to the key. O(n).
     pub(in crate::certificate::verify) fn writes_to(&self, key: KeyId) -> impl Iterator<Item = OpId> {
         self.history.ops().filter(move |&op| {
             self.history.outcome(op) != Outcome::Fail
@@ -40,7 +40,7 @@ impl Case<'_> {
         })
     }
 
-    /// Everything that may have written the value to the key. O(n).
+    /// All operations that may have written the value to the key. O(n).
     pub(in crate::certificate::verify) fn writers(
         &self,
         key: KeyId,

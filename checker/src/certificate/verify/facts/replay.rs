@@ -7,9 +7,9 @@ use crate::spec::{Decoder, Object, RecordedSpec, SpecVisitor, object_of};
 use rustc_hash::FxHashMap;
 use std::collections::hash_map::Entry;
 
-/// That the data type allows the operations in this order, each object for itself.
+/// Checks that the data type allows the operations in this order, each object separately.
 ///
-/// A type that is not deterministic may be in several states; it allows what some state allows.
+/// A type that is not deterministic may be in several states. It allows an operation if one of the states does.
 ///
 /// # Complexity
 /// A step of the data type for each operation.
@@ -59,7 +59,7 @@ impl SpecVisitor for Replay<'_> {
     }
 }
 
-/// Several states are rare; equal ones among them need no second look.
+/// Removes duplicate states. There is rarely more than one state.
 fn keep_distinct<T: Clone + Eq + std::hash::Hash>(states: &mut Vec<T>) {
     if states.len() > 1 {
         let mut seen = rustc_hash::FxHashSet::default();

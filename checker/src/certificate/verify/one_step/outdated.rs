@@ -1,9 +1,9 @@
 //! Reads that are too old, or too young, for models that say how stale a read may be.
 //!
-//! **Outdated.** Whatever write of its value the read reads from, the write is not after it, and at least so many of the
-//! named writes lie between the two in every view as the model does not allow: k for k-atomic, one for the others. The
-//! initial value is before everything. In one view, a write is before an operation also where an operation that read what it
-//! alone has written was done when that operation began.
+//! **Outdated.** Take any write of the read's value that is not after the read. In every view, more of the named writes lie
+//! between the two than the model allows: at least k for k-atomic, at least one for the others. The initial value is before
+//! everything. In one view, a write is also before an operation if a read of a value that only this write wrote had ended when
+//! the operation began.
 //!
 //! **From the future.** Every write of the value is after the read.
 
@@ -46,7 +46,7 @@ pub(super) fn outdated(case: &Case<'_>, read: OpId, with: &[OpId]) -> Result<(),
     };
     let distinct: FxHashSet<OpId> = with.iter().copied().collect();
     let shown = Shown::new(case, key);
-    // A write of unknown outcome took effect where something read what it alone can have written.
+    // A write of unknown outcome took effect if some operation read a value that only this write can have written.
     let certain = |&write: &OpId| match write_of(case.history, write) {
         Some((other, value)) if other == key => match case.history.outcome(write) {
             Outcome::Ok => true,
@@ -74,7 +74,7 @@ pub(super) fn outdated(case: &Case<'_>, read: OpId, with: &[OpId]) -> Result<(),
     bound_to_the_last(case, key, read)
 }
 
-/// safe: no write overlaps the read, which could return anything then.
+/// safe: checks that no write overlaps the read. Otherwise the read could return anything.
 fn bound_to_the_last(case: &Case<'_>, key: KeyId, read: OpId) -> Result<(), Fault> {
     let overlapping = case.writes_to(key).find(|&write| case.overlaps(write, read));
     match overlapping.filter(|_| case.model == Model::Safe) {
@@ -88,7 +88,7 @@ fn ordered(case: &Case<'_>, a: OpId, b: OpId) -> bool {
     if case.model.is_one_writer() { case.precedes(a, b) } else { case.one_view_order(a, b) }
 }
 
-/// What is known of the writes to a key from the reads of it.
+/// What the reads of a key show about the writes to it.
 struct Shown<'a> {
     case: &'a Case<'a>,
     /// The least end of the reads of each value that one write alone can have written.
@@ -128,7 +128,7 @@ impl<'a> Shown<'a> {
         first != second && (ordered(self.case, first, second) || self.was_read_before(first, second))
     }
 
-    /// Whether an operation that read what a write has written was done when an operation began.
+    /// Whether a read of the write's value had ended when an operation began.
     fn was_read_before(&self, write: OpId, op: OpId) -> bool {
         let value = write_of(self.case.history, write).map(|(_, value)| value);
         let end = value.and_then(|value| self.read_by.get(&value));

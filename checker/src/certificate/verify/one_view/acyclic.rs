@@ -1,12 +1,12 @@
 //! Whether views fit together: with program order and the order of time they have no cycle.
 //!
-//! Problem: real-time order has up to n² pairs. Algorithm: a node for each distinct start; an operation leads to the
-//! node of the first start after its end, each such node to the next one and to the operations that start there. A path
-//! from a to b through these nodes exists iff a ended before b started. Then nodes without predecessors are removed
-//! until none is left (Kahn): what remains, if anything, has a cycle.
+//! Problem: real-time order has up to n² pairs. Algorithm: add a node for each distinct start. An operation leads to the node of
+//! the first start after its end. Each such node leads to the next one and to the operations that start there. A path from a to b
+//! through these nodes exists iff a ended before b started. Then nodes without predecessors are removed as long as there are any
+//! (Kahn). If nodes remain, they have a cycle.
 //!
 //! # Complexity
-//! O(n log n) time, a few words an operation; edges are found anew when they are walked, never stored.
+//! O(n log n) time, a few words per operation. Edges are computed when they are walked, never stored.
 
 use crate::certificate::verify::Case;
 use crate::certificate::verify::fault::{Fault, refuted};
@@ -15,7 +15,7 @@ use crate::evidence::View;
 use crate::history::{OpId, Outcome};
 use crate::model::Model;
 
-/// That the views, program order and the model's order of time have no cycle together.
+/// Checks that the views, program order and the model's order of time have no cycle together.
 pub(crate) fn check(case: &Case<'_>, views: &[View]) -> Result<(), Fault> {
     let graph = Graph::new(case, views);
     let mut waits_for = vec![0_u32; graph.len()];
@@ -39,15 +39,15 @@ pub(crate) fn check(case: &Case<'_>, views: &[View]) -> Result<(), Fault> {
     Ok(())
 }
 
-/// Nodes: the operations of the views, one view behind the other; then the distinct starts.
+/// The nodes are the operations of the views, one view after the other, and then the distinct starts.
 struct Graph<'a> {
     case: &'a Case<'a>,
     ops: Vec<OpId>,
-    /// By operation of the history its node, or [`ABSENT`].
+    /// The node of each operation of the history, or [`ABSENT`].
     node_of: Vec<u32>,
-    /// By node of an operation: whether it is the last of its view.
+    /// For each operation's node, whether it is the last of its view.
     last_of_view: Vec<bool>,
-    /// The operations' nodes by start, if the model speaks of time.
+    /// The operations' nodes by start, if the model uses time.
     by_start: Vec<u32>,
     /// Where in `by_start` each distinct start begins, and its end.
     starts: Vec<u32>,
@@ -100,10 +100,11 @@ impl<'a> Graph<'a> {
         }
         let (history, op) = (self.case.history, self.ops[node]);
         if history.outcome(op) != Outcome::Ok {
-            // In program order nothing comes after it, and in time what starts after the last instant at which it can have happened.
+            // It has no successor in program order. In time, its successors start after the last instant at which it can have
+            // happened.
             return history.latest(op).map_or((), |latest| self.after_instant(latest, visit));
         }
-        // Program order: every operation up to the next `ok` one; what comes later comes after that one.
+        // Program order: every operation up to the next `ok` one. Later operations come after that one.
         let rank = self.case.orders.rank(op) as usize;
         let own = &history.program_order(history.process(op))[rank + 1..];
         let own = if self.case.is_moved(op) { &[] } else { own };

@@ -12,20 +12,19 @@ use rows::{READS, Rows, WRITES};
 use rustc_hash::{FxHashMap, FxHashSet};
 use std::collections::VecDeque;
 
-/// What waits for a write.
+/// A task that waits for a write.
 #[derive(Clone, Copy)]
 enum Task {
     /// The next read or write of a process.
     Process(ProcessId),
-    /// An `info` operation: nothing waits for it in its process, so it is taken by itself.
+    /// An `info` operation. Nothing waits for it in its process, so it is handled separately.
     Info(OpId),
 }
 
 /// Goes through the reads and through the writes of each process in program order, as far as their steps allow.
 ///
-/// Nothing is lost by taking a process's reads in order even if monotonic-reads is not asked for: whatever depends on a
-/// later one depends on the earlier ones too, for only a write that follows both carries them on. The same holds for
-/// writes.
+/// It is safe to take a process's reads in order even if monotonic-reads is not required. Whatever depends on a later read also
+/// depends on the earlier ones, because only a write that follows both passes them on. The same holds for writes.
 pub(super) struct Sweep<'a> {
     session: &'a Session<'a>,
     rows: Rows<'a>,
@@ -52,8 +51,8 @@ impl<'a> Sweep<'a> {
         }
     }
 
-    /// Refuted if a read must see a later write than it reads from, or a write comes too early in the arbitration, or the
-    /// steps have a cycle.
+    /// Refutes the witness if a read must see a later write than its source, if a write comes too early in the arbitration, or if
+    /// the steps have a cycle.
     pub(super) fn run(mut self) -> Result<(), Fault> {
         while let Some(task) = self.tasks.pop_front() {
             match task {
@@ -75,8 +74,8 @@ impl<'a> Sweep<'a> {
         Ok(())
     }
 
-    /// Does the next read or write of a process, or passes over what is neither; false if none is possible now. The one
-    /// that lags behind goes first.
+    /// Does the next read or write of a process, or skips an operation that is neither. Returns false if none is possible now. Of
+    /// reads and writes, the side that lags behind goes first.
     fn advance(&mut self, process: ProcessId) -> Result<bool, Fault> {
         let [reads, writes] = self.done[process.index()];
         let read_first = reads <= writes;
@@ -95,7 +94,7 @@ impl<'a> Sweep<'a> {
             }
             self.rows.read(op)?;
         }
-        // What a write that is still to come follows ends with this operation, itself included if it is a cas.
+        // A write that is not done yet follows the reads up to this operation, including its own read if it is a cas.
         let follows = session.asks(Guarantees::WRITES_FOLLOW_READS) && session.writes(op) && writes <= reads;
         self.pass(op, READS, follows);
         Ok(true)
@@ -109,7 +108,7 @@ impl<'a> Sweep<'a> {
         if counts && session.asks(Guarantees::WRITES_FOLLOW_READS) && reads <= writes {
             return Ok(false);
         }
-        // What a read that is still to come must see of its own process ends before this operation.
+        // A read that is not done yet must see the writes of its own process before this operation.
         let sees = session.asks(Guarantees::READ_YOUR_WRITES) && session.reads(op) && reads <= writes;
         self.pass(op, WRITES, sees);
         if counts {
@@ -119,14 +118,14 @@ impl<'a> Sweep<'a> {
         Ok(true)
     }
 
-    /// Its own earlier writes are done, if it must see them, and so is what it reads from.
+    /// Whether the read's source is done, and also its process's earlier writes if it must see them.
     fn may_read(&mut self, op: OpId, reads: usize, writes: usize) -> bool {
         let process = self.session.case.history.process(op);
         let own = !self.session.asks(Guarantees::READ_YOUR_WRITES) || writes >= reads;
         own && self.source_done(op, Task::Process(process))
     }
 
-    /// What it reads from is done; else the task waits for it.
+    /// Whether the operation's source is done. If not, the task waits for it.
     fn source_done(&mut self, op: OpId, task: Task) -> bool {
         let case = self.session.case;
         let Some(write) = self.session.sources.write(op) else { return true };
@@ -144,8 +143,8 @@ impl<'a> Sweep<'a> {
         self.tasks.extend(self.waiting.remove(&write).into_iter().flatten());
     }
 
-    /// Moves past an operation. If it is still to take over what its process's earlier reads (or writes) saw, or is an
-    /// `info` operation, which takes over nothing later, that is put aside for it.
+    /// Moves past an operation. Saves what its process's earlier reads (or writes) saw, if the operation has yet to inherit that,
+    /// or if it is an `info` operation, which inherits nothing later.
     fn pass(&mut self, op: OpId, half: usize, needed: bool) {
         self.done[self.session.case.history.process(op).index()][half] += 1;
         let info = self.session.sources.happened.contains(&op);
@@ -157,7 +156,7 @@ impl<'a> Sweep<'a> {
         }
     }
 
-    /// Does the read and the write of an `info` operation, each if what it depends on is there.
+    /// Does the read and the write of an `info` operation, each once its dependencies are done.
     fn info(&mut self, op: OpId) -> Result<(), Fault> {
         let session = self.session;
         let there = |rows: &Rows<'_>, half, guarantee| !session.asks(guarantee) || rows.has(op, half);
@@ -172,7 +171,7 @@ impl<'a> Sweep<'a> {
             self.info_read.insert(op);
         }
         let read = !reads || self.info_read.contains(&op);
-        // Others may see the write before its own read is done, unless it follows that.
+        // Others may see the write before its own read is done, unless the write follows that read.
         if !self.info_done.contains(&op)
             && (read || !session.asks(Guarantees::WRITES_FOLLOW_READS))
             && there(&self.rows, READS, Guarantees::WRITES_FOLLOW_READS)

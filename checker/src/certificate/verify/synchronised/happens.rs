@@ -1,13 +1,13 @@
 //! Happens-before from an order of the synchronisation operations, and the conditions across processes.
 //!
-//! **weak and entry.** Happens-before is one jump through the order: from an operation to a synchronisation operation after
-//! it in its process (entry: a release of the key's guard; itself, if it is one), and from a later or the same one in the
-//! order to an operation after that (entry: after an acquire of the guard). So an operation is reached from every one whose
-//! first way out is not later in the order than its last way in.
+//! **weak and entry.** Happens-before is one jump through the order. It goes from an operation to a later synchronisation
+//! operation of its process (entry: a release of the key's guard), or stays at the operation if that is one itself. Then it goes
+//! from the same or a later one in the order to an operation after it (entry: after an acquire of the guard). So a reaches b if
+//! the first way out of a is not later in the order than the last way into b.
 //!
-//! **release.** Clocks: a release leaves the releasing process's past with the lock, an acquire takes it up. Own operations
-//! are left aside here, program order covers them. An `info` release leaves what its process had taken up when it came to it
-//! in program order, for nothing later precedes it.
+//! **release.** This uses clocks. A release stores the past of its process in the lock, and an acquire inherits it. A process's
+//! own operations are ignored here, because program order covers them. An `info` release stores the past that its process had at
+//! that point of program order, because nothing later precedes it.
 
 mod clocks;
 mod jumps;
@@ -17,7 +17,7 @@ use crate::certificate::verify::fault::Fault;
 use crate::history::OpId;
 use crate::model::Model;
 
-/// The conditions (1) to (3) for what happens before.
+/// Checks conditions (1) to (3) for happens-before.
 pub(super) fn check(scene: &Scene<'_>, order: &[OpId]) -> Result<(), Fault> {
     match scene.case.model {
         Model::Release => clocks::check(scene, order),

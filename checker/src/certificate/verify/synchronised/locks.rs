@@ -6,8 +6,8 @@ use crate::certificate::verify::orders::ABSENT;
 use crate::history::{Function, LockId, OpId, Outcome, ProcessId};
 use rustc_hash::FxHashMap;
 
-/// The order has every `ok` synchronisation operation, each once, and any `info` ones; it extends program order and real
-/// time; and no process acquires a lock while it holds it, or while another one's hold excludes it. O(n).
+/// Checks that the order has every `ok` synchronisation operation once, and any `info` ones. It must extend program order and
+/// real time. No process may acquire a lock that it already holds, or while the hold of another process excludes it. O(n).
 pub(super) fn check(case: &Case<'_>, order: &[OpId]) -> Result<(), Fault> {
     let history = case.history;
     let places = case.orders.places(order)?;
@@ -36,7 +36,7 @@ pub(super) fn check(case: &Case<'_>, order: &[OpId]) -> Result<(), Fault> {
     Ok(())
 }
 
-/// One pass: if any operation before this one in the order started after it ended, the one that started last did.
+/// One pass is enough: if any earlier operation in the order started after this one ended, so did the one that started last.
 fn extends_real_time(case: &Case<'_>, order: &[OpId]) -> Result<(), Fault> {
     let mut latest: Option<OpId> = None;
     for &op in order {
@@ -52,7 +52,7 @@ fn extends_real_time(case: &Case<'_>, order: &[OpId]) -> Result<(), Fault> {
     Ok(())
 }
 
-/// Who holds a lock.
+/// The holders of a lock.
 #[derive(Default)]
 struct Holds {
     exclusive: Option<ProcessId>,
@@ -60,7 +60,7 @@ struct Holds {
 }
 
 impl Holds {
-    /// Takes the lock; says whether that is possible.
+    /// Takes the lock, and returns whether that is possible.
     fn acquire(&mut self, process: ProcessId, shared: bool) -> bool {
         if self.exclusive.is_some() {
             return false;

@@ -25,9 +25,9 @@ fn a_write_that_the_core_overrules_may_be_left_out() {
     let text = |end, read| format!("P: W(x)1@1-{end} W(x)5@18-19\nQ: R(x)NIL@5-6 R(x)1@{read}-10");
     assert_verified(&core(&history(&text(4, 7)), "linearizable", &[2, 3], &[]));
     assert_refuted(&core(&history(&text(5, 7)), "linearizable", &[2, 3], &[]), "leaves out operation 0");
-    // What is pending overrules nothing.
+    // A pending operation overrules nothing.
     assert_refuted(&core(&history(&text(4, 7)), "linearizable", &[2, 3], &[2]), "leaves out operation 0");
-    // By a write, of whatever value; a read of the same value says nothing.
+    // A write of any value overrules it. A read of the same value does not.
     let written = history("P: W(x)1@1-2 W(x)2@3-4\nQ: R(x)1@5-6");
     assert_verified(&core(&written, "linearizable", &[1, 2], &[]));
     let read = history("P: W(x)1@1-2\nR: W(x)2@2-4\nQ: R(x)1@5-6 R(x)1@7-8");
@@ -53,7 +53,7 @@ fn a_mismatch_depends_on_every_write() {
     let text = "P: W(x)1 C(x)1!2\nQ: W(x)3";
     assert_refuted(&core(&history(text), "sequential", &[0, 1], &[]), "leaves out operation 2");
     assert_verified(&core(&history("P: W(x)1 C(x)1!2\nQ: R(x)1"), "sequential", &[0, 1], &[]));
-    // Unless the core overwrites it; what is pending does not.
+    // Unless the core overwrites it. A pending write does not.
     let text = |end| format!("P: W(x)3@5-6 C(x)3!9@7-8\nQ: W(x)1@1-{end}");
     assert_verified(&core(&history(&text(4)), "linearizable", &[0, 1], &[]));
     assert_refuted(&core(&history(&text(5)), "linearizable", &[0, 1], &[]), "leaves out operation 2");
@@ -110,7 +110,7 @@ fn values_of_a_container_are_apart() {
         Q: dequeue(q)1@7-8 dequeue(q)3@9-10 dequeue(q)2@11-12";
     assert_verified(&core(&history(text), "linearizable", &[1, 2, 4, 5], &[]));
     assert_refuted(&core(&history(text), "linearizable", &[1, 4], &[]), "leaves out operation 2");
-    // Who took something that nobody knows did not take what others took, but perhaps what stayed.
+    // A removal with an unknown result did not take a value that others took, but it may have taken one that stayed.
     let lost = format!("{text}\nR: dequeue(q)@8-20?");
     assert_verified(&core(&history(&lost), "linearizable", &[1, 2, 4, 5], &[]));
     let stayed = "P: enqueue(q)1@1-2 enqueue(q)2@3-4\nQ: dequeue(q)2@5-6\nR: dequeue(q)@3-20?";
@@ -124,10 +124,10 @@ fn values_of_a_container_are_apart() {
     assert_refuted(&core(&history(&twice), "linearizable", &[1, 2, 4, 5], &[]), "leaves out operation 6");
     let lost = format!("{text}\nR: enqueue(q)3@5-6\nS: dequeue(q)@5-20?");
     assert_refuted(&core(&history(&lost), "linearizable", &[1, 2, 4, 5, 6], &[]), "leaves out operation 7");
-    // Of an insertion it need not be known when it ended.
+    // The end of an insertion need not be known.
     let empty = history("P: enqueue(q)1@1-2 enqueue(q)2@3-4 enqueue(q)2@6-9\nQ: dequeue(q)NIL@5-7");
     assert_verified(&core(&empty, "linearizable", &[1, 2, 3], &[2]));
-    // Of a bag, what somebody took whom nobody heard of hinders none but those who found nothing.
+    // In a bag, a removal that got no answer matters only to removals that found nothing.
     let early = "P: dequeue(q)2@1-2 enqueue(q)2@3-4 enqueue(q)2@5-6\nR: dequeue(q)@1-9?";
     let bag = |text: &str, operations: &[u32]| {
         let operations = ids(operations);
@@ -139,13 +139,13 @@ fn values_of_a_container_are_apart() {
     assert_verified(&bag(early, &[0, 1, 2]));
     let empty = "P: enqueue(q)2@1-2 dequeue(q)NIL@3-4\nR: dequeue(q)@1-9?";
     assert_refuted(&bag(empty, &[0, 1]), "leaves out operation 2");
-    // Unless something was in at first, or removals are cut off.
+    // Unless the container was not empty at first, or removals are cut off.
     assert_refuted(&core(&history(text), "linearizable", &[1, 2, 4, 5], &[5]), "leaves out operation");
 }
 
 #[test]
 fn reads_of_strings_and_lists_show_what_counts() {
-    // What a read of the core does not show may have been anywhere.
+    // An operation that no read of the core shows may have been anywhere.
     let lists =
         history("P: append(l)1@1-2 append(l)2@3-4 append(l)3@5-6\nQ: read(l)[2]@7-8 read(l)[1,2]@9-10");
     assert_verified(&core(&lists, "linearizable", &[0, 1, 3], &[]));
@@ -168,7 +168,7 @@ fn whole_holds_only_take_up_room() {
     }
 }
 
-/// The core of the operations that `choice` has a bit for, those pending that `pending` has one for.
+/// Verifies the core of the operations whose bits are set in `choice`. The bits of `pending` mark the pending ones.
 fn chosen(history: &History, model: Model, spec: SpecKind, choice: u16, pending: u16) -> Verification {
     let bit = |bits: u16, op: OpId| bits >> (op.0 % 16) & 1 == 1;
     let operations: Vec<OpId> = history.ops().filter(|&op| bit(choice, op)).collect();

@@ -1,4 +1,4 @@
-//! Cycles: hand-made ones, and every short one that the rules allow, held against the enumeration.
+//! Cycles: fixed examples, and every short cycle that the rules allow, compared with the enumeration.
 
 use super::{assert_refuted, check};
 use crate::certificate::verify::cycle::edge_holds;
@@ -163,7 +163,7 @@ fn of_synchronisation() {
     verified("P: C(x)1>2\nQ: C(x)2>1", "weak client-centric monotonic-writes", "0>1 rf, 1>0 rf");
 }
 
-/// Every edge that the rules allow between two operations, with ways of at most `length`.
+/// Every edge that the rules allow between two operations, with paths of at most `length`.
 fn allowed(case: &Case<'_>, length: usize, lemmas: &[Edge]) -> Vec<Edge> {
     let ops: Vec<OpId> = case.history.ops().collect();
     let mut ways: Vec<Vec<OpId>> = vec![Vec::new()];
@@ -270,7 +270,7 @@ fn sound(history: &History, models: &[Model]) -> Result<(), TestCaseError> {
     Ok(())
 }
 
-/// The search for cycles that should not be finds those that should.
+/// The search for wrongly accepted cycles is able to find valid ones.
 #[test]
 fn the_search_finds_cycles() {
     let stale = history("P: W(x)1 W(y)1\nQ: R(y)1 R(x)NIL");

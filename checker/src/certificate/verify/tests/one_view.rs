@@ -34,7 +34,7 @@ fn views_keep_time() {
     let during = history("P: W(x)1@1-5\nQ: R(x)NIL@3-4");
     assert_verified(&view(&during, "linearizable", &[1, 0]));
     assert_refuted(&view(&during, "strict", &[1, 0]), "before 1 in time");
-    // Not only neighbours in the view are held to time.
+    // Time order is checked for all pairs in the view, not only for neighbours.
     let far = history("P: W(x)1@1-2\nQ: W(y)1@1-9\nR: R(x)NIL@3-9");
     assert_refuted(&view(&far, "linearizable", &[2, 1, 0]), "before 2 in time");
     // An info operation may be late in strict, never early.
@@ -49,7 +49,7 @@ fn views_by_key_fit_together() {
     let apart = history("P: W(x)1@1-2 W(y)1@5-6\nQ: R(y)NIL@3-4 R(x)1@7-8");
     assert_verified(&views(&apart, "linearizable", &[&[0, 3], &[2, 1]]));
     assert_refuted(&views(&apart, "linearizable", &[&[0, 3], &[1, 2]]), "its result");
-    // Each key has a view, but not together: an operation starts as its process's previous one ends.
+    // Each key has a view, but the views do not fit together: an operation starts just as the previous one of its process ends.
     let meeting = history("P: R(x)1@1-3 W(y)1@3-5\nQ: R(y)1@1-3 W(x)1@3-5");
     assert_refuted(&views(&meeting, "linearizable", &[&[3, 0], &[1, 2]]), "do not fit together");
     let buffered = history("P: W(x)1 R(y)NIL\nQ: W(y)1 R(x)NIL");

@@ -76,7 +76,7 @@ fn outdated_reads_are_counted() {
         assert_refuted(&step(&history, model, OneStep::Outdated, 2, &[1, 1, 0]), "may read from 0");
     }
     assert_refuted(&step(&history, "k-atomic", OneStep::Outdated, 2, &[1]), "does not say");
-    // What somebody has read was there, though its write is still under way.
+    // A value that was read was present, although its write is still in progress.
     let shown = self::history("A: W(x)1@1-2\nB: W(x)2@3-20\nC: R(x)2@5-6\nD: R(x)1@9-10");
     assert_verified(&step(&shown, "k-atomic=1", OneStep::Outdated, 3, &[1]));
     let unknown = self::history("A: W(x)1@1-2\nB: W(x)2@3-4?\nC: R(x)2@5-6\nD: R(x)1@9-10");

@@ -1,4 +1,4 @@
-//! Witnesses of every model: what the enumeration finds is verified, and what does not fit is refuted.
+//! Witnesses of every model. Those found by the enumeration are verified, and those that do not fit are refuted.
 
 use super::{assert_refuted, check, ids};
 use crate::certificate::verify::{Verification, VerifyOptions, verify};
@@ -10,7 +10,7 @@ use crate::spec::SpecKind;
 use crate::testing::{Registers, history, registers, replicas};
 use proptest::prelude::*;
 
-/// Every model, every set of guarantees among them, that the history can be judged by.
+/// Every model that the history can be checked against, including every set of guarantees.
 fn models(history: &History) -> impl Iterator<Item = Model> {
     let timed = history.is_timed();
     let named = Model::NAMED
@@ -33,7 +33,7 @@ fn verified(history: &History, model: Model, witness: Witness) -> Verification {
     verify(history, model, SpecKind::Register, &certificate, &VerifyOptions::default()).expect("registers")
 }
 
-/// The same history, but for one operation: another value, outcome, process or start.
+/// The history with one operation changed: another value, outcome, process or start.
 fn altered(history: &History, which: usize, how: u8) -> Option<History> {
     let mut builder = HistoryBuilder::new();
     for op in history.ops() {
@@ -86,7 +86,7 @@ fn check_all(history: &History, which: usize, how: u8) -> Result<(), TestCaseErr
             model,
             witness
         );
-        // What proves one history may prove another one, but only if that is consistent.
+        // A witness of one history may also prove another history, but only a consistent one.
         if let Some(other) = &other
             && verified(other, model, witness.clone()) == Verification::Verified
         {
@@ -259,7 +259,7 @@ fn final_reads() {
     assert_refuted(&finals(&[2]), "lacks the final read 3");
     assert_refuted(&finals(&[1, 2, 3]), "not final");
     assert_refuted(&finals(&[0, 2, 3]), "not a read");
-    // Of the last read nobody recorded the result: the one before it is not final.
+    // The result of the last read was not recorded, so the read before it is not final.
     let unanswered = crate::testing::history("P: W(x)1@1-2\nQ: R(x)NIL@3-4 R(x)@5-6\nR: R(x)1@7-8");
     let finals =
         |reads: &[u32]| check(&unanswered, "eventual", Certificate::Witness(Witness::FinalReads(ids(reads))));
@@ -269,7 +269,7 @@ fn final_reads() {
 
 #[test]
 fn values_are_not_confused() {
-    // A cas never reads from itself, and `null` that was written is no initial value where another one is set.
+    // A cas never reads from itself, and a written `null` is not the initial value if another initial value is set.
     let own = history("P: C(x)1>1");
     let rf = Witness::ReadsFrom(pairs(&[(0, Some(0))]));
     assert_refuted(&verified(&own, Model::CausalWeak, rf), "cannot read from");
@@ -281,7 +281,7 @@ fn values_are_not_confused() {
     );
 }
 
-/// Where writes need not follow reads, two cas may each have seen the other's write before: nothing has to be first.
+/// If writes need not follow reads, two cas may each have seen the other's write. Neither has to be first.
 #[test]
 fn guarantees_without_an_order_of_steps() {
     let history = history("P: R(x)4@1-2 C(y)66>124@3-4?\nQ: W(y)66@1-2\nR: R(y)124@1-2 C(x)NIL>4@3-4?");

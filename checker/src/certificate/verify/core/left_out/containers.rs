@@ -1,20 +1,20 @@
 //! Containers: what happens to one value says nothing of another.
 //!
 //! # Why it is sound
-//! Take a legal sequence of operations of a queue, stack, priority queue or bag, and leave out all operations on some values that it
-//! does not hold at first. After each operation the container holds what it held before, without these values; so what was at the
-//! front (on top, the greatest) still is, and what was empty still is: the rest is legal. Hence an operation that a core
-//! leaves out cannot mend it if the core names its value nowhere.
+//! Take a legal sequence of operations of a queue, stack, priority queue or bag. Leave out all operations on some values that it
+//! does not hold at first. After each operation, the container holds the same as before, without these values. So the value at
+//! the front (on top, the greatest) is still there, and an empty container is still empty. The rest is therefore legal. Hence an
+//! operation that a core leaves out cannot repair the core if the core names its value nowhere.
 //!
-//! The same goes for a part of the operations on a value. Where it was taken as often as it went in, and nothing on it is
-//! under way, none of it is inside: what went in before was taken before. So the operations before and behind such a moment
-//! have nothing to do with each other, and one of them cannot mend a core that names the value only on the other side.
+//! The same holds for a part of the operations on a value. If the value was taken as often as it was inserted, and no operation
+//! on it is in progress, the container holds no copy of it. So the operations before and after such a moment are independent, and
+//! one of them cannot repair a core that names the value only on the other side.
 //!
-//! A removal of unknown result may have taken any value, but none that others are known to have taken as often as it was
-//! inserted. Left out, it cannot mend a core in which that is so of every value that is named, nor one of a bag in which nobody found
-//! nothing: what it took stays in, and is in nobody's way. In the core, it need not have
-//! happened if it took a value that is left out; so its outcome must be unknown as well, and no removal may be cut off. An insertion may:
-//! it is one of the same value all the same.
+//! A removal of unknown result may have taken any value, except one that others are known to have taken as often as it was
+//! inserted. If it is left out, it cannot repair a core in which every named value is of that kind. Nor can it repair a core of a
+//! bag in which no removal found the bag empty: the value that it took stays inside and blocks nothing. If it is in the core, it
+//! need not have happened if it took a value that is left out. So its outcome must be unknown as well, and no removal may be cut
+//! off. An insertion may be cut off, because it still inserts the same value.
 
 use super::LeftOut;
 use crate::certificate::verify::Case;
@@ -40,7 +40,7 @@ pub(super) fn first_that_matters(left_out: &LeftOut<'_>) -> Option<OpId> {
     };
     let is_lost = |op: OpId| !inserts(history, op) && !takes(history, op);
     let doubtful = doubtful(case, members);
-    // How often each value that is named went in, less how often it was taken.
+    // How often each named value was inserted, minus how often it was taken.
     let mut named: FxHashMap<(KeyId, Value, u32), i64> = FxHashMap::default();
     for &op in members.iter().filter(|&&op| !is_lost(op)) {
         if let Some(cell) = cell(op) {
@@ -51,7 +51,8 @@ pub(super) fn first_that_matters(left_out: &LeftOut<'_>) -> Option<OpId> {
             };
         }
     }
-    // Without order, what is left inside hinders only who found nothing; and what was delivered may wait again, if it went in again.
+    // Without order, a value left inside matters only to removals that found nothing. A delivered value may wait again, if it was
+    // inserted again.
     let found_nothing = |op: &OpId| history.micro(*op).value == Value::NULL;
     let waits = |often: i64| match case.spec {
         SpecKind::AtLeastOnce => members.iter().any(found_nothing),
@@ -75,7 +76,7 @@ pub(super) fn first_that_matters(left_out: &LeftOut<'_>) -> Option<OpId> {
     candidates.iter().copied().find(|&op| !is_apart(op))
 }
 
-/// For the operations on each value that the members name, how many moments lie before them at which none of it was inside.
+/// For each operation on a value that the members name, the number of earlier moments at which no copy of the value was inside.
 fn spans(case: &Case<'_>, members: &FxHashSet<OpId>) -> FxHashMap<OpId, u32> {
     let history = case.history;
     let cell = |op: OpId| (history.micro(op).key(), history.micro(op).value);
@@ -93,7 +94,7 @@ fn spans(case: &Case<'_>, members: &FxHashSet<OpId>) -> FxHashMap<OpId, u32> {
         let at_first = first.and_then(|(key, value)| Some((initial(history, key?), value)));
         let at_first = at_first.map_or(0, |(all, value)| all.iter().filter(|&&of| of == Some(value)).count());
         let (mut inside, mut span) = (at_first as i64, 0);
-        // Of those before: the one that starts last, and the one that ends last. If both come before this one, all do.
+        // Of the earlier operations, the one that starts last and the one that ends last. If both come before this one, all do.
         let (mut before, mut last): (Option<OpId>, Option<OpId>) = (None, None);
         for &(_, op) in &*ops {
             let is_behind = |other: Option<OpId>| other.is_some_and(|other| case.time_order(other, op));
@@ -120,7 +121,7 @@ fn inserts(history: &History, op: OpId) -> bool {
     matches!(history.function(op), Function::Enqueue | Function::Push | Function::Insert)
 }
 
-/// It is known to have happened, and what it took.
+/// Whether the removal is known to have happened, and its value is known.
 fn takes(history: &History, op: OpId) -> bool {
     !inserts(history, op) && history.outcome(op) == Outcome::Ok && history.micro(op).value.is_known()
 }
@@ -139,8 +140,7 @@ fn is_container(spec: SpecKind) -> bool {
     )
 }
 
-/// The containers into which it is not known what went, or of which a member happened and took
-/// something unknown.
+/// The containers with an insertion of an unknown value, or with a member that happened and took an unknown value.
 fn doubtful(case: &Case<'_>, members: &FxHashSet<OpId>) -> FxHashSet<KeyId> {
     let history = case.history;
     let mut doubtful = FxHashSet::default();

@@ -1,11 +1,11 @@
-//! Strings and lists: what a read returned tells which appends and puts it has seen.
+//! Strings and lists: the result of a read shows which appends and puts it has seen.
 //!
 //! # Why it is sound
-//! Until a `put` replaces it, the content only grows at its end. So right after an `append` its value stands in the content,
-//! and right after a `put` the content begins with what was put; both hold until the next `put`, which wipes out every trace of
-//! them. Hence, if the value of an operation is not in what a read returned (not at its beginning, for a `put`), then either it came
-//! after that read, or a `put` came between the two: the read returns the same without it. An operation that a core leaves out
-//! can mend it only if one of the core's reads shows it. This needs nothing of the values: they may come more than once.
+//! Until a `put` replaces it, the content only grows at its end. So right after an `append` the content contains its value, and
+//! right after a `put` the content begins with its value. Both hold until the next `put`, which erases every trace of them.
+//! Suppose the value of an operation is not in a read's result (for a `put`: not at its beginning). Then the operation came after
+//! that read, or a `put` came between the two. In both cases the read returns the same without it. So an operation that a core
+//! leaves out can repair the core only if one of the core's reads shows it. The values need not be unique.
 
 use super::LeftOut;
 use crate::history::{Datum, Function, KeyId, OpId};
@@ -40,7 +40,7 @@ fn holds(content: &Datum, value: &Datum) -> bool {
     match (content, value) {
         (Datum::Text(content), Datum::Text(value)) => content.contains(&**value),
         (Datum::List(items), value) => items.contains(value),
-        // Nothing is the content to which nothing was appended.
+        // Null is the content to which nothing was appended.
         (Datum::Null, Datum::Text(value)) => value.is_empty(),
         (Datum::Null, _) => false,
         _ => true,

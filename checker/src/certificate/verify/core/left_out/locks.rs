@@ -1,32 +1,34 @@
 //! Mutexes and semaphores: whole holds that a core leaves out only take up room.
 //!
 //! # Why it is sound
-//! Count, for each process and lock, what it has taken and not given back: h in a legal sequence of the whole, c of that what is
-//! in the core. Two things are asked of a process of which something is left out:
+//! For each process and lock, count what the process has taken and not given back. Call this h in a legal sequence of the whole
+//! history, and c for the part in the core. If operations of a process are left out, two conditions must hold:
 //!
-//! 1. of what is left out, no beginning in program order gives back more than it takes: so c ≤ h everywhere (of a mutex, a release
-//!    that finds nothing taken by its process is in no legal sequence, so it need not be counted);
-//! 2. of what is kept, each release finds c ≥ 1 before it (of a semaphore, whose permits have no owners, this is asked of every process).
+//! 1. No prefix, in program order, of the operations left out gives back more than it takes. So c ≤ h everywhere. (For a mutex, a
+//!    release by a process that has taken nothing is in no legal sequence, so it need not be counted.)
+//! 2. Each release that is kept finds c ≥ 1 before it. (For a semaphore, whose permits have no owners, every process must meet
+//!    this.)
 //!
-//! Keep the order of the legal sequence. *Semaphore*: an acquire finds no more permits taken than in the whole; a release finds one
-//! taken, by its own process at least. *Mutex*: h is 0 or 1, and an operation takes turns with the other kind, so where c = 1 the
-//! last acquire that the core keeps is the one that holds in the whole, in the same mode; a process that holds in the core holds in the
-//! whole, so an acquire that was legal is legal, and a release is by a holder.
+//! Keep the order of the legal sequence. *Semaphore*: an acquire finds no more permits taken than in the whole history. A release
+//! finds a permit taken, at least by its own process. *Mutex*: h is 0 or 1, and acquires and releases alternate. So where c = 1,
+//! the last acquire that the core keeps is the one that holds in the whole history, in the same mode. A process that holds the
+//! lock in the core holds it in the whole history. So a legal acquire stays legal, and a release is by a holder.
 //!
-//! The holds of a lock that its holder may acquire again are counted as a semaphore's permits: where a process holds it in the core, it holds
-//! it in the whole, so nobody else's acquire was legal there.
+//! The holds of a reentrant lock are counted like the permits of a semaphore. Where a process holds the lock in the core, it
+//! holds it in the whole history, so no acquire by another process was legal there.
 //!
-//! An operation of unknown outcome may have happened anywhere behind its start. From a process's first one on, and with the hold that
-//! is open there, the core must keep everything, and then both sequences are the same; or nothing that certainly happened, and
-//! then what it keeps need not have happened. Of a semaphore, whose permits go from process to process, such operations are besides
-//! counted for the worse: acquires not at all, releases at their start.
+//! An operation of unknown outcome may have happened at any time after its start. From the first such operation of a process on,
+//! including the hold that is open there, the core has two choices. It keeps everything, and then both sequences are the same. Or
+//! it keeps nothing that certainly happened, and then the kept operations need not have happened. The permits of a semaphore go
+//! from process to process, so there such operations are also counted for the worst case: acquires not at all, releases at their
+//! start.
 
 use super::LeftOut;
 use crate::history::{Function, LockId, OpId, ProcessId};
 use crate::spec::SpecKind;
 use rustc_hash::{FxHashMap, FxHashSet};
 
-/// The first operation for whose process and lock that is not so.
+/// The first operation whose process and lock break these conditions.
 ///
 /// # Complexity
 /// O(n) for n operations of the history.
@@ -73,8 +75,9 @@ pub(super) fn first_that_matters(left_out: &LeftOut<'_>) -> Option<OpId> {
     candidates.iter().copied().find(found)
 }
 
-/// The locks of which holds are not all that matters: a lease ends by itself, permits are taken several at a time; and in the core, an
-/// attempt that failed speaks of the holds of others, and a fence that a hold shares with others is right beside them only.
+/// The locks for which more than holds matters. A lease ends by itself, and several permits may be taken at a time. In the core,
+/// a failed attempt depends on the holds of others, and a fence that a hold shares with other holds is right only together with
+/// them.
 fn odd(left_out: &LeftOut<'_>) -> FxHashSet<LockId> {
     let (history, reentrant) = (left_out.case.history, left_out.case.spec == SpecKind::ReentrantMutex);
     let odd = left_out.members.iter().filter(|&&op| !history.is_plain_hold(op, reentrant));
@@ -86,12 +89,12 @@ fn odd(left_out: &LeftOut<'_>) -> FxHashSet<LockId> {
 /// What a process did to a lock.
 #[derive(Default)]
 struct Tally {
-    /// Taken and not given back: of what the core keeps, and of what it leaves out.
+    /// The number taken and not given back, by the operations that the core keeps and by those that it leaves out.
     kept: u32,
     left: u32,
-    /// What is left out gives back more than it takes.
+    /// The operations left out give back more than they take.
     short: bool,
-    /// What is kept gives back what it did not take.
+    /// The kept operations give back what they did not take.
     bare: bool,
     /// From the first operation of unknown outcome on: whether something that certainly happened is kept, and something is left out.
     parts: Option<(bool, bool)>,
@@ -103,7 +106,7 @@ impl Tally {
         *(if kept { &mut self.kept } else { &mut self.left }) += u32::from(certain);
     }
 
-    /// Of a mutex, a release that finds no hold of its process at all is in no legal sequence.
+    /// For a mutex, a release that finds no hold of its process at all is in no legal sequence.
     fn release(&mut self, kept: bool, certain: bool, spec: SpecKind) {
         self.part(kept, certain);
         let (own, other) = if kept { (&mut self.kept, self.left) } else { (&mut self.left, self.kept) };
@@ -128,7 +131,7 @@ impl Tally {
         }
     }
 
-    /// Behind an operation of unknown outcome, a part is kept.
+    /// Whether only a part is kept after an operation of unknown outcome.
     fn is_torn(&self) -> bool {
         self.parts == Some((true, true))
     }

@@ -1,4 +1,4 @@
-//! What reads and writes carry: two counters for each process, and what they make visible.
+//! The two counters for each process that reads and writes carry, and the writes that they make visible.
 
 use super::super::Session;
 use crate::certificate::verify::causal::CausalOrder;
@@ -9,7 +9,7 @@ use crate::history::{KeyId, OpId, ProcessId};
 use crate::model::Guarantees;
 use rustc_hash::FxHashMap;
 
-/// For each process below which rank its reads are taken over, then for each below which rank its writes are.
+/// For each process the rank below which its reads are inherited, then for each process the same rank for its writes.
 type Row = Vec<u32>;
 
 /// The half of a row, of a process's operations, or of its lanes, that is about reads.
@@ -27,14 +27,14 @@ impl Maxima {
         self.0.push((rank, before.max(place)));
     }
 
-    /// Of the operations below a rank; 0 = there is none.
+    /// The maximum over the operations below a rank, or 0 if there is none.
     fn below(&self, rank: u32) -> u32 {
         let count = self.0.partition_point(|entry| entry.0 < rank);
         if count == 0 { 0 } else { self.0[count - 1].1 }
     }
 }
 
-/// By process the maxima of what its reads bring, and of its writes.
+/// For each process, the maxima of the writes that its reads make visible, and of its own writes.
 type Lanes = FxHashMap<ProcessId, [Maxima; 2]>;
 
 pub(super) struct Rows<'a> {
@@ -43,13 +43,13 @@ pub(super) struct Rows<'a> {
     width: usize,
     by_key: FxHashMap<KeyId, Lanes>,
     all_keys: Lanes,
-    /// What was joined over each process's reads and over its writes so far.
+    /// The joined rows of each process's reads and of its writes so far.
     so_far: Vec<[Row; 2]>,
-    /// Rows of writes that are still to be read from, and by how many.
+    /// Rows of writes that still have readers to come, and the number of these readers.
     kept: FxHashMap<OpId, (Row, usize)>,
-    /// What operations that are still to come take over from their process.
+    /// The rows that operations not yet done will inherit from their process.
     snapshots: FxHashMap<OpId, [Option<Row>; 2]>,
-    /// What the reads of `info` cas have seen whose writes are still to come.
+    /// The rows seen by the reads of `info` cas whose writes are not done yet.
     seen: FxHashMap<OpId, Row>,
 }
 
@@ -105,7 +105,7 @@ impl<'a> Rows<'a> {
         Ok(())
     }
 
-    /// What an operation takes over from its process: of one half what was put aside for it, if anything was.
+    /// The rows that an operation inherits from its process. For one half it uses the saved row, if there is one.
     fn own(&mut self, op: OpId, half: usize) -> [Row; 2] {
         let mut own = self.so_far[self.session.case.history.process(op).index()].clone();
         if let Some(put_aside) = self.snapshots.get_mut(&op).and_then(|snapshots| snapshots[half].take()) {
@@ -135,7 +135,7 @@ impl<'a> Rows<'a> {
         Ok(())
     }
 
-    /// What an `info` operation takes over from its process.
+    /// The rows that an `info` operation inherits from its process.
     fn put_aside(&self, op: OpId) -> [Row; 2] {
         let snapshots = self.snapshots.get(&op).cloned().unwrap_or_default();
         snapshots.map(|row| row.unwrap_or_else(|| vec![0; 2 * self.width]))
@@ -162,7 +162,7 @@ impl<'a> Rows<'a> {
         }
     }
 
-    /// The row of what a read must see; what it reads from must be the last of that, by the arbitration, to its key.
+    /// The row of the writes that a read must see. Of those to its key, its source must be the last by the arbitration.
     fn seen_by(&mut self, read: OpId, own: &[Row; 2]) -> Result<Row, Fault> {
         let session = self.session;
         let (process, rank) = (session.case.history.process(read).index(), session.case.orders.rank(read));
@@ -194,8 +194,8 @@ impl<'a> Rows<'a> {
         }
     }
 
-    /// The row of what must be seen wherever a write is; all of it must be before the write in the arbitration, as far as
-    /// the write follows reads.
+    /// The row of the writes that must be visible wherever this write is. As far as the write follows reads, they must all be
+    /// before it in the arbitration.
     fn carried_by(
         &self,
         write: OpId,
@@ -227,7 +227,7 @@ impl<'a> Rows<'a> {
         Ok(row)
     }
 
-    /// The last place among what a read brings by itself; 0 = nothing.
+    /// The last place of the writes that a read itself makes visible, or 0 if there is none.
     fn brought(&self, read: OpId) -> u32 {
         self.session.brings(read).map(|write| self.session.place(write)).max().unwrap_or(0)
     }

@@ -8,7 +8,7 @@ use crate::certificate::verify::orders::processes;
 use crate::history::{Function, KeyId, LockId, OpId, Outcome, ProcessId};
 use rustc_hash::FxHashMap;
 
-/// The conditions, operation by operation in the order of synchronisation.
+/// Checks the conditions, operation by operation in the order of synchronisation.
 pub(super) fn check(scene: &Scene<'_>, order: &[OpId]) -> Result<(), Fault> {
     let mut sweep = Sweep::new(scene);
     for &op in order {
@@ -23,7 +23,7 @@ pub(super) fn check(scene: &Scene<'_>, order: &[OpId]) -> Result<(), Fault> {
     Ok(())
 }
 
-/// What leaves with a lock, or with the variable that all syncs share.
+/// Where a clock is stored: in a lock, or in the variable that all syncs share.
 type Variable = Option<LockId>;
 
 /// A process's `ok` writes to a key, by rank.
@@ -32,13 +32,13 @@ type Lane = (ProcessId, Vec<(u32, OpId)>);
 struct Sweep<'a> {
     scene: &'a Scene<'a>,
     writes: FxHashMap<KeyId, Vec<Lane>>,
-    /// By write the reads that read from it.
+    /// The readers of each write.
     readers: FxHashMap<OpId, Vec<OpId>>,
-    /// For each process, below which rank each other process's operations happen before its next one.
+    /// For each process, the rank below which each other process's operations happen before its next operation.
     clocks: Vec<Vec<u32>>,
     /// How far each process's operations have been checked.
     done: Vec<usize>,
-    /// What `info` releases leave.
+    /// The clocks that `info` releases store.
     left: FxHashMap<OpId, Vec<u32>>,
     variables: FxHashMap<Variable, Vec<u32>>,
 }
@@ -73,8 +73,8 @@ impl<'a> Sweep<'a> {
         sweep
     }
 
-    /// Checks a process's operations up to a synchronisation operation; what its `info` releases on the way leave is what
-    /// it had taken up by then.
+    /// Checks a process's operations up to a synchronisation operation. Each `info` release on the way stores the clock that the
+    /// process has at that point.
     fn advance(&mut self, process: ProcessId, until: OpId) -> Result<(), Fault> {
         let rank = self.scene.case.orders.rank(until) as usize;
         self.up_to(process, rank)
@@ -101,7 +101,7 @@ impl<'a> Sweep<'a> {
         Ok(())
     }
 
-    /// Everything that precedes an operation: what its process has taken up, and its own earlier operations.
+    /// The past of an operation: the clock that its process has inherited, and its own earlier operations.
     fn past(&self, op: OpId) -> Vec<u32> {
         let process = self.scene.case.history.process(op).index();
         let mut clock = self.clocks[process].clone();
@@ -117,7 +117,7 @@ impl<'a> Sweep<'a> {
         let certain = history.outcome(op) == Outcome::Ok;
         let leaves = matches!(function, Function::Release | Function::Sync);
         let left = leaves.then(|| {
-            // An `info` one that its process has not come past yet leaves what it has taken up so far.
+            // An `info` release that its process has not passed yet stores the process's current clock.
             self.left.remove(&op).unwrap_or_else(|| self.past(op))
         });
         if let Some(taken) =

@@ -11,7 +11,7 @@ use rustc_hash::FxHashMap;
 #[derive(Clone, Copy)]
 struct Ways {
     op: OpId,
-    /// The first place in the order at which it leaves its process; never, if it is later than any.
+    /// The first place in the order at which it leaves its process. A value beyond all places means never.
     out: u32,
     /// The last place, counted from 1, at which something enters before it; 0 = never.
     into: u32,
@@ -27,8 +27,8 @@ pub(super) fn check(scene: &Scene<'_>, order: &[OpId]) -> Result<(), Fault> {
     Ok(())
 }
 
-/// An operation has behind it the writes whose way out is before its way in. Of those only the one that the arbitration
-/// puts last matters: it is kept while going through the operations by their way in.
+/// The writes before an operation are those whose way out is before its way in. Only the last of them in the arbitration matters.
+/// It is tracked while the operations are visited in the order of their way in.
 fn of_key(scene: &Scene<'_>, ways: &mut [Ways]) -> Result<(), Fault> {
     let out: FxHashMap<OpId, u32> = ways.iter().map(|way| (way.op, way.out)).collect();
     let mut writes: Vec<Ways> =
@@ -122,7 +122,7 @@ impl<'a> Gates<'a> {
         }
     }
 
-    /// Going backward: what is before the operation leaves at it.
+    /// Going backward: earlier operations leave the process at this one.
     fn leave(&mut self, op: OpId) {
         if !self.entry() || self.scene.case.history.function(op) == Function::Release {
             self.pass(op, |place| NEVER - place);
