@@ -1,4 +1,5 @@
-//! Incomplete procedures for hard histories: few values, many clients, unknown outcomes. Each may have no answer; a complete search comes then.
+//! Incomplete procedures for hard histories: few values, many clients, unknown outcomes. If they have no answer, a complete
+//! search follows.
 //!
 //! | procedure | finds | of |
 //! | --- | --- | --- |
@@ -7,8 +8,8 @@
 //! | [`beam`] search | an order | accounts ([`sums`], [`cells`]), [`lists`] |
 //! | [`forced`] orders | that there is no sequential order | containers, sets, lists |
 //!
-//! An order is replayed before it is believed, so no verdict rests on a score, a hash or a random number. Work is counted, and random numbers are
-//! the same in every run, so the results are too.
+//! An order is replayed before it is accepted, so no verdict rests on a score, a hash or a random number. Work is counted, and
+//! random numbers are the same in every run, so the results are too.
 
 mod advice;
 mod attempts;
@@ -46,7 +47,7 @@ use rustc_hash::FxHashMap;
 use steps::{Effort, Role, Step};
 use tribunal_transactions::level::Strength;
 
-/// Operations that can be judged by themselves.
+/// Operations that can be checked on their own.
 #[derive(Clone, Copy)]
 pub(super) struct Operations<'a> {
     pub history: &'a History,
@@ -76,7 +77,8 @@ impl Operations<'_> {
         self.find(&ops, steps, meaning, Strength::RealTime, patience)
     }
 
-    /// A legal order that keeps that of each process. Both searches can take lists, so the caller says whether it asks the local one.
+    /// A legal order that keeps the order of each process. Both searches can take lists, so the caller says whether to use the
+    /// local one.
     pub(super) fn order_by_process(self, is_local: bool, patience: u64) -> Option<Vec<OpId>> {
         let (ops, steps) = self.by_process();
         let mut meaning = self.meaning(&ops)?;

@@ -1,4 +1,4 @@
-//! From a question about a level to a verdict.
+//! Checks a history against an isolation level.
 
 use super::judgement::{CheckError, Judgement, Options};
 use super::{heuristic, total_order};
@@ -15,7 +15,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use tribunal_transactions::engine::{Limits, Memory, Stop as Ended, Verdict as Found};
 
-/// As which data type a level judges a history: as transactions of registers and lists.
+/// The data type as which a level checks a history: transactions of registers and lists.
 pub(super) fn applies(history: &History, model: Model, options: &Options) -> Result<SpecKind, CheckError> {
     let is_about_cursors =
         matches!(model, Model::Isolation(level) if level.isolation() == Isolation::CursorStability);
@@ -23,7 +23,7 @@ pub(super) fn applies(history: &History, model: Model, options: &Options) -> Res
         return Err(CheckError::NoCursors { model });
     }
     let spec = match options.spec.map_or_else(|| infer(history), Ok) {
-        // Accounts that are read all together, and that nobody has changed so far.
+        // Accounts that are read all together, and that no operation has changed so far.
         Err(SpecError::Unwritten { .. }) => SpecKind::MultiRegister,
         spec => spec?,
     };
@@ -37,7 +37,7 @@ pub(super) fn applies(history: &History, model: Model, options: &Options) -> Res
     }
 }
 
-/// Judges a history by a level.
+/// Checks a history against a level.
 pub(super) fn judge(
     history: &History,
     model: Model,
@@ -56,7 +56,7 @@ pub(super) fn judge(
     let has_answer = |found: &Found| !matches!(found, Found::Unknown(_));
     let mut found = Found::Unknown(Ended::Work);
     if trial.is_ambiguous() || bridge.transactions.has_counters() {
-        // Small histories would be told before anybody else is asked.
+        // In tests this would decide small histories before any other procedure runs.
         let most = if cfg!(test) { 0 } else { 64 * history.len() as u64 + (1 << 16) };
         let limits = Limits { work: Some(most), stop: Some(&stop), memory: None };
         found = search_by("search-of-transactions", has_answer, || trial.judge(level, limits));
@@ -79,7 +79,7 @@ pub(super) fn judge(
         }
     }
     if found == Found::Unknown(Ended::Work) {
-        // Whoever gives a time gets it; without one, to guess what sums were made of would go on for years.
+        // A timeout from the user is respected. Without one, guessing the parts of sums could take years.
         let is_endless = bridge.transactions.has_counters() && options.limits.timeout.is_none();
         let limits = Limits { work: is_endless.then_some(GUESSES), stop: Some(&stop), memory };
         found = search_by("search-of-transactions", has_answer, || trial.judge(level, limits));
@@ -131,7 +131,7 @@ pub(super) fn judge(
     Ok(judgement)
 }
 
-/// What a short search in real time tells: one order of the transactions, or some that fit into none.
+/// The result of a short search in real time: one order of the transactions, or some transactions that fit into no order.
 fn in_time(history: &History, transactions: &[OpId], meter: &Meter) -> Option<Result<Vec<u32>, Vec<u32>>> {
     let kind = if has_transactions(history) { SpecKind::MultiRegister } else { SpecKind::Register };
     let numbers = |ops: Vec<OpId>| {
@@ -141,10 +141,10 @@ fn in_time(history: &History, transactions: &[OpId], meter: &Meter) -> Option<Re
     Some(total_order::in_time(history, kind, meter)?.map(numbers).map_err(numbers))
 }
 
-/// Steps to find out what sums were made of, where no time is given.
+/// The step budget for finding the parts of sums, if no timeout is given.
 const GUESSES: u64 = 1 << 30;
 
-/// A search for an order of transactions: what it takes is counted, and its lessons may be kept.
+/// A search for an order of transactions. Its work is counted, and what it learns may be kept.
 struct Search<'a> {
     running: Option<(Running, &'a SavedSearches)>,
     meter: &'a Meter,
@@ -185,7 +185,7 @@ impl Drop for Search<'_> {
     }
 }
 
-/// A number that the search has in every run, and as good as never another one.
+/// A number that identifies the search. It is the same in every run, and almost never shared with another search.
 fn name(history: &History, model: Model, spec: SpecKind) -> u128 {
     let mut name = Mixer::new();
     name.add_bytes(&history.fingerprint().to_le_bytes());

@@ -1,8 +1,9 @@
-//! The procedures that the engine asks, by name: for people who want to know how an answer came about, or what it takes without one of them.
+//! The engine's procedures by name, for users who want to know how an answer was found, or what it costs without one of them.
 //!
-//! The tables in `total_order/strategy.rs` and `reads_from/strategy.rs` say when each is asked. `isolation.rs` does so for transactions.
+//! The tables in `total_order/strategy.rs` and `reads_from/strategy.rs` say when each one runs. `isolation.rs` does so for
+//! transactions.
 
-/// A procedure that answers some questions, and leaves the others to those behind it.
+/// A procedure that answers some questions, and leaves the others to later procedures.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub struct Procedure {
@@ -10,9 +11,9 @@ pub struct Procedure {
     pub name: &'static str,
     /// What it decides.
     pub decides: &'static str,
-    /// Where it has an answer; elsewhere it passes.
+    /// The conditions under which it has an answer. Otherwise it passes.
     pub needs: &'static str,
-    /// Whether the others can do without it. A complete search is the last that is asked, so nobody can take its place.
+    /// Whether it can be left out. A complete search runs last, so no other procedure can replace it.
     pub optional: bool,
 }
 
@@ -24,7 +25,7 @@ const fn search(name: &'static str, decides: &'static str) -> Procedure {
     Procedure { name, decides, needs: "time: hard histories take exponentially long", optional: false }
 }
 
-/// All of them, in the order in which a check may come to them.
+/// All procedures, in the order in which a check may reach them.
 pub const PROCEDURES: &[Procedure] = &[
     procedure(
         "columns",
@@ -141,7 +142,7 @@ pub const PROCEDURES: &[Procedure] = &[
     search("search-of-transactions", "isolation levels"),
 ];
 
-/// The one of a name.
+/// The procedure with this name.
 #[must_use]
 pub fn procedure_named(name: &str) -> Option<&'static Procedure> {
     PROCEDURES.iter().find(|procedure| procedure.name == name)

@@ -1,25 +1,26 @@
-//! Judges a stream: the first violation is found at the event that proves it.
+//! Checks a stream, and finds the first violation at the event that proves it.
 //!
-//! An [`Online`] follows a [`HistoryBuilder`] that calls and answers are given to. What it says stands, whatever may follow;
-//! and at the end of the stream it has said what [`check`](super::check) says of the whole.
+//! An [`Online`] follows a [`HistoryBuilder`] that receives calls and answers. Its reports stay true, whatever follows. At the
+//! end of the stream, its result is the one that [`check`](super::check) gives for the whole history.
 //!
-//! **linearizable**, any data type, and k-atomic, delta-atomic and regular go by real time: a prefix whose calls in flight count as
-//! of unknown outcome is violated only if every longer history is. They tell of the first event whose prefix is violated.
+//! **linearizable** (any data type), k-atomic, delta-atomic and regular use real time. A prefix, with its calls in flight counted
+//! as of unknown outcome, is violated only if every longer history is. For these models, the first event whose prefix is violated
+//! is reported.
 //!
-//! The others order operations by program order alone. There a write explains a read that was recorded before it:
+//! The other models order operations by program order alone. There a write can explain a read that was recorded before it:
 //!
 //! ```text
 //!     P0  ├─W(x)1─┤ ├─W(x)2─┤ ├─R(x)1─┤                so far: P0 reads what it has overwritten
 //!     P1                                  ├─W(x)1─┤    now: it reads what P1 wrote
 //! ```
 //!
-//! So they tell at the end, unless the caller knows that each value is written once
-//! ([`with_unique_values`](Online::with_unique_values)). What is violated so far is a [`doubt`](Online::doubt) until then.
+//! So their violations are reported at the end, unless the caller knows that each value is written once
+//! ([`with_unique_values`](Online::with_unique_values)). Until then, a violation so far is only a [`doubt`](Online::doubt).
 //!
 //! # What is remembered
-//! - **linearizable**: what is in flight and the states that the objects may be in (`linearizable`).
+//! - **linearizable**: the calls in flight, and the states that the objects may be in (`linearizable`).
 //! - **causal**, **causal-convergent**, **causal-weak**, **fifo** and the client-centric guarantees, where each value is written
-//!   once to a key: what may still be read (`sessions`), and the values that were written (`written`).
+//!   once to a key: the writes that may still be read (`sessions`), and the values that were written (`written`).
 //! - The other models, and values that repeat: the history (`recheck`).
 
 mod engine;
@@ -50,12 +51,12 @@ enum Judge {
     /// The data type is not known yet.
     None,
     Stream(Box<dyn Engine>),
-    /// With the one that takes over where values repeat, until operations are let go.
+    /// The second checker takes over if values repeat. It is kept until operations are dropped.
     Sessions(Box<Sessions>, Option<Box<Recheck>>),
     Recheck(Box<Recheck>),
 }
 
-/// The judge of a stream; see the [module](self).
+/// The checker of a stream; see the [module](self).
 ///
 /// # Examples
 /// ```
@@ -87,10 +88,10 @@ enum Judge {
 pub struct Online {
     model: Model,
     options: Options,
-    /// Each value is written once to a key, the initial one never: the caller says so.
+    /// The caller promises that each value is written once to a key, and the initial value never.
     unique: bool,
     spec: Option<SpecKind>,
-    /// Something has shown that only the whole history can be judged.
+    /// An event has shown that only the whole history can be checked.
     whole: bool,
     /// Transactions have appended to lists.
     lists: bool,
@@ -98,26 +99,26 @@ pub struct Online {
     judge: Judge,
     /// The events so far, while the data type may turn out to be another one.
     held: Option<Vec<Held>>,
-    /// The values that were written, where the model goes by program order.
+    /// The values that were written, if the model uses program order.
     written: Written,
-    /// The event to come.
+    /// The number of the next event.
     now: u64,
-    /// The ids that operations would have had if none had been let go: of the first, then how many were let go before the
+    /// The ids that operations would have if none had been dropped: the ids of the first ones, then the number dropped before the
     /// rest.
     carried: Vec<u64>,
     gone: u64,
     /// The operation and the place of the last event.
     last: (u64, u64),
-    /// What is violated unless a value is written again.
+    /// A violation that holds unless a value is written again.
     doubt: Option<Violation>,
     standing: Standing,
 }
 
 impl Online {
-    /// Nothing has happened.
+    /// A checker without any events.
     ///
     /// # Errors
-    /// If a stream cannot be judged by the model.
+    /// If a stream cannot be checked against the model.
     pub fn new(model: Model, options: &Options) -> Result<Self, OnlineError> {
         if matches!(
             model,
@@ -150,8 +151,9 @@ impl Online {
         })
     }
 
-    /// Each value will be written once to a key, by calls that fail, too, and the initial one never: then models that go by program order tell of a
-    /// violation when the event comes that proves it. Where a value is written again all the same, they tell at the end.
+    /// Promises that each value is written once to a key, including by calls that fail, and the initial value never. Models that
+    /// use program order then report a violation at the event that proves it. If a value is still written again, they report at
+    /// the end.
     #[must_use]
     pub fn with_unique_values(self) -> Self {
         Self { unique: true, ..self }
@@ -178,13 +180,13 @@ impl Online {
         &self.standing
     }
 
-    /// What nothing explains so far: a violation, unless a value is written again.
+    /// An event that nothing explains so far. It is a violation unless a value is written again.
     #[must_use]
     pub fn doubt(&self) -> Option<&Violation> {
         self.doubt.as_ref()
     }
 
-    /// The number of operations so far, those included that were let go.
+    /// The number of operations so far, including dropped ones.
     #[must_use]
     pub fn operations(&self, stream: &HistoryBuilder) -> u64 {
         self.gone + stream.len() as u64
@@ -198,7 +200,7 @@ impl Online {
         self.event(stream, op, false)
     }
 
-    /// An answer was just given to the builder; `op` is the call that it is to.
+    /// An answer was just given to the builder. `op` is the call that it answers.
     ///
     /// # Errors
     /// If it does not fit the data type.
@@ -206,7 +208,7 @@ impl Online {
         self.event(stream, op, true)
     }
 
-    /// The stream has nothing to say for the moment.
+    /// The stream pauses.
     pub fn idle(&mut self, stream: &mut HistoryBuilder) -> Standing {
         if self.standing.is_fine() {
             self.rest(stream);
@@ -214,10 +216,10 @@ impl Online {
         self.standing.clone()
     }
 
-    /// Nothing more will come.
+    /// The stream has ended.
     ///
     /// # Errors
-    /// If what has come fits no data type.
+    /// If the operations fit no data type.
     pub fn finish(&mut self, stream: &mut HistoryBuilder) -> Result<Standing, OnlineError> {
         if self.standing.is_fine() {
             self.conclude(stream)?;
@@ -225,8 +227,8 @@ impl Online {
         Ok(self.standing.clone())
     }
 
-    /// How many operations wait for the write of a value that they have read: models that go by program order alone
-    /// allow that it is recorded later.
+    /// How many operations wait for the write of a value that they have read. Models that use program order alone allow that
+    /// write to be recorded later.
     pub fn waiting(&self, stream: &mut HistoryBuilder) -> usize {
         match &self.judge {
             Judge::Recheck(recheck) => stream.lend(|history| recheck.waiting(history)),

@@ -7,9 +7,9 @@ use crate::spec::SpecKind;
 use crate::verdict::Verdict;
 use rustc_hash::FxHashSet;
 
-/// Only so many operations are looked at, because a limit has been reached already.
+/// Only this many operations are examined, because a limit has been reached already.
 const SAMPLE: usize = 1 << 12;
-/// So many operations in flight are worth a note.
+/// This many operations in flight are worth a note.
 const CROWD: usize = 16;
 
 /// Notes for a verdict that is unknown because the search was too long. Each names a cause that the history has, and its remedy.

@@ -15,18 +15,18 @@ use crate::sync;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use tribunal_transactions::level::Strength;
 
-/// A local search that ends with few conflicts begins again with other random numbers, so many times in all.
+/// A local search that ends with few conflicts restarts with other random numbers, up to this many attempts in all.
 const ATTEMPTS: u64 = 4;
 /// The rounds: which share of the patience each guess gets, and how few conflicts are worth another attempt.
 const BRIEF: (u64, usize) = (32, 4);
 const AT_LENGTH: (u64, usize) = (1, 16);
-/// There are so many ways to [guess](Task::guess) when steps happened.
+/// The number of ways to [guess](Task::guess) when steps happened.
 const GUESSES: usize = 4;
 
 /// Steps that need an order.
 pub(super) struct Task {
     pub steps: Vec<Step>,
-    /// Where each was written down.
+    /// The input line of each step.
     pub lines: Vec<u32>,
     pub meaning: Meaning,
 }
@@ -72,7 +72,7 @@ pub(super) fn find_for_any(
 ) -> Option<(usize, Vec<u32>)> {
     let race = |attempts: &[usize], (share, nearly): (u64, usize)| {
         let winner = AtomicUsize::new(usize::MAX);
-        // The first attempt in the list that finds an order wins, however many threads there are. Those behind it give up.
+        // The first attempt in the list that finds an order wins, however many threads there are. Later attempts give up.
         sync::try_map(attempts.len(), |own| {
             let (index, which) = (attempts[own] % tasks.len(), attempts[own] / tasks.len());
             let task = &tasks[index];

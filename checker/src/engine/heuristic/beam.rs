@@ -4,9 +4,9 @@
 //! Where values repeat, a wrong choice shows only much later. A depth-first search then tries all combinations of the choices in between.
 //!
 //! # Algorithm
-//! Keep the few best beginnings of an order, and extend each by one step that changes the state. Steps that only observe are taken as soon as
-//! they fit. A beginning is good if it explains many reads, if its steps were due, and if a sum that waits to be read is nearly there. When no
-//! beginning can be extended, the search goes back a little and keeps more of them ([`Widening`]).
+//! Keep the few best prefixes of an order, and extend each by one step that changes the state. Steps that only observe are taken
+//! as soon as they fit. A prefix is good if it explains many reads, if its steps were due, and if a sum that waits to be read is
+//! nearly reached. When no prefix can be extended, the search goes back a little and keeps more of them ([`Widening`]).
 //!
 //! # Complexity
 //! O(n · w · k · (k + s)) for n steps, width w, k steps that may come next, and states of s words. [`Effort`] bounds the work.
@@ -31,7 +31,7 @@ pub(super) enum Fit {
     No,
 }
 
-/// What steps mean.
+/// The meaning of the steps.
 pub(super) trait World {
     /// The state before all steps.
     fn initial(&self) -> Vec<u64>;
@@ -39,7 +39,7 @@ pub(super) trait World {
     fn action(&self, step: u32) -> u64;
     /// Whether a step is worth applying.
     fn fit(&self, step: u32, state: &[u64]) -> Fit;
-    /// Applies a step, and says whether it was legal. If it was not, the state is of no more use.
+    /// Applies a step, and returns whether it was legal. If it was not, the state must not be used again.
     fn apply(&self, step: u32, state: &mut Vec<u64>) -> bool;
 
     /// Whether all steps are legal in this order.
@@ -53,33 +53,33 @@ pub(super) trait World {
 const NARROW: usize = 16;
 const WIDEST: usize = 1 << 16;
 const STRIDE: usize = 32;
-/// What the first read of a state counts for an order, and each further one. These weights and the next were fitted to generated banks.
+/// The reward for the first read of a state, and for each further one. These weights and the next were fitted to generated banks.
 const FIRST_READ: i64 = 128;
 const FURTHER_READ: i64 = 24;
-/// What an optional step counts against it, and each doubling of its age.
+/// The penalty for an optional step, and for each doubling of its age.
 const OPTIONAL: i64 = 24;
 const AGE: i64 = 12;
-/// The same of a step that is early by the length of its interval.
+/// The penalty for a step that is early by the length of its interval.
 const EARLY: i64 = 36;
-/// An interval with more steps in it says no more about when its step happened than none.
+/// An interval with more steps than this says nothing about when its step happened.
 const LONG: i64 = 200;
-/// So many optional steps are remembered, the latest ones.
+/// This many of the latest optional steps are remembered.
 const SPARE: usize = 128;
 
-/// The beginning of an order.
+/// A prefix of an order.
 #[derive(Clone, Default)]
 struct Node {
     state: Vec<u64>,
-    /// The steps that must happen and whose predecessors have.
+    /// The required steps whose predecessors have happened.
     heads: Vec<u32>,
-    /// The same of optional steps.
+    /// The optional steps whose predecessors have happened.
     spare: Vec<u32>,
     tally: Tally,
 }
 
 #[derive(Clone, Copy, Default)]
 struct Tally {
-    /// So many steps without a predecessor have become heads or spare.
+    /// The number of steps without a predecessor that have become heads or spare.
     opened: usize,
     /// The earliest end of a head.
     horizon: i64,
@@ -94,7 +94,7 @@ struct Tally {
 }
 
 impl Node {
-    /// As `clone_from` would, were it not derived: without an allocation.
+    /// Copies without an allocation, which the derived `clone_from` cannot do.
     fn copy(&mut self, other: &Self) {
         self.state.clone_from(&other.state);
         self.heads.clone_from(&other.heads);
@@ -118,9 +118,9 @@ struct Search<'a> {
     roots: Vec<u32>,
     /// For each step one that comes after it, and the next one with the same predecessor.
     links: Vec<(u32, u32)>,
-    /// For each step how many that must happen are due before it.
+    /// For each step, the number of required steps that are due before it.
     rank: Vec<i64>,
-    /// For each step what one place of distance from its rank costs: less, the longer its interval is.
+    /// For each step, the cost of one place of distance from its rank. A longer interval makes it smaller.
     slope: Vec<i64>,
     action: Vec<u64>,
     /// Steps, each with the index of the one before it.
@@ -243,7 +243,7 @@ impl<'a> Search<'a> {
         }
     }
 
-    /// Makes `child` of a node and a step, if that is legal. Gives the distance to the nearest sum that waits to be read.
+    /// Builds `child` from a node and a step, if that is legal. Returns the distance to the nearest sum that waits to be read.
     fn extend(&mut self, node: &Node, step: u32, child: &mut Node, is_kept: bool) -> Option<i64> {
         self.work += 1;
         let (own, is_ready) = (step as usize, |step: usize| self.steps[step].start <= node.tally.horizon);
@@ -303,7 +303,7 @@ impl<'a> Search<'a> {
         node.spare.push(step);
     }
 
-    /// Takes all observers that fit. Gives the distance to the nearest of the others.
+    /// Takes all observers that fit. Returns the distance to the nearest of the others.
     fn settle(&mut self, node: &mut Node, is_kept: bool) -> Option<i64> {
         let (steps, mut nearest) = (self.steps, u32::MAX);
         // The horizon of the last pass: another pass can find more only if it has moved.

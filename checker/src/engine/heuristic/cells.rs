@@ -15,14 +15,14 @@ pub(super) enum Access {
     Write(u64),
     /// It adds this amount, modulo 2^64.
     Add(u64),
-    /// It takes this amount away, and the cell must hold as much.
+    /// It subtracts this amount, and the cell must hold at least that much.
     Take(u64),
 }
 
 /// Cells, and what each step does to them.
 #[derive(Default)]
 pub(super) struct Cells {
-    /// What each holds at first. `None`: it is *free*, and its first read tells what it holds.
+    /// The initial value of each cell. `None` means that the cell is *free*: its first read shows what it holds.
     pub initial: Vec<Option<u64>>,
     pub accesses: Vec<(u32, Access)>,
     /// Where the accesses of each step end.
@@ -40,7 +40,7 @@ impl Cells {
     }
 }
 
-/// A state is the value of each cell, and behind these the cells that are still free.
+/// A state is the value of each cell, followed by the cells that are still free.
 impl World for Cells {
     fn initial(&self) -> Vec<u64> {
         let free = (0..).zip(&self.initial).filter(|(_, value)| value.is_none()).map(|(cell, _)| cell);

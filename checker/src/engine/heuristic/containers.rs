@@ -35,7 +35,7 @@ pub(super) enum Takes {
 }
 
 impl Transfer {
-    /// The value of a stay that begins so. That of a stay without length is less than all others.
+    /// The value of a stay that begins with this step. The value of a stay without length is less than all others.
     pub(super) fn value(self) -> Option<u32> {
         if let Self::Put(value) = self { Some(value) } else { None }
     }
@@ -136,7 +136,7 @@ impl<'a> Containers<'a> {
         Some(())
     }
 
-    /// Where in the line a stay begins and ends. One without a removal ends at [`NONE`], behind everything.
+    /// Where in the line a stay begins and ends. A stay without a removal ends at [`NONE`], after everything.
     fn span(&self, stay: u32) -> (u32, u32) {
         (self.at[stay as usize], self.at.get(self.take[stay as usize] as usize).copied().unwrap_or(NONE))
     }
@@ -163,7 +163,7 @@ impl<'a> Containers<'a> {
         value(a) != value(b) && during.0 < end && end < during.1
     }
 
-    /// Brings the conflict of two stays up to date. Gives the weight that this adds.
+    /// Updates the conflict of two stays. Returns the weight that this adds.
     fn review(&mut self, a: u32, b: u32) -> i64 {
         let pair = (a.min(b), a.max(b));
         let sign = match (self.is_wrong(a, b), self.wrong_at.get(&pair).copied()) {
@@ -183,7 +183,7 @@ impl<'a> Containers<'a> {
         sign * i64::from(WEIGHT + self.gained.get(&pair).unwrap_or(&0))
     }
 
-    /// The same for a stay and all that have a step between two indices of the line.
+    /// Updates the conflicts of a stay with all stays that have a step between two indices of the line.
     fn review_within(&mut self, layout: &mut Layout, stay: u32, (a, b): (u32, u32)) -> i64 {
         let (mut added, mut at) = (0, a.min(b) as usize);
         // Stays without a removal all end at the same place, so one that joins or leaves them meets them all.
@@ -272,7 +272,7 @@ impl Conflicts for Containers<'_> {
                 let is_across = a == b || self.takes != Takes::Oldest && layout.below(3) == 0;
                 let target = self.at[end(b, side ^ usize::from(is_across))? as usize] as usize;
                 let own = self.at[step as usize] as usize;
-                // A long way is mostly gone in parts.
+                // A long distance is mostly covered in several moves.
                 let far = own.abs_diff(target).min(8 << (1 + layout.below(255)).trailing_zeros());
                 let left = if target > own { own + far } else { (own - far).wrapping_sub(1) };
                 let position =

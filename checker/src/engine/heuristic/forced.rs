@@ -1,8 +1,9 @@
 //! Orders that every legal order of containers, sets and lists must contain. A cycle among them refutes sequential consistency.
 //!
 //! # Algorithm
-//! Begin with the order of each process. A value that is put in once has a *stay*, from its insertion to its removal, or to the end if nobody
-//! can have removed it. Each data type forbids some patterns. When all pairs of a pattern but one are known, the last pair is reversed.
+//! Begin with the order of each process. A value that is inserted once has a *stay*, from its insertion to its removal, or to the
+//! end if no operation can have removed it. Each data type forbids some patterns. When all pairs of a pattern but one are known,
+//! the last pair is reversed.
 //!
 //! | type | forbidden |
 //! | --- | --- |
@@ -29,7 +30,7 @@ use std::collections::BTreeMap;
 
 /// Longer histories take too much memory.
 const LONGEST: usize = 1 << 14;
-/// Behind all steps.
+/// A place after all steps.
 const END: usize = usize::MAX;
 
 /// The stays in one container or of one element, and the steps that found none of them there.
@@ -42,9 +43,9 @@ struct Group {
 
 struct Forced<'a> {
     steps: &'a [Step],
-    /// For each step those that are known to come before it.
+    /// For each step, the steps that are known to come before it.
     past: Vec<Vec<u64>>,
-    /// For each step those that were put directly behind it.
+    /// For each step, the steps that were put directly after it.
     behind: Vec<Vec<usize>>,
     derives: bool,
     has_grown: bool,
@@ -52,8 +53,8 @@ struct Forced<'a> {
     work: u64,
 }
 
-/// `Some` if no order that respects the predecessors is legal. Cells must be the elements of sets. Unless it `derives`, the patterns
-/// are compared with the order of each process alone.
+/// `Some` if no order that respects the predecessors is legal. Cells must be the elements of sets. If `derives` is false, the
+/// patterns are compared with the order of each process alone.
 pub(super) fn refute(
     steps: &[Step],
     meaning: &Meaning,
@@ -143,7 +144,7 @@ impl Forced<'_> {
         }
     }
 
-    /// Makes what is known transitive, in topological order.
+    /// Makes the known order transitive, in topological order.
     fn close(&mut self) {
         let mut waits = vec![0_u32; self.steps.len()];
         self.behind.iter().flatten().for_each(|&step| waits[step] += 1);
@@ -196,7 +197,7 @@ impl Forced<'_> {
         }
         let mut groups = Vec::new();
         for ([adds, removes, finds, misses], &initial) in elements.into_iter().zip(&cells.initial) {
-            // Changes that succeeded take turns.
+            // Successful changes alternate.
             let succeeded = |steps: &[usize], found: &[usize]| {
                 steps.iter().filter(|step| found.binary_search(step).is_ok()).count()
             };

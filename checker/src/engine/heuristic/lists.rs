@@ -1,4 +1,4 @@
-//! Lists that only grow. The longest read of a list tells all that it ever held, so its state is its length.
+//! Lists that only grow. The longest read of a list shows all that it ever held, so its state is its length.
 
 use super::beam::{Fit, World};
 use super::containers::Transfer;
@@ -9,17 +9,17 @@ use rustc_hash::FxHashMap;
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 
-/// Behind all that was read.
+/// An index after all elements that were read.
 const UNREAD: usize = usize::MAX;
 
-/// For each list and element where the longest read has it.
+/// For each list and element, its indices in the longest read.
 type Indices = FxHashMap<(u32, u32), Vec<usize>>;
 
 /// What a step does to its list. Elements are numbers.
 #[derive(Clone, Copy)]
 pub(super) enum ListStep {
     Append(u32),
-    /// It finds so many elements.
+    /// It finds this many elements.
     Read(usize),
     /// A read whose result is not known.
     Nothing,
@@ -34,7 +34,7 @@ pub(super) struct Lists {
     pub reads: Vec<Vec<u64>>,
     /// Whether there are two reads of a list of which neither begins with the other.
     pub is_forked: bool,
-    /// Whether the local search gets them, as [queues](Self::queues). Else the beam search does.
+    /// Whether the local search gets them, as [queues](Self::queues). Otherwise the beam search gets them.
     pub as_queues: bool,
 }
 
@@ -102,8 +102,9 @@ impl Lists {
         Some(places)
     }
 
-    /// The same question about queues. An append enqueues its element, and a read enqueues a mark for the length that it found. More steps
-    /// come at the end of time: they dequeue all that was read, in its order. An optional append happens, if need be behind all reads.
+    /// Restates the problem with queues. An append enqueues its element, and a read enqueues a mark for the length that it found.
+    /// Extra steps at the end of time dequeue all that was read, in its order. An optional append always happens, after all reads
+    /// if necessary.
     pub(super) fn queues(&self, steps: &[Step]) -> (Vec<Step>, Vec<(u32, Transfer)>) {
         let mark = |length: usize| u32::MAX - number(length);
         let certain = |step: &Step| Step { role: Role::Changes, ..*step };

@@ -1,12 +1,12 @@
 //! Local search: begin with a likely order, and move steps until nothing is wrong.
 //!
 //! # Algorithm
-//! Each step has a position that agrees with its times and its process. The data type says what is wrong with the order ([`Conflicts`]). It
-//! picks one conflict and proposes a move that may mend it. A step that moves pushes the other steps of its process along. The move is taken
-//! back if the conflicts then weigh more, but for a small chance. A conflict that stays gains weight, so the search leaves local minima. This is
-//! min-conflicts with constraint weighting.
+//! Each step has a position that agrees with its times and its process. The data type says what is wrong with the order
+//! ([`Conflicts`]). It picks one conflict and proposes a move that may repair it. A step that moves pushes the other steps of its
+//! process along. If the conflicts then weigh more, the move is undone, except with a small probability. A conflict that stays
+//! gains weight, so the search leaves local minima. This is min-conflicts with constraint weighting.
 //!
-//! Mistakes in different places are mended independently, while a search from left to right must avoid them all at once.
+//! Mistakes in different places are repaired independently, while a search from left to right must avoid them all at once.
 //!
 //! # Complexity
 //! O(n log n) to begin. A move costs the steps that it passes. [`Effort`] bounds the number of moves.
@@ -18,18 +18,18 @@ use crate::sort;
 /// Positions between two neighbouring times.
 const GRAIN: i64 = 1 << 24;
 
-/// What a data type finds wrong with an order.
+/// The conflicts that a data type finds in an order.
 pub(super) trait Conflicts {
     /// How many there are.
     fn count(&self) -> usize;
     fn bytes(&self) -> usize;
     /// Picks one, and proposes a move.
     fn propose(&mut self, layout: &mut Layout) -> Option<Move>;
-    /// A step has another place now. Gives the change of the weight of all conflicts.
+    /// A step has moved. Returns the change in the total weight of the conflicts.
     fn moved(&mut self, layout: &mut Layout, step: u32) -> i64;
-    /// The one that was picked gains weight, if it is still there.
+    /// The picked conflict gains weight, if it is still there.
     fn insist(&mut self);
-    /// All lose some of the weight that they have gained.
+    /// All conflicts lose some of the weight that they have gained.
     fn relax(&mut self);
 }
 
@@ -60,7 +60,7 @@ pub(super) struct Place {
     beside: u32,
 }
 
-/// An order in the making. Of two steps at one position the one with the smaller number is first.
+/// An order being built. Of two steps at one position, the one with the smaller number is first.
 pub(super) struct Layout {
     pub places: Vec<Place>,
     pub work: u64,
@@ -114,17 +114,17 @@ impl Layout {
         ((i128::from(self.random) * i128::from(bound)) >> 64) as i64
     }
 
-    /// The same as an index.
+    /// A pseudo-random index below a bound.
     pub(super) fn below(&mut self, bound: usize) -> usize {
         self.draw(number(bound).into()).unsigned_abs() as usize
     }
 
-    /// Whether a move stays that adds so much weight. Each unit halves its chance.
+    /// Whether a move that adds this much weight is kept. Each unit halves its chance.
     pub(super) fn accepts(&mut self, weight: i64) -> bool {
         weight <= 0 || weight <= i64::from(self.draw(i64::MAX).leading_zeros() - 1)
     }
 
-    /// Moves steps until there is no conflict, and gives those that happen in their order.
+    /// Moves steps until there is no conflict, and returns the steps that happen, in order.
     pub(super) fn search(
         mut self,
         conflicts: &mut dyn Conflicts,
@@ -172,7 +172,7 @@ impl Layout {
         if from > until {
             return;
         }
-        // It goes not much further than it must.
+        // The step moves only a little further than it must.
         let near = place.position.clamp(from, until);
         let (from, until) = (from.max(near - 64 * GRAIN), until.min(near + 64 * GRAIN));
         changes.push((step, from + self.draw(until - from + 1), true));
@@ -191,7 +191,7 @@ impl Layout {
         }
     }
 
-    /// Makes the changes, and leaves in their place those that undo them. Gives the weight that they add.
+    /// Applies the changes, and replaces them by the changes that undo them. Returns the weight that they add.
     fn exchange(&mut self, changes: &mut [(u32, i64, bool)], conflicts: &mut dyn Conflicts) -> i64 {
         // The furthest goes first, so that the steps of a process do not pass each other.
         changes.reverse();

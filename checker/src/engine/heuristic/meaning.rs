@@ -24,7 +24,7 @@ pub(super) enum Meaning {
 }
 
 impl Meaning {
-    /// `None` for other data types, and for what these terms cannot say.
+    /// `None` for other data types, and for operations that these terms cannot express.
     pub(super) fn of(history: &History, kind: SpecKind, ops: &[OpId]) -> Option<Self> {
         let recorded = Recorded { history, kind, ops };
         match kind {
@@ -51,7 +51,7 @@ fn numbered<T: Hash + Eq>(numbers: &mut FxHashMap<T, u32>, thing: T) -> u32 {
     *numbers.entry(thing).or_insert(next)
 }
 
-/// [`Cells`] in the making. A cell is named by two numbers.
+/// [`Cells`] being built. A cell is named by two numbers.
 #[derive(Default)]
 struct Draft {
     cells: Cells,

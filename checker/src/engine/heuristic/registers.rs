@@ -1,6 +1,7 @@
 //! The conflicts of registers, for the [local search](super::local): a read is wrong if the last write before it left another value.
 //!
-//! Three moves may mend it. The read goes behind a write of its value, such a write goes before the read, or the write in the way goes elsewhere.
+//! Three moves may repair it. The read moves after a write of its value, such a write moves before the read, or the write in the
+//! way moves elsewhere.
 
 use super::cells::{Access, Cells};
 use super::local::{Conflicts, Layout, Move, WEIGHT};
@@ -8,7 +9,7 @@ use crate::problem::{NONE, number};
 use crate::sort;
 use rustc_hash::FxHashMap;
 
-/// So many touches away a write of a value is looked for.
+/// A write of a value is looked for at most this many touches away.
 const REACH: usize = 1 << 10;
 
 /// What one step does to one register.
@@ -16,7 +17,7 @@ const REACH: usize = 1 << 10;
 struct Touch {
     /// [`NONE`] at the edges of a register.
     step: u32,
-    /// As of the step.
+    /// The position of the step.
     position: i64,
     happens: bool,
     /// Values by number, or [`NONE`].
@@ -74,7 +75,7 @@ pub(super) struct Registers {
 }
 
 impl Registers {
-    /// `None` if the cells are no plain registers.
+    /// `None` if the cells are not plain registers.
     pub(super) fn new(cells: &Cells, layout: &mut Layout) -> Option<Self> {
         let mut numbers = FxHashMap::default();
         let mut numbered = |value: u64| {
@@ -137,7 +138,7 @@ impl Registers {
             .then(|| Move::Between(moved.step, self.touch(left).position, self.touch(right).position))
     }
 
-    /// Brings a stretch of the line up to date, and the reads behind it that find another value now. Gives the weight that this adds.
+    /// Updates a stretch of the line, and the reads after it that now find another value. Returns the weight that this adds.
     fn review(&mut self, layout: &mut Layout, from: usize, until: usize) -> i64 {
         let mut added = 0;
         for at in from..self.line.len() {

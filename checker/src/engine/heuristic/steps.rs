@@ -3,7 +3,7 @@
 use crate::limits::{Charged, Meter};
 use crate::sort;
 
-/// A stale read is looked for at most so many steps before its start.
+/// A stale read is looked for at most this many steps before its start.
 const LAG: usize = 200;
 
 /// What a step may do.
@@ -36,7 +36,7 @@ impl Step {
         Self { role, after, start, end, due: if end == i64::MAX { start } else { start.midpoint(end) } }
     }
 
-    /// The same step without times.
+    /// This step without times.
     pub(super) fn untimed(self, due: i64) -> Self {
         Self { start: i64::MIN, end: i64::MAX, due, ..self }
     }
@@ -53,7 +53,7 @@ pub(super) fn with_stale_reads(steps: &[Step]) -> Vec<Step> {
     steps.iter().map(stale).collect()
 }
 
-/// The steps without times, due in the order in which they were written down. `None` if that is mostly one process after the other.
+/// The steps without times, due in the order in which they were recorded. `None` if that is mostly one process after the other.
 pub(super) fn by_lines(steps: &[Step], lines: &[u32]) -> Option<Vec<Step>> {
     let follows =
         |(step, line): &(&Step, &u32)| step.after.is_some_and(|before| lines[before as usize] + 1 == **line);
@@ -100,11 +100,11 @@ pub(super) fn scattered(number: u32) -> u64 {
 /// A search goes on while it makes progress. A unit of work is about one look at a step.
 pub(super) struct Effort<'a> {
     pub work: u64,
-    /// So much work may be done without progress, and 16 times as much in all.
+    /// The work that may be done without progress. The total limit is 16 times as much.
     patience: u64,
     /// The least distance from the goal so far, and the work at that moment.
     pub best: (usize, u64),
-    /// Whether anybody still waits for the result.
+    /// Whether the result is still needed.
     pub is_needed: &'a dyn Fn() -> bool,
     charged: Charged<'a>,
     meter: &'a Meter,
@@ -127,7 +127,7 @@ impl<'a> Effort<'a> {
         Self { is_needed: self.is_needed, ..Self::new(self.patience / share, self.meter) }
     }
 
-    /// `None` if a search must give up, which is so far from its goal and holds so many bytes.
+    /// `None` if a search must give up, given its distance from the goal and the bytes that it holds.
     pub(super) fn go_on(&mut self, distance: usize, bytes: usize) -> Option<()> {
         if distance < self.best.0 {
             self.best = (distance, self.work);

@@ -1,14 +1,15 @@
 //! One legal order of transfers and of reads of all accounts, in real time. The search finds orders, and it never shows that there is none.
 //!
 //! # Algorithm
-//! Each read shows the whole state. So the transfers in the *gap* between two reads add up to the difference of the two. The search keeps
-//! the few best beginnings of an order that end with a read, and extends each by one gap and one read. It finds the transfers of a gap account
-//! by account: if the sum of an account is wrong, one more transfer must touch it. Transfers of unknown outcome are *spare*. They are many and
-//! never expire, so they only make up what is left, and each counts against the order. When no beginning can be extended, the search goes back
-//! a little, keeps more of them, and allows more spare transfers in a gap ([`Widening`]).
+//! Each read shows the whole state. So the transfers in the *gap* between two reads add up to the difference of the two. The
+//! search keeps the few best prefixes of an order that end with a read, and extends each by one gap and one read. It finds the
+//! transfers of a gap account by account: if the sum of an account is wrong, one more transfer must touch it. Transfers of
+//! unknown outcome are *spare*. They are many and never expire, so they only cover the remainder, and each counts against the
+//! order. When no prefix can be extended, the search goes back a little, keeps more of them, and allows more spare transfers in a
+//! gap ([`Widening`]).
 //!
-//! All beginnings that are compared have the same number of reads. The [beam search](super::beam) compares those with the same number of
-//! changes, and so it prefers a wrong gap that is shorter than the right one.
+//! All prefixes that are compared have the same number of reads. The [beam search](super::beam) compares prefixes with the same
+//! number of changes, and so it prefers a wrong gap that is shorter than the right one.
 //!
 //! # Complexity
 //! A gap is a subset-sum problem, so it takes exponential time in the number of transfers in flight at worst. [`Effort`] bounds the work.
@@ -28,34 +29,34 @@ mod gap;
 const NARROW: usize = 64;
 const WIDEST: usize = 1 << 14;
 const STRIDE: usize = 32;
-/// What a spare transfer costs, and each doubling of its age. These weights and the next were fitted to simulated banks.
+/// The cost of a spare transfer, and of each doubling of its age. These weights and the next were fitted to simulated banks.
 const OPTIONAL: i64 = 32;
 const AGE: i64 = 2;
-/// A beginning may cost so much more than the cheapest one, and so much more for each doubling of the width.
+/// How much more than the cheapest prefix another one may cost, and the extra allowance for each doubling of the width.
 const SLACK: i64 = 24;
 const MORE_SLACK: i64 = 12;
-/// What it counts against a beginning if a step is in it at its start, or is missing at its end.
+/// The penalty for a prefix that has a step already at the step's start, or still lacks it at its end.
 const LATE: i64 = 16;
-/// So many spare transfers are remembered, the latest ones.
+/// This many of the latest spare transfers are remembered.
 const SPARE: usize = 256;
-/// The most steps that may be open, gaps that extend one beginning, and transfers that may start between the starts of two reads.
+/// The most steps that may be open, gaps that extend one prefix, and transfers that may start between the starts of two reads.
 const OPEN: usize = 1 << 10;
 const CHILDREN: usize = 256;
 const GAP: usize = 48;
 
-/// The beginning of an order.
+/// A prefix of an order.
 #[derive(Clone, Default)]
 struct Node {
     state: Vec<u64>,
     /// The steps that must still happen and that start before the next read ends, by end.
     open: Vec<u32>,
-    /// The same of optional steps, by start.
+    /// Like `open`, for optional steps, by start.
     spare: Vec<u32>,
-    /// So many steps have become open or spare.
+    /// The number of steps that have become open or spare.
     opened: usize,
-    /// So many steps that must happen are in it.
+    /// The number of required steps in it.
     placed: i64,
-    /// What its spare transfers cost.
+    /// The cost of its spare transfers.
     cost: i64,
     /// A hash of the set of steps that must happen.
     set: u64,
@@ -69,7 +70,7 @@ impl Node {
     }
 }
 
-/// The different beginnings of the best ranks that cost no more than the bound.
+/// The distinct prefixes with the best ranks that cost no more than the bound.
 fn best(mut nodes: Vec<(i64, Node)>, bound: i64, width: usize) -> Vec<(i64, Node)> {
     let mut seen = FxHashSet::default();
     sort::by(&mut nodes, |a, b| a.0.cmp(&b.0));
@@ -162,7 +163,7 @@ impl Search<'_> {
         }
     }
 
-    /// The best beginnings with one more read. `None` if the search must give up.
+    /// The best prefixes with one more read. `None` if the search must give up.
     fn extend(
         &mut self,
         beam: &[Node],
@@ -205,7 +206,7 @@ impl Search<'_> {
         Some(best(next, bound, width).into_iter().map(|(_, node)| node).collect())
     }
 
-    /// How unlikely a beginning is that ends at about this time.
+    /// How unlikely a prefix is if it ends at about this time.
     fn rank(&self, node: &Node, now: i64) -> i64 {
         let late = |&step: &u32| {
             let Step { start, end, .. } = self.steps[step as usize];
@@ -219,7 +220,7 @@ impl Search<'_> {
         self.index[step as usize] < node.opened && !node.open.contains(&step)
     }
 
-    /// A beginning with these steps too, if they are legal in some order that is soon found. A read must be the last of them.
+    /// A prefix extended by these steps, if a legal order of them is found quickly. A read must be the last of them.
     fn placed(&mut self, node: &Node, steps: &mut Vec<u32>) -> Option<Node> {
         let (mut node, mut state) = (node.clone(), Vec::new());
         while !steps.is_empty() {
@@ -250,7 +251,7 @@ impl Search<'_> {
         Some(node)
     }
 
-    /// Opens the steps that may come before the next read, or be it.
+    /// Opens the steps that may come before the next read, or may be that read.
     fn open(&self, node: &mut Node) {
         let step = |step: &u32| self.steps[*step as usize];
         let mut horizon = node

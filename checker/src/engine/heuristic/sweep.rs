@@ -10,8 +10,9 @@
 //! W(2)  ├────────┤               hidden before W(1), so that 1 can still be read
 //! ```
 //!
-//! A configuration is good if few reads and many writes are waiting. When none is left, the pass goes back a little and keeps more of them
-//! ([`Widening`]). Where that does not help, there is probably a violation, and the caller is told where.
+//! A configuration is good if few reads and many writes are waiting. When no configuration is left, the pass goes back a little
+//! and keeps more of them ([`Widening`]). If that does not help, there is probably a violation, and the pass reports the place to
+//! the caller.
 //!
 //! # Correctness
 //! The pass gives only the order of the writes. [`view`] replays it against the calls and returns, and finds the places of the reads itself.
@@ -31,14 +32,14 @@ use flight::{Config, Does, Flight};
 use rustc_hash::FxHashMap;
 
 const NARROW: usize = 2;
-/// A dead end of a beam so wide is reported.
+/// A dead end is reported once the beam has this width.
 const SUSPICIOUS: usize = 256;
-/// So many events lie between two places to go back to, and so many configurations are kept there.
+/// The number of events between two places to go back to, and the number of configurations kept there.
 const STRIDE: usize = 64;
 const SAVED: usize = 2;
 
-/// A legal order of a register's operations, if a beam of at most this width finds one. `refutes` is asked about returns that the beam does not
-/// get past. What it finds is the error.
+/// A legal order of a register's operations, if a beam of at most this width finds one. `refutes` is called for returns that the
+/// beam does not get past. If it finds something, that is returned as the error.
 pub(crate) fn sweep<E>(
     problem: &Problem,
     decoder: &mut Decoder<'_>,
@@ -112,7 +113,8 @@ fn decode(problem: &Problem, decoder: &mut Decoder<'_>) -> Option<(Vec<Does>, us
     Some((does, numbers.len() + 1))
 }
 
-/// The events, with each call behind the return of what its process did before, although their times are equal. That may lose orders, and adds none.
+/// The events, with each call after the return of its process's previous operation, even if their times are equal. That may lose
+/// orders, but adds none.
 fn untied(problem: &Problem) -> std::borrow::Cow<'_, [u32]> {
     if problem.after.is_empty() {
         return (&problem.events).into();

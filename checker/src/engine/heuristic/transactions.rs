@@ -1,8 +1,9 @@
 //! Transactions on registers and counters as steps.
 //!
-//! In a serial order a transaction is one step. Where a level allows snapshots it may be two: it takes its snapshot and reads, and later it commits
-//! and writes. Snapshot isolation also forbids that somebody else writes one of its keys between the two. So each key has a second cell, its
-//! *guard*. Each writer of the key leaves its own number there, at its first step, and must still find it at its second one.
+//! In a serial order a transaction is one step. If a level allows snapshots, it may be two: it takes its snapshot and reads, and
+//! later it commits and writes. Snapshot isolation also forbids other transactions to write one of its keys between the two. So
+//! each key has a second cell, its *guard*. Each writer of the key stores its own number there at its first step, and must still
+//! find it at its second step.
 //!
 //! # References
 //! Biswas, Enea: On the Complexity of Checking Transactional Consistency, OOPSLA 2019 (splits transactions to reduce both levels to serializability).
@@ -93,8 +94,9 @@ fn task(history: &History, isolation: Isolation) -> Option<Task> {
     Some(Task { steps, lines, meaning: Meaning::Cells(cells) })
 }
 
-/// Counters whose first values were not recorded may have held anything, so any transfers may lie before the first read. That is too many
-/// choices. Tests mostly share the total out evenly, or give it all to one account. A guess is kept if a short search gets well under way with it.
+/// Counters whose first values were not recorded may have held anything, so any transfers may lie before the first read. That is
+/// too many choices. Tests mostly divide the total evenly, or give it all to one account. A guess is kept if a short search makes
+/// good progress with it.
 fn guess_first_balances(history: &History, steps: &[Step], cells: &mut Cells, meter: &Meter) {
     const UNDER_WAY: usize = 100;
     let free = history.free();

@@ -17,13 +17,13 @@ impl Widening {
         Self { narrow, stride, furthest: 0, failures: 0, doublings: 0 }
     }
 
-    /// The width at a position. Behind the furthest dead end it shrinks again.
+    /// The width at a position. After the furthest dead end it shrinks again.
     #[inline]
     pub(super) fn width(&self, at: usize) -> usize {
         self.narrow << self.doublings.saturating_sub(self.beyond(at))
     }
 
-    /// Notes a dead end, and gives the position to go back to. The caller must give up at some width.
+    /// Notes a dead end, and returns the position to go back to. The caller must give up at some width.
     pub(super) fn fail(&mut self, at: usize) -> usize {
         self.failures = self.failures.saturating_sub(self.beyond(at)) + 1;
         self.furthest = self.furthest.max(at);

@@ -34,7 +34,8 @@ fn holds(history: &History, model: Model) -> bool {
     holds
 }
 
-/// A cas of unknown outcome, or one that answered "mismatch", is more than a read and a write; and no level lists keys.
+/// A cas of unknown outcome, or one that answered "mismatch", is more than a read and a write. Also, no level supports listing
+/// keys.
 fn plain(history: &History) -> bool {
     let cas = |op| history.function(op) == Function::Cas;
     if history.ops().any(|op| history.function(op) == Function::Keys) {

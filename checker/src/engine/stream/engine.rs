@@ -1,28 +1,28 @@
-//! What judges a stream of one history by one model.
+//! The interface of a checker for one stream and one model.
 
 use super::status::Step;
 use crate::history::{History, OpId};
 use crate::limits::{Meter, Stop};
 use crate::spec::SpecError;
 
-/// Where the stream stands.
+/// The current position in the stream.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Moment {
-    /// The operation that the event is of.
+    /// The operation of the event.
     pub(super) op: OpId,
     /// The event's place among all events.
     pub(super) now: i64,
 }
 
-/// A judge; it is told of every event, and holds what it needs to remember.
+/// A checker. It receives every event, and keeps the state that it needs.
 pub(super) trait Engine: Send {
-    /// A call begins: an `info` operation of the history, so far.
+    /// A call begins. For now it is an `info` operation of the history.
     ///
     /// # Errors
     /// If it does not fit the data type.
     fn call(&mut self, history: &History, at: Moment, meter: &Meter) -> Result<(), SpecError>;
 
-    /// A call is answered; the history knows how.
+    /// A call is answered. The answer is in the history.
     ///
     /// # Errors
     /// If the answer does not fit the data type.

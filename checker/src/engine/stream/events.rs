@@ -1,4 +1,4 @@
-//! Which judges are told of which event, and what follows from what they say.
+//! Passes each event to the right checkers, and acts on their results.
 
 use super::engine::Moment;
 use super::kinds::{appends, fits, has, may_need_all, needs_all, tells};
@@ -16,10 +16,10 @@ use crate::model::Model;
 use crate::spec::{SpecKind, content_is_known, infer};
 use std::sync::Arc;
 
-/// Answered operations are let go when so many are there.
+/// Answered operations are dropped when there are this many.
 const ROWS: usize = 1 << 16;
 
-/// So many events of functions that several data types have are held back, in the hope of one that tells.
+/// Up to this many events whose functions fit several data types are held back, until an event reveals the type.
 const HELD: usize = 256;
 
 /// An event.
@@ -65,19 +65,19 @@ impl Online {
         Ok(self.standing.clone())
     }
 
-    /// There is a moment's time.
+    /// Uses a pause in the stream.
     pub(super) fn rest(&mut self, stream: &mut HistoryBuilder) {
         let early = self.tells_early();
         let Judge::Recheck(recheck) = &mut self.judge else { return };
         if early && recheck.has_rested() {
-            // Why a model does not apply is told at the end.
+            // The reason why a model does not apply is reported at the end.
             if let Ok(found) = stream.lend(|history| recheck.judge(history)) {
                 self.found(found);
             }
         }
     }
 
-    /// Nothing more will come.
+    /// Handles the end of the stream.
     pub(super) fn conclude(&mut self, stream: &mut HistoryBuilder) -> Result<(), OnlineError> {
         if matches!(self.judge, Judge::None) {
             self.decide(stream, true)?;
@@ -109,7 +109,7 @@ impl Online {
                     found => self.found(found),
                 }
             }
-            // No operation has written what is waited for.
+            // No operation has written the awaited value.
             Judge::Sessions(sessions, _) if sessions.waiting() > 0 => {
                 let (operation, event) = self.last;
                 let prefix = if self.gone == 0 { stream.clone().finish().ok().map(Arc::new) } else { None };
@@ -120,7 +120,7 @@ impl Online {
         Ok(())
     }
 
-    /// Settles the data type, if what has come tells it or `last` says that nothing more comes.
+    /// Chooses the data type, if the events so far reveal it or `last` says that no more will come.
     fn decide(&mut self, stream: &mut HistoryBuilder, last: bool) -> Result<(), OnlineError> {
         let held = self.held.as_ref().map_or(0, Vec::len);
         let (model, options) = (self.model, &self.options);
@@ -141,7 +141,7 @@ impl Online {
         kind.map_or(Ok(()), |kind| self.begin(stream, kind))
     }
 
-    /// An operation does not fit the data type that those before it had: perhaps all of them fit another one.
+    /// An operation does not fit the data type of the earlier ones. Perhaps all of them fit another type.
     fn decide_again(&mut self, stream: &mut HistoryBuilder, error: OnlineError) -> Result<(), OnlineError> {
         if self.held.is_none() || !matches!(error, OnlineError::Check(CheckError::Spec(_))) {
             return Err(error);
@@ -153,7 +153,7 @@ impl Online {
         }
     }
 
-    /// Whether an event is the first to show that the judge, who remembers no history, cannot go on.
+    /// Whether an event is the first to show that the checker, which keeps no history, cannot continue.
     fn turns_out(&self, stream: &mut HistoryBuilder, event: Held) -> bool {
         let Some(kind) = self.spec.filter(|&kind| self.model == Model::Linearizable && may_need_all(kind))
         else {
@@ -164,7 +164,7 @@ impl Online {
         stream.lend(|history| lists && appends(history, op) || !self.whole && needs_all(history, kind, op))
     }
 
-    /// Tells the judge of a data type all that has happened.
+    /// Starts the checker for a data type, and gives it all events so far.
     fn begin(&mut self, stream: &mut HistoryBuilder, kind: SpecKind) -> Result<(), OnlineError> {
         (self.spec, self.written, self.doubt) = (Some(kind), Written::default(), None);
         let lists = kind == SpecKind::MultiRegister;
@@ -173,9 +173,9 @@ impl Online {
             let whole = may_need_all(kind) && any(&|op| needs_all(history, kind, op));
             (whole, lists && any(&|op| appends(history, op)))
         });
-        // The state that a call by name leaves may depend on its answer, so it cannot take effect before that has come.
+        // The state after a named call may depend on its answer, so the call cannot take effect before the answer has come.
         self.whole |= kind.definition().is_some();
-        // Which value comes first is known when all are.
+        // Which value comes first is known only when all values are known.
         let whole = self.whole || matches!(kind, SpecKind::PriorityBag | SpecKind::GrowingIds);
         // A prefix need not show that there are lists.
         let level = if self.lists { stream.lend(|history| level_of(history, self.model)) } else { None };
@@ -201,7 +201,7 @@ impl Online {
         Ok(())
     }
 
-    /// Tells the judge of an event.
+    /// Passes an event to the checker.
     fn tell(&mut self, stream: &mut HistoryBuilder, Held { at, is_answer }: Held) -> Result<(), OnlineError> {
         let (id, place) = (self.id(at.op), at.now.cast_unsigned());
         self.last = (id, place);
@@ -213,7 +213,7 @@ impl Online {
                 Ok::<_, CheckError>(())
             })?;
         }
-        // Checks of a prefix need not say so.
+        // Checks of a prefix may not report this.
         if let (Judge::Recheck(_), Some(kind)) = (&self.judge, self.spec) {
             stream.lend(|history| has(history, kind, at.op))?;
         }
@@ -260,7 +260,7 @@ impl Online {
             Judge::Recheck(recheck) => {
                 let found = stream.lend(|history| {
                     recheck.note(history, at.op, id, place, is_answer);
-                    // A history is checked again when it has grown by its own length over `parts`.
+                    // A history is checked again when it has grown by its length divided by `parts`.
                     if early && recheck.has_grown(parts) {
                         recheck.judge(history)
                     } else {
@@ -273,27 +273,28 @@ impl Online {
         Ok(())
     }
 
-    /// Whether a prefix is judged as strictly as the whole. A read of a safe register beside a write may return any value that
-    /// is written at all, later ones included.
+    /// Whether a prefix is checked as strictly as the whole. A read of a safe register that overlaps a write may return any value
+    /// that is ever written, including later ones.
     fn goes_by_time(&self) -> bool {
         self.model.needs_times() && self.model != Model::Safe
     }
 
-    /// Whether each value was written once up to now, and the initial one never, and that is what matters.
+    /// Whether unique values matter here, and so far each value was written once and the initial value never.
     fn is_unique(&self) -> bool {
         self.spec == Some(SpecKind::Register) && !self.model.needs_times() && !self.written.repeats()
     }
 
-    /// Whether a violation of what has come is one of every continuation.
+    /// Whether a violation of the events so far is also a violation of every continuation.
     fn is_certain(&self) -> bool {
         self.goes_by_time() || self.unique && self.is_unique()
     }
 
-    /// Whether it is worth a check that the history so far is violated.
+    /// Whether it is worth checking the history so far for a violation.
     fn tells_early(&self) -> bool {
-        // A level that keeps to real time is violated by a prefix as by the whole: nobody reads what begins after he has ended.
+        // A level that respects real time is violated by a prefix as by the whole, because no operation reads from one that
+        // begins after its own end.
         let timed = matches!(self.model, Model::Isolation(level) if level.needs_times());
-        // Who has read a list, and seen no append, cannot know yet that there are lists.
+        // After a read of a list, but no append, it is not known yet that there are lists.
         let lists = self.spec != Some(SpecKind::MultiRegister) || self.lists;
         let whole = self.whole && self.model == Model::Linearizable && lists;
         (self.spec == Some(SpecKind::Register) || timed || whole) && self.doubt.is_none()
@@ -301,7 +302,7 @@ impl Online {
 
     /// An event proves a violation.
     fn violated(&mut self, stream: &HistoryBuilder, operation: u64, event: u64) {
-        // What waits would be taken for the violation.
+        // Waiting operations would be mistaken for the violation.
         let waits = matches!(&self.judge, Judge::Sessions(sessions, _) if sessions.waiting() > 0);
         let whole = || stream.clone().finish().ok().map(Arc::new);
         let prefix = if self.gone == 0 && !waits { whole() } else { None };
@@ -324,7 +325,7 @@ impl Online {
         }
     }
 
-    /// Values repeat, or there is a cas: what takes the whole history.
+    /// Switches to checking the whole history, because values repeat or there is a cas.
     fn take_over(&mut self, stream: &mut HistoryBuilder) -> Result<(), OnlineError> {
         let Judge::Sessions(_, all) = &mut self.judge else { return Ok(()) };
         let Some(mut recheck) = all.take() else {
@@ -338,12 +339,12 @@ impl Online {
         Ok(())
     }
 
-    /// The id of an operation among all of the stream.
+    /// The id of an operation among all operations of the stream.
     fn id(&self, op: OpId) -> u64 {
         self.carried.get(op.index()).copied().unwrap_or(self.gone + u64::from(op.0))
     }
 
-    /// Lets the answered operations go.
+    /// Drops the answered operations.
     fn let_go(&mut self, stream: &mut HistoryBuilder) {
         if let Judge::Sessions(_, all) = &mut self.judge {
             *all = None;

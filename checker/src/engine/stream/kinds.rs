@@ -4,19 +4,20 @@ use crate::engine::CheckError;
 use crate::history::{Function, History, MicroOp, OpId};
 use crate::spec::{Concern, Decoder, RecordedSpec, Register, SpecKind, concerns};
 
-/// Whether an operation tells of which data type a history is.
+/// Whether an operation reveals the data type of a history.
 pub(super) fn tells(history: &History, op: OpId) -> bool {
     let function = history.function(op);
     function != Function::Read && !function.is_sync()
 }
 
-/// Whether operations of a data type may show that only the whole history can be judged.
+/// Whether operations of a data type may show that only the whole history can be checked.
 pub(super) fn may_need_all(kind: SpecKind) -> bool {
     matches!(kind, SpecKind::Counter | SpecKind::Mutex | SpecKind::ReentrantMutex | SpecKind::MultiRegister)
 }
 
-/// Whether an operation shows it: a sum or a fence ranks a call among others that may have taken effect before they were answered, and to
-/// remember these in every order that is still possible takes exponential time; transactions on lists are judged by their versions.
+/// Whether an operation shows that only the whole history can be checked. A sum or a fence ranks a call among others that may
+/// have taken effect before they were answered. Remembering these in every possible order takes exponential time. Transactions on
+/// lists are checked by their versions.
 pub(super) fn needs_all(history: &History, kind: SpecKind, op: OpId) -> bool {
     if kind != SpecKind::MultiRegister {
         return history.returned(op).is_known();
@@ -33,7 +34,7 @@ pub(super) fn appends(history: &History, op: OpId) -> bool {
     history.micros(op).any(|micro| !plain(micro) || !micro.key().is_none_or(is_register))
 }
 
-/// Whether a data type has the function of an operation, or passes it over.
+/// Whether a data type supports or ignores the function of an operation.
 pub(super) fn has(history: &History, kind: SpecKind, op: OpId) -> Result<(), CheckError> {
     match concerns(kind, history.function(op)) {
         Concern::Unknown => Err(Decoder::new(history).unknown_function(op, kind, kind.functions()).into()),
@@ -41,7 +42,7 @@ pub(super) fn has(history: &History, kind: SpecKind, op: OpId) -> Result<(), Che
     }
 }
 
-/// Whether an operation is one of a register, or ignored.
+/// Whether an operation is a register operation, or is ignored.
 pub(super) fn fits(history: &History, op: OpId) -> Result<(), CheckError> {
     if concerns(SpecKind::Register, history.function(op)) != Concern::Ignored {
         Register::decode(&mut Decoder::new(history), op)?;

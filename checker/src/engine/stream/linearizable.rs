@@ -1,4 +1,4 @@
-//! Linearizability of a stream, object by object: the model is local, so each object is judged by itself.
+//! Linearizability of a stream, object by object. The model is local, so each object is checked separately.
 
 mod cell;
 mod config;
@@ -26,9 +26,9 @@ use std::collections::hash_map::Entry;
 struct Objects<C: Cell> {
     kind: SpecKind,
     cells: FxHashMap<Object, C>,
-    /// The call that each process has in flight, and on what.
+    /// The call that each process has in flight, and its object.
     flight: FxHashMap<ProcessId, (Object, Token)>,
-    /// The token of the call to come: a process may go on after one of unknown outcome.
+    /// The token of the next call. A process may continue after a call of unknown outcome.
     next: Token,
     /// Whether append-lists are strings, once it is known.
     strings: Option<bool>,
@@ -36,7 +36,7 @@ struct Objects<C: Cell> {
     keys: usize,
 }
 
-/// The judge of a stream of that data type.
+/// The checker for a stream of that data type.
 pub(super) fn linearizable(kind: SpecKind) -> Box<dyn Engine> {
     struct Make(SpecKind);
     impl SpecVisitor for Make {
@@ -69,9 +69,9 @@ impl<C: Cell> Objects<C> {
 impl<C: Cell> Engine for Objects<C> {
     fn call(&mut self, history: &History, at: Moment, meter: &Meter) -> Result<(), SpecError> {
         let Some(object) = object_of(history, self.kind, at.op) else {
-            // What its process had under way before a crash gets no answer any more.
+            // A call that its process had in flight before a crash will get no answer.
             self.flight.remove(&history.process(at.op));
-            // It is about something else, or it does not fit: then decoding it says so.
+            // The call is about something else, or it does not fit. In that case decoding reports the error.
             return match concerns(self.kind, history.function(at.op)) {
                 Concern::Ignored => Ok(()),
                 _ => self.decode(history, at.op).map(drop),

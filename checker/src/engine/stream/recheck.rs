@@ -1,11 +1,11 @@
 //! Models that need the history so far: it is kept, and checked again as it grows.
 //!
 //! # Algorithm
-//! The history so far is checked when it has grown enough, and when the stream has nothing to say for a moment. Once it is
-//! violated, bisection finds the first event whose prefix is. The end of the stream is a check of the whole.
+//! The history so far is checked when it has grown enough, and when the stream pauses. Once it is violated, bisection finds the
+//! first event whose prefix is violated. At the end of the stream, the whole history is checked.
 //!
-//! Models that go by program order alone let a read return a value whose write is recorded later. So a read of a value that
-//! no operation has begun to write waits, and its process with it, and whatever reads from what such a process does:
+//! Models that use program order alone let a read return a value whose write is recorded later. So a read waits if no operation
+//! has begun to write its value. Its process waits with it, and so does every operation that reads from a waiting one:
 //!
 //! ```text
 //!     P0  ├─W(x)1─┤ ├─R(y)7─┤ ├─W(x)2─┤        R(y)7 waits for a write, and W(x)2 behind it,
@@ -14,14 +14,14 @@
 //! ```
 //!
 //! # Correctness
-//! Let each value be written once to a key, the initial one never. What does not wait is closed under program order and
-//! reads-from. If the whole satisfies the model then so does such a part: views, visible sets and arbitrations of the
-//! whole, cut down to it, are those of the part. So what violates a part violates every continuation, and the violations of
-//! prefixes grow with the prefix, as bisection demands. Models that go by real time let no read wait, and a prefix is cut off
-//! by time: the same follows, whatever the values are.
+//! Let each value be written once to a key, and the initial value never. The operations that do not wait are closed under program
+//! order and reads-from. If the whole satisfies the model, so does such a part: the views, visible sets and arbitrations of the
+//! whole, restricted to the part, are those of the part. So a violation of a part is a violation of every continuation, and a
+//! violated prefix stays violated as it grows, as bisection requires. Models that use real time let no read wait, and cut off a
+//! prefix by time. For them the same follows for any values.
 //!
 //! # Complexity
-//! Memory: the history. Time: that of about twenty checks of the history, where the stream does not pause.
+//! Memory: the history. Time: about twenty checks of the history, if the stream does not pause.
 
 use super::status::Violation;
 use super::written::written;
@@ -35,10 +35,10 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
-/// After each of so many first events a history is checked.
+/// The history is checked after each event, up to this many events.
 const SHORT: usize = 64;
 
-/// What was found.
+/// The result of a check.
 #[derive(Debug)]
 pub(super) enum Found {
     /// No violation.
@@ -52,7 +52,7 @@ pub(super) enum Found {
 /// An event that may prove something.
 #[derive(Clone, Copy, Default, Debug)]
 pub(super) struct Event {
-    /// The id of its operation among all of the stream.
+    /// The id of its operation among all operations of the stream.
     pub(super) operation: u64,
     /// Its place among all events.
     pub(super) place: u64,
@@ -74,11 +74,11 @@ pub(super) struct Recheck {
     model: Model,
     spec: SpecKind,
     options: Options,
-    /// The answers, and the calls of writes: one may be what other operations wait for.
+    /// The answers, and the calls of writes, because other operations may wait for such a call.
     events: Vec<Event>,
     /// The latest moment that was recorded.
     latest: i64,
-    /// How many of the events have been judged.
+    /// How many of the events have been checked.
     judged: usize,
     /// When the last check ended, and how long it took.
     last: Option<(Instant, Duration)>,
@@ -87,7 +87,7 @@ pub(super) struct Recheck {
 }
 
 impl Recheck {
-    /// Nothing has happened.
+    /// A checker without any events.
     pub(super) fn new(model: Model, spec: SpecKind, options: Options) -> Self {
         let (events, last) = (Vec::new(), None);
         Self { model, spec, options, events, latest: -1, judged: 0, last, inapplicable: false }
@@ -104,25 +104,25 @@ impl Recheck {
         }
     }
 
-    /// Whether the history has grown by its own length over `parts` since it was judged, or is short.
+    /// Whether the history is short, or has grown by its length divided by `parts` since the last check.
     pub(super) fn has_grown(&self, parts: usize) -> bool {
         let enough = if self.judged < SHORT { 0 } else { self.judged / parts };
         self.events.len() - self.judged > enough
     }
 
-    /// Whether there is something new, and the last check is as long ago as it took.
+    /// Whether there are new events, and the time since the last check is at least as long as that check took.
     pub(super) fn has_rested(&self) -> bool {
         self.judged < self.events.len() && self.last.is_none_or(|(ended, took)| ended.elapsed() > took)
     }
 
-    /// Judges all that has happened, but for what waits.
+    /// Checks all operations so far, except the waiting ones.
     ///
     /// # Errors
     /// If the model does not apply to it.
     pub(super) fn judge(&mut self, history: &History) -> Result<Found, CheckError> {
         let begin = Instant::now();
         let found = match self.search(history) {
-            // The second writer's write may fail yet; the end tells.
+            // The second writer's write may still fail. This is decided at the end.
             Err(CheckError::NotOneWriter(_)) => {
                 (self.judged, self.inapplicable) = (self.events.len(), true);
                 Ok(Found::Nothing)
@@ -133,10 +133,10 @@ impl Recheck {
         found
     }
 
-    /// Nothing more will come: what waits counts.
+    /// The final check at the end of the stream. It includes the waiting operations.
     ///
     /// # Errors
-    /// If the model does not apply to what has come.
+    /// If the model does not apply to the history.
     pub(super) fn finish(&self, history: &History) -> Result<Found, CheckError> {
         let whole = history.subset(&history.ops().collect::<Vec<_>>(), &[]);
         Ok(match self.violates(&whole)? {
@@ -149,7 +149,7 @@ impl Recheck {
         })
     }
 
-    /// Whether the end may tell what no prefix has.
+    /// Whether the final check may find something that no check of a prefix has found.
     pub(super) fn needs_the_end(&self, history: &History) -> bool {
         self.inapplicable || self.waiting(history) > 0
     }
@@ -172,7 +172,7 @@ impl Recheck {
             }
             Ok(true) => {}
         }
-        // The prefix of `fine` events is not violated, that of `broken` is.
+        // The prefix of `fine` events is not violated, and the prefix of `broken` events is.
         while broken - fine > 1 {
             let middle = fine.midpoint(broken);
             match self.prefix(history, middle)?.0 {
@@ -190,7 +190,8 @@ impl Recheck {
         })
     }
 
-    /// Whether the prefix of so many events is violated, without what waits then; and that prefix, if nothing does.
+    /// Whether the prefix of this many events is violated, without the operations that wait then. Also returns that prefix, if
+    /// none waits.
     fn prefix(
         &self,
         history: &History,
@@ -203,7 +204,7 @@ impl Recheck {
         let prefix = history.subset(&begun, &open);
         let judged = if self.waits() { judgeable(&prefix) } else { prefix.ops().collect() };
         let whole = judged.len() == prefix.len();
-        // The ids of a part are its own.
+        // A part has its own ids.
         let prefix = if whole { prefix } else { prefix.subset(&judged, &[]) };
         let violated = self.violates(&prefix)?;
         Ok((violated, whole.then_some(prefix)))
@@ -239,15 +240,15 @@ impl Recheck {
     }
 }
 
-/// Whether an operation that had begun by then was answered later, or never.
+/// Whether an operation that had begun by `until` was answered later, or never.
 fn answered_after(history: &History, op: OpId, until: i64) -> bool {
     history.outcome(op) != Outcome::Info && history.end(op) > until
 }
 
-/// The operations that wait for no write of a value.
+/// The operations that do not wait for the write of a value.
 ///
 /// # Complexity
-/// Linear for each round of waiting, of which there are as many as processes at most, and operations of unknown outcome.
+/// Linear for each round of waiting. The number of rounds is at most the number of processes and operations of unknown outcome.
 pub(super) fn judgeable(history: &History) -> Vec<OpId> {
     let mut orders: Vec<Vec<OpId>> = vec![Vec::new(); history.process_count()];
     for op in history.ops() {
@@ -261,7 +262,7 @@ pub(super) fn judgeable(history: &History) -> Vec<OpId> {
     loop {
         let mut cut = Vec::new();
         for order in &mut orders {
-            // One of unknown outcome has nothing behind it.
+            // An operation of unknown outcome has no successor.
             cut.extend(order.extract_if(.., |op| {
                 history.outcome(*op) == Outcome::Info && is_unsourced(history, &writers, *op)
             }));

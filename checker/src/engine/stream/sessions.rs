@@ -2,18 +2,17 @@
 //! be read.
 //!
 //! # Problem
-//! These models order operations by program order and by who read from whom, where each value is written once to a key.
-//! For every read there is a least set of writes that it *sees* (for the causal models: its causal past), the write that
-//! it reads from among them. The guarantees and causal-convergent ask for one order of all writes, in which a write comes
-//! after what it comes with, and what a read reads from is the last write to its key that it sees. causal and fifo ask
-//! for such an order for each process (`alone`). causal-weak asks only that no write that a read sees has itself seen the
-//! one that is read.
+//! These models order operations by program order and reads-from, where each value is written once to a key. For every read there
+//! is a least set of writes that it *sees* (for the causal models, its causal past). The set includes its source. The guarantees
+//! and causal-convergent require one order of all writes. In this order, a write comes after the writes that it *comes with*, and
+//! the source of a read is the last write to its key that the read sees. causal and fifo require such an order for each process
+//! (`alone`). causal-weak only requires that no write that a read sees has itself seen the read's source.
 //!
 //! # Algorithm
-//! Each process keeps the set of writes that its next read will see at least, and each write the set that a reader
-//! of it sees, too (`rules`). With each set goes the set of writes that must come before one of its members. When a read of `w`
-//! sees another write `v` to the key, `v` comes before `w`: all that is before `v` is put before `w` and before all that
-//! comes after `w`. If `w` is itself before `v`, the model is violated, by this event and not before.
+//! Each process keeps the least set of writes that its next read will see. Each write keeps the set that its readers also see
+//! (`rules`). Each set is paired with the set of writes that must come before one of its members. When a read of `w` sees another
+//! write `v` to the key, `v` comes before `w`. So all predecessors of `v` are put before `w` and before all successors of `w`. If
+//! `w` is itself before `v`, this event is the first that violates the model.
 //!
 //! ```text
 //! P0  W(x)1
@@ -22,31 +21,29 @@
 //! P2                              R(x)1    2 would have to come before 1: violated, by this event
 //! ```
 //!
-//! A write is *old* for a process that sees a later one to the key, in that order: if it read it now, that would be a
-//! violation. Writes that are old for all are let go (`forget`): only their values are remembered, and a read of one is a
-//! violation.
+//! A write is *old* for a process that sees a later write to the key, in that order. Reading it now would be a violation. Writes
+//! that are old for all processes are dropped (`forget`). Only their values are remembered, and a read of one is a violation.
 //!
 //! A read of a value that no process has written yet waits, and its process with it. Where processes wait for each other's
 //! writes the causal order has a cycle.
 //!
 //! # Correctness
-//! The sets are the least ones that the definitions allow, and the orders are forced; conversely, where they have no
-//! cycle, any order of all writes that extends them is one that the model asks for. Orders are kept closed under
-//! transitivity, so letting a write go takes no order away between those that stay.
+//! The sets are the least ones that the definitions allow, and the orders are forced. Conversely, if the orders have no cycle,
+//! any order of all writes that extends them satisfies the model. Orders are kept transitively closed, so dropping a write
+//! removes no order between the writes that stay.
 //!
-//! What would a write `d` have added that was let go, had it stayed? When a process sees it and reads another write `w` to
-//! its key, `d` comes before `w`. If it also sees a write `v` to the key that comes after `d`, that follows from `v`
-//! before `w`. So a set is marked as *covered* if it holds such a `v` for every write that was let go; joining sets keeps
-//! that. By the choice of what is let go the sets of all processes are covered then, and so are those of the writes that
-//! they make. A process that comes later is covered once it has read from such a write. Before that it may read something
-//! that cannot be judged any more: a value that was let go; or, if it has seen one that was let go, a write to that key
-//! that need not come after. Then the judge says that it is lost, never that all is well. So what is let go does not
-//! matter for correctness, only for how much can be judged: processes that crashed, or are silent while much has to be
-//! kept, are ignored.
+//! What would a dropped write `d` have added if it had stayed? When a process sees it and reads another write `w` to its key, `d`
+//! comes before `w`. If the process also sees a write `v` to the key that comes after `d`, this follows from `v` before `w`. So a
+//! set is marked as *covered* if it holds such a `v` for every dropped write. Joining sets preserves that. The writes to drop are
+//! chosen so that the sets of all processes are covered, and so are the sets of the writes that they make. A process that joins
+//! later is covered once it has read from such a write. Before that, it may read something that can no longer be checked: a
+//! dropped value or, if it has seen a dropped write, a write to that key that need not come after it. Then the checker reports
+//! that it is lost, never that all is well. So the choice of what to drop does not affect correctness, only how much can be
+//! checked. Processes are ignored if they crashed, or if they are silent while much has to be kept.
 //!
 //! # Complexity
-//! For c writes that may still be read and v orders: O(v c²) bits; for most events O(v c) bits are touched, for one that
-//! orders writes anew O(c²).
+//! For c writes that may still be read and v orders: O(v c²) bits. Most events touch O(v c) bits. An event that adds an order
+//! between writes touches O(c²).
 
 mod alone;
 mod forget;
@@ -66,24 +63,24 @@ use rustc_hash::FxHashMap;
 use state::{State, Written};
 use std::collections::VecDeque;
 
-/// The bytes that something takes that waits.
+/// The size of a waiting step, in bytes.
 const WAITING: usize = 64;
 
-/// What a step comes to.
+/// The result of a step.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Step {
     Fine,
     Violated,
     /// No process has written the value yet.
     Waits,
-    /// It takes more than was kept to judge it.
+    /// Checking the step needs data that was dropped.
     Lost,
 }
 
-/// What a process does, as far as it matters.
+/// A step of a process, reduced to what matters here.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum Deed {
-    /// It has read a value; with it goes the initial one of the key.
+    /// It has read a value. The second field is the key's initial value.
     Read(Written, Value),
     /// It begins to write.
     Begin(Written, Value),
@@ -93,35 +90,35 @@ enum Deed {
     Abandon,
 }
 
-/// A process, as it waits.
+/// The queue of a waiting process.
 #[derive(Default, Debug)]
 struct Line {
-    /// What it did since it waits; first the read for which it does.
+    /// Its steps since it began to wait. The first is the read that blocks it.
     deeds: VecDeque<Deed>,
-    /// What it writes now.
+    /// Its write in flight.
     flight: Option<Written>,
 }
 
-/// The judge of a stream; see the module.
+/// The checker of a stream; see the module.
 #[derive(Debug)]
 pub(super) struct Sessions {
     state: State,
     lines: Vec<Line>,
-    /// By value, the lines that wait until it is written.
+    /// For each value, the lines that wait until it is written.
     waiting: FxHashMap<Written, Vec<usize>>,
-    /// By value, the client whose write of it waits itself.
+    /// For each value, the client whose write of it is itself waiting.
     queued: FxHashMap<Written, usize>,
-    /// How many deeds wait.
+    /// The number of waiting steps.
     many: usize,
     charged: usize,
     /// A call had no outcome: its client may come back under another name.
     crashed: bool,
-    /// Lets go whenever it can: for tests.
+    /// Drops writes as early as possible. For tests.
     pub(super) eager: bool,
 }
 
 impl Sessions {
-    /// The judge of a model, if it can judge it.
+    /// The checker for a model, if the model is supported.
     pub(super) fn new(model: Model) -> Option<Self> {
         let state = State::new(Rules::of(model)?);
         let (waiting, queued) = (FxHashMap::default(), FxHashMap::default());
@@ -145,8 +142,8 @@ impl Sessions {
         self.lines.iter().map(operations).sum()
     }
 
-    /// Whether it is better to check all again, while that can be done: in the order of one process, one that comes
-    /// later never catches up.
+    /// Whether it is better to check the whole history again, while that is still possible. With an order for each process, a
+    /// process that joins later never catches up.
     pub(super) fn prefers_a_check(&self) -> bool {
         self.crashed && self.state.rules.is_fifo()
     }
@@ -157,7 +154,7 @@ impl Sessions {
         self.state.writes.len() - self.state.free_writes.len()
     }
 
-    /// Takes in a call, or an answer.
+    /// Handles a call or an answer.
     ///
     /// # Errors
     /// The limit that was reached.
@@ -174,7 +171,7 @@ impl Sessions {
         }
         let (function, outcome) = (history.function(op), history.outcome(op));
         if !matches!(function, Function::Read | Function::Write) {
-            // A cas is more than a read and a write that follows.
+            // A cas is more than a read followed by a write.
             return Ok(if function == Function::Cas { Step::Lost } else { Step::Fine });
         }
         let micro = history.micro(op);
@@ -207,7 +204,7 @@ impl Sessions {
         if line.deeds.is_empty() {
             return self.state.fail(client);
         }
-        // What waits does not count yet.
+        // Waiting steps do not count yet.
         if let Some(Deed::Begin(written, _)) = line.deeds.pop_back() {
             self.many -= 1;
             self.queued.remove(&written);
@@ -223,7 +220,7 @@ impl Sessions {
         if step == Step::Waits {
             return self.queue(client, deed, meter);
         }
-        // The processes that waited for the value go on, and what they write lets others go on.
+        // The processes that waited for the value continue, and their writes wake others.
         let mut ready = self.woken(deed);
         while let (Step::Fine, Some(client)) = (step, ready.pop()) {
             while let Some(&deed) = self.lines[client].deeds.front() {
@@ -270,7 +267,7 @@ impl Sessions {
         Ok(Step::Fine)
     }
 
-    /// Keeps what a process does while it waits.
+    /// Queues a step of a waiting process.
     fn queue(&mut self, client: usize, deed: Deed, meter: &Meter) -> Result<Step, Stop> {
         meter.charge(WAITING)?;
         self.many += 1;
@@ -291,7 +288,7 @@ impl Sessions {
         }
     }
 
-    /// Whether a process that waits does so for a write that waits for it.
+    /// Whether a process waits for a write that in turn waits for this process.
     fn circle(&self, client: usize) -> Step {
         let mut at = client;
         for _ in 0..self.lines.len() {

@@ -1,4 +1,4 @@
-//! What the judge of a stream or of one object says.
+//! The results of checking a stream or one object.
 
 use crate::engine::CheckError;
 use crate::history::History;
@@ -15,14 +15,14 @@ pub type Token = u64;
 pub enum Step {
     /// Some order explains everything so far.
     Fine,
-    /// None does.
+    /// No order explains the events so far.
     Violated,
 }
 
 /// What is known of a stream so far.
 #[derive(Clone, Debug)]
 pub enum Standing {
-    /// No violation up to now; at the end of the stream: there is none.
+    /// No violation so far. At the end of the stream this means that there is none.
     Fine,
     /// The model is violated, whatever may follow.
     Violated(Violation),
@@ -45,16 +45,15 @@ pub struct Violation {
     pub operation: u64,
     /// The event's place among all calls and answers.
     pub event: u64,
-    /// A history that the stream begins with and that is violated, where its operations are still there; it ends with that
-    /// event, or soon after it.
+    /// A violated prefix of the stream, if its operations are still kept. It ends with that event, or soon after it.
     pub prefix: Option<Arc<History>>,
 }
 
-/// Why a stream cannot be judged.
+/// Why a stream cannot be checked.
 #[derive(Clone, PartialEq, Eq, Debug, Error)]
 #[non_exhaustive]
 pub enum OnlineError {
-    /// What violates the model may be mended by what follows, or goes by more than events tell.
+    /// Later events may repair a violation of the model, or the model needs more information than events give.
     #[error(
         "{model} cannot be checked as the events come; record the history and check it, or ask for linearizable, sequential, \
          causal, causal-convergent, causal-weak, processor, fifo, cache, slow or a client-centric guarantee"

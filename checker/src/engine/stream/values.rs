@@ -1,20 +1,20 @@
-//! Values that were written, in little memory: what remains of writes that were let go.
+//! A compact set of written values: all that remains of dropped writes.
 //!
 //! # Problem
-//! Of a stream's old writes only the values count: was this one ever written to this key? Streams are long, so a value may
-//! take no more than a byte or two, and those that follow each other nothing.
+//! For a stream's old writes only one question matters: was this value ever written to this key? Streams are long, so a value may
+//! take at most a byte or two, and consecutive values nothing.
 //!
 //! # Algorithm
-//! Pairs of key and value are numbers; they are kept as sorted runs of intervals, each written as the distance from the
-//! one before it and its length, seven bits a byte. A run whose successor has grown to half its length is merged with it,
-//! so there are logarithmically many. Every so many intervals a run has a mark, from which a look-up reads on.
+//! Pairs of key and value are numbers, kept as sorted runs of intervals. Each interval is stored as its distance from the
+//! previous one and its length, seven bits per byte. A run is merged with its successor when that has grown to half its length,
+//! so the number of runs is logarithmic. A run has marks at a fixed number of intervals, and a look-up starts at a mark.
 //!
 //! # Complexity
-//! Amortised O(log n) a value; a look-up reads at most [`MARK`] intervals of each run.
+//! Amortised O(log n) per value. A look-up reads at most [`MARK`] intervals of each run.
 
 use crate::history::Value;
 
-/// So many intervals lie between two marks.
+/// The number of intervals between two marks.
 const MARK: usize = 64;
 
 /// See the module.
@@ -27,14 +27,14 @@ pub(super) struct Values {
 #[derive(Default, Debug)]
 struct Run {
     bytes: Vec<u8>,
-    /// (First number, where the interval after it begins, its end) of every so many intervals.
+    /// For each marked interval: its first number, where the next interval begins, and its end.
     marks: Vec<(u128, usize, u128)>,
     intervals: usize,
     end: u128,
 }
 
 impl Values {
-    /// Takes in values.
+    /// Adds values.
     pub(super) fn add(&mut self, values: impl IntoIterator<Item = (u32, Value)>) {
         let mut numbers: Vec<u128> = values.into_iter().map(|(key, value)| number(key, value)).collect();
         numbers.sort_unstable();
@@ -47,7 +47,7 @@ impl Values {
         }
     }
 
-    /// Whether a value was taken in.
+    /// Whether a value was added.
     pub(super) fn contains(&self, key: u32, value: Value) -> bool {
         let number = number(key, value);
         self.runs.iter().any(|run| run.contains(number))
@@ -64,7 +64,7 @@ fn number(key: u32, value: Value) -> u128 {
 }
 
 impl Run {
-    /// Appends an interval, which begins behind the last one.
+    /// Appends an interval that begins after the last one.
     fn push(&mut self, (first, last): (u128, u128)) {
         // The lowest bit tells whether a length follows.
         put(&mut self.bytes, (first - self.end) << 1 | u128::from(first < last));
@@ -82,7 +82,7 @@ impl Run {
         self.from(0, 0)
     }
 
-    /// The intervals from a place on, the one before which ended there.
+    /// The intervals from position `at` on. `end` is the end of the previous interval.
     fn from(&self, mut at: usize, mut end: u128) -> impl Iterator<Item = (u128, u128)> + '_ {
         std::iter::from_fn(move || {
             let distance = take(&self.bytes, &mut at)?;
@@ -100,7 +100,7 @@ impl Run {
     }
 }
 
-/// One run of the intervals of two.
+/// Merges the intervals of two runs into one run.
 fn merge(one: impl Iterator<Item = (u128, u128)>, other: impl Iterator<Item = (u128, u128)>) -> Run {
     let mut run = Run::default();
     let (mut one, mut other) = (one.peekable(), other.peekable());

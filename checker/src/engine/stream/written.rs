@@ -1,10 +1,10 @@
-//! Whether every value of a stream of registers was written once, and every read names the one that it saw.
+//! Whether every value of a stream of registers was written once, so that every read identifies its source.
 
 use super::values::Values;
 use crate::history::{Function, History, KeyId, OpId, ProcessId, Value};
 use rustc_hash::{FxHashMap, FxHashSet};
 
-/// So many values are kept as they came.
+/// This many recent values are kept uncompressed.
 const RECENT: usize = 1 << 12;
 
 /// A key and a value.
@@ -21,12 +21,12 @@ pub(super) struct Written {
 }
 
 impl Written {
-    /// Takes in a call, or an answer.
+    /// Handles a call or an answer.
     pub(super) fn event(&mut self, history: &History, op: OpId, is_answer: bool) {
         let Some(pair) = written(history, op) else { return };
         let process = history.process(op);
         if !is_answer {
-            // One that failed counts: an operation may have waited for the value, and another one may write it yet.
+            // A failed write counts too: an operation may have waited for the value, and another one may still write it.
             let first = !self.old.contains(pair.0, pair.1) && self.recent.insert(pair);
             self.repeats |= !first || pair.1 == history.initial(KeyId(pair.0));
             self.flight.insert(process, pair);
@@ -34,14 +34,14 @@ impl Written {
                 self.old.add(self.recent.drain());
             }
         } else if let Some(called) = self.flight.remove(&process) {
-            // A value that only the answer tells was not looked at.
+            // A value that appears only in the answer was not checked.
             self.repeats |= called != pair;
-            // A refused cas saw another value than it asked for: perhaps one that is written later.
+            // A refused cas saw another value than it expected, perhaps one that is written later.
             self.repeats |= history.answer(op) == Some(false);
         }
     }
 
-    /// Whether a value was written again, or the initial one was written, or which write an operation saw is open.
+    /// Whether a value was written again, or the initial value was written, or the source of an operation is not known.
     pub(super) fn repeats(&self) -> bool {
         self.repeats
     }

@@ -6,11 +6,12 @@ use crate::problem::number;
 use crate::sort;
 use rustc_hash::FxHashMap;
 
-/// The most work for the gaps before one read, and the most gaps that one search gives. All reads together get the work of 16.
+/// The most work for the gaps before one read, and the most gaps that one search returns. All reads together get 16 times that
+/// work.
 const WORK: u64 = 1 << 20;
 const FOUND: usize = 1 << 12;
 
-/// Some transfers, and the read behind them.
+/// Some transfers, and the read after them.
 #[derive(Clone)]
 pub(super) struct Gap {
     /// The open transfers, as bits in their order.
@@ -35,7 +36,7 @@ impl Gap {
     }
 }
 
-/// The search for gaps, with room that is used again.
+/// The search for gaps, with reusable buffers.
 pub(super) struct Gaps<'a> {
     steps: &'a [Step],
     cells: &'a Cells,
@@ -46,18 +47,18 @@ pub(super) struct Gaps<'a> {
     all: u64,
     /// The open transfers by end. Bit i of a set stands for the i-th.
     open: Vec<u32>,
-    /// For each of them the set of itself and of those that end before it starts.
+    /// For each open transfer, the set of itself and the open transfers that end before it starts.
     needs: Vec<u64>,
-    /// For each account the set of those that touch it.
+    /// For each account, the set of open transfers that touch it.
     touching: Vec<u64>,
     /// The spare transfers by account and by hash, the latest first.
     spare_at: Vec<Vec<u32>>,
     spare_of: FxHashMap<u64, u32>,
-    /// What each account still needs, the set of those that need something, and the hash.
+    /// The amount that each account still needs, the set of accounts that need something, and the hash.
     lacks: Vec<u64>,
     wrong: u64,
     hash: u64,
-    /// The gap in the making.
+    /// The gap being built.
     used: Vec<u32>,
     read: u32,
     found: Vec<Gap>,
@@ -145,7 +146,7 @@ impl<'a> Gaps<'a> {
             if forced == 0 && self.hashes[read as usize] == held && count == 0 {
                 return vec![Gap { taken: 0, spare: Vec::new(), transfers: Vec::new(), read }];
             }
-            // Of reads that find the same, one is enough.
+            // Of several reads with the same result, one is enough.
             if !reads.iter().any(|&(other, needs)| {
                 self.hashes[other as usize] == self.hashes[read as usize] && needs & !forced == 0
             }) {
@@ -233,7 +234,7 @@ impl<'a> Gaps<'a> {
         })
     }
 
-    /// Tries to make up what is lacking with so many spare transfers.
+    /// Tries to cover the missing amounts with `count` spare transfers.
     fn make_up(&mut self, taken: u64, count: u32) {
         self.work += 1;
         if count == 0 && self.wrong == 0 && self.found.len() < FOUND && !self.has_better_twin(taken) {

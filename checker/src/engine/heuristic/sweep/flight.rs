@@ -32,10 +32,10 @@ const SLOTS: usize = Slots::BITS as usize;
 const NOW: usize = 0;
 const HIDDEN: usize = 1;
 
-/// So many compare-and-sets in a row are placed for the sake of another operation.
+/// At most this many compare-and-sets in a row are placed to enable another operation.
 const CHAIN: usize = 3;
 
-/// A beam of this width tries unlikely ways too, but not many more than so many for each configuration.
+/// From this width on, a beam also tries unlikely ways. The second constant roughly limits their number for each configuration.
 const WIDE: usize = 32;
 const WAYS: usize = 64;
 
@@ -47,7 +47,7 @@ pub(super) struct Config {
     waiting: Slots,
     /// What the register holds now, and directly before the last write.
     holds: [u32; 2],
-    /// Those that were waiting at the last write.
+    /// The slots that were waiting at the last write.
     early: Slots,
     /// The last entry of the trail, and the slots with their moments that are not in it yet.
     last: u32,
@@ -86,7 +86,7 @@ pub(super) struct Flight<'a> {
     differs: Slots,
     writes: Slots,
     swaps: Slots,
-    /// For each value those that compare the register with it, and those that leave it.
+    /// For each value, the slots that compare the register with it, and the slots that store it.
     compares: Vec<Slots>,
     leaves: Vec<Slots>,
 }
@@ -170,7 +170,7 @@ impl<'a> Flight<'a> {
         let slot = self.problem.slot[item as usize] as usize;
         if beam.iter().any(|config| config.waiting >> slot & 1 == 1) {
             next.clear();
-            // The best come first, so it is the worst that are left out where there are too many ways.
+            // The best come first, so the worst are left out if there are too many ways.
             for config in beam.drain(..) {
                 if next.len() > WAYS * width {
                     break;
@@ -205,7 +205,8 @@ impl<'a> Flight<'a> {
         self.assign(slot, NONE);
     }
 
-    /// Whether a configuration can do nearly all that another can, so that the beam had better keep a third.
+    /// Whether a configuration can do nearly all that another can, so that the other's place in the beam is better used for a
+    /// third.
     fn covers(&self, better: &Config, worse: &Config) -> bool {
         let duties = self.reads | self.differs | self.swaps & self.certain;
         better.holds[NOW] == worse.holds[NOW]
@@ -241,7 +242,7 @@ impl<'a> Flight<'a> {
         }
     }
 
-    /// Adds the ways to let a slot take effect at a moment, after at most so many compare-and-sets and a write.
+    /// Adds the ways to let a slot take effect at a moment, after at most `chain` compare-and-sets and a write.
     fn serve(&self, mut config: Config, slot: usize, moment: usize, chain: usize, out: &mut Vec<Config>) {
         let does = self.does[self.items[slot] as usize];
         if does.after(config.holds[moment]).is_some() {
@@ -256,7 +257,7 @@ impl<'a> Flight<'a> {
         let mut sources =
             sources & config.available(moment) & (self.writes | if chain > 0 { self.swaps } else { 0 });
         let from = out.len();
-        // Of those that do the same, the one that returns first is tried.
+        // Of operations with the same effect, the one that returns first is tried.
         while let Some(source) = self.soonest(sources) {
             if self.certain >> source & 1 == 0 && out.len() > from + 1 {
                 break;

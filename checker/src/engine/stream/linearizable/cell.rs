@@ -1,11 +1,11 @@
-//! What judges one object of a stream.
+//! The interface of a checker for one object of a stream.
 
 use super::frontier::Frontier;
 use crate::engine::stream::status::{Step, Token};
 use crate::limits::{Meter, Stop};
 use crate::spec::{RecordedSpec, SequentialSpec};
 
-/// What judges one object.
+/// A checker for one object.
 pub(super) trait Cell: Send {
     /// Its data type.
     type Spec: RecordedSpec;
@@ -13,7 +13,7 @@ pub(super) trait Cell: Send {
     /// An object to which nothing has happened.
     fn new(spec: Self::Spec) -> Self;
 
-    /// Parts of the object have come up that have initial values of their own; nothing has happened to them.
+    /// New parts of the object have appeared, with their own initial values. No call has touched them yet.
     fn renew(&mut self, spec: Self::Spec);
 
     /// A call begins.

@@ -2,7 +2,7 @@
 
 use rustc_hash::FxHashMap;
 
-/// No state: the answer of the call is no question.
+/// No state: the answer of the call needs no check.
 const NONE: u32 = u32::MAX;
 
 /// A call in flight that has taken effect.
@@ -14,7 +14,7 @@ pub(super) struct Kept {
 }
 
 impl Kept {
-    /// A call whose answer is no question.
+    /// A call whose answer needs no check.
     pub(super) fn blind(slot: u16) -> Self {
         Self { slot, around: (NONE, NONE) }
     }
@@ -30,11 +30,11 @@ impl Kept {
     }
 }
 
-/// A state that was left, and how long it was there to be seen.
+/// An earlier state, and how long it was visible.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub(super) struct Seen {
     pub(super) state: u32,
-    /// The last observing call in flight that began before it was left.
+    /// The last observing call in flight that began while the state was still current, or earlier.
     pub(super) until: u64,
 }
 
@@ -44,12 +44,12 @@ pub(super) struct Config {
     pub(super) state: u32,
     /// By slot.
     placed: Vec<Kept>,
-    /// By state, each once, without the state that it is in.
+    /// Sorted by state, each once, without the current state.
     pub(super) seen: Vec<Seen>,
 }
 
 impl Config {
-    /// Nothing has happened.
+    /// The initial configuration.
     pub(super) fn new(state: u32) -> Self {
         Self { state, ..Self::default() }
     }
@@ -65,7 +65,7 @@ impl Config {
         self.placed.insert(at, kept);
     }
 
-    /// A call is in flight no more; gives what it has done, if it has.
+    /// Removes a call from those in flight. Returns its effect, if it has taken effect.
     pub(super) fn drop_slot(&mut self, slot: u16) -> Option<Kept> {
         let at = self.placed.binary_search_by_key(&slot, |kept| kept.slot).ok()?;
         Some(self.placed.remove(at))
@@ -106,14 +106,14 @@ impl Config {
         });
     }
 
-    /// The states that it speaks of.
+    /// The states that it refers to.
     pub(super) fn states(&self, into: &mut Vec<u32>) {
         into.push(self.state);
         into.extend(self.seen.iter().map(|seen| seen.state));
         into.extend(self.placed.iter().filter_map(|kept| kept.around()).flat_map(|(a, b)| [a, b]));
     }
 
-    /// Numbers states anew.
+    /// Renumbers the states.
     pub(super) fn renumber(&mut self, new: &FxHashMap<u32, u32>) {
         self.state = new[&self.state];
         for seen in &mut self.seen {
@@ -127,7 +127,7 @@ impl Config {
         }
     }
 
-    /// What it has placed but for these slots, and which of these slots.
+    /// Splits its placed calls into those outside these slots, and the placed ones of these slots.
     fn split(&self, lost: &[u16]) -> (Vec<Kept>, Vec<u16>) {
         let (used, placed): (Vec<Kept>, Vec<Kept>) =
             self.placed.iter().partition(|kept| lost.binary_search(&kept.slot).is_ok());
@@ -135,14 +135,14 @@ impl Config {
     }
 }
 
-/// More configurations alike than this are not compared with each other.
+/// If more configurations than this are alike, they are not compared with each other.
 const COMPARED: usize = 64;
 
 /// A configuration, by its place, and the calls of unknown outcome that it has used.
 type Member = (usize, Vec<u16>);
 
-/// Drops configurations that others cover: alike in state and in the calls in effect that may still return, another has
-/// used fewer of the calls of unknown outcome (`lost`, ascending) and has seen all that they have seen.
+/// Drops configurations that another one covers. The other one has the same state and the same calls in effect that may still
+/// return, has used fewer of the calls of unknown outcome (`lost`, ascending), and has seen all the states that they have seen.
 pub(super) fn drop_covered(configs: &mut Vec<Config>, lost: &[u16]) {
     if configs.len() < 2 || (lost.is_empty() && configs.iter().all(|config| config.seen.is_empty())) {
         return;
@@ -170,7 +170,7 @@ pub(super) fn drop_covered(configs: &mut Vec<Config>, lost: &[u16]) {
     configs.retain(|_| (!covered[at], at += 1).0);
 }
 
-/// Whether `more` has every state of `fewer`, for as long.
+/// Whether `more` has every state of `fewer`, for at least as long.
 fn sees(more: &[Seen], fewer: &[Seen]) -> bool {
     fewer.iter().all(|seen| {
         more.binary_search_by_key(&seen.state, |other| other.state)

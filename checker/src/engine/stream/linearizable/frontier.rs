@@ -1,14 +1,13 @@
 //! Linearizability of one object, event by event: the configurations that some order of the events so far can reach.
 //!
 //! # Algorithm
-//! Just-in-time linearization (Lowe, *Testing for linearizability*, 2017), on a stream that does not tell results ahead. A
+//! Just-in-time linearization (Lowe, *Testing for linearizability*, 2017), on a stream where results are not known in advance. A
 //! [`Config`](super::config::Config) is a state and the calls in flight that have taken effect. A call that begins changes
-//! nothing. When one returns, every configuration is continued by calls in flight, in every order, until the one that
-//! returns has taken effect, and those where it cannot are dropped. A call that took effect before its result was known
-//! remembers the states around it: when the result comes, the step between them must give it. A call that only observes
-//! takes effect anywhere between its ends, so a configuration remembers the states that it went through since the
-//! earliest such call in flight. A call of unknown outcome stays in flight for ever; one that failed must not have taken
-//! effect.
+//! nothing. When a call returns, every configuration is continued by calls in flight, in every order, until the returning call
+//! has taken effect. Configurations where it cannot are dropped. A call that took effect before its result was known remembers
+//! the states before and after it. When the result comes, the step between them must give it. A call that only observes takes
+//! effect anywhere between its ends, so a configuration remembers its states since the earliest such call in flight. A call of
+//! unknown outcome stays in flight for ever. A failed call must not have taken effect.
 //!
 //! ```text
 //! W(1)  ├────────────┤        begins: nothing changes. Returns: takes effect where it has not yet
@@ -17,20 +16,19 @@
 //! ```
 //!
 //! # Correctness
-//! After each event the configurations are those that the linearizations of the prefix reach, each taking a call only
-//! where a return needs it: a step taken earlier than that can be put off, for whatever it commutes with stays in flight.
-//! So none is left iff the prefix, its calls in flight taken as of unknown outcome, is not linearizable; and every
-//! continuation of such a prefix is not, either. Three reductions lose nothing:
-//! - *Twins*: of calls in flight that are equal, and whose answers are no question, the one that began last takes effect
-//!   first; it gives its place to an earlier one that returns (or takes over its part when the earlier one fails).
-//! - *Dominance*: at one state and equal calls in effect, a configuration that has used fewer calls of unknown outcome (whose
-//!   place no twin can take), and has seen more states, can do whatever the other can.
-//! - *Parts*: where every call in flight names its independent part, calls of other parts than the returning call's come
-//!   after it.
+//! After each event, the configurations are those that the linearizations of the prefix reach, each taking a call only where a
+//! return needs it. An earlier step can be postponed, because the calls that it commutes with stay in flight. So no configuration
+//! is left iff the prefix, with its calls in flight taken as of unknown outcome, is not linearizable. Then no continuation is
+//! linearizable either. Three reductions lose nothing:
+//! - *Twins*: of equal calls in flight whose answers need no check, the one that began last takes effect first. It gives its
+//!   place to an earlier one that returns (or takes over its role when the earlier one fails).
+//! - *Dominance*: with the same state and equal calls in effect, a configuration can do whatever another can if it has used fewer
+//!   calls of unknown outcome (whose place no twin can take) and has seen more states.
+//! - *Parts*: if every call in flight names its independent part, calls on other parts come after the returning call.
 //!
 //! # Complexity
-//! Memory: the configurations, so exponential in the calls in flight in the worst case, whatever has passed. Each state is
-//! kept once, while a configuration is in it.
+//! Memory: the configurations. In the worst case that is exponential in the calls in flight, however long the past is. Each state
+//! is kept once, while a configuration is in it.
 
 use super::config::{Config, Kept, drop_covered};
 use super::in_flight::{Flying, accepts};
@@ -93,13 +91,13 @@ impl<S: SequentialSpec> Frontier<S> {
         }
     }
 
-    /// Another specification of the same object, which differs in what no call has touched.
+    /// Replaces the specification by another one of the same object. They differ only in parts that no call has touched.
     pub(super) fn renew(&mut self, spec: S) {
         self.spec = Arc::new(spec);
     }
 
-    /// A call begins; `ret` is its result where that is known already, or can be no other. No other call in flight has its
-    /// token.
+    /// A call begins. `ret` is its result, if that is already known or only one is possible. No other call in flight may have the
+    /// same token.
     ///
     /// More than 65,534 calls in flight at once are a [`Stop`] when one of them returns.
     pub fn call(&mut self, token: Token, op: S::Op, ret: Option<S::Ret>) {
@@ -134,7 +132,7 @@ impl<S: SequentialSpec> Frontier<S> {
     /// The outcome of the call will never be known.
     pub fn info(&mut self, token: Token) {
         let Some((slot, call)) = self.take(token) else { return };
-        // One that only observes tells nothing.
+        // A call that only observes gives no information.
         if !call.observer {
             self.slots[usize::from(slot)] = Some(Flying { lost: true, ..call });
             self.configs.iter_mut().for_each(|config| config.strip(slot));
@@ -145,7 +143,7 @@ impl<S: SequentialSpec> Frontier<S> {
     /// The call returns; `known` is the operation and its result, where they were not known before.
     ///
     /// # Errors
-    /// The limit that was reached: then the frontier is of no more use.
+    /// The limit that was reached. The frontier cannot be used after that.
     pub fn ok(
         &mut self,
         token: Token,
@@ -195,7 +193,7 @@ impl<S: SequentialSpec> Frontier<S> {
         (self.configs.len(), self.slots.iter().flatten().count())
     }
 
-    /// The states that the object may be in, each once, in an order that means nothing.
+    /// The states that the object may be in, each once, in no particular order.
     pub fn possible(&self) -> impl Iterator<Item = &S::State> {
         let mut numbers: Vec<u32> = self.configs.iter().map(|config| config.state).collect();
         numbers.sort_unstable();
@@ -203,7 +201,7 @@ impl<S: SequentialSpec> Frontier<S> {
         numbers.into_iter().map(|number| self.states.get(number))
     }
 
-    /// What the frontier says now.
+    /// The current result.
     fn step(&self) -> Step {
         if self.configs.is_empty() { Step::Violated } else { Step::Fine }
     }
@@ -214,7 +212,7 @@ impl<S: SequentialSpec> Frontier<S> {
         Some((slot, self.slots.get_mut(usize::from(slot))?.take()?))
     }
 
-    /// Continues configurations until the call, which is in flight no more, has taken effect.
+    /// Continues configurations until the call, which is no longer in flight, has taken effect.
     fn expand(
         &mut self,
         call: &Flying<S>,
@@ -267,7 +265,8 @@ impl<S: SequentialSpec> Frontier<S> {
         Ok(())
     }
 
-    /// The calls in flight that may take effect before `call` does, in classes of which the first that has not is the next.
+    /// The calls in flight that may take effect before `call`, in classes. In each class, the first that has not taken effect is
+    /// next.
     fn classes(&self, call: &Flying<S>) -> Vec<Vec<u16>> {
         let apart = call.part.is_some() && self.slots.iter().flatten().all(|other| other.part.is_some());
         let mut classes: HashMap<_, Vec<(u64, u16)>, FxBuildHasher> = HashMap::default();
@@ -278,7 +277,7 @@ impl<S: SequentialSpec> Frontier<S> {
                 continue;
             }
             if other.is_twin(call) {
-                // In its place `call` itself can go.
+                // `call` itself can take its place.
             } else if other.ret.is_some() || other.lost {
                 classes.entry((&other.op, other.ret.as_ref())).or_default().push((other.since, slot));
             } else {
@@ -292,7 +291,7 @@ impl<S: SequentialSpec> Frontier<S> {
         found
     }
 
-    /// The slots of a call's twins that `wanted` names, by beginning.
+    /// The slots of a call's twins that `wanted` accepts, sorted by start.
     fn twins(&self, call: &Flying<S>, wanted: impl Fn(&Flying<S>) -> bool) -> Vec<u16> {
         let slots =
             (0_u16..).zip(&self.slots).filter_map(|(slot, twin)| twin.as_ref().map(|twin| (slot, twin)));
@@ -331,7 +330,7 @@ impl<S: SequentialSpec> Frontier<S> {
         since
     }
 
-    /// Whether an observing call could answer so since it began.
+    /// Whether an observing call could have given its answer at some time since it began.
     fn witnessed(&self, config: &Config, call: &Flying<S>) -> bool {
         let legal = |state| accepts(&*self.spec, self.states.get(state), call);
         legal(config.state) || config.seen.iter().any(|seen| seen.until >= call.since && legal(seen.state))
@@ -349,7 +348,7 @@ impl<S: SequentialSpec> Frontier<S> {
         self.states.number(state, |state| self.spec.state_bytes(state))
     }
 
-    /// Drops what no call in flight can ask for, and configurations that others cover.
+    /// Drops data that no call in flight can need, and configurations that others cover.
     fn tidy(&mut self) {
         if self.configs.iter().any(|config| !config.seen.is_empty()) {
             let watched = self.watched();
@@ -357,7 +356,7 @@ impl<S: SequentialSpec> Frontier<S> {
         }
         let lost = self.idle();
         drop_covered(&mut self.configs, &lost);
-        // A call of unknown outcome that has taken effect in every way is settled.
+        // A call of unknown outcome is settled once it has taken effect in every configuration.
         for slot in lost {
             if self.configs.iter().all(|config| config.has(slot)) {
                 self.slots[usize::from(slot)] = None;
@@ -381,7 +380,7 @@ impl<S: SequentialSpec> Frontier<S> {
         2 * (size_of::<Config>() + self.slots.len() * size_of::<Kept>())
     }
 
-    /// Tells the meter what is held now.
+    /// Reports the current memory use to the meter.
     fn account(&mut self, meter: &Meter, more: usize) -> Result<(), Stop> {
         let now = self.configs.capacity() * self.config_bytes() + self.states.bytes() + more;
         meter.recharge(&mut self.charged, now)

@@ -19,13 +19,13 @@ pub(super) struct Flying<S: SequentialSpec> {
 }
 
 impl<S: SequentialSpec> Flying<S> {
-    /// Whether another call is equal to it, and the answers of both are no question.
+    /// Whether another call is equal to it, and neither answer needs a check.
     pub(super) fn is_twin(&self, other: &Self) -> bool {
         !self.observer && self.ret.is_some() && self.ret == other.ret && self.op == other.op
     }
 }
 
-/// Whether a call could answer so in a state.
+/// Whether a call could give its answer in a state.
 pub(super) fn accepts<S: SequentialSpec>(spec: &S, state: &S::State, call: &Flying<S>) -> bool {
     let mut after = Vec::new();
     spec.step(state, &call.op, call.ret.as_ref(), &mut after);

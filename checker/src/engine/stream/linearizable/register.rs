@@ -1,9 +1,10 @@
-//! A register on a stream: zones while values tell writes apart, a frontier from then on.
+//! A register on a stream: zones as long as values identify their writes, and a frontier after that.
 //!
-//! Where a cas is called, or a value is written that may still be read from an earlier write, what the zones have kept is
-//! told to a frontier as a history: of each cluster its write, a read that returned first, and a read that was called last.
-//! The zones' answers depend on those three alone, see [`zones`](super::zones); so the frontier goes on from the same past.
-//! A cluster that can be read no more is told under a value that no call writes: its own may have been written again.
+//! The switch happens when a cas is called, or when a value is written that may still be read from an earlier write. The data of
+//! the zones is then replayed to a frontier as a history. For each cluster, that is its write, a read that returned first, and a
+//! read that was called last. The zones' answers depend on those three alone (see [`zones`](super::zones)), so the frontier
+//! continues from the same past. A cluster that can no longer be read is replayed with a value that no call writes, because its
+//! own value may have been written again.
 
 use super::cell::Cell;
 use super::frontier::Frontier;
@@ -18,17 +19,17 @@ use rustc_hash::FxHashSet;
 pub(super) struct RegisterCell {
     zones: Option<Zones>,
     frontier: Frontier<Register>,
-    /// Writes in flight that have been read from: they cannot fail.
+    /// Writes in flight that have been read from, and so cannot fail.
     read_from: FxHashSet<Token>,
-    /// What was reached when the frontier was told the past.
+    /// The limit that was reached while the past was replayed to the frontier.
     failed: Option<Stop>,
     charged: usize,
 }
 
-/// Tokens of calls that the frontier is told of, and that no process has in flight.
+/// Tokens of replayed calls that no process has in flight.
 const TOLD: Token = 1 << 63;
 
-/// A call of which the frontier is told.
+/// A call that is replayed to the frontier.
 struct Told {
     token: Token,
     op: RegisterOp,
@@ -111,7 +112,7 @@ impl Cell for RegisterCell {
 }
 
 impl RegisterCell {
-    /// Tells the frontier the past, and judges by it from now on.
+    /// Replays the past to a frontier, and uses the frontier from now on.
     fn go_over(&mut self, meter: &Meter) -> Result<(), Stop> {
         let Some(zones) = self.zones.take() else { return Ok(()) };
         meter.refund(std::mem::take(&mut self.charged));
@@ -145,7 +146,7 @@ impl RegisterCell {
                 told.push(Told { token, op, ret, start: cluster.call, end: cluster.ret });
             }
         }
-        // (time, returns, call): no two of them have the same times but those of one write.
+        // (time, returns, call). Only the events of one write can have the same time.
         let mut events: Vec<(i64, bool, usize)> = Vec::new();
         for (at, call) in told.iter().enumerate() {
             events.push((call.start, false, at));

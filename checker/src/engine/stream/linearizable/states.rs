@@ -1,10 +1,10 @@
-//! States by number, each kept once, and no longer than a configuration names it.
+//! States by number. Each is stored once, and only as long as a configuration refers to it.
 
 use hashbrown::HashTable;
 use rustc_hash::{FxBuildHasher, FxHashMap};
 use std::hash::{BuildHasher, Hash};
 
-/// So many states are kept without asking whether they are needed.
+/// This many states are kept without checking whether they are needed.
 const FEW: usize = 256;
 
 /// The states of one object.
@@ -14,7 +14,7 @@ pub(super) struct States<T> {
     table: HashTable<u32>,
     /// Bytes of all states.
     bytes: usize,
-    /// How many were left when they were last gone through.
+    /// How many states were left after the last clean-up.
     kept: usize,
 }
 
@@ -25,7 +25,7 @@ impl<T> Default for States<T> {
 }
 
 impl<T: Eq + Hash> States<T> {
-    /// The number of a state; `bytes` is what it takes.
+    /// The number of a state. `bytes` returns its size.
     pub(super) fn number(&mut self, state: T, bytes: impl Fn(&T) -> usize) -> u32 {
         let Self { states, table, .. } = self;
         let hash = |state: &T| FxBuildHasher.hash_one(state);
@@ -50,7 +50,7 @@ impl<T: Eq + Hash> States<T> {
         self.states.len() > FEW.max(2 * self.kept)
     }
 
-    /// Drops all states but these; gives their new numbers.
+    /// Drops all states except these, and returns their new numbers.
     pub(super) fn keep(&mut self, mut numbers: Vec<u32>, bytes: impl Fn(&T) -> usize) -> FxHashMap<u32, u32> {
         numbers.sort_unstable();
         numbers.dedup();

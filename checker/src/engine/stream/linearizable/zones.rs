@@ -2,14 +2,14 @@
 //! written one value.
 //!
 //! # Problem
-//! As [`frontier`](super::frontier), for registers whose reads name their write, at any number of clients.
+//! The same as for [`frontier`](super::frontier), but for registers whose reads identify their write, with any number of clients.
 //!
 //! # Algorithm
-//! A *cluster* is a write and the reads of it that have returned. Let `f` be the time of the first return in it, and `s`
-//! that of the last call. Cluster `a` must come before `b` if `f(a) < s(b)`; a register's history is linearizable iff every read
-//! returns after its write was called, and no two clusters must each come before the other (Gibbons and Korach, *Testing
-//! shared memories*, 1997). On a stream, `f` is set once, by the first return; `s` grows with the reads. A write that no read
-//! has returned and that has not returned itself has no `f` and stands in no other's way.
+//! A *cluster* is a write and its reads that have returned. Let `f` be the time of the first return in it, and `s` the time of
+//! the last call. Cluster `a` must come before `b` if `f(a) < s(b)`. A register's history is linearizable iff every read returns
+//! after its write was called, and no two clusters must each come before the other (Gibbons and Korach, *Testing shared
+//! memories*, 1997). On a stream, the first return sets `f` once, and `s` grows with the reads. A write that has not returned,
+//! and whose value no read has returned, has no `f` and constrains no other cluster.
 //!
 //! ```text
 //! W(1)  ├───f                      f(1) < s(2): 1 comes before 2
@@ -17,21 +17,22 @@
 //! R(1)                   s────┤
 //! ```
 //!
-//! Let `m` be the call of the earliest read in flight (now, where there is none): every read that is still to return was
-//! called at `m` or later. A cluster `b` with `f(b) < m` is *settled*: its `f` is below the `s` of whatever is read from now
-//! on. So an `a` with `f(a) < s(b)` for another, settled `b` can be read no more: it is *dead*. A dead cluster that is settled
-//! says nothing that the settled clusters with the two greatest `s` do not say: it is forgotten. A read of a value of which no
-//! live cluster is known violates: no such write was called, or it is dead.
+//! Let `m` be the call of the earliest read in flight, or now if there is none. Every read that has yet to return was called at
+//! `m` or later. A cluster `b` with `f(b) < m` is *settled*: its `f` is below the `s` of every cluster that is read from now on.
+//! So a cluster `a` with `f(a) < s(b)` for another, settled `b` can no longer be read: it is *dead*. A dead and settled cluster
+//! adds nothing to the settled clusters with the two greatest `s`, so it is forgotten. A read of a value without a live cluster
+//! is a violation: no such write was called, or it is dead.
 //!
 //! # Correctness
-//! Let `v` be dead and settled. Its `s` does not grow any more. A cluster without an `f` gets a later one than `s(v)`, so it need
-//! not come before `v`; one with `f < s(v)` is dead because of `v`, and stays so because of one of the two greatest, whose
-//! `s` is at least that of `v`; for any other, `v` comes before it and nothing more follows. So forgetting `v` changes no later
-//! answer. A value of a dead cluster may be written again: a read of it from then on is of the new write.
+//! Let `v` be dead and settled. Its `s` no longer grows. A cluster without an `f` will get one later than `s(v)`, so it need not
+//! come before `v`. A cluster with `f < s(v)` is dead because of `v`, and stays dead because of one of the two greatest, whose
+//! `s` is at least that of `v`. Any other cluster comes after `v`, and nothing more follows. So forgetting `v` changes no later
+//! answer. The value of a dead cluster may be written again. From then on, a read of it reads from the new write.
 //!
 //! # Complexity
-//! O(c) an event and O(c) memory, c being the clusters kept: those of the calls in flight, of the writes of unknown outcome
-//! that no read has returned, and, while a read is in flight, all that were first returned since it was called: it may return any.
+//! O(c) per event and O(c) memory for c kept clusters. These are the clusters of the calls in flight, and of the writes of
+//! unknown outcome that no read has returned. While a read is in flight, they include all clusters with a first return since its
+//! call, because it may return any of them.
 
 use crate::engine::stream::status::{Step, Token};
 use crate::history::Value;
@@ -59,11 +60,11 @@ pub(super) struct Cluster {
     pub(super) last_ret: i64,
 }
 
-/// What a call comes to.
+/// The result of handling a call.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Taken {
     Fine,
-    /// The value may already be read from another write: zones cannot judge this.
+    /// The value may already be read from another write. Zones cannot check this.
     Again,
 }
 
@@ -72,11 +73,11 @@ pub(super) enum Taken {
 pub(super) struct Zones {
     /// Which cluster a value is read from.
     of: FxHashMap<Value, u64>,
-    /// Without a return, by id.
+    /// Clusters without a return, by id.
     open: FxHashMap<u64, Cluster>,
-    /// With one, not settled, by first return.
+    /// Clusters with a return that are not settled, by first return.
     recent: VecDeque<Cluster>,
-    /// Live, or of the two with the greatest last call.
+    /// Settled clusters that are live, or are among the two with the greatest last call.
     settled: Vec<Cluster>,
     /// The write of a call.
     writes: FxHashMap<Token, u64>,
@@ -149,7 +150,7 @@ impl Zones {
         self.returned(id, None, now)
     }
 
-    /// A read returns a value, or what was not recorded.
+    /// A read returns a value, which may be unrecorded.
     pub(super) fn saw(&mut self, token: Token, value: Value, now: i64) -> Step {
         let Some(call) = self.land(token) else { return Step::Fine };
         let step = if value.is_known() {
@@ -171,7 +172,7 @@ impl Zones {
             self.settle(now);
             return Step::Fine;
         };
-        // Only one that no read has returned can have had no effect.
+        // A write can have had no effect only if no read has returned its value.
         let Some(cluster) = self.open.remove(&id) else { return Step::Violated };
         self.of.remove(&cluster.value);
         Step::Fine
@@ -212,7 +213,7 @@ impl Zones {
             + (self.of.capacity() + self.writes.capacity() + self.reads.capacity()) * 24
     }
 
-    /// A read is in flight no more; gives when it was called.
+    /// Removes a read from those in flight, and returns when it was called.
     fn land(&mut self, token: Token) -> Option<i64> {
         // Mostly near the front.
         let read = self.reads.iter_mut().find(|read| read.1 == Some(token))?;
@@ -263,7 +264,7 @@ impl Zones {
         best
     }
 
-    /// Whether a settled cluster says that this one can be read no more.
+    /// Whether a settled cluster makes this one dead.
     pub(super) fn kills(&self, cluster: &Cluster) -> bool {
         dead(cluster, self.greatest())
     }
@@ -277,7 +278,7 @@ impl Zones {
                 .is_none_or(|cluster| self.kills(cluster))
     }
 
-    /// Moves clusters to the settled ones, and forgets what says nothing any more.
+    /// Moves clusters to the settled ones, and forgets the clusters that no longer matter.
     fn settle(&mut self, now: i64) {
         let earliest = self.reads.front().map_or(now + 1, |read| read.0);
         let old = self.recent.iter().take_while(|cluster| cluster.first < earliest).count();
@@ -295,7 +296,7 @@ impl Zones {
     }
 }
 
-/// Whether a cluster can be read no more, given the settled ones with the greatest last calls.
+/// Whether a cluster can no longer be read, given the settled ones with the greatest last calls.
 fn dead(cluster: &Cluster, best: [Option<(i64, u64)>; 2]) -> bool {
     let other = best.into_iter().flatten().find(|best| best.1 != cluster.id);
     other.is_some_and(|(last, _)| cluster.first < last)

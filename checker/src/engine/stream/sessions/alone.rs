@@ -1,22 +1,22 @@
 //! One process's own order of all writes: causal memory and fifo.
 //!
 //! # Problem
-//! Each process must have an order of all writes and its own reads, in which every read is of the last write to its key.
-//! It need not be that of others.
+//! Each process must have an order of all writes and its own reads, in which every read reads from the last write to its key.
+//! Different processes may have different orders.
 //!
 //! # Algorithm
-//! As for one order of all, but by the reads of one process alone, and with one rule more: whatever is put before one of
-//! its reads later on, because something before that read has got new predecessors, must come before what the read is of,
-//! if it is to the same key. So for every write the process remembers its *level*: the first of its own steps that comes
-//! after it. When levels fall, the reads between are looked at again.
+//! The algorithm for one common order is applied to the reads of one process alone, with one more rule. A write may later be put
+//! before one of the reads, because something before that read got new predecessors. If the write is to the same key, it must
+//! then come before the read's source. So for every write the process remembers its *level*: the first of its own steps that
+//! comes after the write. When levels fall, the reads between are checked again.
 //!
-//! What a process knew when it read a value comes before any other value of that key that it reads later: this is
-//! implied, but makes writes old sooner.
+//! The writes that a process knew when it read a value come before any other value of that key that it reads later. This is
+//! implied, but it makes writes old sooner.
 //!
 //! # Correctness
-//! Reads and writes that the process met between two of its steps may be let go when no level can fall from the one to
-//! the other any more, as far as that can be told. Which stretches are *intact* is remembered: where a level falls over
-//! one that is not, the answer is that it cannot be told.
+//! The reads and writes that the process met between two of its steps may be dropped when, as far as is known, no level can fall
+//! from one step to the other any more. The process remembers which stretches are *intact*. If a level falls across a stretch
+//! that is not, the result is unknown.
 
 use super::Step;
 use super::process_order::{OwnRead, ProcessOrder};
@@ -26,7 +26,8 @@ use crate::bits::{bits, bits_mut, join};
 use rustc_hash::FxHashMap;
 
 impl State {
-    /// Orders what a client's read of a column needs, in the client's own order; `sees` is what it sees.
+    /// Adds the orders that a client's read of a column needs, in the client's own order. `sees` holds the writes that the read
+    /// sees.
     pub(super) fn read_alone(&mut self, client: usize, key: u32, column: u32, sees: &mut Row) -> Step {
         let shape = self.shape;
         let mut own = self.clients[client].own.take().expect("the model has an order for each client");
@@ -71,7 +72,7 @@ impl State {
         step
     }
 
-    /// Puts a write before another to its key; `todo` are those that follow from that.
+    /// Puts a write before another write to its key. `todo` gets the orders that follow from that.
     fn put_before(
         &mut self,
         own: &mut ProcessOrder,
@@ -160,7 +161,7 @@ impl State {
             let known: Vec<u32> =
                 key.columns.iter().copied().filter(|&column| shape.has(&client.seen, 0, column)).collect();
             let before = |one: u32, other: u32| one != other && shape.has(self.row(other), view, one);
-            // What the client could read now.
+            // The writes that the client could read now.
             let live: Vec<u32> = known
                 .iter()
                 .copied()

@@ -1,4 +1,4 @@
-//! Lets writes go that no process can read any more: a long stream is judged in little memory.
+//! Drops writes that no process can read any more, so that a long stream is checked in little memory.
 //!
 //! A write is *old* for a process that has seen a later one to the key: if the process read it now, that would be a violation.
 //!
@@ -10,19 +10,19 @@
 //!                                   P2 may still read 1        x=1 is old for all: it is let go
 //! ```
 //!
-//! Its row, its column and its places in the rows of others are free then. What remains is the value: whichever of the three
-//! reads 1 now is told of the violation, for its row says that all that was let go is overwritten for it (`COVERED`). A new
-//! process has seen nothing, so 1 may be a fine answer for it, and what must come before 1 is not known any more. Then the
-//! answer is [`Step::Lost`](super::Step), never a guess.
+//! Its row, its column and its places in the rows of others are then free. Only the value remains. If any of the three processes
+//! reads 1 now, the violation is reported, because its row says that all dropped writes are overwritten for it (`COVERED`). A new
+//! process has seen nothing, so 1 may be a valid result for it, but the predecessors of 1 are no longer known. Then the answer is
+//! [`Step::Lost`](super::Step), never a guess.
 //!
-//! | what is let go | what remains | who reads it |
+//! | what is dropped | what remains | a read of it |
 //! | --- | --- | --- |
 //! | writes that are old for all (`drop_columns`) | the value, in `gone` | is violated if covered, else lost |
 //! | writes that no process has read, and that come with nothing (`set_aside`) | the value, in `unread` | brings it back |
 //! | writes of crashed processes of which no other has heard (`drop_strays`) | the value, in `strays` | is lost |
-//! | processes that crashed long ago (`forget_clients`) | | is lost if it is one of them |
+//! | processes that crashed long ago (`forget_clients`) | | is lost if it is by one of them |
 //!
-//! A process that is silent would hold on to all that it may still read, so it is ignored when much is kept.
+//! A silent process would keep alive all writes that it may still read, so it is ignored when much is kept.
 
 use super::rows::{COVERED, FIRST, LEAKY, NONE, Row};
 use super::state::{Client, MANY, State, rows};
@@ -30,13 +30,13 @@ use crate::bits::{bits, bits_mut, join, meet, subtract};
 use crate::engine::stream::values::Values;
 use crate::limits::{Meter, Stop};
 
-/// So many columns may be there before silent clients are ignored.
+/// With more columns than this, silent clients are ignored.
 const PATIENT: usize = 4096;
 
-/// A client is silent when all have done so much since.
+/// A client is silent after this many steps of all clients without one of its own.
 const SILENCE: u64 = 1 << 14;
 
-/// A write to let go.
+/// A write to drop.
 struct Old {
     column: u32,
     /// The writes that stay and overwrite it, as a set of columns, for each part that orders.
@@ -44,7 +44,7 @@ struct Old {
 }
 
 impl State {
-    /// Makes sure that the next step has a column; says how many bytes more are used.
+    /// Makes sure that the next step has a column, and reports how many more bytes are used.
     ///
     /// # Errors
     /// If there is no room.
@@ -64,7 +64,7 @@ impl State {
         Ok(())
     }
 
-    /// Lets all writes go that no client can read any more.
+    /// Drops all writes that no client can read any more.
     pub(super) fn let_go(&mut self) {
         let mut needed = self.needed(|client| client.last > 0);
         let mut old = self.old(|client| client.last > 0, &needed, true);
@@ -91,8 +91,8 @@ impl State {
         }
     }
 
-    /// Lets writes go that no client has seen which is still there: those of crashed clients, before they were heard of.
-    /// A process that reads one after all cannot be judged.
+    /// Drops writes that no remaining client has seen: writes of crashed clients that never reached the others. A process that
+    /// still reads one cannot be checked.
     fn drop_strays(&mut self) {
         let shape = self.shape;
         let mut heard = vec![0; shape.width];
@@ -106,7 +106,7 @@ impl State {
                 bits_mut(&mut strays).set(write.column as usize, true);
             }
         }
-        // A write that comes with a stray is one.
+        // A write that comes with a stray is also a stray.
         let mut gone = Vec::new();
         for id in 0..self.writes.len() {
             let write = &self.writes[id];
@@ -133,7 +133,7 @@ impl State {
         self.strays.add(gone);
     }
 
-    /// Of writes that no process has read, and that come with nothing that is still there, the values are enough.
+    /// Keeps only the values of writes that no process has read and that come with no remaining write.
     fn set_aside(&mut self) {
         let shape = self.shape;
         let is_bare =
@@ -157,9 +157,9 @@ impl State {
         }
     }
 
-    /// Clients that crashed long ago have probably got new names. One that comes back all the same cannot be judged.
+    /// Clients that crashed long ago have probably got new names. If one still comes back, it cannot be checked.
     fn forget_clients(&mut self) {
-        // An order of its own is a burden for every write.
+        // Each client with its own order adds a cost to every write.
         let (many, silence) = if self.free_views.is_empty() { (64, SILENCE) } else { (8, 1 << 10) };
         let since = self.now.saturating_sub(silence);
         let is_gone = |client: &Client| {
@@ -183,9 +183,8 @@ impl State {
         }
     }
 
-    /// The writes that are too old for each of some clients: one that the client sees has overwritten it. `needed` are
-    /// the stretches of each client's time that must stay. Without patience a client does not count that has not heard of
-    /// the write.
+    /// The writes that are old for every client that counts: a write that the client sees has overwritten them. `needed` are the
+    /// stretches of each client's time that must stay. Without `patient`, a client that has not seen the write does not count.
     fn old(&self, counts: impl Fn(&Client) -> bool, needed: &[Vec<(u32, u32)>], patient: bool) -> Vec<u32> {
         let shape = self.shape;
         let clients: Vec<usize> =
@@ -196,7 +195,7 @@ impl State {
                 let heard = |client: usize| shape.has(&self.clients[client].seen, 0, column);
                 let is_over = |&client: &usize| {
                     let (view, now) = (self.view(client), &self.clients[client]);
-                    // The latest are the likeliest.
+                    // The latest writes are the most likely.
                     let covers = |row: &Row| {
                         let mut others = key.columns.iter().rev().filter(|&&other| other != column);
                         others.any(|&other| {
@@ -237,7 +236,7 @@ impl State {
             .map(|&column| Old { column, over: views.clone().map(|view| over(column, view)).collect() })
             .collect();
         self.find_tops(&old, &mask);
-        // What overwrites the last ones of a key overwrites all.
+        // A write that overwrites the last writes of a key overwrites all of them.
         let is_last = |old: &&Old, others: &[Old], view: usize| {
             !others.iter().any(|other| {
                 other.column != old.column && shape.has(self.row(other.column), view, old.column)
@@ -276,7 +275,7 @@ impl State {
         self.writes[self.columns[column as usize] as usize].written.0
     }
 
-    /// Which writes come after all that were let go of their keys, now that more are.
+    /// Updates which writes come after all dropped writes of their keys, now that more are dropped.
     fn find_tops(&mut self, old: &[Old], mask: &[u64]) {
         let shape = self.shape;
         let mut keys: Vec<(u32, u32)> = old.iter().map(|old| (self.key_of(old.column), old.column)).collect();

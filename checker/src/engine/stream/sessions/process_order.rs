@@ -1,4 +1,4 @@
-//! What one process has met, by its own steps: for models in which each process has an order of its own (`alone`).
+//! The reads and writes that one process has met, by its own steps. For models in which each process has its own order (`alone`).
 
 use crate::bits::each_apart;
 
@@ -11,25 +11,26 @@ pub(super) struct OwnRead {
     pub(super) source: u32,
 }
 
-/// What a process has met, by its own steps.
+/// The reads and writes that a process has met, by its own steps.
 #[derive(Clone, Debug)]
 pub(super) struct ProcessOrder {
-    /// The part of rows in which its order stands.
+    /// The part of the rows that holds its order.
     pub(super) view: usize,
     pub(super) now: u32,
     /// By column.
     pub(super) levels: Vec<u32>,
-    /// By time; the last one of each value.
+    /// The last read of each value, sorted by time.
     pub(super) reads: Vec<OwnRead>,
-    /// Stretches of time, ascending, from which no read was let go, and no write to the key of a read that was known later.
+    /// Stretches of time, ascending, from which nothing was dropped: no read, and no write to the key of a read that was known
+    /// later.
     pub(super) intact: Vec<(u32, u32)>,
-    /// Since when all that was let go is overwritten by something that the process sees: until then it may have met some
-    /// of it without notice.
+    /// The time since which every dropped write is overwritten by a write that the process sees. Before that, it may have met
+    /// some of them unnoticed.
     pub(super) covered: u32,
 }
 
 impl ProcessOrder {
-    /// Nothing was met; `covered` if nothing was let go, either.
+    /// An empty order. `covered` is true if nothing was dropped yet.
     pub(super) fn new(view: usize, covered: bool) -> Self {
         let covered = if covered { 0 } else { u32::MAX };
         Self { view, now: 0, levels: Vec::new(), reads: Vec::new(), intact: vec![(0, u32::MAX)], covered }
@@ -45,8 +46,7 @@ impl ProcessOrder {
         });
     }
 
-    /// Whether a write must stay for the sake of stretches of time: a read there is of it, or of its key before it was
-    /// known.
+    /// Whether stretches of time need a write: a read in them reads from it, or reads its key before the write was known.
     pub(super) fn needs(&self, key: u32, column: u32, stretches: &[(u32, u32)]) -> bool {
         let level = self.levels[column as usize];
         stretches.iter().any(|&(begin, end)| {
@@ -56,7 +56,7 @@ impl ProcessOrder {
         })
     }
 
-    /// Lets everything go but some stretches of time, and what is to come.
+    /// Drops everything except some stretches of time and the future.
     pub(super) fn keep(&mut self, stretches: &[(u32, u32)]) {
         let mut intact = Vec::new();
         for &(begin, end) in &self.intact {

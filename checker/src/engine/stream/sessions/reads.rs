@@ -1,4 +1,4 @@
-//! Reads: what a client sees, and what must come before what it reads from.
+//! Reads: the writes that a client sees, and the writes that must come before the read's source.
 
 use super::Step;
 use super::process_order::OwnRead;
@@ -106,7 +106,7 @@ impl State {
         self.done(client)
     }
 
-    /// Orders what a read of a column needs, in the order of all.
+    /// Adds the orders that a read of a column needs, in the common order.
     fn read_together(&mut self, key: u32, column: u32, sees: &mut Row) -> Step {
         let (shape, view) = (self.shape, self.shape.parts - 1);
         let id = self.columns[column as usize];
@@ -135,7 +135,7 @@ impl State {
         Step::Fine
     }
 
-    /// Whether all writes to the key that were let go come before a write.
+    /// Whether all dropped writes to the key come before a write.
     fn is_top(&self, key: u32, id: u32, view: usize) -> bool {
         let shape = self.shape;
         let (key, write) = (&self.keys[key as usize], &self.writes[id as usize]);

@@ -1,15 +1,15 @@
 //! Sets of writes as rows of bits.
 //!
-//! Every write that a process may have seen and that is not let go has a *column*. A *row* holds a set of columns for each
-//! of its *parts*: part 0 what is visible, the others what is ordered before, one for each view. All rows have one shape,
-//! so that two are joined word by word.
+//! Every write that a process may have seen and that is not dropped has a *column*. A *row* holds a set of columns for each of
+//! its *parts*. Part 0 holds the visible writes. The other parts, one for each view, hold the writes that are ordered before. All
+//! rows have the same shape, so two rows are joined word by word.
 
 use crate::bits::{bits, bits_mut};
 
-/// In a part: whatever was let go is overwritten, in the order of that part, by a write that is visible here. So reading
-/// it is a violation, and nothing is lost if it is not considered.
+/// A flag in a part: in the order of that part, every dropped write is overwritten by a write that is visible here. So reading a
+/// dropped write is a violation, and it is safe to ignore these writes.
 pub(super) const COVERED: u32 = 0;
-/// In a part: a write may be visible that was let go and is not overwritten by one that is visible here.
+/// A flag in a part: a dropped write may be visible, and no write that is visible here overwrites it.
 pub(super) const LEAKY: u32 = 1;
 /// No column, no write.
 pub(super) const NONE: u32 = u32::MAX;
@@ -22,7 +22,7 @@ pub(super) type Row = Vec<u64>;
 /// The shape of all rows.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Shape {
-    /// Words a part.
+    /// Words per part.
     pub(super) width: usize,
     pub(super) parts: usize,
 }
@@ -74,7 +74,7 @@ impl Shape {
     }
 }
 
-/// Takes the marks out of a part: what is left are columns.
+/// Clears the flags of a part, so that only columns are left.
 pub(super) fn unmark(part: &mut [u64]) {
     bits_mut(part)[..FIRST as usize].fill(false);
 }

@@ -5,7 +5,7 @@ use crate::model::{Guarantees, Model};
 /// Who orders the writes.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Views {
-    /// None: a read is of a write that no other one that it sees has seen (causal-weak).
+    /// No order. A read's source must not have been seen by another write that the read sees (causal-weak).
     None,
     /// One order for all.
     One,
@@ -43,12 +43,12 @@ impl Rules {
         self.views == Views::Each && !self.writes_follow_reads()
     }
 
-    /// What a session has read, it sees later.
+    /// A session keeps seeing the writes that it has read.
     pub(super) fn reads_stay(self) -> bool {
         self.set.contains(Guarantees::MONOTONIC_READS)
     }
 
-    /// What a session has written, it sees later.
+    /// A session keeps seeing its own writes.
     pub(super) fn writes_stay(self) -> bool {
         self.set.contains(Guarantees::READ_YOUR_WRITES)
     }
@@ -63,7 +63,7 @@ impl Rules {
         self.set.contains(Guarantees::WRITES_FOLLOW_READS)
     }
 
-    /// Whether a read can depend on what its session did before: else none is ever too old.
+    /// Whether a read can depend on what its session did before. If not, no read is ever too old.
     pub(super) fn remembers(self) -> bool {
         self.reads_stay() || self.writes_stay()
     }

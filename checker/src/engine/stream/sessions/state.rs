@@ -1,4 +1,4 @@
-//! What sessions have seen, and in which order the writes that matter must be: one step at a time.
+//! The writes that sessions have seen, and the forced order of the writes that matter, updated step by step.
 
 use super::Step;
 use super::process_order::ProcessOrder;
@@ -9,10 +9,10 @@ use crate::engine::stream::values::Values;
 use crate::history::Value;
 use rustc_hash::{FxHashMap, FxHashSet};
 
-/// So many unread writes, or crashed clients, are no burden.
+/// This many unread writes, or crashed clients, are cheap to keep.
 pub(super) const MANY: usize = 1024;
 
-/// So many orders are added at a time.
+/// The number of orders that are added at a time.
 const VIEWS: usize = 4;
 
 /// A key and a value.
@@ -22,7 +22,8 @@ pub(super) type Written = (u32, Value);
 #[derive(Debug)]
 pub(super) struct Write {
     pub(super) written: Written,
-    /// What it comes with: a process that sees it sees this. Itself included, once it has a column. Empty: there is no such write.
+    /// The writes that it comes with: a process that sees this write also sees them. Includes itself once it has a column. Empty
+    /// if there is no such write.
     pub(super) row: Row,
     /// [`NONE`] until a process may have seen it.
     pub(super) column: u32,
@@ -32,11 +33,11 @@ pub(super) struct Write {
 /// What is known of a key.
 #[derive(Clone, Default, Debug)]
 pub(super) struct Key {
-    /// Of its writes.
+    /// The columns of its writes.
     pub(super) columns: Vec<u32>,
-    /// Writes to it were let go.
+    /// Some writes to it were dropped.
     pub(super) let_go: bool,
-    /// (Part, column): the write comes after all that were let go of the key, in the order of that part.
+    /// (Part, column): in the order of that part, the write comes after all dropped writes to the key.
     pub(super) tops: Vec<(usize, u32)>,
     /// The initial value was written.
     pub(super) odd: bool,
@@ -45,17 +46,17 @@ pub(super) struct Key {
 /// A process.
 #[derive(Debug)]
 pub(super) struct Client {
-    /// What its next read will see at least.
+    /// The least set of writes that its next read will see.
     pub(super) seen: Row,
-    /// What its next write will come with.
+    /// The writes that its next write will come with.
     pub(super) before: Row,
     /// Its write in flight.
     flight: u32,
-    /// When it last did something; 0 = never, or its last call had no outcome: it may not come back.
+    /// When it was last active. 0 if never, or if its last call had no outcome, so that it may not come back.
     pub(super) last: u64,
     /// When its last call turned out to have no outcome.
     pub(super) crashed: u64,
-    /// What it has met, where it has an order of its own.
+    /// Its own order, if the model gives it one.
     pub(super) own: Option<Box<ProcessOrder>>,
 }
 
@@ -74,20 +75,20 @@ pub(super) struct State {
     pub(super) twice: FxHashSet<Written>,
     pub(super) keys: Vec<Key>,
     pub(super) clients: Vec<Client>,
-    /// The values that were let go.
+    /// The values of dropped writes.
     pub(super) gone: Values,
     pub(super) any_gone: bool,
-    /// The values of writes that were let go before any client had heard of them that is still there.
+    /// The values of writes that were dropped before any remaining client had seen them.
     pub(super) strays: Values,
     /// The values of writes that no process has read and that come with nothing.
     pub(super) unread: Values,
-    /// More writes than this are looked through for old ones.
+    /// With more writes than this, they are searched for old ones.
     pub(super) most: usize,
     /// The number of steps.
     pub(super) now: u64,
-    /// The writes that the one being read must come after, with all that is before them.
+    /// The writes that the write being read must come after, with all their predecessors.
     pub(super) grown: Row,
-    /// Parts that no client has: what they hold is what every client's order begins with.
+    /// Parts that no client uses. They hold the initial order of every client.
     pub(super) free_views: Vec<usize>,
 }
 
@@ -122,7 +123,7 @@ impl State {
         state
     }
 
-    /// The part in which the writes are ordered that a client's reads are judged by.
+    /// The part that holds the order of writes against which a client's reads are checked.
     pub(super) fn view(&self, client: usize) -> usize {
         match &self.clients[client].own {
             Some(own) => own.view,
@@ -149,7 +150,7 @@ impl State {
         self.free_views.pop().expect("there is always one to spare")
     }
 
-    /// Makes place for more columns.
+    /// Makes room for more columns.
     pub(super) fn widen(&mut self, width: usize) {
         let shape = self.shape;
         self.shape.width = width;
@@ -307,7 +308,7 @@ impl State {
     }
 }
 
-/// Every row that there is.
+/// All rows.
 pub(super) fn rows<'a>(
     clients: &'a mut [Client],
     writes: &'a mut [Write],

@@ -1,4 +1,4 @@
-//! Random streams, judged event by event and by checks of every prefix.
+//! Random streams, checked event by event and compared with checks of every prefix.
 
 use super::{Sessions, Step};
 use crate::engine::stream::recheck::judgeable;
@@ -29,7 +29,7 @@ struct Stream {
     written: Vec<Vec<i64>>,
     time: i64,
     value: i64,
-    /// A read returns one of so many of the last values; 0: what the last write that was answered left.
+    /// A read returns one of this many last values. With 0 it returns the value of the last answered write.
     staleness: usize,
     stored: Vec<Option<i64>>,
     /// The first value that was read.
@@ -105,7 +105,7 @@ impl Stream {
         self.builder.lend(|history| sessions.event(history, op, is_answer, meter)).unwrap()
     }
 
-    /// What a read returns: nearly always a value, now and then one that is to come.
+    /// The result of a read: nearly always a value, and sometimes one that is not written yet.
     fn choose(&mut self, key: usize) -> Value {
         let written = &self.written[key];
         if self.staleness == 0 {
@@ -137,7 +137,7 @@ fn models() -> impl Iterator<Item = Model> {
         .chain(Guarantees::sets().map(Model::Session))
 }
 
-/// Judges a stream to its first violation; how often the judge said that it was lost.
+/// Checks a stream up to its first violation. Returns how often the checker reported that it was lost.
 fn follow(stream: &mut Stream, model: Model, events: usize) -> usize {
     for event in 0..events {
         let step = stream.event();

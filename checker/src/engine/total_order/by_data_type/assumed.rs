@@ -1,11 +1,11 @@
-//! What a container's history leaves open: what a removal took whose result was lost, for its client crashed while it
-//! waited; and which insertion, of a value that went in more than once.
+//! Two questions that a container's history leaves open. Which value did a removal take, if its client crashed and the result was
+//! lost? And which insertion did a removal take, if the value was inserted more than once?
 //!
 //! # Algorithm
-//! Something is assumed, and the monitor decides as if that were recorded. [`repeated`] says which insertion a removal
-//! takes. Where other operations show that a value must have left, and no removal is known to have taken it, a lost
-//! removal did. By when must it have left? ([`deadline`] says.) The value that must leave first is assumed to be taken by
-//! the lost removal that was called first, and so on; those left over did not happen.
+//! An answer is assumed, and the monitor decides as if it were recorded. [`repeated`] says which insertion a removal takes. If
+//! other operations show that a value must have left, and no removal is known to have taken it, a lost removal took it.
+//! [`deadline`] says by when it must have left. The value that must leave first is assumed to be taken by the lost removal that
+//! was called first, and so on. The remaining lost removals did not happen.
 //!
 //! ```text
 //! enqueue 1  ├──┤
@@ -14,20 +14,20 @@
 //! dequeue                 ├──┤ 2      2 was at the front, so 1 had left: the other one took it
 //! ```
 //!
-//! If what is assumed is in conflict, there is no view if what is certain is in conflict by itself. Else
-//! [`pairing`](super::pairing) tells, unless there are too many clients, or a priority queue has unknown outcomes. Then
-//! other assumptions are tried: [`repair`] pairs equal values otherwise; a value that stood in the way leaves earlier. After
-//! that, a search must tell, of the values in conflict first ([`Clue::Doubt`]).
+//! If the assumption leads to a conflict, and the certain operations conflict by themselves, there is no view. Otherwise
+//! [`pairing`](super::pairing) decides, unless there are too many clients, or a priority queue has unknown outcomes. Then other
+//! assumptions are tried: [`repair`] pairs equal values differently, and a value that was in the way leaves earlier. After that,
+//! a search must decide, starting with the values in conflict ([`Clue::Doubt`]).
 //!
 //! # Why it is correct
-//! A view of what is assumed is a view of what was recorded. Where no value repeats, the times by which values must
-//! leave hold in every view; if a lost removal is called only after its value must have left, so many values left by
-//! then and fewer removals were called: there is no view. (A removal that was called early can replace one that was
-//! called late.) A view stays one without all operations on some values, for a container then holds what it held,
-//! without these: so what is certain has a view if all has.
+//! A view of the assumption is a view of the recorded history. If no value repeats, the times by which values must leave hold in
+//! every view. If a lost removal is called only after its value must have left, then more values left by then than removals were
+//! called, so there is no view. (A removal that was called early can replace one that was called late.) A view is still a view
+//! without all operations on some values, because the container then holds the same as before, without these values. So if the
+//! whole history has a view, the certain operations have one.
 //!
 //! # Complexity
-//! O(n log n), and as much again for each other assumption, of which there are so few that it stays below a second.
+//! O(n log n), and the same again for each other assumption. There are so few of these that the time stays below a second.
 
 pub(crate) mod deadline;
 mod repair;
@@ -46,18 +46,18 @@ use deadline::returned;
 use repair::Repaired;
 use rustc_hash::{FxHashMap, FxHashSet};
 
-/// So many operations are judged again, with other assumptions, before it is left to a search.
+/// This many operations are checked again with other assumptions, before a search takes over.
 const AGAIN: u32 = 1 << 21;
-/// The same where values repeat.
+/// The same limit if values repeat.
 const AGAIN_IF_REPEATED: u32 = 1 << 19;
 
-/// Judges a container as it was recorded.
+/// Checks a container as it was recorded.
 type Judge = fn(&mut Decoder<'_>, &Container, &Timeline) -> Option<Answer>;
-/// Tells for each value by when it must have left.
+/// Returns for each value by when it must have left.
 pub(super) type Until = fn(&mut Decoder<'_>, &Container, &Timeline) -> Option<Vec<u32>>;
 
-/// Decides a container, given how it is judged where nothing is left open, and by when values must leave; `None` where the result of a removal that
-/// happened is unknown.
+/// Decides a container, given a check for the case that nothing is left open, and the times by which values must leave. `None` if
+/// the result of a removal that happened is unknown.
 pub(super) fn decide(
     decoder: &mut Decoder<'_>,
     kind: SpecKind,
@@ -124,7 +124,7 @@ pub(super) fn decide(
     Some(doubt(decoder.history(), line, &conflict))
 }
 
-/// A container with these insertions and what took them; of others nothing is known to have been taken.
+/// A container with these insertions and their removals. The other insertions are not known to have been taken.
 pub(super) fn paired(
     decoder: &Decoder<'_>,
     kind: SpecKind,
@@ -165,7 +165,7 @@ fn blocking(container: &Container, line: &Timeline, conflict: &[OpId]) -> Option
     )
 }
 
-/// Operations that conflict if what was assumed is true, with all on their values, and all removals that were lost.
+/// The operations that conflict if the assumption is true, with all operations on their values and all lost removals.
 fn doubt(history: &History, line: &Timeline, conflict: &[OpId]) -> Answer {
     let removes =
         |op: OpId| matches!(history.function(op), Function::Dequeue | Function::Pop | Function::Poll);
@@ -178,7 +178,7 @@ fn doubt(history: &History, line: &Timeline, conflict: &[OpId]) -> Answer {
     Answer::Conflict(Clue::Doubt(line.op.iter().copied().filter(belongs).collect()))
 }
 
-/// Assumes who took what, given by when each value must have left.
+/// Assumes which removal took which value, given by when each value must have left.
 ///
 /// # Errors
 /// The violation, if more values must have left than were taken.
@@ -206,8 +206,7 @@ pub(super) fn assume(container: &mut Container, line: &Timeline, until: &[u32]) 
     Ok(())
 }
 
-/// The violation that so many values must have left, each by the return of an operation, and fewer removals than that can
-/// have taken them.
+/// The violation that these values must have left, each by the return of an operation, but too few removals can have taken them.
 fn too_many(container: &Container, line: &Timeline, leaving: &[(u32, usize)]) -> Answer {
     let returns: FxHashSet<u32> = leaving.iter().map(|&(until, _)| until).collect();
     let shows = |item: u32| returns.contains(&returned(line, item));

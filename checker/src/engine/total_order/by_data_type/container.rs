@@ -1,4 +1,4 @@
-//! What queues, stacks and priority queues have in common: insertions, each of which one removal takes at most.
+//! What queues, stacks and priority queues have in common: insertions, each taken by at most one removal.
 
 use super::timeline::{NONE, Timeline};
 use super::{core, stuck};
@@ -16,20 +16,20 @@ pub(super) struct Entry {
     pub remove: u32,
 }
 
-/// The operations of a container. Pending insertions of values that did not come out are left out: they need not have
-/// happened, and without them no other operation loses an order in which it fits. (One whose value went in again may lose its removal to the other,
-/// and stay.)
+/// The operations of a container. Pending insertions of values that did not come out are left out. They need not have happened,
+/// and without them no other operation loses an order in which it fits. (A pending insertion whose value was inserted again may
+/// lose its removal to the other insertion, and stay.)
 #[derive(Clone, Debug)]
 pub(super) struct Container {
     /// In the order of the insertions' calls.
     pub entries: Vec<Entry>,
-    /// The values, one an entry.
+    /// The value of each entry.
     pub values: Vec<Value>,
-    /// Those that went in more than once: who took which is [`assumed`].
+    /// The values that were inserted more than once. Their pairing is [`assumed`].
     pub repeated: FxHashSet<Value>,
     /// The removals that found nothing.
     pub empty: Vec<u32>,
-    /// The removals that may have happened, and of what is not known: [`assumed`](super::assumed).
+    /// The removals that may have happened, and whose value is not known. It is [`assumed`](super::assumed).
     pub lost: Vec<u32>,
 }
 
@@ -93,12 +93,12 @@ impl Container {
         self.values.truncate(kept);
     }
 
-    /// Whether it is known of every value when it went in and who took it.
+    /// Whether the insertion and the removal of every value are known.
     pub(super) fn is_certain(&self) -> bool {
         self.lost.is_empty() && self.repeated.is_empty()
     }
 
-    /// Leaves out the values of which something is assumed.
+    /// Leaves out the values about which something is assumed.
     pub(super) fn retain_certain(&mut self, line: &Timeline) {
         let nothing_lost = self.lost.is_empty();
         let repeated = std::mem::take(&mut self.repeated);
@@ -108,8 +108,8 @@ impl Container {
         });
     }
 
-    /// The cells in which the value is certainly inside: behind its insertion's return, before its removal's call. Cell `i`
-    /// is the time between the events of rank `i` and `i + 1`.
+    /// The cells in which the value is certainly inside: after its insertion's return, before its removal's call. Cell `i` is the
+    /// time between the events of rank `i` and `i + 1`.
     #[inline]
     pub(super) fn inside(&self, entry: usize, line: &Timeline) -> (u32, u32) {
         let Entry { insert, remove } = self.entries[entry];
@@ -117,7 +117,8 @@ impl Container {
         (line.ret[insert as usize], until)
     }
 
-    /// For each removal that found nothing the first cell in which nothing is certainly inside, ascending; the error is one without.
+    /// For each removal that found nothing, the first cell in which nothing is certainly inside, ascending. The error is a
+    /// removal without such a cell.
     pub(super) fn empty_cells(&self, line: &Timeline) -> Result<Vec<(u32, u32)>, u32> {
         if self.empty.is_empty() {
             return Ok(Vec::new());
@@ -152,8 +153,8 @@ impl Container {
         entries.flat_map(|entry| [entry.insert, entry.remove]).filter(|&item| item != NONE).collect()
     }
 
-    /// That `item` found something missing (or took less than it could) in all cells from `from` to its return, although
-    /// one of `among` was inside in each; `own` is its value's entry, if it took one.
+    /// The violation that `item` found something missing (or took less than it could), although one of `among` was inside in each
+    /// cell from `from` to its return. `own` is its value's entry, if it took one.
     pub(super) fn covered(
         &self,
         line: &Timeline,

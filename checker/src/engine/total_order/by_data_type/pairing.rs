@@ -1,8 +1,9 @@
-//! Which removal took which insertion, where values repeat or results were lost: found by trying all that can matter.
+//! Finds which removal took which insertion, where values repeat or results were lost. It tries every choice that can matter.
 //!
-//! What is [assumed](super::assumed) is right for most histories, and there is no quicker way. Where it is in conflict, these
-//! searches tell: they are complete, and take time in proportion to the length of the history, however long it is, for a given
-//! number of clients. A pairing is all they say; the procedure for values that occur once makes the view. Only the search for priority queues gives the view itself.
+//! The [assumed](super::assumed) pairing is right for most histories, and there is no quicker way. If it has a conflict, these
+//! searches decide. They are complete, and for a given number of clients their time is linear in the length of the history. They
+//! return only a pairing, and the procedure for values that occur once builds the view. Only the search for priority queues
+//! returns the view itself.
 
 mod priority_queue;
 mod queue;
@@ -27,18 +28,18 @@ enum Does {
     Lost,
 }
 
-/// What a search says.
+/// The result of a search.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) enum Found {
-    /// There is a view in which these items are pairs: an insertion, and what took its value.
+    /// There is a view in which these items are pairs: an insertion, and the removal that took its value.
     Pairs(Vec<(u32, u32)>),
     /// These items are a view.
     Order(Vec<u32>),
-    /// There is none. A completed operation that cannot be served.
+    /// There is no view. Holds a completed operation that cannot be served.
     Stuck(u32),
 }
 
-/// Pairs the items of a container that starts empty; `None` where that takes too much, or the result of a removal that
+/// Pairs the items of a container that starts empty. `None` if that takes too much work, or if the result of a removal that
 /// happened is unknown.
 pub(super) fn pair(
     decoder: &mut Decoder<'_>,

@@ -1,15 +1,15 @@
 //! Priority queues whose values are all different.
 //!
 //! # Problem
-//! Inserts and polls, also of "empty"; each value goes in at most once; every poll tells what it took. Pending inserts may
-//! have happened or not. Is there a view, and which?
+//! There are inserts and polls, and a poll may return "empty". Each value is inserted at most once, and every poll reports what
+//! it took. Pending inserts may have happened or not. Is there a view, and which?
 //!
 //! # Algorithm
-//! From the greatest value down. A value *covers* the cells (times between two events) in which it is certainly inside:
-//! from its insert's return to its poll's call. A poll of `v` takes the first cell behind both calls that no greater
-//! value covers; an empty poll the first that nothing covers. If there is none before the poll's return, there is no
-//! view. Each insert takes its last cell, but none behind its poll. In a cell, polls come first, the greatest value
-//! first, an insert of the same cell right before its poll; then empty polls; then the other inserts.
+//! Go from the greatest value down. A value *covers* the cells (times between two events) in which it is certainly inside: from
+//! its insert's return to its poll's call. A poll of `v` takes the first cell after both calls that no greater value covers. An
+//! empty poll takes the first cell that nothing covers. If there is none before the poll's return, there is no view. Each insert
+//! takes its last cell, but none after its poll. In a cell, polls come first, the greatest value first, with an insert of the
+//! same cell right before its poll. Then come empty polls, then the other inserts.
 //!
 //! ```text
 //! insert(9)     ├──┤
@@ -20,17 +20,16 @@
 //! ```
 //!
 //! # Why it is correct
-//! **Soundness.** A value is inside wherever it covers, in every view, and nothing less may be polled there.
+//! **Soundness.** In every view, a value is inside in the cells that it covers, and no smaller value may be polled there.
 //!
-//! **Completeness.** Let the poll of `w` (or an empty poll) be in cell `t`, and `v > w`. Nothing greater than `w`
-//! covers `t`. If both operations of `v` are called by then, and its poll returns after `t`, then `v`'s first cell is
-//! `t` or earlier: `v` is out. If its poll returned, its cell is before `t` too. Else its insert returns after `t`, or
-//! it would cover `t`, or is called after it: as it happens as late as it can, it is in `t` or later; in `t`, it comes
-//! behind the polls, unless it is polled in `t` as well, and then before `w` is. So `w` is the greatest value when it
-//! is polled.
+//! **Completeness.** Let the poll of `w` (or an empty poll) be in cell `t`, and `v > w`. Nothing greater than `w` covers `t`. If
+//! both operations of `v` are called by then, and its poll returns after `t`, then `v`'s first cell is `t` or earlier, so `v` is
+//! out. If its poll has returned, its cell is before `t` too. Otherwise its insert returns after `t` (or `v` would cover `t`), or
+//! is called after `t`. The insert happens as late as it can, so it is in `t` or later. In `t` it comes after the polls, unless
+//! `v` is polled in `t` as well, and then `v` is polled before `w`. So `w` is the greatest value when it is polled.
 //!
-//! **Equal values** do not cover each other, and which insert a poll takes matters only for what is covered: it is
-//! assumed ([`assumed`](super::assumed)), anew when the cells are known that greater values leave.
+//! **Equal values** do not cover each other. Which insert a poll takes only affects which cells are covered. This pairing is
+//! assumed ([`assumed`](super::assumed)), and chosen again once it is known which cells the greater values leave free.
 //!
 //! # Complexity
 //! O(n log n) to sort; covered cells are joined in a disjoint-set forest.
@@ -45,10 +44,10 @@ use crate::engine::total_order::answer::Answer;
 use crate::limits::Meter;
 use crate::spec::{Decoder, PriorityQueue, PriorityQueueOp, RecordedSpec, SpecKind};
 
-/// Places in a cell, behind the polls.
+/// Places in a cell, after the polls.
 const EMPTY: u32 = u32::MAX - 1;
 const LATE: u32 = u32::MAX;
-/// So many polls of the same value may leave their inserts to a later one.
+/// This many polls of the same value may leave their inserts to a later one.
 const NEAR: usize = 64;
 
 /// Decides a priority queue; `None` where the result of a poll that happened is unknown.
@@ -110,14 +109,14 @@ fn judge(decoder: &mut Decoder<'_>, queue: &Container, line: &Timeline) -> Optio
     Some(Answer::Order(placed.iter().map(|&(.., item)| line.op[item as usize]).collect()))
 }
 
-/// All that is asked about a value, side by side: values are taken in an order that has nothing to do with time, so each
-/// question would wait for memory.
+/// All data about a value, stored together. Values are visited in an order unrelated to time, so each separate look-up would wait
+/// for memory.
 #[derive(Clone, Copy)]
 struct Moments {
     entry: Entry,
     /// The ranks of the insert's call and return.
     inserted: (u32, u32),
-    /// The same of the poll; beyond all ranks if there is none.
+    /// The ranks of the poll's call and return. Beyond all ranks if there is no poll.
     removed: (u32, u32),
 }
 
@@ -137,8 +136,8 @@ type Insert = (u32, u32, u32);
 /// A poll: the first cell that nothing greater covers, the ranks of its call and return, its item.
 type Poll = (u32, (u32, u32), u32);
 
-/// Assumes which insert each poll of equal values takes: the poll that can be first takes the insert that must be
-/// first, but leaves it to a later poll that can take no other.
+/// Assumes which insert each poll of equal values takes. The poll that can be first takes the insert that must be first, unless a
+/// later poll can take no other insert.
 fn pair_equal(moments: &mut [Moments], equal: &[u32], gaps: &mut Gaps, end: u32) {
     if equal.len() == 1 {
         return;

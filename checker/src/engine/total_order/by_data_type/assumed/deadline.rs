@@ -4,18 +4,18 @@ use super::super::container::{Container, Entry};
 use super::super::timeline::{NONE, Timeline};
 use crate::sort;
 
-/// For each value of a queue the rank by which it must have left; [`NONE`]: it may stay, or is known to have been taken.
+/// For each value of a queue, the rank by which it must have left. [`NONE`] if it may stay, or is known to have been taken.
 pub(in crate::engine::total_order::by_data_type) fn queue(queue: &Container, line: &Timeline) -> Vec<u32> {
-    // What was enqueued behind it must not come out before it.
+    // A value enqueued after it must not come out before it.
     let behind = |entry: &Entry| (line.call[entry.insert as usize], returned(line, entry.remove));
     let behind = Earliest::new(queue.entries.iter().map(behind).collect());
     let until = queue.entries.iter().map(|entry| behind.after(line.ret[entry.insert as usize])).collect();
     unless_empty(queue, line, until)
 }
 
-/// The same for a stack.
+/// The deadlines for a stack.
 pub(in crate::engine::total_order::by_data_type) fn stack(stack: &Container, line: &Timeline) -> Vec<u32> {
-    // What was pushed before it must not come out from below it.
+    // A value pushed before it must not come out from below it.
     let taken = |entry: &&Entry| entry.remove != NONE;
     let below = stack.entries.iter().filter(taken).copied();
     let below = sort::sorted(below, |entry| line.ret[entry.insert as usize]);
@@ -31,13 +31,13 @@ pub(in crate::engine::total_order::by_data_type) fn stack(stack: &Container, lin
     unless_empty(stack, line, until)
 }
 
-/// The same for a priority queue, given its entries, the greatest value first.
+/// The deadlines for a priority queue, given its entries, the greatest value first.
 pub(in crate::engine::total_order::by_data_type) fn priority_queue(
     queue: &Container,
     line: &Timeline,
     descending: &[u32],
 ) -> Vec<u32> {
-    // Nothing less must come out while it is inside.
+    // No smaller value may come out while it is inside.
     let mut polls = Latest::new(line.end);
     let mut until = vec![NONE; queue.entries.len()];
     let is_equal = |&a: &u32, &b: &u32| queue.values[a as usize] == queue.values[b as usize];
@@ -78,7 +78,7 @@ pub(super) fn returned(line: &Timeline, item: u32) -> u32 {
 struct Earliest(Vec<(u32, u32)>);
 
 impl Earliest {
-    /// Of (call, return), the calls ascending.
+    /// Takes (call, return) pairs, sorted by call.
     fn new(mut operations: Vec<(u32, u32)>) -> Self {
         for place in (1..operations.len()).rev() {
             operations[place - 1].1 = operations[place].1.min(operations[place - 1].1);
@@ -93,7 +93,7 @@ impl Earliest {
     }
 }
 
-/// The same while operations come in any order: a Fenwick tree from the end.
+/// Like `Earliest`, for operations that come in any order: a Fenwick tree from the end.
 struct Latest(Vec<u32>);
 
 impl Latest {

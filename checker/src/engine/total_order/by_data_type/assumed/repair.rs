@@ -1,9 +1,9 @@
-//! Another choice of who took which insertion, where the first one leads to a conflict.
+//! Tries other pairings of removals and insertions when the first one leads to a conflict.
 //!
 //! # Algorithm
-//! Of the values in conflict, two insertions of one value exchange their removals, then two others, and so on breadth
-//! first, until nothing is in conflict among these values any more. Values that were repaired together once stay
-//! together, so that none is repaired for ever.
+//! Among the values in conflict, two insertions of one value exchange their removals, then two others, and so on breadth first,
+//! until these values have no conflict. Values that were once repaired together stay together, so that no value is repaired for
+//! ever.
 
 use super::super::container::{Container, Entry};
 use super::super::timeline::{NONE, Timeline};
@@ -13,14 +13,14 @@ use crate::history::{OpId, Value};
 use crate::spec::Decoder;
 use rustc_hash::FxHashSet;
 
-/// So many choices are tried for the values of one conflict.
+/// The number of choices tried for the values of one conflict.
 const CHOICES: usize = 256;
-/// So many insertions are repaired together.
+/// The most insertions that are repaired together.
 const ENTRIES: usize = 128;
-/// So many pairs of insertions are compared in all, before it is left to a search.
+/// The most pairs of insertions that are compared in all, before a search takes over.
 const PAIRS: usize = 1 << 23;
 
-/// What was in conflict with each other: values, and removals that found nothing.
+/// Groups that were in conflict with each other: values, and removals that found nothing.
 #[derive(Default)]
 pub(super) struct Repaired {
     together: Vec<(FxHashSet<Value>, FxHashSet<u32>)>,
@@ -28,7 +28,7 @@ pub(super) struct Repaired {
 }
 
 impl Repaired {
-    /// Changes the choice for the values in conflict; `false` if none of those tried is free of conflict.
+    /// Changes the choice for the values in conflict. Returns `false` if every choice tried has a conflict.
     pub(super) fn repair(
         &mut self,
         decoder: &mut Decoder<'_>,
@@ -131,8 +131,8 @@ fn set(container: &mut Container, removes: &[u32]) {
     }
 }
 
-/// Pairs of entries with the same value that may exchange their removals, and in which something happened at the same
-/// time: else the data type leaves no choice.
+/// Pairs of entries with the same value that may exchange their removals, and that have overlapping operations. Without overlap
+/// the data type leaves no choice.
 fn exchanges(container: &Container, line: &Timeline) -> Vec<(usize, usize)> {
     let may_take = |insert: u32, remove: u32| remove == NONE || !line.precedes(remove, insert);
     let at_once = |a: u32, b: u32| a != NONE && b != NONE && !line.precedes(a, b) && !line.precedes(b, a);

@@ -1,13 +1,14 @@
 //! Values that were inserted more than once: which insertion did a removal take?
 //!
 //! # Algorithm
-//! Removals choose in the order of their returns, among the insertions of their value that were called by then and that
-//! none took: from a stack the one that was pushed last before they were called, else the one that returned first.
+//! Removals choose in the order of their returns, among the insertions of their value that were called by then and are not taken
+//! yet. In a stack, a removal takes the insertion that was pushed last before its call. Otherwise it takes the one that returned
+//! first.
 //!
 //! # Why it is correct
-//! If a removal has no choice, there is no view: more returned by then than there were insertions to take from. The
-//! first choice takes nothing from later ones, for they could have had it as well. What is chosen is an
-//! assumption: a view of it is a view of what was recorded; if there is none, another choice may have one.
+//! If a removal has no choice, there is no view, because more removals had returned by then than there were insertions to take.
+//! The first choice takes nothing from later removals, because they could have had it as well. The choice is an assumption. A
+//! view of it is a view of the recorded history. If it has no view, another choice may have one.
 //!
 //! # Complexity
 //! O(n log n).
@@ -25,7 +26,7 @@ use std::collections::BinaryHeap;
 /// Pairs the removals of a container with its insertions.
 ///
 /// # Errors
-/// The violation that a pair shows: taken twice, before it was in, or from nowhere.
+/// The violation that a pair shows: a value was taken twice, before it was inserted, or without any insertion.
 pub(super) fn pair(
     kind: SpecKind,
     line: &Timeline,
@@ -64,7 +65,7 @@ fn pair_unique(
     Ok(())
 }
 
-/// Pairs removals with insertions, of which there is one an entry; gives the values that were inserted more than once.
+/// Pairs removals with insertions, of which each entry has one. Returns the values that were inserted more than once.
 ///
 /// # Errors
 /// The violation that a value was removed more often than inserted.
@@ -103,7 +104,7 @@ fn pair_repeated(
     Ok(repeated)
 }
 
-/// The items that are called before `last` returns, or before one of those that are returns, and so on.
+/// The items called before `last` returns, or before one of these items returns, and so on.
 fn until_quiet(line: &Timeline, mut items: Vec<u32>, last: u32) -> Vec<u32> {
     items.sort_unstable();
     let mut end = line.ret[last as usize];
@@ -117,7 +118,7 @@ fn until_quiet(line: &Timeline, mut items: Vec<u32>, last: u32) -> Vec<u32> {
     items
 }
 
-/// For each removal the entry that it takes; the error is the first that has no choice.
+/// The entry that each removal takes. The error is the first removal that has no choice.
 fn choose(
     kind: SpecKind,
     line: &Timeline,
@@ -158,7 +159,7 @@ impl Free {
         }
     }
 
-    /// The entry that a removal takes which was called at this moment.
+    /// The entry for a removal that was called at this moment.
     fn take(&mut self, call: u32) -> Option<u32> {
         match self {
             Self::First(heap) => heap.pop().map(|Reverse((_, entry))| entry),

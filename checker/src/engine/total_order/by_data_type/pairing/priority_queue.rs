@@ -12,9 +12,9 @@
 //! and no state is tried twice.
 //!
 //! # Why it is correct
-//! An insert hinders only polls of smaller values, so it can move to its return or to directly before a poll of its value. A poll that is legal
-//! hinders nothing that comes before the next insert of a greater value, so it can wait for the return of that. Of two waiting operations that do
-//! the same, the one that returns first can go first.
+//! An insert blocks only polls of smaller values, so it can move to its return or to directly before a poll of its value. A legal
+//! poll blocks nothing that comes before the next insert of a greater value, so it can wait for the return of that insert. Of two
+//! waiting operations with the same effect, the one that returns first can go first.
 //!
 //! # Complexity
 //! O(n 2^k) states for n operations with at most k in flight. Most histories need about one state for each insert.
@@ -25,7 +25,7 @@ use crate::limits::{Charged, Meter};
 use rustc_hash::FxHashSet;
 use std::collections::BTreeMap;
 
-/// So many moves are made for each operation, beside [`SOME`].
+/// This many moves are made for each operation, in addition to [`SOME`].
 const EACH: usize = 1 << 5;
 const SOME: usize = 1 << 20;
 
@@ -57,8 +57,8 @@ struct Search<'a> {
     order: Vec<u32>,
 }
 
-/// A view, or the return that none gets past. Values must be numbered in ascending order. `None` if an outcome is unknown, or if the search takes
-/// too long.
+/// A view, or the return that no order gets past. Values must be numbered in ascending order. `None` if an outcome is unknown, or
+/// if the search takes too long.
 pub(super) fn pair(line: &Timeline, does: &[Does], meter: &Meter) -> Option<Found> {
     let mut search = Search::new(line, does)?;
     let (mut seen, mut choices, mut furthest) = (FxHashSet::default(), Vec::new(), (0, 0));
@@ -170,7 +170,7 @@ impl<'a> Search<'a> {
         }
     }
 
-    /// Takes an item out of its slot, or puts it in. Says whether it was there.
+    /// Takes an item out of its slot, or puts it in. Returns whether it was there.
     fn flip(&mut self, item: u32) -> bool {
         let slot = &mut self.flying[self.items[item as usize].slot as usize];
         let was_there = *slot == item;

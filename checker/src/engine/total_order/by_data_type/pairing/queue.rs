@@ -1,14 +1,14 @@
-//! Queues: what goes in as the i-th comes out as the i-th.
+//! Queues: the i-th value that goes in is the i-th that comes out.
 //!
 //! # Problem
-//! Values that went in more than once, dequeues whose results were lost: which dequeue took which enqueue, if there is a
+//! Values may be enqueued more than once, and results of dequeues may be lost. Which dequeue took which enqueue, if there is a
 //! view at all?
 //!
 //! # Algorithm
-//! Breadth first, one completed dequeue a step, with the enqueue that it takes. Of the past it matters only which operations
-//! were taken. The next dequeue is one that was called before any that is left returned. Its enqueue must have been called
-//! by then, too; those that returned before it was called go out first, each by a lost dequeue. A dequeue that found nothing
-//! needs the queue empty: all that returned before it, or before the call of a dequeue that was taken, must be out.
+//! The search is breadth first. Each step takes one completed dequeue, with its enqueue. Only the set of operations taken so far
+//! matters. The next dequeue must be called before any remaining dequeue returned. Its enqueue must have been called by then,
+//! too. Enqueues that returned before that enqueue was called go out first, each by a lost dequeue. A dequeue that found nothing
+//! needs an empty queue: all enqueues that returned before it, or before the call of a dequeue that was taken, must be out.
 //!
 //! ```text
 //! enqueues   1   2   1   3        what is left when all dequeues are served stays in
@@ -17,17 +17,22 @@
 //! ```
 //!
 //! # Why it is correct
-//! **Sound.** An order of the enqueues and one of the dequeues, both true to time, are parts of one view unless a dequeue
-//! returned before the call of an enqueue of which it is not behind in step. For let time, the two orders, and each value's
-//! enqueue before its dequeue have a cycle, a shortest one: it leaves the dequeues once, from the k-th to the l-th enqueue,
-//! and the enqueues once, from the i-th to the j-th dequeue, with `l ≤ i` and `j ≤ k`. If `l ≤ k` that is the case above. Else
-//! `j < i`, so the i-th enqueue returned before the call of the j-th dequeue, and the k-th dequeue before that of the l-th
-//! enqueue, which is not after the return of the i-th: the k-th dequeue returned before the call of the j-th, but is behind it.
+//! **Sound.** Take an order of the enqueues and an order of the dequeues that both respect time. They are parts of one view
+//! unless the k-th dequeue returned before the call of the l-th enqueue for some `l ≤ k`. Suppose that time, the two orders, and
+//! each value's enqueue before its dequeue have a cycle, and take a shortest one. It leaves the dequeues once, from the k-th to
+//! the l-th enqueue, and the enqueues once, from the i-th to the j-th dequeue, with `l ≤ i` and `j ≤ k`. If `l ≤ k`, that is the
+//! case above. Otherwise `j < i`, so the i-th enqueue returned before the call of the j-th dequeue. The k-th dequeue returned
+//! before the call of the l-th enqueue, which is not after the return of the i-th. So the k-th dequeue returned before the call
+//! of the j-th, but is ordered after it, a contradiction.
 //!
-//! **Complete.** Some choices are as good as any other: of equal dequeues that may be next the first to return; of equal
-//! enqueues one that returns no later and lets no more go out before it; lost dequeues in the order of their calls, and only
-//! where something is in the way; a dequeue that finds nothing, as soon as it may. Of two states with the same dequeues, the
-//! one that took fewer enqueues can do all that the other can: it lets the lost dequeues take the rest.
+//! **Complete.** These choices are as good as any other:
+//! - Of equal dequeues that may be next, take the first to return.
+//! - Of equal enqueues, take one that returns no later and forces no more values out before it.
+//! - Use lost dequeues in the order of their calls, and only if a value is in the way.
+//! - Take a dequeue that finds nothing as soon as possible.
+//!
+//! Of two states with the same dequeues, the one that took fewer enqueues can do all that the other can, because the lost
+//! dequeues can take the rest.
 //!
 //! # Complexity
 //! For n operations, at most k of a kind at a time: O(n 4^k) states at worst, a few for each dequeue where values differ.
@@ -42,11 +47,11 @@ use crate::engine::total_order::interval_search::trail::{START, Trail};
 use crate::engine::total_order::interval_search::usage::UsageTable;
 use crate::limits::{Charged, Meter, Stop};
 
-/// So many states for each dequeue are looked at, beside [`SOME`].
+/// This many states are examined for each dequeue, in addition to [`SOME`].
 const EACH: usize = 1 << 11;
 const SOME: usize = 1 << 16;
 
-/// Which dequeue took which enqueue; `None` if it takes too much to say.
+/// Which dequeue took which enqueue. `None` if finding out takes too much work.
 pub(super) fn pair(line: &Timeline, does: &[Does], meter: &Meter) -> Option<Found> {
     let queue = Queue::new(line, does)?;
     Search { queue: &queue, usage: UsageTable::new(), sources: Vec::new() }.run(meter).ok()
@@ -56,7 +61,7 @@ pub(super) fn pair(line: &Timeline, does: &[Does], meter: &Meter) -> Option<Foun
 struct Queue {
     enqueues: Side,
     dequeues: Side,
-    /// Those that found nothing.
+    /// The dequeues that found nothing.
     empty: Side,
     /// The completed enqueues of each value.
     of_value: Vec<Vec<u32>>,
@@ -105,7 +110,7 @@ fn by_value<T>(members: Vec<(u32, T)>) -> Vec<Vec<T>> {
     lists
 }
 
-/// What was taken.
+/// The operations that were taken.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Debug)]
 struct State {
     dequeues: Taken,
@@ -122,13 +127,13 @@ struct State {
 enum Step {
     /// With a completed enqueue.
     Take { enqueue: u32, dequeue: u32 },
-    /// With the next pending enqueue of its value; what returned before its call goes out first.
+    /// With the next pending enqueue of its value. Enqueues that returned before its call go out first.
     TakePending { call: u32, dequeue: u32 },
-    /// It finds nothing; what returned before this moment goes out first.
+    /// It finds nothing. Enqueues that returned before this moment go out first.
     FindNothing { dequeue: u32, until: u32 },
 }
 
-/// A place to take a value from: how many go out before it, its return, its call, and the enqueue if it is no pending one.
+/// A possible source of a value: how many go out before it, its return, its call, and the enqueue unless it is pending.
 type Source = (u32, u32, u32, Option<u32>);
 
 struct Search<'a> {
@@ -196,7 +201,7 @@ impl Search<'_> {
             let step = Step::FindNothing { dequeue, until };
             let next = self.take(state, step, |_, _| ());
             if next.lost == state.lost {
-                // Nothing is lost by it.
+                // This choice loses no view.
                 found.clear();
                 found.push((next, step));
                 return;
@@ -211,7 +216,7 @@ impl Search<'_> {
                 continue;
             }
             self.find_sources(state, value, (bound, lost));
-            // What lets more go out before it must return earlier.
+            // A source that forces more values out before it must return earlier.
             let mut first = None;
             for &(_, ret, call, enqueue) in &self.sources {
                 if first.is_some_and(|first| first <= ret) {
@@ -227,7 +232,7 @@ impl Search<'_> {
         }
     }
 
-    /// The enqueues of a value that may be next, those first before which the least must go out.
+    /// The enqueues of a value that may be next, sorted by how many values must go out before them.
     fn find_sources(&mut self, state: &State, value: u32, (bound, lost): (u32, u32)) {
         let Self { queue: Queue { enqueues, of_value, pending, .. }, usage, sources } = self;
         sources.clear();
@@ -252,7 +257,7 @@ impl Search<'_> {
         let all = of_value.get(value as usize).map_or(&[][..], Vec::as_slice);
         for &enqueue in &all[all.partition_point(|&at| enqueues.is_reached(state.enqueues, at))..] {
             let (ret, call) = of(enqueue);
-            // Later ones let no less go out, and return later.
+            // Later enqueues force at least as many values out, and return later.
             if call >= bound.min(first) || !add(ret, call, Some(enqueue)) {
                 break;
             }
@@ -265,7 +270,8 @@ impl Search<'_> {
         sources.sort_unstable();
     }
 
-    /// Until which moment what returned must be out for a dequeue to find nothing; `None` if too much is in.
+    /// For a dequeue to find nothing, the enqueues that returned before this moment must be out. `None` if too many values are
+    /// inside.
     fn quiet(&self, state: &State, dequeue: u32, lost: u32) -> Option<u32> {
         let Queue { enqueues, dequeues, empty, lost: calls, .. } = self.queue;
         let used = |more: u32| (state.lost + more).checked_sub(1).map_or(0, |last| calls[last as usize].0);
@@ -282,7 +288,7 @@ impl Search<'_> {
         }
     }
 
-    /// What is taken behind a step; calls `cleared` with the enqueues that go out by lost dequeues, and these, by item.
+    /// The state after a step. Calls `cleared` with each enqueue that a lost dequeue takes, and that dequeue, by item.
     fn take(&self, state: &State, step: Step, mut cleared: impl FnMut(u32, u32)) -> State {
         let Queue { enqueues, dequeues, empty, lost, .. } = self.queue;
         let mut next = *state;
@@ -322,7 +328,7 @@ impl Search<'_> {
             return;
         }
         let enqueues = &self.queue.enqueues;
-        // Those with the same dequeues stand together, the ones with fewer enqueues first.
+        // States with the same dequeues are adjacent, the ones with fewer enqueues first.
         let (mut begin, mut kept, mut group) = (0, 0, None);
         for at in 0..next.len() {
             let state = next[at].0;
@@ -341,7 +347,7 @@ impl Search<'_> {
         next.truncate(kept);
     }
 
-    /// The enqueues that were taken, and what took them, by item.
+    /// The enqueues that were taken, and their dequeues, by item.
     fn pairs(&self, steps: &[Step]) -> Vec<(u32, u32)> {
         let Queue { enqueues, dequeues, pending, .. } = self.queue;
         let (mut state, mut pairs) = (State::default(), Vec::new());

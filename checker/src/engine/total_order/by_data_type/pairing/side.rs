@@ -1,7 +1,7 @@
 //! Operations of one kind, and which of them were taken, in two numbers.
 //!
-//! An operation that returned has been taken before any that was called later is. So of those called before the last one
-//! taken, only some that were in flight at its call can be left, and each of these has a slot of its own:
+//! An operation that has returned is taken before any operation that was called later. So of the operations called before the
+//! last one taken, only those in flight at its call can be left. Each of these has its own slot:
 //!
 //! ```text
 //! a ├──┤                    taken
@@ -13,20 +13,20 @@
 use super::super::timeline::{NONE, Timeline};
 use crate::bits::{has, members, with, without};
 
-/// More operations of one kind in flight are not told apart.
+/// The most operations of one kind that may be in flight at a time.
 const SLOTS: usize = 64;
 
 /// Which operations of a side were taken.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(super) struct Taken {
-    /// Behind the last one that was taken.
+    /// The index after the last operation that was taken.
     next: u32,
-    /// The slots of those before it that were not.
+    /// The slots of the earlier operations that were not taken.
     left: u64,
 }
 
 impl Taken {
-    /// How many.
+    /// The number of operations taken.
     pub(super) fn count(self) -> u32 {
         self.next - self.left.count_ones()
     }
@@ -40,7 +40,7 @@ pub(super) struct Side {
     pub ret: Vec<u32>,
     /// What each puts in or takes out, by number.
     pub value: Vec<u32>,
-    /// The earliest return from each on, and behind the last.
+    /// The earliest return from each operation on, with one more entry after the last.
     earliest: Vec<u32>,
     /// All returns, ascending.
     returns: Vec<u32>,
@@ -90,7 +90,7 @@ impl Side {
         self.item.len() as u32
     }
 
-    /// The bytes that it takes, about.
+    /// About how many bytes it takes.
     pub(super) fn bytes(&self) -> usize {
         (7 + self.width) * self.item.len() * size_of::<u32>()
     }
@@ -101,28 +101,28 @@ impl Side {
         at < taken.next
     }
 
-    /// Those that were passed over.
+    /// The operations that were passed over.
     #[inline]
     pub(super) fn left(&self, taken: Taken) -> impl Iterator<Item = u32> + '_ {
         let row = (taken.next as usize).saturating_sub(1) * self.width;
         members(taken.left).map(move |slot| self.holders[row + slot])
     }
 
-    /// Those that were not taken and are called before a moment; the last ones in the order of their calls.
+    /// The operations that were not taken and are called before a moment. The last ones are in the order of their calls.
     #[inline]
     pub(super) fn remaining(&self, taken: Taken, before: u32) -> impl Iterator<Item = u32> + '_ {
         let is_called = move |&at: &u32| self.call[at as usize] < before;
         self.left(taken).filter(is_called).chain((taken.next..self.len()).take_while(is_called))
     }
 
-    /// The first return of those that were not taken.
+    /// The first return of the operations that were not taken.
     #[inline]
     pub(super) fn first_return(&self, taken: Taken) -> u32 {
         let left = self.left(taken).map(|at| self.ret[at as usize]);
         left.fold(self.earliest[taken.next as usize], u32::min)
     }
 
-    /// How many of those that were not taken returned before a moment.
+    /// How many of the operations that were not taken returned before a moment.
     #[inline]
     pub(super) fn count_returned(&self, taken: Taken, before: u32) -> u32 {
         if before <= self.first_return(taken) {
@@ -132,7 +132,7 @@ impl Side {
         if before <= self.last_call(taken) {
             return self.left(taken).filter(is_early).count() as u32;
         }
-        // What was taken and has not returned is in flight still, so it holds its slot.
+        // An operation that was taken and has not returned is still in flight, so it holds its slot.
         let row = (taken.next as usize).saturating_sub(1) * self.width;
         let holders = (0..self.width).filter(|_| taken.next > 0).map(|slot| (slot, self.holders[row + slot]));
         let is_taken = |slot: usize, at: u32| at != NONE && !has(taken.left, slot);
@@ -141,13 +141,13 @@ impl Side {
         (returned + late) as u32 - taken.count()
     }
 
-    /// The last call of those that were taken; 0 if none was.
+    /// The last call of the operations that were taken, or 0 if none was.
     #[inline]
     pub(super) fn last_call(&self, taken: Taken) -> u32 {
         taken.next.checked_sub(1).map_or(0, |last| self.call[last as usize])
     }
 
-    /// With one more.
+    /// Takes one more operation.
     #[inline]
     pub(super) fn take(&self, mut taken: Taken, at: u32) -> Taken {
         if at < taken.next {
@@ -161,7 +161,7 @@ impl Side {
         taken
     }
 
-    /// Whether all that one has taken, the other has.
+    /// Whether `all` has taken every operation that `some` has taken.
     pub(super) fn is_within(&self, some: Taken, all: Taken) -> bool {
         let is_left = |at: u32| at >= some.next || has(some.left, self.slot[at as usize].into());
         some.next <= all.next && self.left(all).all(is_left)

@@ -1,17 +1,17 @@
-//! Stacks: what each operation did is settled when it returns, for all stacks at once that there can be by then.
+//! Stacks: the effect of each operation is settled when it returns, for all possible stacks at once.
 //!
 //! # Problem
-//! Values that were pushed more than once, pops whose results were lost: which pop took which push, if there is a view at all?
+//! Values may be pushed more than once, and results of pops may be lost. Which pop took which push, if there is a view at all?
 //!
 //! # Algorithm
-//! One pass over the calls and returns, with the [set](sets) of all stacks that there can be. In a stack, each value has the
-//! latest moment at which it can have been pushed. An operation finds its place when it returns:
+//! One pass over the calls and returns keeps the [set](sets) of all possible stacks. In a stack, each value has the latest moment
+//! at which it can have been pushed. An operation finds its place when it returns:
 //!
-//! - A push puts its value on top; or below values that can have been pushed after its call.
-//! - A pop takes the value from the top; or from below values that can have been pushed after its call. What else is in the way
-//!   must have been popped by others, in flight or lost, which are then settled *early*. Or it takes the value of a push in
-//!   flight, which goes in and out at once.
-//! - A pop that found nothing needs all that is there to be pushed after its call, or popped by others.
+//! - A push puts its value on top, or below values that can have been pushed after its call.
+//! - A pop takes the value from the top, or from below values that can have been pushed after its call. Other values in the way
+//!   must have been popped by other pops, in flight or lost, which are then settled *early*. Or the pop takes the value of a push
+//!   in flight, which goes in and out at once.
+//! - For a pop that found nothing, every value in the stack must be pushed after its call, or popped by others.
 //!
 //! ```text
 //! push(1)  ├────────┤          on top:      1
@@ -19,16 +19,17 @@
 //! pop = 2             ├──────────┤          1                                                      1
 //! ```
 //!
-//! Then the way is gone back: from a stack at the end, for each return, to one that there was before it.
+//! Then a backward pass starts from a final stack, and finds for each return a stack that was possible before it.
 //!
 //! # Why it is correct
-//! **Sound.** Let everything that is settled at a return, and is put or taken below some value, happen just before that
-//! value is pushed, at the latest moment that it can be; all else at the return. Each moment is after the call: that is the rule.
+//! **Sound.** Take the operations that are settled at a return. If one pushes or pops below some value, let it happen just before
+//! that value is pushed, at the latest possible moment. Let all others happen at the return. The rules ensure that each moment is
+//! after the call.
 //!
-//! **Complete.** Take a view, and let each push happen as late as its own return, the pushes above it and its pop allow, and
-//! each pop likewise. Then at each return the operations that are not settled are in flight, and those settled before their
-//! returns were needed for one that returned. What is left out can do no more than another stack can: one from which a lost pop,
-//! or a push of unknown outcome, took or gave something that was not needed yet.
+//! **Complete.** Take a view, and let each push happen as late as its own return, the pushes above it and its pop allow, and each
+//! pop likewise. Then at each return the operations that are not settled are in flight, and those settled before their returns
+//! were needed for one that returned. The pass leaves out a stack if a lost pop, or a push of unknown outcome, took or added a
+//! value that was not needed yet. Such a stack can do no more than another one.
 //!
 //! # Complexity
 //! For k clients, each return changes what was pushed since the operation was called, and the sets of all masks of operations
@@ -46,15 +47,15 @@ use crate::limits::{Charged, Meter, Stop};
 use rustc_hash::FxHashMap;
 use sets::{EMPTY_STACK, NO_STACK, Pushed, Set, Sets};
 
-/// So many sets for each operation are met, beside [`SOME`].
+/// This many sets may be visited for each operation, in addition to [`SOME`].
 const EACH: usize = 1 << 9;
 const SOME: usize = 1 << 16;
-/// So many operations are in flight at a time.
+/// The most operations in flight at a time.
 const SLOTS: usize = 64;
-/// So many values lie above a place that an operation finds below the top.
+/// The most values above a place that an operation finds below the top.
 const DEEP: usize = 400;
 
-/// Which pop took which push; `None` if it takes too much to say.
+/// Which pop took which push. `None` if finding out takes too much work.
 pub(super) fn pair(line: &Timeline, does: &[Does], meter: &Meter) -> Option<Found> {
     let mut pass = Pass::new(line, does, meter);
     let stuck = pass.run().ok()?;
@@ -64,7 +65,7 @@ pub(super) fn pair(line: &Timeline, does: &[Does], meter: &Meter) -> Option<Foun
     })
 }
 
-/// What was settled that the stacks do not tell.
+/// The settled operations that the stacks do not show.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 struct Settled {
     /// The slots of operations in flight.
@@ -75,10 +76,10 @@ struct Settled {
     pending: u32,
 }
 
-/// The stacks that there can be where these operations were settled.
+/// The possible stacks if these operations were settled.
 type Possible = (Settled, Set);
 
-/// A return: the item, its rank, and where the possibilities before it stand among all.
+/// A return: the item, its rank, and the position of the possibilities before it in the list of all.
 struct Return {
     item: u32,
     rank: u32,
@@ -92,7 +93,7 @@ struct Pass<'a> {
     does: &'a [Does],
     meter: &'a Meter,
     charged: Charged<'a>,
-    /// How many places were looked at: one return may look at many.
+    /// How many places were examined. One return may examine many.
     looks: usize,
     sets: Sets,
     usage: UsageTable,
@@ -116,8 +117,8 @@ struct Removal {
     value: u32,
 }
 
-/// A place in a stack: the set of what is from there on, before which moment others must have popped what is in the way,
-/// whether nothing was yet, and what is settled.
+/// A place in a stack: the set of stacks from there down, the moment before which others must have popped the values in the way,
+/// whether no value was in the way yet, and what is settled.
 type Place = (Set, u32, bool, Settled);
 
 impl<'a> Pass<'a> {
@@ -140,7 +141,7 @@ impl<'a> Pass<'a> {
         }
     }
 
-    /// Settles everything; gives the first item that cannot return, if there is one.
+    /// Settles everything. Returns the first item that cannot return, if there is one.
     fn run(&mut self) -> Result<Option<u32>, Stop> {
         for (rank, item, is_return) in self.line.events() {
             self.look()?;
@@ -170,7 +171,7 @@ impl<'a> Pass<'a> {
         Ok(None)
     }
 
-    /// Looks at the limits now and then, and at what it may take itself.
+    /// Checks the limits and its own budget from time to time.
     fn look(&mut self) -> Result<(), Stop> {
         self.looks += 1;
         if !self.looks.is_multiple_of(64) {
@@ -336,7 +337,7 @@ impl<'a> Pass<'a> {
         found
     }
 
-    /// Each stack once, where as little is settled as can be.
+    /// Keeps each stack once, with as few operations settled as possible.
     fn gather(&mut self, mut found: Vec<Possible>) -> Vec<Possible> {
         found.sort_unstable();
         let mut all: Vec<Possible> = Vec::with_capacity(found.len());

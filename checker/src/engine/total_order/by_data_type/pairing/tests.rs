@@ -14,8 +14,8 @@ use proptest::prelude::*;
 
 const MODEL: Model = Model::Linearizable;
 
-/// What an operation is made of: whether it inserts, its value, and when it takes effect; its interval around that, and
-/// whether it returned; another result.
+/// The parts of an operation: whether it inserts, its value, when it takes effect, its interval around that time, whether it
+/// returned, and an alternative result.
 type Raw = (bool, u8, u8, (u8, u8), u8, Option<u8>);
 
 fn raw(changes: f64) -> impl Strategy<Value = Raw> {
@@ -23,7 +23,7 @@ fn raw(changes: f64) -> impl Strategy<Value = Raw> {
     (any::<bool>(), 0..3_u8, 0..30_u8, (0..9_u8, 0..9_u8), 0..8_u8, changed)
 }
 
-/// A run of a container, each operation by a process of its own, in which a few removals tell something else.
+/// A run of a container, each operation by its own process, in which a few removals report another result.
 fn recorded(kind: SpecKind, mut raws: Vec<Raw>) -> History {
     raws.sort_by_key(|raw| raw.2);
     let (insert, remove) = match kind {
@@ -34,7 +34,7 @@ fn recorded(kind: SpecKind, mut raws: Vec<Raw>) -> History {
     let (mut builder, mut content) = (HistoryBuilder::new(), Vec::new());
     for (process, (inserts, value, moment, (before, behind), returned, changed)) in (0..).zip(raws) {
         let function = if inserts { insert } else { remove };
-        // Of those that did not return, every other one had no effect.
+        // Every other operation that did not return had no effect.
         let takes_effect = returned != 1;
         let value = match (inserts, changed) {
             (true, _) => {
@@ -106,7 +106,7 @@ fn agrees(kind: SpecKind, history: &History) -> Result<(), TestCaseError> {
     Ok(())
 }
 
-/// A slot that nobody had yet is no operation in flight.
+/// A slot that was never used is not an operation in flight.
 #[test]
 fn what_is_in_the_way_is_counted_once() {
     // Enqueue 1, and 0 around it; 0 comes out first, then another 0 of unknown outcome: a lost dequeue took the 1.

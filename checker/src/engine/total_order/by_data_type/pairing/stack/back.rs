@@ -1,7 +1,7 @@
 //! From a stack at the end back to the start: which pop took which push.
 //!
-//! At each return, one stack of those that there were before it leads to the one at hand; the search knows that there is one.
-//! Below what the operation has changed, both are in the same sets: so little of a stack is looked at.
+//! At each return, one of the stacks that were possible before it leads to the current one. The search guarantees that. Below the
+//! operation's change, both stacks are in the same sets, so only a small part of a stack is examined.
 
 use super::super::Does;
 use super::sets::{EMPTY_STACK, Pushed, Set};
@@ -13,9 +13,9 @@ use crate::engine::total_order::by_data_type::timeline::NONE;
 #[derive(Default)]
 struct Stack {
     values: Vec<Pushed>,
-    /// What pops each; [`NONE`] if it stays.
+    /// The pop of each value, or [`NONE`] if it stays.
     taker: Vec<u32>,
-    /// For each a set that has the stack up to it; [`NONE`] where none is known.
+    /// For each value, a set that has the stack up to it, or [`NONE`] if none is known.
     set: Vec<Set>,
 }
 
@@ -36,7 +36,7 @@ impl Stack {
 type Restored = Vec<(Pushed, u32)>;
 
 impl Pass<'_> {
-    /// The pushes and what popped them.
+    /// The pushes and their pops.
     pub(super) fn pairs(&mut self) -> Option<Vec<(u32, u32)>> {
         let (mut settled, mut set) = *self.now.first()?;
         let mut stack = Stack::default();
@@ -53,7 +53,7 @@ impl Pass<'_> {
         Some(pairs)
     }
 
-    /// Makes the stack one that there was before a return, and gives what was settled then.
+    /// Turns the stack into one that was possible before a return. Returns what was settled then.
     fn undo(
         &self,
         of: &Return,
@@ -90,7 +90,7 @@ impl Pass<'_> {
         }
     }
 
-    /// Takes out what a push has put in; gives what pops it.
+    /// Removes the value of a push, and returns its pop.
     fn undo_push(&self, of: &Return, value: u32, set: Set, stack: &mut Stack) -> Option<u32> {
         let call = self.line.call[of.item as usize];
         let mut until = of.rank;
@@ -98,7 +98,7 @@ impl Pass<'_> {
             if stack.values[at] == (Pushed { value, until }) {
                 let known = stack.set[at];
                 let (pushed, taker) = stack.remove(at);
-                // The sets above it had it in them.
+                // The sets above the value included it.
                 let above = stack.set[at..].to_vec();
                 stack.set[at..].fill(NONE);
                 if self.has(set, stack, stack.values.len()) {
@@ -116,7 +116,7 @@ impl Pass<'_> {
         None
     }
 
-    /// Puts back what a removal, and those that were settled with it, have taken; false if there is no way.
+    /// Puts back the values taken by a removal and by the operations settled with it. Returns false if that is impossible.
     fn undo_pop(
         &self,
         of: &Return,
@@ -161,7 +161,7 @@ impl Pass<'_> {
             .map(|slot| of.flight[slot])
             .chain(self.lost[settled.lost as usize..after.lost as usize].iter().map(|lost| lost.1))
             .collect();
-        // From the top down: what stays was pushed after the removal's call.
+        // From the top down: the values that stay were pushed after the removal's call.
         let (mut at, mut below, mut until) = (stack.values.len(), set, of.rank);
         loop {
             let mut restored = Vec::new();
@@ -179,7 +179,8 @@ impl Pass<'_> {
         }
     }
 
-    /// What was taken from a place, from the top down, so that the stack up to `at` was left; false if nothing fits.
+    /// Finds the values that were taken from a place, from the top down, so that the stack up to `at` was left. False if nothing
+    /// fits.
     fn restore(
         &self,
         (item, value): (u32, u32),

@@ -1,7 +1,8 @@
-//! Sets of stacks, as a diagram in which stacks share whatever is below a place: so many sets of possibilities, each at a
-//! depth of its own, cost their sum and not their product.
+//! Sets of stacks, as a diagram in which stacks share everything below a place. So several sets of possibilities, each at its own
+//! depth, cost their sum and not their product.
 //!
-//! A set is told by what can be on top, and for each of these by the set of what can be below. Equal sets have one number.
+//! A set is defined by its possible top values and, for each of these, the set of stacks below it. Equal sets have the same
+//! number.
 
 use crate::engine::total_order::interval_search::config::mix;
 use crate::limits;
@@ -23,7 +24,7 @@ pub(super) struct Pushed {
     pub until: u32,
 }
 
-/// What is on top, and the set of what is below it.
+/// A top value, and the set of stacks below it.
 pub(super) type Entry = (Pushed, Set);
 
 #[derive(Clone, Copy, Debug)]
@@ -42,7 +43,7 @@ pub(super) struct Sets {
     table: HashTable<Set>,
     joined: FxHashMap<(Set, Set), Set>,
     apart: FxHashMap<(Set, Set), Set>,
-    /// Pairs under way: nothing recurses over stacks, which may be deep.
+    /// Pairs being evaluated. There is no recursion, because stacks may be deep.
     todo: Vec<(Set, Set)>,
     /// Room for the entries of a new set.
     room: Vec<Entry>,
@@ -73,7 +74,7 @@ impl Sets {
         self.nodes.len()
     }
 
-    /// The bytes that they take, about.
+    /// About how many bytes the sets take.
     pub(super) fn bytes(&self) -> usize {
         self.nodes.capacity() * (size_of::<Node>() + 5)
             + self.entries.capacity() * size_of::<Entry>()
@@ -85,13 +86,13 @@ impl Sets {
         self.nodes[set as usize].empty
     }
 
-    /// What can be on top, ascending.
+    /// The possible top values, ascending.
     pub(super) fn entries(&self, set: Set) -> &[Entry] {
         let Node { first, length, .. } = self.nodes[set as usize];
         &self.entries[first as usize..][..length as usize]
     }
 
-    /// What is below something in the stacks that have it on top.
+    /// The set of stacks below a given top value.
     pub(super) fn below(&self, set: Set, top: Pushed) -> Option<Set> {
         let entries = self.entries(set);
         entries.binary_search_by_key(&top, |entry| entry.0).ok().map(|at| entries[at].1)
@@ -116,7 +117,7 @@ impl Sets {
         if self.room.len() == length as usize { set } else { self.intern(empty) }
     }
 
-    /// The stacks of both. Of stacks with the same values those are left out that must have been pushed earlier.
+    /// The union of two sets. Of stacks with the same values, it leaves out the ones that must have been pushed earlier.
     pub(super) fn join(&mut self, a: Set, b: Set) -> Set {
         self.evaluate((a, b), Self::joined, |sets, (a, b)| {
             sets.room.clear();
@@ -157,7 +158,7 @@ impl Sets {
         })
     }
 
-    /// The stacks of the first set without those that the second one has, or the same pushed no earlier.
+    /// The stacks of the first set, without those that the second has too, or has with the same values pushed no earlier.
     pub(super) fn subtract(&mut self, a: Set, b: Set) -> Set {
         self.evaluate((a, b), Self::apart, |sets, (a, b)| {
             sets.room.clear();
@@ -180,7 +181,7 @@ impl Sets {
         })
     }
 
-    /// Evaluates a function of two sets, those first that it needs to know.
+    /// Evaluates a function of two sets, starting with the pairs that it depends on.
     fn evaluate(
         &mut self,
         pair: (Set, Set),
@@ -227,7 +228,7 @@ impl Sets {
         range.clone().next().map(|at| self.entries[at])
     }
 
-    /// The set with the entries that stand in `room`.
+    /// The set with the entries in `room`.
     fn intern(&mut self, empty: bool) -> Set {
         let Self { nodes, entries, table, room, .. } = self;
         let of = |node: &Node| &entries[node.first as usize..][..node.length as usize];
@@ -280,7 +281,7 @@ mod tests {
         let two = set(&mut sets, &[a, c]);
         let rest = sets.subtract(all, two);
         assert_eq!(rest, set(&mut sets, &[&[], b]));
-        // Pushed later, it can do all that the other can.
+        // The stack that is pushed later can do all that the other can.
         assert_eq!(set(&mut sets, &[&[(1, 5)], &[(1, 4)]]), set(&mut sets, &[&[(1, 5)]]));
         let late = set(&mut sets, &[&[(1, 5)]]);
         let early = set(&mut sets, &[&[(1, 4)]]);
