@@ -1,7 +1,7 @@
 //! Histories of a data type that its user defines.
 //!
-//! Their operations are [calls](Function::Call): any name, any arguments, any result. What these mean is for a [`CustomType`] to
-//! say, which goes along with the history, and with every part of it.
+//! Their operations are [calls](Function::Call) with any name, arguments and result. A [`CustomType`] defines what these mean. It
+//! is attached to the history, and to every part of it.
 
 use super::{Datum, Function, History, KeyId, Micro, NEVER, OpId, Outcome, Value};
 use rustc_hash::FxHashMap;
@@ -11,7 +11,7 @@ use std::sync::{Arc, OnceLock};
 /// A function with its arguments, as it was recorded.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct CustomCall {
-    /// Who called; null where the type does not ask for that.
+    /// The caller, or null if the type does not need it.
     pub process: Datum,
     /// The function's name.
     pub function: Datum,
@@ -24,14 +24,14 @@ pub struct CustomCall {
 /// What a call may know of the history's clock.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct CallTimes {
-    /// From when on what it does may end.
+    /// The time from which its effect may end.
     pub until: Option<i64>,
     /// It has returned by this time. [`NEVER`] where that is not known, or where no call of the history has an `until`.
     pub end: i64,
 }
 
 impl CallTimes {
-    /// Those of a call that knows nothing of the clock.
+    /// The times of a call that knows nothing of the clock.
     pub const NONE: Self = Self { until: None, end: NEVER };
 }
 
@@ -46,17 +46,17 @@ pub struct CustomFault {
 
 /// What the calls of a history mean. States are JSON values.
 ///
-/// Each history has an instance of its own, so that a fault in one concerns no other.
+/// Each history has its own instance, so that a fault in one does not affect another.
 pub trait CustomType: Debug + Send + Sync {
-    /// The state before every call. `given` is what the history's header, or the command line, says it is; null where they say
-    /// nothing.
+    /// The state before every call. `given` is the initial value from the history's header or the command line, or null if they
+    /// give none.
     fn initial(&self, given: &Datum) -> Datum;
 
     /// Appends to `next` every state that the call may leave when it runs in `state` and answers `result`; `None` = the answer is
     /// not known, any will do. Must be a function of its arguments alone.
     fn step(&self, state: &Datum, call: &CustomCall, result: Option<&Datum>, next: &mut Vec<Datum>);
 
-    /// The same for a type in which things expire. A later `end` must never allow less.
+    /// Like `step`, for a type in which things expire. A later `end` must never allow less.
     fn timed_step(
         &self,
         state: &Datum,
@@ -84,10 +84,10 @@ pub trait CustomType: Debug + Send + Sync {
         None
     }
 
-    /// What went wrong in the definition itself, if something did: then no verdict counts.
+    /// The fault in the definition itself, if there was one. Then no verdict is valid.
     fn fault(&self) -> Option<&CustomFault>;
 
-    /// Whether it matters who calls.
+    /// Whether it matters which process calls.
     fn asks_process(&self) -> bool;
 
     /// Whether the recorded key matters, and not only the part of the object that the call works on.
@@ -102,11 +102,11 @@ pub trait CustomType: Debug + Send + Sync {
 pub(crate) struct Defined {
     pub(crate) of: Arc<dyn CustomType>,
     pub(crate) data: Arc<FxHashMap<Value, Datum>>,
-    /// The history in the terms of a built-in type, once somebody has asked.
+    /// The history in the terms of a built-in type, computed on first use.
     pub(crate) known_as: KnownAs,
 }
 
-/// What a history is found to be in other terms. A clone may become a part of the history, and has to find out anew.
+/// A cache of the history in other terms. A clone may become a part of the history, so it has to compute this again.
 #[derive(Default, Debug)]
 pub(crate) struct KnownAs(OnceLock<Option<Box<History>>>);
 
@@ -117,7 +117,7 @@ impl Clone for KnownAs {
 }
 
 impl KnownAs {
-    /// The history in other terms, found out at the first call.
+    /// The history in other terms, computed at the first call.
     pub(crate) fn get_or_find(&self, find: impl FnOnce() -> Option<History>) -> Option<&History> {
         self.0.get_or_init(|| find().map(Box::new)).as_deref()
     }
@@ -135,7 +135,7 @@ pub fn custom_call(whole: KeyId, [name, key, argument, result]: [Value; PARTS]) 
 }
 
 impl History {
-    /// The same history, its calls to be judged by this data type.
+    /// This history, with its calls to be checked by this data type.
     ///
     /// # Complexity
     /// Linear in the operations; the type is asked once for each different call.
@@ -159,7 +159,7 @@ impl History {
         self.custom.as_ref().map(|defined| &defined.of)
     }
 
-    /// The same, with the values that its operations name.
+    /// The user's data type, with the values that the history's operations name.
     pub(crate) fn defined(&self) -> Option<&Defined> {
         self.custom.as_ref()
     }
@@ -196,7 +196,7 @@ impl History {
         Some(parts)
     }
 
-    /// Who calls, where the data type asks for that; else null.
+    /// The caller, if the data type needs it. Otherwise null.
     pub(crate) fn caller(&self, op: OpId) -> Value {
         match &self.custom {
             Some(defined) if defined.of.asks_process() => self.process_name(self.process(op)),

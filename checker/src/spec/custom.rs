@@ -1,7 +1,7 @@
 //! A data type that its user defines.
 //!
-//! The user's code is asked once for each state and call ([`Interned`] remembers), so a search meets numbers here as it does for
-//! the built-in types. A fault in the definition ends the search at the next step.
+//! The user's code is called once for each state and call ([`Interned`] caches the results), so a search works with numbers here,
+//! as it does for the built-in types. A fault in the definition ends the search at the next step.
 
 mod register;
 
@@ -26,7 +26,7 @@ pub struct Custom {
 pub struct CustomOp([Value; 4], CallTimes);
 
 impl Custom {
-    /// The same, with another instance of the definition.
+    /// This specification with another instance of the definition.
     fn with(mut self, of: Arc<dyn CustomType>) -> Self {
         self.defined.of = of;
         self
@@ -108,7 +108,7 @@ impl RecordedSpec for Custom {
     }
 }
 
-/// Ends a search whose data type is at fault.
+/// Ends a search if the definition of its data type has a fault.
 struct Watched<'a> {
     machine: Interned<'a, Custom>,
     defined: &'a Defined,
@@ -121,7 +121,7 @@ impl Machine for Watched<'_> {
 
     fn step(&self, state: u32, action: u32) -> Result<NextStates, Stop> {
         let next = self.machine.step(state, action)?;
-        // Only where nothing is legal can the definition have failed.
+        // The definition can have failed only if no next state is legal.
         if next == NextStates::None && self.defined.of.fault().is_some() {
             return Err(Stop::Interrupted);
         }

@@ -1,4 +1,4 @@
-//! Data types whose calls go by name. Each is one file in `named/types/`, and one line in the list of [`SpecKind`].
+//! Data types with named calls. Each is one file in `named/types/`, and one line in the list of [`SpecKind`].
 //!
 //! The file holds a [`Definition`]: the state, each call with its arguments, its answers and the names that people give it, a picture
 //! of the state, and examples. Readers, searches, the verifier, reports and `tribunal specs` work from the definition alone.
@@ -8,7 +8,7 @@
 //! | `definition` | what a type's file says |
 //! | `table` | the state of every such type |
 //! | `call`, `returns`, `value` | what a call takes, and how it says what it may answer |
-//! | `recorded` | how a call stands in a history |
+//! | `recorded` | how a call is stored in a history |
 //! | `declared` | the calls of a type that its user defines, for the readers |
 //! | `simulated` | an object that a generator can call |
 //!
@@ -106,7 +106,7 @@ impl SequentialSpec for Named {
 }
 
 impl RecordedSpec for Named {
-    /// One of the types that it is: [`of_kind`](RecordedSpec::of_kind) makes the others.
+    /// One of the kinds that it stands for. [`of_kind`](RecordedSpec::of_kind) makes the others.
     const KIND: SpecKind = SpecKind::Deque;
     const FUNCTIONS: &'static [Function] = &[Function::Call];
 
@@ -150,7 +150,7 @@ impl RecordedSpec for Named {
             return Err(decoder.bad_value(op, name, "a call of the data type that the history was read as"));
         };
         let CallTimes { until, end } = history.call_times(op);
-        // What does not matter is left out, because a search saves work on calls that are equal.
+        // Fields that do not matter are left out, because a search saves work on equal calls.
         let invocation = Invocation {
             row,
             process: if definition.asks_process {

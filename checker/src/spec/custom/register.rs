@@ -1,10 +1,10 @@
 //! Finds registers among the data types that users define.
 //!
-//! Much of what is defined by hand is a register under other names: some calls find a state, some leave one, whatever was there
-//! before. Such histories need no search over an unknown type: as histories of registers they are judged by all that is known of
-//! these.
+//! Many user-defined types are a register under other names: some calls find a state, and some set one, whatever was there
+//! before. Such histories need no search over an unknown type. They are checked as histories of registers, with all the
+//! procedures for these.
 //!
-//! All states that the calls can reach are walked through, as long as they are few. Every call must then be one of these:
+//! All states that the calls can reach are visited, as long as they are few. Every call must then be one of these:
 //!
 //! ```text
 //!              legal in       leaves                     as a register
@@ -29,7 +29,7 @@ use crate::limits;
 use crate::spec::{Decoder, Object, RecordedSpec, SequentialSpec};
 use rustc_hash::FxHashMap;
 
-/// Steps that any history may take to find out.
+/// The number of steps that any history may spend on this test.
 const STEPS: usize = 64;
 
 /// What a call does to a register; states by number.
@@ -46,7 +46,7 @@ enum Role {
 
 type Action = (CustomOp, Option<Value>);
 
-/// The history as one of registers, operation for operation; `None` if its type is none, or has many states.
+/// The history as a history of registers, operation for operation. `None` if its type is not a register, or has many states.
 pub(crate) fn as_register(history: &History) -> Option<&History> {
     history.defined()?.known_as.get_or_find(|| find(history))
 }
@@ -56,7 +56,7 @@ fn find(history: &History) -> Option<History> {
     if history.initial_values().len() > 0 || history.has_latest() || history.crashes().next().is_some() {
         return None;
     }
-    // What goes wrong in states that no order of the history leads to is no fault.
+    // An error in a state that no order of the history reaches is not a fault.
     let spec = Custom::of_object(history, Object::Whole).ok()?.with(of.clone());
     let mut decoder = Decoder::new(history);
     let mut numbers: FxHashMap<Action, usize> = FxHashMap::default();
@@ -92,7 +92,7 @@ fn table(spec: &Custom, actions: &[Action], steps: usize) -> Option<Vec<Vec<Opti
     let (mut at, mut next) = (0, Vec::new());
     while at < states.len() {
         for ((op, ret), row) in actions.iter().zip(&mut table) {
-            // Every state that is known will be asked about every action.
+            // Every action will be tried in every known state.
             if states.len() * actions.len() > steps {
                 return None;
             }
@@ -110,7 +110,7 @@ fn table(spec: &Custom, actions: &[Action], steps: usize) -> Option<Vec<Vec<Opti
             row.push(after);
         }
         at += 1;
-        // Most types that are none show it in their first states.
+        // Most types that are not registers show that in their first states.
         if at.is_power_of_two() && !table.iter().all(|row| may_have_a_role(row)) {
             return None;
         }
@@ -118,8 +118,8 @@ fn table(spec: &Custom, actions: &[Action], steps: usize) -> Option<Vec<Vec<Opti
     Some(table)
 }
 
-/// Whether an action may turn out to be one of a register, as far as states have been seen: one that was legal in none of them may be so
-/// in another.
+/// Whether an action may still be a register action, given the states seen so far. An action that was legal in none of them may
+/// be legal in another.
 fn may_have_a_role(row: &[Option<u32>]) -> bool {
     row.iter().all(Option::is_none) || role(row).is_some()
 }
@@ -175,7 +175,7 @@ fn rewritten(history: &History, role: &dyn Fn(usize) -> Role) -> Option<History>
             ..Operation::new(process, function, &micros)
         };
         let copy = builder.push(&operation).ok()?;
-        // What it has read is for the definition to say.
+        // Only the definition can say what it has read.
         if history.level(op) == OperationLevel::MonotonicReads {
             return None;
         }

@@ -1,6 +1,6 @@
 //! A call of a data type: what it takes and sees, and how it says what it may answer.
 //!
-//! A call lists each answer that it may give with the state that it leaves then. So one function tells whether a recorded answer is
+//! A call lists each answer that it may give, with the resulting state. So one function decides whether a recorded answer is
 //! legal, what a call of unknown outcome may have done, and what a wrong call should have answered.
 
 use super::returns::Returns;
@@ -14,7 +14,7 @@ use std::ops::Range;
 pub(super) enum Effect {
     /// Nothing.
     Looks,
-    /// Nothing where it answers no, nothing or 0.
+    /// Nothing if it answers no, nothing or 0.
     Tries,
     /// Anything.
     Changes,
@@ -27,9 +27,9 @@ pub(super) enum Effect {
 pub struct Call {
     /// The name that tribunal writes.
     pub name: &'static str,
-    /// Other names that people give it, with blanks between them; in small letters without `_` and `-`.
+    /// Other names that people give it, separated by spaces, in lower case and without `_` and `-`.
     pub also: &'static str,
-    /// Its arguments. One stands in `value`; several stand there as a list.
+    /// Its arguments. `value` holds a single argument directly, and several as a list.
     pub parameters: &'static [Parameter],
     /// The kind of its answer.
     pub returns: Returns,
@@ -37,9 +37,9 @@ pub struct Call {
     pub meaning: &'static str,
     /// In a type whose keys are one object: it names no key.
     pub is_on_all: bool,
-    /// It may say in `until` when what it did ends.
+    /// It may say in `until` when its effect ends.
     pub expires: bool,
-    /// Words that mean this call, and no other, where a history also has one of the words behind them.
+    /// Pairs of words. The first means this call, and no other, if a history also has one of the words in the second.
     pub(super) beside: &'static [(&'static str, &'static str)],
     pub(super) effect: Effect,
     pub(super) step: fn(&mut Step<'_>),
@@ -86,7 +86,7 @@ impl Call {
         Self { expires: true, ..self }
     }
 
-    /// Whether people call it so. The word is in small letters without `_` and `-`.
+    /// Whether this word is one of its names. The word is in lower case, without `_` and `-`.
     #[must_use]
     pub fn is_called(&self, word: &str) -> bool {
         self.name.bytes().filter(|&byte| byte != b'-').eq(word.bytes())
@@ -161,7 +161,7 @@ pub struct Parameter {
 }
 
 impl Parameter {
-    /// What is put in.
+    /// The value that a call stores.
     pub(super) const VALUE: Self =
         Self::new("value", "new newvalue item element member data body messagebody");
 
@@ -197,12 +197,12 @@ impl Parameter {
 pub(crate) struct Invocation {
     /// Its place among the calls of its type.
     pub(crate) row: usize,
-    /// Who calls; null where the type does not ask.
+    /// The caller, or null if the type does not need it.
     pub(crate) process: Datum,
     /// Null where each key is an object of its own.
     pub(crate) key: Datum,
     pub(crate) argument: Datum,
-    /// From when on what it does may end.
+    /// The time from which its effect may end.
     pub(crate) until: Option<i64>,
     /// It has returned by this time.
     pub(crate) end: i64,

@@ -148,7 +148,7 @@ fn parameter(told: &Datum) -> Result<Parameter, String> {
     Ok(if flag(told, "optional")? { parameter.optional() } else { parameter })
 }
 
-/// The name of an object that has no other members than these.
+/// The name of an object, which may have no members other than these.
 fn named(told: &Datum, known: &[&str]) -> Result<&'static str, String> {
     let Datum::Map(members) = told else {
         return Err(format!("found {told}, expected #{{ name: \"…\" }}"));
@@ -168,7 +168,7 @@ fn also(told: &Datum, name: &str) -> Result<&'static str, String> {
     Ok(words(text(told, "also")?.split_whitespace().chain((!is_plain).then_some(name))))
 }
 
-/// Words as readers compare them: in small letters without joints.
+/// Words as readers compare them: in lower case, without separators.
 fn words<'a>(words: impl IntoIterator<Item = &'a str>) -> &'static str {
     let plain = |word: &str| word.replace(['_', '-', ' ', ':', '.'], "").to_lowercase();
     words.into_iter().map(plain).collect::<Vec<_>>().join(" ").leak()

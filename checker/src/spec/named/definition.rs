@@ -8,12 +8,12 @@ use crate::history::Datum;
 /// The call that a word stands for, given which other words a history has.
 type Dialect = fn(&str, &dyn Fn(&str) -> bool) -> Option<&'static str>;
 
-/// A data type whose calls go by name.
+/// A data type with named calls.
 #[derive(Debug)]
 pub struct Definition {
     /// What it is, in one line.
     pub description: &'static str,
-    /// What a user should know beside its calls, as lines.
+    /// Notes for the user in addition to its calls, as lines.
     pub notes: &'static str,
     /// What an initial value must be.
     pub starts_with: &'static str,
@@ -21,13 +21,13 @@ pub struct Definition {
     pub examples: &'static [Example],
     /// All keys together are one object. Otherwise each key is an object of its own.
     pub is_whole: bool,
-    /// What the words mean that differ from language to language, such as `pop`.
+    /// The meaning of words that differ from language to language, such as `pop`.
     pub dialect: Dialect,
-    /// Words of which a history needs one to be taken for this type without its name; `None`: it needs none.
+    /// A history needs one of these words to be detected as this type without its name. `None` if it needs none.
     pub shown_by: Option<&'static [&'static str]>,
     /// Why an answer is wrong, as a clause such as `the lock was free`. Without one, reports name the right answers.
     pub explain: fn(&Misfit<'_>) -> Option<String>,
-    /// A user defines it, in the file that `description` names. It then tells how calls are read, and not what they do.
+    /// A user defines it, in the file that `description` names. The definition then says how calls are read, not what they do.
     pub is_own: bool,
     /// Its calls, in groups that types may share.
     pub(super) calls: &'static [&'static [Call]],
@@ -35,18 +35,18 @@ pub struct Definition {
     pub(super) initial: fn(&Datum) -> Option<Table>,
     /// A state, for people: each thing in it.
     pub(crate) picture: fn(&Table) -> Vec<String>,
-    /// It matters who calls.
+    /// It matters which process calls.
     pub(super) asks_process: bool,
     /// The argument that names a part of the object, such as a field. Calls on different parts, or on different keys, must commute.
     pub(super) part: &'static str,
     /// Runs a call. An object that may change by itself runs it in each state that it may have gone to.
     pub(super) around: fn(&mut Step<'_>),
-    /// Whether a call that changes nothing may still settle, with this answer, something that the state had left open.
+    /// Whether a call that changes nothing may still, with this answer, decide something that the state had left open.
     pub(super) learns: fn(&Datum) -> bool,
 }
 
 impl Definition {
-    /// What holds where a type says nothing else.
+    /// The defaults for a type.
     pub(super) const USUAL: Self = Self {
         description: "",
         notes: "",
@@ -66,7 +66,7 @@ impl Definition {
         learns: |_| false,
     };
 
-    /// Its calls. Where people's word stands for several, readers take the first that fits arguments and answers.
+    /// Its calls. If a word stands for several, readers take the first that fits the arguments and answers.
     pub fn calls(&self) -> impl Iterator<Item = &'static Call> + use<> {
         self.calls.iter().copied().flatten()
     }
@@ -77,7 +77,8 @@ impl Definition {
         self.calls().find(|call| call.name == name)
     }
 
-    /// The one call that a word stands for, if the other words of the history settle that. `has` tells whether it has a word.
+    /// The one call that a word stands for, if the other words of the history decide that. `has` returns whether the history has
+    /// a word.
     #[must_use]
     pub fn meant(&self, word: &str, has: &dyn Fn(&str) -> bool) -> Option<&'static str> {
         let fits = |(own, others): &(&str, &str)| *own == word && others.split_whitespace().any(has);

@@ -1,4 +1,4 @@
-//! How a call stands in a history.
+//! How a call is stored in a history.
 //!
 //! It is a [`Function::Call`] with name, key, argument and result. Two flags tell the rest of the checker what it needs without the
 //! definition: `shared` says that the call only looks, and its yes or no says whether it may have changed something.
@@ -52,7 +52,7 @@ pub fn record_answer(
     }
 }
 
-/// Makes an `arrive` and a `leave` of each call that waits for others. The leaves stand behind all other operations.
+/// Splits each call that waits for others into an `arrive` and a `leave`. The leaves come after all other operations.
 ///
 /// # Errors
 /// If the history gets too long.
@@ -66,7 +66,7 @@ pub fn split_waits(definition: &Definition, builder: &mut HistoryBuilder) -> Res
 
 /// A note about what a check of the history leaves out: how long a key lived, where no `until` says when it may expire.
 ///
-/// A `ttl` cannot stand for that. It counts on the store's clock, in a unit that the history does not name.
+/// A `ttl` cannot replace `until`. It counts on the store's clock, in a unit that the history does not name.
 #[must_use]
 pub fn unchecked(definition: &Definition, history: &History) -> Option<String> {
     let expiring = definition.calls().filter(|call| call.expires);
@@ -88,7 +88,8 @@ pub fn unchecked(definition: &Definition, history: &History) -> Option<String> {
     ))
 }
 
-/// A call for people: `write-if(x, a, expected 3) → ok`. `None` if the history is of no such type. `clip` gets each text of the user's.
+/// A call for people: `write-if(x, a, expected 3) → ok`. `None` if the history is of no such type. `clip` is applied to each text
+/// from the user.
 #[must_use]
 pub fn describe(history: &History, op: OpId, clip: &dyn Fn(&str) -> String) -> Option<String> {
     if history.function(op) != Function::Call || history.custom_type().is_some() {

@@ -13,7 +13,7 @@ pub enum Returns {
     YesOrNo,
     /// True or false. Without an answer it is true.
     Done,
-    /// The same, or a number in the place of true.
+    /// Like `Done`, or a number in the place of true.
     DoneOrNumber,
     /// An integer.
     Number,
@@ -25,11 +25,11 @@ pub enum Returns {
     Set,
     /// A list of `[key, value]` in any order, or an object.
     Entries,
-    /// `[value, version]`, or null. The version is null where it was not told.
+    /// `[value, version]`, or null. The version is null if it was not reported.
     Versioned,
     /// True, or `{"version": the new one}`.
     Version,
-    /// The same; or false, or `{"found": the version that was there}`, which is null where the key was missing.
+    /// Like `Version`, or false, or `{"found": the version that was there}`, where the version is null if the key was missing.
     Conditional,
 }
 

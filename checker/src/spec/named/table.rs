@@ -1,4 +1,4 @@
-//! The state of a type whose calls go by name: an ordered map that is never changed in place.
+//! The state of a type with named calls: an ordered map that is never changed in place.
 //!
 //! # Problem
 //! A search keeps many states, and asks whether it has met one before. A copy of a long queue for each step would take quadratic time.
@@ -9,8 +9,8 @@
 //! tree deep; nothing that can be seen from outside depends on them.
 //!
 //! # Complexity
-//! A copy and a hash take O(1); a look-up, a change, a rank and the removal of a range take O(log n), expected. Equality is exact, and
-//! passes over what two tables share.
+//! A copy and a hash take O(1). A look-up, a change, a rank and the removal of a range take expected O(log n). Equality is exact,
+//! and skips the parts that two tables share.
 
 use crate::history::Datum;
 use rustc_hash::FxBuildHasher;
@@ -22,7 +22,7 @@ use std::sync::{Arc, LazyLock};
 static PRIORITIES: LazyLock<RandomState> = LazyLock::new(RandomState::new);
 static SEED: LazyLock<u64> = LazyLock::new(|| PRIORITIES.hash_one(()));
 
-/// The priority of a key. Null is the cell that types change most often, so it stands at the root.
+/// The priority of a key. Null is the cell that types change most often, so it is at the root.
 fn priority(key: &Datum) -> u64 {
     let mix = |word: u64| {
         let word = (word ^ *SEED).wrapping_mul(0x9e37_79b9_7f4a_7c15);
@@ -106,7 +106,7 @@ impl Table {
         }
     }
 
-    /// The entry that has so many before it.
+    /// The entry with `place` entries before it.
     pub(crate) fn at(&self, mut place: usize) -> Option<(&Datum, &Datum)> {
         let mut node = self.0.as_ref()?;
         loop {
@@ -237,7 +237,7 @@ impl Table {
         if let Some(&Datum::Int(count)) = self.get(key) { count } else { 0 }
     }
 
-    /// The table in which the number of a key is greater by so much. A key that comes to 0 is left out.
+    /// The table with `more` added to the number of a key. A key whose number becomes 0 is left out.
     pub(crate) fn add(&self, key: &Datum, more: i64) -> Self {
         match self.count(key).saturating_add(more) {
             0 => self.without(key),

@@ -1,4 +1,4 @@
-//! One file a data type. Each has a `DEFINITION`; `latch.rs` is the shortest to begin from.
+//! One file for each data type. Each has a `DEFINITION`. `latch.rs` is the shortest one to start from.
 
 pub(in crate::spec) mod barrier;
 pub(in crate::spec) mod deque;
@@ -13,7 +13,7 @@ pub(in crate::spec) mod tagged_register;
 pub(in crate::spec) mod versioned_register;
 pub(in crate::spec) mod work_queue;
 
-/// What a definition is written with.
+/// The items that definitions use.
 mod prelude {
     pub(super) use crate::history::Datum;
     pub(super) use crate::spec::named::call::Effect::{Changes, Looks, Tries, Waits};

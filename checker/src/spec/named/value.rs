@@ -49,7 +49,7 @@ pub(crate) fn items(list: &Datum) -> &[Datum] {
     if let Datum::List(items) = list { items } else { &[] }
 }
 
-/// A value for people: a text stands without its quotes.
+/// A value for people. A text is shown without its quotes.
 pub(crate) fn plain(value: &Datum) -> String {
     match value {
         Datum::Text(text) if !text.is_empty() => text.to_string(),
