@@ -22,14 +22,14 @@ use tribunal_formats::columns::Cell;
 
 /// A column of a batch.
 pub(crate) enum Column<'a> {
-    /// No cell has anything.
+    /// All cells are empty.
     Nothing,
     Bools(&'a BooleanArray),
     Ints(Cow<'a, [i64]>, Option<&'a NullBuffer>),
     Texts(&'a StringArray),
     LargeTexts(&'a LargeStringArray),
     TextViews(&'a StringViewArray),
-    /// For each row the place of its value.
+    /// For each row, the index of its value.
     Dictionary(Vec<usize>, Option<&'a NullBuffer>, Box<Column<'a>>),
     Made(Vec<Made>),
 }
@@ -110,7 +110,7 @@ impl<'a> Column<'a> {
         })
     }
 
-    /// What a row holds.
+    /// The cell in a row.
     #[inline]
     pub(crate) fn cell(&self, row: usize) -> Cell<'_> {
         let is_null = |nulls: &Option<&NullBuffer>| nulls.is_some_and(|nulls| nulls.is_null(row));
@@ -194,7 +194,7 @@ fn is_nested(data_type: &DataType) -> bool {
     )
 }
 
-/// A value of several parts, or of bytes, as JSON.
+/// A nested or binary value as JSON.
 fn nested(array: &ArrayRef, row: usize) -> Result<String, String> {
     Ok(match array.data_type() {
         DataType::List(_) => items(&array.as_list::<i32>().value(row))?,
@@ -252,7 +252,7 @@ fn json(array: &ArrayRef, row: usize) -> Result<String, String> {
     Ok(spelled(Column::new(&one)?.cell(0)))
 }
 
-/// A cell inside another one as JSON: there a text is a text.
+/// A nested cell as JSON. Inside another cell, a text is always a JSON string.
 pub(crate) fn spelled(cell: Cell<'_>) -> String {
     match cell {
         Cell::Missing => "null".into(),
@@ -271,7 +271,7 @@ fn plain(cell: Cell<'_>) -> String {
     }
 }
 
-/// Bytes that are text are that text, others their digits in hexadecimal.
+/// Bytes as text if they are valid text, otherwise as hexadecimal digits.
 fn bytes(bytes: &[u8]) -> String {
     let text = std::str::from_utf8(bytes).map_or_else(
         |_| bytes.iter().fold(String::from("0x"), |text, byte| format!("{text}{byte:02x}")),

@@ -3,8 +3,7 @@
 #[cfg(feature = "parquet")]
 mod readers;
 
-/// Lets this program read files of Parquet and Arrow wherever it reads histories: with feature `parquet`; without it nothing
-/// changes.
+/// Lets this program read Parquet and Arrow files wherever it reads histories. Without the feature `parquet` it does nothing.
 pub fn install() {
     #[cfg(feature = "parquet")]
     tribunal_formats::columnar::install(readers::read);

@@ -1,4 +1,4 @@
-//! A table of several histories, told apart by the values of some columns: what an engine's shuffle hands to a worker.
+//! A table with several histories, separated by the values of some columns. An engine's shuffle gives such a table to a worker.
 //!
 //! One thread finds the history of each row in a part. Then several threads read the rows, each for its own histories.
 
@@ -15,9 +15,9 @@ use tribunal_formats::{ErrorKind, FormatError, ReadOptions, Recording};
 /// The histories of a table.
 #[derive(Debug)]
 pub struct Groups {
-    /// A row for each history: its values of the columns that tell them apart.
+    /// One row for each history, with its values in the grouping columns.
     pub keys: RecordBatch,
-    /// The histories, in the same order: that of their first rows. Each is named by its values.
+    /// The histories, in the same order, which is the order of their first rows. Each is named by its values.
     pub recordings: Vec<Recording>,
 }
 
@@ -32,11 +32,11 @@ pub struct GroupsInParts {
     pub recordings: Vec<Recording>,
 }
 
-/// Reads a table in which each row belongs to the history that its values in the columns `by` name; without such columns it is
+/// Reads a table in which the values in the columns `by` say which history a row belongs to. Without such columns the table is
 /// one history.
 ///
 /// # Errors
-/// If a column is not there, or the table's owner fails.
+/// If a column is missing, or the source of the table fails.
 #[cfg(feature = "concat")]
 pub fn read_groups(
     batches: impl RecordBatchReader,
@@ -51,7 +51,7 @@ pub fn read_groups(
 /// The same as `read_groups`, but it does not join the batches of keys.
 ///
 /// # Errors
-/// If a column is not there, or the table's owner fails.
+/// If a column is missing, or the source of the table fails.
 pub fn read_groups_in_parts(
     batches: impl RecordBatchReader,
     by: &[String],
@@ -62,7 +62,7 @@ pub fn read_groups_in_parts(
     let apart = by.iter().map(|name| place(&names, name)).collect::<Result<Vec<usize>, _>>()?;
     let own = Schema::new(apart.iter().map(|&at| schema.field(at).clone()).collect::<Vec<_>>());
     let own = Arc::new(own);
-    // A column that tells histories apart need not be a member of an operation.
+    // A grouping column does not have to be a member of an operation.
     let heading = || {
         let name = |(at, &name)| if apart.contains(&at) { as_member(name) } else { name };
         Heading::new(names.iter().enumerate().map(name))
@@ -127,7 +127,7 @@ const NAME: &str = "table";
 /// With fewer rows, the work is done before another thread has started.
 const WORTHWHILE: usize = 1 << 10;
 
-/// Does something with each item, the first one on this thread; the results are in the order of the items.
+/// Calls `act` on each item, the first one on this thread. The results are in the order of the items.
 fn in_parallel<T: Send, R: Send>(items: impl Iterator<Item = T>, act: impl Fn(T) -> R + Sync) -> Vec<R> {
     let (mut items, act) = (items, &act);
     std::thread::scope(|scope| {
@@ -142,7 +142,7 @@ fn in_parallel<T: Send, R: Send>(items: impl Iterator<Item = T>, act: impl Fn(T)
     })
 }
 
-/// A name that stands for nothing but a history, unless it is a member's.
+/// The name of a grouping column if it is the name of a member. Otherwise a name that only identifies a history.
 fn as_member(name: &str) -> &str {
     if Heading::new([name]).member(0).is_some() { name } else { "history" }
 }
@@ -163,7 +163,7 @@ struct Share<'a> {
 }
 
 impl Share<'_> {
-    /// Takes in those rows of a part that belong to a table here: `places` names it for each row.
+    /// Adds the rows of a part that belong to this thread's tables. `places` names the table of each row.
     fn take(
         &mut self,
         rows: &Rows<'_>,
@@ -188,15 +188,15 @@ impl Share<'_> {
 /// Finds the history of each row.
 #[derive(Default)]
 struct Owners<'a> {
-    /// The columns that tell the histories apart.
+    /// The grouping columns.
     apart: &'a [usize],
     names: &'a [&'a str],
-    /// The number of each history, by the bytes of its cells in these columns: each column has cells of one type, so equal values
-    /// have equal bytes.
+    /// The number of each history, by the bytes of its cells in these columns. All cells of a column have one type, so equal
+    /// values have equal bytes.
     known: FxHashMap<Box<[u8]>, usize>,
     /// What each history is called: `run=3, key="x"`.
     titles: Vec<Box<str>>,
-    /// The rows in which histories began, in the columns that tell them apart.
+    /// The first row of each history, with only the grouping columns.
     firsts: Vec<RecordBatch>,
     /// For each row of the current part the number of its history.
     found: Vec<usize>,
@@ -233,12 +233,12 @@ impl Owners<'_> {
     }
 }
 
-/// What a row holds in a column; nothing if nobody asked for the column.
+/// The cell of a row in a column. It is empty if the column was not requested.
 fn cell<'c>(column: Option<&'c Column<'_>>, row: usize) -> Cell<'c> {
     column.map_or(Cell::Missing, |column| column.cell(row))
 }
 
-/// Bytes that no other cell of its column has, and that do not begin those of another.
+/// Encodes a cell as bytes that are unique in its column and are not a prefix of another cell's bytes.
 fn spell(cell: Cell<'_>, out: &mut Vec<u8>) {
     let text = |kind: u8, text: &str, out: &mut Vec<u8>| {
         out.push(kind);

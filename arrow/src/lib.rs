@@ -1,8 +1,7 @@
 //! Arrow tables, and files of Parquet and Arrow, as histories of tribunal.
 //!
-//! Columns have the names and meanings that those of a CSV file have ([`tribunal_formats::columns`]); integers and texts go to
-//! the history from where they stand. Everything that speaks Arrow's C stream interface can be read: `arrow_array::ffi_stream`
-//! makes a reader of it.
+//! Columns have the same names and meanings as in a CSV file ([`tribunal_formats::columns`]). Integers and texts are read in
+//! place. Any source with Arrow's C stream interface can be read, because `arrow_array::ffi_stream` makes a reader from it.
 //!
 //! # Examples
 //! ```
@@ -39,7 +38,7 @@ use tribunal_formats::{ErrorKind, FormatError, ReadOptions, Recording};
 /// The number of rows in a part. It limits the memory for columns that must be converted.
 const ROWS: usize = 1 << 16;
 
-/// Reads a table as one history. `name` stands in results and errors; the lines of errors are rows, from 1.
+/// Reads a table as one history. `name` appears in results and errors. The line of an error is the row number, from 1.
 #[must_use]
 pub fn read(batches: impl RecordBatchReader, name: &str, options: &ReadOptions) -> Recording {
     let schema = batches.schema();
@@ -48,7 +47,7 @@ pub fn read(batches: impl RecordBatchReader, name: &str, options: &ReadOptions) 
     read_some(batches, &names, &columns, (name, options))
 }
 
-/// Reads a table that has only some of the columns in `names`: those at the places that `columns` lists.
+/// Reads a table that has only some of the columns in `names`. `columns` lists their indices.
 ///
 /// Several threads read one part each. This thread appends their rows after those of its own part.
 fn read_some(
@@ -91,7 +90,7 @@ fn read_some(
                 for (part, piece) in others {
                     let piece = piece.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic))?;
                     if !table.absorb(piece) {
-                        // The rows after such rows are usually like them.
+                        // The following rows are usually of the same kind.
                         threads = 1;
                         rows.push_all(part, &counts, &mut heading, &mut table)?;
                     }
@@ -110,17 +109,17 @@ fn read_some(
 #[derive(Clone, Copy)]
 struct Rows<'a> {
     names: &'a [&'a str],
-    /// The place among the names of each column that is there.
+    /// For each column that is present, its index in the names.
     columns: &'a [usize],
     name: &'a str,
 }
 
-/// Rows that are looked at together.
+/// Rows that are processed together.
 struct Part {
     rows: RecordBatch,
     /// How many rows of the table are before it.
     before: u64,
-    /// The rows of its batch from its first one on.
+    /// The number of rows in its batch, from its first row on.
     ahead: usize,
 }
 
@@ -141,7 +140,7 @@ impl Rows<'_> {
         })
     }
 
-    /// The columns of a part that count, each with its place among the names.
+    /// The used columns of a part, each with its index in the names.
     fn columns<'p>(self, part: &'p Part, counts: &[bool]) -> Result<Vec<(usize, Column<'p>)>, FormatError> {
         let columns = part.rows.columns().iter().zip(self.columns).filter(|(_, at)| counts[**at]);
         columns
@@ -149,7 +148,8 @@ impl Rows<'_> {
             .collect()
     }
 
-    /// Hands on each row of a part: its number in the table, from 1, and a cell for each name. Columns that do not count are missing.
+    /// Passes on each row of a part: its number in the table, from 1, and a cell for each name. Cells of unused columns are
+    /// missing.
     fn each(
         &self,
         part: &Part,
@@ -167,7 +167,7 @@ impl Rows<'_> {
         Ok(())
     }
 
-    /// Takes all rows of a part in.
+    /// Adds all rows of a part.
     fn push_all(
         &self,
         part: &Part,
@@ -178,7 +178,7 @@ impl Rows<'_> {
         self.each(part, counts, &mut |number, cells| table.push(heading, number, cells))
     }
 
-    /// The error for a batch that the table's owner could not deliver.
+    /// The error for a batch that the source of the table could not deliver.
     fn broken(&self, error: &ArrowError) -> FormatError {
         let error = std::io::Error::other(error.to_string());
         FormatError::io(self.name, 0, &error)

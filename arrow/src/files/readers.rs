@@ -14,7 +14,7 @@ use tribunal_formats::{Format, FormatError, ReadOptions, Recording, columnar};
 /// Rows that are decoded at a time.
 const BATCH: usize = 1 << 16;
 
-/// Reads the table of a file as one history; columns that say nothing are not decoded.
+/// Reads the table of a file as one history. Unused columns are not decoded.
 pub(super) fn read(
     input: &mut dyn Read,
     name: &str,
@@ -65,7 +65,7 @@ impl Table<'_> {
     }
 }
 
-/// The columns that count.
+/// The columns that are used.
 fn counting(names: &[&str]) -> Vec<usize> {
     let heading = Heading::new(names.iter().copied());
     (0..names.len()).filter(|&column| heading.member(column).is_some()).collect()
