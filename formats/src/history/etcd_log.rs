@@ -1,10 +1,10 @@
-//! Logs of Jepsen's tests: a line an event, `0 :invoke :cas [1 2]`, behind whatever the logger puts in front.
+//! Logs of Jepsen's tests. Each line has one event, such as `0 :invoke :cas [1 2]`, after the logger's prefix.
 //!
-//! The fields of an event are process, type, function, value, and perhaps an error. Everything else that a log may hold is
-//! ignored and counted, but a line of such a logger that begins as an event does must be one.
+//! The fields of an event are process, type, function, value, and perhaps an error. Other lines are ignored and counted. But if a
+//! line of such a logger begins like an event, it must be a valid event.
 //!
-//! - `history.txt` has nothing in front, `jepsen.log` the time, the level and the thread. They say what the history in EDN
-//!   says, and mean the same.
+//! - `history.txt` has no prefix. The prefix in `jepsen.log` is the time, the level and the thread. Both files have the same
+//!   content and meaning as the EDN history.
 //! - The logs of the etcd test that porcupine is tested with begin with `INFO  jepsen.util - `. There is one register, and a
 //!   `:fail` of a cas is its answer "mismatch"; a `:fail` of anything else (a read that timed out) did not happen.
 
@@ -52,7 +52,7 @@ fn lines(input: &mut Input<'_>, source: &Source<'_>, mapper: &mut Mapper<'_>) ->
         };
         let before = bytes.as_ptr().addr() - text.as_ptr().addr();
         let place = Position { line: line.number, column: before as u64 + 1 };
-        // What the nemesis did is a remark, in whatever syntax.
+        // An action of the nemesis is a remark, whatever its syntax.
         if bytes.starts_with(b":nemesis") {
             mapper.remark(bytes, None, None);
             continue;
@@ -80,8 +80,8 @@ fn lines(input: &mut Input<'_>, source: &Source<'_>, mapper: &mut Mapper<'_>) ->
 
 const EXPECTED: &str = "process, type, function and value, such as `0 :invoke :read nil`";
 
-/// The event on a line. In porcupine's logs it stands behind the logger's name and begins with a number or a keyword;
-/// elsewhere it has a process and a type.
+/// The event on a line. In porcupine's logs it follows the logger's name and begins with a number or a keyword. In other logs it
+/// has a process and a type.
 fn payload(line: &[u8], format: Format) -> Option<&[u8]> {
     let behind = memmem::find(line, LOGGERS).map(|at| {
         let name = &line[at + LOGGERS.len()..];
@@ -99,7 +99,7 @@ fn payload(line: &[u8], format: Format) -> Option<&[u8]> {
     (process && matches!(fields.next()?, b":invoke" | b":ok" | b":fail" | b":info")).then_some(event)
 }
 
-/// An event without the number of its line, as `cat -n` and viewers put it in front.
+/// An event without the line number that `cat -n` and viewers put in front.
 fn unnumbered(event: &[u8]) -> &[u8] {
     let (number, rest) = event.split_at(event.iter().take_while(|byte| byte.is_ascii_digit()).count());
     let rest = rest.trim_ascii_start();
@@ -121,7 +121,7 @@ fn scan(bytes: &[u8], format: Format, form: &mut Form) -> Result<(), Stop> {
         lexer.flat(&mut form.tape, 0)?;
         form.set(name, node, at);
     }
-    // Jepsen prints errors as they are, which may be no forms.
+    // Jepsen prints errors as they are, so they may not be valid forms.
     if format == Format::JepsenLog && bytes.get(lexer.at) == Some(&b'\t') {
         return Ok(());
     }

@@ -1,10 +1,10 @@
-//! What etcd's robustness tests leave: a folder with `client-N/operations.json` and `client-N/watch.json`, each a row of JSON
-//! objects with Go's names, on a line of their own or indented.
+//! The output of etcd's robustness tests: a folder with `client-N/operations.json` and `client-N/watch.json`. Each file is a
+//! sequence of JSON objects with Go's names, one per line or indented.
 //!
-//! All clients of a folder are one history with one clock. Members that are absent, or null, are zero. An operation with an
-//! `Error` may have happened; one that is `Persisted` did, at `PersistedRevision` if that is not zero.
+//! All clients of a folder are one history with one clock. Members that are absent or null are zero. An operation with an `Error`
+//! may have happened. One that is `Persisted` did happen, at `PersistedRevision` if that is not zero.
 //!
-//! Objects are read one by one, so memory is that of the history, and of the longest object: a watch with all it saw.
+//! Objects are read one by one. So memory is needed only for the history and for the longest object, a watch with all its events.
 
 mod object;
 mod picture;
@@ -26,7 +26,7 @@ use tribunal_checker::history::History;
 /// Reads operations and watches from one input: they are one history.
 ///
 /// # Errors
-/// If the source fails. What is no operation is an error of the recording.
+/// If the source fails. An invalid operation is an error of the recording.
 pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -> Result<(), FormatError> {
     let mut report = Report::new(true);
     let history = report.add(input, source.name).and_then(|()| report.finish(source.name));
@@ -34,7 +34,7 @@ pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -
     Ok(())
 }
 
-/// Whether a folder is a report: whether a client left something in it.
+/// Whether a folder is a report, that is, whether it has a file of a client.
 #[must_use]
 pub(crate) fn is_report(folder: &Path) -> bool {
     fs::read_dir(folder).is_ok_and(|entries| {
@@ -46,7 +46,7 @@ pub(crate) fn is_report(folder: &Path) -> bool {
 /// Reads the folder that one of etcd's robustness tests left, as one history.
 ///
 /// # Errors
-/// If the folder or one of its files cannot be read. What is no operation is an error of the recording.
+/// If the folder or one of its files cannot be read. An invalid operation is an error of the recording.
 pub(crate) fn read_folder(folder: &Path, sink: Sink<'_>) -> Result<(), FormatError> {
     let name = folder.to_string_lossy();
     let mut report = Report::new(false);
@@ -68,7 +68,7 @@ fn recording(name: &str, history: Result<History, FormatError>) -> Recording {
     Recording { name: name.into(), format: Format::EtcdReport, history, notes: Vec::new() }
 }
 
-/// What a client leaves.
+/// The files of a client.
 const FILES: [&str; 2] = ["operations.json", "watch.json"];
 
 /// The number of `client-N`.
@@ -94,7 +94,7 @@ fn files(folder: &Path) -> io::Result<Vec<PathBuf>> {
 struct Report {
     translator: Translator,
     picture: Picture,
-    /// Lines say where an operation stands: there is one file.
+    /// There is only one file, so a line number identifies an operation.
     lines: bool,
 }
 
@@ -139,7 +139,7 @@ impl Report {
     }
 }
 
-/// Passes over blanks, and reads until the next object is there; gives its length.
+/// Skips blanks and reads until the next object is complete. Returns its length.
 fn next(input: &mut Input<'_>, file: &str) -> Result<Option<usize>, FormatError> {
     loop {
         let blank = input.bytes().iter().take_while(|byte| byte.is_ascii_whitespace()).count();
@@ -168,7 +168,7 @@ fn next(input: &mut Input<'_>, file: &str) -> Result<Option<usize>, FormatError>
                         quoted = false;
                         at += to + 1;
                     }
-                    // What follows a backslash may not be there yet.
+                    // The byte after a backslash may not have been read yet.
                     Some(to) if at + to + 1 < bytes.len() => at += to + 2,
                     Some(to) => {
                         at += to;

@@ -6,7 +6,7 @@
 //! 1 2 6 DEQ 10
 //! ```
 //!
-//! All of them ended. No value is -1, and a register holds 0 at first.
+//! All operations have ended. -1 means no value, and a register holds 0 at first.
 
 use crate::error::FormatError;
 use crate::input::Input;
@@ -14,7 +14,7 @@ use crate::native;
 use crate::recording::{Sink, Source};
 use serde_json::{Value, json};
 
-/// What a text calls the data types.
+/// FPTLin's names for the data types.
 const TYPES: [(&str, &str); 5] = [
     ("queue", "queue"),
     ("stack", "stack"),
@@ -65,7 +65,7 @@ fn operation(spec: &str, line: &str) -> Option<Value> {
     Some(told)
 }
 
-/// Reads the text that the input is.
+/// Reads the input as such a text.
 ///
 /// # Errors
 /// If the input cannot be read.

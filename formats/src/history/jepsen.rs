@@ -74,7 +74,7 @@ pub(crate) fn read_json(
     stream::read(input, source, sink, json::Events::default(), Mapper::new(source, Rules::default()))
 }
 
-/// Hands over the one history of an input, or its first error; only an input that fails ends the reading itself.
+/// Delivers the one history of an input, or its first error. Only a failure of the input stops the reading itself.
 pub(crate) fn deliver(
     source: &Source<'_>,
     sink: Sink<'_>,

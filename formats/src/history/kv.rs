@@ -26,7 +26,7 @@ pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -
     read_edn_events(input, source, sink, mapper)
 }
 
-/// Whether events that begin like these files have other functions, or versions: then they are Jepsen's.
+/// Whether events that begin like these files have other functions, or versions. If so, they are Jepsen's.
 pub(crate) fn says_more(head: &[u8], options: &ReadOptions) -> bool {
     let keyword = |at: usize| {
         head[at..].split(|byte| b" ,}".contains(byte)).next().filter(|word| at + word.len() < head.len())

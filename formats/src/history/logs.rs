@@ -7,7 +7,7 @@
 //! {"process":1,"f":"poll","value":{"orders":[[0,"a"]]},"start":5,"end":9}
 //! {"process":0,"f":"append","key":"journal","value":["a","b"],"match":0,"tail":2,"start":10,"end":12}
 //! ```
-//! Streams are judged each by itself, and are a history each.
+//! Each stream is a history of its own and is checked separately.
 
 mod jepsen;
 mod s2;
@@ -88,7 +88,7 @@ fn lines(
 ) -> Result<(), FormatError> {
     while let Some(line) = input.next_line()? {
         let (number, text) = (line.number, line.text(file)?);
-        // Objects may stand in an array, each on a line.
+        // Objects may be in an array, one per line.
         let text = text.trim().trim_end_matches(',');
         let text =
             if text.starts_with("[{") && text.ends_with("}]") { text } else { text.trim_matches(['[', ']']) };
@@ -130,7 +130,7 @@ fn take(object: &Datum, line: u64, reader: &mut Reader, streams: &mut Streams) -
     }
 }
 
-/// What became of an operation, by its `type` or its `outcome`.
+/// The outcome of an operation, from its `type` or its `outcome`.
 fn outcome(object: &Datum) -> Result<Outcome, String> {
     match [member(object, "type"), member(object, "outcome")].into_iter().max().unwrap_or(&Datum::Null) {
         Datum::Null => Ok(if *member(object, "end") == Datum::Null { Outcome::Info } else { Outcome::Ok }),
@@ -152,7 +152,7 @@ fn integer(object: &Datum, name: &str) -> Result<Option<i64>, String> {
     }
 }
 
-/// The client, and the times; what has no end lasted.
+/// The client and the times. Only an operation that is not `ok` may lack an end, and then its start is returned as the end.
 fn who(object: &Datum, outcome: Outcome) -> Result<(i64, i64, i64), String> {
     let process = integer(object, "process")?.or(integer(object, "client")?);
     let start = integer(object, "start")?.ok_or("a \"start\"")?;
@@ -165,7 +165,7 @@ fn who(object: &Datum, outcome: Outcome) -> Result<(i64, i64, i64), String> {
     Ok((process.ok_or("a \"process\": the client's number")?, start, end))
 }
 
-/// An operation on logs, in the form of an event of Jepsen's.
+/// An operation on logs, in the form of a Jepsen event.
 fn operation(object: &Datum, f: &str, line: u64) -> Result<(Event, Outcome, i64, i64), String> {
     let outcome = outcome(object)?;
     let (process, start, end) = who(object, outcome)?;

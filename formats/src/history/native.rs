@@ -1,8 +1,8 @@
 //! The native format: JSON Lines, one operation (or event) a line.
 //!
-//! [`row`] scans a line and knows the members by name; [`line`] decides what a line is and hands it to the history
-//! being built; this file cuts the input into histories, and [`pieces`] lets several threads parse one of them. In the
-//! common case a line costs no allocation.
+//! [`row`] scans a line and knows the members by name. [`line`] decides what a line is and adds it to the history being built.
+//! This file cuts the input into histories, and [`pieces`] lets several threads parse one of them. In the common case a line
+//! costs no allocation.
 
 pub mod columns;
 mod custom;
@@ -61,7 +61,7 @@ impl<'s, 'k> Reader<'s, 'k> {
         }
     }
 
-    /// Takes in all lines that are left of an input.
+    /// Processes all remaining lines of an input.
     fn lines(&mut self, input: &mut Input<'_>) -> Result<ControlFlow<()>, FormatError> {
         loop {
             let (length, lines) =
@@ -74,10 +74,10 @@ impl<'s, 'k> Reader<'s, 'k> {
         }
     }
 
-    /// Takes in one more line.
+    /// Processes one more line.
     #[inline]
     fn line(&mut self, line: &Line<'_>) -> ControlFlow<()> {
-        // Only a line that may begin the next history is of interest behind an error.
+        // After an error, only a line that may begin the next history matters.
         if self.draft.is_wrong() && self.marker.find(line.bytes).is_none() {
             return ControlFlow::Continue(());
         }
@@ -86,7 +86,7 @@ impl<'s, 'k> Reader<'s, 'k> {
             Ok(Some(row)) => self.draft.take(&row, &mut self.scratch),
             Ok(None) => {}
             Err(Fault { several: true, .. }) => return self.several(line),
-            // The history before it is whole.
+            // The history before it is complete.
             Err(Fault { error, torn: false, .. }) if self.draft.is_begun() && names_history(line.bytes) => {
                 return self.begin_with(Err(*error));
             }
@@ -99,7 +99,7 @@ impl<'s, 'k> Reader<'s, 'k> {
         ControlFlow::Continue(())
     }
 
-    /// Takes in a line that holds several objects, as a writer leaves it that forgot a line end, or one with a comma behind it.
+    /// Processes a line with several objects, because the writer forgot a line end, or with a comma after its object.
     #[cold]
     fn several(&mut self, line: &Line<'_>) -> ControlFlow<()> {
         let mut from = 0;
@@ -116,7 +116,7 @@ impl<'s, 'k> Reader<'s, 'k> {
         self.part(&Line { bytes, offset, ..*line }, from)
     }
 
-    /// Takes in a part of a line that stands behind so many other bytes of it.
+    /// Processes a part of a line that begins after `before` bytes of the line.
     fn part(&mut self, part: &Line<'_>, before: usize) -> ControlFlow<()> {
         let was_wrong = self.draft.is_wrong();
         self.line(part)?;
@@ -142,7 +142,7 @@ impl<'s, 'k> Reader<'s, 'k> {
         self.begin_with(next)
     }
 
-    /// Hands a history on, and begins the next one, or what stands in its place.
+    /// Delivers a history, and begins the next one or the error that replaces it.
     fn begin_with(&mut self, next: Result<Draft<'s>, FormatError>) -> ControlFlow<()> {
         let next = next.unwrap_or_else(|error| {
             let mut next = Draft::new(*self.source, "");
@@ -153,19 +153,19 @@ impl<'s, 'k> Reader<'s, 'k> {
         if done.is_begun() { (self.sink)(done.finish()) } else { ControlFlow::Continue(()) }
     }
 
-    /// Hands the last history on.
+    /// Delivers the last history.
     fn finish(self) {
         _ = (self.sink)(self.draft.finish());
     }
 }
 
-/// True if the row is `{"history":NAME}`, and no operation with an unknown member of that name.
+/// True if the row is `{"history":NAME}`, and not an operation with an unknown member of that name.
 #[inline]
 fn begins_history(row: &Row<'_>) -> bool {
     row.has(Field::History) && !row.has(Field::F)
 }
 
-/// Whether a line that is no JSON was meant to begin a history.
+/// Whether a line that is not JSON was meant to begin a history.
 #[cold]
 fn names_history(line: &[u8]) -> bool {
     let inner = line.trim_ascii_start().strip_prefix(b"{");
@@ -175,9 +175,9 @@ fn names_history(line: &[u8]) -> bool {
 /// A line that cannot be scanned.
 struct Fault {
     error: Box<FormatError>,
-    /// The input ends within it: its writer was cut off.
+    /// The input ends within the line, because its writer was interrupted.
     torn: bool,
-    /// Another object, or a comma, stands behind a whole one.
+    /// Another object, or a comma, follows a complete object.
     several: bool,
 }
 

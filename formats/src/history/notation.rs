@@ -8,9 +8,9 @@
 //! P3:        R(x)a                     R(x)c   R(x)b
 //! ```
 //!
-//! `line` knows the kinds of lines, `item` the operations on them, `figure` makes a history of a figure's lines,
-//! and `replica` knows figures of replicas. A figure is read as a whole: one tab anywhere changes what its columns
-//! mean, and a replica's line may speak of a write on a lower one.
+//! `line` knows the kinds of lines, and `item` the operations on them. `figure` makes a history from a figure's lines, and
+//! `replica` knows figures of replicas. A figure is read as a whole, because one tab anywhere changes what its columns mean, and
+//! a replica's line may refer to a write on a lower line.
 
 mod figure;
 mod item;
@@ -31,7 +31,7 @@ use rustc_hash::FxHashMap;
 use std::ops::ControlFlow;
 use tribunal_checker::history::Datum;
 
-/// A verdict that an `expect:` line foretells.
+/// A verdict that an `expect:` line predicts.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Expectation {
     /// The model's name, as written.
@@ -54,8 +54,8 @@ fn name(text: &str) -> Datum {
     }
 }
 
-/// The verdicts that the `expect:` lines of a text foretell, in their order. Lines that cannot be read are ignored
-/// here; reading the history reports them.
+/// The verdicts that the `expect:` lines of a text predict, in their order. Lines that cannot be read are ignored here. Reading
+/// the history reports them.
 ///
 /// # Examples
 /// ```
@@ -87,7 +87,7 @@ pub(crate) fn are_lines<'a>(lines: impl Iterator<Item = &'a str>) -> bool {
                 headers = true;
             }
             Ok(_) => headers = true,
-            // `P1: W(x a` has a slip in it.
+            // `P1: W(x a` has a typo.
             Err(_) => {
                 let name = text.split_once(':').and_then(|(_, items)| items.split_once('('));
                 if name.is_some_and(|(name, _)| item::NAMES.iter().any(|(_, known, _)| *known == name.trim()))

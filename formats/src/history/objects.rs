@@ -1,7 +1,7 @@
 //! Operations as JSON objects in any layout: in an array, or one after the other, each on one line or on many.
 //!
-//! Jepsen's events come here neither way ([`crate::jepsen`] reads them); one native object a line is the native reader's. What
-//! an object means is said elsewhere: it is a row of named members, or an operation of [`porcupine`]'s.
+//! Jepsen's events are not read here ([`crate::jepsen`] reads them), and the native reader reads one native object per line.
+//! Other modules decide what an object means: it is a row of named members, or a [`porcupine`] operation.
 
 pub(crate) mod edn;
 
@@ -14,11 +14,11 @@ use crate::porcupine;
 use crate::recording::{Sink, Source};
 use memchr::{memchr, memchr_iter, memchr2, memrchr};
 
-/// Less is not asked for: an object rarely is longer.
+/// The minimum number of bytes to request. An object is rarely longer.
 const AHEAD: usize = 64 << 10;
 
-/// Whether an input that begins with these bytes has objects otherwise than one a line: in an array, over several lines (printers
-/// break an object behind a bracket or a comma), or all on one, as programs leave them that write no line ends.
+/// Whether an input that begins with these bytes has a layout other than one object per line. Objects may be in an array, span
+/// several lines (printers break an object after a bracket or a comma), or share one line if the program writes no line ends.
 pub(crate) fn are_spread(head: &[u8]) -> bool {
     let head = head.trim_ascii_start();
     let line = head[..memchr(b'\n', head).unwrap_or(head.len())].trim_ascii_end();
@@ -77,7 +77,7 @@ pub(crate) fn members(text: &str) -> Result<Vec<Cell<'_>>, Fault> {
     scan(text, &mut cells).map(|()| cells)
 }
 
-/// The members of an object that may be cut off, as far as they are there.
+/// The members of an object that may be cut off, as far as they are present.
 pub(crate) fn members_so_far(text: &str) -> Vec<Cell<'_>> {
     let mut cells = Vec::new();
     _ = scan(text, &mut cells);
@@ -110,7 +110,7 @@ struct Object<'a> {
 }
 
 impl Object<'_> {
-    /// Makes the column of an error that counts from the object's start one of the file.
+    /// Converts the column of an error from a position in the object to a position in the file.
     fn relocate(&self, error: &mut FormatError) {
         let Some(at) = usize::try_from(error.column).ok().and_then(|column| column.checked_sub(1)) else {
             return;
@@ -126,16 +126,16 @@ impl Object<'_> {
     }
 }
 
-/// Where objects may stand.
+/// The position of the reader relative to the array of objects.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum Place {
     /// Nothing has been read yet.
     Before,
-    /// Objects stand one after the other, without an array around them.
+    /// Objects follow each other without an array around them.
     Bare,
     /// In the array that opens there.
     Inside(Position),
-    /// Behind the array.
+    /// After the array.
     After,
 }
 
@@ -143,7 +143,7 @@ enum Place {
 struct Objects<'i, 'r> {
     input: &'i mut Input<'r>,
     file: &'i str,
-    /// The length of the last object, which is still there.
+    /// The length of the last object, which is not consumed yet.
     last: usize,
     place: Place,
 }
@@ -204,12 +204,12 @@ impl Objects<'_, '_> {
 
     /// Reads on; false at the end of the input.
     fn more(&mut self) -> Result<bool, FormatError> {
-        // At least twice as much each time, or long objects were looked at over and over.
+        // Request at least twice as much each time. Otherwise long objects would be scanned again and again.
         let have = self.input.bytes().len();
         Ok(self.input.peek((2 * have).clamp(AHEAD, LIMIT.max(have + 1)))?.len() > have)
     }
 
-    /// The error of an object that the input ends in.
+    /// The error for an input that ends inside an object.
     fn cut_off(&self, from: Position) -> FormatError {
         let expected = "the rest of the object that begins here";
         FormatError::new(self.file, from.line, from.column, "the end of the input", expected)
@@ -217,7 +217,7 @@ impl Objects<'_, '_> {
     }
 }
 
-/// The length of the object that `bytes` begin with, if it is all there: only brackets and strings are looked at.
+/// The length of the object at the start of `bytes`, if it is complete. Only brackets and strings are examined.
 pub(crate) fn extent(bytes: &[u8]) -> Option<usize> {
     let (mut at, mut depth) = (0, 0_usize);
     loop {

@@ -1,13 +1,13 @@
 //! Operations as the checker porcupine has them, written as JSON.
 //!
 //! In Go such an operation is `{ClientId, Input, Call, Output, Return}`, where input and output are whatever the harness and its
-//! model agree on. Those of key-value stores are known here: an input has an operation, a key, and one value or two; an output
-//! has a value, and perhaps a status. Both are taken apart, and what is left is a row of named members like any other.
+//! model agree on. This module knows those of key-value stores. An input has an operation, a key, and one or two values. An
+//! output has a value, and perhaps a status. Both are split up, and the result is an ordinary row of named members.
 //!
 //! Functions may be numbers, as in the models that come with porcupine: 0 gets (or reads), 1 puts (or writes), 2 appends, or
-//! compares and sets where there are two values. Go writes members that were never set as `""` or 0. So of the values only that
-//! one counts that belongs to the function, the input's of what writes and the output's of what reads; and where a `""` or 0 was
-//! read that nobody wrote, it is what a key holds at first.
+//! compares and sets if there are two values. Go writes members that were never set as `""` or 0. So only the value that belongs
+//! to the function is used: the input of a write and the output of a read. If a `""` or 0 was read but never written, it is the
+//! initial value of a key.
 
 pub(crate) mod picture;
 
@@ -22,8 +22,8 @@ use tribunal_checker::history::{Datum, Function, Outcome};
 /// The functions by their numbers.
 const CODES: [&str; 3] = ["get", "put", "append"];
 
-/// Whether an object with these members is an operation of porcupine's, on a key-value store: etcd's requests, which have members
-/// of their own for each kind, are read by [`crate::etcd_report`].
+/// Whether an object with these members is a porcupine operation on a key-value store. etcd's requests have their own members for
+/// each kind, and [`crate::etcd_report`] reads them.
 pub(crate) fn is_operation(cells: &[Cell<'_>]) -> bool {
     let has = |member| cells.iter().any(|cell| is(cell, member));
     let requests = |input: &Cell<'_>| matches!(input.name, "Range" | "Txn" | "LeaseGrant");
@@ -34,7 +34,7 @@ pub(crate) fn is_operation(cells: &[Cell<'_>]) -> bool {
     input && !has(Member::F) && !has(Member::Type) && (has(Member::Start) || has(Member::End))
 }
 
-/// Whether an object with these members is an event of porcupine's: a call, or its return.
+/// Whether an object with these members is a porcupine event: a call, or its return.
 pub(crate) fn is_event(cells: &[Cell<'_>]) -> bool {
     let named = |name: &str| cells.iter().find(|cell| cell.name.eq_ignore_ascii_case(name));
     named("kind").is_some_and(|kind| matches!(kind.value, Token::Bool(_)))
@@ -55,11 +55,11 @@ pub(crate) struct Operations {
     numbers: Zero,
     /// A read returned null.
     null: bool,
-    /// What was called by which event, by its id.
+    /// The function that each event called, by the event's id.
     calls: FxHashMap<i64, Verb>,
 }
 
-/// Whether the value that Go writes for none was read, and written.
+/// Whether Go's zero value was read, and whether it was written.
 #[derive(Clone, Copy, Default, Debug)]
 struct Zero {
     read: bool,
@@ -67,7 +67,7 @@ struct Zero {
 }
 
 impl Operations {
-    /// Takes in the next operation, which stands in this line and at this offset.
+    /// Adds the next operation, which is on this line and at this offset.
     pub(crate) fn take(
         &mut self,
         line: u64,
@@ -127,7 +127,7 @@ impl Operations {
                 Some(Member::Value) => input = inner(cell)?,
                 Some(Member::Result) if cell.value.object().is_some() => output = inner(cell)?,
                 Some(Member::Result) => output.push(Cell { name: Member::Value.name(), ..cell }),
-                // What never returned.
+                // An operation that never returned.
                 Some(Member::End) if matches!(cell.value, Token::Null | Token::Int(i64::MAX)) => {
                     cells.push(Cell { name: Member::Outcome.name(), value: Token::Text("info"), ..cell });
                 }
@@ -220,7 +220,7 @@ impl Operations {
         self.numbers.read |= value == Token::Int(0);
     }
 
-    /// Tells the history what follows from all operations.
+    /// Applies to the history what was inferred from all operations.
     pub(crate) fn settle(&self, mut recording: Recording) -> Recording {
         if self.coded {
             let note = "functions are numbers: 0 was read as get, 1 as put, 2 as append (as cas, where it has two values)";
@@ -242,7 +242,7 @@ impl Operations {
     }
 }
 
-/// What became of an operation.
+/// The outcome of an operation.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum Status {
     /// It took effect.
@@ -254,7 +254,7 @@ enum Status {
 }
 
 impl Status {
-    /// What a member of an output says, if it says such a thing.
+    /// The status in a member of an output, if it has one.
     fn of(cell: &Cell<'_>) -> Option<Self> {
         // A reply's `Err`, in Go's way.
         let error = ["err", "error"].iter().any(|name| cell.name.eq_ignore_ascii_case(name));
@@ -265,7 +265,7 @@ impl Status {
                 _ if names::is_missing(status) => Self::Missing,
                 Some(Outcome::Ok) => Self::Good,
                 Some(Outcome::Fail) => Self::Failed("fail"),
-                // An error that says no more leaves it open.
+                // An error without further information leaves the outcome unknown.
                 _ => Self::Failed("info"),
             }),
             Token::Bool(there)

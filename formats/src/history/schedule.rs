@@ -1,7 +1,8 @@
 //! Schedules of database courses: `r1(A) w2(A) c2 w1(A) c1`.
 //!
-//! Transaction 1 reads A, 2 writes it and commits. The steps are kept as they stand, for the promises about schedules. For the isolation
-//! levels they are transactions, too: a read returns what was written last, and versions are installed in the order of the last writes.
+//! Transaction 1 reads A, and 2 writes it and commits. The steps are kept unchanged for the models of schedules. For the
+//! isolation levels they also form transactions: a read returns the last written value, and versions are installed in the order
+//! of the last writes.
 
 use crate::error::FormatError;
 use crate::input::Input;
@@ -13,7 +14,7 @@ use tribunal_checker::history::{
 };
 use tribunal_protocols::{Action, Event, Log, NONE};
 
-/// What a transaction does in a schedule. An item may stand with its value, `r1[x=50]`.
+/// A step of a transaction in a schedule. An item may have a value, `r1[x=50]`.
 #[derive(Clone, Copy)]
 struct Step<'a> {
     transaction: u32,
@@ -50,7 +51,7 @@ fn words(line: &str) -> impl Iterator<Item = &str> {
         .flat_map(|word| word.split_inclusive([')', ']']))
 }
 
-/// The same with other spellings of steps made the usual ones: `r₁(A)`, `w1(A,5)`, and `T1:R(A), T2:Commit`.
+/// Converts other spellings of steps to the usual one: `r₁(A)`, `w1(A,5)`, and `T1:R(A), T2:Commit`.
 fn respelled(text: &str) -> String {
     let labelled = |word: &str| {
         let (number, action) = word.trim().strip_prefix('T')?.split_once(':')?;

@@ -1,7 +1,7 @@
 //! The formats of research tools for transactions: sessions of reads and writes of numbers, without times.
 //!
-//! Each reader fills a [`Sheet`]. A register holds 0 at first; some tools write that down as a transaction of its own, which
-//! here is what it says: the initial state, and nobody's transaction.
+//! Each reader fills a [`Sheet`]. A register holds 0 at first. Some tools write this as a separate transaction, which is read
+//! here as the initial state and not as a transaction.
 
 mod awdit;
 mod cobra;
@@ -29,7 +29,7 @@ use tribunal_checker::history::{Function, HistoryBuilder, KeyId, Micro, Operatio
 struct Access {
     writes: bool,
     key: i64,
-    /// `None`: what nobody has written.
+    /// `None` means the initial value.
     value: Option<i64>,
 }
 
@@ -38,7 +38,7 @@ struct Transaction {
     session: i64,
     outcome: Outcome,
     line: u64,
-    /// Its accesses are those up to this place.
+    /// The end of its accesses.
     until: usize,
 }
 
@@ -47,7 +47,7 @@ struct Transaction {
 struct Sheet {
     transactions: Vec<Transaction>,
     accesses: Vec<Access>,
-    /// What keys are called, where they are not called by their numbers.
+    /// The names of keys, if they are not called by their numbers.
     names: Vec<String>,
 }
 
@@ -74,7 +74,7 @@ impl Sheet {
         builder.key(name)
     }
 
-    /// Ends a transaction: the accesses since the last one are its own. One without any is left out.
+    /// Ends a transaction, which gets the accesses since the last one. A transaction without accesses is left out.
     fn end(&mut self, session: i64, outcome: Outcome, line: u64) {
         let until = self.accesses.len();
         if until > self.transactions.last().map_or(0, |last| last.until) {
@@ -101,12 +101,12 @@ impl Sheet {
         (0..self.transactions.len()).filter(all).find(alone)
     }
 
-    /// Hands the history on.
+    /// Delivers the history.
     fn finish(self, source: &Source<'_>, sink: Sink<'_>) -> Result<(), FormatError> {
         let initial = self.initial();
         let mut builder = HistoryBuilder::new();
         let zero = builder.int(0);
-        // Where somebody writes 0 himself, and there is no initial state, reads of it are his.
+        // If a transaction writes 0 and there is no initial state, reads of 0 read from that transaction.
         let mut written: BTreeMap<i64, bool> = BTreeMap::new();
         for (at, _) in self.transactions.iter().enumerate().filter(|&(at, _)| Some(at) != initial) {
             for access in self.of(at) {
@@ -142,7 +142,7 @@ impl Sheet {
     }
 }
 
-/// The numbers of a line between blanks, commas and brackets; `None` if something else stands there.
+/// The numbers of a line between blanks, commas and brackets; `None` if the line has anything else.
 fn numbers<const N: usize>(text: &str) -> Option<[i64; N]> {
     let mut parts = text.split([' ', ',', '\t']).filter(|part| !part.is_empty());
     let mut found = [0; N];

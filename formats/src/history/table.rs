@@ -1,8 +1,8 @@
 //! Tables, as spreadsheets, databases and scripts write them: a header with the names of members, then an operation a row.
 //!
-//! Commas, semicolons, tabs or bars part the cells; the header tells which, and lines above it are ignored. What stands in a
-//! cell is a JSON value where it reads as one (`3`, `true`, `[1,2]`, `"3"`), else a text. An empty cell says nothing. Tables drawn for
-//! people, by the consoles of databases or in Markdown, have bars, too, and rules and sums between and below their rows:
+//! Commas, semicolons, tabs or bars separate the cells. The header shows which, and lines above it are ignored. A cell is a JSON
+//! value if it can be read as one (`3`, `true`, `[1,2]`, `"3"`), and otherwise a text. An empty cell is ignored. Tables that
+//! database consoles or Markdown draw for people have bars, too, and rules and sums between and below their rows:
 //!
 //! ```text
 //!  process |   f   | value         +---------+-------+-------+         | process | f     | value |
@@ -22,10 +22,10 @@ use memchr::{memchr, memchr_iter};
 use std::io::{self, Read};
 use std::ops::Range;
 
-/// What may part cells, the likeliest first.
+/// The possible separators, the most likely first.
 const SEPARATORS: &[u8] = b",;\t|";
 
-/// So many lines may stand above the header.
+/// At most this many lines may come before the header.
 const ABOVE: usize = 30;
 
 /// Raw text that was looked at is thrown away in pieces of this size.
@@ -57,7 +57,7 @@ pub(crate) fn header(head: &[u8]) -> Option<Header> {
     None
 }
 
-/// Whether a line is none of a table's rows, but was drawn for people: a rule, or the number of rows.
+/// Whether a line is not a row, but was drawn for people: a rule, or the number of rows.
 fn is_drawn(line: &[u8]) -> bool {
     let line = line.trim_ascii();
     let rule = line.len() > 2 && line.iter().all(|byte| b"-+|:= ".contains(byte)) && line.contains(&b'-');
@@ -205,7 +205,7 @@ fn operations(
     }
 }
 
-/// The cells of a row that are not empty; or where one stands that has no column.
+/// The non-empty cells of a row, or the position of a cell that has no column.
 fn cells<'a>(
     names: &'a [String],
     fields: impl Iterator<Item = &'a str>,
@@ -226,7 +226,7 @@ fn cells<'a>(
     Ok(cells)
 }
 
-/// Whether a time lost digits, as 1.76621E+18 has: then operations that came one after the other seem to be at once.
+/// Whether a time lost digits, as 1.76621E+18 has. Consecutive operations then seem to be concurrent.
 fn is_rounded(cell: &Cell<'_>) -> bool {
     let Token::Raw(number) = cell.value else { return false };
     let Some((digits, exponent)) = number.split_once(['e', 'E']) else { return false };
@@ -245,7 +245,7 @@ pub(crate) fn typed(text: &str) -> Token<'_> {
     }
 }
 
-/// How many bytes the first cell of a text takes, with the separator behind it.
+/// How many bytes the first cell of a text takes, including the separator after it.
 fn width(text: &[u8], separator: u8) -> usize {
     let mut quoted = 0;
     if text.first() == Some(&b'"') {
@@ -262,7 +262,7 @@ fn width(text: &[u8], separator: u8) -> usize {
     quoted + memchr(separator, rest).map_or(rest.len(), |length| length + 1)
 }
 
-/// The error of a cell behind the last column.
+/// The error for a cell after the last column.
 fn surplus(file: &str, at: Position, rest: &str, columns: usize) -> FormatError {
     let expected = format!("{columns} cells, as many as the header names");
     FormatError::new(file, at.line, at.column, &found(rest.trim_end().as_bytes()), expected)
@@ -270,7 +270,7 @@ fn surplus(file: &str, at: Position, rest: &str, columns: usize) -> FormatError 
         .help("a value that holds the separator stands in double quotes, which follow the last separator at once")
 }
 
-/// The input from the header on, and what of it may still be asked for.
+/// The input from the header on, and the part of it that may still be requested.
 struct Raw<'i, 'r> {
     input: &'i mut Input<'r>,
     kept: Vec<u8>,
@@ -281,7 +281,7 @@ struct Raw<'i, 'r> {
 }
 
 impl Raw<'_, '_> {
-    /// Copies bytes that were read; those in front of them are forgotten.
+    /// Copies bytes that were read, and drops the bytes before them.
     fn copy(&mut self, range: Range<u64>, out: &mut Vec<u8>) {
         let at = |offset: u64| usize::try_from(offset - self.from).unwrap_or(usize::MAX);
         let (start, end) = (at(range.start), at(range.end));

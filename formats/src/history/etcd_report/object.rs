@@ -4,12 +4,12 @@ use serde::de::IgnoredAny;
 use serde::{Deserialize, Deserializer};
 use std::borrow::Cow;
 
-/// A text that is mostly taken from the input as it stands.
+/// A text that is usually borrowed from the input.
 #[derive(Default, Deserialize)]
 #[serde(transparent)]
 pub(super) struct Text<'a>(#[serde(borrow)] pub(super) Cow<'a, str>);
 
-/// `null` where Go has a list, an object or a text that is empty.
+/// Reads `null` as an empty list, object or text, because Go writes them that way.
 fn or_empty<'de, D: Deserializer<'de>, T: Default + Deserialize<'de>>(
     deserializer: D,
 ) -> Result<T, D::Error> {
@@ -124,7 +124,7 @@ pub(super) struct Delete<'a> {
     pub(super) key: Text<'a>,
 }
 
-/// A value, or of a long one the hash.
+/// A value, or the hash of a long value.
 #[derive(Deserialize, Default)]
 #[serde(rename_all = "PascalCase", default)]
 pub(super) struct Value<'a> {
@@ -145,7 +145,7 @@ pub(super) struct Output<'a> {
     #[serde(borrow)]
     pub(super) client_error: Text<'a>,
     pub(super) revision: i64,
-    /// Before it was called `Persisted`.
+    /// The former name of `Persisted`.
     pub(super) partial_response: bool,
     pub(super) persisted: bool,
     pub(super) persisted_revision: i64,

@@ -1,7 +1,8 @@
-//! A history of a versioned store as one of registers: what reports count, list and draw. Nobody judges it.
+//! A history of a versioned store, shown as a history of registers. Reports count, list and draw this picture. It is never
+//! checked.
 //!
-//! A range is a read of `KEY*`, whose value is the number of its keys; a delete writes `null`; what speaks of leases and of the store
-//! itself is an empty transaction.
+//! A range is a read of `KEY*`, whose value is the number of its keys. A delete writes `null`. An operation on leases or on the
+//! store itself is an empty transaction.
 
 use super::object::{Listing, Object, Step};
 use rustc_hash::FxHashMap;
@@ -37,7 +38,7 @@ impl Picture {
     ) -> Result<(), String> {
         let outcome = match operation.outcome {
             Outcome::Answered(..) => Known::Ok,
-            // A read that failed did nothing, and tells nothing.
+            // A failed read has no effect and gives no information.
             _ if is_read(&operation.request) => Known::Fail,
             Outcome::Stored(_) | Outcome::Unknown => Known::Info,
         };

@@ -10,7 +10,7 @@ use tribunal_versions::{
     Request, Response, Step, Value, Watch,
 };
 
-/// What etcd says of a revision that is gone, and of one that is not there yet.
+/// etcd's messages for a revision that is gone, and for one that does not exist yet.
 const COMPACTED: &str = "has been compacted";
 const FUTURE: &str = "future rev";
 
@@ -18,7 +18,7 @@ const FUTURE: &str = "future rev";
 #[derive(Default)]
 pub(super) struct Translator {
     builder: Builder,
-    /// The client in whose folder the file lies: watches do not say whose they are.
+    /// The client whose folder has the file. It is needed because watches do not name their client.
     pub(super) folder: i64,
     // Scratch, one for each kind of list.
     conditions: Vec<Condition>,
@@ -33,10 +33,10 @@ impl Translator {
         self.builder.finish()
     }
 
-    /// Adds an object and, of an operation, its picture.
+    /// Adds an object. An operation is also added to the picture.
     ///
     /// # Errors
-    /// What was expected of it.
+    /// Says what was expected of the object.
     pub(super) fn add(
         &mut self,
         object: &Object<'_>,
@@ -62,7 +62,7 @@ impl Translator {
         self.entries.clear();
         self.results.clear();
         let missing = || format!("a request of type `{}` with a member of that name", input.r#type.0);
-        // Compactions and defragmentations tell no revision, or -1.
+        // Compactions and defragmentations report no revision, or -1.
         let revision = Some(output.revision).filter(|&revision| revision > 0);
         let (request, answer) = match &*input.r#type.0 {
             "range" => {

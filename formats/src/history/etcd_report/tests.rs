@@ -1,4 +1,4 @@
-//! Go's objects as they stand in files.
+//! Go's objects as they appear in files.
 
 use crate::{Format, ReadOptions, Recording, read_bytes};
 use tribunal_checker::certificate::Refutation;

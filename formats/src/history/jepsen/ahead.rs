@@ -1,15 +1,15 @@
 //! Plain events that another thread has read ahead.
 //!
-//! To read an event takes about as long as to append it. So the reading thread copies what it has not got to yet, a piece at a time; the other
-//! one looks for [plain events](super::plain) there, and tells where each begins and what it says:
+//! Reading an event takes about as long as appending it. So the reading thread copies the input that it has not reached yet, a
+//! piece at a time. The other thread looks for [plain events](super::plain) there, and reports the position and content of each:
 //!
 //! ```text
 //!   …appended ┤├── a piece, read ahead ──┤├── being read ahead ──┤├── not looked at yet…
 //!             └ the reading thread: does an event that was read ahead begin here?
 //! ```
 //!
-//! What was read ahead is what the reading thread would read at the same place. Where there is nothing it reads for itself, so no history and no
-//! error depends on the other thread, or on where a piece ends.
+//! An event that was read ahead equals the event that the reading thread would read at the same position. If nothing was read
+//! ahead, the reading thread reads for itself. So no history and no error depends on the other thread, or on where a piece ends.
 
 use super::dialect::{Dialect, Step};
 use super::event::Form;
@@ -22,7 +22,7 @@ use std::ops::Range;
 use std::sync::mpsc::{Receiver, SyncSender, sync_channel};
 use std::thread;
 
-/// So many pieces are under way: the other thread has one to go on with.
+/// This many pieces are in progress, so that the other thread always has a next one.
 const PIECES: usize = 3;
 
 /// Whole lines of the input, from the end of the line before, and the plain events in them.
@@ -32,15 +32,15 @@ struct Piece {
     offset: u64,
     bytes: Vec<u8>,
     events: Vec<Found>,
-    /// Of all transactions, one after the other.
+    /// The steps of all transactions, one after the other.
     steps: Vec<Access>,
 }
 
 /// A plain event of a piece.
 struct Found {
-    /// Behind the event before it.
+    /// The position after the previous event.
     at: usize,
-    /// Where it begins and ends, from there on.
+    /// Its start and end, counted from `at`.
     place: (usize, usize),
     event: Plain,
     /// Where its steps end.
@@ -49,7 +49,7 @@ struct Found {
 
 /// What another thread reads ahead.
 pub(super) struct Ahead {
-    /// Bytes of a piece, about.
+    /// The approximate size of a piece in bytes.
     size: usize,
     unread: SyncSender<Piece>,
     read: Receiver<Piece>,
@@ -63,7 +63,7 @@ pub(super) struct Ahead {
     next: usize,
     /// The steps of the event before that.
     steps: Range<usize>,
-    /// Room of pieces that are done with.
+    /// Finished pieces, kept to reuse their memory.
     spare: Vec<Piece>,
 }
 
@@ -97,7 +97,7 @@ impl Ahead {
         })
     }
 
-    /// The event that stands next in the input, if it was read ahead, with the positions where it begins and ends.
+    /// The next event in the input, if it was read ahead, with the positions where it begins and ends.
     ///
     /// # Errors
     /// If the input fails.
@@ -131,7 +131,7 @@ impl Ahead {
         &self.piece.steps[self.steps.clone()]
     }
 
-    /// Goes on to the next piece, and has others read ahead; false if there is none.
+    /// Moves to the next piece and sends further pieces to be read ahead. Returns false if there is no next piece.
     fn turn(&mut self, input: &mut Input<'_>) -> Result<bool, FormatError> {
         self.copied = self.copied.max(input.offset());
         while self.under_way < PIECES && !self.is_over {
@@ -150,12 +150,12 @@ impl Ahead {
             return Ok(false);
         }
         self.under_way -= 1;
-        // Where the other thread has panicked, this one will read the same, and panic where its caller sees it.
+        // If the other thread has panicked, this thread reads the same bytes and panics where its caller can see it.
         let Ok(piece) = self.read.recv() else {
             (self.under_way, self.is_over) = (0, true);
             return Ok(false);
         };
-        // Where hardly any event is plain, all would be read twice.
+        // If hardly any event is plain, all events would be read twice.
         self.is_over |= piece.events.is_empty();
         self.spare.push(std::mem::replace(&mut self.piece, piece));
         (self.next, self.steps) = (0, 0..0);
@@ -176,7 +176,7 @@ impl Piece {
                 at += end;
                 continue;
             }
-            // It may tell how the events behind it are laid out.
+            // This event may show the layout of the events after it.
             match dialect.step(rest, false, true, form) {
                 Ok(
                     Step::Blank(length) | Step::Open(length) | Step::Close(length) | Step::Event(_, length),

@@ -6,7 +6,7 @@ use crate::error::FormatError;
 use crate::order::Backwards;
 
 impl Mapper<'_> {
-    /// Holds an event back where the first one of a client was an answer: then its call stands somewhere below.
+    /// Holds an event back if the first client event was an answer, because its call then comes later in the input.
     #[cold]
     pub(super) fn hold(&mut self, event: &Event<'_>) -> Result<bool, FormatError> {
         let place = (clock(event, Name::Index), clock(event, Name::Time).map(|time| (time, 0)));
@@ -25,7 +25,7 @@ impl Mapper<'_> {
         Ok(is_answer)
     }
 
-    /// Appends what was held back.
+    /// Appends the events that were held back.
     pub(super) fn release(&mut self) -> Result<(), FormatError> {
         let Some(backwards) = self.backwards.take() else { return Ok(()) };
         self.is_sorted = true;

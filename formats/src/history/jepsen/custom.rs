@@ -14,7 +14,7 @@ impl Mapper<'_> {
         self.source.options.takes_any_call() || self.definition().is_some()
     }
 
-    /// The type whose calls are known by name, once the events were put into its words.
+    /// The type whose calls are known by name, after the events were translated to its names.
     fn definition(&self) -> Option<&'static Definition> {
         self.source.options.definition(self.builder.spec())
     }
@@ -23,7 +23,7 @@ impl Mapper<'_> {
         self.definition()?.call(&self.builder.values().plain(name))
     }
 
-    /// Notes when what such a call did may end, and which consistency it was asked for.
+    /// Records when the effect of such a call may expire, and which consistency it requested.
     fn with_details(&mut self, event: &Event<'_>, op: OpId) -> OpId {
         if self.definition().is_some() {
             self.beside(event, op);

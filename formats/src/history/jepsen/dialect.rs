@@ -1,4 +1,4 @@
-//! What a scanner of events tells of its input, whatever the syntax.
+//! What a scanner of events reports about its input, in any syntax.
 
 use super::event::Form;
 use super::plain::Plain;
@@ -22,15 +22,15 @@ pub(super) enum Step {
 
 /// A syntax in which lists of events are written.
 pub(super) trait Dialect {
-    /// Reads the next piece of `bytes`, and the values of an event into `form` (positions in it count from the first
-    /// byte of the event); nothing stands behind `bytes` if they are `whole`. `inside`: the list is open.
+    /// Reads the next piece of `bytes`. The values of an event go into `form`, whose positions count from the first byte of the
+    /// event. `whole` means that no input follows `bytes`. `inside` means that the list is open.
     ///
     /// # Errors
     /// As [`Stop`] says.
     fn step(&mut self, bytes: &[u8], whole: bool, inside: bool, form: &mut Form) -> Result<Step, Stop>;
 
-    /// The event that stands next, if it is [plain](super::plain), with the positions where it begins and ends: at the first byte, or behind
-    /// the end of a line.
+    /// The next event, if it is [plain](super::plain), with the positions where it begins and ends. It begins at the first byte,
+    /// or after the end of a line.
     #[inline]
     fn plain(&mut self, _: &[u8]) -> Option<(usize, usize, Plain)> {
         None

@@ -14,7 +14,7 @@ use crate::scan::Stop;
 pub(super) struct Edn {
     layout: Layout,
     shapes: Shapes,
-    /// Of the last plain event, if it was a transaction.
+    /// The steps of the last plain event, if it was a transaction.
     steps: Vec<Access>,
 }
 
@@ -102,7 +102,7 @@ impl Edn {
     }
 }
 
-/// Reads the map that `bytes` begin with, and gives its length; remembers how it is laid out.
+/// Reads the map at the start of `bytes`, remembers its layout, and returns its length.
 fn event(bytes: &[u8], whole: bool, form: &mut Form, layout: &mut Layout) -> Result<usize, Stop> {
     form.clear();
     layout.clear();

@@ -1,4 +1,4 @@
-//! An event as it was scanned: which fields it has, and where they stand.
+//! A scanned event: which fields it has, and where they are.
 
 use crate::error::{ErrorKind, FormatError, found};
 use crate::input::Position;
@@ -18,7 +18,7 @@ pub(crate) struct Field {
     pub(crate) at: usize,
 }
 
-/// A bit for each name, in words that machines of any width have.
+/// A bit for each name, in words that exist on machines of any width.
 type Names = [u32; Name::ALL.len().div_ceil(32)];
 
 /// A scanned form; it is filled again and again.
@@ -29,15 +29,15 @@ pub(crate) struct Form {
     fields: [Field; Name::ALL.len()],
     /// Which fields it has: a bit for each.
     has: Names,
-    /// Which of them go by another name.
+    /// Which fields were given under another name.
     lent: Names,
     /// From the first unknown field to the end of the last.
     extra: Option<(usize, usize)>,
-    /// Fields that nobody understands: rows of `called`.
+    /// The unknown fields, as rows of `called`.
     strangers: Vec<u32>,
-    /// What names were found to mean that are none of tribunal's.
+    /// The meanings found for names that are not tribunal's own.
     pub(crate) called: Called,
-    /// It is known that no line ends in it.
+    /// The form is known to have no line break.
     pub(super) on_one_line: bool,
 }
 
@@ -57,7 +57,7 @@ impl Default for Form {
 }
 
 impl Form {
-    /// Forgets everything but what names mean.
+    /// Clears everything except the meanings of names.
     #[inline]
     pub(crate) fn clear(&mut self) {
         self.tape.clear();
@@ -81,14 +81,14 @@ impl Form {
         !self.has.view_bits_mut::<Lsb0>().replace(name as usize, true)
     }
 
-    /// The field that goes by a name, tribunal's or another one whose place is free; `None` for remarks, and for what nobody
-    /// understands, which is remembered.
+    /// The field for a name. This is tribunal's own name, or another name for a field that is still free. Returns `None` for
+    /// remarks and for unknown names. Unknown names are remembered.
     #[inline]
     pub(super) fn named(&mut self, name: &[u8]) -> Option<Name> {
         let name = std::str::from_utf8(name).ok()?;
         // A version is remembered as unknown, because it may make a write conditional.
         if let Some(name) = Name::from_name(name).filter(|&name| name != Name::Version) {
-            // A field's own name counts, wherever it stands.
+            // A field's own name has priority, wherever it appears.
             if self.lent.view_bits::<Lsb0>()[name as usize] {
                 self.has.view_bits_mut::<Lsb0>().set(name as usize, false);
             }
@@ -112,7 +112,7 @@ impl Form {
         }
     }
 
-    /// The names of the fields that nobody understands.
+    /// The names of the unknown fields.
     pub(super) fn strangers(&self) -> impl Iterator<Item = &str> {
         self.strangers.iter().map(|&row| self.called.name(row))
     }
@@ -122,7 +122,7 @@ impl Form {
         self.extra.is_some()
     }
 
-    /// Records where an unknown field stands.
+    /// Records the position of an unknown field.
     pub(super) fn set_extra(&mut self, start: usize, end: usize) {
         self.extra = Some((self.extra.map_or(start, |(first, _)| first), end));
     }
@@ -133,9 +133,9 @@ impl Form {
 pub(crate) struct Event<'a> {
     /// The bytes of the form: UTF-8.
     pub(crate) bytes: &'a [u8],
-    /// What they say.
+    /// The scanned fields.
     pub(crate) form: &'a Form,
-    /// That of the first byte.
+    /// The position of the first byte.
     pub(crate) place: Position,
     /// The offset of the first byte in the input.
     pub(crate) offset: u64,
@@ -160,19 +160,19 @@ impl<'a> Event<'a> {
         &self.form.tape
     }
 
-    /// The text of a field; `None` if it is none.
+    /// The text of a field; `None` if it is not a text.
     #[inline]
     pub(crate) fn text(&self, field: Field) -> Option<&'a [u8]> {
         self.form.tape.text(self.bytes, field.node)
     }
 
-    /// Where the unknown fields stand in the input: offset and length.
+    /// The offset and length of the unknown fields in the input.
     pub(super) fn extra(&self) -> Option<(u64, u32)> {
         let (start, end) = self.form.extra?;
         Some((self.offset + start as u64, u32::try_from(end - start).ok()?))
     }
 
-    /// An error about what stands at a byte of the form.
+    /// An error at a byte of the form.
     #[cold]
     pub(crate) fn error(&self, file: &str, at: usize, expected: impl Into<String>) -> FormatError {
         let before = &self.bytes[..at];

@@ -97,7 +97,7 @@ fn event(text: &str, form: &mut Form) -> Result<(), Stop> {
     }
 }
 
-/// Appends a value to the tape, which refers to `text` for what was scanned there.
+/// Appends a value to the tape. The tape refers to `text` for the parts that were scanned there.
 #[inline]
 pub(crate) fn flat(token: Json<'_>, text: &str, tape: &mut Tape) -> Result<(), Fault> {
     match token {

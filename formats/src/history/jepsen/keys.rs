@@ -1,8 +1,8 @@
 //! Whether the values of a history are `[key value]` pairs, as `jepsen.independent` writes them.
 //!
-//! Printed, such a pair is a vector of two like any other: `[1 2]` as the value of a write may be key 1 and value 2,
-//! or one value that is a vector. `jepsen.independent` lifts every operation of a history or none, and it lifts calls
-//! too, so calls decide, the first one that can:
+//! When printed, such a pair looks like any vector of two. `[1 2]` as the value of a write may be key 1 and value 2, or one value
+//! that is a vector. `jepsen.independent` adds keys to every operation of a history or to none, and to calls too. So the first
+//! call that is not ambiguous decides:
 //!
 //! - a tagged pair, `[k nil]` called by an operation that takes no argument (a read, a dequeue, an acquire), `[k [old
 //!   new]]` or `[k old new]` called by a cas, and `[k [[:r :x nil] …]]` are keyed;
@@ -11,7 +11,7 @@
 //! - anything else, such as `[1 2]` called by a write, fits both: such calls are held back until one decides. If none
 //!   does, every value of the history is a pair, and they are taken as keyed.
 //!
-//! From then on every call must agree, or the history is refused: a guess never becomes a verdict.
+//! From then on every call must agree, or the history is refused. So a guess never becomes a verdict.
 
 use crate::meaning::{is_steps, triple};
 use crate::scan::{Kind, Node, Tape, Token};
@@ -20,7 +20,7 @@ use tribunal_checker::history::Function;
 /// What a call says about all values of its history.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Evidence {
-    /// Values stand as they are.
+    /// Values have no keys.
     Plain,
     /// Values are `[key value]`.
     Keyed,

@@ -1,4 +1,4 @@
-//! What the line of an event says that it is: a call, or how that ended.
+//! The type of an event: a call, or the way in which a call ended.
 
 use crate::names;
 use tribunal_checker::history::{Function, Outcome};
@@ -25,7 +25,7 @@ impl Kind {
         }
     }
 
-    /// The type that goes by such a name, in any spelling.
+    /// The type of that name, in any spelling.
     pub(super) fn called(name: &[u8]) -> Option<Self> {
         Self::of(name).or_else(|| match names::event_type(std::str::from_utf8(name).ok()?)? {
             None => Some(Self::Invoke),
@@ -45,7 +45,7 @@ pub(super) fn outcome(kind: Kind) -> Outcome {
     }
 }
 
-/// The function of that name, as events mostly have it; in a counter, `add` adds an amount.
+/// The function of that name, in the usual spelling of events. In a counter, `add` adds an amount.
 #[inline]
 pub(super) fn function(name: &[u8], counter: bool) -> Option<Function> {
     match name {

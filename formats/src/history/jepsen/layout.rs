@@ -1,9 +1,9 @@
 //! How the last event was laid out.
 //!
-//! Recordings print their events alike: names, commas and blanks come again byte by byte, and only the values differ. So
-//! what stands between the values of an event is kept, and the next one is held against it, sixteen bytes at a time: where it
-//! fits, its names need not be read again. Where it does not, the event is scanned as if there were no layout; nothing is
-//! accepted here that the scanner would refuse.
+//! A recording prints all its events alike: names, commas and blanks repeat byte by byte, and only the values differ. So the text
+//! between the values of an event is kept, and the next event is compared with it, sixteen bytes at a time. If it matches, its
+//! names need not be read again. If not, the event is scanned as if there were no layout. Nothing is accepted here that the
+//! scanner would refuse.
 
 use super::event::{Form, Name};
 use super::kind::function;
@@ -18,26 +18,26 @@ use tribunal_checker::history::{Function, Value};
 /// The fields of a plain event.
 const PLAIN: [Name; 4] = [Name::Process, Name::Type, Name::F, Name::Value];
 
-/// The text between the values of an event, and the fields that they are.
+/// The text between the values of an event, and the field of each value.
 #[derive(Clone, Default, Debug)]
 pub(super) struct Layout {
-    /// What stands before each value.
+    /// The text before each value.
     parts: Vec<Part>,
     /// How the event ends.
     end: Known,
-    /// It has all fields that a plain event has and no others, and a value ends where the text behind it begins.
+    /// It has exactly the fields of a plain event, and each value ends where the text after it begins.
     is_plain: bool,
 }
 
-/// A field, and what stands before its value.
+/// A field, and the text before its value.
 #[derive(Clone, Copy, Debug)]
 struct Part {
     text: Known,
     name: Option<Name>,
 }
 
-/// `None` if the text is too long, or holds more than names, colons, commas, blanks and the last bracket: such bytes may read
-/// otherwise when something else follows them.
+/// `None` if the text is too long, or has more than names, colons, commas, blanks and the last bracket. Other bytes could change
+/// their meaning when something else follows them.
 fn known(text: &[u8]) -> Option<Known> {
     let plain = |byte: &u8| byte.is_ascii_alphanumeric() || b" ,:-_}".contains(byte);
     Known::new(text).filter(|_| text.iter().all(plain))
@@ -51,9 +51,9 @@ impl Layout {
         self.is_plain = false;
     }
 
-    /// Adds a field: its name begins somewhere behind `from`, its value at `to`.
+    /// Adds a field. Its name begins somewhere after `from`, and its value begins at `to`.
     pub(super) fn push(&mut self, bytes: &[u8], from: usize, to: usize, name: Option<Name>) {
-        // The name must have ended before the value begins, or another value could go on with it.
+        // The name must end before the value begins. Otherwise another value could continue the name.
         let text = bytes[from..to].last().filter(|last| last.is_ascii_whitespace());
         match text.and_then(|_| known(&bytes[from..to])) {
             Some(text) => self.parts.push(Part { text, name }),
@@ -76,8 +76,8 @@ impl Layout {
             && texts.into_iter().all(|text| ends_atom(text.first()));
     }
 
-    /// Reads the event that `bytes` begin with, and gives its length; `None` if it is laid out otherwise, or not plain. The steps of a
-    /// transaction go into `steps`.
+    /// Reads the event at the start of `bytes` and returns its length, or `None` if it has another layout or is not plain. The
+    /// steps of a transaction go into `steps`.
     #[inline]
     pub(super) fn plain(&self, bytes: &[u8], steps: &mut Vec<Access>) -> Option<(usize, Plain)> {
         if !self.is_plain {
@@ -121,7 +121,7 @@ impl Layout {
         self.parts.iter().filter_map(|part| Some((part.name?, part.text.len())))
     }
 
-    /// Reads the event that `bytes` begin with and gives its length; `None` if it is laid out otherwise, or malformed.
+    /// Reads the event at the start of `bytes` and returns its length, or `None` if it has another layout or is malformed.
     #[inline]
     pub(super) fn read(&self, bytes: &[u8], form: &mut Form) -> Option<usize> {
         if self.end.len() == 0 {
@@ -175,13 +175,13 @@ mod tests {
         "{:process 0, :type :info, :f :write, :value 3, :error :timeout}",
     ];
 
-    /// What the scanner says of `text`, after it has read `first`.
+    /// The scanner's result for `text`, after it has read `first`.
     fn scanned(first: &str, text: &[u8]) -> String {
         let (mut edn, mut form) = (Edn::default(), Form::default());
         let read = edn.step(first.as_bytes(), true, true, &mut form);
         assert_eq!(read, Ok(Step::Event(0, first.len())), "{first}");
         let step = edn.step(text, true, true, &mut form);
-        // What is left in a form that was not read means nothing.
+        // If a form was not read, its content means nothing.
         let Ok(Step::Event(start, end)) = step else { return format!("{step:?}") };
         let on_one_line = std::mem::take(&mut form.on_one_line);
         assert!(!on_one_line || !text[start..end].contains(&b'\n'));
@@ -190,7 +190,7 @@ mod tests {
         format!("{step:?} {:?} {:?} {}", form.tape, names.map(|name| form.field(name)), form.has_extra())
     }
 
-    /// An event that no other one is laid out as.
+    /// An event with a layout that no other event has.
     const OTHER: &str = "{ :value , 1 ,:f :read,:process  0 :type :ok }";
 
     #[test]
@@ -247,7 +247,7 @@ mod tests {
         fn what_came_before_does_not_matter(
             first in 0..EVENTS.len(), second in 0..EVENTS.len(), changes in prop::collection::vec((0..80_usize, 0..24_usize), 0..4)
         ) {
-            // Sixteen bytes more: else the layout is not asked.
+            // The layout is only used if sixteen more bytes follow.
             let mut text = format!("{}\n {}", EVENTS[second], EVENTS[0]).into_bytes();
             for (at, byte) in changes {
                 text[at] = b"[](){}\"\\:#;, \n09az_-.\xc3\xa9n"[byte];

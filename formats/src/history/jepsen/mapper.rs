@@ -3,8 +3,8 @@
 //! - The position of an event in the list is its time, unless its `:index`, or the clock of all events, says otherwise.
 //! - A client is a process that is an integer, or a name other than `nemesis` whose function is one of a data type.
 //! - `:fail` did not happen, `:info` is indeterminate, and so is a call without a response.
-//! - The value of a read, dequeue, pop or poll is the one of its response. Other functions say theirs in the call; a
-//!   response that says another is an error, not a guess.
+//! - The value of a read, dequeue, pop or poll comes from its response. Other functions give their value in the call. If their
+//!   response has another value, that is an error, and nothing is guessed.
 
 use super::event::{Event, Field, Held, Name};
 use super::keys::{Evidence, evidence};
@@ -24,13 +24,13 @@ use tribunal_checker::history::{
 };
 use tribunal_checker::spec::SpecKind;
 
-/// Where formats of events differ.
+/// The differences between formats of events.
 #[derive(Clone, Copy, Default, Debug)]
 pub(crate) struct Rules {
     /// A `:fail` of a cas is its answer "mismatch": it took effect and found another value. Elsewhere it did not
     /// happen.
     pub(crate) failed_cas_is_mismatch: bool,
-    /// Values are never `[key value]`, and nil is no remarkable result.
+    /// Values are never `[key value]`, and nil is an ordinary result.
     pub(crate) plain: bool,
 }
 
@@ -47,10 +47,10 @@ pub(crate) struct Mapper<'a> {
     /// Reads of nil that count as reads of the initial value by default.
     pub(super) nil_reads: u64,
     nameless: Nameless,
-    /// The events, where the first of a client is an answer; and whether they were sorted since.
+    /// The events, if the first client event is an answer, and whether they have been sorted since.
     pub(super) backwards: Option<Backwards<Held>>,
     pub(super) is_sorted: bool,
-    /// All events, where their words are taken together; and then what keys held at first.
+    /// All events, if their words are interpreted together, and then the initial values of keys.
     pub(super) told: Option<Box<Usage>>,
     pub(super) begins_with: Vec<(Datum, Datum)>,
     /// Answers to an acquire that say more than that it was taken.
@@ -68,7 +68,7 @@ pub(crate) struct Mapper<'a> {
 pub(super) enum Keys {
     /// Nothing yet: the events since the first call that fits both.
     Undecided(Vec<Held>),
-    /// Values stand as they are; `forced` by the caller, or because a call showed it.
+    /// Values have no keys. Either the caller `forced` this, or a call showed it.
     Plain { forced: bool },
     /// Values are `[key value]`.
     Keyed,
@@ -80,7 +80,7 @@ const HELD: usize = 1 << 16;
 /// An event of a client.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Client {
-    /// Where no event names one, each call is a process of its own.
+    /// If no event names a process, each call is a process of its own.
     pub(super) process: Option<Field>,
     pub(super) kind: Kind,
     pub(super) verb: Verb,
@@ -119,7 +119,7 @@ impl<'a> Mapper<'a> {
         }
     }
 
-    /// The history so far, for what its format sets.
+    /// The history so far, so that its format can change settings.
     pub(crate) fn builder(&mut self) -> &mut HistoryBuilder {
         &mut self.builder
     }
@@ -132,7 +132,7 @@ impl<'a> Mapper<'a> {
     /// Appends the next event.
     ///
     /// # Errors
-    /// If it is no event, or does not fit the ones before it.
+    /// If it is not an event, or does not fit the events before it.
     #[inline]
     pub(crate) fn event(&mut self, event: &Event<'_>) -> Result<(), FormatError> {
         if self.told.is_some() {
@@ -147,13 +147,13 @@ impl<'a> Mapper<'a> {
         }
     }
 
-    /// Records something that is no event of a client, at this place in time.
+    /// Records something that is not a client event, at the current time.
     fn annotate(&mut self, event: &Event<'_>) {
         let (time, index) = (clock(event, Name::Time), clock(event, Name::Index));
         self.remark(event.bytes, time, index);
     }
 
-    /// Records a remark, at this place in time.
+    /// Records a remark at the current time.
     pub(crate) fn remark(&mut self, bytes: &[u8], time: Option<i64>, index: Option<i64>) {
         self.builder.mark_beside(time, index);
         let text = String::from_utf8_lossy(bytes);
@@ -185,7 +185,7 @@ impl<'a> Mapper<'a> {
         (self.source.finish(self.builder), self.notes)
     }
 
-    /// Appends an event while it is open whether values are keyed.
+    /// Appends an event while it is still unknown whether values are keyed.
     fn undecided(&mut self, event: &Event<'_>) -> Result<(), FormatError> {
         let Keys::Undecided(held) = &self.keys else { return self.take(event) };
         let (count, mut says) = (held.len(), Evidence::Either);
@@ -215,14 +215,14 @@ impl<'a> Mapper<'a> {
         self.take(event)
     }
 
-    /// Says that nothing has shown whether values are keyed, if values were held back for that.
+    /// If events were held back, notes that nothing has shown whether values are keyed.
     fn assume_keyed(&mut self) {
         if matches!(&self.keys, Keys::Undecided(held) if !held.is_empty()) {
             self.note("every value is a pair: read as [key value] of independent keys".into());
         }
     }
 
-    /// Settles whether values are keyed, and appends what was held back.
+    /// Decides whether values are keyed, and appends the events that were held back.
     fn decide(&mut self, keys: Keys) -> Result<(), FormatError> {
         if !matches!(self.keys, Keys::Undecided(_)) {
             return Ok(());
@@ -251,7 +251,7 @@ impl<'a> Mapper<'a> {
         };
         let process = self.builder.process(name);
         let time = self.tick(event);
-        // Histories of transactions may tell of their ends alone.
+        // A history of transactions may record only their ends.
         if client.kind != Kind::Invoke
             && client.verb.function() == Function::Txn
             && self.builder.in_flight(process).is_none()
@@ -288,7 +288,7 @@ impl<'a> Mapper<'a> {
         let text = name.and_then(|name| event.text(name));
         let known = match text {
             Some(text) => self.verb(text, event),
-            // Collections of transactions leave out what is the same in all events.
+            // Collections of transactions leave out fields that are the same in all events.
             None => has_steps(event).then_some(Verb::Is(Function::Txn)),
         };
         match process.map(|process| (process, event.tape().token(process.node))) {
@@ -317,12 +317,12 @@ impl<'a> Mapper<'a> {
         }
     }
 
-    /// What a client does: a function by one of its names; or something that has micro-operations for its value.
+    /// What a client does: a function under one of its names, or a call whose value is micro-operations.
     fn verb(&self, text: &[u8], event: &Event<'_>) -> Option<Verb> {
         if self.is_custom() {
             return Some(Verb::Is(Function::Call));
         }
-        // Jepsen's bank is one of transactions: accounts are keys, which others may write, too.
+        // Jepsen's bank uses transactions. Accounts are keys, and other operations may write them too.
         if text == b"transfer" && self.source.options.spec.as_deref() != Some(SpecKind::Bank.name()) {
             return Some(Verb::Is(Function::Txn));
         }
@@ -335,20 +335,20 @@ impl<'a> Mapper<'a> {
             .or_else(|| has_steps(event).then_some(Verb::Is(Function::Txn)))
     }
 
-    /// The place of the event, which is the next.
+    /// The position in time of the next event.
     fn tick(&mut self, event: &Event<'_>) -> i64 {
         self.builder.mark_event(clock(event, Name::Time), clock(event, Name::Index));
         self.time += 1;
         self.time - 1
     }
 
-    /// An error about what stands at a byte of the event.
+    /// An error at a byte of the event.
     #[cold]
     pub(super) fn error(&self, event: &Event<'_>, at: usize, expected: impl Into<String>) -> FormatError {
         event.error(self.source.name, at, expected)
     }
 
-    /// An error about what a field lacks or has.
+    /// An error about a missing or wrong field.
     #[cold]
     pub(super) fn wrong(
         &self,
@@ -359,7 +359,7 @@ impl<'a> Mapper<'a> {
         self.error(event, field.map_or(0, |field| field.at), expected)
     }
 
-    /// What the builder refused about an event.
+    /// The error for an event that the builder refused.
     #[cold]
     pub(super) fn refused(&self, event: &Event<'_>, error: HistoryError) -> FormatError {
         FormatError::history(self.source.name, event.place.line, error)
@@ -375,7 +375,7 @@ impl<'a> Mapper<'a> {
     }
 }
 
-/// What a clock shows, in whole units.
+/// The value of a clock, in whole units.
 pub(super) fn clock(event: &Event<'_>, name: Name) -> Option<i64> {
     match event.tape().token(event.node(name)?) {
         Token::Int(time) => Some(time),

@@ -1,21 +1,21 @@
-//! Events that name no process: where none does, each call is a process of its own.
+//! Events that name no process. If no event names one, each call is a process of its own.
 
 use tribunal_checker::history::Function;
 
-/// Such calls.
+/// The calls without a process.
 #[derive(Default, Debug)]
 pub(super) struct Nameless {
     /// How many there were.
     calls: i64,
-    /// Those without an answer, with their functions.
+    /// The calls without an answer, with their functions.
     unanswered: Vec<(i64, Function)>,
-    /// Some event names its process: then all do.
+    /// An event has named its process, so all events must.
     pub(super) is_over: bool,
 }
 
 impl Nameless {
-    /// The process of the next event: a call, or the answer to the last call of that function without one. Histories of transactions
-    /// may tell of their ends alone, which are those of the last process.
+    /// The process of the next event. The event is a call, or the answer to the last unanswered call of that function. A history
+    /// of transactions may record only their ends, which then belong to the last process.
     pub(super) fn process(&mut self, is_call: bool, function: Function) -> i64 {
         if is_call {
             self.calls += 1;

@@ -50,7 +50,7 @@ impl Mapper<'_> {
         if verb == Verb::Is(Function::Call) {
             return self.custom_response(event, process, outcome, time);
         }
-        // What was not done may say what there was: `:fail :dequeue :error :exhausted`.
+        // A failed operation may still report what it found: `:fail :dequeue :error :exhausted`.
         if outcome == Outcome::Fail && verb.function().returns_value() && event.extra().is_some() {
             self.source.doubt();
         }
@@ -59,7 +59,7 @@ impl Mapper<'_> {
         let called = self.builder.in_flight(process);
         let mut function = verb.function();
         if let Some(call) = called.filter(|&call| self.builder.function(call) == Function::Txn) {
-            // Micro-operations are a transaction whatever they are called by.
+            // Micro-operations are a transaction, whatever the name of the call.
             function = self.builder.function(call);
         }
         let mut beside = Beside::Nothing;
@@ -88,7 +88,7 @@ impl Mapper<'_> {
         Ok(op)
     }
 
-    /// Which consistency an operation was asked for, and when what it did may end by itself.
+    /// Records which consistency an operation requested, and when its effect may expire.
     pub(super) fn beside(&mut self, event: &Event<'_>, op: OpId) {
         if let Some(field) = event.field(Name::Level) {
             let text = event.text(field).and_then(|text| std::str::from_utf8(text).ok());
@@ -106,7 +106,7 @@ impl Mapper<'_> {
         }
     }
 
-    /// Takes the value of a call apart, and holds it to what was decided about keys.
+    /// Splits the value of a call, and checks it against the decision about keys.
     fn call_parts(&self, event: &Event<'_>, function: Function) -> Result<Parts, FormatError> {
         let field = event.field(Name::Value);
         let value = field.map(|field| field.node);
@@ -143,7 +143,7 @@ impl Mapper<'_> {
             Some([key, old, new]) if function == Function::Cas => {
                 Ok(Parts { key: Some(key), swap: Some([old, new]), ..Parts::default() })
             }
-            // What a set holds may stand behind its key.
+            // The content of a set may follow its key.
             Some([key, ..]) if function == Function::Read => {
                 Ok(Parts { key: Some(key), value: field.map(|field| field.node), swap: None, rest: true })
             }
@@ -153,12 +153,12 @@ impl Mapper<'_> {
         }
     }
 
-    /// Reads the results of the call `op` into `self.values`, and holds the response to the call.
+    /// Reads the results of the call `op` into `self.values`, and checks that the response matches the call.
     fn results(&mut self, event: &Event<'_>, verb: Verb, call: OpId) -> Result<Beside, FormatError> {
         let (field, function) = (event.field(Name::Value), self.builder.function(call));
         let said = field.map(|field| event.tape().token(field.node));
         let parts = match self.keys {
-            // An answer may leave everything out but what a read found.
+            // An answer may leave out everything except the result of a read.
             Keys::Keyed if said.is_some_and(|token| token != Token::Nil) => {
                 self.keyed_parts(event, function, field)?
             }
@@ -177,7 +177,7 @@ impl Mapper<'_> {
             if self.builder.micro(call, i).function != Function::Read {
                 continue;
             }
-            // In the answer of a transaction `[:r k]` is `[:r k nil]`: what is nil may be left out.
+            // In the answer of a transaction `[:r k]` means `[:r k nil]`, because nil may be left out.
             let left_out =
                 function == Function::Txn && said.is_some() && self.values[i] == Some(Value::ABSENT);
             if left_out || self.values[i] == Some(Value::NULL) {

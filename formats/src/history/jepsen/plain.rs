@@ -1,9 +1,9 @@
-//! Plain events: read at a glance, appended at once.
+//! The fast path for plain events: they are read quickly and appended at once.
 //!
-//! Nearly every event of a register, queue or set is laid out as the one before it, and says no more than who did what with
-//! one or two small numbers. Such an event needs no tape: its bytes become numbers, and these an operation. Whatever could be
-//! wrong with an event, or asks for a second look, makes it none of these; then it goes the way of all others, which says
-//! the same of plain ones ([`Mapper::event`]).
+//! Nearly every event of a register, queue or set has the layout of the event before it. It only says which process did what,
+//! with one or two small numbers. Such an event needs no tape: its bytes become numbers, and the numbers become an operation. An
+//! event that could be wrong or needs a closer look is not plain. It takes the general path ([`Mapper::event`]), which gives the
+//! same result for plain events.
 
 use super::mapper::{Keys, Kind, Mapper, outcome};
 use crate::edn::{decimal, run};
@@ -21,7 +21,7 @@ pub(super) struct Plain {
     pub(super) index: Option<i64>,
 }
 
-/// The value of a plain event: small numbers, or nil; or the steps of a transaction, which stand beside it.
+/// The value of a plain event: small numbers, nil, or the steps of a transaction, which are stored separately.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Simple {
     One(Value),
@@ -29,8 +29,8 @@ pub(super) enum Simple {
     Steps,
 }
 
-/// A place in the bytes of an event; all that is read asks for eight bytes, and leaves it to others to see that a value ends
-/// where it stops.
+/// A position in the bytes of an event. Every read needs eight bytes. The caller must check that a value ends where the read
+/// stops.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Glance<'a> {
     pub(crate) bytes: &'a [u8],
@@ -100,7 +100,7 @@ impl<'a> Glance<'a> {
         const OK: u64 = u64::from_le_bytes(*b":ok\0\0\0\0\0");
         const INVOKE: u64 = u64::from_le_bytes(*b":invoke\0");
         let word = self.word()?;
-        // What stands behind the keyword is shifted out, or masked; whether it ends there, the layout knows.
+        // The bytes after the keyword are shifted out or masked. The layout checks that the keyword ends there.
         let (kind, length) = match (word & 0xff_ffff == OK, word << 8 == INVOKE << 8) {
             (true, _) => (Kind::Ok, 3),
             (_, true) => (Kind::Invoke, 7),
@@ -110,7 +110,7 @@ impl<'a> Glance<'a> {
         Some(kind)
     }
 
-    /// Passes over the keyword of a transaction, if it comes next.
+    /// Skips the keyword of a transaction, if it comes next.
     #[inline]
     pub(super) fn is_txn(&mut self) -> bool {
         let is_next = self.bytes.get(self.at..).is_some_and(|rest| rest.starts_with(b":txn"));
@@ -142,7 +142,7 @@ impl<'a> Glance<'a> {
         Some(number * TENS[more] + decimal(second, more))
     }
 
-    /// The same, for any number of digits.
+    /// Like `clock`, for any number of digits.
     #[cold]
     fn long(&mut self) -> Option<i64> {
         let (start, mut number) = (self.at, 0_i64);
@@ -162,7 +162,7 @@ impl<'a> Glance<'a> {
     }
 }
 
-/// Powers of ten: by how much a number grows when so many digits follow.
+/// Powers of ten: the factor by which a number grows when that many digits follow.
 const TENS: [i64; 9] = [1, 10, 100, 1000, 10_000, 100_000, 1_000_000, 10_000_000, 100_000_000];
 
 impl Mapper<'_> {
@@ -172,7 +172,7 @@ impl Mapper<'_> {
         self.told.is_some() || self.backwards.is_some() || kind != Kind::Invoke && self.builder.is_empty()
     }
 
-    /// Appends a plain event that stands on this line; false if it is to be looked at as the others are.
+    /// Appends a plain event from this line. Returns false if it must take the general path.
     ///
     /// # Errors
     /// If it does not fit the ones before it.
@@ -186,7 +186,7 @@ impl Mapper<'_> {
         };
         let rare = match function {
             Function::Cas => self.rules.failed_cas_is_mismatch,
-            // To a counter it is another function.
+            // For a counter this is another function.
             Function::Add => self.adds_amounts,
             Function::Txn => true,
             _ => function.is_sync(),

@@ -1,15 +1,16 @@
 //! Events that differ from an earlier one in their digits alone.
 //!
-//! A recording has few *shapes* of events: who did what, with numbers of so many digits each. So the places of the commas tell at once
-//! which shape an event may have; it has it if its bytes are the same but for the digits; and where its numbers stand is known then:
+//! A recording has few *shapes* of events. A shape fixes the words and the number of digits in each number. So the positions of
+//! the commas show at once which shape an event may have. It has that shape if all bytes except the digits are the same. Then the
+//! positions of its numbers are known:
 //!
 //! ```text
 //!   {:type :ok, :f :read, :value 17, :process 3, :time 86244, :index 120}     an event
 //!   {:type :ok, :f :read, :value 00, :process 0, :time 00000, :index 000}     its shape
 //! ```
 //!
-//! Nothing is looked for, and no byte waits for the one before it. An event of another shape is [read by its layout](super::layout), and
-//! tells of a new one.
+//! Nothing is searched, and no byte depends on the byte before it. An event of another shape is [read by its
+//! layout](super::layout), and its shape is then learned.
 
 use super::event::Name;
 use super::layout::Layout;
@@ -19,9 +20,9 @@ use crate::scan::{WIDTH, ends};
 use std::ops::Range;
 use tribunal_checker::history::Value;
 
-/// Shapes are kept in so many sets, by where their values end,
+/// Shapes are kept in this many sets, chosen by where their values end.
 const SETS: usize = 32;
-/// and in each so many, the last one first: some differ in their words alone.
+/// Each set keeps this many shapes, the latest first, because some shapes differ only in their words.
 const KEPT: usize = 4;
 
 /// A 6 in each byte.
@@ -35,14 +36,14 @@ struct Digits {
 }
 
 impl Digits {
-    /// The number that stands there.
+    /// The number at this position.
     fn of(bytes: &[u8], at: Range<usize>) -> Option<Self> {
         let digits = bytes.get(at.clone())?;
         let is_number = !digits.is_empty() && digits.iter().all(u8::is_ascii_digit);
         is_number.then_some(Self { at: u8::try_from(at.start).ok()?, count: u8::try_from(at.len()).ok()? })
     }
 
-    /// The number that these digits are now; `None` if one of them is none, or it begins with a 0 too many, or is too large.
+    /// The number now at this position. `None` if a byte is not a digit, or the number has a leading 0 or is too large.
     #[inline(always)]
     fn read(self, bytes: &[u8]) -> Option<i64> {
         let (at, count) = (usize::from(self.at), usize::from(self.count));
@@ -50,7 +51,7 @@ impl Digits {
         if count > 1 && word as u8 == b'0' {
             return None;
         }
-        // Of ten digits and six other bytes the upper bits are the same; the lower ones of these are too large.
+        // The ten digits and six other bytes have the same upper bits. In those six, the lower bits are too large.
         let are_digits = |word: u64| (word.wrapping_add(SIX) ^ word) & (SIX << 3) == 0;
         match count {
             ..=8 => {
@@ -73,12 +74,12 @@ impl Digits {
 struct Shape {
     /// Where its values end.
     ends: u128,
-    /// Its bytes, and the bits of them that all events of the shape have: of a digit the upper ones, none behind its end.
+    /// Its bytes, and the bits that all events of the shape share: only the upper bits of a digit, and none after the end.
     text: [u8; WIDTH],
     mask: [u8; WIDTH],
-    /// What it says, but for the numbers.
+    /// The event, except for its numbers.
     event: Plain,
-    /// Those of process, value, time and index; no digits where there is none.
+    /// The digits of process, value, time and index. A missing number has no digits.
     process: Digits,
     values: [Digits; 2],
     time: Digits,
@@ -95,11 +96,11 @@ impl Default for Shapes {
     }
 }
 
-/// Where the values of the event that `bytes` begin with end, the last with the event.
+/// Where the values of the event at the start of `bytes` end. The last value ends with the event.
 #[inline]
 fn marks(bytes: &[u8; WIDTH]) -> Option<u128> {
     let (commas, close) = (ends(bytes, b','), ends(bytes, b'}'));
-    // Up to the first bracket, with it.
+    // Up to and including the first bracket.
     (close != 0).then(|| (commas | close) & (close ^ close.wrapping_sub(1)))
 }
 
@@ -112,7 +113,7 @@ fn set(ends: u128) -> usize {
 }
 
 impl Shapes {
-    /// Reads the event that `bytes` begin with, and gives its length; `None` if no event before it had its shape.
+    /// Reads the event at the start of `bytes` and returns its length, or `None` if no earlier event had its shape.
     #[inline]
     pub(super) fn read(&self, bytes: &[u8]) -> Option<(usize, Plain)> {
         let window = bytes.first_chunk()?;
@@ -136,7 +137,7 @@ impl Shapes {
 }
 
 impl Shape {
-    /// The shape of an event; `None` if its values do not end where shapes have it.
+    /// The shape of an event; `None` if its values do not end where a shape requires it.
     fn of(bytes: &[u8; WIDTH], ends: u128, event: &Plain, layout: &Layout) -> Option<Self> {
         let length = (u128::BITS - ends.leading_zeros()) as usize;
         let mut shape = Self {
@@ -178,7 +179,7 @@ impl Shape {
         (left == 0).then_some(shape)
     }
 
-    /// Whether the bytes are these but for the digits.
+    /// Whether the bytes match this shape, except for the digits.
     #[inline]
     fn fits(&self, bytes: &[u8; WIDTH]) -> bool {
         let mut others = [0; 16];
@@ -191,7 +192,7 @@ impl Shape {
         u128::from_ne_bytes(others) == 0
     }
 
-    /// What bytes of this shape say; `None` if a number is not spelled as numbers are, or is large.
+    /// The event in bytes of this shape; `None` if a number is malformed or large.
     #[inline]
     fn event(&self, bytes: &[u8]) -> Option<Plain> {
         let mut event = self.event;

@@ -1,6 +1,7 @@
-//! Plain transactions: of numbered keys, with numbers and lists of them.
+//! Plain transactions: their keys are numbers, and their values are numbers or lists of numbers.
 //!
-//! As with [other plain events](super::plain), what is unusual goes the way of all others, which says the same of these.
+//! As with [other plain events](super::plain), anything unusual takes the general path, which gives the same result for plain
+//! transactions.
 
 use super::mapper::{Keys, Kind, Mapper, outcome};
 use super::plain::{Glance, Plain};
@@ -16,17 +17,17 @@ pub(super) struct Access {
     value: Said,
 }
 
-/// What a step says beside its key.
+/// The value of a step.
 #[derive(Clone, PartialEq, Eq, Debug)]
 enum Said {
     /// A number, or nil.
     One(Value),
-    /// Integers, as it seems: where they stand in the event.
+    /// The position in the event of what seems to be a list of integers.
     List(u32, u32),
 }
 
 impl Glance<'_> {
-    /// Passes over the next byte, and gives it.
+    /// Consumes the next byte and returns it.
     #[inline]
     fn next(&mut self) -> Option<u8> {
         let byte = self.bytes.get(self.at).copied();
@@ -34,12 +35,12 @@ impl Glance<'_> {
         byte
     }
 
-    /// Passes over a number and the byte behind it, and gives both.
+    /// Consumes a number and the byte after it, and returns both.
     #[inline]
     fn number_and_next(&mut self) -> Option<(Value, u8)> {
         let (word, from) = (self.word()?, self.at);
         let number = self.number()?;
-        // Where there is room for it, the byte is at hand.
+        // If the byte fits into the word, it is already loaded.
         let next = match self.at - from {
             8 => self.next()?,
             length => {
@@ -71,7 +72,7 @@ impl Glance<'_> {
             let (key, b' ') = self.number_and_next()? else { return None };
             let word = self.word()?;
             let value = if word as u8 == b'[' {
-                // Whoever knows what was read of the key before need not look at each byte of it.
+                // Code that knows the previous read of this key does not have to look at each byte of the list.
                 let start = self.at + 1;
                 let end = start + memchr(b']', self.bytes.get(start..)?)?;
                 self.at = end + 1;
@@ -95,7 +96,8 @@ impl Glance<'_> {
 }
 
 impl Mapper<'_> {
-    /// Appends a plain transaction that stands on this line, and begins with these bytes; false if it is to be looked at as the others are.
+    /// Appends a plain transaction that is on this line and begins with these bytes. Returns false if it must take the general
+    /// path.
     ///
     /// # Errors
     /// If it does not fit the ones before it.
@@ -152,8 +154,8 @@ impl Mapper<'_> {
         Ok(true)
     }
 
-    /// Puts what the steps of an answer read into `values`; false if they are not those of the call, or something else than integers was
-    /// read.
+    /// Puts the values that the steps of an answer read into `values`. Returns false if the steps differ from those of the call,
+    /// or if they read something other than integers.
     fn plain_results(&mut self, op: OpId, steps: &[Access], bytes: &[u8]) -> bool {
         self.micros.clear();
         self.micros.extend(self.builder.micros(op));
@@ -188,7 +190,7 @@ impl Mapper<'_> {
         self.micros = micros;
         let is_plain = self.values.len() == steps.len();
         if !is_plain {
-            // Whoever looks again counts them again.
+            // The general path counts them again.
             self.nil_reads = nil_reads;
         }
         is_plain

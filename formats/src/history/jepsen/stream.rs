@@ -1,4 +1,4 @@
-//! Feeds a scanner with the input, form by form, and places its errors.
+//! Feeds the input to a scanner, form by form, and adds positions to its errors.
 
 use super::ahead::Ahead;
 use super::dialect::{Dialect, Step};
@@ -10,13 +10,13 @@ use crate::input::{Input, LIMIT, Position};
 use crate::recording::{Sink, Source};
 use crate::scan::{DEPTH, Stop, utf8};
 
-/// Less is not asked for: a form rarely is longer.
+/// The minimum number of bytes to request. A form is rarely longer.
 const AHEAD: usize = 64 << 10;
 
-/// So many bytes are known to be UTF-8 together.
+/// This many bytes are checked for UTF-8 at a time.
 const TEXT: usize = 4 << 10;
 
-/// Bytes that are read ahead together, by another thread. What is not longer is read without.
+/// The number of bytes that another thread reads ahead at a time. An input of at most this size is read without that thread.
 const PIECE: usize = 128 << 10;
 
 /// A call and its response rarely take fewer bytes.
@@ -35,20 +35,20 @@ pub(super) fn read(
     super::deliver(source, sink, events, mapper)
 }
 
-/// Where a list of events may stand.
+/// The position of the reader relative to the list of events.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum Place {
     /// Nothing has been read yet.
     Before,
-    /// Events stand one after the other, without a list around them.
+    /// Events follow each other without a list around them.
     Bare,
     /// In the list that opens there.
     Inside(Position),
-    /// Behind the list.
+    /// After the list.
     After,
 }
 
-/// Reads all events; behind the first `piece` bytes with the help of another thread.
+/// Reads all events. After the first `piece` bytes, another thread helps.
 pub(super) fn events(
     input: &mut Input<'_>,
     file: &str,
@@ -102,7 +102,7 @@ pub(super) fn events(
                 let (bytes, offset) = (input.bytes(), input.offset());
                 let length = end - start;
                 if offset + length as u64 > text_until {
-                    // Many at once: to look at each event would take longer.
+                    // Many events are checked at once, because checking each one would take longer.
                     let many = bytes.len().min(length.max(TEXT));
                     let valid = utf8(&bytes[..many], 0).map_or_else(Stop::at, str::len);
                     if valid < length {
@@ -145,7 +145,7 @@ pub(super) fn events(
                 return Err(truncated(file, input.locate(leading_blanks(input.bytes())), "event"));
             }
             Err(Stop::Incomplete) => {
-                // At least twice as much each time, or long forms were read over and over.
+                // Request at least twice as much each time. Otherwise long forms would be read again and again.
                 let have = input.bytes().len();
                 let want = (2 * have).clamp(AHEAD, LIMIT.max(have + 1));
                 whole = input.peek(want)?.len() == have;
@@ -162,21 +162,21 @@ fn leading_blanks(bytes: &[u8]) -> usize {
     bytes.iter().take_while(|&&byte| byte.is_ascii_whitespace() || byte == b',').count()
 }
 
-/// The error of a list or event that the input ends in.
+/// The error for an input that ends inside a list or event.
 fn truncated(file: &str, from: Position, what: &str) -> FormatError {
     let expected = format!("the rest of the {what} that begins here");
     FormatError::new(file, from.line, from.column, "the end of the input", expected)
         .help("the file is cut off: was it still being written?")
 }
 
-/// What stopped the scanner at a byte of the input, as an error that names its place.
+/// Converts a scanner's stop at a byte of the input into an error with its position.
 #[cold]
 fn stopped(input: &Input<'_>, file: &str, stop: Stop) -> FormatError {
     let at = stop.at().min(input.bytes().len());
     fault(file, input.locate(at), &input.bytes()[at..], stop)
 }
 
-/// What stopped a scanner, where `rest` stands, as an error.
+/// Converts a scanner's stop at the start of `rest` into an error.
 #[cold]
 pub(crate) fn fault(file: &str, at: Position, rest: &[u8], stop: Stop) -> FormatError {
     let error = |found: &str, expected: String| FormatError::new(file, at.line, at.column, found, expected);

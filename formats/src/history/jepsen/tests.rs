@@ -25,7 +25,7 @@ fn value(history: &History, value: Value) -> Option<Datum> {
     history.values().get(value)
 }
 
-/// One line an operation: what a history says, in words.
+/// Describes a history in words, one line for each operation.
 fn words(history: &History) -> Vec<String> {
     let values = history.values();
     let micro = |micro: tribunal_checker::history::MicroOp| {
@@ -150,7 +150,7 @@ fn in_a_counter_add_adds_an_amount() {
     let history = record(text, &counter).history.unwrap();
     assert_eq!(history.function(OpId(0)), Function::Inc);
     assert_eq!(history.declared_spec(), Some("counter"));
-    // The read tells what it is, too: so Maelstrom's counters are read without a word.
+    // The read also shows the type, so Maelstrom's counters are read without any option.
     assert_eq!(self::history(text).function(OpId(0)), Function::Inc);
     let set = text.replace(":f :read :value 2", ":f :read :value #{2}");
     assert_eq!(words(&self::history(&set))[1], "0 ok read read(null)[2]");

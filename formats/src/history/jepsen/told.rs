@@ -1,4 +1,5 @@
-//! Events that are held until the last has come, for their words are taken together: see [`usage`](crate::usage).
+//! Events that are held back until the last one is read, because their words are interpreted together: see
+//! [`usage`](crate::usage).
 
 use super::dialect::{Dialect, Step};
 use super::event::{Event, Form, Name};
@@ -14,7 +15,7 @@ use crate::scan::Stop;
 use crate::usage;
 use tribunal_checker::history::Datum;
 
-/// A member: its name, what it says, and where that stands.
+/// A member: its name, its value and its position.
 type Said = (String, Datum, usize);
 
 impl Mapper<'_> {
@@ -33,7 +34,7 @@ impl Mapper<'_> {
         Ok(())
     }
 
-    /// Takes in what was held, in tribunal's words.
+    /// Appends the held events, translated to tribunal's words.
     pub(super) fn retell(&mut self) -> Result<(), FormatError> {
         let Some(told) = self.told.take() else { return Ok(()) };
         let retold =
@@ -57,7 +58,7 @@ impl Mapper<'_> {
                 let bytes = &text.as_bytes()[start..end];
                 self.event(&Event { bytes, form: &form, place, offset: row.offset }).map_err(
                     |mut error| {
-                        // Columns count in what was made of the line.
+                        // The column would refer to the rewritten line.
                         error.column = 0;
                         if retold.kind.is_some() {
                             error.of_call()
@@ -100,7 +101,7 @@ fn in_json(bytes: &[u8]) -> Option<Vec<Said>> {
     cells.into_iter().map(|cell| Some((cell.name.to_owned(), value(cell.value)?, cell.at))).collect()
 }
 
-/// What stands on a line of a log: the fields, and behind them perhaps an error.
+/// The members on a log line: the fields, and perhaps an error after them.
 fn in_log(event: &Event<'_>) -> Vec<Said> {
     let field = |&name: &Name| {
         let field = event.field(name)?;

@@ -1,7 +1,7 @@
 //! Writes a history as a list of events in EDN.
 //!
-//! Values are `[key value]` where the history has keys, or locks with names, and also where a value is itself a list
-//! of two, which would be taken for one; so what is written is read back as the same history.
+//! Values are `[key value]` if the history has keys or named locks. They are also written that way if a value is itself a list of
+//! two, which would be mistaken for such a pair. So the output is read back as the same history.
 
 mod order;
 
@@ -17,7 +17,7 @@ use tribunal_checker::history::{
 /// Writes a history.
 ///
 /// # Errors
-/// If the history has no times, or something that a list of events has no form for; or `out` fails.
+/// If the history has no times or has something that a list of events cannot express, or if `out` fails.
 pub(crate) fn write(history: &History, out: &mut dyn Write) -> Result<(), WriteError> {
     check(history).map_err(inexpressible)?;
     let keyed = is_keyed(history).map_err(inexpressible)?;
@@ -39,7 +39,7 @@ fn inexpressible(why: impl Into<String>) -> WriteError {
     WriteError::Inexpressible { format: Format::JepsenEdn.name(), why: why.into() }
 }
 
-/// Whether the history has what events have no form for.
+/// Fails if the history has something that events cannot express.
 fn check(history: &History) -> Result<(), String> {
     let keys = || (0..history.key_count()).map(KeyId::from_index);
     let mut processes =
@@ -207,7 +207,7 @@ impl Writer<'_> {
         self.out.write_all(b"]")
     }
 
-    /// Writes an annotation: as it stood, where it is an event of the nemesis.
+    /// Writes an annotation. An event of the nemesis is written unchanged.
     fn remark(&mut self, event: &Event) -> io::Result<()> {
         let EventKind::Annotation(text) = &event.kind else { return Ok(()) };
         self.separate()?;

@@ -26,7 +26,7 @@ fn texts_begin_empty_and_are_appended_to() {
     assert_eq!(text(history.key_name(history.micro(OpId(2)).key().unwrap())), Some(Datum::text("b")));
 }
 
-/// Where nothing is appended, a key is a register: every model judges it.
+/// Without appends a key is a register, so every model can check it.
 #[test]
 fn puts_alone_are_writes() {
     let text = TEXT.replace(":append", ":put");

@@ -5,7 +5,7 @@
 //! {:process 1, :type :ok, :f :poll, :value [[:poll {5 [[272 140] [273 142]]}]]}
 //! {:process 1, :type :ok, :f :assign, :value [5 6]}
 //! ```
-//! What an operation did stands in its completion; a call that was never completed may have taken effect.
+//! The completion says what an operation did. A call that was never completed may have taken effect.
 
 use crate::edn::Lexer;
 use crate::error::{ErrorKind, FormatError};
@@ -27,7 +27,7 @@ pub(super) struct Event {
     pub(super) rebalanced: Datum,
     /// The consumer group that it joins.
     pub(super) group: Datum,
-    /// It begins anew in all of its partitions.
+    /// The client seeks to the beginning of all its partitions.
     pub(super) seeks: bool,
     pub(super) line: u64,
 }
@@ -95,7 +95,7 @@ impl Reader {
         }
     }
 
-    /// A call, or what became of it; the clock counts them.
+    /// Adds a call or its completion. The clock counts these events.
     ///
     /// # Errors
     /// What was expected.
@@ -132,7 +132,7 @@ impl Reader {
         self.operation(&Event { seeks, ..event }, outcome, start, self.now)
     }
 
-    /// An operation, with what became of it.
+    /// Adds an operation with its outcome.
     ///
     /// # Errors
     /// What was expected.
@@ -177,7 +177,7 @@ impl Reader {
                     group => Position::Joined(self.log.group(&name(group))),
                 }
             }
-            // What ends a client, or looks at the system.
+            // Operations that end a client or only inspect the system.
             _ => {}
         }
         let process = event.process;
@@ -185,7 +185,7 @@ impl Reader {
         self.draw(event, outcome, start, end).map_err(|error| error.to_string())
     }
 
-    /// The offsets that a client commits for its group, or is told.
+    /// The offsets that a client commits for its group, or receives.
     fn offsets(&mut self, process: i64, f: &str, offsets: &Datum) -> Result<(), String> {
         let expected = || Err("the next offset for each partition, such as {\"orders\":2}".into());
         let pairs = match offsets {
@@ -201,7 +201,7 @@ impl Reader {
             let partition = self.log.partition(partition);
             match (f, offset) {
                 ("commit", &Datum::Int(next)) => self.log.commit(group, partition, next),
-                // Clients tell a negative offset where there is none.
+                // Clients report a negative offset if there is none.
                 (_, &Datum::Int(next)) => self.log.committed(group, partition, (next >= 0).then_some(next)),
                 ("committed", Datum::Null) => self.log.committed(group, partition, None),
                 _ => return expected(),
@@ -244,7 +244,7 @@ impl Reader {
         list(names).iter().map(|partition| self.log.partition(&name(partition))).collect()
     }
 
-    /// The operation as one on registers: for pictures and lists.
+    /// Adds the operation as an operation on registers, for pictures and lists.
     fn draw(&mut self, event: &Event, outcome: Outcome, start: i64, end: i64) -> Result<(), HistoryError> {
         let mut micros = Vec::new();
         let alone = matches!(event.value, Datum::Map(_))
@@ -294,10 +294,11 @@ impl Reader {
     /// The history.
     ///
     /// # Errors
-    /// If the operations are none.
+    /// If the operations do not form a history.
     pub(super) fn finish(mut self) -> Result<History, HistoryError> {
         for (_, (start, event)) in std::mem::take(&mut self.calls) {
-            // Its value was read before, or is that of a call: it cannot be malformed but by its steps, which then say nothing.
+            // Its value was read before, or belongs to a call. Only its steps can be malformed, and then they give no
+            // information.
             let _ = self.operation(&event, Outcome::Info, start, start);
         }
         Ok(self.picture.finish()?.with_log(Arc::new(self.log.finish())))
@@ -314,7 +315,7 @@ pub(super) fn list(datum: &Datum) -> &[Datum] {
     if let Datum::List(items) = datum { items } else { &[] }
 }
 
-/// A partition's name, as a map has it.
+/// A partition's name, as a key of a map.
 pub(super) fn name(partition: &Datum) -> String {
     if let Datum::Text(text) = partition { text.to_string() } else { partition.to_string() }
 }

@@ -54,7 +54,7 @@ pub(super) enum Finish {
     CheckTailFailure,
 }
 
-/// The event of a line, if it is one of S2's; what was expected if it is malformed.
+/// The event of a line, if it is an S2 event. If it is malformed, the error says what was expected.
 pub(super) fn event(line: &str) -> Option<Result<Event<'_>, String>> {
     line.starts_with("{\"event\"").then(|| {
         serde_json::from_str(line).map_err(|error| {

@@ -15,7 +15,7 @@ use tribunal_versions::stream::{Action, Append, Builder, Operation, Outcome};
 #[derive(Default)]
 struct Reader {
     stream: Builder,
-    /// Records by number: those of equal values are equal.
+    /// The numbers of records. Records with equal values have the same number.
     records: BTreeMap<String, u64>,
     picture: HistoryBuilder,
 }
@@ -44,10 +44,10 @@ impl Reader {
     }
 }
 
-/// Operations that have begun, by client and number, with when and where that stands.
+/// Operations that have begun, by client and number, with their start time and line.
 type Begun<'a> = BTreeMap<(i64, i64), (Call, i64, u64)>;
 
-/// What was asked, as it is kept until the answer comes.
+/// A request, kept until its answer comes.
 enum Call {
     Append { records: Vec<u64>, expects: Option<i64>, fence: Option<String>, sets: Option<String> },
     Read,
@@ -114,7 +114,7 @@ impl Streams {
             .map_err(|error| error.to_string())
     }
 
-    /// An event of S2's.
+    /// An S2 event.
     ///
     /// # Errors
     /// What was expected.
@@ -187,7 +187,7 @@ impl Streams {
     /// The histories, by the names of their streams.
     pub(super) fn finish(mut self) -> impl Iterator<Item = (String, Result<History, HistoryError>)> {
         for ((client, _), (call, start, line)) in std::mem::take(&mut self.begun) {
-            // What never ended may have happened; nothing else can be wrong with it.
+            // An operation that never ended may have happened. Nothing else can be wrong with it.
             _ = self.answer(client, &call, (start, start), None, line);
         }
         self.readers.into_iter().map(|(name, reader)| {

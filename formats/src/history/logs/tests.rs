@@ -1,4 +1,4 @@
-//! Logs and streams as they stand in files, with their verdicts.
+//! Logs and streams as they appear in files, with their verdicts.
 
 use crate::{Format, ReadOptions, Recording, read_bytes};
 use tribunal_checker::certificate::Refutation;
@@ -10,7 +10,7 @@ fn read(text: &str) -> Vec<Recording> {
     read_bytes(text.as_bytes(), "history", &ReadOptions::new()).unwrap()
 }
 
-/// What the verdicts on the histories of a text say; empty where all are consistent.
+/// The messages of the verdicts on the histories in a text; empty if all are consistent.
 fn told(text: &str) -> String {
     let mut told = String::new();
     for recording in read(text) {

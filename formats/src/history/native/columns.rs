@@ -1,10 +1,11 @@
 //! Operations that a program holds as columns: a data frame, the batches of a query, a file of Parquet.
 //!
-//! Columns have the names of a native line's members, or of a CSV file's columns, and mean the same; so do texts (`[1,2]` is a
-//! list, `7` a number). Numbers and texts go to the history as they stand in memory.
+//! Columns have the same names and meanings as the members of a native line or the columns of a CSV file. Texts also mean the
+//! same (`[1,2]` is a list, `7` a number). Numbers and texts are read directly from memory.
 //!
-//! A cell without a value says nothing, as an empty one of a CSV file. One does: tables have no other word for `null`, so where
-//! `value` is missing an operation wrote, or returned, `null`. Not if its outcome is unknown: then no result was recorded.
+//! A cell without a value is ignored, like an empty cell of a CSV file. The exception is `value`, because tables have no other
+//! way to say `null`. If `value` is missing, the operation wrote or returned `null`. But if its outcome is unknown, no result was
+//! recorded.
 //!
 //! # Examples
 //! ```
@@ -46,7 +47,7 @@ pub enum Cell<'a> {
     Bool(bool),
     /// An integer.
     Int(i64),
-    /// A text, which means what it means in a cell of a CSV file: JSON where it reads as such.
+    /// A text. As in a cell of a CSV file, it is JSON if it can be read as JSON.
     Text(&'a str),
     /// Any other value, as JSON.
     Json(&'a str),
@@ -76,7 +77,7 @@ impl<'a> Cell<'a> {
     }
 }
 
-/// Whether a text is a text at a glance: most functions, keys and names of processes are.
+/// Whether a text is obviously not JSON. This holds for most functions, keys and names of processes.
 #[inline]
 pub(crate) fn is_word(text: &str) -> bool {
     let (bytes, not) = (text.as_bytes(), b"nNtTfF");
@@ -84,17 +85,17 @@ pub(crate) fn is_word(text: &str) -> bool {
         if first.is_ascii_alphabetic() && last.is_ascii_alphanumeric() && !not.contains(first))
 }
 
-/// In the places of an error, columns are so far apart: what lies between is a place inside a cell.
+/// The distance between columns in the position of an error. The positions in between are inside a cell.
 const APART: usize = 1 << 20;
 
 /// The columns of a table, by what their names mean.
 #[derive(Debug)]
 pub struct Heading {
     names: Vec<String>,
-    /// The columns with members, those of tribunal's own names first; each with its member, and its name's place among the names
-    /// that were looked up.
+    /// The columns that hold members, first those with tribunal's own names. Each has its member and the index of its name among
+    /// the names that were looked up.
     members: Vec<(usize, Field, u32)>,
-    /// Where errors find them.
+    /// Their positions, for errors.
     places: Vec<(Field, usize)>,
     /// The columns of the [members of plain rows](FIELDS), where there are no others.
     plain: Option<[Option<usize>; FIELDS.len()]>,
@@ -127,8 +128,8 @@ impl Heading {
         Self { names, members, places, plain, scratch }
     }
 
-    /// The member that a column holds, by tribunal's own name; `None` if it says nothing, and its
-    /// cells may be [`Cell::Missing`].
+    /// The member that a column holds, by tribunal's own name. `None` if the column is not used, and then its cells may be
+    /// [`Cell::Missing`].
     #[must_use]
     pub fn member(&self, column: usize) -> Option<&'static str> {
         self.members.iter().find(|member| member.0 == column).map(|member| member.1.name())
@@ -138,7 +139,7 @@ impl Heading {
         self.members.iter().any(|member| member.1 == field)
     }
 
-    /// The columns that nobody understands.
+    /// A note about the unknown columns.
     fn note(&self) -> Option<String> {
         let is_strange = |name: &&String| {
             Field::from_name(name).or_else(|| Field::called(name)).is_none() && !crate::names::is_remark(name)
@@ -150,7 +151,7 @@ impl Heading {
     }
 }
 
-/// Members that say something of a whole history: a row cannot.
+/// Members that describe a whole history. A row cannot have them.
 fn is_of_header(field: Field) -> bool {
     use Field::{Capacity, Excerpt, Guards, History, Initial, InitialOf, Spec, Tribunal, Versions};
     matches!(field, Capacity | Excerpt | Guards | History | Initial | InitialOf | Spec | Tribunal | Versions)
@@ -164,25 +165,25 @@ pub struct Table<'s> {
 }
 
 impl<'s> Table<'s> {
-    /// A history without operations. `name` stands in results and errors.
+    /// A history without operations. `name` appears in results and errors.
     #[must_use]
     pub fn new(name: &'s str, options: &'s ReadOptions) -> Self {
         let source = Source::new(name, Format::Table, options);
         Self { source, draft: Draft::new(source, "") }
     }
 
-    /// Gives the history up; the first error counts.
+    /// Rejects the history. Only the first error is kept.
     pub fn reject(&mut self, error: FormatError) {
         self.draft.reject(error);
     }
 
-    /// Makes room for so many more rows.
+    /// Reserves memory for this many more rows.
     pub fn reserve(&mut self, rows: usize) {
         self.draft.builder().reserve(rows);
     }
 
-    /// Takes in the next row, which has as many cells as the heading has names; `number` is its place in the table, from 1. Behind
-    /// a row that is wrong no other counts.
+    /// Adds the next row, which has as many cells as the heading has names. `number` is its position in the table, from 1. After
+    /// a wrong row, all rows are ignored.
     #[inline]
     pub fn push(&mut self, heading: &mut Heading, number: u64, cells: &[Cell<'_>]) {
         let Heading { members, places, plain, scratch, .. } = heading;
@@ -232,7 +233,7 @@ impl<'s> Table<'s> {
         }
     }
 
-    /// Takes a row in as the line of JSON that it would be: calls and answers, crashes.
+    /// Adds a row as the equivalent line of JSON. This is used for calls, answers and crashes.
     #[cold]
     fn line(&mut self, heading: &mut Heading, number: u64, cells: &[Cell<'_>]) {
         let (mut text, mut starts) = (String::from("{"), Vec::new());
@@ -271,8 +272,8 @@ impl<'s> Table<'s> {
         }
     }
 
-    /// Takes over rows that were taken in elsewhere, as if they had been pushed here; false, and nothing is taken over, where one of
-    /// them is wrong, or is a call, an answer or an event: those count on what was before them.
+    /// Appends rows that were read elsewhere, as if they had been pushed here. Returns false and appends nothing if one of them
+    /// is wrong, or is a call, an answer or an event, because those depend on earlier rows.
     ///
     /// # Complexity
     /// Linear in the rows, a few nanoseconds each.
@@ -281,7 +282,7 @@ impl<'s> Table<'s> {
         !piece.draft.is_wrong() && self.draft.absorb(piece.draft, 0).is_some()
     }
 
-    /// The history, or its first error, and what a reader should know.
+    /// The history or its first error, with notes for the user.
     #[must_use]
     pub fn finish(mut self, heading: &Heading) -> Recording {
         if !heading.has(Field::F) {
@@ -297,7 +298,7 @@ impl<'s> Table<'s> {
 
 const HELP: &str = "name the columns such as process, f, key, value, start, end, outcome";
 
-/// Makes the column of an error that of the table, and says what stands there.
+/// Converts the column of an error to a column of the table, and adds what was found there.
 #[cold]
 fn relocate(error: &mut FormatError, cells: &[Cell<'_>]) {
     let at = usize::try_from(error.column).unwrap_or(usize::MAX).saturating_sub(1);

@@ -1,4 +1,4 @@
-//! Calls that go by name. Those of a data type that the user defines have any name, any argument, any result.
+//! Calls that are identified by name. The calls of a user-defined data type may have any name, argument and result.
 //!
 //! | member | of a call |
 //! | --- | --- |
@@ -88,7 +88,7 @@ pub(super) fn named_answer(
     record_answer(call, row.value(field, builder)?, builder).map_err(|expected| row.wrong(field, expected))
 }
 
-/// Reads a call; `answered`: the line tells its result, too.
+/// Reads a call. `answered` means that the line also has its result.
 pub(super) fn parts(
     row: &Row<'_>,
     answered: bool,
@@ -111,7 +111,7 @@ pub(super) fn parts(
     Ok(Parts { process, spelled, answer: None })
 }
 
-/// The name of what is called.
+/// The name of the call.
 pub(super) fn name(row: &Row<'_>, builder: &mut HistoryBuilder) -> Result<Value, FormatError> {
     let expected = "the function, a text";
     match row.get(Field::F) {
@@ -121,7 +121,7 @@ pub(super) fn name(row: &Row<'_>, builder: &mut HistoryBuilder) -> Result<Value,
     }
 }
 
-/// What a call answered; absent where the line does not say it.
+/// The result of a call; absent if the line does not have it.
 pub(super) fn result(row: &Row<'_>, builder: &mut HistoryBuilder) -> Result<Value, FormatError> {
     match row.get(Field::Ok) {
         _ if row.has(Field::Result) => row.value(Field::Result, builder),

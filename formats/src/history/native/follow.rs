@@ -14,13 +14,13 @@ use tribunal_checker::history::{Datum, HistoryBuilder, OpId};
 /// What a line was.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Followed {
-    /// Nothing to be judged: blank, a header, an annotation.
+    /// Nothing to check: a blank line, a header or an annotation.
     Nothing,
     /// A call of this operation.
     Call(OpId),
     /// The answer to the call of this operation.
     Answer(OpId),
-    /// The beginning of another history: the one before it is complete. It is still the one that is being read until
+    /// The beginning of another history. The previous history is complete, but it stays the current one until
     /// [`Follower::begin`].
     History,
 }
@@ -46,10 +46,10 @@ pub struct Follower<'s> {
     draft: Draft<'s>,
     scratch: Scratch,
     name: String,
-    /// The history that a line has begun: its name, or why it is none.
+    /// The history that a line has begun: its name, or why the line is invalid.
     next: Option<Result<String, FormatError>>,
     names: FxHashMap<String, u64>,
-    /// The line to come, and its offset.
+    /// The number of the next line, and its offset.
     number: u64,
     offset: u64,
     /// The line that was looked at last.
@@ -64,8 +64,8 @@ pub struct Follower<'s> {
 }
 
 impl<'s> Follower<'s> {
-    /// Nothing has come. `name` stands in errors; the options, and `initial` as the initial value of every key, beat
-    /// headers.
+    /// A follower without any lines yet. `name` appears in errors. `initial` is the initial value of every key. It and the
+    /// options override headers.
     #[must_use]
     pub fn new(name: &'s str, options: &'s ReadOptions, initial: Option<Datum>) -> Self {
         let source = Source::new(name, Format::Native, options);
@@ -89,8 +89,8 @@ impl<'s> Follower<'s> {
         follower
     }
 
-    /// The same, in the order of the events' index where they have one, unless the options say otherwise: a line that is early is
-    /// nothing yet, and comes from [`due`](Self::due) when it is its turn.
+    /// Reads events in the order of their index if they have one, unless the options say otherwise. An early line has no effect
+    /// yet. [`due`](Self::due) returns it when it is its turn.
     #[must_use]
     pub fn in_order(mut self) -> Self {
         self.waits = self.source.options.order.is_none();
@@ -98,20 +98,20 @@ impl<'s> Follower<'s> {
         self
     }
 
-    /// The same, but the lines of a history whose calls go by name are kept. Each is [`Followed::Nothing`], and
-    /// [`read_kept`](Self::read_kept) gives the history. Without this such a history is an error.
+    /// Keeps the lines of a history whose calls are identified by name. Each line is [`Followed::Nothing`], and
+    /// [`read_kept`](Self::read_kept) returns the history. Without this setting such a history is an error.
     #[must_use]
     pub fn keeping(self) -> Self {
         Self { kept: Some(Vec::new()), ..self }
     }
 
-    /// How many lines of this history are kept; `None` if its calls do not go by name.
+    /// How many lines of this history are kept; `None` if its calls are not identified by name.
     #[must_use]
     pub fn kept(&self) -> Option<usize> {
         self.kept.as_ref().filter(|_| self.draft.is_custom()).map(Vec::len)
     }
 
-    /// The history that so many of the kept lines are, and the number of the last of them. The initial value is the header's.
+    /// The history of the first `count` kept lines, and the number of the last of them. The initial value comes from the header.
     #[must_use]
     pub fn read_kept(&self, count: usize) -> (Recording, u64) {
         let lines = self.kept.as_deref().unwrap_or_default();
@@ -124,11 +124,11 @@ impl<'s> Follower<'s> {
         if self.waits { Turns::default() } else { Turns::off() }
     }
 
-    /// Takes in the next line, without its line feed; `whole` says that it had one.
+    /// Processes the next line, without its line feed. `whole` says that it had one.
     ///
     /// # Errors
-    /// If it is malformed, or is no event: then the history is not to be judged, and lines up to the next one that begins a
-    /// history are [`passed`](Self::pass).
+    /// If the line is malformed or is not an event. Then the history must not be checked, and lines are [`passed`](Self::pass)
+    /// until one begins a new history.
     pub fn line(&mut self, bytes: &[u8], whole: bool) -> Result<Followed, FormatError> {
         self.begin()?;
         let (number, offset) = (self.number, self.offset);
@@ -142,8 +142,8 @@ impl<'s> Follower<'s> {
         }
     }
 
-    /// The next line that was held back and whose turn has come; with `all`, whether it has or not: nothing more will come. Behind an
-    /// error lines are ignored that do not begin a history.
+    /// The next held line whose turn has come. `all` means that no more input will come, so held lines are returned even before
+    /// their turn. After an error, lines that do not begin a history are ignored.
     pub fn due(&mut self, all: bool, passing: bool) -> Option<Result<Followed, FormatError>> {
         if all {
             self.turns.release();
@@ -156,7 +156,7 @@ impl<'s> Follower<'s> {
         }
     }
 
-    /// The error of a line whose turn is over.
+    /// The error for a line that came after its turn.
     #[cold]
     fn late(&mut self, index: i64, number: u64) -> FormatError {
         self.taken = number;
@@ -216,10 +216,10 @@ impl<'s> Follower<'s> {
         })
     }
 
-    /// Goes on with the history that the last line has begun.
+    /// Continues with the history that the last line has begun.
     ///
     /// # Errors
-    /// If it has no name, or that of another one.
+    /// If it has no name, or the name of another history.
     pub fn begin(&mut self) -> Result<(), FormatError> {
         let Some(next) = self.next.take() else { return Ok(()) };
         let (name, error) = match next {
@@ -235,7 +235,7 @@ impl<'s> Follower<'s> {
         error.map_or(Ok(()), Err)
     }
 
-    /// Passes over a line behind an error, unless it begins the next history.
+    /// Skips a line after an error, unless it begins the next history.
     ///
     /// # Errors
     /// As [`line`](Self::line).
@@ -270,8 +270,7 @@ impl<'s> Follower<'s> {
         self.taken
     }
 
-    /// Why the events are not in the order of their time, if it contradicts the order in which they came: the verdict on them is worth
-    /// nothing.
+    /// An error if the times of the events contradict the order in which they came. The verdict on them is then worthless.
     #[must_use]
     pub fn disorder(&self) -> Option<FormatError> {
         let line = self.draft.disorder()?;
@@ -282,18 +281,18 @@ impl<'s> Follower<'s> {
         ))
     }
 
-    /// Whether events have times that are not held against the whole history: a line to come may still contradict the order.
+    /// Whether events have times that are not yet checked against the whole history. A later line may still contradict the order.
     #[must_use]
     pub fn is_timed(&self) -> bool {
         self.draft.is_timed()
     }
 
-    /// What the reader of a verdict should know: a torn last line that was set aside.
+    /// Notes for the reader of a verdict, such as a torn last line that was ignored.
     pub fn notes(&mut self) -> Vec<String> {
         self.draft.take_notes()
     }
 
-    /// Tells the builder what header and options say.
+    /// Applies the header and the options to the builder.
     fn settle(&mut self) {
         let (header, builder) = self.draft.header_mut();
         if let Some(header) = header {

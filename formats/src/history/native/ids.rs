@@ -11,12 +11,12 @@ use std::collections::BTreeMap;
 pub(super) struct Ids {
     /// First id of a run → (its last id, the line of its first).
     runs: BTreeMap<i64, (i64, u64)>,
-    /// Ids that are no integers, as they stand.
+    /// Ids that are not integers, as written.
     texts: FxHashMap<Box<str>, u64>,
 }
 
 impl Ids {
-    /// Notes an id; the line on which it stood before, if it did.
+    /// Records an id. If it was seen before, returns that line.
     pub(super) fn note(&mut self, id: Token<'_>, line: u64) -> Option<u64> {
         match id {
             Token::Int(id) => self.note_number(id, line),
@@ -25,7 +25,7 @@ impl Ids {
         }
     }
 
-    /// True if no id was seen here and there.
+    /// True if no id was seen by both.
     pub(super) fn is_disjoint(&self, other: &Self) -> bool {
         let overlaps = |(&first, &(last, _)): (&i64, &(i64, u64))| {
             self.runs.range(..=last).next_back().is_some_and(|(_, &(end, _))| end >= first)
@@ -33,11 +33,11 @@ impl Ids {
         !other.runs.iter().any(overlaps) && !other.texts.keys().any(|id| self.texts.contains_key(id))
     }
 
-    /// Notes all ids that were seen there, on lines that stand behind so many others; none of them was seen here.
+    /// Records all ids of `other`, whose lines come after `lines` other lines. None of these ids was seen here.
     pub(super) fn absorb(&mut self, other: Self, lines: u64) {
         for (first, (last, line)) in other.runs {
             if self.note_number(first, lines + line).is_none() {
-                // The run goes on in the run that now holds its first id.
+                // The run continues in the run that now holds its first id.
                 if let Some((_, (end, _))) = self.runs.range_mut(..=first).next_back() {
                     *end = last;
                 }

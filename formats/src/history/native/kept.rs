@@ -9,7 +9,7 @@ use crate::recording::{Heed, Recording, Source};
 use crate::usage::could_tell_more;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-/// The history that these lines are, as it would be read from a file.
+/// The history of these lines, as it would be read from a file.
 pub(super) fn read(source: Source<'_>, name: &str, lines: &[Held]) -> Recording {
     let read = |words: Heed<'_>| {
         let source = Source { words, ..source };

@@ -1,4 +1,4 @@
-//! How lines are laid out, so that the next one like them is read at a glance.
+//! The layouts of lines, so that the next line with the same layout is read quickly.
 
 mod simple;
 
@@ -10,27 +10,27 @@ pub(super) use simple::Simple;
 use simple::{simple, text};
 use tribunal_checker::history::{Function, HistoryBuilder, Micro, Outcome, Value};
 
-/// So many layouts are kept: operations of unknown outcome have no end, some have no value.
+/// This many layouts are kept, because operations of unknown outcome have no end, and some have no value.
 const KEPT: usize = 4;
 
-/// The layouts of the lines so far, the last one that fitted first.
+/// The layouts of the lines so far, the most recently matched first.
 #[derive(Clone, Default, Debug)]
 pub(super) struct Layouts {
     known: Vec<Layout>,
-    /// Lines that none fitted and that told of no new one, since the last new one.
+    /// The number of lines since the last new layout that matched no layout and gave no new one.
     in_vain: u32,
 }
 
 /// Why a line is not read by a layout.
 #[derive(Clone, Copy, Debug)]
 enum Miss {
-    /// It is laid out otherwise: another one may fit.
+    /// It has another layout, which may be known.
     Layout,
-    /// It has a value that asks for a second look.
+    /// It has a value that needs the general path.
     Value,
 }
 
-/// The members of a line, and what stands before the value of each and behind the last.
+/// The members of a line, with the text before each value and after the last one.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) struct Layout {
     parts: Vec<(Known, Field)>,
@@ -57,14 +57,14 @@ pub(super) struct Plain<'a> {
     pub(super) value: Simple<'a>,
     /// The new value of a cas.
     pub(super) new: Option<Simple<'a>>,
-    /// When it started and ended; of calls and answers their time and their index.
+    /// When it started and ended. For a call or an answer these are its time and its index.
     pub(super) start: Option<i64>,
     pub(super) end: Option<i64>,
     pub(super) outcome: Outcome,
 }
 
 impl Layout {
-    /// The layout of a line; `None` if it has a member that asks for a second look.
+    /// The layout of a line; `None` if it has a member that needs the general path.
     pub(super) fn of(line: &str) -> Option<Self> {
         use Field::{End, F, Index, Key, Outcome, Process, Start, Time, Type, Value};
         let mut scanner = Scanner::new(line);
@@ -92,7 +92,7 @@ impl Layout {
         (has(&Process) && has(&F) && !others.iter().any(has)).then_some(Self { parts, end })
     }
 
-    /// Reads the line that `bytes` begin with, and gives its length with its end.
+    /// Reads the line at the start of `bytes`, and returns its length including the line end.
     #[inline]
     fn read<'a>(&self, bytes: &'a [u8]) -> Result<(usize, Plain<'a>), Miss> {
         let mut glance = Glance { bytes, at: 0 };
@@ -172,7 +172,7 @@ impl<'a> Plain<'a> {
         Some(())
     }
 
-    /// Whether the function has the arguments that it takes; those whose value is their result may have that.
+    /// Whether the function has the arguments that it takes. A function whose value is its result may have that value.
     #[inline]
     pub(super) fn fits(&self, function: Function) -> bool {
         let nothing = matches!(self.value, Simple::Small(Value::ABSENT));
@@ -190,7 +190,7 @@ impl<'a> Plain<'a> {
         }
     }
 
-    /// What the function does, to be recorded: some micro-operations, and how many of them count.
+    /// The micro-operations to record for the function, and how many of them are used.
     #[inline(always)]
     pub(super) fn micros(&self, function: Function, builder: &mut HistoryBuilder) -> ([Micro; 2], usize) {
         let value = self.value.intern(builder);
@@ -205,14 +205,14 @@ impl<'a> Plain<'a> {
 }
 
 impl Layouts {
-    /// Remembers how a line is laid out that was read in the long way. Where that brings nothing new, it soon is not tried any more.
+    /// Remembers the layout of a line that took the general path. If this finds no new layouts, it soon stops trying.
     pub(super) fn learn(&mut self, line: &str) {
         self.in_vain = self.in_vain.saturating_add(1);
         if self.in_vain > 16 && !self.in_vain.is_power_of_two() {
             return;
         }
         let Some(layout) = Layout::of(line) else { return };
-        // A line at the end of a buffer may be laid out as others are.
+        // A line at the end of a buffer may have a known layout.
         if !self.known.contains(&layout) {
             self.in_vain = 0;
             self.known.truncate(KEPT - 1);

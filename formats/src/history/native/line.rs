@@ -27,7 +27,7 @@ use tribunal_checker::history::{
 };
 use tribunal_checker::spec::named::Definition;
 
-/// Buffers that lines share, and how the last ones were laid out.
+/// Buffers that lines share, and the layouts of the last lines.
 #[derive(Default, Debug)]
 pub(super) struct Scratch {
     pub(super) layouts: Layouts,
@@ -55,13 +55,13 @@ pub(super) struct Draft<'s> {
     style: Option<Style>,
     /// Calls, answers and crashes so far: the time of the next in a history of events.
     position: i64,
-    /// What its times count.
+    /// The unit of its times.
     unit: Unit,
-    /// Events are judged as they come: their place is their time, and this watches whether that is right.
+    /// Set if events are checked as they come. Their position is then their time, and this clock checks that this is right.
     followed: Option<Clock>,
-    /// The events, where the first of them is an answer; and whether they were sorted since.
+    /// The events, if the first of them is an answer, and whether they have been sorted since.
     backwards: Option<Backwards<backwards::Held>>,
-    /// All lines, where their words are taken together.
+    /// All lines, if their words are interpreted together.
     told: Option<Box<Usage>>,
     is_sorted: bool,
     /// Answers to an acquire that say more than that it was taken.
@@ -81,7 +81,7 @@ impl<'s> Draft<'s> {
         Self::within(source, name, HistoryBuilder::new())
     }
 
-    /// The same, in the room that an empty builder has.
+    /// Like `new`, but reuses the memory of an empty builder.
     pub(super) fn within(source: Source<'s>, name: &str, mut builder: HistoryBuilder) -> Self {
         builder.set_name(name);
         Self {
@@ -106,7 +106,7 @@ impl<'s> Draft<'s> {
         }
     }
 
-    /// The same, for a history that is judged while it is recorded.
+    /// Like `new`, for a history that is checked while it is recorded.
     pub(super) fn followed(source: Source<'s>, name: &str) -> Self {
         let mut clock = Clock::default();
         if source.options.order.is_some() {
@@ -115,7 +115,7 @@ impl<'s> Draft<'s> {
         Self { followed: Some(clock), ..Self::new(source, name) }
     }
 
-    /// Whether the time of events to come may contradict the order in which they come.
+    /// Whether the times of later events may contradict the order in which they come.
     pub(super) fn is_timed(&self) -> bool {
         self.followed.as_ref().is_some_and(Clock::is_on)
     }
@@ -135,7 +135,7 @@ impl<'s> Draft<'s> {
         self.notes.push(note);
     }
 
-    /// What the reader of a verdict should know.
+    /// Takes the notes for the reader of the verdict.
     pub(super) fn take_notes(&mut self) -> Vec<String> {
         std::mem::take(&mut self.notes)
     }
@@ -145,8 +145,8 @@ impl<'s> Draft<'s> {
         (self.header.as_ref(), &mut self.builder)
     }
 
-    /// The operation of the line that was just taken, if that was a call or an answer, and whether it was an answer; or why the
-    /// line was rejected.
+    /// The operation of the last line, if that was a call or an answer, and whether it was an answer. If the line was rejected,
+    /// its error.
     pub(super) fn last(&mut self) -> Result<Option<(OpId, bool)>, FormatError> {
         match self.error.take() {
             Some(error) => Err(error),
@@ -170,7 +170,7 @@ impl<'s> Draft<'s> {
         self.error.as_mut()
     }
 
-    /// Gives the history up; the first error counts.
+    /// Rejects the history. Only the first error is kept.
     #[cold]
     pub(super) fn reject(&mut self, error: FormatError) {
         self.begun = true;
@@ -180,7 +180,7 @@ impl<'s> Draft<'s> {
         }
     }
 
-    /// Lets the error say another place.
+    /// Changes the position of the error.
     #[cold]
     pub(super) fn relocate(&mut self, change: impl FnOnce(&mut FormatError)) {
         if let Some(error) = &mut self.error {
@@ -188,7 +188,7 @@ impl<'s> Draft<'s> {
         }
     }
 
-    /// Takes in one more line.
+    /// Processes one more line.
     #[inline]
     pub(super) fn take(&mut self, row: &Row<'_>, scratch: &mut Scratch) {
         if self.error.is_some() {
@@ -218,7 +218,7 @@ impl<'s> Draft<'s> {
         let parts = parts(row, Phase::Whole, self.source.options, spec, &mut self.builder, micros, form)?;
         let (start, end) = self.interval(row)?;
         let mut outcome = outcome(row)?;
-        // Whether it wrote is what it would have answered.
+        // Only its answer would have said whether it wrote.
         let may_have_written =
             parts.spelled.delete && parts.spelled.function == Function::Cas && parts.answer.is_none();
         if may_have_written && outcome == Outcome::Ok {
@@ -250,7 +250,7 @@ impl<'s> Draft<'s> {
         Ok(())
     }
 
-    /// Whether the next operation may be read at a glance.
+    /// Whether the next operation may take the fast path.
     #[inline]
     pub(super) fn takes_plain(&self) -> bool {
         if self.told.is_some() {
@@ -258,11 +258,11 @@ impl<'s> Draft<'s> {
         }
         let fits = match self.style {
             Some(Style::Operations) => true,
-            // Where they are judged as they come, or stand the newest first, each is looked at.
+            // If events are checked as they come, or the newest comes first, each takes the general path.
             Some(Style::Events) => self.followed.is_none() && self.backwards.is_none(),
             None => false,
         };
-        // Of a data type that the user defines a call may have any name.
+        // A call of a user-defined data type may have any name.
         fits && self.error.is_none() && !self.is_custom()
     }
 
@@ -272,24 +272,24 @@ impl<'s> Draft<'s> {
         self.style == Some(Style::Events)
     }
 
-    /// The time of the next call or answer: its place.
+    /// The time of the next call or answer, which is its position.
     pub(super) fn position(&self) -> i64 {
         self.position
     }
 
-    /// A call or an answer has its place, and says this of its order.
+    /// Gives a call or an answer its position, and records its time and index.
     #[inline]
     pub(super) fn mark_plain(&mut self, time: Option<i64>, index: Option<i64>) {
         self.position += 1;
         self.builder.mark_event(time, index);
     }
 
-    /// What a read that returned null returned.
+    /// The meaning of a read that returned null.
     pub(super) fn nil_read(&self) -> Option<NilRead> {
         self.source.options.nil_read
     }
 
-    /// Times are integers, and stay what they are.
+    /// Times are integers and are not converted.
     #[inline]
     pub(super) fn counts_as_written(&self) -> bool {
         self.unit == Unit::Written
@@ -300,7 +300,7 @@ impl<'s> Draft<'s> {
         matches!(spec(&self.source, self.header.as_ref()), Some("register" | "cas-register"))
     }
 
-    /// Whether its calls go by name.
+    /// Whether its calls are identified by name.
     #[inline]
     pub(super) fn is_custom(&self) -> bool {
         custom::is_custom(self.source.options, spec(&self.source, self.header.as_ref()))
@@ -316,7 +316,7 @@ impl<'s> Draft<'s> {
         Self { header: spec.map(|spec| Header { spec: Some(spec), ..Header::default() }), ..self }
     }
 
-    /// Its data type, if its calls go by name and are known.
+    /// Its data type, if its calls are identified by name and are declared.
     fn definition(&self) -> Option<&'static Definition> {
         self.source.options.definition(spec(&self.source, self.header.as_ref()))
     }
@@ -339,7 +339,7 @@ impl<'s> Draft<'s> {
     #[inline]
     fn style(&mut self, row: &Row<'_>, style: Style) -> Result<(), FormatError> {
         if self.style.is_none() && style == Style::Events {
-            // Places are times from here on.
+            // From here on, positions are times.
             self.builder.put_events_first();
         }
         if *self.style.get_or_insert(style) == style {

@@ -1,7 +1,7 @@
 //! What the members of a line say about an operation.
 //!
-//! A plain line (a known function, a scalar for its value) is read at a glance; what any other line means is decided by
-//! [`crate::meaning`], which says the same of plain ones.
+//! A plain line (a known function with a scalar value) takes a fast path. [`crate::meaning`] decides what any other line means,
+//! and gives the same result for plain lines.
 
 use super::custom;
 use super::parts::{Parts, process};
@@ -17,7 +17,7 @@ use crate::scan::Tape;
 use tribunal_checker::history::{Function, HistoryBuilder, Micro, Outcome, Value};
 use tribunal_checker::spec::SpecKind;
 
-/// What a line can know of its operation.
+/// How much of its operation a line describes.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Phase {
     /// All of it: an operation line.
@@ -46,11 +46,11 @@ pub(super) fn parts(
     }
     let process = process(row, builder)?;
     let verb = match verb(row)? {
-        // Where a stream is followed, we cannot wait for what else is put.
+        // When following a stream, we cannot wait to see what else is put.
         Verb::Is(Function::Put) if matches!(spec, Some("register" | "cas-register")) => {
             Verb::Is(Function::Write)
         }
-        // Nor for reads that find numbers.
+        // We also cannot wait for reads that return numbers.
         Verb::Is(Function::Add) if spec == Some("counter") => Verb::Is(Function::Inc),
         verb => verb,
     };
@@ -73,7 +73,7 @@ pub(super) fn verb(row: &Row<'_>) -> Result<Verb, FormatError> {
     if has_steps(row) { Ok(Verb::Is(Function::Txn)) } else { Err(unknown(row)) }
 }
 
-/// Whether the value is a list of micro-operations: a transaction, whatever it is called.
+/// Whether the value is a list of micro-operations. It is then a transaction, whatever its name.
 #[cold]
 fn has_steps(row: &Row<'_>) -> bool {
     let mut tape = Tape::default();
@@ -90,7 +90,7 @@ fn unknown(row: &Row<'_>) -> FormatError {
     if row.has(Field::F) { row.wrong(Field::F, expected).help(help) } else { row.missing(Field::F, expected) }
 }
 
-/// The `"ok"` of an operation that answers yes or no; one that a bounded queue refused tells that it was full.
+/// The `"ok"` of an operation that answers yes or no. If a bounded queue refused an operation, this says that it was full.
 #[inline]
 pub(super) fn answer(
     row: &Row<'_>,
@@ -112,11 +112,11 @@ pub(super) fn answer(
             .wrong(Field::Ok, expected)
             .help("an operation without effect has \"outcome\":\"fail\", one that timed out \"info\""));
     }
-    // That a lock was taken is what its operation says.
+    // The operation itself already says that the lock was taken.
     Ok(answer.filter(|&yes| answers && !(yes && locks)))
 }
 
-/// Spells a plain operation out; `None` if it is none.
+/// Expands a plain operation; `None` if it is not plain.
 #[inline]
 fn plain(
     row: &Row<'_>,
@@ -139,7 +139,7 @@ fn plain(
         return Ok(spelled);
     }
     let value = match row.get(Field::Value) {
-        // Micro-operations, or what is no value to insert.
+        // Micro-operations, or something that cannot be inserted as a value.
         Token::Raw(raw)
             if raw.starts_with('[')
                 && (function == Function::Insert || raw[1..].trim_start().starts_with('[')) =>
@@ -176,7 +176,7 @@ pub(super) fn pair(row: &Row<'_>, builder: &mut HistoryBuilder) -> Result<Option
     Ok(Some([old.value(builder).map_err(fault)?, new.value(builder).map_err(fault)?]))
 }
 
-/// Lets the members of a line be understood as those of an event.
+/// Presents the members of a line as the members of an event.
 #[cold]
 pub(super) fn words<T>(
     row: &Row<'_>,

@@ -6,7 +6,7 @@ use crate::json::Token;
 use crate::meaning::Spelled;
 use tribunal_checker::history::{HistoryBuilder, ProcessId};
 
-/// An operation but for its times and its micro-operations.
+/// An operation without its times and its micro-operations.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Parts {
     pub(super) process: ProcessId,

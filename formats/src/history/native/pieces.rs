@@ -1,8 +1,8 @@
 //! Parses one input on several threads.
 //!
-//! The input is cut into parts of whole lines. Threads parse them, each into a piece of a history of its own (integers and handles, no
-//! text), and take the pieces over in the order of the parts. Names and values are numbered in the order of their first appearance within
-//! a piece, and again when it is taken over, so the history is the same at any number of threads:
+//! The input is cut into parts of whole lines. Threads parse each part into a separate piece of history (integers and handles, no
+//! text), and merge the pieces in the order of the parts. Names and values are numbered in the order of their first appearance
+//! within a piece, and again when it is merged. So the history is the same at any number of threads:
 //!
 //! ```text
 //!   parts     0   1   2   3   4   5     cut by the reading thread, a few ahead
@@ -10,16 +10,17 @@
 //!   history   ├─0─┼─1─┤   └ done early: whoever has done 2 takes 3 over as well
 //! ```
 //!
-//! Who has parsed a piece takes it over where he can: it is in his processor's cache. Parts of a file that is not compressed are not even
-//! read before they are parsed. No thread waits while there is a part left: who sleeps may be woken on a processor that others use.
+//! The thread that parsed a piece merges it if it can, because the piece is in its processor's cache. Parts of an uncompressed
+//! file are not even read before they are parsed. No thread waits while a part is left, because a sleeping thread may wake up on
+//! a processor that others use.
 //!
-//! A piece holds operation lines alone. A part with anything else in it (a header, the beginning of the next history, an
-//! event, a log, a line that is wrong or at odds with the lines before) is read again line by line by the reading
-//! thread, which knows all that went before: what is said about such lines does not depend on threads either. Where
-//! several parts in a row were of that kind, the rest of the input is not parsed in pieces.
+//! A piece holds only operation lines. A part may have something else: a header, the beginning of the next history, an event, a
+//! log, or a line that is wrong or conflicts with earlier lines. The reading thread, which knows all earlier lines, then reads
+//! that part again line by line. So messages about such lines do not depend on threads either. After several such parts in a row,
+//! the rest of the input is not parsed in pieces.
 //!
-//! Memory: the parts in flight, at most [`AHEAD`] a thread, and their pieces, beside the history itself. Those that were
-//! taken over make room for the next: fresh memory costs as much as the parsing of a tenth of what it holds.
+//! Memory is needed for the history itself, and for the parts in flight (at most [`AHEAD`] per thread) and their pieces. The
+//! memory of merged pieces is reused, because fresh memory costs as much as parsing a tenth of its content.
 
 use super::line::{Draft, Scratch};
 use super::row::Field;
@@ -38,16 +39,17 @@ use tribunal_checker::history::HistoryBuilder;
 /// Bytes of a part of a stream: a thousand lines or two, nearly a millisecond of work. Those in flight fit the caches.
 const READ: usize = 128 << 10;
 
-/// Bytes of a part of a file, at most: whoever parses it holds a little at a time, and what a part names once is numbered once.
+/// The maximum bytes of a part of a file. The thread that parses it holds only a little at a time, and each name is numbered once
+/// per part.
 const UNREAD: usize = 512 << 10;
 
-/// So many parts of a file there are for each thread, if they are not too small for that: no thread is left without one for long.
+/// A file has this many parts per thread, unless they would be too small. So no thread is without a part for long.
 const SHARES: usize = 8;
 
 /// Parts in flight for each thread.
 const AHEAD: usize = 2;
 
-/// After so many parts in a row that were read line by line, all are.
+/// After this many parts in a row were read line by line, all further parts are too.
 const PATIENCE: u32 = 32;
 
 /// Reads all histories of the input.
@@ -65,7 +67,7 @@ pub(super) fn read_parts(
     size: usize,
 ) -> Result<(), FormatError> {
     let mut reader = Reader::new(source, sink);
-    // What fits one part is not worth a thread.
+    // An input that fits into one part is not worth a thread.
     let is_long = source.options.parsers() > 1
         && !matches!(source.words, Heed::Together)
         && match input.left_in_file() {
@@ -85,30 +87,30 @@ pub(super) fn read_parts(
     Ok(())
 }
 
-/// What became of a part.
+/// The result of parsing a part.
 struct Parsed<'s> {
     piece: Draft<'s>,
     lines: u64,
 }
 
-/// Parts on their way, by their number.
+/// Parts in progress, by their number.
 struct Queue<'s, 'r> {
     /// To be parsed.
     parts: VecDeque<(u64, Part<'r>)>,
     /// Parsed before it was their turn.
     early: BTreeMap<u64, (Part<'r>, Option<Parsed<'s>>)>,
-    /// Whose turn it is to be taken over, and the number of its first line.
+    /// The next part to merge, and the number of its first line.
     next: u64,
     line: u64,
-    /// Somebody is taking parts over.
+    /// A thread is merging parts.
     is_busy: bool,
-    /// The one whose turn it is has to be read line by line; so had so many in a row, with it.
+    /// The next part, if it must be read line by line, and the number of such parts in a row, including it.
     odd: Option<Part<'r>>,
     misses: u32,
-    /// What was left by those that were taken over.
+    /// The memory of merged pieces, for reuse.
     rooms: Vec<HistoryBuilder>,
     used: Vec<Part<'r>>,
-    /// No part will come any more.
+    /// No more parts will come.
     is_over: bool,
     /// A thread has panicked.
     panic: Option<Box<dyn Any + Send>>,
@@ -119,7 +121,7 @@ struct Work<'s, 'r> {
     source: &'s Source<'s>,
     queue: Mutex<Queue<'s, 'r>>,
     changed: Condvar,
-    /// The history up to the part whose turn it is. Only one thread at a time wants it.
+    /// The history up to the next part to merge. Only one thread at a time needs it.
     history: Mutex<Draft<'s>>,
     /// The data type that the header of that history names.
     spec: Mutex<Option<String>>,
@@ -138,7 +140,7 @@ impl<'s, 'r> Work<'s, 'r> {
         self.spec.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// What the other threads do.
+    /// The work of the helper threads.
     fn help(&self) {
         let (mut scratch, mut room) = (Scratch::default(), HistoryBuilder::new());
         let mut queue = self.queue();
@@ -155,7 +157,7 @@ impl<'s, 'r> Work<'s, 'r> {
         }
     }
 
-    /// Parses a part, and takes over what can be; gives room for the next.
+    /// Parses a part and merges all pieces that are ready. Returns memory for the next part.
     fn parse(
         &self,
         number: u64,
@@ -163,7 +165,7 @@ impl<'s, 'r> Work<'s, 'r> {
         room: HistoryBuilder,
         scratch: &mut Scratch,
     ) -> HistoryBuilder {
-        // The reading thread could wait for ever.
+        // A panic is caught, because the reading thread could otherwise wait forever.
         let work = AssertUnwindSafe(|| {
             let piece = Draft::within(*self.source, "", room).of_type(self.spec().clone());
             let parsed = part.read(self.source.name, 1, |input| parse(input, piece, self.source, scratch));
@@ -178,7 +180,7 @@ impl<'s, 'r> Work<'s, 'r> {
         })
     }
 
-    /// Takes over all parsed parts whose turn it is, unless another thread does.
+    /// Merges all parsed parts that are next in order, unless another thread is doing so.
     fn settle<'q>(&'q self, mut queue: MutexGuard<'q, Queue<'s, 'r>>) -> MutexGuard<'q, Queue<'s, 'r>> {
         while !queue.is_busy && queue.odd.is_none() {
             let (next, line) = (queue.next, queue.line);
@@ -208,7 +210,7 @@ impl<'s, 'r> Work<'s, 'r> {
     }
 }
 
-/// Reads on with the help of other threads, to the end of the input or until that is no use any more.
+/// Continues reading with helper threads, until the input ends or they are no longer useful.
 fn in_pieces<'s>(
     input: &mut Input<'_>,
     reader: &mut Reader<'s, '_>,
@@ -239,7 +241,7 @@ fn in_pieces<'s>(
         history: Mutex::new(history),
     };
     let done = thread::scope(|scope| {
-        // A thread that cannot be started is done without.
+        // If a thread cannot be started, the work continues without it.
         let mut helpers = (1..threads).map(|_| {
             _ = thread::Builder::new().spawn_scoped(scope, || work.help());
         });
@@ -255,7 +257,7 @@ fn in_pieces<'s>(
     done
 }
 
-/// Cuts parts, and parses some. With each of the first parts another helper begins.
+/// Cuts parts, and parses some. Each of the first parts starts another helper.
 fn feed<'s, 'r>(
     input: &mut Input<'r>,
     reader: &mut Reader<'s, '_>,
@@ -303,7 +305,7 @@ fn feed<'s, 'r>(
                     queue = work.queue();
                 }
                 Ok(None) => end = Some(Ok(ControlFlow::Continue(()))),
-                // What stands before the fault comes first.
+                // The input before the error is processed first.
                 Err(error) => end = Some(Err(error)),
             }
         } else if let Some((number, part)) = queue.parts.pop_front() {
@@ -311,7 +313,7 @@ fn feed<'s, 'r>(
             room = work.parse(number, part, room, &mut scratch);
             queue = work.queue();
         } else if queue.next == cut {
-            // Only now it is known on which line the rest begins.
+            // Only now is the first line of the rest known.
             let line = queue.line;
             input.count(line - input.place().line);
             return end
@@ -323,7 +325,7 @@ fn feed<'s, 'r>(
     }
 }
 
-/// The piece of a part that holds nothing but operation lines without a fault.
+/// The piece for a part that has only valid operation lines.
 fn parse<'s>(
     input: &mut Input<'_>,
     mut piece: Draft<'s>,

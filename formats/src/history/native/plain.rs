@@ -1,16 +1,17 @@
-//! Plain lines, of operations or of calls and answers: read at a glance, appended at once.
+//! The fast path for plain lines (operations, calls and answers): they are read quickly and appended at once.
 //!
-//! Programs write their lines alike: names, quotes and blanks come again byte by byte, and only the values differ. So what stands
-//! between the values of a line is kept as a [layout](super::layouts), and the next line is held against it, sixteen bytes at a time; its values are
-//! numbers and texts, eight bytes at a time. Nobody looks for the end of the line first, or makes a row of members.
+//! A program writes all its lines alike: names, quotes and blanks repeat byte by byte, and only the values differ. So the text
+//! between the values of a line is kept as a [layout](super::layouts), and the next line is compared with it, sixteen bytes at a
+//! time. Its values are numbers and texts, read eight bytes at a time. The reader does not search for the end of the line first,
+//! and builds no row of members.
 //!
 //! ```text
 //!     {"process":  0  ,"f":  "write"  ,"key":  "x"  ,"value":  1  ,"start":  10  ,"end":  25  }
 //!     known        ↑  known  ↑        known    ↑    known      ↑  known      ↑   known    ↑   known
 //! ```
 //!
-//! Whatever could be wrong with a line, or asks for a second look, makes it none of these; then it goes the way of all others,
-//! which says the same of plain ones.
+//! A line that could be wrong or needs a closer look is not plain. It takes the general path, which gives the same result for
+//! plain lines.
 
 mod cells;
 mod event;
@@ -21,7 +22,8 @@ pub(super) use cells::FIELDS;
 use tribunal_checker::history::{Function, Operation};
 
 impl Draft<'_> {
-    /// Takes in the plain lines that `bytes` begin with, the first of which has this number: how many bytes and lines they are.
+    /// Processes the plain lines at the start of `bytes`, the first of which has the number `first`. Returns the number of bytes
+    /// and lines.
     #[inline]
     pub(super) fn plain(&mut self, bytes: &[u8], first: u64, layouts: &mut Layouts) -> (usize, u64) {
         #[cfg(test)]
@@ -45,7 +47,7 @@ impl Draft<'_> {
         (at, line - first)
     }
 
-    /// Whether the process has a name, and what times there are count what was written.
+    /// Whether the process has a name, and any times are in the unit in which they were written.
     #[inline]
     fn is_placed(&self, plain: &Plain<'_>) -> bool {
         let is_named = match plain.process {
@@ -56,7 +58,7 @@ impl Draft<'_> {
         is_named && (!is_timed || self.counts_as_written())
     }
 
-    /// Appends an operation; false if it is to be looked at as the others are.
+    /// Appends an operation. Returns false if it must take the general path.
     #[inline]
     fn push_plain(&mut self, plain: &Plain<'_>, line: u64) -> bool {
         let function = match plain.function {

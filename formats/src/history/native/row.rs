@@ -9,10 +9,10 @@ use tribunal_checker::history::{HistoryBuilder, Value};
 
 pub(super) use crate::names::Member as Field;
 
-/// How many members an operation, a call or an answer may have; they have places of their own.
+/// How many members an operation, a call or an answer may have. Each of them has its own slot.
 const COMMON: usize = Field::Index as usize + 1;
 
-/// True if the member of an operation line is stored with the operation, and need not be kept as it stands.
+/// True if this member of an operation line is stored with the operation, so that its text need not be kept.
 #[inline]
 fn is_stored(field: Field) -> bool {
     (field as usize) < COMMON
@@ -21,9 +21,9 @@ fn is_stored(field: Field) -> bool {
 /// Members of a line that an operation does not store, and what their names were found to mean.
 #[derive(Default, Debug)]
 pub(super) struct Found {
-    /// Those of the last line, with the bytes that they take.
+    /// These members of the last line, with their byte ranges.
     pub(super) beside: Vec<(Range<usize>, Means)>,
-    /// Names that are none of tribunal's.
+    /// Names that are not tribunal's own.
     pub(super) called: Called,
 }
 
@@ -37,7 +37,7 @@ const fn spelled(field: &str) -> (u64, u64) {
     (word | (b'"' as u64) << (8 * at), u64::MAX >> (56 - 8 * at))
 }
 
-/// The name of the next member. The seven that most lines consist of are told by one comparison each.
+/// The name of the next member. The seven most common names are recognized by one comparison each.
 #[inline(always)]
 fn name(scanner: &mut Scanner<'_>) -> Result<Option<Field>, Fault> {
     macro_rules! quick {
@@ -76,22 +76,22 @@ pub(super) struct Row<'a> {
     pub(super) offset: u64,
     pub(super) text: &'a str,
     tokens: [Token<'a>; COMMON],
-    /// The other members, if there are any: a search in it is as rare as they are.
+    /// The other members, if there are any. They are rare, so this list is rarely searched.
     rare: Vec<(Field, Token<'a>)>,
     /// Another outcome than `outcome`, under another name.
     rival: Option<Token<'a>>,
-    /// Where the values of members stand in the text, where it is no JSON.
+    /// The positions of the members' values in the text, if it is not JSON.
     places: Cow<'a, [(Field, usize)]>,
 }
 
 /// A member of an operation that does not come as a line of JSON.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub(crate) struct Cell<'a> {
-    /// Its name, as it stands.
+    /// Its name, as written.
     pub(crate) name: &'a str,
     /// Its value; [`Token::Absent`] where there is none.
     pub(crate) value: Token<'a>,
-    /// Where the value stands in the text of the row.
+    /// The position of the value in the text of the row.
     pub(crate) at: usize,
 }
 
@@ -122,7 +122,7 @@ impl<'a> Row<'a> {
                 let start = scanner.at();
                 let field = match name(&mut scanner) {
                     Ok(field) => field,
-                    // A comma behind the last member.
+                    // A comma after the last member.
                     Err(_) if scanner.take(b'}') => break,
                     Err(fault) => return Err(fault),
                 };
@@ -154,7 +154,7 @@ impl<'a> Row<'a> {
         Ok(row)
     }
 
-    /// The same row from members that were taken apart elsewhere; `text` is what they stood in.
+    /// Makes a row from members that were split elsewhere. `text` is the text that they came from.
     pub(super) fn of(
         file: &'a str,
         line: u64,
@@ -165,7 +165,7 @@ impl<'a> Row<'a> {
     ) -> Self {
         let mut row = Self::new(file, line, offset, text);
         found.beside.clear();
-        // What goes by tribunal's own name comes before what is only called so.
+        // A member with tribunal's own name has priority over one with another name for it.
         for own in [true, false] {
             for cell in cells.iter().filter(|cell| cell.value != Token::Absent) {
                 let field = Field::from_name(cell.name);
@@ -185,8 +185,8 @@ impl<'a> Row<'a> {
         row
     }
 
-    /// The same row from the cells of columns whose names were looked up before: what each means, in the order in which they
-    /// count. `places` are where their values stand.
+    /// Makes a row from the cells of columns whose names were looked up before. Their meanings are given in order of priority.
+    /// `places` are the positions of their values.
     #[inline]
     pub(super) fn of_columns(
         file: &'a str,
@@ -207,12 +207,12 @@ impl<'a> Row<'a> {
         row
     }
 
-    /// Gives a member a value that it does not have.
+    /// Supplies a value for a missing member.
     pub(super) fn supply(&mut self, field: Field, token: Token<'a>) {
         self.adopt(field, token);
     }
 
-    /// Finds the members among those beside that are known by other names.
+    /// Finds the extra members that are known members under other names.
     #[cold]
     fn adopt_all(&mut self, found: &mut Found) {
         let mut beside = std::mem::take(&mut found.beside);
@@ -233,7 +233,7 @@ impl<'a> Row<'a> {
         found.beside = beside;
     }
 
-    /// Takes a member over that may go by another name; false if its place is taken.
+    /// Adopts a member that may have another name. Returns false if its slot is taken.
     fn adopt(&mut self, field: Field, token: Token<'a>) -> bool {
         if self.has(field) {
             if field == Field::Outcome {
@@ -337,7 +337,7 @@ impl<'a> Row<'a> {
         .kind(ErrorKind::Content)
     }
 
-    /// The error of a member that is missing; one whose name is nearly right is named.
+    /// The error for a missing member. It mentions a member whose name is nearly right.
     #[cold]
     pub(super) fn missing(&self, field: Field, expected: impl Into<String>) -> FormatError {
         let what = format!("no \"{}\"", field.name());

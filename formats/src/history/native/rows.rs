@@ -1,8 +1,8 @@
 //! Operations that come as rows of named members, not as lines of JSON: those of a table, or of another program's objects.
 //!
-//! The reader of such a format cuts its text into [`Cell`]s and hands them over, a row at a time; from there on a row is what a
-//! native line with these members is. All names are known that [`crate::names`] lists, in any spelling; rows with a `type` are
-//! calls and answers; members that nobody understands are named in a note; an error names the line, and the column of the cell.
+//! The reader of such a format cuts its text into [`Cell`]s and passes them on, one row at a time. From there on, a row means the
+//! same as a native line with these members. All names that [`crate::names`] lists are known, in any spelling. Rows with a `type`
+//! are calls and answers. Unknown members are named in a note. An error names the line, and the column of the cell.
 //!
 //! ```text
 //! let mut rows = Rows::new(source, "");        // the name of the history inside its file, if it has one
@@ -34,8 +34,7 @@ impl<'s> Rows<'s> {
         Self { source: *source, draft: Draft::new(*source, name), scratch: Scratch::default() }
     }
 
-    /// Takes in the next row. Its text stands at `offset` of the input, in this 1-based line. Behind an error rows are passed
-    /// over.
+    /// Adds the next row. Its text is at `offset` of the input, in this 1-based line. After an error, rows are skipped.
     pub(crate) fn take(&mut self, line: u64, offset: u64, text: &str, cells: &[Cell<'_>]) {
         if self.draft.holds(cells) && !self.draft.is_wrong() {
             self.draft.tell_cells(line, offset, text, cells, false);
@@ -45,17 +44,17 @@ impl<'s> Rows<'s> {
         }
     }
 
-    /// Gives the history up; the first error counts.
+    /// Rejects the history. Only the first error is kept.
     pub(crate) fn reject(&mut self, error: FormatError) {
         self.draft.reject(error);
     }
 
-    /// Lets an error say where the row stands, which knows but its own text.
+    /// Corrects the position of an error, because a row knows only its own text.
     pub(crate) fn relocate(&mut self, change: impl FnOnce(&mut FormatError)) {
         self.draft.relocate(change);
     }
 
-    /// True once a row was rejected: no further one counts.
+    /// True once a row was rejected. Further rows are ignored.
     pub(crate) fn is_wrong(&self) -> bool {
         self.draft.is_wrong()
     }
@@ -65,7 +64,7 @@ impl<'s> Rows<'s> {
         self.draft.note(note);
     }
 
-    /// The history, or its first error, and what a reader should know.
+    /// The history or its first error, with notes for the user.
     pub(crate) fn finish(self) -> Recording {
         self.draft.finish()
     }

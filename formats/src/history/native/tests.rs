@@ -1,4 +1,4 @@
-//! What native lines mean, and what is said about those that mean nothing.
+//! The meaning of native lines, and the errors for invalid ones.
 
 use crate::{Format, FormatError, ReadOptions, Recording, read_bytes};
 use tribunal_checker::history::{EventKind, Function, History, NEVER, OpId, Outcome, Value};
@@ -334,7 +334,7 @@ fn errors_of_other_kinds() {
     assert!(message.starts_with("a:1:35: found byte 0xff, expected UTF-8"), "{message}");
 }
 
-/// A recorder was killed in the middle of a line: what it had written of calls and answers is judged.
+/// A recorder was killed in the middle of a line. The calls and answers that it had written are checked.
 #[test]
 fn a_torn_last_line_of_events_is_set_aside_and_said() {
     let whole = "{\"type\":\"invoke\",\"process\":0,\"f\":\"write\",\"value\":\"é\"}\n\
@@ -363,7 +363,7 @@ fn a_torn_operation_is_an_error() {
     assert!(error.contains("torn.jsonl:2:") && error.contains("cut off"), "{error}");
 }
 
-/// Histories from before may have any member of that name.
+/// Older histories may have any member of that name.
 #[test]
 fn versions_count_where_the_header_claims_them() {
     let lines = "{\"process\":0,\"f\":\"write\",\"value\":1,\"start\":0,\"end\":1,\"version\":2}\n\

@@ -1,4 +1,4 @@
-//! Event lines that are judged as they come, in the order of their index.
+//! Event lines that are checked as they come, in the order of their index.
 //!
 //! Clients that take a number and then write their line do not always write in the order of the numbers. So a line that is early
 //! is held back until those before it have come:
@@ -8,14 +8,14 @@
 //!   goes on  0  1        2  3  4  5
 //! ```
 //!
-//! Numbers may be missing (somebody left events out), so no more than [`PATIENCE`] lines wait for one. A line that comes after its
-//! turn is an error: what was judged cannot be taken back.
+//! Numbers may be missing because events were left out, so at most [`PATIENCE`] lines wait for one number. A line that comes
+//! after its turn is an error, because a check cannot be undone.
 
 use crate::json::{Scanner, Token};
 use crate::names::Member;
 use std::collections::{BTreeMap, VecDeque};
 
-/// So many lines wait for a number that does not come.
+/// At most this many lines wait for a missing number.
 const PATIENCE: usize = 1_000;
 
 /// A line that outlives its buffer.
@@ -34,16 +34,16 @@ pub(super) enum Turn {
     Now,
     /// It waits, or others go first: see [`Turns::next`].
     Later,
-    /// Its turn is over: one of this index was judged.
+    /// Its turn is over: a line with this index was already checked.
     Over(i64),
 }
 
-/// Whose turn it is.
+/// Decides which line comes next.
 #[derive(Default, Debug)]
 pub(super) struct Turns {
-    /// An event has no index, or nobody wants it to count: lines go on as they come.
+    /// Lines pass in the order in which they come, because an event has no index or the index is not wanted.
     off: bool,
-    /// The index to come.
+    /// The next expected index.
     to_come: i64,
     /// Early lines by their index.
     early: BTreeMap<i64, Held>,
@@ -51,9 +51,9 @@ pub(super) struct Turns {
     due: VecDeque<Held>,
 }
 
-/// What a line says of its place.
+/// What a line says about its position.
 enum Said {
-    /// It is no event.
+    /// It is not an event.
     Nothing,
     /// An event without an index.
     Unindexed,
@@ -61,12 +61,12 @@ enum Said {
 }
 
 impl Turns {
-    /// Lines go on as they come.
+    /// Lines pass in the order in which they come.
     pub(super) fn off() -> Self {
         Self { off: true, ..Self::default() }
     }
 
-    /// Decides about the next line; `hold` makes what outlives its buffer.
+    /// Decides about the next line. `hold` makes a copy that outlives the buffer.
     #[inline]
     pub(super) fn take(&mut self, bytes: &[u8], hold: impl FnOnce() -> Held) -> Turn {
         if self.off && self.due.is_empty() { Turn::Now } else { self.decide(bytes, hold) }
@@ -111,7 +111,7 @@ impl Turns {
         self.due.pop_front()
     }
 
-    /// Nobody waits any longer for what is missing.
+    /// Stops waiting for missing lines.
     pub(super) fn release(&mut self) {
         while !self.early.is_empty() {
             self.skip();
@@ -119,14 +119,14 @@ impl Turns {
         }
     }
 
-    /// Goes on behind a gap.
+    /// Continues after a gap.
     fn skip(&mut self) {
         if let Some((&index, _)) = self.early.first_key_value() {
             self.to_come = index;
         }
     }
 
-    /// Lets go what waits for nothing.
+    /// Releases the lines that no longer wait for anything.
     fn settle(&mut self) {
         while let Some(held) = self.early.remove(&self.to_come) {
             self.to_come += 1;
@@ -162,7 +162,7 @@ impl Turns {
 mod tests {
     use super::*;
 
-    /// The numbers of the lines in the order in which they go on; negative is the index of one that is late.
+    /// The numbers of the lines in the order in which they pass. A late line appears as its negated index.
     fn order(turns: &mut Turns, indices: &[Option<i64>]) -> Vec<i64> {
         let mut gone = Vec::new();
         for (number, index) in (1_u64..).zip(indices) {

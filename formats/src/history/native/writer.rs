@@ -8,7 +8,7 @@ use tribunal_checker::history::{
 };
 use tribunal_checker::spec::SpecKind;
 
-/// Writes a history: its name, a header, its operations, and events and logs where they stood.
+/// Writes a history: its name, a header, its operations, and events and logs at their original positions.
 pub(crate) fn write(history: &History, out: &mut dyn Write) -> Result<(), WriteError> {
     // Lines are gathered into large writes; the text is reused.
     let mut text = String::new();
@@ -80,7 +80,7 @@ fn by_key(text: &mut String, name: &str, pairs: impl Iterator<Item = (Value, Val
     }
 }
 
-/// The events and logs that stand before operation `before`.
+/// The events and logs that come before operation `before`.
 fn beside(history: &History, events: &mut &[Event], logs: &mut &[LogLine], before: u32, text: &mut String) {
     while let Some((event, rest)) = events.split_first().filter(|(event, _)| event.position <= before) {
         *events = rest;
@@ -100,7 +100,7 @@ fn beside(history: &History, events: &mut &[Event], logs: &mut &[LogLine], befor
 
 fn event(history: &History, event: &Event, text: &mut String) {
     let name = match &event.kind {
-        // As it stood in a native history before.
+        // An annotation from a native history is written unchanged.
         EventKind::Annotation(line) if line.starts_with("{\"event\":\"annotation\"") => {
             text.push_str(line);
             text.push('\n');

@@ -43,18 +43,18 @@ impl Figure {
         }
     }
 
-    /// True once it has a name or a line that is no comment.
+    /// True once it has a name or a line that is not a comment.
     pub(super) fn is_begun(&self) -> bool {
         self.begun
     }
 
-    /// Gives the figure up; the first error counts.
+    /// Rejects the figure. Only the first error is kept.
     pub(super) fn reject(&mut self, error: FormatError) {
         self.begun = true;
         self.error.get_or_insert(error);
     }
 
-    /// Takes in one more line.
+    /// Processes one more line.
     pub(super) fn take(&mut self, line: Line, text: &str, number: u64, source: &Source<'_>) {
         self.begun |= line != Line::Blank;
         match line {
@@ -122,7 +122,7 @@ impl Figure {
     }
 }
 
-/// A crash, at its column: on a process's line, of that one.
+/// A crash at its column. On the line of a process, only that process crashes.
 fn crash(
     process: Option<ProcessId>,
     row: &Row,

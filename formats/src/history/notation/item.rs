@@ -1,5 +1,5 @@
-//! The operations of a line: `W(x)a`, `CAS(x)a>b`, `Acq(L)`, with `?` and `@[3,9]` behind them. A transaction stands between
-//! braces, `{W(x)a R(y)b}`; with a `!` behind it, it was aborted.
+//! The operations of a line: `W(x)a`, `CAS(x)a>b`, `Acq(L)`, optionally followed by `?` and `@[3,9]`. A transaction is written
+//! between braces, `{W(x)a R(y)b}`. A `!` after it means that it was aborted.
 
 use super::Wrong;
 use super::name;
@@ -36,7 +36,7 @@ pub(super) const NAMES: &[(Function, &str, bool)] = &[
     (Function::Echo, "Echo", false),
 ];
 
-/// Something on a line, and where it stands.
+/// An item on a line, and its position.
 #[derive(Clone, PartialEq, Debug)]
 pub(super) struct Item {
     pub(super) what: What,
@@ -44,7 +44,7 @@ pub(super) struct Item {
     pub(super) at: usize,
     /// The column, in characters from the line's start.
     pub(super) column: i64,
-    /// How many tabs stand before it.
+    /// How many tabs come before it.
     pub(super) field: i64,
     /// `?`: its outcome is unknown.
     pub(super) unknown: bool,
@@ -54,13 +54,13 @@ pub(super) struct Item {
     pub(super) interval: Option<(i64, Option<i64>)>,
 }
 
-/// What stands on a line.
+/// The kinds of items on a line.
 #[derive(Clone, PartialEq, Debug)]
 pub(super) enum What {
     Operation(Operation),
     /// The steps of a transaction.
     Transaction(Vec<Operation>),
-    /// Every process crashes; on a process's line, that one.
+    /// Every process crashes. On the line of a process, only that process does.
     Crash,
     /// `WS(x1;x2)`: the versions that a replica has applied.
     Applied(Vec<String>),
@@ -136,7 +136,7 @@ impl<'a> Cursor<'a> {
         if self.take(c.encode_utf8(&mut [0; 4])) { Ok(()) } else { Err(Wrong::new(self.at, expected)) }
     }
 
-    /// What stands before `stop`, or all that is left.
+    /// The text before `stop`, or all the rest.
     pub(super) fn until(&mut self, stop: char) -> &'a str {
         let rest = self.remaining();
         let length = rest.find(stop).unwrap_or(rest.len());
@@ -144,7 +144,7 @@ impl<'a> Cursor<'a> {
         &rest[..length]
     }
 
-    /// All that is left, trimmed, which must be something.
+    /// All the rest, trimmed. It must not be empty.
     pub(super) fn rest(&mut self, expected: &str) -> Result<String, Wrong> {
         self.space();
         match self.remaining().trim_end() {
@@ -300,7 +300,7 @@ impl<'a> Cursor<'a> {
         self.arguments(Operation::new(function, shared, object)).map(What::Operation)
     }
 
-    /// What stands behind the parentheses.
+    /// Reads the part after the parentheses.
     fn arguments(&mut self, mut operation: Operation) -> Result<Operation, Wrong> {
         let function = operation.function;
         let answers = matches!(function, Function::Add | Function::Remove | Function::Contains);
@@ -366,7 +366,7 @@ impl Operation {
         Self { function, shared, object, value: None, new: None, returned: None, answer: None }
     }
 
-    /// True if it says something without a value.
+    /// True if it is meaningful without a value.
     pub(super) fn may_lack_value(&self) -> bool {
         use Function::{Dequeue, Generate, Inc, Poll, Pop, Read};
         self.function.is_sync() || matches!(self.function, Read | Dequeue | Pop | Poll | Generate | Inc)

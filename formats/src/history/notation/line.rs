@@ -1,4 +1,4 @@
-//! The kinds of lines: comments, headers, and operations behind a label.
+//! The kinds of lines: comments, headers, and operations after a label.
 
 use super::item::{Cursor, Item};
 use super::{Expectation, Wrong, name};
@@ -21,7 +21,7 @@ pub(super) enum Line {
     Untimed,
     /// `history: NAME`: another one begins.
     History(String),
-    /// `P1: W(x)a R(x)b`; without a label only crashes.
+    /// `P1: W(x)a R(x)b`. A line without a label may only have crashes.
     Operations(Option<Datum>, Vec<Item>),
 }
 

@@ -5,11 +5,10 @@
 //! L2:         WS(x1;x2)         R(x2)
 //! ```
 //!
-//! `W(x1)` and `R(x1)` are operations of the client, named `P`, at that replica: the letters are the key, the digits
-//! behind them the value (the version). `WS(x1;x2)` lists the versions that the replica has applied, oldest first and
-//! all of them; what is new in it is a line of the replica's log. A version that no `W(…)` of the figure writes was
-//! written elsewhere: at its first mention it becomes a write of a process of its own, named like the version. A
-//! `W(x1)` is applied at its replica at once.
+//! `W(x1)` and `R(x1)` are operations of the client, named `P`, at that replica. The letters are the key, and the digits after
+//! them are the value (the version). `WS(x1;x2)` lists all versions that the replica has applied, oldest first. The new versions
+//! in it form a line of the replica's log. A version that no `W(…)` of the figure writes was written elsewhere. At its first
+//! mention it becomes a write of a separate process, named like the version. A `W(x1)` is applied at its replica at once.
 
 use super::item::{Item, Operation, What};
 use super::name;
@@ -26,14 +25,14 @@ type Version = (Datum, Datum);
 #[derive(Default, Debug)]
 pub(super) struct Replicas {
     active: bool,
-    /// The write of each version. A log may name one that stands on a lower line.
+    /// The write of each version. A log may name a write on a lower line.
     writer: BTreeMap<Version, OpId>,
     /// What each replica has applied so far.
     applied: BTreeSet<(ReplicaId, OpId)>,
 }
 
 impl Replicas {
-    /// Looks a figure over: which id the write of each version will have.
+    /// Scans a figure to find the id that the write of each version will have.
     pub(super) fn new(rows: &[Row]) -> Self {
         let mut replicas = Self { active: rows.iter().any(Row::has_applied), ..Self::default() };
         if !replicas.active {
@@ -59,7 +58,8 @@ impl Replicas {
         replicas
     }
 
-    /// True for the line of a replica: one that shows what was applied, or, beside such, whose label begins with `L`.
+    /// True for the line of a replica. Such a line shows what was applied, or its label begins with `L` in a figure that has such
+    /// lines.
     pub(super) fn is_replica(&self, row: &Row) -> bool {
         let labelled = matches!(&row.label, Some(Datum::Text(label)) if label.starts_with('L'));
         row.has_applied() || (self.active && labelled)

@@ -18,7 +18,7 @@ pub(super) struct Row {
     pub(super) text: String,
 }
 
-/// When things of a figure happened.
+/// The times of a figure's items.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Clock {
     pub(super) untimed: bool,

@@ -1,4 +1,4 @@
-//! What figures mean, and what is said about those that mean nothing.
+//! The meaning of figures, and the errors for invalid ones.
 
 use super::{Expectation, read_expectations};
 use crate::{Format, FormatError, ReadOptions, Recording, read_bytes, write};

@@ -1,7 +1,7 @@
 //! Writes a history as notation: one line a process.
 //!
-//! Where every operation is an instant and the columns have room, the instants are columns again, so that a figure
-//! stays the figure it was; else each operation gets its interval.
+//! If every operation is an instant and the columns have room, the instants become columns again, so that a figure keeps its
+//! shape. Otherwise each operation gets its interval.
 
 use super::item::{NAMES, plain};
 use super::name;
@@ -12,7 +12,7 @@ use tribunal_checker::history::{
     Datum, Event, EventKind, Function, History, KeyId, NEVER, OpId, OperationLevel, Outcome, ProcessId, Value,
 };
 
-/// Instants behind this column are written as intervals: nobody reads lines that long.
+/// Instants after this column are written as intervals, because longer lines are unreadable.
 const WIDEST: i64 = 400;
 
 /// Writes a history; its operations are numbered anew, process by process.
@@ -34,7 +34,7 @@ pub(crate) fn write(history: &History, out: &mut dyn Write) -> Result<(), WriteE
     Ok(())
 }
 
-/// When a process crashed by itself.
+/// The times at which only this process crashed.
 fn crashes(history: &History, process: ProcessId) -> impl Iterator<Item = i64> + '_ {
     let own = move |event: &Event| event.time.filter(|_| event.kind == EventKind::ProcessCrash(process));
     history.events().iter().filter_map(own)
@@ -126,7 +126,7 @@ fn columns(history: &History, processes: &[ProcessId], text: &mut String) -> Res
     Ok(true)
 }
 
-/// Writes intervals behind the operations, where there are times.
+/// Writes intervals after the operations, if there are times.
 fn intervals(history: &History, processes: &[ProcessId], text: &mut String) -> Result<(), WriteError> {
     for &process in processes {
         text.push_str(&label(history, process)?);
@@ -168,7 +168,7 @@ fn label(history: &History, process: ProcessId) -> Result<String, WriteError> {
     })
 }
 
-/// True if the text, standing by itself, is read as that text.
+/// True if the text is read back unchanged without quotes.
 fn bare(text: &str) -> bool {
     !text.is_empty()
         && text.trim() == text

@@ -1,7 +1,7 @@
 //! Whole operations as maps of EDN, which is how Clojure prints them: `{:process 0, :f :write, :value 1, :start 10, :end 25}`.
 //!
-//! Maps with a `:type` are calls and answers, and belong to [`crate::jepsen`]. A map is a row of named members: its values go through the
-//! texts of JSON that they are.
+//! Maps with a `:type` are calls and answers, and belong to [`crate::jepsen`]. A map is a row of named members, whose values are
+//! converted to JSON texts.
 
 use super::Object;
 use crate::edn::Lexer;
@@ -14,7 +14,7 @@ use crate::native::{Cell, Rows};
 use crate::recording::{Sink, Source};
 use crate::scan::{Stop, utf8};
 
-/// Less is not asked for: a map rarely is longer.
+/// The minimum number of bytes to request. A map is rarely longer.
 const AHEAD: usize = 64 << 10;
 
 /// Whether a text begins with a map that is a whole operation: it has a function, and is neither call nor answer.
@@ -59,7 +59,7 @@ pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -
     Ok(())
 }
 
-/// A member: its name, its value in JSON, and where that stands in the map.
+/// A member: its name, its value in JSON, and its position in the map.
 type Entry = (String, String, usize);
 
 fn operations(input: &mut Input<'_>, file: &str, rows: &mut Rows<'_>) -> Result<(), FormatError> {
@@ -69,7 +69,7 @@ fn operations(input: &mut Input<'_>, file: &str, rows: &mut Rows<'_>) -> Result<
             Ok(Some(place)) => place,
             Ok(None) => return Ok(()),
             Err(Stop::Incomplete) if !whole => {
-                // At least twice as much each time, or long maps were read over and over.
+                // Request at least twice as much each time. Otherwise long maps would be read again and again.
                 let have = input.bytes().len();
                 whole = input.peek((2 * have).clamp(AHEAD, LIMIT.max(have + 1)))?.len() == have;
                 continue;
@@ -107,7 +107,7 @@ fn operations(input: &mut Input<'_>, file: &str, rows: &mut Rows<'_>) -> Result<
     }
 }
 
-/// Reads the next map into `entries`, and gives its place; the brackets of a list around all of them are places without entries.
+/// Reads the next map into `entries` and returns its position. A bracket of a list around all maps has a position but no entries.
 fn next(bytes: &[u8], whole: bool, entries: &mut Vec<Entry>) -> Result<Option<(usize, usize)>, Stop> {
     entries.clear();
     let mut lexer = Lexer::new(bytes, whole);

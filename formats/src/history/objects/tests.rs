@@ -1,4 +1,4 @@
-//! Arrays and indented objects are what their lines would be, and errors point into the file.
+//! Arrays and indented objects mean the same as their lines would, and errors point into the file.
 
 use crate::{Format, FormatError, ReadOptions, Recording, read_bytes};
 use tribunal_checker::history::OpId;

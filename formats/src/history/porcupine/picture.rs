@@ -1,4 +1,5 @@
-//! The page that porcupine draws of a history: all that a failed test leaves. It holds the operations, each as its model describes it.
+//! The page that porcupine draws of a history. It is all that a failed test leaves. It has the operations, each as its model
+//! describes it.
 //!
 //! ```text
 //! const data = {"Partitions":[{"History":[{"ClientId":0,"Start":1,"End":5,"Description":"put('x', 'a') -> OK"},…],…}],…}
@@ -32,7 +33,7 @@ struct Element {
     description: String,
 }
 
-/// Whether a page is one of these.
+/// Whether a page is such a picture.
 pub(crate) fn is_picture(head: &[u8]) -> bool {
     head.starts_with(b"<") && memchr::memmem::find(head, b"Porcupine").is_some()
 }
@@ -71,7 +72,7 @@ pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -
     native::read(&mut Input::new(text.as_bytes(), source.name)?, &source, sink)
 }
 
-/// What a description says: `get('x') -> ('a', 1), OK`.
+/// Parses a description such as `get('x') -> ('a', 1), OK`.
 fn described(text: &str) -> Map<String, Value> {
     let (call, answer) = text.split_once("->").map_or((text, ""), |(call, answer)| (call, answer.trim()));
     let (name, arguments) = call.trim().trim_end_matches(')').split_once('(').unwrap_or((call, ""));
@@ -86,7 +87,7 @@ fn described(text: &str) -> Map<String, Value> {
     let answers = values(answer);
     let status = answers.iter().filter_map(Value::as_str).find(|word| word.starts_with("Err"));
     if reads {
-        // Go has an empty text where there is nothing.
+        // Go uses an empty text for no value.
         let found = answers.first().cloned().filter(|found| *found != json!("")).unwrap_or_default();
         line.insert("value".into(), found);
         return line;

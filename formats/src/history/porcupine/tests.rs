@@ -9,7 +9,7 @@ fn record(text: &str) -> Recording {
     recording
 }
 
-/// Function, value (of a cas both) and outcome of each operation.
+/// Function, value (both values for a cas) and outcome of each operation.
 fn told(history: &History) -> Vec<(Function, String, Outcome)> {
     let value = |op| {
         let values = history.micros(op).map(|micro| history.values().display(micro.value));
@@ -18,7 +18,7 @@ fn told(history: &History) -> Vec<(Function, String, Outcome)> {
     history.ops().map(|op| (history.function(op), value(op), history.outcome(op))).collect()
 }
 
-/// An operation of client 0 at one time after the other.
+/// Operations of client 0, one after the other.
 fn operations(parts: &[(&str, &str)]) -> String {
     let line = |(i, (input, output)): (usize, &(&str, &str))| {
         let (call, end) = (10 * i, 10 * i + 5);

@@ -1,4 +1,4 @@
-//! Redis' append-only file, a log for redo only: a command is a transaction, and so is all between `MULTI` and `EXEC`.
+//! Redis' append-only file, a redo-only log. A command is a transaction, and so is everything between `MULTI` and `EXEC`.
 //!
 //! The file ends with a crash. A last line `recovered KEY=VALUE …`, which the user adds, says what the server held after its restart.
 
@@ -81,7 +81,7 @@ struct Store {
     is_in_multi: bool,
 }
 
-/// Redis has only texts. One that spells an integer is compared as that.
+/// Redis has only texts. A text that spells an integer is compared as an integer.
 fn token(value: Option<&String>) -> Token<'_> {
     let integer = |text: &str| text.parse().ok().filter(|int: &i64| int.to_string() == text);
     value.map_or(Token::Null, |text| integer(text).map_or(Token::Text(text), Token::Int))

@@ -24,7 +24,7 @@ pub(super) struct Draft<'a, 's> {
     pub source: &'a Source<'a>,
     sink: Sink<'s>,
     open: Open,
-    /// Nobody wants more logs.
+    /// The caller wants no more logs.
     pub is_over: bool,
 }
 
@@ -38,7 +38,7 @@ struct Open {
     strangers: Strangers,
     unknown: BTreeSet<String>,
     unit: Unit,
-    /// Whether messages have names, once the first one has told.
+    /// Whether messages have names. The first message decides.
     are_named: Option<bool>,
     entries: Vec<(u32, u32)>,
 }
@@ -48,7 +48,7 @@ impl<'a, 's> Draft<'a, 's> {
         Self { source, sink, open: Open::default(), is_over: false }
     }
 
-    /// Takes a row, which stands on this line with this text.
+    /// Adds a row, which is on this line and has this text.
     #[inline]
     pub(super) fn take(&mut self, row: &Row<'_>, line: u64, text: &[u8]) {
         if let Some(name) = name(row.get(Field::History)).filter(|_| !row.has(Field::F)) {
@@ -83,7 +83,7 @@ impl<'a, 's> Draft<'a, 's> {
         self.open.name = name.into();
     }
 
-    /// Hands the log on.
+    /// Delivers the log.
     pub(super) fn finish(&mut self) {
         let Open { name, log, error, mut notes, strangers, unknown, .. } = std::mem::take(&mut self.open);
         notes.extend(strangers.into_note());

@@ -11,15 +11,15 @@ use memchr::memchr;
 use tribunal_checker::spec::SpecKind;
 use tribunal_protocols::Action;
 
-/// So many bytes of JSON are taken at once.
+/// This many bytes of JSON are read at once.
 const CHUNK: usize = 64 << 10;
 
-/// What may stand between two objects.
+/// The bytes that may separate two objects.
 fn is_between(byte: u8) -> bool {
     byte.is_ascii_whitespace() || b",[]".contains(&byte)
 }
 
-/// Whether a row shows that its input is the log of a protocol, or that it is none. Queues have `send`, too, but with a value.
+/// Whether a row shows that its input is, or is not, the log of a protocol. Queues have `send`, too, but with a value.
 fn tells(row: &Row<'_>) -> Option<bool> {
     let has_clock = row.has(Field::Clock) || row.has(Field::Vector);
     match row.action() {
@@ -129,7 +129,7 @@ fn json(input: &mut Input<'_>, draft: &mut Draft<'_, '_>) -> Result<(), FormatEr
     Ok(())
 }
 
-/// Hands on the rows of a table as long as they are wanted. The error is the line that is no row.
+/// Passes on the rows of a table as long as they are wanted. The error is the number of a line that is not a row.
 fn table(bytes: &[u8], take: &mut dyn FnMut(&Row<'_>, &StringRecord) -> bool) -> Result<(), u64> {
     let first = bytes.trim_ascii_start().split(|&byte| byte == b'\n').next().unwrap_or_default();
     let separator = *first.iter().find(|byte| b",;\t|".contains(byte)).ok_or(1_u64)?;

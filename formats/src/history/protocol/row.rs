@@ -1,4 +1,4 @@
-//! The members of one event, and what people call members and actions.
+//! The members of one event, and the names that people use for members and actions.
 
 use crate::json::{Fault, Scanner, Token};
 use crate::names::{Member, is_remark, plain};
@@ -10,7 +10,7 @@ pub(super) enum Field {
     Process,
     Transaction,
     F,
-    /// `event` or `type`: the action where there is no `f`, else a text.
+    /// `event` or `type`: the action if there is no `f`, otherwise a text.
     Event,
     Message,
     Key,
@@ -116,7 +116,7 @@ pub(super) fn action(name: &str) -> Option<Action> {
 #[derive(Clone, Default)]
 pub(super) struct Row<'a> {
     tokens: [Token<'a>; Field::InitialOf as usize + 1],
-    /// The names that mean nothing here.
+    /// The unknown names.
     pub strangers: Vec<&'a str>,
 }
 
@@ -169,7 +169,7 @@ impl<'a> Row<'a> {
         self.get(if self.has(first) || !self.has(second) { first } else { second })
     }
 
-    /// What happens, if that has a known name. Some names are known only beside a transaction.
+    /// The action, if it has a known name. Some names are known only if the row has a transaction.
     #[inline]
     pub(super) fn action(&self) -> Option<Action> {
         match self.either(Field::F, Field::Event) {

@@ -1,7 +1,7 @@
 //! The logs of ShiViz and GoVector: events with a host and a vector clock.
 //!
-//! A first line may be a regular expression with the groups `host`, `clock` and `event`, and the second one an expression that parts
-//! executions. Without them, `HOST CLOCK` stands on one line and the event on the line beside it.
+//! The first line may be a regular expression with the groups `host`, `clock` and `event`. The second may be an expression that
+//! separates executions. Without them, `HOST CLOCK` is on one line and the event on the adjacent line.
 
 use super::draft::Draft;
 use super::row::{Field, Row};
@@ -31,7 +31,7 @@ fn stamp(line: &str) -> Option<(&str, &str)> {
         .then_some((host, clock))
 }
 
-/// What a clock says of its own host.
+/// A clock's entry for its own host.
 fn own(host: &str, clock: &str) -> Option<i64> {
     let mut members = Token::Raw(clock).object()?;
     let entry = std::iter::from_fn(|| members.member().ok()?).find(|member| member.0 == host)?;
@@ -99,7 +99,7 @@ fn newlines(text: &str) -> u64 {
     memchr::memchr_iter(b'\n', text.as_bytes()).count() as u64
 }
 
-/// An expression of JavaScript, where a brace that counts nothing is a letter.
+/// Compiles a JavaScript expression, in which a brace that is not a repetition count is a literal.
 fn compile(pattern: &str) -> Result<Regex, regex_lite::Error> {
     let (mut ours, mut is_escaped) = (String::new(), false);
     for (at, c) in pattern.char_indices() {
@@ -133,7 +133,7 @@ fn by_expression<'a>(log: &'a str, mut line: u64, events: &Regex) -> (Vec<Found<
     (found, log.lines().filter(|line| !line.trim().is_empty()).count().saturating_sub(used))
 }
 
-/// The same for `HOST CLOCK` with the event on the next line, or on the line before if the log begins with an event.
+/// Like `by_expression`, for `HOST CLOCK` with the event on the next line, or on the line before if the log begins with an event.
 fn by_lines(log: &str, first: u64, is_govector: bool) -> (Vec<Found<'_>>, usize) {
     let is_clock_first = is_govector || log.trim_start().lines().next().and_then(stamp).is_some();
     let (mut lines, mut found, mut others, mut before) = (log.lines().zip(first..), Vec::new(), 0, None);
@@ -149,7 +149,7 @@ fn by_lines(log: &str, first: u64, is_govector: bool) -> (Vec<Found<'_>>, usize)
     (found, others + usize::from(before.is_some_and(|text| !text.trim().is_empty())))
 }
 
-/// Threads of one host write their lines in any order, so its own entry gives the order of its events, as it does for ShiViz.
+/// Threads of one host write their lines in any order. So the host's own clock entry orders its events, as in ShiViz.
 fn take((mut found, others): (Vec<Found<'_>>, usize), draft: &mut Draft<'_, '_>) {
     if others > 0 && !found.is_empty() {
         draft.note(format!("lines that belong to no event: {others}"));

@@ -65,7 +65,7 @@ fn rows(line: &str, take: &mut dyn FnMut(&Row<'_>)) -> Expected {
         match words[..] {
             [first, _] if is_bracketed && action(first).is_none() => words.swap(0, 1),
             [first, _, _, _] if is_bracketed && action(first).is_none() => words.insert(0, "update"),
-            // The two ends of a fuzzy checkpoint: what was done before its start is on the disk only after its end.
+            // The two ends of a fuzzy checkpoint. Changes from before its start are on the disk only after its end.
             [_, second, ..] if action(second) == Some(Action::Checkpoint) => {
                 return Err(
                     "one `checkpoint` where a checkpoint began that was completed, and none for another",

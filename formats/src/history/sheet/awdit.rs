@@ -6,7 +6,7 @@ use crate::input::Input;
 use crate::recording::{Sink, Source};
 use tribunal_checker::history::Outcome;
 
-/// Whether the first line is one of these.
+/// Whether the first line is in this format.
 pub(crate) fn is_awdit(line: &str) -> bool {
     matches!(line.trim(), "-----" | "=====") || access(line).is_some()
 }
@@ -19,7 +19,7 @@ fn access(line: &str) -> Option<(bool, [i64; 2])> {
 /// Reads the history that the input holds.
 ///
 /// # Errors
-/// If the input cannot be read, or a line is none of the format.
+/// If the input cannot be read, or a line is not in this format.
 pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -> Result<(), FormatError> {
     let mut sheet = Sheet::default();
     let (mut session, mut last) = (0, 0);

@@ -1,5 +1,5 @@
-//! Cobra's logs, which PolySI and AWDIT read, too: a folder of `T0.log`, `T1.log`, …, one a session; numbers of eight bytes, the
-//! greatest first.
+//! Cobra's logs, which PolySI and AWDIT read, too: a folder of `T0.log`, `T1.log`, …, one per session. Numbers are eight bytes,
+//! big-endian.
 //!
 //! | | |
 //! | --- | --- |
@@ -8,8 +8,8 @@
 //! | `R` writer, write, key, hash of the value | |
 //! | `C` transaction | it commits |
 //!
-//! Each write has a number of its own, which is what reads name. Some versions put a time behind the number of a transaction. What
-//! was aborted is not logged.
+//! Each write has its own number, and reads refer to that number. Some versions put a time after the number of a transaction.
+//! Aborted transactions are not logged.
 
 use super::Sheet;
 use crate::error::FormatError;
@@ -22,7 +22,7 @@ use tribunal_checker::history::Outcome;
 
 /// Numbers of writes that stand for the initial version, and for a key that was not there.
 const INITIAL: [u64; 2] = [0xbebe_ebee, 0xdead_beef];
-/// Numbers of writes by which Cobra cuts its logs: they are nobody's transactions.
+/// Numbers of the writes with which Cobra cuts its logs. They belong to no client's transaction.
 const MARKS: [u64; 2] = [0x2333_2333, 0x6666_6666];
 
 /// How long the entries about transactions are.
@@ -114,7 +114,7 @@ fn add(input: &mut Input<'_>, name: &str, session: i64, sheet: &mut Sheet) -> Re
         input.consume(length);
         at += length as u64;
     }
-    // What began and was not seen to commit.
+    // A transaction that began but has no recorded commit.
     sheet.end(session, Outcome::Info, 1);
     Ok(())
 }

@@ -1,8 +1,8 @@
-//! dbcop's files of 2019, which PolySI, AWDIT and VeriStrong read, too: numbers of eight bytes, the least first.
+//! dbcop's files of 2019, which PolySI, AWDIT and VeriStrong read, too. Numbers are eight bytes, little-endian.
 //!
-//! Five numbers (id, sessions, keys, transactions, operations), three texts (what was run, when it began and ended), then
-//! the sessions, each with its length before it, each transaction with its operations' number before them and a byte
-//! behind them: whether it committed. An operation is a byte (does it write?), key, value, and a byte: did it succeed?
+//! A file has five numbers (id, sessions, keys, transactions, operations), three texts (what was run, when it began and ended),
+//! and then the sessions. Each session begins with its length. Each transaction has the number of its operations, the operations,
+//! and a byte that says whether it committed. An operation is a byte (does it write?), key, value, and a byte (did it succeed?).
 
 use super::Sheet;
 use crate::detect::HEAD;
@@ -11,7 +11,7 @@ use crate::input::Input;
 use crate::recording::{Sink, Source};
 use tribunal_checker::history::Outcome;
 
-/// The longest text in front.
+/// The maximum length of a text in the header.
 const TEXT: u64 = 1 << 16;
 
 /// Whether the bytes begin like such a file: small numbers, then a text.
@@ -20,7 +20,7 @@ pub(crate) fn is_dbcop(head: &[u8]) -> bool {
         head.get(at * 8..at * 8 + 8).and_then(|bytes| bytes.try_into().ok()).map(u64::from_le_bytes)
     };
     let small = |at| number(at).is_some_and(|number| number < 1 << 40);
-    // Texts have no bytes of zero among their first ones.
+    // A text file has no zero among its first bytes.
     (1..5).all(small) && number(5).is_some_and(|length| length < TEXT) && head[8..40].contains(&0)
 }
 
@@ -89,7 +89,7 @@ pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -
                     let number = scratch[from..from + 8].try_into().map(i64::from_le_bytes);
                     number.unwrap_or_default()
                 };
-                // What did not succeed did not happen.
+                // An operation that did not succeed did not happen.
                 if scratch[17] != 0 {
                     sheet.access(scratch[0] != 0, number(1), number(9));
                 }

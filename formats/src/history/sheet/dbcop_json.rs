@@ -3,7 +3,7 @@
 //! ```text
 //! [[{"events":[{"Write":{"variable":0,"version":1}},{"Read":{"variable":0,"version":null}}],"committed":true}]]
 //! ```
-//! A read of the version `null` found what was there at first.
+//! A read of the version `null` returned the initial value.
 
 use super::Sheet;
 use crate::error::{FormatError, found};
@@ -58,7 +58,7 @@ pub(crate) fn is_dbcop(head: &[u8]) -> bool {
     matches!(head, [b'{' | b'[', ..]) && has("\"events\"") && (has("\"variable\"") || has("\"committed\""))
 }
 
-/// Reads the history that the bytes are.
+/// Reads the history in these bytes.
 ///
 /// # Errors
 /// If they are malformed.

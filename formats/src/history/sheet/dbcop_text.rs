@@ -1,12 +1,12 @@
-//! dbcop's texts since 2026: `[x:=1 y==2 z==?]` is a transaction, a `!` behind it says that it did not commit, a line of `-` ends a
-//! session, `//` begins a comment. A read of `?` found what was there at first.
+//! dbcop's texts since 2026. `[x:=1 y==2 z==?]` is a transaction, and a `!` after it says that it did not commit. A line of `-`
+//! ends a session, and `//` begins a comment. A read of `?` returned the initial value.
 
 use super::Sheet;
 use crate::error::FormatError;
 use crate::recording::{Sink, Source};
 use tribunal_checker::history::Outcome;
 
-/// Whether the first line that says something is one of these.
+/// Whether the first line with content is in this format.
 pub(crate) fn is_dbcop(head: &[u8]) -> bool {
     if !matches!(head, [b'[' | b'-' | b'/', ..]) {
         return false;
@@ -21,12 +21,12 @@ pub(crate) fn is_dbcop(head: &[u8]) -> bool {
         && variable.chars().all(|letter| letter.is_alphanumeric() || letter == '_')
 }
 
-/// Whether a line parts sessions.
+/// Whether a line separates sessions.
 fn is_rule(line: &str) -> bool {
     !line.is_empty() && line.bytes().all(|byte| byte == b'-')
 }
 
-/// Whether it writes, a variable, a version; `None` where nobody had written one.
+/// Whether it writes, the variable, and the version, which is `None` for the initial value.
 fn access(text: &str) -> Option<(bool, &str, Option<i64>)> {
     let (writes, (variable, version)) = match text.split_once(":=") {
         Some(parts) => (true, parts),
@@ -36,10 +36,10 @@ fn access(text: &str) -> Option<(bool, &str, Option<i64>)> {
     Some((writes, variable, version))
 }
 
-/// Reads the history that the text is.
+/// Reads the history in this text.
 ///
 /// # Errors
-/// If a line is none of the format.
+/// If a line is not in this format.
 pub(super) fn read(bytes: &[u8], source: &Source<'_>, sink: Sink<'_>) -> Result<(), FormatError> {
     let text = String::from_utf8_lossy(bytes);
     let mut sheet = Sheet::default();

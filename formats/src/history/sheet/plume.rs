@@ -7,7 +7,7 @@ use crate::input::Input;
 use crate::recording::{Sink, Source};
 use tribunal_checker::history::Outcome;
 
-/// Whether the first line is one of these.
+/// Whether the first line is in this format.
 pub(crate) fn is_plume(line: &str) -> bool {
     access(line).is_some()
 }
@@ -20,7 +20,7 @@ fn access(line: &str) -> Option<(bool, [i64; 4])> {
 /// Reads the history that the input holds.
 ///
 /// # Errors
-/// If the input cannot be read, or a line is none of the format.
+/// If the input cannot be read, or a line is not in this format.
 pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -> Result<(), FormatError> {
     let mut rows: Vec<(i64, i64, u64, bool, i64, i64)> = Vec::new();
     while let Some(line) = input.next_line()? {
@@ -34,7 +34,7 @@ pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -
         };
         rows.push((session, transaction, line.number, writes, key, value));
     }
-    // The lines of a transaction need not stand side by side; each session's are in its order.
+    // The lines of a transaction need not be adjacent. The lines of each session are in session order.
     let mut first = std::collections::HashMap::new();
     for row in &rows {
         first.entry((row.0, row.1)).or_insert(row.2);

@@ -1,4 +1,4 @@
-//! The same table in many hands.
+//! The same table as different programs write it.
 
 use crate::{ErrorKind, Format, FormatError, ReadOptions, Recording, read_bytes};
 use tribunal_checker::history::{Function, History, OpId, Outcome};

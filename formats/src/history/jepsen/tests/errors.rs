@@ -1,4 +1,4 @@
-//! Bad input: every error has a place, none is a panic.
+//! Bad input: every error has a position, and nothing panics.
 
 use super::*;
 use crate::ErrorKind;

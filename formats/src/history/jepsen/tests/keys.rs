@@ -1,4 +1,4 @@
-//! Independent keys: found out, held to, forced.
+//! Independent keys: detected, enforced, and forced by an option.
 
 use super::*;
 

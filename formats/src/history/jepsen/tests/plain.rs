@@ -1,4 +1,4 @@
-//! Plain events are read as all others are.
+//! Plain events give the same result as the general path.
 
 use super::super::{Mapper, Rules, edn::Edn, stream};
 use super::*;
@@ -52,7 +52,7 @@ const VALUES: &[&str] = &[
     "1:a",
 ];
 
-/// Of transactions: what one reads is told by its answer.
+/// Steps of transactions. The answer has the values that they read.
 const STEPS: &[&str] = &[
     "[[:append 1 2] [:r 1 nil]]",
     "[[:append 1 2] [:r 1 [1 2]]]",
@@ -84,7 +84,7 @@ struct Step {
     values: [&'static str; 2],
     steps: [&'static str; 2],
     outcome: &'static str,
-    /// Zero and other small numbers make it one that may not fit.
+    /// With zero and other small numbers, the step may not fit.
     odd: u8,
 }
 
@@ -135,7 +135,7 @@ proptest! {
         counter in any::<bool>(), nil_read in select(&[None, Some(NilRead::Any)][..]), behind in 0..20_u8
     ) {
         let events = events(&steps, functions, layout);
-        // Without commas, every other one is laid out unlike the one before it.
+        // Without commas, every second event has another layout than the one before it.
         let changing: Vec<_> = events.iter().enumerate().map(|(i, event)| match i % 2 {
             0 => event.clone(),
             _ => event.replace(',', " "),
@@ -143,11 +143,11 @@ proptest! {
         let spec = counter.then(|| "counter".into());
         let options = ReadOptions { keyed, spec, nil_read, ..ReadOptions::new() };
         let read = |events: &[String]| {
-            // Seldom an event stands behind the list. More is looked at than an event takes.
+            // Rarely, an event follows the list. The reader needs more bytes than an event has.
             let behind = if behind == 0 { &events[0] } else { "" };
             let text = format!("[{}]\n{behind};                                ", events.join(between));
             let Recording { history, notes, .. } = record(&text, &options);
-            // Errors and annotations repeat what stands there.
+            // Errors and annotations quote the input.
             let said = history.map_or_else(|error| error.to_string(), |history| format!("{history:?}"));
             (said.replace(',', " "), notes)
         };
@@ -195,7 +195,7 @@ fn calls_of_a_type_of_one_s_own_are_no_plain_events() {
         })
         .collect();
     let options = ReadOptions { spec: Some("custom".into()), ..ReadOptions::new() };
-    // More is looked at than an event takes.
+    // The reader needs more bytes than an event has.
     let history = record(&(events + &" ".repeat(200)), &options).history.unwrap();
     assert!(history.len() == 3 && history.ops().all(|op| history.function(op) == Function::Call));
 }

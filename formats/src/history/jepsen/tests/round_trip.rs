@@ -69,7 +69,7 @@ fn what_has_no_form_is_refused() {
     )));
 }
 
-/// `strict` asks which of two operations came first, and here none did.
+/// `strict` asks which of two operations came first, and here neither did.
 #[test]
 fn operations_at_one_instant_are_refused_where_their_order_matters() {
     let tied = |first: &str, second: &str| {
@@ -98,10 +98,10 @@ fn histories() -> impl Strategy<Value = History> {
         let mut clock = [0_i64; 3];
         for (i, (process, gap, length, function, value, outcome, key)) in operations.into_iter().enumerate() {
             let now = &mut clock[usize::try_from(process).unwrap()];
-            // Behind an operation that never ends nothing starts at the same instant.
+            // After an operation that never ends, nothing starts at the same instant.
             let length = if outcome == 5 { length + 1 } else { length };
             let (start, end) = (*now + gap, *now + gap + length);
-            // A gap of nothing makes two operations of a process meet: allowed for one process alone.
+            // With a gap of zero, two operations of a process touch. Only one process may do this.
             *now = end + i64::from(process != 0);
             let process = builder.process_int(process);
             let key = if named {
@@ -160,7 +160,7 @@ fn histories() -> impl Strategy<Value = History> {
 proptest! {
     #[test]
     fn histories_come_back(history in histories()) {
-        // Functions that no type has together are read by their company.
+        // If no type has all these functions, each one is interpreted by the others that occur with it.
         if tribunal_checker::spec::infer(&history).is_err() {
             return Ok(());
         }

@@ -1,14 +1,13 @@
-//! In which order the calls and responses of a history stand in a list of events.
+//! The order of a history's calls and responses in a list of events.
 //!
-//! In a list every event has an instant of its own. Operations that only touch (one ends when another starts) are
-//! concurrent, so at equal times calls stand before responses. A process that starts its next operation at the very
-//! instant at which its last one ended must respond first: its events stand between the calls and the responses of the
-//! others. Two processes that both do so at one instant have no order: each one's new operation would have to be
-//! called before the other's old one returned.
+//! In a list every event has an instant of its own. Operations that only touch (one ends when another starts) are concurrent, so
+//! at equal times calls come before responses. A process that starts its next operation at the very instant at which its last one
+//! ended must respond first. So its events come between the calls and the responses of the others. If two processes both do this
+//! at one instant, no order exists: each one's new operation would have to be called before the other's old one returned.
 
 use tribunal_checker::history::{Function, History, OpId, Outcome, ProcessId};
 
-/// One line of the list, but for annotations.
+/// One line of the list, other than an annotation.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Mark {
     /// The operation is called.
@@ -17,7 +16,7 @@ pub(super) enum Mark {
     Response(OpId),
 }
 
-/// A call or response; the order of the list is the order of these, so fields stand by weight.
+/// A call or response. The list is sorted by these keys, so the most significant field comes first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 struct Key {
     time: i64,
@@ -35,7 +34,7 @@ enum Phase {
     Response,
 }
 
-/// The list of a timed history; or why there is none.
+/// The list for a timed history, or the reason why there is none.
 pub(super) fn marks(history: &History) -> Result<Vec<(i64, Mark)>, String> {
     let mut keys = Vec::with_capacity(2 * history.len());
     let mut meetings: Vec<(i64, ProcessId)> = Vec::new();
@@ -60,7 +59,7 @@ pub(super) fn marks(history: &History) -> Result<Vec<(i64, Mark)>, String> {
     Ok(keys.iter().map(|key| (key.time, mark(key))).collect())
 }
 
-/// Two operations that start at one instant, in either order, though it matters which is first: `strict` asks for that.
+/// Finds two operations that start at one instant, although it matters which is first, because `strict` asks for that.
 fn tie(history: &History, keys: &[Key]) -> Option<(OpId, OpId)> {
     let reads = |function| matches!(function, Function::Read | Function::Contains);
     let mut touched = Vec::new();
@@ -71,7 +70,7 @@ fn tie(history: &History, keys: &[Key]) -> Option<(OpId, OpId)> {
                 history.micros(op).map(|micro| (micro.key(), micro.lock(), reads(micro.function), op)),
             );
         }
-        // On each object what changes it stands first.
+        // On each object, the operations that change it come first.
         touched.sort_unstable();
         for object in touched.chunk_by(|a, b| (a.0, a.1) == (b.0, b.1)) {
             let (_, _, reads, first) = object[0];
@@ -93,7 +92,7 @@ fn one_process(history: &History, process: ProcessId, keys: &mut Vec<Key>) -> Re
         keys.push(Key { time: start, phase: Phase::Call, rank: keys.len(), op, is_response: false });
         let (time, phase) = match (history.outcome(op), next) {
             (Outcome::Info, None) => continue,
-            // It says nothing but that the process goes on: right behind the call is as good a place as any.
+            // This response only says that the process continues, so it can come right after the call.
             (Outcome::Info, Some(_)) => (start, Phase::Call),
             (_, Some(next)) if end > next => {
                 return Err(format!("operation {op} overlaps the next one of its process"));

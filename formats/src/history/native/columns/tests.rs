@@ -1,4 +1,4 @@
-//! What stands in columns is what the same cells say in a CSV file, and the same objects in lines of JSON.
+//! Columns mean the same as the same cells in a CSV file, and as the same objects in lines of JSON.
 
 use super::*;
 use crate::{ReadOptions, read_bytes, write};
@@ -28,7 +28,7 @@ fn lines(history: &History) -> String {
     String::from_utf8(out).unwrap()
 }
 
-/// What the same operations are as lines of JSON.
+/// The result for the same operations as lines of JSON.
 fn native(text: &str) -> String {
     lines(read_bytes(text.as_bytes(), "a.jsonl", &ReadOptions::new()).unwrap()[0].history.as_ref().unwrap())
 }
@@ -41,7 +41,7 @@ fn columns_say_what_lines_say() {
         [Text("c2"), Text("cas"), Text("x"), Text("[1,2]"), Int(26), Int(30), Text("ok"), Missing],
         [Text("3"), Text("GET"), Text("x"), Json("2"), Int(31), Int(40), Missing, Missing],
         [Int(3), Text("write"), Text("nice"), Text("7"), Int(41), Missing, Text("timeout"), Missing],
-        // Missing values are null, but for results that nobody knows.
+        // Missing values are null, except for unknown results.
         [Int(4), Text("read"), Text("y"), Missing, Int(41), Int(42), Missing, Missing],
         [Int(5), Text("read"), Text("y"), Missing, Int(41), Missing, Text("info"), Missing],
         [Int(6), Text("write"), Text("y"), Missing, Int(41), Int(43), Missing, Missing],

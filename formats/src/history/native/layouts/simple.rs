@@ -3,7 +3,7 @@
 use crate::jepsen::Glance;
 use tribunal_checker::history::{HistoryBuilder, Value};
 
-/// A value as it stands.
+/// A value as written.
 #[derive(Clone, Copy, Debug)]
 pub(in crate::history::native) enum Simple<'a> {
     Small(Value),
@@ -20,7 +20,7 @@ impl Simple<'_> {
     }
 }
 
-/// A number, text or keyword, if one comes next that is plain; what stands behind it is for the layout to tell.
+/// The next number, text or keyword, if it is plain. The layout checks what follows it.
 #[inline]
 pub(super) fn simple<'a>(glance: &mut Glance<'a>) -> Option<Simple<'a>> {
     let first = *glance.bytes.get(glance.at)?;
@@ -46,7 +46,7 @@ pub(super) fn simple<'a>(glance: &mut Glance<'a>) -> Option<Simple<'a>> {
     Some(Simple::Small(value))
 }
 
-/// A text of ASCII without escapes, whose quote comes next.
+/// An ASCII text without escapes, whose opening quote comes next.
 #[inline]
 pub(super) fn text<'a>(glance: &mut Glance<'a>) -> Option<&'a str> {
     const ONES: u64 = u64::MAX / 0xff;
@@ -59,7 +59,7 @@ pub(super) fn text<'a>(glance: &mut Glance<'a>) -> Option<&'a str> {
         let quotes = zeros(word ^ (ONES * u64::from(b'"')));
         let escapes = zeros(word ^ (ONES * u64::from(b'\\')));
         let controls = word.wrapping_sub(ONES * 0x20) & !word;
-        // Above the first mark there may be wrong ones.
+        // Marks above the first one may be wrong.
         let marks = (quotes | escapes | controls | word) & HIGH;
         if marks == 0 {
             glance.at += 8;

@@ -14,7 +14,7 @@ use crate::order::Backwards;
 pub(super) type Held = (Box<str>, u64, u64);
 
 impl Draft<'_> {
-    /// Holds an event back where the first one was an answer: then its call stands somewhere below.
+    /// Holds an event back if the first event was an answer, because its call then comes later in the input.
     #[inline]
     pub(super) fn hold(&mut self, row: &Row<'_>) -> Result<bool, FormatError> {
         if self.backwards.is_none() && (self.position > 0 || self.followed.is_some() || self.is_sorted) {
@@ -53,7 +53,7 @@ impl Draft<'_> {
         Ok(true)
     }
 
-    /// Takes in what was held back.
+    /// Processes the events that were held back.
     pub(super) fn release(&mut self) {
         let Some(backwards) = self.backwards.take() else { return };
         self.is_sorted = true;

@@ -1,4 +1,4 @@
-//! Lines that stand beside operations: headers, crashes, annotations, logs of replicas.
+//! Lines that are not operations: headers, crashes, annotations, logs of replicas.
 
 use super::super::parts::process;
 use super::super::row::{Field, Row};
@@ -14,7 +14,7 @@ impl Draft<'_> {
     pub(super) fn beside(&mut self, row: &Row<'_>) -> Result<(), FormatError> {
         let kind = match row.get(Field::Event) {
             Token::Text("crash") => self.crash(row)?,
-            // One that has nothing but a text is the text; any other is kept as it stands.
+            // An annotation with only a text becomes that text. Any other is kept as written.
             Token::Text("annotation") => EventKind::Annotation(match row.string(Field::Text) {
                 Ok(Some(text)) if row.is_plain_annotation() => text.into(),
                 _ => row.text.trim_ascii().into(),
@@ -32,7 +32,7 @@ impl Draft<'_> {
         Ok(())
     }
 
-    /// Whom a crash ends: every process, the one that it names, or what ran at a replica.
+    /// What crashes: every process, the named process, or everything that ran at a replica.
     fn crash(&mut self, row: &Row<'_>) -> Result<EventKind, FormatError> {
         if row.has(Field::Process) {
             return process(row, &mut self.builder).map(EventKind::ProcessCrash);
@@ -67,7 +67,7 @@ impl Draft<'_> {
         Ok(())
     }
 
-    /// What is said of the whole history.
+    /// Reads a header, which describes the whole history.
     pub(super) fn header(&mut self, row: &Row<'_>) -> Result<(), FormatError> {
         if self.header.is_some() || !self.builder.is_empty() {
             let expected = "the header once, before the operations";
@@ -106,7 +106,7 @@ impl Draft<'_> {
         Ok(())
     }
 
-    /// Makes a queue one of so many places: that is what it holds at first.
+    /// Gives a queue this capacity, which is stored as its initial value.
     ///
     /// # Errors
     /// What else the header should say.
@@ -167,7 +167,7 @@ impl Draft<'_> {
     }
 }
 
-/// The node that a crash names: beside operations such a member is a remark.
+/// The node that a crash names. On an operation, such a member is only a remark.
 fn node<'a>(row: &Row<'a>) -> Token<'a> {
     let mut members = Token::Raw(row.text.trim_ascii()).object();
     while let Some((name, token)) = members.as_mut().and_then(|members| members.member().ok().flatten()) {

@@ -1,4 +1,4 @@
-//! What a line says of an operation beside its call and its answer.
+//! The details of an operation, other than its call and its answer.
 
 use super::super::row::{Field, Found, Row};
 use super::{Draft, Scratch};
@@ -44,7 +44,7 @@ impl Draft<'_> {
         if let Some(hint) = row.int(Field::Hint)? {
             self.builder.set_hint(op, hint);
         }
-        // Whether it counts is for the header to say: histories from before had any member of this name.
+        // The header decides whether it is used, because older histories could have any member of this name.
         if let Token::Int(version) = row.get(Field::Version) {
             if self.followed.is_some() && self.header.as_ref().is_some_and(|header| header.versions) {
                 let error = row.wrong(Field::Version, "no versions in a history that is checked as it comes");
@@ -67,7 +67,7 @@ impl Draft<'_> {
         Ok(())
     }
 
-    /// Whether a version beside an operation may be the one that it expects.
+    /// Whether the version of an operation may be the version that it expects.
     fn may_be_conditional(&self, op: OpId) -> bool {
         matches!(self.builder.function(op), Function::Write | Function::Put)
             && self.source.options.spec.is_none()
@@ -107,7 +107,7 @@ impl Draft<'_> {
     fn is_unusual(&self, row: &Row<'_>, op: OpId) -> bool {
         let function = self.builder.function(op);
         if !row.has(Field::Result) {
-            // Whether a lock was taken stands in "ok".
+            // "ok" says whether a lock was taken.
             return function.is_sync();
         }
         match (function, row.get(Field::Result)) {
@@ -117,7 +117,7 @@ impl Draft<'_> {
         }
     }
 
-    /// Which consistency an operation was asked for.
+    /// The consistency that an operation requested.
     #[cold]
     fn level(&mut self, row: &Row<'_>, op: OpId) -> Result<(), FormatError> {
         let text = row.get(Field::Level).text().ok().flatten();
@@ -138,7 +138,7 @@ impl Draft<'_> {
         Ok(())
     }
 
-    /// When what an operation did may end by itself.
+    /// When the effect of an operation may expire.
     #[cold]
     fn lease(&mut self, row: &Row<'_>, op: OpId) -> Result<(), FormatError> {
         let Some(until) = self.time(row, Field::Until)? else { return Ok(()) };
@@ -163,7 +163,7 @@ impl Draft<'_> {
         Ok(())
     }
 
-    /// Keeps the members that no operation stores, and counts those that nobody understands.
+    /// Keeps the members that no operation stores, and counts the unknown ones.
     fn beside_operation(&mut self, row: &Row<'_>, op: OpId, found: &Found) {
         let mut joined: Option<Range<usize>> = None;
         for (range, means) in &found.beside {
@@ -200,7 +200,7 @@ impl Draft<'_> {
         }
     }
 
-    /// An error beside no value may be the answer, or say that there is none.
+    /// An error without a value may be the answer, or may say that there is no answer.
     #[cold]
     fn heed_error(&self, remark: &str) {
         let mut scanner = Scanner::new(remark);

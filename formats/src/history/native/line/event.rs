@@ -63,7 +63,7 @@ impl Draft<'_> {
         self.last = Some((op, outcome.is_some()));
         if self.followed.is_some() {
             let process = process(row, &mut self.builder)?;
-            // An unknown outcome may be told at any time.
+            // An unknown outcome may be reported at any time.
             self.watch(row, Some((process, outcome.is_none())).filter(|_| outcome != Some(Outcome::Info)));
             if let Some(clock) = self.followed.as_mut().filter(|_| !row.has(Field::Time)) {
                 clock.switch_off();
@@ -119,13 +119,13 @@ impl Draft<'_> {
         let mut function = verb.function();
         let called = self.builder.in_flight(process);
         if called.is_some_and(|call| self.builder.function(call) == Function::Txn) {
-            // Micro-operations are a transaction whatever they are called by.
+            // Micro-operations are a transaction, whatever the name of the call.
             function = Function::Txn;
         }
         if let Some(call) = called.filter(|_| function != Function::Txn) {
             self.is_on_the_object_of(row, call)?;
         }
-        // The call told what is meant by these.
+        // The call has decided what these names mean.
         let meant = called.map(|call| self.builder.function(call));
         if let (Function::Put, Some(Function::Write)) | (Function::Add, Some(Function::Inc)) =
             (function, meant)
@@ -258,7 +258,7 @@ impl Draft<'_> {
         Ok(beside)
     }
 
-    /// Holds the time of an event to those before it, where events are judged as they come.
+    /// Compares the time of an event with earlier times, if events are checked as they come.
     fn watch(&mut self, row: &Row<'_>, client: Option<(ProcessId, bool)>) {
         if let Some(clock) = &mut self.followed {
             match row.has(Field::Index) {
@@ -268,7 +268,7 @@ impl Draft<'_> {
         }
     }
 
-    /// Notes what an event says of its order, and gives it its place. `beside`: it is no client's.
+    /// Records an event's time and index, and gives it its position. `beside` means that it is not a client event.
     pub(super) fn mark(&mut self, row: &Row<'_>, beside: bool) -> Result<(), FormatError> {
         self.position += 1;
         if self.followed.is_some() {

@@ -40,8 +40,8 @@ impl Draft<'_> {
         Recording { notes: self.notes, ..self.source.recording(&self.name, history) }
     }
 
-    /// Takes over operations that were read elsewhere, as if their lines had been taken in here behind so many others, and gives the
-    /// room that they had; `None`, and nothing is taken over, where one of those lines would have to be rejected.
+    /// Appends operations that were read elsewhere, as if their lines had been read here after that many other lines. Returns
+    /// their memory for reuse. Returns `None` and appends nothing if one of those lines would have to be rejected.
     pub(in crate::history::native) fn absorb(
         &mut self,
         mut piece: Self,
@@ -66,9 +66,9 @@ impl Draft<'_> {
         Some(piece.builder)
     }
 
-    /// Sets the torn last line of a history of calls and answers aside; false if the history has another style. A call
-    /// whose answer is torn is of unknown outcome, and of a call that is torn itself nobody has seen anything yet. An
-    /// operation line, though, may be torn whose effects others have seen. `has_events`: the caller knows that it has.
+    /// Ignores the torn last line of a history of calls and answers. Returns false if the history has another style. A call whose
+    /// answer is torn has an unknown outcome, and a torn call has had no visible effect yet. But a torn operation line may have
+    /// had effects that others saw. `has_events` means that the caller knows that the history has events.
     pub(in crate::history::native) fn set_aside(&mut self, line: &Line<'_>, has_events: bool) -> bool {
         let has_events = has_events
             || self.style == Some(Style::Events)

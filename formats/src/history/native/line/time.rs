@@ -34,7 +34,7 @@ impl Draft<'_> {
         }
     }
 
-    /// A time that is no integer, or the first of a history.
+    /// A time that is not an integer, or the first time of a history.
     #[cold]
     fn typed(&mut self, row: &Row<'_>, field: Field, token: Token<'_>) -> Result<Option<i64>, FormatError> {
         if token == Token::Null {
@@ -54,7 +54,7 @@ impl Draft<'_> {
         row.wrong(field, expected).help("every time of a history in one unit, from one clock")
     }
 
-    /// Makes the times of a part of the history, and of what is here, count the same; false if they cannot.
+    /// Converts the times of a piece and of this history to the same unit. Returns false if that is impossible.
     pub(super) fn same_unit(&mut self, piece: &mut Self) -> bool {
         if self.unit == piece.unit {
             return true;

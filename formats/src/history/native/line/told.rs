@@ -1,4 +1,5 @@
-//! Lines that are held until the last has come, for their words are taken together: see [`usage`](crate::usage).
+//! Lines that are held back until the last one is read, because their words are interpreted together: see
+//! [`usage`](crate::usage).
 
 use super::super::row::{Cell, Field, Row};
 use super::super::scan;
@@ -19,7 +20,7 @@ impl Draft<'_> {
         }
     }
 
-    /// Whether it holds rows, and this one too.
+    /// Whether rows are held back, including this one.
     pub(in crate::history::native) fn holds(&self, cells: &[Cell<'_>]) -> bool {
         self.told.as_ref().is_some_and(|told| !told.is_empty())
             || self.told.is_some() && !cells.iter().any(|cell| cell.name == Field::Tribunal.name())
@@ -41,7 +42,7 @@ impl Draft<'_> {
         }
     }
 
-    /// Takes in what was held, in tribunal's words; what keys held at first, if that follows.
+    /// Processes the held lines, translated to tribunal's words. Returns the initial values of keys, if they can be inferred.
     pub(super) fn retell(&mut self) -> Vec<(Datum, Datum)> {
         let Some(told) = self.told.take().filter(|_| self.error.is_none()) else { return Vec::new() };
         let retold = match told.retell(
@@ -90,7 +91,7 @@ impl Draft<'_> {
         self.take(&row, scratch);
     }
 
-    /// Tells the history what its keys held at first, unless its header does.
+    /// Sets the initial values of the keys, unless the header does.
     pub(super) fn begin_with(&mut self, held: Vec<(Datum, Datum)>) {
         if self
             .header

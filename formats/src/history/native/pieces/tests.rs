@@ -1,4 +1,4 @@
-//! Whatever the size of the parts, what is read is what one thread reads line by line.
+//! At any size of the parts, the result equals that of one thread that reads line by line.
 
 use super::{read, read_parts};
 use crate::input::Input;
@@ -10,12 +10,12 @@ use std::ops::ControlFlow;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use tribunal_checker::history::OpId;
 
-/// Everything that can be seen of the recordings; `size` 0: line by line.
+/// Everything that can be observed of the recordings. A `size` of 0 reads line by line.
 fn seen(text: &[u8], size: usize) -> Vec<String> {
     seen_of(Input::new(text, "a.jsonl").unwrap(), size)
 }
 
-/// The same, where the text is a file's.
+/// Like `seen`, but reads the text from a file.
 fn seen_in_file(text: &[u8], size: usize) -> Vec<String> {
     let mut file = tempfile::tempfile().unwrap();
     file.write_all(text).unwrap();
@@ -52,7 +52,7 @@ fn show(recording: &Recording) -> String {
     format!("{} {:?} {}\n{ops}", recording.name, recording.notes, String::from_utf8(written).unwrap())
 }
 
-/// A line that stands in most histories, or in few, or in none.
+/// A line that is common, rare or impossible in histories.
 fn line() -> impl Strategy<Value = String> {
     let operation = |timed: bool| {
         (0..4_i64, 0..3_u8, 0..1000_i64, 0..4_u8).prop_map(move |(process, key, value, more)| {
@@ -81,7 +81,7 @@ fn line() -> impl Strategy<Value = String> {
     ]
 }
 
-/// Histories that one odd line ends as often as not.
+/// Histories of which about half are ended by one odd line.
 fn text() -> impl Strategy<Value = String> {
     let whole = proptest::collection::vec(line(), 1..60);
     let plain = proptest::collection::vec(line().prop_filter("plain", |line| line.contains("client")), 1..60);
@@ -140,7 +140,7 @@ fn most_operations_are_read_in_pieces() {
         assert_eq!(seen(text.as_bytes(), size), seen(text.as_bytes(), 0));
         assert_eq!(seen_in_file(text.as_bytes(), size), seen(text.as_bytes(), 0));
     }
-    // An id that was there before is found in whatever piece it stands, and its line is named.
+    // A repeated id is found in any piece, and its line is named.
     text.push_str("{\"process\":9,\"f\":\"write\",\"value\":1,\"id\":77,\"start\":1,\"end\":2}\n");
     let found = seen(text.as_bytes(), 1000);
     assert_eq!(found, seen(text.as_bytes(), 0));

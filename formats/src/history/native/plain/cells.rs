@@ -6,12 +6,12 @@ use crate::history::native::line::Draft;
 use crate::history::native::row::Field;
 use tribunal_checker::history::{Function, Outcome, Value};
 
-/// What a plain row may say, in this order.
+/// The members that a plain row may have, in this order.
 pub(in crate::history::native) const FIELDS: [Field; 7] =
     [Field::Process, Field::F, Field::Key, Field::Value, Field::Start, Field::End, Field::Outcome];
 
 impl<'a> Simple<'a> {
-    /// `None` if a cell asks for a second look.
+    /// `None` if a cell needs the general path.
     #[inline]
     fn of(cell: Cell<'a>) -> Option<Self> {
         match cell {
@@ -23,7 +23,7 @@ impl<'a> Simple<'a> {
 }
 
 impl Draft<'_> {
-    /// Appends an operation that says so much of each of the [`FIELDS`]; false if it is to be looked at as the others are.
+    /// Appends an operation with one cell for each of the [`FIELDS`]. Returns false if it must take the general path.
     #[inline]
     pub(in crate::history::native) fn push_cells(&mut self, cells: [Cell<'_>; 7], row: u64) -> bool {
         let is_plain = self.takes_plain() && !self.has_events();

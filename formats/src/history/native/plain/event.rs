@@ -6,7 +6,7 @@ use crate::history::native::line::Draft;
 use tribunal_checker::history::{Function, Operation, Outcome, Response, Value};
 
 impl Draft<'_> {
-    /// Appends a call or an answer; false if it is to be looked at as the others are.
+    /// Appends a call or an answer. Returns false if it must take the general path.
     #[inline]
     pub(super) fn push_event(&mut self, plain: &Plain<'_>, line: u64) -> bool {
         if !self.is_placed(plain) || matches!(plain.process, Simple::Text("nemesis")) {
@@ -34,7 +34,7 @@ impl Draft<'_> {
         let (time, builder) = (self.position(), self.builder());
         let name = plain.process.intern(builder);
         let process = builder.process(name);
-        // Who has not been answered cannot call.
+        // A process that still waits for an answer cannot call.
         if builder.in_flight(process).is_some() {
             return false;
         }
@@ -55,7 +55,7 @@ impl Draft<'_> {
         let Some(call) = builder.in_flight(process) else { return false };
         let called = builder.function(call);
         let function = match plain.function {
-            // The call told what is meant.
+            // The call has decided what this means.
             Function::Put if called == Function::Write => called,
             function => function,
         };
@@ -77,7 +77,7 @@ impl Draft<'_> {
                 }
                 result = Some(value);
             } else {
-                // The answer repeats what was asked for.
+                // The answer repeats the arguments of the call.
                 let new = plain.new.map(|new| new.intern(builder));
                 let repeats = |(at, value)| builder.micro(call, at).value == value;
                 if !(0..).zip([Some(value), new].into_iter().flatten()).all(repeats) {

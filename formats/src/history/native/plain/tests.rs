@@ -1,4 +1,4 @@
-//! What is read at a glance is read as all others are.
+//! The fast path gives the same result as the general path.
 
 use super::super::line::Scratch;
 use super::super::scan;
@@ -23,7 +23,7 @@ const LINES: [&str; 10] = [
     r#"{"process":1,"f":"enqueue","value":true,"start":5,"end":5}"#,
 ];
 
-/// Calls and answers: those of one process follow one another.
+/// Calls and answers. The events of one process follow one another.
 const EVENTS: [&str; 14] = [
     r#"{"type":"invoke","process":0,"f":"write","key":"x","value":1}"#,
     r#"{"type":"ok","process":0,"f":"write","key":"x","value":1}"#,
@@ -46,7 +46,7 @@ thread_local! {
     pub(super) static LONG_WAY: Cell<bool> = const { Cell::new(false) };
 }
 
-/// The history that a text is, or its error.
+/// The history in a text, or its error.
 fn read(text: &str, long: bool) -> String {
     LONG_WAY.set(long);
     let options = ReadOptions::new().format(Format::Native);
