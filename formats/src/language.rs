@@ -1,5 +1,5 @@
-//! What recordings say, in whichever format they say it: one table of names, one rule for functions and the shapes of their values,
-//! one for times, one for the order of events.
+//! The meaning of recordings in any format: one table of names, one rule for functions and the shapes of their values, one rule
+//! for times, and one for the order of events.
 
 pub(crate) mod clock;
 pub(crate) mod meaning;

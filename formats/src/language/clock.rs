@@ -1,13 +1,13 @@
 //! Times as people write them: integers of any clock, seconds with a fraction, ISO 8601, any of them in quotes.
 //!
-//! Histories hold integers. An integer stays what it is where all times of the history are integers. Where one has a fraction, they
-//! are taken for seconds (for milliseconds or microseconds if they count that much since 1970) and become nanoseconds; so do dates.
-//! Nothing goes through a float: `1766206800.123` is exact. A history has one unit, so integers that came before the first fraction
-//! are [scaled](Unit::factor) when it comes.
+//! Histories hold integers. If all times of a history are integers, they stay unchanged. If one has a fraction, they are read as
+//! seconds (or as milliseconds or microseconds, if their size since 1970 fits) and become nanoseconds. Dates also become
+//! nanoseconds. No float is used, so `1766206800.123` is exact. A history has one unit, so the first fraction
+//! [scales](Unit::factor) the integers before it.
 
 use tribunal_checker::history::Clock;
 
-/// A time as it stands in the input.
+/// A time as written in the input.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Typed {
     /// An integer of some clock.
@@ -18,7 +18,7 @@ pub(crate) enum Typed {
     Date(i64),
 }
 
-/// What the integers of a history's clock are.
+/// The unit of the integers of a history's clock.
 #[derive(Clone, Copy, Default, PartialEq, Eq, Debug)]
 pub(crate) enum Unit {
     /// No time has come yet.
@@ -26,7 +26,7 @@ pub(crate) enum Unit {
     Unknown,
     /// As they were written.
     Written,
-    /// So many billionths of what was written.
+    /// The written number, multiplied by this many nanoseconds.
     Nanos(i64),
     /// Nanoseconds since 1970.
     Dates,
@@ -35,9 +35,9 @@ pub(crate) enum Unit {
 /// A time in the unit of its history.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Timed {
-    /// It is this.
+    /// The time.
     At(i64),
-    /// It is this, once all times before it are multiplied.
+    /// The time, after all earlier times are multiplied by `by`.
     Rescaled { time: i64, by: i64 },
 }
 
@@ -48,7 +48,7 @@ impl Typed {
         if let Ok(whole) = text.parse() {
             return Some(Self::Whole(whole));
         }
-        // A comma is a point in half the world; where three digits follow, it may part thousands.
+        // Half the world uses a comma as the decimal point. If three digits follow, it may separate thousands.
         let (whole, fraction) = match text.split_once(',') {
             Some((whole, fraction)) if fraction.len() != 3 || whole.len() > 3 => (whole, fraction),
             _ => text.split_once('.').unwrap_or((text, "")),
@@ -62,8 +62,8 @@ impl Typed {
     }
 }
 
-/// The number without what parts its thousands, as spreadsheets show it: `1,766,206,800.5`. `None` if it is no such number, or has
-/// one group alone, which may be a fraction.
+/// Removes the thousands separators from a number as spreadsheets show it: `1,766,206,800.5`. `None` if it is not such a number,
+/// or has only one group, which may be a fraction.
 fn ungrouped(text: &str) -> Option<String> {
     let parts = text.chars().find(|c| !c.is_ascii_digit())?;
     if !matches!(parts, ',' | '.' | ' ' | '\'' | '’' | '_' | '\u{a0}' | '\u{202f}') {
@@ -88,7 +88,7 @@ fn ungrouped(text: &str) -> Option<String> {
 }
 
 impl Unit {
-    /// The time in the unit of the history, which it may settle; `None` if it has another one, or is out of range.
+    /// The time in the unit of the history, which this time may decide. `None` if it has another unit, or is out of range.
     pub(crate) fn take(&mut self, typed: Typed) -> Option<Timed> {
         let scaled = |whole: i64, billionths: u32, factor: i64| {
             let part = i64::from(billionths) / (1_000_000_000 / factor);
@@ -125,8 +125,8 @@ impl Unit {
         }
     }
 
-    /// What times of this unit are to be multiplied by where another part of the history has that one; `None` if they do not go
-    /// together.
+    /// The factor for times of this unit if another part of the history has the unit `other`. `None` if the units are not
+    /// compatible.
     pub(crate) fn factor(self, other: Self) -> Option<i64> {
         match (self, other) {
             (Self::Unknown, _) => Some(1),
@@ -136,7 +136,7 @@ impl Unit {
     }
 }
 
-/// Nanoseconds in the unit that such a number counts, if it counts from 1970; else it is taken for seconds.
+/// The nanoseconds in the unit of such a number, if it counts from 1970. Otherwise the unit is seconds.
 fn factor(whole: i64) -> i64 {
     match whole {
         ..100_000_000_000 => 1_000_000_000,
@@ -146,7 +146,7 @@ fn factor(whole: i64) -> i64 {
     }
 }
 
-/// Digits behind a point, in billionths; what is finer is cut off.
+/// The digits after a point, in billionths. Further digits are cut off.
 fn billionths(digits: &str) -> u32 {
     digits
         .bytes()
@@ -169,10 +169,10 @@ fn exponent(text: &str) -> Option<Typed> {
     Some(if fraction.is_empty() { Typed::Whole(whole) } else { Typed::Fraction(whole, billionths(fraction)) })
 }
 
-/// `2026-12-20T05:00:00.123Z`, in nanoseconds since 1970. A blank may stand for the `T`, a comma for the point; seconds and the zone
-/// may be missing, and then it is taken for UTC.
+/// `2026-12-20T05:00:00.123Z`, in nanoseconds since 1970. A blank may replace the `T`, and a comma the point. Seconds and the
+/// zone may be missing. The default zone is UTC.
 fn date(text: &str) -> Option<i64> {
-    // A time of day alone is one of the first day.
+    // A time of day without a date is on the first day.
     let (day, time) = match text.split_once(['T', 't', ' ']) {
         Some((day, time)) if day.contains(['-', '.', '/']) => (Some(day), time),
         _ if text.contains(':') => (None, text),
@@ -224,7 +224,7 @@ fn day(text: &str, in_halves: bool) -> Option<(i64, i64, i64)> {
     })
 }
 
-/// The number that a text of that many digits is.
+/// The number in a text of exactly that many digits.
 fn number(text: &str, digits: usize) -> Option<i64> {
     (text.len() == digits && text.bytes().all(|byte| byte.is_ascii_digit())).then(|| text.parse().ok())?
 }

@@ -1,4 +1,4 @@
-//! What functions, and the shapes of their values, mean: the one place where every format asks.
+//! The meaning of functions and of the shapes of their values. Every format uses this module.
 //!
 //! | value | meaning |
 //! | --- | --- |
@@ -15,11 +15,12 @@
 //! | of a delete | none: the key holds nothing |
 //! | of anything else | the argument |
 //!
-//! What would change a verdict and is not understood is refused here, never dropped: a number with an acquire may be the name of a
-//! lock or a number of permits, a pair that is inserted belongs to another test than that of a priority queue.
+//! Anything that would change a verdict and is not understood is refused here, never dropped. For example, a number with an
+//! acquire may be the name of a lock or a number of permits, and an inserted pair belongs to another test than that of a priority
+//! queue.
 //!
-//! Formats that scan plain operations at a glance decide these by themselves (a known function with a scalar for its value); everything
-//! else comes here.
+//! Formats with a fast path handle plain operations themselves (a known function with a scalar value). Everything else comes
+//! here.
 
 mod answer;
 mod lock;
@@ -33,12 +34,12 @@ use crate::scan::{Kind, Node, Tape, Token};
 use steps::step_kind;
 use tribunal_checker::history::{Datum, Function, HistoryBuilder, KeyId, Micro, Value};
 
-/// An operation as somebody has written it.
+/// An operation as written in the input.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Words<'a> {
     /// Its members.
     pub(crate) event: &'a Event<'a>,
-    /// What it is said to do.
+    /// The function that it names.
     pub(crate) verb: Verb,
     /// Its value, taken apart.
     pub(crate) parts: Parts,
@@ -46,7 +47,7 @@ pub(crate) struct Words<'a> {
     pub(crate) spec: Option<&'a str>,
 }
 
-/// A value, and the key that may stand in it.
+/// A value, and the key that it may contain.
 #[derive(Clone, Copy, Default, Debug)]
 pub(crate) struct Parts {
     /// The key of a `[key value]`.
@@ -59,18 +60,18 @@ pub(crate) struct Parts {
     pub(crate) rest: bool,
 }
 
-/// What an operation turned out to be, beside its micro-operations.
+/// What is known about an operation, other than its micro-operations.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) struct Spelled {
     /// Its function.
     pub(crate) function: Function,
     /// It takes a lock in shared mode.
     pub(crate) shared: bool,
-    /// It leaves its key without a value; or, of a cas, expects that.
+    /// It leaves its key without a value or, for a cas, expects a key without a value.
     pub(crate) delete: bool,
     /// What it returned beside its argument, if that is known already.
     pub(crate) returned: Value,
-    /// It takes everything out: what it took stands behind its one micro-operation.
+    /// It takes everything out. The values that it took follow its one micro-operation.
     pub(crate) drains: bool,
 }
 
@@ -101,7 +102,7 @@ impl Fault {
     }
 }
 
-/// True if a value is a list of micro-operations, as far as its first item tells.
+/// True if a value is a list of micro-operations, as far as its first item shows.
 pub(crate) fn is_steps(tape: &Tape, bytes: &[u8], value: Node) -> bool {
     let first = tape.items(value).next();
     first.is_some_and(|step| {
@@ -112,7 +113,7 @@ pub(crate) fn is_steps(tape: &Tape, bytes: &[u8], value: Node) -> bool {
 }
 
 impl Words<'_> {
-    /// Spells the operation out in `micros`. `is_call`: its results are not known yet, whatever stands there.
+    /// Expands the operation into `micros`. `is_call` means that its results are not known yet, whatever the line says.
     pub(crate) fn spell(
         &self,
         is_call: bool,
@@ -122,7 +123,7 @@ impl Words<'_> {
         self.spell_on(None, is_call, builder, micros)
     }
 
-    /// As [`spell`](Self::spell); `called` is the key that is meant where none is said.
+    /// As [`spell`](Self::spell). `called` is the default key.
     fn spell_on(
         &self,
         called: Option<KeyId>,
@@ -218,7 +219,7 @@ impl Words<'_> {
         Ok(spelled)
     }
 
-    /// The value that counts: of an operation that returns one, what is recorded as its result.
+    /// The relevant value. For an operation that returns a value, this is its recorded result.
     fn value(&self, function: Function, is_call: bool) -> Result<Option<Node>, Fault> {
         let (event, value) = (self.event, self.parts.value);
         let Some(result) = event.node(Name::Result).filter(|_| !is_call) else { return Ok(value) };
@@ -237,8 +238,8 @@ impl Words<'_> {
         }
     }
 
-    /// Whether a value is `[key [id nil]]` or `[key [nil id]]`, the key perhaps taken off: an insert into one of two tables, of
-    /// which one may succeed.
+    /// Whether a value is `[key [id nil]]` or `[key [nil id]]`, perhaps without the key. This is an insert into one of two
+    /// tables, and only one of the inserts may succeed.
     fn is_exclusive(&self, value: Node) -> bool {
         let tape = self.event.tape();
         let pair = |node: Node| {

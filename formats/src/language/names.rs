@@ -1,8 +1,8 @@
 //! The one table of names: members of operations and events, functions, outcomes, and what people call them.
 //!
-//! Every format asks here, so that a name means the same in a line of JSON, an EDN map, a table and a log. The names that
-//! tribunal writes are compared as they stand, by the formats themselves; whatever is not one of them comes here, where capitals,
-//! spaces, `_` and `-` do not count: `ClientId`, `client_id` and `client id` are one name.
+//! Every format uses this table, so that a name means the same in a line of JSON, an EDN map, a table and a log. The formats
+//! themselves compare exactly with the names that tribunal writes. Any other name comes here, where capitals, spaces, `_` and `-`
+//! are ignored: `ClientId`, `client_id` and `client id` are one name.
 
 mod near;
 mod unknown;
@@ -37,12 +37,12 @@ macro_rules! members {
                 match name { $($name => Some(Self::$member),)+ _ => None }
             }
 
-            /// All names that it goes by, small and without joints.
+            /// All its names, in lower case and without separators.
             fn names(self) -> &'static [&'static str] {
                 match self { $(Self::$member => &[$name $(, $synonym)*]),+ }
             }
 
-            /// The member that people call so.
+            /// The member that people call by this name.
             #[cold]
             pub(crate) fn called(name: &str) -> Option<Self> {
                 match &*plain(name) { $($name $(| $synonym)* => Some(Self::$member),)+ _ => None }
@@ -51,7 +51,7 @@ macro_rules! members {
     };
 }
 
-// Those of operations and events first: the native format keeps places for them (see `native::row`).
+// The members of operations and events come first, because the native format keeps slots for them (see `native::row`).
 members! {
     /// Who did it.
     Process = "process" | "proc" | "processid" | "client" | "clientid" | "worker" | "workerid" | "thread" | "threadid"
@@ -80,7 +80,7 @@ members! {
     Mode = "mode" | "lockmode",
     /// A revision or offset that may help the search.
     Hint = "hint",
-    /// Where the system says that it stands among the operations on its object.
+    /// Its position among the operations on its object, as the system reports it.
     Version = "version",
     /// Where it ran.
     Replica = "replica" | "replicaid",
@@ -90,21 +90,21 @@ members! {
     Result = "result" | "output" | "ret" | "retval" | "returnvalue" | "response",
     /// The clock of an event.
     Time = "time" | "timestamp" | "ts",
-    /// The place of an event among all of them.
+    /// The position of an event among all events.
     Index = "index" | "idx",
-    /// The value that a cas expects, where it stands by itself.
+    /// The value that a cas expects, as a separate member.
     Old = "old" | "oldvalue" | "expected" | "expect" | "from" | "compare",
-    /// The value that a cas writes, where it stands by itself.
+    /// The value that a cas writes, as a separate member.
     New = "new" | "newvalue" | "desired" | "to" | "swap",
-    /// What tells an operation from all others.
+    /// The unique id of an operation.
     Id = "id",
-    /// A number with which a lock was given; it grows.
+    /// A growing number with which a lock was granted.
     Fence = "fence" | "fencingtoken" | "fencetoken",
     /// How many permits of a semaphore.
     Permits = "permits",
-    /// When what it did may end by itself: the end of a lease.
+    /// When its effect may expire: the end of a lease.
     Until = "until" | "expires" | "expiresat" | "expiry" | "leaseuntil" | "invisibleuntil",
-    /// Which consistency it was asked for.
+    /// The consistency that it requested.
     Level = "level" | "consistency" | "consistencylevel" | "readconsistency" | "readlevel",
     Clock = "clock" | "vectorclock" | "vclock" | "vc",
     StartTs = "start_ts" | "startts" | "readts" | "snapshotts" | "readtimestamp",
@@ -119,11 +119,11 @@ members! {
     Initial = "initial",
     InitialOf = "initial_of",
     Guards = "guards",
-    /// How many places a queue has.
+    /// The capacity of a queue.
     Capacity = "capacity",
     /// It is a part of a longer history.
     Excerpt = "excerpt",
-    /// The versions of the operations are the system's own claims.
+    /// The versions of the operations are reported by the system itself.
     Versions = "versions",
 }
 
@@ -160,7 +160,7 @@ impl Member {
     }
 }
 
-/// True for members that are remarks: what everybody understands, and no verdict depends on.
+/// True for members that are remarks. They are well known, and no verdict depends on them.
 #[cold]
 pub(crate) fn is_remark(name: &str) -> bool {
     matches!(
@@ -192,12 +192,12 @@ pub(crate) fn is_remark(name: &str) -> bool {
     )
 }
 
-/// What people may call a function: one of a data type, or one that stands for another of them.
+/// A function as people name it: a function of a data type, or one that is translated to such a function.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Verb {
     /// The function itself.
     Is(Function),
-    /// Takes an amount from a counter: an increment by less than nothing.
+    /// Takes an amount from a counter: an increment by a negative amount.
     Decrement,
     /// An increment that answers with the sum before it.
     FetchAdd,
@@ -232,7 +232,7 @@ impl Verb {
         if self == Self::PutIfAbsent { Function::Write } else { self.function() }
     }
 
-    /// The function that people call so.
+    /// The function that people call by this name.
     #[cold]
     pub(crate) fn called(name: &str) -> Option<Self> {
         let name = plain(name);
@@ -242,14 +242,14 @@ impl Verb {
             "putifabsent" | "setifabsent" | "insertifabsent" | "setnx" => Self::PutIfAbsent,
             "delete" | "del" => Self::Delete,
             "drain" => Self::Drain,
-            // What makes what was done durable; of a store that may lose it in a crash.
+            // These make earlier operations durable, in a store that may lose them in a crash.
             "flush" | "fsync" | "fdatasync" | "persist" => Self::Is(Function::Sync),
             name => Self::Is(Function::from_name(name).or_else(|| CALLED.get(name).copied())?),
         })
     }
 }
 
-/// Whether the value of a function, by any of its names, is what it returns; of any other it is what it is given.
+/// Whether the value of a function, by any of its names, is its result. For any other function the value is its argument.
 ///
 /// # Examples
 /// ```
@@ -263,7 +263,7 @@ pub fn returns_value(function: &str) -> bool {
     verb.is_some_and(|verb| verb.function().returns_value() || verb == Verb::Is(Function::Txn))
 }
 
-/// The type of an event that people call so: `None` for a call, else what the answer says.
+/// The event type that people call by this name: `None` for a call, otherwise the outcome of the answer.
 #[cold]
 pub(crate) fn event_type(name: &str) -> Option<Option<Outcome>> {
     match &*plain(name) {
@@ -275,7 +275,7 @@ pub(crate) fn event_type(name: &str) -> Option<Option<Outcome>> {
     }
 }
 
-/// What should stand where a function has a name that nobody knows, and how to mend it: the nearest names, and the data types that
+/// For an unknown function name: what was expected, and how to fix it. It suggests the nearest names, and the data types that
 /// have them.
 #[cold]
 pub(crate) fn unknown_function(name: &str) -> (String, String) {
@@ -315,7 +315,7 @@ pub(crate) fn unknown_function(name: &str) -> (String, String) {
     (expected, help)
 }
 
-/// The consistency that people call so. `None` in it: how grave a message of a log is, which is a remark.
+/// The consistency that people call by this name. An inner `None` means the severity of a log message, which is a remark.
 #[cold]
 pub(crate) fn level(name: &str) -> Option<Option<OperationLevel>> {
     Some(match &*plain(name) {
@@ -330,7 +330,8 @@ pub(crate) fn level(name: &str) -> Option<Option<OperationLevel>> {
     })
 }
 
-/// The outcome that people call so. What timed out, or ended in an error that says no more, may have taken effect.
+/// The outcome that people call by this name. An operation that timed out, or ended in an unspecific error, may have taken
+/// effect.
 #[cold]
 pub(crate) fn outcome(name: &str) -> Option<Outcome> {
     Some(match &*plain(name) {
@@ -343,7 +344,7 @@ pub(crate) fn outcome(name: &str) -> Option<Outcome> {
     })
 }
 
-/// True for the status of a read that found no such key: it returned what was there at first.
+/// True for the status of a read that found no such key. Such a read returned the initial value.
 #[cold]
 pub(crate) fn is_missing(status: &str) -> bool {
     matches!(
@@ -352,7 +353,7 @@ pub(crate) fn is_missing(status: &str) -> bool {
     )
 }
 
-/// The name without what does not count: small letters, digits and `initial_of`'s like.
+/// The name in lower case and without the characters that are ignored.
 pub(crate) fn plain(name: &str) -> String {
     name.chars().filter(|c| !matches!(c, '_' | '-' | ' ' | ':')).flat_map(char::to_lowercase).collect()
 }

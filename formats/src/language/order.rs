@@ -1,16 +1,16 @@
-//! The order of the events of a list, and what a reader should know of it: one rule for all formats.
+//! The order of the events in a list, and notes about it for the user. One rule applies to all formats.
 
 use crate::clock::{Timed, Typed, Unit};
 use crate::format::{EventOrder, ReadOptions};
 use tribunal_checker::history::{EventOrder as By, HistoryBuilder, ProcessId};
 
-/// What a reader should know of answers that say more than any data type judges.
+/// A note about answers that say more than any data type checks.
 pub(crate) fn fences(answers: u64) -> Option<String> {
     let note = format!("{answers} answers to an acquire have a value that is no fence: it was not checked");
     (answers > 0).then_some(note)
 }
 
-/// What a history with a drain is taken for, where nothing else was said.
+/// Chooses the data type of a history with a drain, if none was named.
 pub(crate) fn drains(builder: &mut HistoryBuilder, options: &ReadOptions) -> Option<String> {
     if !builder.has_drains() || builder.spec().is_some() || options.spec.is_some() {
         return None;
@@ -22,7 +22,8 @@ pub(crate) fn drains(builder: &mut HistoryBuilder, options: &ReadOptions) -> Opt
     )
 }
 
-/// Puts the events into the order that is wanted, or that they record; a note where that is not their place in the list.
+/// Puts the events into the requested order, or the order that they record. Returns a note if that is not their order in the
+/// list.
 pub(crate) fn settle(builder: &mut HistoryBuilder, wanted: Option<EventOrder>) -> Option<String> {
     let asked = wanted.map(|wanted| match wanted {
         EventOrder::Position => By::Position,
@@ -42,7 +43,7 @@ pub(crate) fn settle(builder: &mut HistoryBuilder, wanted: Option<EventOrder>) -
     Some(note.into())
 }
 
-/// Events that are held back until the last has come: the first was an answer, so they stand the newest first, as viewers of logs
+/// Events that are held back until the last one is read. The first was an answer, so they are listed newest first, as log viewers
 /// export them, or in no order at all.
 #[derive(Debug)]
 pub(crate) struct Backwards<T>(Vec<(Place, T)>);
@@ -61,11 +62,12 @@ impl<T> Backwards<T> {
         self.0.push((place, event));
     }
 
-    /// The events in the order of their index, or of their time, and a note that says so; as they came if some have neither.
+    /// The events in the order of their index or their time, with a note that says so. If some have neither, the order is
+    /// unchanged.
     pub(crate) fn sorted(mut self) -> (Vec<T>, Option<String>) {
         let all = |has: fn(&Place) -> bool| self.0.iter().all(|(place, _)| has(place));
         let by = if all(|(index, _)| index.is_some()) {
-            // Of two at the same instant the one that stands below is older.
+            // Of two events at the same instant, the one further down is older.
             self.0.reverse();
             self.0.sort_by_key(|((index, _), _)| *index);
             "index"
@@ -81,23 +83,23 @@ impl<T> Backwards<T> {
     }
 }
 
-/// Whether the clock of events contradicts the order in which they come, by the rule of [`HistoryBuilder::order_events`]: an answer
-/// is older than an event in front of its call. For events that are judged as they come.
+/// Detects whether the times of events contradict the order in which they come, by the rule of [`HistoryBuilder::order_events`]:
+/// an answer is older than an event before its call. It is used for events that are checked as they come.
 #[derive(Clone, Default, Debug)]
 pub(crate) struct Clock {
-    /// An event has no time, or an index that counts more.
+    /// An event has no time, or has an index, which has priority.
     off: bool,
     unit: Unit,
     /// The earliest and the latest time so far.
     span: Option<(i64, i64)>,
-    /// The latest time in front of the last call of each process.
+    /// The latest time before the last call of each process.
     before: Vec<Option<i64>>,
-    /// By how much an answer was too old, the most so far, and its line.
+    /// The greatest amount by which an answer was too old, and its line.
     worst: Option<(i64, u64)>,
 }
 
 impl Clock {
-    /// Takes in an event: its time, and of a client's the process and whether it is a call.
+    /// Adds an event: its time and, for a client event, the process and whether it is a call.
     pub(crate) fn event(&mut self, time: Option<Typed>, client: Option<(ProcessId, bool)>, line: u64) {
         if self.off {
             return;
@@ -125,12 +127,12 @@ impl Clock {
         self.span = Some((first.min(time), last.max(time)));
     }
 
-    /// Events go by something else.
+    /// Stops checking, because something else orders the events.
     pub(crate) fn switch_off(&mut self) {
         self.off = true;
     }
 
-    /// Whether events to come may contradict the order.
+    /// Whether later events may contradict the order.
     pub(crate) fn is_on(&self) -> bool {
         !self.off && self.span.is_some()
     }
@@ -173,7 +175,7 @@ mod tests {
         {
             assert_eq!(event(process, is_call, time, line), None);
         }
-        // Another client's log behind the first one's.
+        // Another client's log after the first one's.
         assert_eq!(event(2, true, "12.5", 5), None);
         assert_eq!(event(2, false, "13", 6), Some(6));
         clock.switch_off();

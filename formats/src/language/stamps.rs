@@ -8,7 +8,7 @@ use tribunal_checker::history::{Datum, HistoryBuilder, OpId, Timestamp};
 /// The members that hold them.
 pub(crate) const MEMBERS: [Member; 3] = [Member::Clock, Member::StartTs, Member::CommitTs];
 
-/// Records one of them. False if the value is no vector, or no timestamp.
+/// Records one of them. Returns false if the value is not a vector, or not a timestamp.
 pub(crate) fn set(builder: &mut HistoryBuilder, op: OpId, member: Member, token: Token<'_>) -> bool {
     if member == Member::Clock {
         let vector = token.object().and_then(|_| token.value(builder).ok());
@@ -20,7 +20,7 @@ pub(crate) fn set(builder: &mut HistoryBuilder, op: OpId, member: Member, token:
         Token::Null => return true,
         Token::Int(0) if member == Member::CommitTs => return true,
         Token::Int(number) => whole(number),
-        // JSON's numbers do not keep so many digits: a fraction must be in quotes.
+        // JSON's numbers do not keep that many digits, so a fraction must be in quotes.
         Token::Raw(number) if number.contains('.') => None,
         Token::Text(text) | Token::Raw(text) => {
             Timestamp::parse(text).or_else(|| match Typed::parse(text)? {
@@ -35,7 +35,7 @@ pub(crate) fn set(builder: &mut HistoryBuilder, op: OpId, member: Member, token:
     timestamp.is_some()
 }
 
-/// Records those that an event has. Gives the members that were not understood.
+/// Records the logical times of an event. Returns the members that were not understood.
 #[inline]
 pub(crate) fn of_event(
     builder: &mut HistoryBuilder,

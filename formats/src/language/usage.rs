@@ -1,16 +1,16 @@
-//! What people's own words mean, where one line cannot tell it, but the whole history can.
+//! Interprets people's own words when one line is not enough, but the whole history is.
 //!
-//! A reader takes each line by itself, and notes where that may not do: a function, a member or an answer that no table has, or an
-//! error. Then the input is read again, and the history comes here, line by line, before anything is made of it:
+//! A reader interprets each line by itself, and notes when that may not be enough: at a function, member or answer that no table
+//! has, or at an error. Then the input is read again, and its lines come here before a history is built:
 //!
-//! 1. [`members`]: times, objects and answers under names of their own get tribunal's;
-//! 2. [`calls`]: what only the answer says of a call is moved to it;
-//! 3. [`functions`]: what goes into a container and what comes out tells which one it is;
-//! 4. [`answers`]: each answer is held to what its function may answer ([`Answer`](tribunal_checker::spec::Answer)).
+//! 1. [`members`]: times, objects and answers with other names get tribunal's names;
+//! 2. [`calls`]: information about a call that only its answer has is moved to the call;
+//! 3. [`functions`]: the calls that put values in and take them out show the kind of container;
+//! 4. [`answers`]: each answer is checked against what its function may answer ([`Answer`](tribunal_checker::spec::Answer)).
 //!
-//! For a data type whose calls go by name, [`named`] takes the place of steps 2 to 4.
+//! For a data type whose calls are identified by name, [`named`] replaces steps 2 to 4.
 //!
-//! What comes out are lines in tribunal's words, and notes that say how others were taken.
+//! The result is lines in tribunal's words, and notes that say how other words were interpreted.
 
 mod answers;
 mod calls;
@@ -43,12 +43,12 @@ use tribunal_checker::history::{Datum, Function, Outcome};
 pub(crate) struct Told {
     pub(crate) line: u64,
     pub(crate) offset: u64,
-    /// The text that the members stand in.
+    /// The text that contains the members.
     pub(crate) text: Box<str>,
     said: Vec<Said>,
-    /// The text says the same: a line of JSON, and nothing was changed.
+    /// The text still matches the members: it is a line of JSON, and nothing was changed.
     pub(crate) is_text: bool,
-    /// Its function said by its name that it gives back what was there, such as `getset`.
+    /// The name of its function, such as `getset`, says that it returns the previous value.
     gives_back: bool,
 }
 
@@ -56,24 +56,24 @@ pub(crate) struct Told {
 #[derive(Clone, Debug)]
 struct Said {
     name: Box<str>,
-    /// What the name stands for; of two that stand for one the first counts.
+    /// The member that the name stands for. If two names stand for one member, the first is used.
     member: Option<Member>,
     value: Datum,
     at: usize,
 }
 
 impl Told {
-    /// What a member says.
+    /// The value of a member.
     fn get(&self, member: Member) -> Option<&Datum> {
         self.said.iter().find(|said| said.member == Some(member)).map(|said| &said.value)
     }
 
-    /// What a member says, unless that is nothing.
+    /// The value of a member, unless it is null.
     fn some(&self, member: Member) -> Option<&Datum> {
         self.get(member).filter(|value| **value != Datum::Null)
     }
 
-    /// Lets a member say something else.
+    /// Changes the value of a member.
     fn set(&mut self, member: Member, value: Datum) {
         self.is_text = false;
         match self.said.iter_mut().find(|said| said.member == Some(member)) {
@@ -97,7 +97,7 @@ impl Told {
         self.get(Member::F).is_some() || self.get(Member::Type).is_some()
     }
 
-    /// Of a call or an answer: `None` for a call, else what became of it.
+    /// For a call or an answer: `None` for a call, otherwise the outcome.
     fn event(&self) -> Option<Option<Outcome>> {
         match self.get(Member::Type)? {
             Datum::Text(name) => event_type(name),
@@ -124,34 +124,34 @@ impl Told {
     }
 }
 
-/// A call and its answer, by their places in the history; of an operation on one line both are that.
+/// A call and its answer, by their positions in the history. For an operation on one line, both are that line.
 #[derive(Clone, Copy, Debug)]
 struct Op {
     call: usize,
     answer: Option<usize>,
 }
 
-/// A history before anything is made of it.
+/// The lines of a history, before they are interpreted.
 #[derive(Default, Debug)]
 pub(crate) struct Usage {
     rows: Vec<Told>,
     names: FxHashMap<Box<str>, Option<Member>>,
 }
 
-/// What came of it.
+/// The result of the interpretation.
 pub(crate) struct Retold {
     pub(crate) rows: Vec<Told>,
     pub(crate) notes: Vec<String>,
-    /// What keys held at first, where the history is a part of a longer one.
+    /// The initial values of keys, if the history is part of a longer one.
     pub(crate) initial_of: Vec<(Datum, Datum)>,
-    /// The name of its data type, if the calls of that go by name.
+    /// The name of its data type, if the calls of that type are identified by name.
     pub(crate) kind: Option<String>,
-    /// The first function that keeps it from being of such a type, if that type has most of its functions.
+    /// If such a type has most of the history's functions, the first function that it lacks.
     pub(crate) near: Option<named::Wrong>,
 }
 
 impl Usage {
-    /// Takes in a line.
+    /// Adds a line.
     pub(crate) fn add(
         &mut self,
         line: u64,
@@ -179,7 +179,7 @@ impl Usage {
         Ok(())
     }
 
-    /// Takes in what a line says: names, values, and where these stand.
+    /// Adds the members of a line: names, values and positions.
     pub(crate) fn add_said(&mut self, line: u64, offset: u64, text: &str, said: Vec<(String, Datum, usize)>) {
         let mut called = |name: &str| match Member::from_name(name) {
             Some(member) => Some(member),
@@ -192,7 +192,7 @@ impl Usage {
             at,
         });
         let mut said: Vec<Said> = said.collect();
-        // What goes by tribunal's own name comes before what is only called so.
+        // A member with tribunal's own name has priority over one with another name for it.
         for own in [true, false] {
             for at in 0..said.len() {
                 let (member, name) = (said[at].member, &said[at].name);
@@ -217,11 +217,11 @@ impl Usage {
         self.rows.iter().any(|row| row.get(Member::Type).is_some())
     }
 
-    /// The same in tribunal's words. `header` is tribunal's, if the history has one;
-    /// `may_be_nameless`: the format's clients often have no names.
+    /// Translates the lines to tribunal's words. `header` is tribunal's header, if the history has one. `may_be_nameless` means
+    /// that the format's clients often have no names.
     ///
     /// # Errors
-    /// If something could change a verdict and means nothing known: its line, what it is, and how to say it.
+    /// If something is unknown and could change a verdict. The error has its line, what it is, and how to write it instead.
     pub(crate) fn retell(
         mut self,
         options: &ReadOptions,
@@ -247,7 +247,7 @@ impl Usage {
         let is_part = start::complete(&mut self.rows, &mut notes);
         let ops = pairs(&self.rows);
         calls::complete(&mut self.rows, &ops);
-        // Who writes a header, and no other names than tribunal's, means what they say.
+        // A history with a header and only tribunal's names means exactly what these names say.
         let is_ours = |row: &Told| row.function().is_none_or(|name| Function::from_name(name).is_some());
         if !(header.is_some() && self.rows.iter().all(is_ours)) {
             functions::settle(&mut self.rows, &ops, spec, &mut notes);

@@ -1,4 +1,4 @@
-//! What an answer says, held to its call.
+//! Reads an answer and checks it against its call.
 
 use super::{Fault, Spelled, Words};
 use crate::jepsen::Name;
@@ -6,7 +6,7 @@ use crate::names::Verb;
 use crate::scan::{Node, Token};
 use tribunal_checker::history::{Datum, Function, HistoryBuilder, Micro, OpId, Value};
 
-/// Hands over what a drain took: it stands behind the one result that its call has.
+/// Records the values that a drain took. They follow the one result of its call.
 #[inline]
 pub(crate) fn record_drained(
     op: OpId,
@@ -30,12 +30,12 @@ pub(crate) enum Beside {
     Amount(Value),
     /// The sum.
     Sum(Value),
-    /// Something that no data type judges.
+    /// Something that no data type checks.
     Unjudged,
 }
 
 impl Beside {
-    /// Tells the history.
+    /// Records it in the history.
     pub(crate) fn record(self, op: OpId, builder: &mut HistoryBuilder) {
         match self {
             Self::Returned(value) => builder.set_returned(op, value),
@@ -53,7 +53,7 @@ impl Spelled {
         if self.drains { &micros[..1] } else { micros }
     }
 
-    /// Tells the history what an operation says beside its own micro-operations.
+    /// Records in the history what an operation says in addition to its own micro-operations.
     #[inline]
     pub(crate) fn record(self, op: OpId, micros: &[Micro], builder: &mut HistoryBuilder) {
         if self.drains {
@@ -69,8 +69,8 @@ impl Spelled {
 }
 
 impl Words<'_> {
-    /// Holds an `ok` answer to its call, and reads the results into `values`: `None` where the call's value stays. Of a drain, what it
-    /// took stands behind the one result that its call has.
+    /// Checks an `ok` answer against its call, and reads the results into `values`. An entry is `None` if the call's value stays.
+    /// The values that a drain took follow the one result of its call.
     ///
     /// An answer repeats the arguments of its call, or leaves them out.
     pub(crate) fn answer(
@@ -169,7 +169,7 @@ impl Words<'_> {
         Ok(Beside::Nothing)
     }
 
-    /// What an increment answered: the sum, where that is sure.
+    /// The answer of an increment: the sum, if that is certain.
     fn counted(
         &self,
         answer: Node,
@@ -204,7 +204,7 @@ impl Words<'_> {
             .help("an answer repeats the arguments of its call, or leaves them out")
     }
 
-    /// What came back to an echo. Maelstrom records the whole body of the response: `{:type "echo_ok", :echo "hello"}`.
+    /// The reply to an echo. Maelstrom records the whole body of the response: `{:type "echo_ok", :echo "hello"}`.
     pub(super) fn echoed(&self, answer: Node, sent: Value, builder: &mut HistoryBuilder) -> Value {
         let came_back = self.intern(answer, builder);
         let Datum::Map(members) = self.event.tape().datum(self.event.bytes, answer) else { return came_back };

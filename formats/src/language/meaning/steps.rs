@@ -13,7 +13,7 @@ pub(super) enum StepKind {
     Is(Function),
     /// The key holds nothing from now on.
     Delete,
-    /// Reads a table, or what matches a condition.
+    /// Reads a table, or the rows that match a condition.
     Scan,
     /// Counts the rows that a scan would return.
     Count,
@@ -78,13 +78,14 @@ impl Words<'_> {
         Ok(())
     }
 
-    /// What stands for the rows of a look, or for a key that is read through a cursor: the isolation levels know these names.
+    /// The key that stands for the rows of a scan, or for a key that is read through a cursor. The isolation levels know these
+    /// names.
     fn look(&self, how: &str, at: &Datum, builder: &mut HistoryBuilder) -> KeyId {
         let name = builder.datum(&Datum::map(vec![(how.into(), at.clone())]));
         builder.key(name)
     }
 
-    /// A transfer between accounts: what one has less the other has more.
+    /// A transfer between accounts: one loses the amount that the other gains.
     fn transfer(
         &self,
         value: Option<Node>,
@@ -108,7 +109,7 @@ impl Words<'_> {
         Ok(())
     }
 
-    /// An insert into one of two tables if neither has a row of the pair (Adya's G2): a look at both, and a write.
+    /// An insert into one of two tables if neither has a row of the pair (Adya's G2): a read of both tables, and a write.
     pub(super) fn exclusive(
         &self,
         value: Node,
@@ -182,10 +183,10 @@ mod tests {
             format!("{{\"process\":{process},\"f\":\"txn\",\"value\":[{steps}]}}\n")
         };
         let big = |found: &str| format!(r#"["rp",[">",5],{found}]"#);
-        // Both miss what the other one writes; one of them by a condition.
+        // Each transaction misses the other's write. One of them reads by a condition.
         let skew =
             txn(1, &format!(r#"{},["w","y",1]"#, big("{}"))) + &txn(2, r#"["r","y",null],["w","x",9]"#);
-        // What did not match is no phantom.
+        // A row that did not match is not a phantom.
         let small =
             txn(1, &format!(r#"{},["w","y",1]"#, big("{}"))) + &txn(2, r#"["r","y",null],["w","x",3]"#);
         let missed = txn(1, r#"["insert","x",9]"#) + &txn(1, &big("{}"));

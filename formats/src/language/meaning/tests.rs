@@ -1,4 +1,4 @@
-//! Recordings as people have them: what each says is the same in every format.
+//! Typical recordings. Each means the same in every format.
 
 use crate::{EventOrder, Format, ReadOptions, Recording, read_bytes};
 use tribunal_checker::history::{History, MicroOp, NEVER};
@@ -16,7 +16,7 @@ fn error(text: &str) -> String {
     read(text, &ReadOptions::new()).history.expect_err(text).to_string()
 }
 
-/// What a history says, an operation a word: `write(x)1`; a transaction's steps are joined.
+/// Describes a history with one word per operation: `write(x)1`. A transaction's steps are joined.
 fn words(history: &History) -> String {
     let plain = |value| history.values().plain(value);
     let micro = |micro: MicroOp| {
@@ -82,7 +82,7 @@ fn what_people_write_is_understood() {
             "read(cup)null+write(cup)3",
             SpecKind::Register,
         ),
-        // Micro-operations are a transaction, whatever they are called by.
+        // Micro-operations are a transaction, whatever the name of the call.
         (
             r#"{"process":1,"f":"read","value":[["r","cup",1],["r","pan",null]]}
                {"process":1,"f":"transfer","value":[["w","cup",2]]}"#,
@@ -207,7 +207,7 @@ fn members_that_nobody_understands_are_named_once() {
     assert_eq!(notes, ["members that mean nothing here were ignored: \"shard\" (on 1 line)"]);
 }
 
-/// Two clients' logs, one behind the other: the second client was first.
+/// Two clients' logs, one after the other. The second client ran first.
 fn logs(format: Format, clocks: [&str; 4]) -> String {
     let event = |(i, clock): (usize, &str)| {
         let (process, kind) = (i / 2, ["invoke", "ok"][i % 2]);

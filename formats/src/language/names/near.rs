@@ -1,8 +1,8 @@
-//! What to say where a name is nearly right.
+//! Hints for names that are nearly right.
 
 use super::{Member, plain};
 
-/// What to say where a member is missing: the name among these that is nearly one of its own.
+/// A hint for a missing member: which of these names is nearly one of its names.
 #[cold]
 pub(crate) fn nearly<'a>(member: Member, mut names: impl Iterator<Item = &'a str>) -> Option<String> {
     let near = |name: &&str| {
@@ -15,7 +15,7 @@ pub(crate) fn nearly<'a>(member: Member, mut names: impl Iterator<Item = &'a str
     Some(format!("is it \"{}\"? Then call it \"{}\"", crate::error::shorten(found), member.name()))
 }
 
-/// How many letters must be changed, put in or left out to make one name the other.
+/// How many letters must be changed, inserted or deleted to turn one name into the other.
 pub(super) fn distance(a: &str, b: &str) -> usize {
     let mut row: Vec<usize> = (0..=b.len()).collect();
     for (i, from) in a.bytes().enumerate() {

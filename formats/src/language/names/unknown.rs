@@ -1,15 +1,15 @@
-//! Members that go by none of tribunal's names: what each is found to mean, once, and those that nobody understands.
+//! Members whose names are not tribunal's own. The meaning of each is looked up once, and unknown members are counted.
 
 use super::{Member, is_remark};
 
-/// What a member is that goes by none of tribunal's names.
+/// The meaning of a member whose name is not tribunal's own.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Means {
     /// A member, under another name.
     Member(Member),
     /// A remark.
     Remark,
-    /// Nobody knows: the row of its name.
+    /// An unknown member, with the row of its name.
     Nothing(u32),
 }
 
@@ -41,12 +41,12 @@ impl Called {
     }
 }
 
-/// Members that nobody understands: the name of each, and on how many lines it stood.
+/// Unknown members: the name of each, and on how many lines it appeared.
 #[derive(Clone, Default, Debug)]
 pub(crate) struct Strangers(Vec<(Box<str>, u64)>);
 
 impl Strangers {
-    /// Counts a member on so many more lines.
+    /// Counts a member on this many more lines.
     #[cold]
     pub(crate) fn note(&mut self, name: &str, lines: u64) {
         match self.0.iter_mut().find(|(known, _)| **known == *name) {
@@ -55,12 +55,12 @@ impl Strangers {
         }
     }
 
-    /// Counts what was counted elsewhere.
+    /// Adds the counts of `other`.
     pub(crate) fn absorb(&mut self, other: &Self) {
         other.0.iter().for_each(|(name, lines)| self.note(name, *lines));
     }
 
-    /// What a reader of the verdict should know of them.
+    /// A note about them for the reader of the verdict.
     pub(crate) fn into_note(self) -> Option<String> {
         let shown: Vec<_> = self
             .0
@@ -80,5 +80,5 @@ impl Strangers {
     }
 }
 
-/// So many strangers are named.
+/// At most this many unknown members are named.
 const SHOWN: usize = 8;

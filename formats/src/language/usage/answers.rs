@@ -1,4 +1,4 @@
-//! What calls answered, held to what their functions may answer.
+//! Checks the answers of calls against what their functions may answer.
 //!
 //! | answer | of | is |
 //! | --- | --- | --- |
@@ -16,7 +16,7 @@ pub(super) mod words;
 
 pub(super) use words::yes_or_no;
 
-/// Whether a text says what became of a call.
+/// Whether a text describes the outcome of a call.
 pub(super) fn tells_of(text: &str) -> bool {
     tells(text).is_some()
 }
@@ -31,7 +31,7 @@ use tribunal_checker::history::{Datum, Function, Outcome};
 use tribunal_checker::spec::{Answer, SpecKind, answers};
 use words::{Tells, status, tells};
 
-/// Holds all answers to their functions.
+/// Checks all answers against their functions.
 pub(super) fn settle(
     rows: &mut [Told],
     ops: &[Op],
@@ -53,7 +53,7 @@ pub(super) fn settle(
         let all = by_name.get(&name).unwrap_or(&nothing);
         let refused = told.refused;
         one(rows, *op, verb, all, &known, &mut told);
-        // What a bounded queue refuses tells that it was full.
+        // A refusal by a bounded queue shows that it was full.
         if is_bounded && told.refused > refused {
             told.refused = refused;
             rows[answer_place(*op)].set(Member::Ok, Datum::Bool(false));
@@ -71,7 +71,7 @@ pub(super) fn outcome(rows: &mut [Told], op: Op, outcome: Outcome) {
     rows[at].set(if is_event { Member::Type } else { Member::Outcome }, Datum::text(outcome.name()));
 }
 
-/// Makes an operation another one: a value that the call has, one that the answer has, and its yes or no.
+/// Turns an operation into another one, with a value for the call, a value for the answer, and its yes or no.
 fn become_one(
     rows: &mut [Told],
     op: Op,
@@ -100,7 +100,7 @@ fn become_one(
     }
 }
 
-/// Holds one answer to its function.
+/// Checks one answer against its function.
 fn one(rows: &mut [Told], op: Op, verb: Verb, all: &Answered, known: &BTreeSet<Datum>, notes: &mut Notes) {
     let (function, at) = (verb.function(), answer_place(op));
     let may = |answer| answers(function).contains(&answer) && verb != Verb::Drain;
@@ -172,7 +172,7 @@ fn one(rows: &mut [Told], op: Op, verb: Verb, all: &Answered, known: &BTreeSet<D
     hold(rows, op, verb, answered, all, notes);
 }
 
-/// An answer that is known to be one.
+/// Interprets a reply that is known to be an answer.
 fn hold(rows: &mut [Told], op: Op, verb: Verb, answered: Reply, all: &Answered, notes: &mut Notes) {
     let (function, at) = (verb.function(), answer_place(op));
     let may = |answer| answers(function).contains(&answer);
@@ -227,7 +227,7 @@ fn hold(rows: &mut [Told], op: Op, verb: Verb, answered: Reply, all: &Answered, 
         return;
     }
     match answered {
-        // What was there before, or nothing.
+        // The previous value, or nothing.
         answered if may(Answer::Before) => {
             let before = match answered {
                 Reply::Value(value) if verb == Verb::Delete && bit(&value).is_some() => {
@@ -271,7 +271,7 @@ fn hold(rows: &mut [Told], op: Op, verb: Verb, answered: Reply, all: &Answered, 
         }
         Reply::Tells(Tells::Nothing) if may(Answer::Found) => {
             rows[at].leave_out(Member::Result);
-            // Java's `putIfAbsent` answers nothing where it wrote.
+            // Java's `putIfAbsent` returns nothing if it wrote.
             if verb == Verb::PutIfAbsent && all.known {
                 rows[at].set(Member::Ok, Datum::Bool(true));
             } else if has_swap && all.known {
@@ -281,7 +281,7 @@ fn hold(rows: &mut [Told], op: Op, verb: Verb, answered: Reply, all: &Answered, 
         Reply::Tells(Tells::Nothing)
             if function == Function::Acquire && rows[at].get(Member::Result).is_some() && all.strange =>
         {
-            // Redis' SET NX answers nothing where another one has the lock.
+            // Redis' SET NX returns nothing if another client has the lock.
             rows[at].leave_out(Member::Result);
             rows[at].set(Member::Ok, Datum::Bool(false));
         }
@@ -306,7 +306,7 @@ pub(crate) fn is_error(name: &str) -> bool {
     )
 }
 
-/// Some clients answer with texts where numbers were written: where all do, these are the numbers.
+/// Some clients answer with texts although numbers were written. If all answers are like that, they are read as numbers.
 fn same_numbers(rows: &mut [Told], ops: &[Op], known: &BTreeSet<Datum>, notes: &mut Vec<String>) {
     if known.is_empty()
         || !known.iter().all(|value| matches!(value, Datum::Int(_) | Datum::Float(_) | Datum::Null))
@@ -338,7 +338,7 @@ fn same_numbers(rows: &mut [Told], ops: &[Op], known: &BTreeSet<Datum>, notes: &
     notes.push("numbers were written and texts of them were read: these count as the same".into());
 }
 
-/// The first member that says yes or no of a call that may be refused, and is none of the answers known.
+/// Fails at the first member that says yes or no about a call that may be refused, and is not a known answer.
 fn unanswered(rows: &[Told], ops: &[Op]) -> Result<(), (u64, String, String)> {
     for op in ops {
         let (call, Some(answer)) = (&rows[op.call], op.answer) else { continue };

@@ -1,11 +1,11 @@
-//! What only the answer says of a call: some harnesses write down everything when the answer comes.
+//! Information about a call that only its answer has. Some harnesses record everything when the answer comes.
 
 use super::answers::tells_of;
 use super::{Op, Told};
 use crate::names::{Member, Verb};
 use tribunal_checker::history::{Datum, Function};
 
-/// Gives calls what their answers say of them.
+/// Completes calls with the information in their answers.
 pub(super) fn complete(rows: &mut [Told], ops: &[Op]) {
     for &Op { call, answer } in ops {
         let Some(answer) = answer.filter(|&answer| answer != call) else { continue };

@@ -1,11 +1,11 @@
-//! Who called, where the lines do not say it, or not all of them.
+//! Finds the clients if some or all lines do not name one.
 
 use super::Told;
 use crate::names::{Member, Verb};
 use std::collections::BTreeMap;
 use tribunal_checker::history::{Datum, Outcome};
 
-/// Finds the clients of operations that name none, and makes marks of what no client did.
+/// Finds the clients of operations that name none, and turns events without a client into marks.
 pub(super) fn settle(rows: &mut [Told], may_be_nameless: bool, notes: &mut Vec<String>) {
     marks(rows);
     if !may_be_nameless {
@@ -18,7 +18,7 @@ pub(super) fn settle(rows: &mut [Told], may_be_nameless: bool, notes: &mut Vec<S
         let (Some(start), Some(end)) = (row.some(Member::Start), row.some(Member::End)) else { return };
         by_client.entry(row.some(Member::Process)).or_default().push((start, end));
     }
-    // One number for all is what a harness writes that never sets it.
+    // A harness that never sets the client writes the same number on all lines.
     let Some((client, times)) = by_client.first_key_value().filter(|_| by_client.len() == 1) else { return };
     let mut times = times.clone();
     times.sort_unstable();
@@ -32,7 +32,7 @@ pub(super) fn settle(rows: &mut [Told], may_be_nameless: bool, notes: &mut Vec<S
     notes.push("no line says which client called: each operation is one of its own".into());
 }
 
-/// What happened without a client, such as the phases of a test, is a remark.
+/// An event without a client, such as a phase of a test, is a remark.
 fn marks(rows: &mut [Told]) {
     for row in rows.iter_mut().filter(|row| row.get(Member::Process).is_none()) {
         let is_mark = row.event() == Some(Some(Outcome::Info))

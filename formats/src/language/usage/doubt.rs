@@ -1,4 +1,4 @@
-//! Whether a history that was read line by line could tell more as a whole.
+//! Whether a history that was read line by line could reveal more if it were read as a whole.
 
 use crate::error::{ErrorKind, FormatError};
 use rustc_hash::FxHashSet;
@@ -44,10 +44,10 @@ const NOTHING: &[&str] = &[
     "(nil)",
 ];
 
-/// So many operations show what the others of a register are.
+/// This many operations of a register are a sample for the rest.
 const FIRST: usize = 1 << 14;
 
-/// Whether a history, or its error, could be another one if its words were taken together.
+/// Whether a history, or its error, could change if its words were interpreted together.
 pub(crate) fn could_tell_more(history: &Result<History, FormatError>) -> bool {
     match history {
         Err(error) => matches!(error.kind, ErrorKind::Content | ErrorKind::History(_)),
@@ -64,7 +64,8 @@ pub(crate) fn could_tell_more(history: &Result<History, FormatError>) -> bool {
     }
 }
 
-/// Whether somebody was returned a word for nothing: of a register among its first operations, for there most come back with a value.
+/// Whether a call returned a word that means "nothing". For a register only the first operations are examined, because most of
+/// its calls return a value.
 fn says_nothing(history: &History) -> bool {
     let values = history.values();
     let object = Datum::map(vec![("type".into(), Datum::text("nil"))]);
@@ -76,7 +77,7 @@ fn says_nothing(history: &History) -> bool {
     history.ops().take(limit).any(|op| history.micros(op).len() == 1 && says(op))
 }
 
-/// Whether elements are added and removed, and nobody was told anything: it may be a queue.
+/// Whether elements are added and removed, and no call returned anything. It may then be a queue.
 fn is_of_elements(history: &History) -> bool {
     let unanswered = |op: OpId| {
         matches!(history.function(op), Function::Add | Function::Remove) && history.answer(op).is_none()

@@ -1,4 +1,4 @@
-//! Which container functions are of: `put` and `take` are of a queue, `put` and `get` of a store.
+//! Finds the container that functions belong to: `put` and `take` belong to a queue, `put` and `get` to a store.
 
 use super::{Op, Told};
 use crate::names::{Member, Verb};
@@ -6,13 +6,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use tribunal_checker::history::{Datum, Function};
 use tribunal_checker::spec::{Concern, Scope, SpecKind, concerns};
 
-/// What puts something into a queue, where something else takes it out.
+/// Functions that put a value into a queue, if another function takes it out.
 const IN: &[&str] = &[
     "enqueue", "enq", "offer", "send", "publish", "produce", "emit", "submit", "put", "push", "add",
     "append", "insert", "write", "addlast", "pushback", "post",
 ];
 
-/// What takes out of a queue, and of nothing else.
+/// Functions that take a value out of a queue, and out of no other container.
 const OUT: &[&str] = &[
     "dequeue",
     "deq",
@@ -75,7 +75,7 @@ pub(super) fn plain(name: &str) -> String {
     name.chars().filter(|c| !matches!(c, '_' | '-' | ' ' | ':' | '.')).flat_map(char::to_lowercase).collect()
 }
 
-/// Whether a function says by its name that it gives back what was there.
+/// Whether the name of a function says that it returns the previous value.
 pub(super) fn gives_back(name: &str) -> bool {
     let name = plain(name);
     ["get", "swap", "exchange", "xchg", "fetch"].iter().any(|word| name.contains(word))
@@ -102,7 +102,7 @@ pub(super) fn settle(rows: &mut [Told], ops: &[Op], spec: Option<&str>, notes: &
 
 /// Whether these functions are left to the data types of [`SpecKind::ALL`].
 pub(super) fn have_a_type(names: &BTreeSet<String>, spec: Option<&str>) -> bool {
-    // Tribunal's own names mean what they say, even where they are of two types: that stays an error.
+    // Tribunal's own names keep their meaning. If they belong to two types, that stays an error.
     if names.iter().all(|name| Function::from_name(name).is_some_and(|function| function != Function::Expire))
     {
         return true;
@@ -126,7 +126,7 @@ pub(super) fn have_a_type(names: &BTreeSet<String>, spec: Option<&str>) -> bool 
     SpecKind::ALL.iter().any(|&kind| kind.scope() != Scope::Lock && names.iter().all(|name| has(kind, name)))
 }
 
-/// What functions mean that are not, or not only, what their names say.
+/// The meanings of functions whose names are misleading or ambiguous.
 fn meanings(
     names: &BTreeSet<String>,
     spec: Option<&str>,
@@ -138,7 +138,7 @@ fn meanings(
     let sides = |puts: bool| -> BTreeSet<bool> {
         let usual = |names: &[&str]| names.iter().any(|name| has(name));
         let mut sides: BTreeSet<bool> = ends.iter().filter(|end| end.1 == puts).map(|end| end.2).collect();
-        // By themselves both work on the right; `shift` takes from the left.
+        // By default both work on the right. `shift` takes from the left.
         if puts && usual(&["push"]) || !puts && usual(&["pop"]) {
             sides.insert(false);
         }
@@ -163,13 +163,13 @@ fn meanings(
         }
         return meant;
     }
-    // Inserts and polls by themselves are of a priority queue.
+    // Inserts and polls without other functions belong to a priority queue.
     let is_by_priority = has("insert") && has("poll") && names.len() == 2
         || spec.is_some_and(|spec| spec.starts_with("priority"));
     let takes_out = OUT.iter().any(|name| has(name) && !(is_by_priority && *name == "poll"));
-    // Of a set somebody would have asked what is in it.
+    // If it were a set, some call would have asked for its content.
     let added = names.len() == 2 && has("add") && has("remove") && !answered() && spec != Some("set");
-    // Beside functions of other types each means what it says.
+    // Next to functions of other types, each name keeps its usual meaning.
     let is_of_queue = |name: &String| {
         let name = &**name;
         IN.contains(&name) || OUT.contains(&name) || ["remove", "pop", "get", "ack", "drain"].contains(&name)
@@ -200,7 +200,7 @@ fn meanings(
         }
         meant.insert(name.into(), to);
     }
-    // A store's insert writes where nothing is.
+    // A store's insert writes only if the key has no value.
     let is_store = ["read", "get", "select", "write", "put", "update", "upsert", "delete", "set"]
         .iter()
         .any(|name| has(name));

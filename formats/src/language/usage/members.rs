@@ -1,4 +1,4 @@
-//! Members under names of their own: times in any unit, what tells objects apart, and the yes or no of an answer.
+//! Members with other names: times in any unit, members that identify objects, and the yes or no of an answer.
 
 mod words;
 
@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use tribunal_checker::history::{Datum, Function};
 use words::{Word, word};
 
-/// Whether a name that is none of a member's may mean something where the whole history is known.
+/// Whether a name that is not a member's name may get a meaning from the whole history.
 #[cold]
 pub(crate) fn is_word(name: &str) -> bool {
     word(name).is_some_and(|word| !matches!(word, Word::Lasts(_)))
@@ -17,7 +17,7 @@ pub(crate) fn is_word(name: &str) -> bool {
 
 /// Gives members tribunal's names. Those named in `arguments` are arguments of the user's data type, and stay as they are.
 pub(super) fn settle(rows: &mut [Told], arguments: &[&str], notes: &mut Vec<String>) {
-    // Without a commit, `start_ts` is a word for a time; so is a `clock` that is no vector.
+    // Without a commit, `start_ts` is a word for a time. So is a `clock` that is not a vector.
     let has_commits = rows.iter().any(|row| row.get(Member::CommitTs).is_some());
     for said in rows.iter_mut().flat_map(|row| &mut row.said) {
         let is_vector = matches!(said.value, Datum::Map(_));
@@ -46,7 +46,7 @@ pub(super) fn settle(rows: &mut [Told], arguments: &[&str], notes: &mut Vec<Stri
     from_zero(rows, notes);
 }
 
-/// Takes a column for the times of events, or of operations.
+/// Uses a column as the times of events, or of operations.
 fn clock(rows: &mut [Told], name: &str, member: Member) {
     let operations = || rows.iter().filter(|row| row.is_operation());
     let events = operations().any(|row| row.get(Member::Type).is_some());
@@ -71,7 +71,7 @@ fn clock(rows: &mut [Told], name: &str, member: Member) {
     }
 }
 
-/// Takes a column for the yes or no of functions that have one.
+/// Uses a column as the yes or no of functions that have one.
 fn done(rows: &mut [Told], name: &str, yes: bool) {
     for row in rows.iter_mut().filter(|row| row.get(Member::Ok).is_none()) {
         let Some(said) = row.said.iter_mut().find(|said| *said.name == *name) else { continue };
@@ -82,7 +82,7 @@ fn done(rows: &mut [Told], name: &str, yes: bool) {
     }
 }
 
-/// Takes a column for what calls that change something found; `found` itself may only say whether there was anything.
+/// Uses a column as the value that modifying calls found. `found` itself may only say whether there was a value.
 fn found(rows: &mut [Told], name: &str) {
     for row in rows.iter_mut().filter(|row| row.get(Member::Result).is_none()) {
         let Some(at) = row.said.iter().position(|said| *said.name == *name) else { continue };
@@ -97,19 +97,19 @@ fn found(rows: &mut [Told], name: &str) {
     }
 }
 
-/// What a member says by its own name.
+/// The value of the member with this original name.
 fn value(row: &Told, name: &str) -> Option<Datum> {
     row.said.iter().find(|said| *said.name == *name).map(|said| said.value.clone())
 }
 
-/// Makes what tells objects apart a part of their key.
+/// Makes the members that identify an object a part of its key.
 fn tell_objects_apart(rows: &mut [Told], names: &[Box<str>], notes: &mut Vec<String>) {
     let varies = |name: &&str| {
         let mut functions: BTreeMap<Option<Datum>, BTreeSet<Option<&str>>> = BTreeMap::new();
         for row in rows.iter().filter(|row| row.is_operation()) {
             functions.entry(value(row, name)).or_default().insert(row.function());
         }
-        // What goes with the function tells functions apart, not objects.
+        // A member that depends on the function identifies functions, not objects.
         functions.len() > 1 && functions.values().any(|functions| functions.len() > 1)
     };
     let names: Vec<&str> = names.iter().map(|name| &**name).filter(varies).collect();
@@ -175,7 +175,7 @@ fn end(rows: &mut [Told], name: &str, unit: Option<i64>, notes: &mut Vec<String>
     notes.push(format!("operations ended \"{name}\" after their start; times are in nanoseconds"));
 }
 
-/// Clocks may count from anywhere: Java's `nanoTime` from below zero.
+/// Clocks may start anywhere. Java's `nanoTime` may be negative.
 fn from_zero(rows: &mut [Told], notes: &mut Vec<String>) {
     const TIMES: [Member; 3] = [Member::Start, Member::End, Member::Time];
     let times = rows.iter().flat_map(|row| TIMES.iter().filter_map(|&member| row.get(member)));

@@ -1,7 +1,8 @@
-//! Histories of the data types whose calls go by name, in people's own words.
+//! Histories, in people's own words, of the data types whose calls are identified by name.
 //!
-//! Such a type is taken where the history names it, or where no other type has the history's functions. Each word then stands for the
-//! first call of the type that fits all its arguments and answers: a `put` that tells old values is a `get-and-set`.
+//! Such a type is chosen if the history names it, or if no other type has the history's functions. Each word then stands for the
+//! first call of the type that fits all its arguments and answers. For example, a `put` that returns old values is a
+//! `get-and-set`.
 //!
 //! | file | job |
 //! | --- | --- |
@@ -32,13 +33,14 @@ use tribunal_checker::spec::SpecKind;
 use tribunal_checker::spec::named::Call;
 use types::Type;
 
-/// A line, what stands there, and what should.
+/// A line number, what was found there, and what was expected.
 pub(crate) type Wrong = (u64, String, String);
 
-/// Puts the history into tribunal's words if it is of such a type, and tells the type's name. `own` are the user's types that it may be of.
+/// Translates the history to tribunal's words if it is of such a type, and returns the type's name. `own` are the candidates
+/// among the user's types.
 ///
 /// # Errors
-/// If it is of such a type and an operation fits no call, or if it may be of two.
+/// If it is of such a type and an operation fits no call, or if it fits two types.
 pub(super) fn settle(
     rows: &mut [Told],
     ops: &[Op],
@@ -89,7 +91,7 @@ pub(super) fn settle(
     for ((heard, call), op) in heard.iter().zip(calls).zip(&ops) {
         let (argument, result) = fit::arguments(kind.definition, call.0, heard)?;
         let (outcome, result) = fit::answer(call, heard, result)?;
-        // Without its answer a look tells nothing, and its arguments could be taken for one.
+        // A read without its answer gives no information, and its arguments could be mistaken for an answer.
         let is_empty = call.0.looks() && result.is_none() && call.0.takes(&Datum::Null);
         heard.write(rows, *op, call.0, if is_empty { Datum::Null } else { argument }, outcome, result);
         renamed.insert((heard.word, call.0.name));
@@ -109,7 +111,8 @@ pub(super) fn settle(
 /// A call, and whether all its recorded answers are null because it returns nothing.
 type Reading = (&'static Call, bool);
 
-/// The one type that fits, with the call of each operation. Of types that read all alike the first is the plainest, if they are built in.
+/// The one type that fits, with the call of each operation. If several built-in types read everything alike, the first is the
+/// simplest.
 fn choose<'a>(
     kinds: &[Type<'a>],
     heard: &[Heard<'_>],

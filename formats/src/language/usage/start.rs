@@ -14,7 +14,7 @@ pub(super) fn complete(rows: &mut Vec<Told>, notes: &mut Vec<String>) -> bool {
             Some(None) => {
                 open.insert(process);
             }
-            // What only says that something happened is nobody's answer.
+            // An event that only says that something happened is not the answer to a call.
             Some(Some(outcome)) => {
                 let has_call = open.remove(&process) || known.contains(&process);
                 missing.extend(
@@ -68,7 +68,7 @@ pub(super) fn complete(rows: &mut Vec<Told>, notes: &mut Vec<String>) -> bool {
     true
 }
 
-/// Lists may stand the newest first: then the first event is an answer, and younger than the last.
+/// A list may have the newest event first. The first event is then an answer, and is newer than the last.
 pub(super) fn newest_last(rows: &mut [Told], notes: &mut Vec<String>) {
     let events = || rows.iter().filter(|row| row.get(Member::Type).is_some());
     let place = |row: &Told| match row.get(Member::Index).or(row.get(Member::Time)) {
@@ -87,7 +87,8 @@ pub(super) fn newest_last(rows: &mut [Told], notes: &mut Vec<String>) {
     }
 }
 
-/// Whether values are pairs with a key, as Jepsen's independent keys are: calls of reads have nothing else to say.
+/// Whether values are pairs with a key, as Jepsen's independent keys are. Calls of reads show this, because they have no other
+/// argument.
 fn is_keyed(rows: &[Told]) -> bool {
     rows.iter().any(|row| {
         row.event() == Some(None)
@@ -106,13 +107,13 @@ fn on_key(row: &Told, is_keyed: bool) -> Option<(Datum, Datum)> {
     }
 }
 
-/// What keys held before the first line: what their first reads returned, where nobody can have written that by then. Another value that
-/// nobody wrote comes from a call that is not shown, so whoever read it is not judged.
+/// The values of keys before the first line. This is the result of a key's first read, if no operation can have written it by
+/// then. Any other value that no operation wrote comes from a call that is not shown, so reads of it are not checked.
 pub(super) fn held(rows: &mut [Told], ops: &[Op]) -> Vec<(Datum, Datum)> {
     let mut ends: Vec<(usize, Op)> = ops.iter().filter_map(|op| Some((op.answer?, *op))).collect();
     ends.sort_by_key(|end| end.0);
     let (mut held, mut strange, is_keyed) = (BTreeMap::new(), Vec::new(), is_keyed(rows));
-    // What accounts hold at first is found with their transfers.
+    // The initial balances of accounts are found with their transfers.
     if rows.iter().any(|row| row.function() == Some("transfer")) {
         return Vec::new();
     }
@@ -138,7 +139,7 @@ pub(super) fn held(rows: &mut [Told], ops: &[Op]) -> Vec<(Datum, Datum)> {
     held.into_iter().filter(|(_, value)| *value != Datum::Null).collect()
 }
 
-/// Tells a history what its keys held at first; those that no operation names are left out.
+/// Sets the initial values of a history's keys. Keys that no operation names are left out.
 pub(crate) fn begin(builder: &mut HistoryBuilder, held: Vec<(Datum, Datum)>) {
     for (key, value) in held {
         let key = builder.datum(&key);
@@ -149,7 +150,7 @@ pub(crate) fn begin(builder: &mut HistoryBuilder, held: Vec<(Datum, Datum)>) {
     }
 }
 
-/// Whether a value is another one, or a list with it.
+/// Whether `put` is `value`, or a list that contains it.
 fn mentions(put: &Datum, value: &Datum) -> bool {
     put == value || matches!(put, Datum::List(parts) if parts.contains(value))
 }

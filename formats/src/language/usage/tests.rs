@@ -1,4 +1,5 @@
-//! What calls answer in the usual ways, on one line and as a call and its answer, against the same in tribunal's words.
+//! Compares the usual forms of answers with the same operations in tribunal's words, both on one line and as a call and its
+//! answer.
 
 use crate::{Format, ReadOptions, Recording, read_bytes, write};
 
@@ -49,7 +50,7 @@ fn told(operations: &[&str], events: bool) -> String {
 const WROTE: &str = r#""f":"write","value":3"#;
 const PUT: &str = r#""f":"enqueue","value":3"#;
 
-/// What was recorded before, how a call was told, and what that means.
+/// The operations before, the call as it was recorded, and what it means.
 const USUAL: &[(&str, &str, &str)] = &[
     // What was there before.
     (WROTE, r#""f":"write","value":4,"result":3"#, r#""f":"cas","value":[3,4],"ok":true"#),

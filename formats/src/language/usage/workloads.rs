@@ -13,7 +13,7 @@ use crate::names::Member;
 use std::collections::{BTreeMap, BTreeSet};
 use tribunal_checker::history::{Datum, Outcome};
 
-/// Gives the functions of such workloads the names that they have elsewhere; and what keys hold at first, if they say it.
+/// Gives the functions of such workloads their usual names. Returns the initial values of keys, if the workload has them.
 pub(super) fn settle(rows: &mut Vec<Told>, notes: &mut Vec<String>) -> Vec<(Datum, Datum)> {
     drains(rows);
     let mut begun_with = Vec::new();
@@ -37,7 +37,7 @@ pub(super) fn settle(rows: &mut Vec<Told>, notes: &mut Vec<String>) -> Vec<(Datu
 /// The name of the mark that a read is final.
 pub(crate) const FINAL: &str = "final?";
 
-/// Where reads are marked as final, no other one is: a client that timed out before them has none.
+/// If some reads are marked as final, no other read is final. A client that timed out before them has no final read.
 fn finals(rows: &mut Vec<Told>) {
     let is_marked =
         |row: &Told| row.said.iter().any(|said| *said.name == *FINAL && said.value == Datum::Bool(true));
@@ -92,12 +92,12 @@ fn balances(rows: &mut [Told]) {
     }
 }
 
-/// Reads that return lists of what was written, one by one, are of a set.
+/// Reads that return lists of values that were written one by one belong to a set.
 fn elements(rows: &mut [Told], names: &BTreeSet<String>, notes: &mut Vec<String>) {
     if !names.contains("write") || names.iter().any(|name| !matches!(&**name, "write" | "read")) {
         return;
     }
-    // With independent keys both stand in a pair.
+    // With independent keys, both are inside a pair.
     let pair = |value: &Datum| match value {
         Datum::List(two) if two.len() == 2 => Some((two[0].clone(), two[1].clone())),
         _ => None,

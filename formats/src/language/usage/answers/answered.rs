@@ -11,20 +11,20 @@ use tribunal_checker::spec::{Answer, answers};
 /// All answers of the functions of one name.
 #[derive(Default, Debug)]
 pub(super) struct Answered {
-    /// Some are values that somebody had put there, and not the call's own.
+    /// Some are values that were written before, and not the call's own value.
     pub(super) known: bool,
-    /// Some are values that nobody had put there.
+    /// Some are values that were never written.
     pub(super) strange: bool,
     /// Some are neither 0 nor 1.
     various: bool,
-    /// Some of its calls put there what is neither 0 nor 1.
+    /// Some of its calls write a value that is neither 0 nor 1.
     puts_various: bool,
     gives_back: bool,
 }
 
 impl Answered {
-    /// A 1 for every call, whatever it put there, counts rows: it is no value, even where somebody wrote a 1. Unless the function is one
-    /// that gives back what was there.
+    /// If every call answers 1, whatever it wrote, the 1 is a row count. It is not a value, even if some call wrote a 1. The
+    /// exception is a function that returns the previous value.
     fn settle(&mut self) {
         self.known &= self.gives_back || self.various || !self.puts_various;
     }
@@ -63,7 +63,7 @@ pub(super) fn answered(rows: &[Told], ops: &[Op], known: &BTreeSet<Datum>) -> BT
     by_name
 }
 
-/// What somebody put anywhere.
+/// All values that were written anywhere.
 pub(super) fn put_there(rows: &[Told], ops: &[Op]) -> BTreeSet<Datum> {
     let mut known = BTreeSet::new();
     for op in ops {

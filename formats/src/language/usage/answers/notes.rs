@@ -1,15 +1,15 @@
-//! What a reader should know of answers.
+//! Notes about answers for the user.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Counts what a reader should know.
+/// Counts for the notes.
 #[derive(Default)]
 pub(super) struct Notes {
     pub(super) before: u64,
     pub(super) refused: u64,
     pub(super) ignored: BTreeMap<String, u64>,
     pub(super) lost: u64,
-    /// Texts in the place of a value that say that there was none.
+    /// Texts that appear instead of a value and say that there was none.
     pub(super) nothing: BTreeSet<String>,
 }
 

@@ -1,4 +1,4 @@
-//! What a call answered, wherever that stands.
+//! Finds the answer of a call, in whichever member it is.
 
 use super::super::{Op, Told};
 use super::words::{Tells, tells, yes_or_no};
@@ -12,7 +12,7 @@ pub(super) enum Reply {
     Tells(Tells),
 }
 
-/// What a call answered, if it said anything beside that it has happened.
+/// The answer of a call, if it says more than that the call happened.
 pub(super) fn reply(rows: &[Told], op: Op, known: &BTreeSet<Datum>) -> Option<Reply> {
     let (call, answer) = (&rows[op.call], &rows[op.answer?]);
     let verb = call.function().and_then(Verb::called)?;
@@ -40,7 +40,7 @@ pub(super) fn answer_place(op: Op) -> usize {
     op.answer.unwrap_or(op.call)
 }
 
-/// What a value says: one that somebody had put there is that value, whatever it looks like.
+/// Interprets a value. A value that was written before is that value, whatever it looks like.
 fn open(value: &Datum, known: &BTreeSet<Datum>) -> Reply {
     if known.contains(value) {
         return Reply::Value(value.clone());
@@ -53,7 +53,7 @@ fn open(value: &Datum, known: &BTreeSet<Datum>) -> Reply {
     }
 }
 
-/// What an object of an answer says, as clients of databases return it.
+/// Interprets an object in an answer, as database clients return it.
 fn object(members: &[(Box<str>, Datum)], known: &BTreeSet<Datum>) -> Option<Reply> {
     let member = |names: &[&str]| {
         let is = |name: &str| names.contains(&&*name.trim_start_matches('_').to_lowercase());

@@ -10,7 +10,7 @@ pub(in crate::language::usage) enum Tells {
     Nothing,
     /// It was refused.
     No,
-    /// Nobody knows.
+    /// The outcome is unknown.
     Lost,
 }
 

@@ -1,15 +1,15 @@
-//! What names mean that are none of a member's.
+//! The meanings of names that are not a member's name.
 
 use crate::names::Member;
 
-/// What a name means that is none of a member's.
+/// The meaning of a name that is not a member's name.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Word {
     /// A time, and how many nanoseconds its unit has, if the name says so.
     Clock(Member, Option<i64>),
-    /// How long it took, likewise.
+    /// A duration, with the nanoseconds of its unit if the name says so.
     Lasts(Option<i64>),
-    /// What tells objects apart.
+    /// Something that identifies an object.
     Object,
     /// Whether it was done, or with `false` whether it was refused.
     Done(bool),
@@ -43,7 +43,7 @@ const UNITS: [(&str, i64); 22] = [
     ("epoch", 1_000_000_000),
 ];
 
-/// Words that say no more than that it is a time.
+/// Words that only say that a member is a time.
 const CLOCKS: &[&str] = &[
     "t",
     "at",
@@ -187,7 +187,7 @@ fn words(name: &str) -> Vec<String> {
     words
 }
 
-/// What a name means that is none of a member's.
+/// The meaning of a name that is not a member's name.
 pub(super) fn word(name: &str) -> Option<Word> {
     let words = words(name);
     let joined = words.concat();
@@ -215,7 +215,7 @@ pub(super) fn word(name: &str) -> Option<Word> {
         }
         [one] if LASTS.contains(one) => Some(Word::Lasts(unit)),
         ["response", "time"] => Some(Word::Lasts(unit)),
-        // Of `from` and `to` alone nobody knows that they are times.
+        // `from` and `to` alone do not show that they are times.
         [one] if (unit.is_some() || rest.len() > 1) && STARTS.contains(one) => {
             Some(Word::Clock(Member::Start, unit))
         }

@@ -8,7 +8,7 @@ use tribunal_checker::history::Datum;
 const BAD_VERSION: &[&str] =
     &["errversion", "badversion", "wrongversion", "versionmismatch", "versionconflict"];
 
-/// Other refusals that may stand anywhere in the text of an error.
+/// Other refusals that may appear anywhere in the text of an error.
 const REFUSED: &[&str] = &[
     "conditionalcheckfailed",
     "preconditionfailed",
@@ -65,7 +65,7 @@ pub(super) fn blames_version(said: &Datum) -> bool {
     matches!(said, Datum::Text(text) if text.len() > 8 && BAD_VERSION.contains(&&*bare(text)))
 }
 
-/// The same of an error, which may be a sentence.
+/// Whether an error, which may be a sentence, says that a version did not fit.
 pub(super) fn error_blames_version(said: &Datum) -> bool {
     *said == Datum::Int(CODES[0].0)
         || matches!(said, Datum::Text(text) if text.len() > 8 && mentions(text, BAD_VERSION))

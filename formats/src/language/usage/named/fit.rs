@@ -31,7 +31,7 @@ pub(super) fn arguments<'a>(
         match place(call, name) {
             Some(at) if given[at].is_none() => given[at] = Some(value),
             _ if *value == Datum::Null => {}
-            // An answer under the name of what it is.
+            // An answer in a member that is named after its content.
             None if result.is_none()
                 && matches!(
                     (call.returns, *name),
@@ -104,7 +104,7 @@ pub(super) fn arguments<'a>(
     ))
 }
 
-/// What became of the call, and its answer.
+/// The outcome of the call, and its answer.
 ///
 /// # Errors
 /// If the call has no such answer.
@@ -128,7 +128,7 @@ pub(super) fn answer(
     let is_refused = op.ok == Some(false) || result == Some(&Datum::Bool(false)) && !is_data;
     let reason = op.tells.or(said);
     match (op.outcome, reason) {
-        // A failure is an answer where its reason is one.
+        // A failure is an answer if its reason is an answer.
         (Outcome::Fail, Some(Tells::No | Tells::Nothing)) => {}
         (Outcome::Ok, Some(Tells::Lost)) => return Ok((Outcome::Info, None)),
         (Outcome::Ok, _) => {}

@@ -17,7 +17,7 @@ use tribunal_checker::spec::named::{Call, Definition};
 #[derive(Debug)]
 pub(super) struct Heard<'a> {
     pub(super) line: u64,
-    /// Its function, in small letters without joints.
+    /// Its function, in lower case and without separators.
     pub(super) word: &'a str,
     pub(super) key: Option<Datum>,
     pub(super) value: Option<Datum>,
@@ -26,7 +26,7 @@ pub(super) struct Heard<'a> {
     /// Such members of an answer that do not repeat those of its call.
     pub(super) answer_members: Vec<(&'static str, Datum)>,
     pub(super) has_until: bool,
-    /// Call and answer are one line, so `value` may be either's.
+    /// Call and answer are one line, so `value` may belong to either.
     pub(super) is_one_line: bool,
     pub(super) outcome: Outcome,
     pub(super) result: Option<Datum>,
@@ -35,7 +35,7 @@ pub(super) struct Heard<'a> {
     pub(super) ok: Option<bool>,
     /// What a status or an error says.
     pub(super) tells: Option<Tells>,
-    /// A status or an error says in so many words that a version did not fit.
+    /// A status or an error says explicitly that a version did not fit.
     pub(super) blames_version: bool,
     /// An error that was not understood, and that has made its outcome unknown.
     unclear: Option<Datum>,
@@ -60,14 +60,14 @@ pub(super) fn unclear(all: &[Heard<'_>]) -> Option<String> {
     ))
 }
 
-/// Whether the value of a line has the steps of a transaction, which may go by any name.
+/// Whether the value of a line has the steps of a transaction, which may have any name.
 pub(super) fn has_steps(row: &Told) -> bool {
     let is_step =
         |step: &Datum| matches!(step, Datum::List(parts) if matches!(&parts[..], [Datum::Text(_), _, _]));
     matches!(row.get(Member::Value), Some(Datum::List(steps)) if steps.iter().any(is_step))
 }
 
-/// All operations. `own` are the user's types that they may be of; without any, they are of a built-in one.
+/// All operations. `own` are the candidates among the user's types. If there are none, the type is built in.
 pub(super) fn all<'a>(
     rows: &[Told],
     ops: &[Op],
@@ -174,7 +174,7 @@ fn may_be_argument(said: &Said) -> bool {
     matches!(said.member, None | Some(Member::Old | Member::New | Member::Mode | Member::Version))
 }
 
-/// Finds the answers that are words and no values: nobody passed them to a call that has a value as its argument.
+/// Finds the answers that are words and not values, because they were never passed to a call that takes a value.
 fn mark_strange(all: &mut [Heard<'_>], types: &[&Definition]) {
     let mut passes = FxHashMap::default();
     let mut passed = FxHashSet::default();
@@ -233,7 +233,7 @@ impl Heard<'_> {
                     self.outcome = Outcome::Fail;
                 }
                 (_, Some(tells @ (Tells::No | Tells::Nothing))) => self.tells = Some(tells),
-                // An error that says no more leaves the outcome open.
+                // An unspecific error leaves the outcome unknown.
                 (named, tells) => {
                     self.tells = self.tells.or(Some(Tells::Lost));
                     self.unclear = (named.is_none() && tells.is_none()).then(|| said.clone());
@@ -264,7 +264,7 @@ impl Heard<'_> {
         }
     }
 
-    /// Lets the lines of the operation say the same in tribunal's words.
+    /// Rewrites the lines of the operation in tribunal's words.
     pub(super) fn write(
         &self,
         rows: &mut [Told],

@@ -54,7 +54,7 @@ pub(super) fn place(call: &Call, name: &str) -> Option<usize> {
         .position(|of| of.name == name || of.also.split_whitespace().any(|also| also == name))
 }
 
-/// Options that no call has. They change what a call means, so they are errors and no remarks.
+/// Options that no call has. They change what a call means, so they are errors and not remarks.
 const OPTIONS: &[&str] =
     &["reverse", "descending", "inclusive", "nx", "xx", "keepttl", "ifnonematch", "priority"];
 

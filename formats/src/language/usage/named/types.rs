@@ -12,7 +12,7 @@ use tribunal_checker::history::Datum;
 use tribunal_checker::spec::SpecKind;
 use tribunal_checker::spec::named::{Call, Definition, Returns};
 
-/// A data type whose calls go by name.
+/// A data type whose calls are identified by name.
 #[derive(Clone, Copy, Debug)]
 pub(in crate::language::usage) struct Type<'a> {
     /// What a header calls it.
@@ -30,7 +30,7 @@ impl Type<'_> {
         if self.definition.is_own { self.definition.description } else { self.name }
     }
 
-    /// Whether its answers have versions. Such a type is taken only where versions show it.
+    /// Whether its answers have versions. Such a type is chosen only if versions show it.
     pub(super) fn has_versions(&self) -> bool {
         self.definition.calls().any(|call| call.returns == Returns::Versioned)
     }
@@ -41,7 +41,7 @@ impl Type<'_> {
             && words.iter().all(|word| !self.calls(word, words).is_empty())
     }
 
-    /// The calls that a word may stand for, the one of that very name first.
+    /// The calls that a word may stand for. The call with exactly that name comes first.
     pub(super) fn calls(&self, word: &str, words: &BTreeSet<String>) -> Vec<&'static Call> {
         let mut calls: Vec<_> = match self.definition.meant(word, &|other| words.contains(other)) {
             Some(name) => self.definition.call(name).into_iter().collect(),
@@ -65,13 +65,14 @@ pub(super) fn is_client(row: &Told) -> bool {
     !matches!(row.get(Member::Process), Some(Datum::Text(name)) if **name == *"nemesis")
 }
 
-/// The functions of these calls, in small letters without joints.
+/// The functions of these calls, in lower case and without separators.
 pub(super) fn words<'a>(calls: impl Iterator<Item = &'a Told>) -> BTreeSet<String> {
     let spelled: FxHashSet<&str> = calls.map(|row| row.function().unwrap_or_default()).collect();
     spelled.into_iter().map(functions::plain).collect()
 }
 
-/// The user's types that the history may be of: the one that is named, or those that have all its functions where no plain type has.
+/// The candidates among the user's types: the named type, or the types that have all functions of the history if no plain type
+/// has them all.
 pub(in crate::language::usage) fn own_types<'a>(
     rows: &[Told],
     options: &'a ReadOptions,
@@ -108,7 +109,7 @@ pub(in crate::language::usage) fn near(rows: &[Told], options: &ReadOptions) -> 
     Some((row.line, format!("`{}`", row.function()?), expected))
 }
 
-/// An error about a function that no plain type has gives way to the one of the nearest type.
+/// Replaces an error about a function that no plain type has with the error of the nearest type.
 pub(crate) fn nearer(error: FormatError, near: Option<&Wrong>) -> FormatError {
     match near.filter(|_| error.expected.starts_with("a function")) {
         Some((line, found, expected)) => FormatError::new(&error.file, *line, 0, found, expected).of_call(),
@@ -120,7 +121,8 @@ fn is_call(row: &Told) -> bool {
     row.is_operation() && row.event().is_none_or(|answer| answer.is_none()) && is_client(row)
 }
 
-/// Lets the members that are arguments of these types mean nothing else, such as `id` or `account`. Gives their names.
+/// Reserves the members that are arguments of these types, such as `id` or `account`, so that they mean nothing else. Returns
+/// their names.
 ///
 /// # Errors
 /// If an argument has the name of a member that every history needs.

@@ -1,7 +1,7 @@
 //! Finds conditional writes, and which version a member is.
 //!
-//! On a read, `version` is the one that was there. On a write people use it for the expected one, or for the new one. The reads tell
-//! which: they show a value with the version that its write names, or with a later one.
+//! On a read, `version` is the version that was there. On a write, people use it for the expected version or for the new one. The
+//! reads decide which, because they show a value with the version that its write names, or with a later one.
 
 use super::super::answers::words::Tells;
 use super::super::answers::{is_error, yes_or_no};
@@ -83,11 +83,11 @@ fn unpack(op: &mut Heard<'_>) {
     }
 }
 
-/// If the history has conditional writes: gives each operation its `expected` member and its version, and tells the type. `is_sure`: the
-/// history is of such a type whatever its versions say.
+/// If the history has conditional writes, gives each operation its `expected` member and its version, and returns the type.
+/// `is_sure` means that the history is of such a type whatever its versions say.
 ///
 /// # Errors
-/// If nothing tells what the version of a write is.
+/// If nothing shows what the version of a write means.
 pub(super) fn settle(
     all: &mut [Heard<'_>],
     is_sure: bool,
