@@ -1,7 +1,7 @@
 //! Certificates as JSON objects.
 //!
-//! Operations stand in them as their ids, processes and keys as the names that the history's own file gives them. What is
-//! read here is only known to have the right shape: whether it is evidence of anything, the verifier says.
+//! Operations appear as their ids. Processes and keys have the names that the history's own file gives them. Reading only checks
+//! the shape of a certificate. The verifier decides whether it is valid evidence.
 
 mod error;
 mod read;

@@ -1,7 +1,7 @@
 //! Files of tables in columns: Apache Parquet and Apache Arrow.
 //!
-//! Their libraries take longer to build than all the rest, so they are a crate of their own, `tribunal-arrow`: a program that has
-//! it installs its reader, and every command reads these files from then on. The Python package does.
+//! Their libraries take longer to build than all the rest, so they are in a separate crate, `tribunal-arrow`. A program that uses
+//! this crate installs its reader, and then every command can read these files. The Python package does this.
 
 use crate::error::{ErrorKind, FormatError};
 use crate::format::{Format, ReadOptions};
@@ -11,12 +11,12 @@ use std::fmt::Display;
 use std::io::{self, Read};
 use std::sync::OnceLock;
 
-/// Reads the history that a file of such a format holds: its bytes, its name, how to read it.
+/// Reads the history in such a file. The arguments are its bytes, its name, its format and the options.
 pub type Reader = fn(&mut dyn Read, &str, Format, &ReadOptions) -> Result<Recording, FormatError>;
 
 static READER: OnceLock<Reader> = OnceLock::new();
 
-/// Gives this program a reader; the first one counts.
+/// Installs a reader for this program. Only the first call has an effect.
 pub fn install(reader: Reader) {
     _ = READER.set(reader);
 }
@@ -35,12 +35,12 @@ pub fn file_of(format: Format) -> &'static str {
     if format == Format::Parquet { "a file of Parquet" } else { "a file of Arrow" }
 }
 
-/// Whether a file that begins with these bytes is one of Parquet.
+/// Whether these bytes begin a Parquet file.
 pub(crate) fn is_parquet(head: &[u8]) -> bool {
     head.starts_with(b"PAR1")
 }
 
-/// Whether it is one of Arrow.
+/// Whether these bytes begin an Arrow file.
 pub(crate) fn is_arrow(head: &[u8]) -> bool {
     head.starts_with(b"ARROW1\0\0")
 }
@@ -61,7 +61,7 @@ pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -
     Ok(())
 }
 
-/// What was not consumed of an input, as it stands.
+/// The unconsumed rest of an input, unchanged.
 struct Rest<'i, 'r>(&'i mut Input<'r>);
 
 impl Read for Rest<'_, '_> {

@@ -1,7 +1,7 @@
-//! Which format an input is in: by its content, and by the name's extension only where the content fits several.
+//! Detects the format of an input by its content. The file extension is used only if the content fits several formats.
 //!
-//! A file that stands beside histories must not be taken for one, or a folder could not be read: so a format is told by what
-//! only histories have, the names of their members.
+//! Another file in a folder of histories must not be mistaken for a history, or the folder could not be read. So a format is
+//! recognized by something that only histories have: the names of their members.
 
 mod unknown;
 
@@ -19,7 +19,7 @@ use memchr::memmem;
 /// How much of the input is looked at.
 pub(crate) const HEAD: usize = 64 << 10;
 
-/// So many lines are looked at for one that shows what the others are.
+/// At most this many lines are searched for a line that shows the format.
 const LINES: usize = 200;
 
 /// Whether an input that begins with these bytes, and whose name has this extension, is in a format.
@@ -51,7 +51,7 @@ const TABLE: &[(Format, Test)] = &[
     (Format::Notation, is_notation),
 ];
 
-/// The format of an input; an empty one is in the native format: a history without operations.
+/// The format of an input. An empty input is a native history without operations.
 ///
 /// # Errors
 /// If the input cannot be read, or no format fits it.
@@ -68,7 +68,7 @@ pub(crate) fn detect(input: &mut Input<'_>, name: &str) -> Result<Format, Format
     fits.map(|&(format, _)| format).ok_or_else(|| unknown::error(name, extension, head))
 }
 
-/// What is left of the name's last extension but compression's; in lower case it must be to count.
+/// The last extension of a name, ignoring an extension for compression. It only counts in lower case.
 fn extension(name: &str) -> &str {
     let name = name.strip_suffix(".gz").or_else(|| name.strip_suffix(".zst")).unwrap_or(name);
     let file = name.rsplit(['/', '\\']).next().unwrap_or(name);
@@ -96,10 +96,10 @@ fn is_text(head: &[u8], fits: fn(&str) -> bool) -> bool {
     std::str::from_utf8(first_line(head)).is_ok_and(fits)
 }
 
-/// An operation line with the names that tribunal writes: most inputs, told at a glance.
+/// An operation line with the names that tribunal writes. This quick test covers most inputs.
 fn is_plain(head: &[u8], _: &str) -> bool {
     let line = first_line(head);
-    // What stands in an inner object is no member of the line.
+    // Members of an inner object are not members of the line.
     let members = line.get(1..).and_then(|rest| rest.split(|&byte| byte == b'{').next()).unwrap_or_default();
     line.starts_with(b"{\"")
         && has(members, "\"f\":")
@@ -163,7 +163,7 @@ fn first_event(head: &[u8]) -> Result<bool, Stop> {
     Ok(false)
 }
 
-/// The members of the first JSON object, as far as they are there.
+/// The members of the first JSON object, as far as the head contains them.
 fn first_members(head: &[u8]) -> Vec<Cell<'_>> {
     let body = head.strip_prefix(b"[").map_or(head, skip_blank);
     let whole =
@@ -208,7 +208,8 @@ fn is_jepsen_json(head: &[u8], extension: &str) -> bool {
     event && (has(line, "\"index\"") || has(head, "\"nemesis\"") || extension == "json")
 }
 
-/// JSON objects that are operations, events or headers. One of the first lines shows it: the one before may be torn.
+/// JSON objects that are operations, events or headers. Any of the first lines may show this, because an earlier line may be cut
+/// off.
 fn is_native(head: &[u8], _: &str) -> bool {
     let objects = matches!(head, [b'{' | b'[', ..]);
     (objects && is_line(&first_members(head)))
@@ -308,7 +309,7 @@ mod tests {
         }
     }
 
-    /// What a first script prints is told by its language, with what to write instead.
+    /// Objects that a simple script prints are recognized by their language, and the error says what to write instead.
     #[test]
     fn printed_objects_lead_on() {
         for (text, says) in [

@@ -1,9 +1,9 @@
-//! EDN, Clojure's data notation, read as the JSON values that histories are made of; and written.
+//! Reads and writes EDN, Clojure's data notation. It is read as the JSON values that histories are made of.
 //!
-//! EDN has more kinds of values than JSON. Keywords, symbols, characters and ratios become texts (`:not-held` is
-//! `"not-held"`), vectors and lists become lists, a set the sorted list of its elements, names in maps texts; a tag
-//! says nothing about a value (`#inst "1985"` is `"1985"`). The reader is recursive and makes a tree: scanners of
-//! histories come here only for values that are rare in them.
+//! EDN has more kinds of values than JSON. Keywords, symbols, characters and ratios become texts (`:not-held` is `"not-held"`).
+//! Vectors and lists become lists, a set becomes the sorted list of its elements, and names in maps become texts. A tag is
+//! ignored (`#inst "1985"` is `"1985"`). The reader is recursive and builds a tree, so the scanners of histories use it only for
+//! rare values.
 
 mod flat;
 mod lex;
@@ -18,7 +18,7 @@ impl Lexer<'_> {
     /// Reads the next form; `depth` collections are open around it.
     ///
     /// # Errors
-    /// If the form is malformed, too deep, or not all there.
+    /// If the form is malformed, too deep, or incomplete.
     pub(crate) fn datum(&mut self, depth: usize) -> Result<Datum, Stop> {
         match self.form()? {
             b'[' | b'(' => self.items(depth).map(Datum::List),

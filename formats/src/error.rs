@@ -1,5 +1,5 @@
-//! What went wrong, and where: every error of reading names file, line and column, what stood there, what was
-//! expected, and how to mend it.
+//! What went wrong, and where. Every read error names the file, line and column, what was found, what was expected, and how to
+//! fix it.
 
 use std::fmt;
 use std::io;
@@ -15,11 +15,11 @@ pub struct FormatError {
     pub line: u64,
     /// The 1-based column in bytes; 0 where the error concerns the whole line.
     pub column: u64,
-    /// What stood there, shortened.
+    /// The text that was found, shortened.
     pub found: String,
-    /// What should have stood there.
+    /// What was expected.
     pub expected: String,
-    /// How to mend it.
+    /// How to fix it.
     pub help: Option<String>,
     /// What kind of error it is.
     pub kind: ErrorKind,
@@ -64,19 +64,20 @@ impl FormatError {
         self
     }
 
-    /// The same error with advice on how to mend it.
+    /// The same error with advice on how to fix it.
     #[must_use]
     pub fn help(mut self, help: impl Into<String>) -> Self {
         self.help = Some(help.into());
         self
     }
 
-    /// The same error as one of a [call](ErrorKind::Call). That of a malformed history stays, because its kind holds its message.
+    /// Changes the kind to [call](ErrorKind::Call). The error of a malformed history keeps its kind, because the kind holds its
+    /// message.
     pub(crate) fn of_call(self) -> Self {
         if matches!(self.kind, ErrorKind::History(_)) { self } else { self.kind(ErrorKind::Call) }
     }
 
-    /// What the builder of histories refused; `line` is where the operation stood.
+    /// An error from the history builder. `line` is the line of the operation.
     #[must_use]
     pub fn history(file: &str, line: u64, error: HistoryError) -> Self {
         Self {
@@ -90,7 +91,7 @@ impl FormatError {
         }
     }
 
-    /// What the operating system, or a decompressor, reported.
+    /// An error from the operating system or a decompressor.
     #[must_use]
     pub fn io(file: &str, line: u64, error: &io::Error) -> Self {
         let kind = ErrorKind::Io(error.kind());
@@ -110,7 +111,7 @@ impl fmt::Display for FormatError {
         }
         match &self.kind {
             ErrorKind::History(error) => {
-                // The builder's messages name their line; it stands in front already.
+                // The builder's messages name their line, but the line is already in the prefix.
                 let message = error.to_string();
                 let prefix = format!("line {}: ", self.line);
                 write!(f, ": {}", message.strip_prefix(&prefix).unwrap_or(&message))?;
@@ -138,23 +139,23 @@ pub enum WriteError {
     /// The operating system refused the bytes.
     #[error(transparent)]
     Io(#[from] io::Error),
-    /// The format has no form for something that the history holds.
+    /// The format cannot express something in the history.
     #[error("{format} cannot hold this history: {why}; write jsonl instead")]
     Inexpressible {
         /// The format's name.
         format: &'static str,
-        /// What it has no form for.
+        /// What it cannot express.
         why: String,
     },
     /// The history is of a versioned store, or of a log.
     #[error("a history of a versioned store or a log is only read, never written")]
     Versions,
-    /// Histories are only read in this format.
+    /// This format can only be read.
     #[error("{0} is only read, never written; write jsonl instead")]
     ReadOnly(&'static str),
 }
 
-/// At most this many characters of the input stand in a message.
+/// A message shows at most this many characters of the input.
 const SHOWN: usize = 48;
 
 /// The text in one line, and short enough for a message.
@@ -174,7 +175,7 @@ fn one_line(text: &str, shown: usize) -> String {
     out
 }
 
-/// What stands at the start of these bytes, as a message shows it.
+/// The start of these bytes, as a message shows it.
 pub(crate) fn found(bytes: &[u8]) -> String {
     if bytes.is_empty() {
         return "the end of the line".into();

@@ -31,15 +31,15 @@ pub enum Format {
     Cobra,
     /// What Jepsen leaves beside the EDN history: `history.txt` and `jepsen.log`.
     JepsenLog,
-    /// Operations of porcupine's as JSON: client, input, call, output, return.
+    /// porcupine's operations as JSON: client, input, call, output, return.
     Porcupine,
-    /// Tables with a header: CSV, TSV and their kin.
+    /// Tables with a header: CSV, TSV and similar formats.
     Table,
     /// The operations and watches that etcd's robustness tests leave.
     EtcdReport,
-    /// Files of Apache Parquet, where a [reader](crate::columnar) of them is at hand.
+    /// Apache Parquet files, if a [reader](crate::columnar) is installed.
     Parquet,
-    /// Files of Apache Arrow, also called Feather, likewise.
+    /// Apache Arrow files, also called Feather, if a reader is installed.
     Arrow,
     /// Operations on logs and streams as JSON, and the event logs of S2's tests.
     Log,
@@ -181,13 +181,13 @@ pub enum NilRead {
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 #[non_exhaustive]
 pub enum EventOrder {
-    /// Their place in the input.
+    /// Their position in the input.
     Position,
-    /// The time that each has.
+    /// Their timestamps.
     Time,
 }
 
-/// How to read. Fields that are `None` are found out from the input, or left at their format's default.
+/// How to read. Fields that are `None` are detected from the input, or get their format's default.
 #[derive(Clone, Default, Debug)]
 #[non_exhaustive]
 pub struct ReadOptions {
@@ -195,12 +195,11 @@ pub struct ReadOptions {
     pub format: Option<Format>,
     /// What a read of nil means in Jepsen's formats.
     pub nil_read: Option<NilRead>,
-    /// Whether values of Jepsen's formats are `[key value]` pairs of independent keys; found out from the calls where
-    /// absent.
+    /// Whether values of Jepsen's formats are `[key value]` pairs of independent keys. If absent, it is detected from the calls.
     pub keyed: Option<bool>,
-    /// What decides the order of events; where absent their index, or else their place, unless the time contradicts it.
+    /// What decides the order of events. If absent, their index decides, or else their position, unless the times contradict it.
     pub order: Option<EventOrder>,
-    /// The specification, which beats the one that a header names.
+    /// The specification. It overrides the one in a header.
     pub spec: Option<String>,
     /// Data types that the user defines and whose calls are [declared](Definition::declared), by name. A history is read as one of them if
     /// `spec` or its header has that name, or if its functions show it. The history then has that name as its specification.
@@ -230,7 +229,7 @@ impl ReadOptions {
         self
     }
 
-    /// The data type of that name, if its calls go by name and are known.
+    /// The data type of that name, if its calls are identified by name and are declared.
     #[inline]
     pub(crate) fn definition(&self, spec: Option<&str>) -> Option<&'static Definition> {
         let spec = spec?;
@@ -238,12 +237,12 @@ impl ReadOptions {
         own.map(|own| own.1).or_else(|| SpecKind::named(spec)?.definition())
     }
 
-    /// The same, of the data type that the options name.
+    /// The definition of the data type that the options name.
     pub(crate) fn asked(&self) -> Option<&'static Definition> {
         self.definition(self.spec.as_deref())
     }
 
-    /// Whether they name a type of the user's that declares no calls. Its lines are taken as they stand.
+    /// Whether the options name a user-defined type that declares no calls. Its lines are read without interpretation.
     pub(crate) fn takes_any_call(&self) -> bool {
         self.spec.as_deref() == Some(SpecKind::Custom.name()) && self.asked().is_none()
     }

@@ -12,16 +12,16 @@ pub(crate) struct Header {
     pub(crate) initial_of: Vec<(String, Value)>,
     /// Guards: keys by name, and their locks.
     pub(crate) guards: Vec<(String, Value)>,
-    /// Versions of operations are the system's own claims.
+    /// The versions of operations are reported by the system itself.
     pub(crate) versions: bool,
-    /// It is a part of a longer history: what nobody here wrote was there before.
+    /// The history is part of a longer one. A value that no operation here wrote existed before.
     pub(crate) is_excerpt: bool,
-    /// The store's own order of the versions of some keys: the operations that made them.
+    /// The store's own version order for some keys, as the operations that wrote the versions.
     pub(crate) orders: Vec<(String, Vec<OpId>)>,
 }
 
 impl Header {
-    /// Tells the builder. Keys that no operation touches are left out.
+    /// Applies the header to the builder. Keys that no operation touches are left out.
     pub(crate) fn apply(&self, builder: &mut HistoryBuilder) {
         if let Some(spec) = &self.spec {
             builder.set_spec(spec);
@@ -31,7 +31,8 @@ impl Header {
         }
         for (name, value) in &self.initial_of {
             let mut key = named(builder, name);
-            // A listing and a look at all rows name keys that nobody touches; those of an own type's calls are not keys yet.
+            // A listing or a scan of all rows names keys that no operation touches. The keys in calls of a user-defined type are
+            // not keys yet.
             if key.is_none()
                 && [Function::Keys, Function::Txn, Function::Call]
                     .iter()

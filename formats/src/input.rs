@@ -1,8 +1,8 @@
 //! A source of bytes in bounded memory: decompressed, cut into lines, or looked at piece by piece.
 //!
-//! Plain chunked reads into one buffer, which grows only to hold a single line (or form) and at most to [`LIMIT`]:
-//! a file of any size costs no more than its longest line. Mapping the file instead would save one copy, but count
-//! every page it touches.
+//! The input is read in chunks into one buffer. The buffer grows only to hold a single line (or form), and at most to [`LIMIT`].
+//! So a file of any size costs no more memory than its longest line. Mapping the file instead would save one copy, but every
+//! touched page would count as used memory.
 
 mod decompress;
 mod encoding;
@@ -32,18 +32,18 @@ pub(crate) const LIMIT: usize = 64 << 20;
 /// How many bytes are asked for at a time.
 const CHUNK: usize = 256 << 10;
 
-/// As long is the buffer at first: most inputs are short, and each page that is touched costs time.
+/// The initial size of the buffer. Most inputs are short, and each page that is touched costs time.
 const FIRST: usize = 64 << 10;
 
-/// So many bytes tell the encoding, and how lines end.
+/// This many bytes are used to detect the encoding and the line ends.
 const HEAD: usize = 4 << 10;
 
 thread_local! {
-    /// A buffer that an input before left behind: to make one takes as long as to read a small file.
+    /// The buffer of an earlier input. Making a new one takes as long as reading a small file.
     static SPARE: Cell<Vec<u8>> = const { Cell::new(Vec::new()) };
 }
 
-/// Where something stands in the input: line and column, both from 1, in bytes.
+/// A position in the input: line and column, both from 1, in bytes.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) struct Position {
     pub(crate) line: u64,
@@ -61,11 +61,11 @@ pub(crate) struct Input<'r> {
     buffer: Vec<u8>,
     start: usize,
     end: usize,
-    /// Buffers of [`Part`]s that are done with.
+    /// Buffers of finished [`Part`]s.
     spare: Vec<Vec<u8>>,
     /// Bytes consumed so far.
     offset: u64,
-    /// The 1-based line on which the next byte stands.
+    /// The 1-based line of the next byte.
     line: u64,
     /// The offset at which that line began.
     line_start: u64,
@@ -76,7 +76,7 @@ pub(crate) struct Input<'r> {
 /// One line of the input, without its end.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Line<'a> {
-    /// The bytes, without `\n` or `\r\n`; of a line that is too long only the beginning.
+    /// The bytes, without `\n` or `\r\n`. If the line is too long, only its beginning.
     pub(crate) bytes: &'a [u8],
     /// The 1-based number.
     pub(crate) number: u64,
@@ -98,12 +98,12 @@ pub(crate) enum LineEnd {
 }
 
 impl<'r> Input<'r> {
-    /// Opens a source; gzip, zstd and UTF-16 are recognised by their first bytes, and undone.
+    /// Opens a source. gzip, zstd and UTF-16 are recognised by their first bytes and decoded.
     pub(crate) fn new(reader: impl Read + 'r, name: &'r str) -> Result<Self, FormatError> {
         Self::begin(reader, name, None)
     }
 
-    /// Opens a file, from where it stands; `go_on` is asked before bytes are read.
+    /// Opens a file at its current position. `go_on` is asked before bytes are read.
     pub(crate) fn of_file(file: &'r File, name: &'r str, go_on: GoOn<'r>) -> Result<Self, FormatError> {
         match Whole::of(file, go_on) {
             Some(whole) => Self::begin(whole.reader(0, None), name, Some(whole)),
@@ -150,7 +150,7 @@ impl<'r> Input<'r> {
         Ok(input)
     }
 
-    /// Goes on with what the source is when it is read as UTF-16.
+    /// Continues by decoding the source as UTF-16.
     #[cold]
     fn decode(&mut self, units: Units) -> Result<(), FormatError> {
         let raw = Cursor::new(self.bytes().to_vec());
@@ -172,7 +172,7 @@ impl<'r> Input<'r> {
         Ok(&bytes[..bytes.len().min(length)])
     }
 
-    /// Reads more bytes behind those that are there; false at the end of the input.
+    /// Appends more bytes to the buffer. Returns false at the end of the input.
     ///
     /// # Errors
     /// If the source fails, or [`LIMIT`] bytes are there already.
@@ -193,7 +193,7 @@ impl<'r> Input<'r> {
                 self.buffer.resize(length, 0);
             }
         }
-        // The bytes that may still turn out to be a mark.
+        // The bytes that may still turn out to be a byte order mark.
         let mut open = 0;
         loop {
             match self.reader.read(&mut self.buffer[self.end..]) {
@@ -216,7 +216,7 @@ impl<'r> Input<'r> {
         }
     }
 
-    /// Passes over the first `length` bytes that are there, in which no line ends.
+    /// Skips the first `length` buffered bytes, in which no line ends.
     ///
     /// # Panics
     /// If fewer are there.
@@ -227,7 +227,7 @@ impl<'r> Input<'r> {
         self.offset += length as u64;
     }
 
-    /// Passes over the end of a line, which is the next byte, and what stands behind it, up to `length` bytes in which no other line ends.
+    /// Skips `length` bytes, of which the first is a line end and no other is.
     ///
     /// # Panics
     /// If fewer are there.
@@ -238,7 +238,7 @@ impl<'r> Input<'r> {
         self.advance(length);
     }
 
-    /// Passes over so many whole lines, which take so many bytes.
+    /// Skips `lines` whole lines, which take `length` bytes.
     ///
     /// # Panics
     /// If fewer are there.
@@ -250,14 +250,14 @@ impl<'r> Input<'r> {
         }
     }
 
-    /// Passes over the first `length` bytes that are there.
+    /// Skips the first `length` buffered bytes.
     ///
     /// # Panics
     /// If fewer are there.
     #[inline]
     pub(crate) fn consume(&mut self, length: usize) {
         let bytes = &self.buffer[self.start..self.end][..length];
-        // Between two events stands little more than the end of a line.
+        // There is usually little more than a line end between two events.
         let last = match length {
             0..4 => bytes.iter().rposition(|&byte| byte == b'\n'),
             _ => memrchr(b'\n', bytes),
@@ -280,7 +280,7 @@ impl<'r> Input<'r> {
         Position { line: self.line, column: self.offset - self.line_start + 1 }
     }
 
-    /// The place of the byte that stands `ahead` bytes behind the next one.
+    /// The position of the byte that is `ahead` bytes after the next one.
     ///
     /// # Panics
     /// If fewer bytes are there.
@@ -328,7 +328,7 @@ impl<'r> Input<'r> {
         Ok(Some(Line { bytes, number, offset, end }))
     }
 
-    /// Reads on to the end of a line that does not fit, and gives its beginning.
+    /// Reads to the end of a line that does not fit, and returns its beginning.
     fn pass_over_long_line(&mut self) -> Result<Line<'_>, FormatError> {
         let (number, offset) = (self.line, self.offset);
         let beginning = self.bytes()[..CHUNK.min(self.bytes().len())].to_vec();

@@ -1,7 +1,7 @@
 //! A scanner for JSON inside one line: no tree, no copies, exact positions of errors.
 //!
-//! [`Scanner::token`] gives scalars at once and passes over anything nested (or escaped) as [`Token::Raw`], to be
-//! scanned again by the caller that wants it. Nesting is limited to [`DEPTH`]; a scanner never recurses deeper.
+//! [`Scanner::token`] returns scalars at once. It skips anything nested (or escaped) and returns it as [`Token::Raw`], which the
+//! caller can scan again. Nesting is limited to [`DEPTH`], and a scanner never recurses deeper.
 
 mod scanner;
 
@@ -13,7 +13,7 @@ use tribunal_checker::history::{Datum, HistoryBuilder, Value};
 /// The deepest nesting that is read.
 pub(crate) const DEPTH: u32 = 128;
 
-/// A JSON value, as far as it is understood at once.
+/// A JSON value, as far as one scan understands it.
 #[derive(Clone, Copy, PartialEq, Debug, Default)]
 pub(crate) enum Token<'a> {
     /// There is none.
@@ -25,13 +25,13 @@ pub(crate) enum Token<'a> {
     Int(i64),
     /// A string without escapes.
     Text(&'a str),
-    /// Anything else, as it stands: valid JSON (or `NaN` and its like), but that an escape or a number may yet be out of range.
+    /// Anything else, as written. It is valid JSON (or `NaN` and similar), but an escape or a number may still be out of range.
     Raw(&'a str),
 }
 
 impl<'a> Token<'a> {
-    /// The value that a cell of a table holds: JSON where the text is a JSON value (`3`, `true`, `[1,2]`, `"3"`), else the text
-    /// as it stands; absent where there is none.
+    /// The value in a cell of a table. It is JSON if the text is a JSON value (`3`, `true`, `[1,2]`, `"3"`), and otherwise the
+    /// text itself. It is absent if there is no text.
     pub(crate) fn of_cell(text: &'a str) -> Self {
         let text = text.trim();
         if text.is_empty() {
@@ -91,7 +91,7 @@ impl<'a> Token<'a> {
     }
 }
 
-/// The elements of an array, or the members of an object, that was ignored before.
+/// The elements of an array, or the members of an object, that was skipped before.
 #[derive(Clone, Debug)]
 pub(crate) struct Elements<'a> {
     scanner: Scanner<'a>,
@@ -127,12 +127,12 @@ impl<'a> Elements<'a> {
 
 /// The value that a text spells.
 pub(crate) fn datum(raw: &str) -> Result<Datum, Fault> {
-    // The scanner limits the nesting; behind it, recursion is safe.
+    // The scanner limits the nesting, so recursion is safe after it.
     Scanner::new(raw).token()?;
     parse(&mut Scanner::new(raw))
 }
 
-/// The next value, which a scanner has ignored once.
+/// The next value, which a scanner has already skipped once.
 fn parse(scanner: &mut Scanner<'_>) -> Result<Datum, Fault> {
     let (open, at) = (scanner.peek(), scanner.at());
     match open {
@@ -167,7 +167,7 @@ fn scalar(token: Token<'_>) -> Result<Datum, Fault> {
         Token::Int(int) => Datum::Int(int),
         Token::Text(text) => Datum::text(text),
         Token::Raw(raw) if raw.starts_with('"') => Datum::Text(unescape(raw)?.into()),
-        // JSON has no such numbers, but Python writes them: each is its text, as in EDN.
+        // JSON has no such numbers, but Python writes them. Each becomes its text, as in EDN.
         Token::Raw(raw @ ("NaN" | "Infinity" | "-Infinity")) => Datum::text(raw),
         Token::Raw(raw) if raw.contains(['.', 'e', 'E']) => {
             Datum::Float(raw.parse().ok().filter(|float: &f64| float.is_finite()).ok_or(out_of_range)?)

@@ -1,9 +1,9 @@
 //! History formats of tribunal: bytes to [histories](tribunal_checker::history::History) and back.
 //!
-//! One module a format, in `history/`; [`Format`] lists them. A file, or a stream, may hold many histories, so reading hands each of
-//! them to a sink as soon as it is complete, as a [`Recording`]; a history that is malformed is a recording too (its
-//! `history` is an error), and the ones behind it are still read. Memory is bounded by the history being read, not by
-//! the file. `gzip` and `zstd` are undone on the way, whatever the file is called.
+//! Each format has a module in `history/`, and [`Format`] lists them. A file or a stream may hold many histories, so reading
+//! passes each one to a sink as a [`Recording`] as soon as it is complete. A malformed history is a recording too (its `history`
+//! is an error), and the histories after it are still read. Memory is bounded by the history being read, not by the file. `gzip`
+//! and `zstd` are decompressed on the way, whatever the file is called.
 //!
 //! # Examples
 //! ```

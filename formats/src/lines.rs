@@ -14,9 +14,9 @@ use tribunal_checker::history::{History, OpId};
 const KEPT: usize = 8 << 20;
 /// Longer lines are cut.
 const LONGEST: usize = 4 << 10;
-/// The offset of one line in so many is remembered.
+/// The distance, in lines, between remembered offsets.
 const STRIDE: u64 = 256;
-/// So many lines are cheap to pass over.
+/// This many lines are cheap to skip.
 const NEAR: u64 = 20_000;
 /// Lines at the beginning that show what an input looks like.
 const HEAD: usize = 32;
@@ -109,8 +109,8 @@ impl Lines {
         let mut magic = [0; 4];
         source.read_exact(&mut magic).ok()?;
         let is_plain = magic.iter().all(|byte| byte.is_ascii_graphic() || byte.is_ascii_whitespace());
-        // A compressed file can only be read from its start: to do that for each of its histories takes quadratic time.
-        // Parquet and Arrow have no lines.
+        // A compressed file can only be read from its start. Doing that for each of its histories takes quadratic time. Parquet
+        // and Arrow have no lines.
         if !is_plain && begins > NEAR || matches!(&magic, b"PAR1" | b"ARRO") {
             return None;
         }

@@ -1,4 +1,4 @@
-//! Quorum configurations: TOML or JSON, to what [`tribunal_quorum`] judges.
+//! Reads quorum configurations from TOML or JSON, for [`tribunal_quorum`] to check.
 //!
 //! Both notations have one schema and one decoder ([`Value`] holds either, in the order of the file). Fields that the
 //! schema does not know are errors: a misspelt `write_resiliance` must not pass as a requirement that was met.
@@ -33,7 +33,7 @@ pub use value::{Notation, Value, text};
 /// What a configuration describes.
 #[derive(Clone, Debug)]
 pub enum Subject {
-    /// A quorum system and the rules to judge it by.
+    /// A quorum system and the rules to check it against.
     System {
         /// The replicas and their quorums.
         system: Box<QuorumSystem>,
@@ -47,9 +47,9 @@ pub enum Subject {
 /// A configuration that was read.
 #[derive(Clone, Debug)]
 pub struct QuorumConfig {
-    /// What is judged.
+    /// What is checked.
     pub subject: Subject,
-    /// What is asked of it, where a read fraction is given.
+    /// The workload, if a read fraction is given.
     pub workload: Option<Workload>,
     /// What must be met.
     pub require: Requirements,
@@ -65,8 +65,8 @@ pub struct QuorumConfig {
 ///
 /// # Errors
 ///
-/// When the text is not in the notation, a field is unknown or out of range, or the system makes no sense; the error names
-/// the field and how to mend it.
+/// When the text is not in the notation, a field is unknown or out of range, or the system makes no sense. The error names the
+/// field and how to fix it.
 pub fn read(text: &str, notation: Notation) -> Result<QuorumConfig, QuorumError> {
     decode(&Value::read(text, notation)?)
 }

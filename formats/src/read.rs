@@ -28,8 +28,8 @@ pub fn is_report(folder: &Path) -> bool {
 /// Reads all histories of a file, or the one of a folder that is a [report](crate::is_report).
 ///
 /// # Errors
-/// If the file cannot be opened, read or decompressed, or no format fits it. A malformed history is no error here but
-/// a [`Recording`] whose `history` is one.
+/// If the file cannot be opened, read or decompressed, or no format fits it. A malformed history is not an error here, but a
+/// [`Recording`] whose `history` is an error.
 pub fn read_path(
     path: &Path,
     options: &ReadOptions,
@@ -46,8 +46,8 @@ pub fn read_path(
     read_file(&file, &name, options, &|| Ok(()), sink)
 }
 
-/// As [`read_stream`], of a file, from where it stands. Several threads read parts of it at once, where its format allows that.
-/// `go_on` is asked again and again, by any of them: its error ends the reading, and is told.
+/// As [`read_stream`], for a file at its current position. Several threads read parts of it at once, if its format allows that.
+/// Any of them may call `go_on` repeatedly. Its error ends the reading and is returned.
 ///
 /// # Errors
 /// As [`read_path`].
@@ -100,8 +100,8 @@ pub fn read_counted(
     }
 }
 
-/// Reads all histories of a stream, which needs no buffer of its own; `name` stands in recordings and errors, and its
-/// extension helps where the content fits several formats.
+/// Reads all histories of a stream, which needs no buffer of its own. `name` appears in recordings and errors, and its extension
+/// helps if the content fits several formats.
 ///
 /// # Errors
 /// As [`read_path`].
@@ -120,15 +120,15 @@ pub fn read_stream(
     }
 }
 
-/// Where a reader stopped, because all of a history must explain its words.
+/// Where a reader stopped, because the words of a history can only be interpreted together.
 struct Open {
-    /// How many histories were handed on.
+    /// How many histories were delivered.
     before: usize,
-    /// What the next one is, line by line.
+    /// The next history, as read line by line.
     by_line: Recording,
 }
 
-/// Reads an input, each line by itself. If a history has words that all of it must explain, and `can_repeat`, it ends there.
+/// Reads an input, each line by itself. If `can_repeat`, it stops at the first history whose words must be interpreted together.
 fn first(
     input: Input<'_>,
     name: &str,
@@ -159,7 +159,7 @@ fn first(
     if open.is_some() { Ok(open) } else { read.map(|()| None) }
 }
 
-/// Reads an input again, from such a history on: each as a whole.
+/// Reads an input again from such a history on, and interprets each history as a whole.
 fn again(
     input: Input<'_>,
     Open { mut before, by_line }: Open,
@@ -191,7 +191,7 @@ fn read_input(
     sink: Sink<'_>,
 ) -> Result<(), FormatError> {
     let sink: Sink<'_> = &mut |recording: Recording| sink(recording.noted(options));
-    // Who quotes a part of a log shows where he left something out.
+    // People who quote a part of a log mark where they left something out.
     while is_gap(input.peek(HEAD)?.trim_ascii_start().split(|&byte| byte == b'\n').next().unwrap_or_default())
     {
         input.next_line()?;
@@ -245,7 +245,7 @@ fn read_input(
     }
 }
 
-/// Reads all histories that stand in `bytes`.
+/// Reads all histories in `bytes`.
 ///
 /// # Errors
 /// As [`read_path`].

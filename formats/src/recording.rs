@@ -1,4 +1,4 @@
-//! What reading hands on, and what every format's reader is told.
+//! The results of reading, and the context that every format's reader gets.
 
 use crate::error::{ErrorKind, FormatError};
 use crate::format::{Format, ReadOptions};
@@ -7,7 +7,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use tribunal_checker::history::{History, HistoryBuilder};
 use tribunal_checker::spec::named::{split_waits, unchecked};
 
-/// One history of an input, or why it is none.
+/// One history of an input, or its error.
 #[derive(Clone, Debug)]
 pub struct Recording {
     /// The path, or `PATH#NAME` inside an input of several.
@@ -16,12 +16,12 @@ pub struct Recording {
     pub format: Format,
     /// The history, or its first error.
     pub history: Result<History, FormatError>,
-    /// What a reader of the verdict should know: lines that were set aside, choices that were made.
+    /// Notes for the reader of the verdict: lines that were ignored, and choices that were made.
     pub notes: Vec<String>,
 }
 
 impl Recording {
-    /// The same, with a note about what its data type leaves unchecked.
+    /// Adds a note about what its data type leaves unchecked.
     pub(crate) fn noted(mut self, options: &ReadOptions) -> Self {
         if let Ok(history) = &self.history {
             self.notes
@@ -30,7 +30,8 @@ impl Recording {
         self
     }
 
-    /// This recording of a whole history, or the one that was read line by line. An error of a line is told as that line says it.
+    /// Chooses between this recording of a whole history and the one that was read line by line. An error on a line is reported
+    /// in the words of that line.
     pub(crate) fn or_by_line(self, by_line: Option<Self>) -> Self {
         let is_better = |by_line: &Self| match (&self.history, &by_line.history) {
             // The lines were understood, which the first reading did not manage.
@@ -56,28 +57,28 @@ pub(crate) struct Source<'a> {
     pub(crate) format: Format,
     /// How to read it.
     pub(crate) options: &'a ReadOptions,
-    /// How words are taken.
+    /// How words are interpreted.
     pub(crate) words: Heed<'a>,
 }
 
-/// How a reader takes words that are none of tribunal's.
+/// How a reader interprets words that are not tribunal's own.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum Heed<'a> {
-    /// By themselves: nothing is read twice.
+    /// Each word by itself. Nothing is read twice.
     Alone,
-    /// By themselves, and it says so if all of the history could tell more.
+    /// Each word by itself. The flag is set if the whole history could reveal more.
     First(&'a AtomicBool),
     /// By what the whole history says: see [`usage`](crate::usage).
     Together,
 }
 
 impl<'a> Source<'a> {
-    /// A source whose words are taken by themselves.
+    /// A source whose words are interpreted one by one.
     pub(crate) fn new(name: &'a str, format: Format, options: &'a ReadOptions) -> Self {
         Self { name, format, options, words: Heed::Alone }
     }
 
-    /// Notes that all of the history could tell more of its words than one line.
+    /// Notes that the whole history could reveal more about its words than one line.
     #[cold]
     pub(crate) fn doubt(&self) {
         if let Heed::First(met) = self.words {
@@ -90,7 +91,7 @@ impl<'a> Source<'a> {
         Recording { name, format: self.format, history, notes: Vec::new() }
     }
 
-    /// Finishes a history: the options beat its header.
+    /// Finishes a history. The options override its header.
     pub(crate) fn finish(&self, mut builder: HistoryBuilder) -> Result<History, FormatError> {
         if let Some(spec) = &self.options.spec {
             builder.set_spec(spec);

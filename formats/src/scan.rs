@@ -17,7 +17,7 @@ pub(crate) const DEPTH: usize = crate::json::DEPTH as usize;
 pub(crate) enum Stop {
     /// The bytes end inside the form.
     Incomplete,
-    /// The form is malformed at this byte, where something else should stand.
+    /// The form is malformed at this byte, where something else was expected.
     Bad(usize, &'static str),
     /// The collection that opens at this byte is nested deeper than [`DEPTH`].
     Deep(usize),
@@ -34,7 +34,7 @@ impl Stop {
         }
     }
 
-    /// The same, where positions count from `by` bytes before.
+    /// The same stop, with its position moved by `by` bytes.
     pub(crate) fn shift(self, by: usize) -> Self {
         match self {
             Self::Incomplete => Self::Incomplete,
@@ -45,13 +45,13 @@ impl Stop {
     }
 }
 
-/// The text of these bytes, which stand at `at`.
+/// The text of these bytes, which are at position `at`.
 pub(crate) fn utf8(bytes: &[u8], at: usize) -> Result<&str, Stop> {
     std::str::from_utf8(bytes).map_err(|error| Stop::Encoding(at + error.valid_up_to()))
 }
 
-/// The character of four hexadecimal digits at the front of `bytes`, which stand at `at`, or of eight that make a
-/// surrogate pair with `\u` between; and the number of bytes it takes.
+/// Decodes four hexadecimal digits at the start of `bytes`, or eight that make a surrogate pair with `\u` between them. Returns
+/// the character and the number of bytes that it takes. `at` is the position of `bytes`.
 pub(crate) fn unicode_escape(bytes: &[u8], at: usize) -> Result<(char, usize), Stop> {
     const EXPECTED: &str = "four hexadecimal digits of a character";
     let unit = |from: usize| {

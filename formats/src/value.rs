@@ -3,7 +3,7 @@
 use crate::json::{Scanner, datum};
 use tribunal_checker::history::Datum;
 
-/// The value that a JSON text is; `None` if it is none.
+/// The value of a JSON text; `None` if it is not valid JSON.
 #[must_use]
 pub fn parse_value(text: &str) -> Option<Datum> {
     let text = text.trim();

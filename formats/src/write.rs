@@ -9,7 +9,7 @@ use tribunal_checker::history::{Function, History};
 /// Writes one history.
 ///
 /// # Errors
-/// If the format is only read, has no form for something in the history, or `out` fails.
+/// If the format can only be read or cannot express something in the history, or if `out` fails.
 pub fn write(history: &History, format: Format, out: &mut dyn Write) -> Result<(), WriteError> {
     let has_stamps = history.has_vector_clocks() || history.has_timestamps();
     if history.is_protocol() || has_stamps && matches!(format, Format::Notation | Format::JepsenEdn) {

@@ -1,4 +1,4 @@
-//! Every file of the corpora that other checkers are tested with is read, and into as many operations as it has calls.
+//! Every file in the test corpora of other checkers is read, and gives as many operations as it has calls.
 //!
 //! The files are not part of this repository: `TRIBUNAL_CORPORA` names the folder that holds them.
 
@@ -46,7 +46,7 @@ fn every_call_is_an_operation() {
     let mut read_files = 0;
     for path in paths {
         let extension = path.extension().and_then(|extension| extension.to_str()).unwrap_or_default();
-        // Transactions stand in other formats: their verdicts tell whether they are read right.
+        // Transactions are in other formats. Their verdicts show whether they are read correctly.
         let is_other = path.components().any(|part| part.as_os_str() == "transactions");
         if is_other || !matches!(extension, "edn" | "log" | "txt") {
             continue;

@@ -60,7 +60,7 @@ fn seeds_are_histories_of_every_format() {
             );
         }
     }
-    // Those of columns need a reader that this crate does not have; Cobra's logs are several files.
+    // The columnar formats need a reader that this crate does not have. Cobra's logs are several files.
     formats.extend([Format::Parquet, Format::Arrow, Format::Cobra]);
     assert!(Format::ALL.iter().all(|format| formats.contains(format)), "{formats:?}");
 }
@@ -86,7 +86,7 @@ fn harm() -> impl Strategy<Value = Harm> {
     ]
 }
 
-/// In UTF-16: even one harmed byte changes what stands behind it.
+/// In UTF-16, even one damaged byte changes the text after it.
 fn wide(text: &str) -> Vec<u8> {
     "\u{feff}".encode_utf16().chain(text.encode_utf16()).flat_map(u16::to_le_bytes).collect()
 }

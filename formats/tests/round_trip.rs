@@ -22,7 +22,7 @@ struct Plan {
     length: i64,
     replica: Option<bool>,
     hint: Option<i64>,
-    /// An event or a log behind it.
+    /// An event or a log after it.
     beside: u8,
 }
 
@@ -64,7 +64,7 @@ fn name() -> impl Strategy<Value = Datum> {
 }
 
 fn plan(notation: bool) -> impl Strategy<Value = Plan> {
-    // What a listing says is said of each key: histories of such have tests of their own.
+    // A listing says something about each key, so histories with listings have their own tests.
     let is_written = |function| function != Function::Keys && !(notation && function == Function::Txn);
     let functions: Vec<_> = Function::ALL.iter().copied().filter(|&function| is_written(function)).collect();
     let outcomes = if notation {
@@ -132,7 +132,7 @@ fn build(plans: &[Plan], names: &[Datum], timed: bool, replicas: bool) -> Histor
                 );
                 let value =
                     if result && !plan.known { tribunal_checker::history::Value::ABSENT } else { values[0] };
-                // Null is no amount.
+                // Null is not an amount.
                 let value = if function == Function::Inc && plan.values[0] == Datum::Null {
                     builder.int(2)
                 } else {
@@ -286,7 +286,7 @@ proptest! {
             };
             prop_assert_eq!(lines(&again, same), lines(&history, process), "{}", text);
         }
-        // Each stands on the line of its process: what counts is when it came.
+        // Each crash is on the line of its process, so only its time matters.
         let crashes = |history: &History| -> Vec<_> {
             let mut times: Vec<_> = history.events().iter().map(|event| event.time).collect();
             times.sort_unstable();

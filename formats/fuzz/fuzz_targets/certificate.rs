@@ -9,7 +9,7 @@ use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecKind;
 use tribunal_formats::{ReadOptions, certificate, read_bytes};
 
-/// What the certificates speak of.
+/// The history that the certificates refer to.
 const HISTORY: &str = r#"{"process":0,"f":"write","key":"x","value":1,"start":0,"end":9}
 {"process":0,"f":"write","key":"x","value":2,"start":14,"end":25}
 {"process":1,"f":"read","key":"x","value":1,"start":29,"end":41}

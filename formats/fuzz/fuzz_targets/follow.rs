@@ -1,4 +1,4 @@
-//! A stream of events is read line by line, whatever comes.
+//! Any input can be read line by line as a stream of events.
 #![no_main]
 
 #[path = "../../tests/mangled/property.rs"]

@@ -1,4 +1,4 @@
-//! Every model judges every short history within its limits; the certificate is never refuted.
+//! Every model checks every short history within its limits. The certificate is never refuted.
 #![no_main]
 
 use libfuzzer_sys::fuzz_target;

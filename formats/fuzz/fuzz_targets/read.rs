@@ -1,4 +1,4 @@
-//! Reading ends with histories or errors, in every format; what was read can be written and is then read again.
+//! Reading returns histories or errors, in every format. A history that was read can be written and read again.
 //! `cargo fuzz run read fuzz/corpus/read tests/seeds` begins with a history of each format.
 #![no_main]
 

@@ -1,9 +1,9 @@
-//! Why a text is no certificate.
+//! Why a text is not a certificate.
 
 use thiserror::Error;
 use tribunal_checker::certificate::rules;
 
-/// A text that is no certificate for a history.
+/// A text that is not a certificate for a history.
 #[derive(Debug, Error)]
 #[non_exhaustive]
 pub enum CertificateError {

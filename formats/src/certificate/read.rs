@@ -72,7 +72,7 @@ struct RawEdge<'a> {
     because: Vec<&'a RawValue>,
 }
 
-/// A field that is there, even if it is `null`: the anonymous key's name.
+/// A field that is present, even if it is `null`, which is the name of the anonymous key.
 fn present<'de, D: serde::Deserializer<'de>>(deserializer: D) -> Result<Option<&'de RawValue>, D::Error> {
     Deserialize::deserialize(deserializer).map(Some)
 }
@@ -80,7 +80,7 @@ fn present<'de, D: serde::Deserializer<'de>>(deserializer: D) -> Result<Option<&
 /// Reads a certificate for `history`.
 ///
 /// # Errors
-/// If the text is no JSON object of a known shape, or names what the history does not have.
+/// If the text is not a JSON object of a known shape, or names something that the history does not have.
 pub fn read(history: &History, json: &str) -> Result<Certificate, CertificateError> {
     if let Some(found) = super::transactions::read(history, json) {
         return found;

@@ -30,7 +30,7 @@ pub(super) fn write_witness(witness: &Witnessed) -> String {
     text
 }
 
-/// Keys stand as their numbers: what writes refutations knows no names.
+/// Keys are written as numbers, because the writer of refutations does not know their names.
 pub(super) fn write_refutation(refuted: &Refuted) -> String {
     let violation = &*refuted.0;
     let kind = match violation.proof {
@@ -86,7 +86,7 @@ fn steps(text: &mut String, steps: &[Step]) {
                     text,
                     ",\"because\":{{\"rule\":\"overwritten\",\"read\":{reader},\"position\":{position},\"way\":"
                 );
-                // The engine's ways are not deep, and neither are those of a text that serde reads.
+                // The nesting is shallow, both in the engine's output and in a text that serde reads.
                 self::steps(text, way);
                 text.push('}');
             }
@@ -162,7 +162,7 @@ struct RawBecause<'a> {
     way: Vec<RawStep<'a>>,
 }
 
-/// A certificate about transactions; `None` if the text is none of those.
+/// Reads a certificate about transactions. Returns `None` if the text is not one.
 pub(super) fn read(history: &History, json: &str) -> Option<Result<Certificate, CertificateError>> {
     let known = |op: u32| {
         let operations = history.len();
@@ -254,7 +254,7 @@ fn find(history: &History, raw: &RawValue) -> Result<u32, CertificateError> {
     match parse_value(raw.get()) {
         Some(Datum::Int(number)) => {
             let number = u32::try_from(number).map_err(|_| missing())?;
-            // Elements of sets and rows of tables have numbers behind those of the history's keys.
+            // Elements of sets and rows of tables are numbered after the history's keys.
             if has_key(history, number) { Ok(number) } else { Err(missing()) }
         }
         _ => Err(missing()),

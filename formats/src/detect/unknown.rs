@@ -1,4 +1,4 @@
-//! What to say of an input that is no history: what it is, if that can be told, and what to give instead.
+//! The error for an input that is not a history. It says what the input is, if that is known, and what to give instead.
 
 use crate::error::{ErrorKind, FormatError, found};
 use crate::table;
@@ -6,12 +6,12 @@ use crate::table;
 /// Whether bytes begin a file of some kind.
 type Test = fn(&[u8]) -> bool;
 
-/// Whether a file is an archive, or packed in a way that is not undone: no format needs to look at it.
+/// Whether a file is an archive, or uses an unsupported compression. No format needs to look at such a file.
 pub(super) fn is_packed(head: &[u8]) -> bool {
     KNOWN.iter().any(|(is, what, _)| (what.contains("archive") || what.contains("compressed")) && is(head))
 }
 
-/// Files that stand beside histories, or hold some in a wrapping: what they are, and what to do.
+/// Files that are often found beside histories, or that wrap histories: what they are, and what to do.
 const KNOWN: &[(Test, &str, &str)] = &[
     (
         |head| head.starts_with(b"JEPSEN"),
@@ -95,7 +95,7 @@ const KNOWN: &[(Test, &str, &str)] = &[
     (|head| head.get(257..262) == Some(b"ustar"), "a tar archive", "unpack it"),
 ];
 
-/// The error of an input that begins with these bytes, and that no format fits; `extension` is its name's.
+/// The error for an input that begins with these bytes and fits no format. `extension` is the extension of its name.
 pub(super) fn error(name: &str, extension: &str, head: &[u8]) -> FormatError {
     if let Some((what, help)) = wrapped(head).filter(|_| !is_packed(head)) {
         return FormatError::new(name, 1, 0, what, "operations alone")
@@ -119,7 +119,7 @@ pub(super) fn error(name: &str, extension: &str, head: &[u8]) -> FormatError {
     FormatError::new(name, 1, 0, &found, "a history").kind(ErrorKind::UnknownFormat).help(help)
 }
 
-/// Operations that stand in something else: what that is, and how to take them out.
+/// For operations that are wrapped in something else: what the wrapper is, and how to extract them.
 fn wrapped(head: &[u8]) -> Option<(&'static str, String)> {
     let line = first_line(head);
     if let Some(at) = line.find("{\"").filter(|&at| at > 0 && !head.starts_with(b"["))
@@ -137,7 +137,7 @@ fn wrapped(head: &[u8]) -> Option<(&'static str, String)> {
     Some(("an object with the operations in it", format!("take them out: jq -c '.{}[]' FILE", list.name)))
 }
 
-/// The text from its first letter on: behind brackets, blanks and quotes.
+/// The text from its first letter on, after brackets, blanks and quotes.
 fn first_word(head: &[u8]) -> &[u8] {
     let at = head.iter().position(u8::is_ascii_alphabetic).unwrap_or(head.len());
     &head[at..]
@@ -158,7 +158,7 @@ fn first_line(head: &[u8]) -> &str {
     std::str::from_utf8(line).unwrap_or_default()
 }
 
-/// The byte behind the first name in braces, if there is one without quotes.
+/// The byte after the first name in braces, if that name has no quotes.
 fn first_name(head: &[u8]) -> Option<u8> {
     let inside = head.iter().position(|&byte| byte == b'{')? + 1;
     let length =

@@ -4,19 +4,19 @@ use super::lex::{decimal, ends_atom, run};
 use super::{Atom, Lexer, closing};
 use crate::scan::{DEPTH, Kind, Stop, Tape, Token, index};
 
-/// So many collections are open around what a step of a transaction reads: the event, the steps, the step. Nobody looks into a list of
-/// integers there.
+/// The nesting depth of a value that a step of a transaction reads: the event, the steps, the step. A list of integers at this
+/// depth is not parsed here.
 const STEP: usize = 3;
 
-/// The length of the integers that a list consists of: plain ones, with one blank between two, and not all of eight digits. `None` if
-/// anything else stands there: the list is read like any other.
+/// The length in bytes of a list's content, if it is plain integers with one blank between them, none so long that it fills a
+/// word of eight bytes. Otherwise returns `None`, and the list is read like any other.
 ///
 /// Eight bytes are looked at together; the highest bit of each is its mark.
 #[inline]
 fn ints(bytes: &[u8]) -> Option<usize> {
     const ONES: u64 = u64::MAX / 0xff;
     const MARKS: u64 = ONES << 7;
-    // Of ASCII: nothing is carried from one byte to the next.
+    // For ASCII bytes, nothing is carried from one byte to the next.
     let is = |word: u64, byte: u8| !((word ^ (ONES * u64::from(byte))) + ONES * 0x7f) & MARKS;
     let (mut at, mut blank_before) = (0, 1_u64 << 7);
     loop {
@@ -27,14 +27,14 @@ fn ints(bytes: &[u8]) -> Option<usize> {
         let (blanks, zeros, end) = (is(word, b' '), is(word, b'0'), is(word, b']'));
         let digits = (word + ONES * 0x50) & !(word + ONES * 0x46) & MARKS;
         let after_blank = blanks << 8 | blank_before;
-        // What stands behind the list does not matter.
+        // The bytes after the list do not matter.
         let first_end = end & end.wrapping_neg();
         let inside = if end == 0 { MARKS } else { MARKS & (first_end - 1) };
         if (blanks | digits) & inside != inside || after_blank & (blanks | zeros) & inside != 0 {
             return None;
         }
         if end != 0 {
-            // Neither empty nor with a blank at its end.
+            // The list must not be empty or end with a blank.
             return (after_blank & first_end == 0).then_some(at + inside.count_ones() as usize);
         }
         // So no number is longer than fourteen digits.
@@ -47,8 +47,8 @@ fn ints(bytes: &[u8]) -> Option<usize> {
 }
 
 impl Lexer<'_> {
-    /// Reads the keyword of a few letters, `nil` or number of a few digits that begins here onto the tape, as nearly all
-    /// values of events are; else stays.
+    /// Reads a short keyword, `nil` or a short number onto the tape. Nearly all values of events are of this kind. For any other
+    /// value the position does not change.
     #[inline(always)]
     pub(crate) fn short(&mut self, tape: &mut Tape) -> bool {
         let Some(&after) = self.bytes.get(self.at + 1..).and_then(<[u8]>::first_chunk) else { return false };
@@ -153,8 +153,8 @@ impl Lexer<'_> {
         Ok(())
     }
 
-    /// Passes over a value that Clojure prints but no JSON value is, if one comes next, and gives its place: `##Inf`, `#object[…]`, `#'var`.
-    /// It stands for its text.
+    /// Skips the next value if Clojure prints it but JSON has no such value, and returns its position: `##Inf`, `#object[…]`,
+    /// `#'var`. Its text is used as its value.
     pub(crate) fn opaque(&mut self) -> Result<Option<(usize, usize)>, Stop> {
         let start = self.at;
         match self.ahead(1)? {
@@ -170,7 +170,7 @@ impl Lexer<'_> {
         Ok(Some((start, self.at)))
     }
 
-    /// A set, or a tagged value. Tags say nothing but that a pair is a key and its value.
+    /// A set, or a tagged value. A tag only matters if it marks a pair as a key and its value.
     fn dispatch(&mut self, tape: &mut Tape, depth: usize) -> Result<(), Stop> {
         if self.ahead(1)? == b'{' {
             self.at += 1;
@@ -248,7 +248,7 @@ mod tests {
 
         #[test]
         fn what_is_short_is_read_as_everything_is(text in "(:[a-z]{0,9}|[0-9]{1,9}|nil?|[a-z:]{1,3})[\\] ,}a1:]{1,3}") {
-            // More is asked for than a short value takes.
+            // The reader needs more bytes than a short value has.
             let text = format!("{text}         ");
             let (mut lexer, mut tape) = (Lexer::new(text.as_bytes(), true), Tape::default());
             if lexer.short(&mut tape) {

@@ -1,17 +1,17 @@
-//! The letters of EDN: blanks, comments, atoms, strings; and passing over a form without reading it.
+//! The tokens of EDN: blanks, comments, atoms and strings. Also skips forms without reading them.
 
 use crate::scan::{DEPTH, Stop, unicode_escape, utf8};
 use memchr::{memchr, memchr2};
 use std::borrow::Cow;
 use tribunal_checker::history::Datum;
 
-/// A place in EDN text of which a part may be missing.
+/// A position in EDN text that may be incomplete.
 #[derive(Clone, Debug)]
 pub(crate) struct Lexer<'a> {
     pub(crate) bytes: &'a [u8],
     /// The next byte.
     pub(crate) at: usize,
-    /// Nothing stands behind `bytes`: an atom may end with them.
+    /// No input follows `bytes`, so an atom may end at their end.
     pub(crate) whole: bool,
 }
 
@@ -24,7 +24,7 @@ pub(crate) enum Atom {
     Bool(bool),
     /// An integer of 64 bits.
     Int(i64),
-    /// A keyword (without its colon) or a symbol: it stands at `bytes[start..end]`.
+    /// A keyword (without its colon) or a symbol, at `bytes[start..end]`.
     Name(usize, usize),
     /// Any other.
     Other(Datum),
@@ -51,7 +51,7 @@ impl<'a> Lexer<'a> {
         Self { bytes, at: 0, whole }
     }
 
-    /// Passes over blanks, commas and comments; the byte that stands behind them, if one is there.
+    /// Skips blanks, commas and comments. Returns the next byte, if there is one.
     #[inline]
     pub(crate) fn blank(&mut self) -> Option<u8> {
         loop {
@@ -80,7 +80,7 @@ impl<'a> Lexer<'a> {
         }
     }
 
-    /// Passes over `#_` and the form behind it; `#_ #_ a b` discards both.
+    /// Skips `#_` and the form after it. `#_ #_ a b` discards both forms.
     pub(crate) fn discard(&mut self, depth: usize) -> Result<(), Stop> {
         if depth == DEPTH {
             return Err(Stop::Deep(self.at));
@@ -89,12 +89,12 @@ impl<'a> Lexer<'a> {
         self.pass(depth + 1)
     }
 
-    /// The byte that stands some bytes ahead.
+    /// The byte that is `distance` bytes ahead.
     pub(crate) fn ahead(&self, distance: usize) -> Result<u8, Stop> {
         self.bytes.get(self.at + distance).copied().ok_or(Stop::Incomplete)
     }
 
-    /// Where the atom ends that begins at `from`.
+    /// The end of the atom that begins at `from`.
     #[inline]
     pub(super) fn atom_end(&self, from: usize) -> Result<usize, Stop> {
         let rest = self.bytes.get(from..).unwrap_or_default();
@@ -133,7 +133,7 @@ impl<'a> Lexer<'a> {
         }
     }
 
-    /// Reads the name of the keyword that begins here: where it stands.
+    /// Reads the name of the keyword that begins here, and returns its position.
     #[inline]
     pub(crate) fn keyword(&mut self) -> Result<(usize, usize), Stop> {
         let start = self.at + 1;
@@ -141,7 +141,7 @@ impl<'a> Lexer<'a> {
         Ok((start, self.at))
     }
 
-    /// Reads a short integer, if one begins here; else stays.
+    /// Reads a short integer, if one begins here. Otherwise the position does not change.
     #[inline]
     pub(crate) fn digits(&mut self) -> Option<i64> {
         let (mut int, mut at) = (0, self.at);
@@ -192,7 +192,7 @@ impl<'a> Lexer<'a> {
         named.ok_or(Stop::Bad(start - 1, "a character such as \\a or \\newline"))
     }
 
-    /// Passes over the string that begins here: where its content stands, and whether it has escapes.
+    /// Skips the string that begins here. Returns the position of its content, and whether it has escapes.
     #[inline]
     pub(crate) fn string(&mut self) -> Result<(usize, usize, bool), Stop> {
         let start = self.at + 1;
@@ -209,7 +209,7 @@ impl<'a> Lexer<'a> {
         }
     }
 
-    /// The text of a string whose content stands there.
+    /// The text of the string whose content is at this position.
     pub(crate) fn unescape(&self, start: usize, end: usize) -> Result<Cow<'a, str>, Stop> {
         let text = utf8(&self.bytes[start..end], start)?;
         let Some(first) = memchr(b'\\', text.as_bytes()) else { return Ok(text.into()) };
@@ -240,7 +240,7 @@ impl<'a> Lexer<'a> {
         Ok(out.into())
     }
 
-    /// Passes over the next form: only its brackets and strings are looked at.
+    /// Skips the next form. Only its brackets and strings are examined.
     pub(crate) fn pass(&mut self, depth: usize) -> Result<(), Stop> {
         let mut open = Vec::new();
         loop {
@@ -270,7 +270,7 @@ impl<'a> Lexer<'a> {
                     self.character()?;
                 }
                 b'#' => match self.ahead(1)? {
-                    // Inside a collection what is discarded is ignored like everything else.
+                    // Inside a collection, a discarded form is skipped like everything else.
                     b'_' if open.is_empty() => {
                         self.discard(depth)?;
                         continue;
@@ -283,7 +283,7 @@ impl<'a> Lexer<'a> {
                     }
                     // `##Inf`, `##NaN`.
                     b'#' => self.at = self.atom_end(self.at)?,
-                    // A tag: the value behind it is the form.
+                    // A tag. The value after it is the form.
                     _ => {
                         self.at = self.atom_end(self.at + 1)?;
                         continue;
@@ -297,7 +297,7 @@ impl<'a> Lexer<'a> {
         }
     }
 
-    /// Passes over a tag (`#` and a name) and gives the name.
+    /// Skips a tag (`#` and a name) and returns the name.
     pub(crate) fn tag(&mut self) -> Result<&'a [u8], Stop> {
         let start = self.at + 1;
         let end = self.atom_end(start)?;
@@ -319,10 +319,10 @@ pub(crate) fn closing(open: u8) -> u8 {
     }
 }
 
-/// How many bytes from `least` to `greatest`, both of ASCII, eight bytes begin with, the lowest first.
+/// Counts the bytes at the start of a word, lowest byte first, that are between `least` and `greatest` (both ASCII).
 ///
-/// A processor foresees badly where a loop over a few bytes ends; here all are looked at together: what is below `least`, above
-/// `greatest` or no ASCII marks its high bit. The first mark is right, and those above it do not matter.
+/// A processor predicts the end of a short loop badly, so all eight bytes are tested together. A byte that is below `least`,
+/// above `greatest` or not ASCII sets its high bit. The first such mark is correct, and the marks above it do not matter.
 #[inline]
 pub(crate) fn run(word: u64, least: u8, greatest: u8) -> usize {
     const ONES: u64 = u64::MAX / 0xff;
@@ -333,7 +333,7 @@ pub(crate) fn run(word: u64, least: u8, greatest: u8) -> usize {
 
 /// The number that the first `length` of eight bytes spell, all of them digits, the lowest first.
 ///
-/// Neighbours are put together: digits to numbers of two, these to numbers of four, these to one.
+/// Neighbours are combined: digits into two-digit numbers, these into four-digit numbers, and these into one number.
 #[inline]
 pub(crate) fn decimal(word: u64, length: usize) -> i64 {
     let digits = (word << (64 - 8 * length)) & 0x0f0f_0f0f_0f0f_0f0f;
@@ -352,14 +352,14 @@ fn is_symbol_start(byte: u8) -> bool {
     byte.is_ascii_alphabetic() || byte >= 0x80 || b".*+!-_?$%&=<>/|'".contains(&byte)
 }
 
-/// The character of one to three octal digits, and their number.
+/// The character for one to three octal digits, and the number of digits.
 fn octal(escape: &[u8]) -> (char, usize) {
     let digits = escape.iter().take(3).take_while(|byte| (b'0'..=b'7').contains(byte));
     let (code, length) = digits.fold((0, 0), |(code, n), digit| (code * 8 + u32::from(digit - b'0'), n + 1));
     (char::from_u32(code).unwrap_or('\u{fffd}'), length)
 }
 
-/// An integer, decimal or ratio. A ratio is the text of it.
+/// An integer, decimal or ratio. A ratio becomes a text.
 fn number(text: &[u8]) -> Option<Atom> {
     let (negative, digits) = match text {
         [b'-', digits @ ..] => (true, digits),

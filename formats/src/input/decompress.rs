@@ -1,6 +1,6 @@
-//! Undoes gzip and zstd, recognised by their first bytes; anything else passes through.
+//! Decompresses gzip and zstd, which are recognised by their first bytes. Anything else passes through.
 //!
-//! A file that ends early is an error of its own kind, `UnexpectedEof`, whichever of the two it is.
+//! In both formats, a file that ends early is an error of its own kind, `UnexpectedEof`.
 
 use flate2::bufread::MultiGzDecoder;
 use ruzstd::decoding::BlockDecodingStrategy::UptoBlocks;
@@ -17,7 +17,7 @@ fn is_skippable(head: &[u8]) -> bool {
     matches!(head, [0x50..=0x5f, 0x2a, 0x4d, 0x18, ..])
 }
 
-/// The bytes behind `reader`; of gzip and zstd, which their first bytes tell, what was compressed.
+/// The bytes of `reader`, decompressed if their first bytes show gzip or zstd.
 ///
 /// # Errors
 /// If the reader fails.
@@ -25,7 +25,7 @@ pub fn open<'r>(reader: impl Read + 'r) -> io::Result<Box<dyn Read + 'r>> {
     open_either(reader).map(|(reader, _)| reader)
 }
 
-/// The same, and whether anything was compressed.
+/// Like `open`, and also returns whether the input was compressed.
 pub(super) fn open_either<'r>(mut reader: impl Read + 'r) -> io::Result<(Box<dyn Read + 'r>, bool)> {
     let mut head = Vec::new();
     reader.by_ref().take(ZSTD.len() as u64).read_to_end(&mut head)?;
@@ -39,7 +39,7 @@ pub(super) fn open_either<'r>(mut reader: impl Read + 'r) -> io::Result<(Box<dyn
     Ok((reader, gzip || zstd))
 }
 
-/// What a decompressor complains about, in words that name the cause.
+/// The error of a decompressor, in words that name the cause.
 fn complaint(error: impl Error + Send + Sync + 'static) -> io::Error {
     let mut cause: Option<&(dyn Error + 'static)> = Some(&error);
     let early = loop {
@@ -68,7 +68,7 @@ impl<R: BufRead> Read for Gzip<R> {
     }
 }
 
-/// All frames of a zstd stream, one behind the other.
+/// All frames of a zstd stream, one after the other.
 struct ZstdFrames<R> {
     source: BufReader<R>,
     /// The frame being read; none before the first and between two.

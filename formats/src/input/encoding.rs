@@ -1,7 +1,7 @@
-//! Makes UTF-8 of UTF-16, which `PowerShell` and spreadsheets write; and line feeds of lone carriage returns.
+//! Converts UTF-16, which `PowerShell` and spreadsheets write, to UTF-8. Also converts lone carriage returns to line feeds.
 //!
-//! A byte order mark tells it, or, where that is missing, a zero beside the first character: every text that is a history
-//! begins with ASCII, and no text holds zeros. What is UTF-8 pays for a look at its first bytes.
+//! UTF-16 is recognized by a byte order mark or, without one, by a zero next to the first character. This works because every
+//! history begins with ASCII, and no text has zeros. UTF-8 input only pays for a look at its first bytes.
 
 use super::Position;
 use crate::error::{FormatError, found};
@@ -14,7 +14,7 @@ pub(super) const BOM: &[u8] = b"\xef\xbb\xbf";
 /// The byte order mark as a character.
 const MARK: char = '\u{feff}';
 
-/// In which order the bytes of a unit stand.
+/// The byte order of a code unit.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) struct Units {
     big: bool,
@@ -50,7 +50,7 @@ impl Decoder {
         Self { units, left: Vec::new(), offset: 0 }
     }
 
-    /// Appends what a piece says in UTF-8. `last`: nothing comes behind it.
+    /// Appends a piece as UTF-8. `last` means that nothing follows it.
     fn push(&mut self, bytes: &[u8], last: bool, text: &mut Vec<u8>) -> io::Result<()> {
         self.left.extend_from_slice(bytes);
         let unit = |pair: &[u8]| {
@@ -86,7 +86,7 @@ impl Decoder {
 /// Bytes of UTF-16 that are decoded at a time.
 const CHUNK: usize = 16 << 10;
 
-/// The text behind `reader` in UTF-8.
+/// The text of `reader` in UTF-8.
 pub(super) struct Utf16<R> {
     reader: R,
     decoder: Decoder,
@@ -120,7 +120,7 @@ impl<R: Read> Read for Utf16<R> {
     }
 }
 
-/// A text that comes piece by piece, in whichever encoding its first bytes tell.
+/// A text that comes piece by piece. Its first bytes decide the encoding.
 ///
 /// # Examples
 /// ```
@@ -137,9 +137,9 @@ pub struct TextStream(Stage);
 
 #[derive(Debug)]
 enum Stage {
-    /// So few bytes have come that they tell nothing.
+    /// Too few bytes have come to decide.
     Begin(Vec<u8>),
-    /// UTF-8, or what is no text.
+    /// UTF-8, or not a text.
     Plain,
     Utf16(Decoder),
 }
@@ -151,22 +151,22 @@ impl Default for TextStream {
 }
 
 impl TextStream {
-    /// Nothing has come.
+    /// A stream without any bytes yet.
     #[must_use]
     pub fn new() -> Self {
         Self(Stage::Begin(Vec::new()))
     }
 
-    /// True once pieces need no decoding any more: what [`push`](Self::push) would append is the piece itself.
+    /// True once pieces no longer need decoding, so that [`push`](Self::push) would append each piece unchanged.
     #[must_use]
     pub fn is_plain(&self) -> bool {
         matches!(self.0, Stage::Plain)
     }
 
-    /// Appends what a piece says in UTF-8, without a byte order mark.
+    /// Appends a piece as UTF-8, without a byte order mark.
     ///
     /// # Errors
-    /// If the text begins as UTF-16, and is none.
+    /// If the text begins as UTF-16 but is not valid UTF-16.
     pub fn push(&mut self, piece: &[u8], text: &mut Vec<u8>) -> io::Result<()> {
         match &mut self.0 {
             Stage::Plain => text.extend_from_slice(piece),
@@ -184,7 +184,7 @@ impl TextStream {
         Ok(())
     }
 
-    /// Appends what is left when nothing comes any more.
+    /// Appends the rest at the end of the input.
     ///
     /// # Errors
     /// If the text ends within a character of UTF-16.
@@ -200,8 +200,8 @@ impl TextStream {
     }
 }
 
-/// Makes blanks of byte order marks at the beginning of lines, behind `from`: files were put one behind the other. `begins`:
-/// a line begins with the first byte. The bytes may end within a mark: then how many of them belong to it.
+/// Replaces byte order marks at the start of lines with blanks, from `from` on. They occur when files were concatenated. `begins`
+/// means that a line begins at the first byte. If the bytes end within a mark, returns how many of them belong to it.
 pub(super) fn blank_marks(bytes: &mut [u8], from: usize, begins: bool) -> usize {
     let mut at = from;
     while let Some(length) = memchr(BOM[0], &bytes[at..]) {
@@ -209,7 +209,7 @@ pub(super) fn blank_marks(bytes: &mut [u8], from: usize, begins: bool) -> usize 
         let begins_line = at.checked_sub(1).map_or(begins, |before| matches!(bytes[before], b'\n' | b'\r'));
         let rest = &bytes[at..];
         if begins_line && rest.starts_with(BOM) {
-            // No text holds zeros: then these bytes are no mark.
+            // No text has zeros, so if there is one, these bytes are not a mark.
             if memchr(0, bytes).is_some() {
                 return 0;
             }
@@ -230,12 +230,12 @@ pub(super) fn ends_lines_with_cr(bytes: &[u8]) -> bool {
     alone && memchr(0, bytes).is_none()
 }
 
-/// Ends lines with line feeds instead.
+/// Replaces carriage returns with line feeds.
 pub(super) fn end_lines(bytes: &mut [u8]) {
     bytes.iter_mut().filter(|byte| **byte == b'\r').for_each(|byte| *byte = b'\n');
 }
 
-/// The same for all that comes.
+/// A reader that replaces all carriage returns with line feeds.
 pub(super) struct LineFeeds<R>(pub(super) R);
 
 impl<R: Read> Read for LineFeeds<R> {
@@ -245,7 +245,7 @@ impl<R: Read> Read for LineFeeds<R> {
         Ok(length)
     }
 }
-/// The error of bytes that are no text, of which `rest` is left.
+/// The error for bytes that are not text. `rest` is the remaining input.
 pub(crate) fn not_utf8(file: &str, at: Position, rest: &[u8]) -> FormatError {
     let (bad, behind) = (rest.first().copied().unwrap_or_default(), rest.get(1..).unwrap_or_default());
     FormatError::new(file, at.line, at.column, &format!("byte 0x{bad:02x}"), "UTF-8")

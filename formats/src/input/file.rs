@@ -1,11 +1,11 @@
-//! Files that are read at any place: several threads read parts of one at once.
+//! Files with random access, so that several threads can read parts of one file at once.
 //!
-//! That takes a regular file. Pipes, terminals and what the kernel makes up (a length of 0) are read from one end to the other.
+//! This needs a regular file. Pipes, terminals and files that the kernel generates (with a length of 0) are read sequentially.
 
 use std::fs::File;
 use std::io::{self, Read};
 
-/// Who watches the reading.
+/// The watcher of the reading.
 pub(crate) type GoOn<'r> = &'r dyn Watch;
 
 /// Watches the reading of a file, from any thread.
@@ -13,7 +13,7 @@ pub(crate) trait Watch: Sync {
     /// Asked before bytes are read; an error ends the reading.
     fn go_on(&self) -> io::Result<()>;
 
-    /// So many bytes were read.
+    /// Reports that this many bytes were read.
     fn count(&self, _bytes: usize) {}
 }
 
@@ -45,20 +45,21 @@ pub(super) struct Whole<'r> {
 }
 
 impl<'r> Whole<'r> {
-    /// The file, if it is a regular one and stands at its beginning.
+    /// The file, if it is a regular file and its position is at the beginning.
     pub(super) fn of(file: &'r File, go_on: GoOn<'r>) -> Option<Self> {
         let data = file.metadata().ok()?;
         let is_whole = data.is_file() && data.len() > 0 && io::Seek::stream_position(&mut &*file).ok()? == 0;
         (is_whole && CAN).then_some(Self { file, go_on, length: data.len() })
     }
 
-    /// Whether it ended at `end` because somebody has cut it: some file systems know no length, and tell a greater one.
+    /// Whether the file ended at `end` because it was truncated. Some file systems do not know the length and report a greater
+    /// one.
     #[cold]
     fn is_shorter(self, end: u64) -> io::Result<bool> {
         Ok(end < self.length && self.file.metadata()?.len() < self.length)
     }
 
-    /// What stands at `from` and behind it, up to `to`, or as much as there is.
+    /// Reads from `from` up to `to`, or to the end of the file.
     pub(super) fn reader(self, from: u64, to: Option<u64>) -> Positioned<'r> {
         Positioned { whole: self, at: from, to }
     }
@@ -87,10 +88,10 @@ impl Read for Positioned<'_> {
     }
 }
 
-/// Any file, from where it stands.
+/// Any file, from its current position.
 pub(super) struct Sequential<'r>(pub(super) &'r File, pub(super) GoOn<'r>);
 
-/// Any file, from where it stands.
+/// Any file, from its current position.
 pub(crate) fn sequential<'r>(file: &'r File, go_on: GoOn<'r>) -> impl Read + 'r {
     Sequential(file, go_on)
 }
@@ -102,7 +103,7 @@ impl Read for Sequential<'_> {
     }
 }
 
-/// Whether the system reads at any place.
+/// Whether the system can read at any offset.
 const CAN: bool = cfg!(any(unix, windows));
 
 #[cfg(unix)]

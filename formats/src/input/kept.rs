@@ -3,7 +3,7 @@
 use std::cell::Cell;
 use std::io::{self, Read};
 
-/// So much is kept: what people type or pipe in by hand.
+/// The maximum number of bytes that are kept. It is enough for input that people type or pipe in by hand.
 const MOST: usize = 4 << 20;
 
 /// Keeps what was read, until that is too much.

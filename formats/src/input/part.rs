@@ -7,7 +7,7 @@ use memchr::{memchr, memrchr};
 use std::io::{self, ErrorKind, Read};
 use std::ops::Range;
 
-/// So many bytes are looked at at a time for the end of a line.
+/// This many bytes at a time are searched for the end of a line.
 const CHUNK: usize = 1 << 10;
 
 /// Whole lines of an input.
@@ -18,14 +18,14 @@ pub(crate) struct Part<'r> {
 }
 
 enum Text<'r> {
-    /// Lines that were read; the rest of the buffer is room.
+    /// Lines that were read. The rest of the buffer is free.
     Read(Vec<u8>, Range<usize>),
-    /// Lines of a file that whoever wants them reads for himself, up to an offset, or to the end.
+    /// Lines of a file that the user of the part reads itself, up to an offset or to the end.
     Unread(Whole<'r>, Option<u64>),
 }
 
 impl Part<'_> {
-    /// Hands the lines to `read` as an input of its own, the first of which has this number there.
+    /// Passes the lines to `read` as a separate input, whose first line has the number `line`.
     pub(crate) fn read<T>(&mut self, file: &str, line: u64, read: impl FnOnce(&mut Input<'_>) -> T) -> T {
         let mut input = Input {
             reader: Box::new(io::empty()),
@@ -58,14 +58,14 @@ impl Part<'_> {
 }
 
 impl<'r> Input<'r> {
-    /// How many bytes are left, if this is a file whose parts anyone can read.
+    /// How many bytes are left, if this is a file whose parts any thread can read.
     pub(crate) fn left_in_file(&self) -> Option<usize> {
         let left = self.whole?.length.saturating_sub(self.offset);
         Some(usize::try_from(left).unwrap_or(usize::MAX))
     }
 
-    /// The next whole lines, at least one and else about `size` bytes of them; `None` at the end of the input, and before a line that
-    /// is longer than that. Nobody has counted them: whoever has read them says how many [they were](Self::count).
+    /// The next whole lines: about `size` bytes, and at least one line. `None` at the end of the input, and before a line that is
+    /// longer than that. The lines are not counted here. The caller reports their [number](Self::count) after reading them.
     pub(crate) fn part(&mut self, size: usize) -> Result<Option<Part<'r>>, FormatError> {
         let offset = self.offset;
         if let Some(whole) = self.whole {
@@ -76,7 +76,7 @@ impl<'r> Input<'r> {
                 End::Input => None,
                 End::Far => return Ok(None),
             };
-            // Here goes on whoever reads the rest.
+            // The rest of the input is read from here.
             self.reader = Box::new(whole.reader(to.unwrap_or(whole.length), None));
             (self.start, self.end, self.exhausted) = (0, 0, to.is_none());
             self.offset = to.unwrap_or(whole.length);
@@ -96,7 +96,7 @@ impl<'r> Input<'r> {
         let lines = self.start..self.start + length;
         self.advance(length);
         self.line_start = self.offset;
-        // The lines leave with the buffer that they are in: only what stands behind them is copied.
+        // The part takes the buffer with its lines, so only the bytes after them are copied.
         let mut next = self.spare.pop().unwrap_or_default();
         next.resize(self.buffer.len(), 0);
         next[..self.end - self.start].copy_from_slice(&self.buffer[self.start..self.end]);
@@ -105,14 +105,14 @@ impl<'r> Input<'r> {
         Ok(Some(Part { text: Text::Read(buffer, lines), offset }))
     }
 
-    /// Takes back a part that was read: the next ones need its room.
+    /// Takes back a part that was read, to reuse its memory.
     pub(crate) fn take_back(&mut self, part: Part<'r>) {
         if let Text::Read(buffer, _) = part.text {
             self.spare.push(buffer);
         }
     }
 
-    /// All lines of a part that left were read, and there were so many.
+    /// Reports the number of lines in a part, after all of them were read.
     pub(crate) fn count(&mut self, lines: u64) {
         self.line += lines;
     }
@@ -120,11 +120,11 @@ impl<'r> Input<'r> {
 
 /// What ends a part.
 enum End {
-    /// The end of a line, behind which this offset is.
+    /// The end of a line, with the offset after it.
     Line(u64),
     /// The end of the file.
     Input,
-    /// Nothing near.
+    /// No end is near.
     Far,
 }
 

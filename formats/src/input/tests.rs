@@ -3,7 +3,7 @@
 use super::*;
 use std::io::Write;
 
-/// Hands out its bytes one by one: every boundary is a chunk's.
+/// Hands out its bytes one by one, so that a chunk ends after every byte.
 struct Drip<'a>(&'a [u8]);
 
 impl Read for Drip<'_> {

@@ -1,4 +1,4 @@
-//! Passes over JSON, value by value, and says at which byte it is none.
+//! Scans JSON value by value, and reports the byte at which it is invalid.
 
 use super::{DEPTH, Token};
 use crate::error::{ErrorKind, FormatError, found};
@@ -19,12 +19,12 @@ impl Fault {
         Self { at, expected, limit: false }
     }
 
-    /// Whether the value was whole, and something stood behind it.
+    /// Whether the value was complete, and something followed it.
     pub(crate) fn is_behind(self) -> bool {
         self.expected == NOTHING
     }
 
-    /// The fault as an error: `text` is what was scanned, and stands in line `line` behind `before` bytes.
+    /// The fault as an error. `text` is the scanned text, which is in line `line` after `before` bytes.
     pub(crate) fn error(&self, file: &str, line: u64, before: usize, text: &str) -> FormatError {
         let column = (before + self.at) as u64 + 1;
         let rest = text.as_bytes().get(self.at..).unwrap_or_default();
@@ -47,7 +47,7 @@ impl<'a> Scanner<'a> {
         Self { text, at: 0 }
     }
 
-    /// Begins behind the bracket that opens an array or an object.
+    /// Begins after the bracket that opens an array or an object.
     pub(super) fn inside(text: &'a str) -> Self {
         Self { text, at: 1 }
     }
@@ -58,7 +58,7 @@ impl<'a> Scanner<'a> {
         self.at
     }
 
-    /// The next byte that is no space.
+    /// The next byte that is not a space.
     #[inline(always)]
     pub(crate) fn peek(&mut self) -> Option<u8> {
         let bytes = self.text.as_bytes();
@@ -71,7 +71,7 @@ impl<'a> Scanner<'a> {
         None
     }
 
-    /// Passes over a byte if it comes next.
+    /// Skips a byte if it comes next.
     #[inline(always)]
     pub(crate) fn take(&mut self, byte: u8) -> bool {
         let there = self.peek() == Some(byte);
@@ -79,7 +79,7 @@ impl<'a> Scanner<'a> {
         there
     }
 
-    /// Passes over a byte that must come next.
+    /// Skips a byte that must come next.
     #[inline(always)]
     pub(crate) fn expect(&mut self, byte: u8, expected: &'static str) -> Result<(), Fault> {
         if self.take(byte) { Ok(()) } else { Err(Fault::new(self.at, expected)) }
@@ -93,7 +93,7 @@ impl<'a> Scanner<'a> {
         }
     }
 
-    /// The name of a member and the colon behind it: what stands between the quotes, escapes and all.
+    /// Reads the name of a member and the colon after it. Returns the text between the quotes, with its escapes.
     #[inline(always)]
     pub(crate) fn name(&mut self) -> Result<&'a str, Fault> {
         self.expect(b'"', "a member's name in double quotes")?;
@@ -103,7 +103,7 @@ impl<'a> Scanner<'a> {
         Ok(name)
     }
 
-    /// The eight bytes behind the quote that opens a name, if one comes next and as much is left.
+    /// The eight bytes after the quote that opens a name, if a name comes next and eight bytes are left.
     #[inline(always)]
     pub(crate) fn name_word(&mut self) -> Option<u64> {
         if self.peek() != Some(b'"') {
@@ -112,7 +112,7 @@ impl<'a> Scanner<'a> {
         self.text.as_bytes()[self.at + 1..].first_chunk().map(|bytes| u64::from_le_bytes(*bytes))
     }
 
-    /// Passes over a name of that length, which is known to come next, its quotes and the colon.
+    /// Skips a name of that length, which is known to come next, with its quotes and the colon.
     #[inline(always)]
     pub(crate) fn pass_name(&mut self, length: usize) -> Result<(), Fault> {
         self.at += length + 2;
@@ -150,7 +150,7 @@ impl<'a> Scanner<'a> {
             Some(b'n') => self.keyword("null", Token::Null),
             Some(b't') => self.keyword("true", Token::Bool(true)),
             Some(b'f') => self.keyword("false", Token::Bool(false)),
-            // No JSON, but Python writes them.
+            // These are not JSON, but Python writes them.
             Some(b'N') => self.keyword("NaN", Token::Raw("NaN")),
             Some(b'I') => self.keyword("Infinity", Token::Raw("Infinity")),
             Some(b'[' | b'{') => {
@@ -171,7 +171,7 @@ impl<'a> Scanner<'a> {
         Ok(token)
     }
 
-    /// Passes over the rest of a string and its closing quote; true if it has no escapes.
+    /// Skips the rest of a string and its closing quote. Returns true if it has no escapes.
     #[inline(always)]
     fn string(&mut self) -> Result<bool, Fault> {
         let rest = &self.text.as_bytes()[self.at..];
@@ -185,7 +185,7 @@ impl<'a> Scanner<'a> {
         }
     }
 
-    /// A string with escapes, or one that is none.
+    /// A string that has escapes or is invalid.
     #[cold]
     fn odd_string(&mut self) -> Result<bool, Fault> {
         let bytes = self.text.as_bytes();
@@ -279,7 +279,7 @@ impl<'a> Scanner<'a> {
         Ok(&rest[..length])
     }
 
-    /// Passes over an array or an object of at most `depth` levels.
+    /// Skips an array or an object of at most `depth` levels.
     fn skip(&mut self, depth: u32) -> Result<(), Fault> {
         if depth == 0 {
             return Err(Fault { at: self.at, expected: "at most 128 levels of nesting", limit: true });

@@ -1,4 +1,4 @@
-//! The scanner agrees with `serde_json`, and says where it does not understand.
+//! The scanner agrees with `serde_json`, and reports the position of errors.
 
 use super::*;
 use proptest::prelude::*;
@@ -68,7 +68,7 @@ fn json() -> impl Strategy<Value = serde_json::Value> {
         Just(serde_json::Value::Null),
         any::<bool>().prop_map(Into::into),
         any::<i64>().prop_map(Into::into),
-        // serde_json reads floats to within a digit of the last; halves are exact.
+        // serde_json may get the last digit of a float wrong, but halves are exact.
         any::<i32>().prop_map(|int| (f64::from(int) / 2.0).into()),
         ".{0,9}".prop_map(Into::into),
     ];

@@ -60,7 +60,7 @@ fn distribution(fields: &Fields<'_>) -> Result<Vec<(f64, f64)>, QuorumError> {
         .collect()
 }
 
-/// What is required; a requirement that can never be measured, for want of a field, is an error.
+/// The requirements. A requirement that cannot be measured because a field is missing is an error.
 pub(super) fn requirements(
     top: &Fields<'_>,
     system: Option<&QuorumSystem>,

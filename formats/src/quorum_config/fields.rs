@@ -4,7 +4,7 @@ use tribunal_quorum::QuorumError;
 
 use super::Value;
 
-/// One table and where it stands.
+/// One table and its path.
 pub(super) struct Fields<'a> {
     path: String,
     value: &'a Value,
@@ -27,7 +27,7 @@ impl<'a> Fields<'a> {
         }
     }
 
-    /// The same, if every field is known.
+    /// Returns these fields if all of them are known.
     pub(super) fn only(self, known: &[&str]) -> Result<Self, QuorumError> {
         match self.entries().find(|(key, _)| !known.contains(key)) {
             Some((key, _)) => Err(QuorumError::new(
@@ -59,7 +59,7 @@ impl<'a> Fields<'a> {
         self.get(key).map(|value| Fields::of(self.at(key), value)).transpose()
     }
 
-    /// An error at a field: what stands there is not what was expected.
+    /// An error for a field whose value is not what was expected.
     pub(super) fn wrong(&self, key: &str, expected: &str) -> QuorumError {
         let found = self.get(key).map_or_else(|| "nothing".to_owned(), Value::kind);
         QuorumError::new(self.at(key), format!("found {found}"), format!("write {expected}"))

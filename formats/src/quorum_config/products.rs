@@ -119,7 +119,7 @@ fn answers(fields: &Fields<'_>, key: &str, n: u64, default: u64) -> Result<u64, 
 }
 
 /// Dynamo as its paper has it (DeCandia and others, SOSP 2007, sections 4.5 and 4.6): `n`, `r` and `w` of sloppy quorums.
-/// Primaries are not counted apart, as Riak does.
+/// Unlike in Riak, primaries are not counted separately.
 fn dynamo(top: &Fields<'_>, fields: Fields<'_>) -> Result<Subject, QuorumError> {
     if let Some(key) = ["pr", "pw"].into_iter().find(|key| fields.get(key).is_some()) {
         let mend = "leave it out, or describe [riak], which has it";

@@ -74,7 +74,7 @@ pub(super) fn decode(top: &Fields<'_>, nodes: Nodes) -> Result<(QuorumSystem, Ru
     Ok((system, rules))
 }
 
-/// Refuses what the chosen form of quorums would not look at.
+/// Refuses fields that the chosen form of quorums would ignore.
 fn uses(quorum: &Fields<'_>, form: &str, known: &[&str]) -> Result<(), QuorumError> {
     let left = |key: &&&str| **key != "n" && !known.contains(*key) && quorum.get(key).is_some();
     match FIELDS.iter().find(left) {
@@ -108,7 +108,7 @@ fn expressions(quorum: &Fields<'_>, nodes: Nodes) -> Result<QuorumSystem, Quorum
     QuorumSystem::from_expressions(nodes.replicas, reads, quorum.text("writes")?)
 }
 
-/// The threshold of as many votes as the system's voting counts, or replicas.
+/// A threshold of `need` votes if the system has voting, otherwise of `need` replicas.
 fn threshold(system: &QuorumSystem, need: u64) -> Result<Formula, QuorumError> {
     let mut builder = Builder::new();
     let votes = system.voting().map(|voting| voting.votes().to_vec());

@@ -42,7 +42,7 @@ pub(super) fn decode(
     Ok(Rules { protocol, data_copies: rules.whole("data_copies")?.unwrap_or(1) })
 }
 
-/// Refuses what the protocol would not look at: dropped without a word it would leave the verdict to another question.
+/// Refuses fields that the protocol would ignore. If they were dropped silently, the verdict would answer another question.
 fn used(
     rules: &Fields<'_>,
     name: Option<&str>,
@@ -83,7 +83,7 @@ fn used(
     Err(QuorumError::new(rules.at(field), problem, mend))
 }
 
-/// The protocols without fast quorums; without a name, what the other fields speak of.
+/// The protocols without fast quorums. If no protocol is named, the other fields decide.
 fn classic(
     name: Option<&str>,
     rules: &Fields<'_>,

@@ -23,8 +23,8 @@ pub struct Staleness {
 const FIELDS: &[&str] =
     &["versions", "writes_per_read", "write", "ack", "read", "response", "times_ms", "trials", "seed"];
 
-/// The section's question; without a section, systems whose equal-vote quorums may miss each other are asked the
-/// closed form.
+/// The question in the section. Without a section, the closed form is computed for systems whose equal-vote quorums may miss each
+/// other.
 pub(super) fn decode(top: &Fields<'_>, system: &QuorumSystem) -> Result<Option<Staleness>, QuorumError> {
     let voting = system.voting().filter(|voting| voting.votes().iter().all(|&vote| vote == 1));
     let thresholds = voting.map(|voting| Thresholds { n: voting.total(), r: voting.r(), w: voting.w() });

@@ -170,7 +170,7 @@ fn dynamo_has_sloppy_quorums_and_nothing_else() {
     assert_eq!((system.voting().unwrap().r(), system.replicas()[0].fail_p), (2, Some(0.1)));
 }
 
-/// What would be dropped without a word is refused by name.
+/// A field that would be dropped silently is refused by name.
 #[test]
 fn fields_that_nothing_reads_are_refused() {
     let change = "old = [\"a\", \"b\"]\nnew = [\"b\", \"c\"]";
@@ -212,7 +212,7 @@ fn fields_that_nothing_reads_are_refused() {
     assert_eq!(verdict(&toml("n = 3\n[quorum]\nr = 2\nw = 2\n[rules]\nbyzantine = 0")), Verdict::Safe);
 }
 
-/// Files as editors, spreadsheets and PowerShell save them say the same, or are refused by cause.
+/// A file that an editor, a spreadsheet or PowerShell saved means the same, or is refused with the cause.
 #[test]
 fn a_file_saved_again_says_the_same() {
     let toml = "n = 5\n[quorum]\nr = 2\nw = 4\n";

@@ -60,7 +60,7 @@ impl Value {
         }
     }
 
-    /// Puts a value at a path of fields, making tables on the way; what stood there is replaced.
+    /// Puts a value at a path of fields, making tables on the way. An existing value is replaced.
     pub fn set(&mut self, path: &[&str], value: Self) {
         let Some((first, rest)) = path.split_first() else {
             *self = value;
@@ -77,14 +77,14 @@ impl Value {
         entries[at].1.set(rest, value);
     }
 
-    /// What stands at a field, `null` counting as nothing.
+    /// The value of a field. `null` counts as absent.
     #[must_use]
     pub fn get(&self, key: &str) -> Option<&Self> {
         let Self::Table(entries) = self else { return None };
         entries.iter().find(|(own, value)| own == key && *value != Self::Null).map(|(_, value)| value)
     }
 
-    /// The same with whole numbers as such, however they were written: spreadsheets and some serialisers make 3.0 of 3.
+    /// Converts whole floats to integers, because spreadsheets and some serialisers write 3 as 3.0.
     pub(super) fn with_whole_numbers(self) -> Self {
         match self {
             // Below 2^53 every whole float is exactly the number that was written.

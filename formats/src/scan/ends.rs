@@ -1,6 +1,6 @@
-//! Where a byte stands, for many bytes at once.
+//! Finds the positions of a byte in many bytes at once.
 
-/// So many bytes are looked at together: few events of plain values are longer.
+/// This many bytes are examined together. Few events of plain values are longer.
 pub(crate) const WIDTH: usize = 128;
 
 /// A bit for each byte that is this one, the first lowest.
@@ -18,7 +18,7 @@ pub(crate) fn ends(bytes: &[u8; WIDTH], byte: u8) -> u128 {
 #[inline]
 fn among(bytes: &[u8; 16], byte: u8) -> u16 {
     use std::arch::x86_64::{__m128i, _mm_cmpeq_epi8, _mm_loadu_si128, _mm_movemask_epi8, _mm_set1_epi8};
-    // SAFETY: every processor of this architecture has SSE2; sixteen bytes are there, and may stand anywhere.
+    // SAFETY: every processor of this architecture has SSE2. Sixteen bytes are available, and they need no alignment.
     let mask = unsafe {
         let there = _mm_loadu_si128(bytes.as_ptr().cast::<__m128i>());
         _mm_movemask_epi8(_mm_cmpeq_epi8(there, _mm_set1_epi8(byte.cast_signed())))

@@ -24,7 +24,7 @@ impl Known {
         Some(Self { bytes: u128::from_le_bytes(bytes), mask, length: text.len() })
     }
 
-    /// The number of bytes; 0 of the default, which is no text.
+    /// The number of bytes. It is 0 for the default, which has no text.
     #[inline]
     pub(crate) fn len(&self) -> usize {
         self.length
@@ -35,7 +35,7 @@ impl Known {
         self.bytes.to_le_bytes()[0]
     }
 
-    /// Whether it stands at `at`, and [`WIDTH`] bytes do.
+    /// Whether the text is at `at`, and at least [`WIDTH`] bytes are available there.
     #[inline]
     pub(crate) fn stands(&self, bytes: &[u8], at: usize) -> bool {
         let there = bytes.get(at..).and_then(<[u8]>::first_chunk);

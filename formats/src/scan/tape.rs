@@ -1,7 +1,7 @@
-//! One form, flat: the tokens of its values one behind the other, so that an event costs no allocation.
+//! One form as a flat list of tokens, so that an event costs no allocation.
 //!
-//! A collection is a token that knows where its content ends, followed by its content. Values that are rare in
-//! histories (maps, floats, texts with escapes, …) stand beside the tape as data.
+//! A collection is a token that knows where its content ends, followed by its content. Values that are rare in histories (maps,
+//! floats, texts with escapes, …) are stored as data next to the tape.
 
 use std::io::Write;
 use tribunal_checker::history::{Datum, HistoryBuilder, KeyId, Value};
@@ -11,7 +11,7 @@ use tribunal_checker::history::{Datum, HistoryBuilder, KeyId, Value};
 pub(crate) enum Kind {
     /// A vector or list.
     List,
-    /// A set: its order says nothing.
+    /// A set. Its order has no meaning.
     Set,
     /// A pair that is tagged as key and value of `jepsen.independent`.
     Tuple,
@@ -26,11 +26,11 @@ pub(crate) enum Token {
     Bool(bool),
     /// An integer of 64 bits.
     Int(i64),
-    /// A text, keyword or symbol: where its bytes stand.
+    /// A text, keyword or symbol: the range of its bytes.
     Text(u32, u32),
-    /// A list of integers inside a step of a transaction: where its digits and blanks stand. It has no nodes of its own.
+    /// A list of integers inside a step of a transaction: the range of its digits and blanks. It has no nodes of its own.
     Ints(u32, u32),
-    /// A collection; the node behind its content.
+    /// A collection, with the node after its content.
     List(Kind, Node),
     /// Any other value: its row.
     Other(u32),
@@ -68,7 +68,7 @@ impl Tape {
         self.tokens.push(token);
     }
 
-    /// Appends a text that stands at `bytes[start..end]`.
+    /// Appends the text at `bytes[start..end]`.
     #[inline]
     pub(crate) fn push_text(&mut self, start: usize, end: usize) {
         self.push(Token::Text(index(start), index(end)));
@@ -88,7 +88,7 @@ impl Tape {
         self.push(token);
     }
 
-    /// Ends the collection that began at `node`: its content is everything behind it.
+    /// Ends the collection that began at `node`. Its content is everything after that node.
     pub(crate) fn close(&mut self, node: Node) {
         let end = self.next();
         if let Token::List(_, content_end) = &mut self.tokens[node.0 as usize] {
@@ -123,7 +123,7 @@ impl Tape {
         (self.after(second) == end).then_some([first, second])
     }
 
-    /// The node behind a value.
+    /// The node after a value.
     fn after(&self, node: Node) -> Node {
         match self.token(node) {
             Token::List(_, end) => end,
@@ -131,7 +131,7 @@ impl Tape {
         }
     }
 
-    /// The text of a node that is one; `bytes` is the form, which is UTF-8, and so is the text.
+    /// The text of a node, if it is a text. `bytes` is the form. It is UTF-8, and so is the text.
     #[inline]
     pub(crate) fn text<'a>(&'a self, bytes: &'a [u8], node: Node) -> Option<&'a [u8]> {
         match self.token(node) {
@@ -144,7 +144,7 @@ impl Tape {
         }
     }
 
-    /// The handle of a value that was read of a key: lists that grow are held against what was read of it before.
+    /// The handle of a value that was read from a key. A growing list is compared with the previous read of that key.
     #[inline]
     pub(crate) fn intern_read(
         &self,

@@ -1,4 +1,4 @@
-//! What holds of reading, whatever the bytes are. The tests and the fuzz targets ask the same.
+//! Properties of reading that hold for any bytes. The tests and the fuzz targets share them.
 
 use tribunal_formats::{Followed, Follower, Format, ReadOptions, TextStream, read_bytes, write};
 
@@ -42,7 +42,7 @@ pub(crate) fn holds(bytes: &[u8], format: Option<Format>) {
     }
 }
 
-/// A stream of events is read line by line, whatever comes.
+/// Any input can be read line by line as a stream of events.
 pub(crate) fn follows(bytes: &[u8]) {
     let options = ReadOptions::new();
     let mut follower = Follower::new("mangled", &options, None).in_order();

@@ -1,4 +1,4 @@
-//! Vector clocks beside reads and writes, against the definitions of the models with what happened before in the place of program order.
+//! Vector clocks on reads and writes, tested against the definitions of the models with happened-before instead of program order.
 
 use crate::{config, read, verdict};
 use proptest::prelude::*;

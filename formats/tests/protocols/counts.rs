@@ -10,7 +10,7 @@ fn big(table: &Table) -> Table {
     table.clone().into_iter().filter(|row| row.1.as_i64() > Some(1)).collect()
 }
 
-/// Does a step, and gives what it should have recorded.
+/// Runs a step, and returns what it should have recorded.
 fn run(table: &mut Table, step: &Value) -> Value {
     let key = step[1].as_str().unwrap_or_default();
     match step[0].as_str() {

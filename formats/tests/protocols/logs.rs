@@ -117,7 +117,7 @@ fn what_clients_do_under_the_same_names_is_no_protocol() {
 proptest! {
     #![proptest_config(config())]
 
-    /// `verdict` verifies whatever is said.
+    /// `verdict` verifies every result.
     #[test]
     fn lines_of_all_examples_may_be_mixed(picks in prop::collection::vec(any::<prop::sample::Index>(), 1..12), is_json: bool) {
         let lines = Promise::ALL.iter().flat_map(|promise| promise.about().example.lines());

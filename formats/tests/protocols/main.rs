@@ -24,7 +24,8 @@ fn read(text: &str) -> Result<History, String> {
     recording.map_err(|error| error.to_string())
 }
 
-/// Whether a text satisfies a model. The evidence goes through JSON, and must not be refuted; that of a promise must be verified.
+/// Whether a text satisfies a model. The evidence goes through JSON and must not be refuted. The evidence for a promise must be
+/// verified.
 fn verdict(text: &str, model: &str) -> Result<bool, String> {
     let (history, model) = (read(text)?, Model::from_name(model).expect("a model"));
     let judgement = check(&history, model, &Options::default()).map_err(|error| error.to_string())?;

@@ -1,4 +1,4 @@
-//! Transactions of a store with many versions, which tells its timestamps and sometimes errs.
+//! Transactions of a multi-version store that reports its timestamps and sometimes makes mistakes.
 
 use crate::{config, verdict};
 use proptest::prelude::*;
@@ -61,7 +61,7 @@ fn run(plans: &[Plan], has_scans: bool, errs: bool) -> String {
 proptest! {
     #![proptest_config(config())]
 
-    /// The verifier agrees, a right store passes, and what the timestamps prove is found by the search of the level, too.
+    /// The verifier agrees, a correct store passes, and the search for the level also finds what the timestamps prove.
     #[test]
     fn timestamps_prove_levels(
         plans in prop::collection::vec((prop::collection::vec((0..5_u8, 0..3_u8), 1..4), 0..2_usize, 0..14_u8), 1..6),
