@@ -1,9 +1,9 @@
-//! How long each level takes: `cargo bench -p tribunal-transactions --bench levels -- [SHAPE] [OPERATIONS] [LEVEL] [untimed]`. With `text` for a level
-//! the history is written for other checkers (`peers.sh` beside this file).
+//! Measures each level: `cargo bench -p tribunal-transactions --bench levels -- [SHAPE] [OPERATIONS] [LEVEL] [untimed]`. With
+//! `text` as the level, it writes the history for other checkers (`peers.sh` beside this file).
 //!
-//! Histories of a store that runs one transaction after the other, 10 operations each, 100 sessions, 1,000 keys. Shapes:
-//! `blind` (registers written without a look), `updates` (each write reads its key first), `lists` (appends), `snapshots` (registers
-//! of a store that is snapshot isolated, and not serializable), `causal` (of one that is causal, and no more).
+//! The histories come from a store that runs one transaction after the other: 10 operations each, 100 sessions, 1,000 keys.
+//! Shapes: `blind` (registers are written without a read), `updates` (each write reads its key first), `lists` (appends),
+//! `snapshots` (registers of a store that is snapshot isolated, but not serializable), `causal` (a store that is only causal).
 
 use std::io::Write as _;
 use std::time::Instant;
@@ -32,7 +32,7 @@ enum Step {
     Read(usize, u64),
     Write(usize, u64),
     Append(usize, u64),
-    /// The list's first so many elements.
+    /// A prefix of the list, with this length.
     ReadList(usize, usize),
 }
 
@@ -42,7 +42,7 @@ struct Transaction {
     steps: Vec<Step>,
 }
 
-/// As recorders write them: in the order of the calls.
+/// Builds the history in the order of the calls, as recorders do.
 fn record(mut transactions: Vec<Transaction>, lists: &[Vec<u64>], timed: bool) -> History {
     transactions.sort_by_key(|transaction| transaction.times.0);
     let mut builder = Builder::new();
@@ -65,7 +65,7 @@ fn run(shape: &str, operations: usize, timed: bool) -> History {
     let mut random = Random(7);
     let mut state = vec![NIL; KEYS];
     let mut lists: Vec<Vec<u64>> = vec![Vec::new(); KEYS];
-    // Lists end at some length, as test harnesses have it.
+    // Lists have a maximum length, as in test harnesses.
     let mut name: Vec<usize> = (0..KEYS).collect();
     let mut free = vec![0_i64; SESSIONS];
     let mut transactions = Vec::new();
@@ -108,19 +108,19 @@ fn run(shape: &str, operations: usize, timed: bool) -> History {
     record(transactions, &lists, timed)
 }
 
-/// Each transaction reads a snapshot that may be 30 commits old, and writes what nobody has written since. `causal`: nobody looks
-/// whether somebody else has, and a session sees what it has written itself.
+/// Each transaction reads a snapshot that may be 30 commits old, and writes keys that nobody has written since. With `causal`,
+/// there is no check for such conflicts, and a session sees its own writes.
 fn snapshots(operations: usize, causal: bool, timed: bool) -> History {
     let mut random = Random(7);
-    // For each key when it was written, by whom, and with what.
+    // The versions of each key: time, writer and value.
     let mut versions: Vec<Vec<(usize, usize, u64)>> = vec![vec![(0, SESSIONS, NIL)]; KEYS];
-    // Up to which commit each session has seen everything, and its last own one.
+    // For each session: the commit up to which it has seen everything, and its own last commit.
     let (mut seen, mut last) = (vec![0_usize; SESSIONS], vec![0_usize; SESSIONS]);
     let mut transactions = Vec::new();
     let mut value = 0;
     for at in 1..=operations / LENGTH {
         let snapshot = at.saturating_sub(1 + random.below(30));
-        // Whoever has seen a later state waits.
+        // A session that has seen a later state waits.
         let known = if causal { &seen } else { &last };
         let ready: Vec<usize> = (0..SESSIONS).filter(|&session| known[session] <= snapshot).collect();
         let session = ready[random.below(ready.len())];
@@ -145,7 +145,7 @@ fn snapshots(operations: usize, causal: bool, timed: bool) -> History {
     record(transactions, &[], timed)
 }
 
-/// Writes a history of registers as Plume, PolySI and AWDIT read it. They want the initial state written.
+/// Writes a history of registers in the format of Plume, PolySI and AWDIT. They need writes for the initial state.
 fn write(history: &History) {
     let mut out = std::io::BufWriter::new(std::io::stdout().lock());
     let mut line = |operation: &str, key: u32, value: u64, session: u32, transaction: u32| {

@@ -1,4 +1,4 @@
-//! What went wrong, by the names that the literature has.
+//! Anomalies, with their names from the literature.
 
 use crate::level::Isolation;
 use std::fmt;
@@ -11,7 +11,7 @@ macro_rules! anomalies {
         pub enum Anomaly { $($(#[$doc])* $variant),+ }
 
         impl Anomaly {
-            /// All of them, those that refute weaker levels first.
+            /// All anomalies. Those that refute weaker levels come first.
             pub const ALL: &'static [Self] = &[$(Self::$variant),+];
 
             /// Its name, with Adya's letter where it has one.
@@ -20,13 +20,13 @@ macro_rules! anomalies {
                 match self { $(Self::$variant => $name),+ }
             }
 
-            /// The weakest level that it refutes, sessions and times left aside.
+            /// The weakest level that it refutes, ignoring sessions and times.
             #[must_use]
             pub fn refutes(self) -> Isolation {
                 match self { $(Self::$variant => Isolation::$refutes),+ }
             }
 
-            /// What it is, in words.
+            /// A description in words.
             #[must_use]
             pub fn words(self) -> &'static str {
                 match self { $(Self::$variant => $words),+ }
@@ -38,9 +38,9 @@ macro_rules! anomalies {
 anomalies! {
     /// A value that nobody wrote was read.
     ThinAir = "thin air", ReadUncommitted, "a value was read that nobody wrote";
-    /// A transaction did not read what it had written itself.
+    /// A transaction did not read its own write.
     Internal = "internal", ReadUncommitted, "a transaction did not read back what it had written itself";
-    /// A transaction read what it wrote itself only later.
+    /// A transaction read a value that it wrote itself only later.
     FutureRead = "future read", ReadUncommitted, "a transaction read what it wrote itself only later";
     /// An element of a list was read twice.
     Duplicate = "duplicate element", ReadUncommitted, "an element that was appended once was read twice";
@@ -52,7 +52,7 @@ anomalies! {
     IntermediateRead = "G1b (intermediate read)", ReadCommitted, "a value was read that its own transaction replaced";
     /// Two reads of a list, neither a prefix of the other.
     IncompatibleOrder = "incompatible order", ReadCommitted, "two reads of a list disagree about the order of its elements";
-    /// Transactions read from one another in a circle.
+    /// Transactions read from one another in a cycle.
     CircularInformation = "G1c (circular information flow)", ReadCommitted, "transactions read from one another in a circle";
     /// Part of a transaction was seen, and then a version that it had replaced.
     Vanishes = "OTV (observed transaction vanishes)", MonotonicAtomicView,
@@ -61,15 +61,15 @@ anomalies! {
     FracturedRead = "fractured read", ReadAtomic, "part of a transaction was seen, and part was not";
     /// One transaction read one key twice, with two results.
     NonRepeatableRead = "non-repeatable read", ReadAtomic, "one transaction read a key twice, with two results";
-    /// A session reads past its own earlier write.
+    /// A session does not see its own earlier write.
     OwnWriteMissed = "own write missed", ReadAtomic, "a session did not see what it had written itself";
-    /// What ended before the reader began was not seen.
+    /// A reader did not see a transaction that ended before the reader began.
     StaleRead = "stale read", ReadAtomic, "a transaction did not see what had ended before it began";
-    /// A transaction was seen, but not what it had seen.
+    /// A reader saw a transaction, but not everything that this transaction had seen.
     Causality = "causality violation", TransactionalCausal, "a transaction was seen, but not what that one had seen";
     /// Two transactions read one version of a key, and both wrote it.
     LostUpdate = "lost update", ParallelSnapshot, "two transactions read the same version of a key, and both wrote it";
-    /// Counters that every transaction leaves with the same total were read with another one.
+    /// Every transaction keeps the total of some counters constant, but a reader found a different total.
     WrongTotal = "wrong total", ParallelSnapshot,
         "a transaction read amounts that do not add up, although all others only pass on what is there";
     /// A cycle with exactly one anti-dependency.
@@ -79,9 +79,9 @@ anomalies! {
     LongFork = "long fork", PrefixConsistency, "two readers saw two writers in opposite orders";
     /// A cycle in which no two anti-dependencies are adjacent.
     NonAdjacent = "G-nonadjacent", Snapshot, "no snapshots explain what was read";
-    /// Two transactions each read what the other one wrote, before it did.
+    /// Two transactions each read a key before the other one wrote it.
     WriteSkew = "G2-item (write skew)", Serializable, "each of these transactions missed what another one wrote";
-    /// The same through a look at a table that did not find what another one put there.
+    /// Write skew through a table scan that missed a row that another transaction inserted.
     Phantom = "G2 (phantom)", Serializable,
         "each of these transactions missed what another one wrote, one of them a row that was not there when it looked";
 }

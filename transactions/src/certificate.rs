@@ -3,38 +3,38 @@
 use crate::anomaly::Anomaly;
 use crate::level::Level;
 
-/// What a read returned: the version of a transaction, or the initial one.
+/// The source of a read: the version of a transaction, or the initial version.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct ReadFrom {
     /// The reader.
     pub reader: u32,
-    /// The place of the read among its operations.
+    /// The position of the read among the reader's operations.
     pub position: u32,
     /// The writer; `None`: the initial version.
     pub source: Option<u32>,
 }
 
-/// Evidence that a history satisfies a level. Whoever checks it computes the least visible sets.
+/// Evidence that a history satisfies a level. A verifier computes the least visible sets from it.
 #[derive(Clone, PartialEq, Eq, Default, Debug)]
 pub struct Witness {
-    /// The transactions that committed, in the order in which they did. Those of unknown outcome that are not in it aborted.
+    /// The committed transactions, in commit order. A transaction of unknown outcome that is not listed has aborted.
     pub commit_order: Vec<u32>,
-    /// The source of every external read of those with a known outcome. Empty for read uncommitted.
+    /// The source of every external read of the transactions with a known outcome. Empty for read uncommitted.
     pub reads_from: Vec<ReadFrom>,
 }
 
 /// Why a transaction comes before another.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Why {
-    /// The other read its version of the key.
+    /// The later transaction read the earlier one's version of the key.
     Reads,
-    /// The other's version of the key comes after its own.
+    /// The later transaction's version of the key comes after the earlier one's.
     Version,
-    /// The other's version of the key comes after the one that it read.
+    /// The later transaction's version of the key comes after the version that the earlier one read.
     Replaces,
-    /// Both are of one session.
+    /// Both belong to the same session.
     Session,
-    /// It had ended before the other began.
+    /// The earlier transaction ended before the later one began.
     RealTime,
 }
 
@@ -55,24 +55,24 @@ impl Why {
 /// How it is known that one version of a key comes after another.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Because {
-    /// The earlier one is the initial version, or follows it by transactions that each read the key and then wrote it.
+    /// The earlier version is the initial one, or follows it through transactions that each read the key and then wrote it.
     First,
     /// A list that was read shows it.
     List,
-    /// The later one's transaction read the earlier one, and then wrote the key.
+    /// The writer of the later version read the earlier one, and then wrote the key.
     Update,
     /// The store recorded it.
     Recorded,
-    /// Somebody read the later one although he saw the earlier one.
+    /// A reader returned the later version although it saw the earlier one.
     Overwritten {
-        /// Who.
+        /// The reader.
         reader: u32,
-        /// The place of the read among his operations.
+        /// The position of the read among the reader's operations.
         position: u32,
-        /// How he saw it: steps from the earlier one's transaction to him.
+        /// How the reader saw the earlier version: the steps from its writer to the reader.
         way: Vec<Step>,
     },
-    /// Steps lead from the earlier one's transaction to the later one's, under a level that has one order of everything.
+    /// Steps lead from the earlier version's writer to the later version's writer, under a level that has one total order.
     Way(Vec<Step>),
 }
 
@@ -83,29 +83,29 @@ pub struct Step {
     pub from: u32,
     /// The later one.
     pub to: u32,
-    /// Why.
+    /// The reason for this order.
     pub why: Why,
-    /// The key, where it is about one.
+    /// The key, if the step is about one.
     pub key: Option<u32>,
-    /// For orders of versions how they are known.
+    /// For an order of versions: how it is known.
     pub because: Option<Because>,
 }
 
-/// What shows a violation.
+/// The proof of a violation.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Proof {
     /// One read shows it.
     Read {
         /// The reader.
         reader: u32,
-        /// The place of the read among its operations.
+        /// The position of the read among the reader's operations.
         position: u32,
-        /// Who else takes part: the writer, or another reader.
+        /// The other transactions involved: the writer, or another reader.
         with: Vec<u32>,
     },
-    /// Orders that lead back to where they began.
+    /// Orders that form a cycle.
     Cycle(Vec<Step>),
-    /// These transactions violate the level by themselves, whatever is put back.
+    /// These transactions violate the level by themselves, no matter which other transactions are added back.
     Core {
         /// The transactions, ascending.
         transactions: Vec<u32>,
@@ -119,11 +119,11 @@ pub enum Proof {
 pub struct Violation {
     /// What went wrong.
     pub anomaly: Anomaly,
-    /// The weakest level that was found to be violated: the evidence refutes it, and all that imply it.
+    /// The weakest level that was found to be violated. The evidence refutes it, and all levels that imply it.
     pub level: Level,
-    /// The key, where it is about one.
+    /// The key, if the violation is about one.
     pub key: Option<u32>,
-    /// What shows it.
+    /// The proof.
     pub proof: Proof,
 }
 
@@ -141,7 +141,7 @@ impl Violation {
         found
     }
 
-    /// Those, and the ones by which orders of versions are known, ascending.
+    /// The transactions that take part, and those that prove the orders of versions, ascending.
     #[must_use]
     pub fn witnesses(&self) -> Vec<u32> {
         let mut found = self.transactions();
@@ -163,8 +163,8 @@ impl Violation {
         found
     }
 
-    /// The same evidence about a history whose transactions, operations and keys have other names; `None` if one of its
-    /// transactions has none.
+    /// The same evidence for a history whose transactions, operations and keys have other names. Returns `None` if one of its
+    /// transactions has no name there.
     #[must_use]
     pub fn renamed(&self, names: &Names<'_>) -> Option<Self> {
         let all = |transactions: &[u32]| -> Option<Vec<u32>> {
@@ -185,11 +185,11 @@ impl Violation {
     }
 }
 
-/// What transactions, operations and keys are called elsewhere.
+/// The names of transactions, operations and keys in another history.
 pub struct Names<'a> {
     /// A transaction's other name, if it has one.
     pub transaction: &'a dyn Fn(u32) -> Option<u32>,
-    /// The other place of a transaction's operation.
+    /// The other position of a transaction's operation.
     pub position: &'a dyn Fn(u32, u32) -> u32,
     /// A key's other name.
     pub key: &'a dyn Fn(u32) -> u32,
@@ -201,7 +201,7 @@ impl std::fmt::Debug for Names<'_> {
     }
 }
 
-/// Evidence is not deep: neither the engine nor a reader of files nests it further than some hundred steps.
+/// The recursion is not deep: neither the engine nor a file reader nests evidence by more than a few hundred steps.
 fn renamed(steps: &[Step], names: &Names<'_>) -> Option<Vec<Step>> {
     let rename = |step: &Step| {
         let because = match &step.because {

@@ -1,19 +1,18 @@
-//! Decides: a history, a level → a verdict with its evidence.
+//! Checks a history against a level, and returns a verdict with its evidence.
 //!
-//! Problem: which transaction each read returned, in which order versions were installed, and what everybody saw: does some
-//! choice satisfy the level?
+//! Problem: is there a choice of the source of each read, of the order of versions, and of what each transaction saw, that
+//! satisfies the level?
 //!
-//! Algorithm: first sources, and what is wrong with single reads. Then a graph of all orders that
-//! must hold; what is open is supposed. If the graph has no cycle, its order is the witness. If it has one that rests on no
-//! supposition, that is the violation. Else the cycles become clauses, and a SAT solver finds the next
-//! suppositions: so histories whose sources and versions are known take one pass, and others as many as there are doubts.
+//! Algorithm: find the sources, and the faults of single reads. Then build a graph of all orders that must hold, and make
+//! assumptions for the rest. If the graph has no cycle, its order is the witness. A cycle that depends on no assumption is the
+//! violation. Otherwise the cycles become clauses, and a SAT solver finds the next assumptions. So a history with known sources
+//! and versions takes one pass, and other histories take as many passes as there are open questions.
 //!
-//! Correctness: the cycles that each level forbids are those of its definition (Adya 1999; Cerone & Gotsman 2016; Biswas
-//! & Enea 2019). A clause excludes only what leads to a cycle, and each round excludes at least one assignment of finitely
-//! many.
+//! Correctness: each level forbids the cycles of its definition (Adya 1999; Cerone & Gotsman 2016; Biswas & Enea 2019). A clause
+//! excludes only choices that lead to a cycle, and each round excludes at least one of finitely many assignments.
 //!
-//! Complexity: O(n) a round; O(n · sessions) for causality. Where values repeat, or are overwritten unread, the levels from
-//! parallel snapshot isolation up are NP-complete: the budget ends in [`Verdict::Unknown`].
+//! Complexity: O(n) per round, and O(n · sessions) for causality. If values repeat, or are overwritten unread, the levels from
+//! parallel snapshot isolation up are NP-complete. When the budget runs out, the result is [`Verdict::Unknown`].
 
 mod accesses;
 mod attempt;
@@ -58,14 +57,14 @@ use versions::Runs;
 use weak::Weak;
 use witness::Replayed;
 
-/// So many contradictions at once are few, and are mended one by one.
+/// Up to this many contradictions at once are repaired one by one.
 const FEW: usize = 64;
-/// So often that is tried before what follows is derived.
+/// The number of such rounds before implied orders are derived.
 const ROUNDS: u32 = 4;
-/// So often known orders are asked for what follows; the rest is left to clauses.
+/// How many times implied orders are derived from known ones. Clauses handle the rest.
 const PASSES: u32 = 4;
 
-/// What one order of everything explains, or one of snapshots and commits, satisfies most levels, and is soon found.
+/// A total order of transactions, or of snapshots and commits, satisfies most levels and is quick to find.
 const STRONGER: [(Isolation, Strength); 5] = [
     (Isolation::Serializable, Strength::RealTime),
     (Isolation::Serializable, Strength::Session),
@@ -74,20 +73,20 @@ const STRONGER: [(Isolation, Strength); 5] = [
     (Isolation::Snapshot, Strength::Free),
 ];
 
-/// A history made ready to be judged by any number of levels.
+/// A history that is prepared for checks against any number of levels.
 #[derive(Debug)]
 pub struct Trial<'a> {
     history: &'a History,
     known: Arc<Known>,
 }
 
-/// What was found out about a history, whatever the level. A [`Trial`] goes on with it.
+/// Facts about a history that do not depend on the level. A [`Trial`] can continue from them.
 #[derive(Debug)]
 pub struct Known {
     sources: Sources,
     accesses: OnceLock<Accesses>,
     ended: OnceLock<Vec<u32>>,
-    /// One order of everything, if that is soon found, or transactions that fit into none.
+    /// A total order, if one is found quickly, or transactions that fit into no order.
     replayed: OnceLock<Option<Result<Replayed, Vec<u32>>>>,
 }
 
@@ -100,7 +99,7 @@ impl std::ops::Deref for Trial<'_> {
 }
 
 impl<'a> Trial<'a> {
-    /// Finds out who read what. O(n).
+    /// Finds the source of each read. O(n).
     ///
     /// # Errors
     /// If an element was appended to a list twice.
@@ -110,13 +109,13 @@ impl<'a> Trial<'a> {
         Ok(Self { history, known: Arc::new(Known { sources, accesses, ended, replayed }) })
     }
 
-    /// Goes on with what [`known`](Self::known) told of the same history.
+    /// Continues from the facts that [`known`](Self::known) returned for the same history.
     #[must_use]
     pub fn resume(history: &'a History, known: Arc<Known>) -> Self {
         Self { history, known }
     }
 
-    /// What was found out so far.
+    /// The facts found so far.
     #[must_use]
     pub fn known(&self) -> Arc<Known> {
         Arc::clone(&self.known)
@@ -132,7 +131,7 @@ impl<'a> Trial<'a> {
         Scene { history: self.history, sources: &self.sources, level, ended }
     }
 
-    /// Judges the history by a level. One that needs times finds nobody before anybody where there are none.
+    /// Checks the history against a level. If the history has no times, real time orders no transactions.
     ///
     /// # Examples
     /// ```
@@ -200,11 +199,11 @@ impl<'a> Trial<'a> {
         }
     }
 
-    /// Judges all that does not concern counters, where no single read shows a violation.
+    /// Checks everything except counters, when no single read shows a violation.
     fn solve_rest(&self, level: Level, budget: &Budget<'_>) -> Result<Result<Witness, Box<Violation>>, Stop> {
         let scene = self.scene(level);
         let uncommitted = level.isolation() == Isolation::ReadUncommitted;
-        // Where much is open, most histories satisfy more than is asked for, and that is sooner found.
+        // If much is open, try stronger levels first: most histories satisfy them, and their witness is found faster.
         if !uncommitted && self.is_open(level) {
             let most = 64 * self.history.all_ops().len() as u64 + (1 << 16);
             for (isolation, strength) in STRONGER {
@@ -227,14 +226,14 @@ impl<'a> Trial<'a> {
         self.solve(scene, budget)
     }
 
-    /// Whether a level asks for what the history leaves open.
+    /// Whether a level depends on something that the history leaves open.
     fn is_open(&self, level: Level) -> bool {
         let versions = level.implies(plain(Isolation::CursorStability))
             || level.implies(plain(Isolation::PrefixConsistency));
         !self.sources.open.is_empty() || versions && self.sources.is_list.contains(&false)
     }
 
-    /// The first witness or evidence, where no single read shows a violation.
+    /// The first witness or evidence, when no single read shows a violation.
     fn solve(&self, scene: Scene<'_>, budget: &Budget<'_>) -> Result<Result<Witness, Box<Violation>>, Stop> {
         let level = scene.level;
         let uncommitted = level.isolation() == Isolation::ReadUncommitted;
@@ -263,7 +262,7 @@ impl<'a> Trial<'a> {
             let attempt = Attempt::new(scene, chosen);
             let strong =
                 Strong { attempt, accesses: self.accesses(), runs, rank: &rank, decided: Vec::new() };
-            // Histories of stores take some 70 steps an operation.
+            // Histories of real stores take about 70 steps per operation.
             match strong.mend(&base, 512 * self.history.all_ops().len() as u64 + (1 << 20)) {
                 Some(Mended::Order(nodes)) => {
                     return Ok(Ok(self.witness(&strong.attempt, strong.attempt.commits_of(&nodes))));
@@ -308,7 +307,7 @@ impl<'a> Trial<'a> {
                             }
                             lessons.round += 1;
                             let few = FEW.min(self.history.len() / 16);
-                            // What the first supposition gets wrong in many places is better derived than tried.
+                            // If the first assumption is wrong in many places, deriving orders is better than trying them.
                             if lessons.passes < PASSES && (cycles.len() > few || lessons.round > ROUNDS) {
                                 if budget.brief {
                                     return Err(Stop::Work);
@@ -374,7 +373,7 @@ impl<'a> Trial<'a> {
         }
     }
 
-    /// For each cycle what it rests on.
+    /// The choices that each cycle depends on.
     fn rests(
         &self,
         cycles: &[Vec<Edge>],

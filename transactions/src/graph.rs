@@ -8,19 +8,19 @@ use std::collections::VecDeque;
 /// Why one transaction comes before another.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub(crate) enum Why {
-    /// Nothing that a reader must know: a transaction's snapshot is before its commit; a moment is before the next one.
+    /// An internal edge, not shown to users: a snapshot comes before its commit, and a moment before the next one.
     Inner,
     /// One session's transactions.
     Session,
-    /// The one had ended before the other began.
+    /// The first transaction ended before the second began.
     Time,
-    /// This read returned what the one wrote.
+    /// This read returned a write of the first transaction.
     Reads(u32),
-    /// The other's version, this one, comes after the one's.
+    /// This version, of the second transaction, comes after the first transaction's version.
     Version(u32),
-    /// The other replaced what this read returned.
+    /// The second transaction replaced the version that this read returned.
     Replaces(u32),
-    /// This read, which returned the other's version, saw the one's.
+    /// This read returned the second transaction's version, and saw the first transaction's version.
     Saw(u32),
 }
 
@@ -66,7 +66,7 @@ impl Edge {
         Why::unpack(self.why)
     }
 
-    /// An edge as words, and back.
+    /// Encodes an edge as three numbers, from which it can be decoded.
     pub(crate) fn words(self) -> [u32; 3] {
         [self.from, self.to, self.why]
     }
@@ -142,8 +142,7 @@ impl Graph {
         order
     }
 
-    /// For each node the number of its strongly connected component, 0 for those that stand alone; the number of
-    /// components.
+    /// Returns the number of each node's strongly connected component (0 for a node that is alone), and the number of components.
     pub(crate) fn components(&self) -> (Vec<u32>, u32) {
         const NEW: u32 = u32::MAX;
         let nodes = self.len();
@@ -192,8 +191,8 @@ impl Graph {
         (component, count)
     }
 
-    /// A shortest way from one node to another along edges that `keep` allows, of at least one edge. `visited` is as long as
-    /// the graph, and used with a new `mark` each time; `work` counts down.
+    /// A shortest path of at least one edge from one node to another, along edges that `keep` allows. `visited` is as long as the
+    /// graph, and is used with a new `mark` each time. `work` counts down.
     pub(crate) fn way(
         &self,
         from: u32,
@@ -225,7 +224,7 @@ impl Graph {
     }
 }
 
-/// Where a search has been; used again and again.
+/// The nodes that a search has visited. Reused between searches.
 #[derive(Debug, Default)]
 pub(crate) struct Marks {
     now: u32,

@@ -1,7 +1,7 @@
 //! A history of transactions, as columns of integers.
 //!
-//! Keys, values and sessions are the caller's numbers. A list that was read is kept as its length where it is a prefix of the
-//! longest one read of its key, which is what stores that keep their promises return: then memory holds one list a key.
+//! Keys, values and sessions are the caller's numbers. If a list that was read is a prefix of the longest list read of its key,
+//! only its length is stored. Correct stores always return such lists, so memory then holds one list per key.
 
 mod beginnings;
 mod builder;
@@ -10,18 +10,18 @@ pub use builder::{Builder, HistoryError};
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
-/// The value that every register holds at first, unless the builder is told another one.
+/// The initial value of every register, unless the builder is given another one.
 pub const NIL: u64 = u64::MAX;
 
 /// The end of a transaction that never returned.
 pub const NEVER: i64 = i64::MAX;
 
-/// What is known about a transaction's fate.
+/// The outcome of a transaction, as far as it is known.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Outcome {
     /// It committed.
     Committed,
-    /// It aborted: nobody may read from it. What it read itself is not judged.
+    /// It aborted, so no transaction may read from it. Its own reads are not checked.
     Aborted,
     /// It committed or aborted. What it read is not known.
     Unknown,
@@ -32,9 +32,9 @@ pub enum Outcome {
 pub enum Action {
     /// Reads a register.
     Read,
-    /// Reads a register through a cursor, which a later write of the key holds on to.
+    /// Reads a register through a cursor, which holds the key until a later write of it.
     ReadByCursor,
-    /// Looks at a whole table, which does not hold this register: it has no value. That is a read as well.
+    /// Scans a whole table that does not hold this register, because it has no value. This counts as a read.
     Miss,
     /// Writes a register.
     Write,
@@ -53,7 +53,7 @@ pub struct Op {
     pub action: Action,
     /// The key.
     pub key: u32,
-    /// Written, appended or read; of a list see [`History::list`]. Counters hold and add signed numbers of the same bits.
+    /// The value written, appended or read. For lists see [`History::list`]. Counters use the same bits as a signed number.
     pub(crate) value: u64,
 }
 
@@ -72,7 +72,7 @@ impl Op {
     }
 }
 
-/// A history without what looks at tables did not find, see [`History::without_misses`].
+/// A history without the misses of table scans, see [`History::without_misses`].
 #[derive(Debug)]
 pub(crate) struct Found {
     pub history: History,
@@ -87,7 +87,7 @@ impl Found {
             - whole.range(transaction).start as u32
     }
 
-    /// The place here of an operation of the whole history, if it is here.
+    /// The position in this history of an operation of the whole history, if it was kept.
     pub(crate) fn here(&self, whole: &History, transaction: u32, position: u32) -> Option<u32> {
         let range = self.history.range(transaction);
         let at = whole.range(transaction).start as u32 + position;
@@ -95,7 +95,7 @@ impl Found {
     }
 }
 
-/// In the value of an operation that reads a list: it is no prefix of the longest one, and stands by itself.
+/// A flag in the value of a list read: the list is not a prefix of the longest one, and is stored separately.
 const APART: u64 = 1 << 63;
 
 /// A recorded history of transactions. Immutable; a [`Builder`] makes it.
@@ -115,16 +115,16 @@ pub struct History {
     initial_of: FxHashMap<u32, u64>,
     /// For each key the longest list that was read.
     longest: Vec<Vec<u64>>,
-    /// Lists that are no prefixes of the longest.
+    /// Lists that are not prefixes of the longest.
     apart: Vec<Box<[u64]>>,
     /// The store's own orders of versions.
     recorded: Vec<(u32, Vec<u32>)>,
     cursors: bool,
-    /// For each key whether somebody adds to it; empty where nobody does.
+    /// For each key, whether a transaction adds to it. Empty if there are no counters.
     counters: Vec<bool>,
-    /// What keys held at first is inferred from reads that may have come later than some writes.
+    /// Whether initial values are inferred from reads that may have come after some writes.
     guessed: bool,
-    /// Counters that may have held anything at first.
+    /// Counters that may have any initial value.
     free: FxHashSet<u32>,
 }
 
@@ -136,7 +136,7 @@ impl History {
         self.session.len()
     }
 
-    /// Whether there is none.
+    /// Whether there are no transactions.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.session.is_empty()
@@ -148,14 +148,14 @@ impl History {
         0..self.len() as u32
     }
 
-    /// Who ran a transaction.
+    /// The session that ran a transaction.
     #[inline]
     #[must_use]
     pub fn session(&self, transaction: u32) -> u32 {
         self.session[transaction as usize]
     }
 
-    /// What is known about its fate.
+    /// Its outcome, as far as it is known.
     #[inline]
     #[must_use]
     pub fn outcome(&self, transaction: u32) -> Outcome {
@@ -175,7 +175,7 @@ impl History {
         self.start.get(transaction as usize).copied().unwrap_or(0)
     }
 
-    /// When it had ended; [`NEVER`] where nobody knows.
+    /// When it ended, or [`NEVER`] if that is not known.
     #[inline]
     #[must_use]
     pub fn end(&self, transaction: u32) -> i64 {
@@ -189,7 +189,7 @@ impl History {
         &self.ops[self.range(transaction)]
     }
 
-    /// Where its operations stand among those of all.
+    /// The range of its operations among all operations.
     #[inline]
     pub(crate) fn range(&self, transaction: u32) -> std::ops::Range<usize> {
         let at = transaction as usize;
@@ -236,7 +236,7 @@ impl History {
         self.keys
     }
 
-    /// What a register holds at first. A counter starts with 0, unless it has a value of its own.
+    /// The initial value of a register. A counter starts with 0, unless it has a value of its own.
     #[inline]
     #[must_use]
     pub fn initial(&self, key: u32) -> u64 {
@@ -247,13 +247,13 @@ impl History {
         self.initial_of.get(&key).copied().unwrap_or(usual)
     }
 
-    /// Whether what keys held at first is a guess: then a violation may be the guess's fault.
+    /// Whether the initial values are a guess. If so, a wrong guess may cause a violation.
     #[must_use]
     pub fn is_guessed(&self) -> bool {
         self.guessed
     }
 
-    /// Whether a counter may have held anything at first that explains its reads; [`initial`](Self::initial) is an example then.
+    /// Whether a counter may have any initial value that explains its reads. [`initial`](Self::initial) is then only an example.
     #[inline]
     #[must_use]
     pub fn is_free(&self, key: u32) -> bool {
@@ -268,7 +268,7 @@ impl History {
         free
     }
 
-    /// The same history, of which it is known what these keys held at first.
+    /// The same history, with known initial values for these keys.
     #[must_use]
     pub fn beginning(mut self, keys: impl IntoIterator<Item = (u32, u64)>) -> Self {
         for (key, value) in keys {
@@ -278,14 +278,14 @@ impl History {
         self
     }
 
-    /// Whether somebody adds to a key.
+    /// Whether a transaction adds to this key.
     #[inline]
     #[must_use]
     pub fn is_counter(&self, key: u32) -> bool {
         self.counters.get(key as usize).is_some_and(|&counter| counter)
     }
 
-    /// Whether somebody adds to any key.
+    /// Whether a transaction adds to any key.
     #[must_use]
     pub fn has_counters(&self) -> bool {
         !self.counters.is_empty()
@@ -297,14 +297,13 @@ impl History {
         &self.recorded
     }
 
-    /// Whether any read is marked as one by a cursor.
+    /// Whether any read is marked as a cursor read.
     #[must_use]
     pub fn has_cursors(&self) -> bool {
         self.cursors
     }
 
-    /// The history without what looks at tables did not find, which repeatable read does not ask about; `None` if there is none
-    /// of that.
+    /// The history without the misses of table scans, which repeatable read ignores. Returns `None` if there are no misses.
     pub(crate) fn without_misses(&self) -> Option<Found> {
         if !self.ops.iter().any(|op| op.action == Action::Miss) {
             return None;
@@ -320,7 +319,7 @@ impl History {
         Some(Found { history, kept })
     }
 
-    /// A part of the history: the transactions for which `keep` says so, in their order, and what each is called here.
+    /// A part of the history: the transactions that `keep` accepts, in their order, and the number of each in this history.
     #[must_use]
     pub fn part(&self, keep: impl Fn(u32) -> bool) -> (Self, Vec<u32>) {
         let kept: Vec<u32> = self.transactions().filter(|&transaction| keep(transaction)).collect();

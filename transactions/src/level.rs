@@ -1,47 +1,47 @@
-//! The isolation levels as data: what each is called, what it implies, what it asks for.
+//! The isolation levels as data: their names, what each implies, and what it requires.
 
 mod names;
 
 use std::fmt;
 
-/// What a level asks of one transaction's view of the others, whoever ran it and whenever.
+/// What a level requires of a transaction's view of the others, regardless of sessions and times.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 #[non_exhaustive]
 pub enum Isolation {
-    /// Committed transactions have one order; reads may return whatever anybody wrote (Adya's PL-1).
+    /// Committed transactions have one order. Reads may return any value that was written (Adya's PL-1).
     ReadUncommitted,
-    /// Reads return committed, final versions, and nobody reads in a circle (Adya's PL-2).
+    /// Reads return committed, final versions, and reads-from has no cycle (Adya's PL-2).
     ReadCommitted,
-    /// Read committed, and what was read through a cursor is not overwritten by others before its reader (PL-CS).
+    /// Read committed, and a value read through a cursor is not overwritten by others before its reader writes it (PL-CS).
     CursorStability,
     /// Once a transaction has read from another one, its later reads see all that this one wrote (Bailis et al. 2014).
     MonotonicAtomicView,
     /// A transaction sees all or nothing of each other one (Bailis et al. 2014).
     ReadAtomic,
-    /// Read atomic, and whoever sees a transaction sees what that one saw: causal consistency with transactions.
+    /// Read atomic, and seeing a transaction implies seeing all that it saw: causal consistency with transactions.
     TransactionalCausal,
     /// Transactional causal without lost updates (Sovran et al. 2011; Adya's PL-2+).
     ParallelSnapshot,
-    /// Everybody sees a prefix of one commit order (Burckhardt et al. 2015).
+    /// Every transaction sees a prefix of one commit order (Burckhardt et al. 2015).
     PrefixConsistency,
     /// Prefix consistency without lost updates (Berenson et al. 1995, as Cerone & Gotsman 2016 state it).
     Snapshot,
     /// Snapshot isolation whose commits respect real time, while snapshots may be old (Elnikety et al. 2005).
     GeneralizedSnapshot,
-    /// Serializable but for what predicates did not return (Adya's PL-2.99).
+    /// Serializable, except for the rows that predicates did not return (Adya's PL-2.99).
     RepeatableRead,
     /// One transaction after the other (Papadimitriou 1979; Adya's PL-3).
     Serializable,
 }
 
-/// Which orders a level respects besides.
+/// The additional orders that a level respects.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Strength {
-    /// None: it matters neither who ran a transaction nor when.
+    /// None: sessions and times do not matter.
     Free,
     /// The order of each session's transactions.
     Session,
-    /// That, and real time: what had ended before another one began.
+    /// Sessions and real time: a transaction that ended before another one began comes first.
     RealTime,
 }
 
@@ -82,8 +82,8 @@ const BELOW: &[(Isolation, &[Isolation])] = {
 };
 
 impl Level {
-    /// The level of that isolation and strength. Causality has sessions always, and generalized snapshot isolation is about
-    /// real time: these two take the nearest strength that they have.
+    /// The level with this isolation and strength. Causality always includes sessions, and generalized snapshot isolation is
+    /// about real time. So these two take the nearest strength that they support.
     #[must_use]
     pub const fn new(isolation: Isolation, strength: Strength) -> Self {
         let strength = match (isolation, strength) {
@@ -94,19 +94,19 @@ impl Level {
         Self { isolation, strength }
     }
 
-    /// What it asks of each transaction's view.
+    /// What it requires of each transaction's view.
     #[must_use]
     pub const fn isolation(self) -> Isolation {
         self.isolation
     }
 
-    /// Which orders it respects besides.
+    /// The additional orders that it respects.
     #[must_use]
     pub const fn strength(self) -> Strength {
         self.strength
     }
 
-    /// The same level where no read is one of a predicate: repeatable read is serializable then.
+    /// The equivalent level for histories without predicate reads. There, repeatable read equals serializable.
     #[must_use]
     pub const fn of_items(self) -> Self {
         match self.isolation {
@@ -115,7 +115,7 @@ impl Level {
         }
     }
 
-    /// Whether it speaks of time: histories without times cannot be judged by it.
+    /// Whether it needs times. Histories without times cannot be checked against such a level.
     #[must_use]
     pub const fn needs_times(self) -> bool {
         matches!(self.strength, Strength::RealTime)
@@ -125,7 +125,7 @@ impl Level {
     pub fn below(self) -> impl Iterator<Item = Self> {
         let Self { isolation, strength } = self;
         let weaker = BELOW.iter().find(|(of, _)| *of == isolation).map_or(&[][..], |(_, weaker)| *weaker);
-        // Without sessions there is no causality: its place is in the other two columns.
+        // There is no causality without sessions, so it appears only in the other two columns.
         let in_column =
             move |weaker: &Isolation| strength != Strength::Free || *weaker != Isolation::TransactionalCausal;
         let same = weaker.iter().copied().filter(in_column).map(move |weaker| Self::new(weaker, strength));

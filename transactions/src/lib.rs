@@ -1,8 +1,8 @@
-//! Isolation levels: a recorded history of transactions and a [level](level::Level) go in, a
-//! [verdict](engine::Verdict) with evidence comes out.
+//! Checks a recorded history of transactions against an isolation [level](level::Level), and returns a [verdict](engine::Verdict)
+//! with evidence.
 //!
-//! Every level from read uncommitted to strict serializable is judged exactly: by what each transaction may have seen, not
-//! by a list of known anomalies. Keys, values and sessions are numbers; whoever calls knows what they mean.
+//! Every level from read uncommitted to strict serializable is checked exactly: by what each transaction may have seen, not by a
+//! list of known anomalies. Keys, values and sessions are numbers, and only the caller knows what they mean.
 //!
 //! [`naive`] enumerates the definitions on tiny histories, and shares nothing with the [`engine`].
 

@@ -1,6 +1,6 @@
 //! The definitions by enumeration: every choice of outcomes, commit order and sources, and the least visible sets.
 //!
-//! Nothing here is fast, and nothing is shared with the engine or the verifier but what a history and a level are.
+//! Nothing here is fast. It shares only the types of histories and levels with the engine and the verifier.
 //! Exponential: for a handful of transactions.
 
 use crate::history::{Action, History, Op, Outcome};
@@ -8,7 +8,7 @@ use crate::level::{Isolation, Level, Strength};
 use bitvec::order::Lsb0;
 use bitvec::view::BitView;
 
-/// More transactions are not enumerated.
+/// The maximum number of transactions that are enumerated.
 pub const MOST: usize = 9;
 
 /// Where a read got its value from: a transaction, or the initial version.
@@ -51,7 +51,7 @@ pub fn satisfied(history: &History, levels: &[Level]) -> Vec<Level> {
     levels.iter().zip(&search.holds).filter(|(_, holds)| **holds).map(|(&level, _)| level).collect()
 }
 
-/// What a counter may have held at first: what somebody read of it, less what some of the others had added.
+/// The possible initial values of a counter: the result of a read, minus the additions of some other transactions.
 fn beginnings(history: &History, key: u32) -> Vec<u64> {
     let committed = history.transactions().filter(|&t| history.outcome(t) == Outcome::Committed);
     let read = |t: u32| {
@@ -75,7 +75,7 @@ fn beginnings(history: &History, key: u32) -> Vec<u64> {
     values
 }
 
-/// Whether a set of places has one.
+/// Whether a set of places contains this place.
 fn has(set: u32, place: usize) -> bool {
     set.view_bits::<Lsb0>()[place]
 }
@@ -87,7 +87,7 @@ fn one(place: Option<usize>) -> u32 {
     set
 }
 
-/// The set of the first so many places.
+/// The set of the first `count` places.
 fn first(count: usize) -> u32 {
     let mut set = 0_u32;
     set.view_bits_mut::<Lsb0>()[..count].fill(true);
@@ -160,8 +160,8 @@ impl Search<'_> {
         self.assign(order, &reads, &mut Vec::new(), &open);
     }
 
-    /// Read uncommitted: own writes are read back, everything else was written by somebody, and the elements of lists
-    /// stand in the commit order.
+    /// Read uncommitted: own writes are read back, every other value was written by some transaction, and the elements of lists
+    /// follow the commit order.
     fn uncommitted(&self, order: &[usize], at: usize) -> bool {
         let reader = order[at];
         if self.outcome(reader) != Outcome::Committed {
@@ -193,7 +193,7 @@ impl Search<'_> {
                 Action::ReadList => {
                     let list = self.history.list(*op);
                     let Some(others) = list.strip_suffix(&own[..]) else { return false };
-                    // Once each, by others.
+                    // Each element appears once, and was appended by another transaction.
                     if (1..list.len()).any(|i| list[..i].contains(&list[i])) {
                         return false;
                     }
@@ -214,8 +214,8 @@ impl Search<'_> {
         })
     }
 
-    /// Read uncommitted, too: where all reads of a list are beginnings of the longest one, whoever appended to it without being seen
-    /// comes behind those who were.
+    /// Also for read uncommitted: if all reads of a list are prefixes of the longest one, writers whose appends were not seen
+    /// come after those whose appends were seen.
     fn unseen_last(&self, order: &[usize], key: u32) -> bool {
         let ops = order.iter().filter(|&&t| self.outcome(t) == Outcome::Committed).flat_map(|&t| self.ops(t));
         let reads = ops.filter(|op| op.key == key && op.action == Action::ReadList);
@@ -236,13 +236,13 @@ impl Search<'_> {
         seen.is_sorted_by(|before, after| before >= after)
     }
 
-    /// The state of a list after the first so many transactions of the order.
+    /// The state of a list after the transactions in `order`.
     fn state(&self, order: &[usize], key: u32) -> Vec<u64> {
         let ops = order.iter().flat_map(|&t| self.ops(t));
         ops.filter(|op| op.key == key && op.action == Action::Append).filter_map(|op| op.value()).collect()
     }
 
-    /// What a counter holds after the first so many transactions of the order.
+    /// The value of a counter after the transactions in `order`.
     fn sum(&self, order: &[usize], key: u32) -> u64 {
         let ops = order.iter().flat_map(|&t| self.ops(t));
         let added = ops.filter(|op| op.key == key && op.action == Action::Add).filter_map(|op| op.value());
@@ -378,7 +378,7 @@ impl Search<'_> {
             for (read, source) in mine() {
                 match isolation {
                     Isolation::ReadCommitted | Isolation::CursorStability => continue,
-                    // What a look at a table did not find constrains nothing.
+                    // A miss of a table scan constrains nothing.
                     Isolation::RepeatableRead if read.op.action == Action::Miss => continue,
                     Isolation::MonotonicAtomicView => seen |= one(*source),
                     _ => {}

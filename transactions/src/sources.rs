@@ -24,19 +24,19 @@ use std::sync::atomic::{AtomicU64, Ordering};
 /// No transaction, no version.
 pub(crate) const NONE: u32 = u32::MAX;
 
-/// In a read's source: several versions may be it, see [`Sources::open`].
+/// A flag in a read's source: several versions are possible, see [`Sources::open`].
 pub(crate) const OPEN: u32 = 1 << 31;
 
-/// So many operations of neighbouring keys are looked at together.
+/// The number of operations of neighbouring keys that are processed together.
 const TOGETHER: u32 = 1 << 17;
 
-/// What a transaction left of a key.
+/// The final state that a transaction gave a key.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Version {
     /// [`NONE`]: the initial version.
     pub transaction: u32,
     pub key: u32,
-    /// What was written or appended last.
+    /// The last value written or appended.
     pub value: u64,
 }
 
@@ -48,20 +48,20 @@ pub(crate) struct Read {
     pub at: u32,
     /// A version, or [`OPEN`] and a place in [`Sources::open`].
     pub source: u32,
-    /// Nothing, once the source is known.
+    /// Unused once the source is known.
     rest: u32,
 }
 
-/// What an operation did to whom: an external read, or a transaction's first write of a key.
+/// The version that an operation touched. Set for an external read, and for a transaction's first write of a key.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Did {
-    /// What was read, as in [`Read::source`], or written; [`NONE`] for other operations.
+    /// The version that was read, as in [`Read::source`], or written. [`NONE`] for other operations.
     pub version: u32,
-    /// Whoever installed that; [`NONE`] for initial versions, and where several may be it.
+    /// The writer of that version. [`NONE`] for initial versions, and if several writers are possible.
     pub writer: u32,
 }
 
-/// A [`Did`] that several threads fill in, each those of its keys.
+/// A [`Did`] that threads can fill in. Each thread handles the operations of its own keys.
 #[derive(Debug)]
 pub(crate) struct Deed(AtomicU64);
 
@@ -89,7 +89,7 @@ impl Deed {
 pub(crate) enum Presence {
     No,
     Yes,
-    /// Its outcome is unknown, and a read may be from it or not.
+    /// Its outcome is unknown, and it may or may not be the source of a read.
     Open,
 }
 
@@ -111,14 +111,14 @@ pub(crate) struct Sources {
     /// For each open read the versions that it may have returned; reads of the same value share them.
     pub open: Vec<Arc<[u32]>>,
     pub presence: Vec<Presence>,
-    /// What is wrong with single reads; those that refute weaker levels first.
+    /// The faults of single reads. Those that refute weaker levels come first.
     pub faults: Vec<Fault>,
 }
 
-/// What was found out about neighbouring keys.
+/// The results for a group of neighbouring keys.
 #[derive(Default)]
 struct Part {
-    /// Where their reads stand among all.
+    /// The range of their reads among all reads.
     reads: Range<usize>,
     /// The first of their versions, and for each version of a list the next one.
     first: u32,
@@ -235,7 +235,7 @@ impl Sources {
         self.versions[version as usize].transaction
     }
 
-    /// The version that a transaction left of a key, if it wrote it.
+    /// The version of a key that a transaction installed, if it wrote the key.
     pub(crate) fn version_by(&self, key: u32, transaction: u32) -> Option<u32> {
         let range = self.versions_of(key);
         let own = &self.versions[range.start as usize + 1..range.end as usize];
@@ -244,7 +244,7 @@ impl Sources {
     }
 }
 
-/// Neighbouring keys with their reads, so that all parts have about as many versions and reads.
+/// Groups neighbouring keys with their reads, so that all parts have about the same number of versions and reads.
 fn together<'a>(by_key: &ByKey, mut reads: &'a mut [Read]) -> Vec<(Range<u32>, &'a mut [Read])> {
     let mut parts = Vec::new();
     let (mut first, mut size, mut own) = (0, 0, 0);

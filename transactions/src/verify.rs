@@ -16,10 +16,10 @@ use crate::level::{Isolation, Level};
 use crate::naive;
 use std::fmt;
 
-/// Why evidence proves nothing.
+/// Why evidence was not accepted.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Fault {
-    /// It says something that is not so.
+    /// It makes a false claim.
     Refuted(String),
     /// It may be right, but is too large to be checked.
     Unverified(String),
@@ -35,7 +35,7 @@ impl fmt::Display for Fault {
 
 impl std::error::Error for Fault {}
 
-/// The evidence says something that is not so.
+/// The error for evidence that makes a false claim.
 fn refuted<T>(why: impl Into<String>) -> Result<T, Fault> {
     Err(Fault::Refuted(why.into()))
 }
@@ -44,13 +44,13 @@ fn refuted<T>(why: impl Into<String>) -> Result<T, Fault> {
 /// stronger level explains it.
 ///
 /// # Errors
-/// What is wrong with it.
+/// The reason why the witness is wrong.
 pub fn witness(history: &History, level: Level, witness: &Witness) -> Result<(), Fault> {
     if level.isolation() == Isolation::RepeatableRead
         && let Some(found) = history.without_misses()
     {
         let mut own = witness.clone();
-        // What is said of the others is not asked about.
+        // Claims about the other reads are ignored.
         own.reads_from.retain_mut(|read| {
             let known = (read.reader as usize) < history.len();
             let here = known.then(|| found.here(history, read.reader, read.position)).flatten();
@@ -69,7 +69,7 @@ pub fn witness(history: &History, level: Level, witness: &Witness) -> Result<(),
 /// Checks that a violation refutes the level.
 ///
 /// # Errors
-/// What is wrong with it, or that it is too large.
+/// The reason why the evidence is wrong, or that it is too large.
 pub fn violation(history: &History, level: Level, violation: &Violation) -> Result<(), Fault> {
     if level.isolation() == Isolation::RepeatableRead
         && let Some(found) = history.without_misses()

@@ -1,4 +1,4 @@
-//! Values that repeat, as whether a row matches a condition does: who wrote what was read is open, and must not be searched for long.
+//! Values that repeat, such as whether a row matches a condition. The sources of reads are open, but the search must stay short.
 
 use tribunal_transactions::engine::{Limits, Trial, Verdict};
 use tribunal_transactions::history::{Builder, History, NIL, Outcome};
@@ -9,7 +9,8 @@ const KEYS: u32 = 6;
 /// What each key holds, and since when.
 type Store = Vec<(u64, i64)>;
 
-/// Transactions of a store with snapshots, in which the first writer of a key wins. Each reads three keys and writes one, with a value of two.
+/// Transactions of a store with snapshots, in which the first writer of a key wins. Each reads three keys and writes one of two
+/// values to one key.
 fn snapshots(transactions: usize, sessions: u32, mut seed: u64) -> History {
     let mut random = |bound: u32| {
         seed = seed.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);

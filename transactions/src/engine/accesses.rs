@@ -11,7 +11,7 @@ pub(super) struct Rows {
 }
 
 impl Rows {
-    /// Each item in its row, in their order.
+    /// Puts each item in its row, and keeps their order.
     pub(super) fn new(rows: usize, items: impl Iterator<Item = (u32, u32)> + Clone) -> Self {
         let mut first = vec![0_u32; rows + 2];
         for (row, _) in items.clone() {
@@ -35,17 +35,17 @@ impl Rows {
         &self.items[self.places(row)]
     }
 
-    /// Where a row stands among all items.
+    /// The range of a row among all items.
     #[inline]
     pub(super) fn places(&self, row: u32) -> Range<usize> {
         self.first[row as usize] as usize..self.first[row as usize + 1] as usize
     }
 }
 
-/// What each transaction read from others, and what it left.
+/// The external reads of each transaction, and the versions that it installed.
 #[derive(Debug)]
 pub(super) struct Accesses {
-    /// Places in [`Sources::reads`].
+    /// Indices into [`Sources::reads`].
     pub reads: Rows,
     /// Versions.
     pub writes: Rows,

@@ -1,4 +1,4 @@
-//! One assignment of what is open, and what it leads to.
+//! One assignment of the open choices, and its result.
 
 use super::choices::Choice;
 use super::scene::Scene;
@@ -11,7 +11,7 @@ use rustc_hash::FxHashMap;
 /// A history in which every read has a source.
 pub(super) struct Attempt<'a> {
     pub scene: Scene<'a>,
-    /// For each open read the place of its candidate.
+    /// For each open read, the index of its chosen candidate.
     pub chosen: Vec<u32>,
     /// For each transaction of unknown outcome that committed only because of an open read, that read.
     pub because_of: FxHashMap<u32, u32>,
@@ -57,7 +57,7 @@ impl<'a> Attempt<'a> {
         self.scene.sources.open[open][self.chosen[open] as usize]
     }
 
-    /// What a read's source rests on.
+    /// Adds the choices that a read's source depends on.
     pub(super) fn choice(&self, read: u32, choices: &mut Vec<Choice>) {
         let source = self.scene.sources.reads[read as usize].source;
         if source & OPEN != 0 {
@@ -65,7 +65,7 @@ impl<'a> Attempt<'a> {
         }
     }
 
-    /// What a transaction's commit rests on.
+    /// Adds the choices that a transaction's commit depends on.
     pub(super) fn commits(&self, transaction: u32, choices: &mut Vec<Choice>) {
         if let Some(&open) = self.because_of.get(&transaction) {
             self.open(open, choices);
@@ -76,7 +76,7 @@ impl<'a> Attempt<'a> {
         choices.push(Choice::Source(open, self.chosen[open as usize]));
     }
 
-    /// From the source of each read to its reader.
+    /// Adds an edge from the source of each read to its reader.
     pub(super) fn reads_from(&self, edges: &mut Vec<Edge>) {
         let scene = self.scene;
         for (at, &read) in (0..).zip(&scene.sources.reads) {
@@ -91,7 +91,7 @@ impl<'a> Attempt<'a> {
     /// The recorded orders of versions.
     pub(super) fn recorded(&self, edges: &mut Vec<Edge>) {
         let scene = self.scene;
-        // Under read uncommitted nobody need have committed because he was read from.
+        // Under read uncommitted, a read from a transaction does not imply that it committed.
         let uncommitted = scene.level.isolation() == Isolation::ReadUncommitted;
         let here =
             |&&t: &&u32| self.present(t) && (!uncommitted || scene.history.outcome(t) == Fate::Committed);
@@ -108,10 +108,10 @@ impl<'a> Attempt<'a> {
     }
 }
 
-/// What one assignment has led to.
+/// The result of one assignment.
 pub(super) enum Outcome {
     /// The transactions in an order that explains everything.
     Holds(Vec<u32>),
-    /// Ways that lead back to where they began.
+    /// The cycles that were found.
     Cycles(Vec<Vec<Edge>>),
 }

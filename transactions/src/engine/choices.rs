@@ -1,7 +1,7 @@
-//! What is open, as clauses: which version a read returned, which of two writers came first.
+//! The open choices, as clauses: which version a read returned, and which of two writers came first.
 //!
-//! Each cycle that an assignment leads to becomes a clause: not all that it rests on holds. So the solver sees nothing but
-//! the parts of the question that matter; variables of orders are made when a cycle first speaks of them.
+//! Each cycle that an assignment leads to becomes a clause: at least one choice that the cycle depends on is false. So the solver
+//! sees only the parts of the problem that matter. The variable of an order is created when a cycle first uses it.
 
 mod open;
 
@@ -9,12 +9,12 @@ use super::{Budget, Stop};
 use batsat::{Callbacks, ClauseKind, Lit, Solver, SolverInterface, SolverOpts, lbool};
 use rustc_hash::FxHashMap;
 
-/// Something that may be so or not.
+/// A statement that may be true or false.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub(super) enum Choice {
-    /// The open read returned its candidate of that place.
+    /// The open read returned its candidate with this index.
     Source(u32, u32),
-    /// The one version comes before the other.
+    /// The first version comes before the second.
     Before(u32, u32),
 }
 
@@ -23,14 +23,14 @@ struct Watch<'a> {
     budget: &'a Budget<'a>,
 }
 
-/// What the solver holds for each variable, and for each clause beside its literals: about so many bytes.
+/// Approximate bytes that the solver needs for each variable, and for each clause in addition to its literals.
 const VARIABLE: usize = 96;
 const CLAUSE: usize = 32;
 
 impl Callbacks for Watch<'_> {
     fn on_new_clause(&mut self, clause: &[Lit], _: ClauseKind) {
         self.budget.spend(16 + clause.len() as u64);
-        // Whoever asks next whether to stop hears what this says.
+        // The next check whether to stop reports this result.
         _ = self.budget.hold(size_of_val(clause) + CLAUSE);
     }
 
@@ -42,19 +42,19 @@ impl Callbacks for Watch<'_> {
 pub(super) struct Choices<'a> {
     solver: Solver<Watch<'a>>,
     budget: &'a Budget<'a>,
-    /// For each open read what says that it returned its first, second, … candidate.
+    /// For each open read, the literals that say that it returned its first, second, … candidate.
     sources: Vec<Vec<Lit>>,
-    /// For each pair of versions, the lesser first, what says that they are in this order.
+    /// For each pair of versions, smaller number first, the literal that says that they are in this order.
     orders: FxHashMap<(u32, u32), Lit>,
     solved: bool,
     clause: Vec<Lit>,
 }
 
 impl<'a> Choices<'a> {
-    /// `candidates`: for each open read how many versions it may have returned, and which is likely.
+    /// `candidates` gives, for each open read, the number of versions that it may have returned, and the likely one.
     ///
     /// # Errors
-    /// The limit that was reached: there may be many.
+    /// The limit that was reached, because there may be many candidates.
     pub(super) fn new(
         candidates: impl Iterator<Item = (usize, usize)>,
         budget: &'a Budget<'a>,
@@ -76,7 +76,7 @@ impl<'a> Choices<'a> {
         Ok(choices)
     }
 
-    /// Which candidate an open read returned, as things stand.
+    /// The candidate that an open read returned in the current assignment.
     pub(super) fn source(&self, open: usize, likely: usize) -> usize {
         if !self.solved {
             return likely;
@@ -99,7 +99,7 @@ impl<'a> Choices<'a> {
         orders
     }
 
-    /// Not all of these hold, which now do.
+    /// Adds a clause: at least one of these choices, which all hold now, is false.
     pub(super) fn refute(&mut self, choices: &[Choice]) {
         self.clause.clear();
         for &choice in choices {
@@ -107,7 +107,7 @@ impl<'a> Choices<'a> {
                 Choice::Source(open, at) => self.sources[open as usize][at as usize],
                 Choice::Before(a, b) => {
                     let solver = &mut self.solver;
-                    // The solver keeps to what was supposed until a clause speaks against it.
+                    // The solver keeps the current assumption until a clause contradicts it.
                     let new = || Lit::new(solver.new_var_default(), a > b);
                     let literal = *self.orders.entry((a.min(b), a.max(b))).or_insert_with(new);
                     if a < b { literal } else { !literal }
@@ -120,7 +120,7 @@ impl<'a> Choices<'a> {
         self.clause = clause;
     }
 
-    /// The next assignment that no clause speaks against; false if there is none.
+    /// Finds the next assignment that satisfies all clauses. Returns false if there is none.
     pub(super) fn next(&mut self) -> Result<bool, Stop> {
         let found = self.solver.solve_limited(&[]);
         self.budget.check()?;

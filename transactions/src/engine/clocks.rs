@@ -1,4 +1,4 @@
-//! What comes before each transaction, as a vector: how many transactions of each session.
+//! Vector clocks: how many transactions of each session come before each transaction.
 
 use super::scene::Scene;
 use crate::graph::Graph;
@@ -7,12 +7,13 @@ use crate::sources::{Deed, NONE, Presence};
 
 #[derive(Debug)]
 pub(super) struct Clocks {
-    /// The transactions of each chain: a session, or one of unknown outcome that its session went on after.
+    /// The transactions of each chain. A chain is a session, or one transaction of unknown outcome after which its session
+    /// continued.
     chains: Vec<Vec<u32>>,
     /// For each transaction its chain and its place there.
     place: Vec<(u32, u32)>,
     counts: Vec<u32>,
-    /// Two rows a transaction: what is before its snapshot, and before its commit.
+    /// Whether each transaction has two rows: the past of its snapshot, and the past of its commit.
     halves: bool,
 }
 
@@ -38,8 +39,8 @@ fn chains(scene: Scene<'_>) -> (Vec<Vec<u32>>, Vec<(u32, u32)>) {
 }
 
 impl Clocks {
-    /// By who read from whom and by sessions; in `order` everybody comes behind those. O(reads · sessions), but a past that is known
-    /// already costs nothing.
+    /// Builds the clocks from reads-from and sessions. `order` must respect both. O(reads · sessions), but a past that is already
+    /// known costs nothing.
     pub(super) fn of_reads(scene: Scene<'_>, order: &[u32]) -> Self {
         let (history, sources) = (scene.history, scene.sources);
         let (chains, place) = chains(scene);
@@ -79,7 +80,7 @@ impl Clocks {
         Self { chains, place, counts, halves: false }
     }
 
-    /// `order` is one of all nodes of the graph. O(edges · sessions).
+    /// `order` is an order of all nodes of the graph. O(edges · sessions).
     pub(super) fn new(scene: Scene<'_>, graph: &Graph, order: &[u32]) -> Self {
         let (chains, place) = chains(scene);
         let width = chains.len();
@@ -106,7 +107,7 @@ impl Clocks {
         self.chains.len()
     }
 
-    /// The transactions of a chain; those of sessions come first, by session.
+    /// The transactions of a chain. The chains of sessions come first, by session.
     pub(super) fn of(&self, chain: u32) -> &[u32] {
         &self.chains[chain as usize]
     }
@@ -122,7 +123,7 @@ impl Clocks {
         self.place[transaction as usize]
     }
 
-    /// Whether the other one comes before the transaction.
+    /// Whether `other` comes before `transaction`.
     pub(super) fn sees(&self, transaction: u32, other: u32) -> bool {
         let (chain, at) = self.place[other as usize];
         chain != NONE && self.before(transaction)[chain as usize] > at

@@ -1,12 +1,12 @@
-//! Histories with counters, whose reads return sums: which transactions a sum is made of is not written in it.
+//! Histories with counters. A read returns a sum, which does not say which transactions it includes.
 //!
-//! Algorithm: what does not concern counters is judged first, for whatever it violates is violated. Then come totals: where every
-//! transaction only passes amounts on, all snapshots add up to the same. Then one transaction is carried out after the
-//! other ([`simulate`]): that explains what stores record, and an order of everything is a witness of every level. What is
-//! left is tried ([`guess`]): a counter is a list whose elements were not recorded.
+//! Algorithm: first check everything except the counters, because a violation there is a violation of the whole history. Then
+//! check totals: if every transaction only transfers amounts, all snapshots have the same total. Then run the transactions one
+//! after the other ([`simulate`]). This explains the histories of real stores, and a total order is a witness for every level.
+//! Otherwise try all possibilities ([`guess`]): a counter is a list whose elements were not recorded.
 //!
-//! Complexity: O(n) for histories of stores; exponential in the number of overlapping transactions at worst, and then the
-//! budget ends it.
+//! Complexity: O(n) for histories of real stores. The worst case is exponential in the number of overlapping transactions, and
+//! then the budget ends the check.
 
 mod guess;
 mod simulate;
@@ -21,15 +21,15 @@ use crate::naive;
 use rustc_hash::FxHashMap;
 use simulate::{Simulated, simulate};
 
-/// So many states are tried for each transaction, before what else there is.
+/// The number of states that are tried per transaction before other methods are used.
 const STATES: usize = 64;
-/// So many steps may guesses take at first.
+/// The number of steps that guesses may take at first.
 const GUESSES: u64 = 1 << 22;
 
-/// What is decided, or which limit ended it.
+/// The result of a check, or the limit that ended it.
 pub(super) type Decided = Result<Result<Witness, Box<Violation>>, Stop>;
 
-/// Judges a history with counters of which all the rest satisfies the level.
+/// Checks a history with counters. Everything except the counters must already satisfy the level.
 pub(super) fn judge(trial: &Trial<'_>, level: Level, budget: &Budget<'_>) -> Decided {
     let history = trial.history;
     if level.isolation() == Isolation::ReadUncommitted {
@@ -61,7 +61,7 @@ pub(super) fn judge(trial: &Trial<'_>, level: Level, budget: &Budget<'_>) -> Dec
         let all = history.transactions().filter(|&t| history.outcome(t) != Outcome::Aborted).collect();
         return Ok(Err(Box::new(core(level, all))));
     }
-    // Few guesses are all tried; where there are many, one order of everything is sooner found.
+    // If there are few guesses, all are tried. If there are many, a total order is found faster.
     let left = budget.limits.work.map_or(u64::MAX, |work| work.saturating_sub(budget.spent.get()));
     let work = Some(left.min(GUESSES));
     let few = Budget::new(Limits { work, ..budget.limits }, false);
@@ -87,9 +87,9 @@ pub(super) fn judge(trial: &Trial<'_>, level: Level, budget: &Budget<'_>) -> Dec
 }
 
 impl Trial<'_> {
-    /// The witness of a level that an order gives. A transaction that is in it twice reads at the first place and commits at the second one.
-    /// The caller must have replayed the order: it explains all reads, and it keeps what the level asks for. `None` if it contradicts the orders of versions that the store recorded, or a read is wrong by itself.
-    /// O(n log n).
+    /// Builds the witness of a level from an order. A transaction that appears twice reads at the first place and commits at the
+    /// second. The caller must have replayed the order: it must explain all reads and respect the level. Returns `None` if the
+    /// order contradicts the orders of versions that the store recorded, or if a read is wrong by itself. O(n log n).
     #[must_use]
     pub fn witness_of(&self, level: Level, order: Vec<u32>) -> Option<Witness> {
         let mut witness = witness(self.history, order);
@@ -112,8 +112,8 @@ fn core(level: Level, transactions: Vec<u32>) -> Violation {
     Violation { anomaly, level, key: None, proof: Proof::Core { transactions, exhausted } }
 }
 
-/// The sources of reads under an order of everything: whoever wrote the key last. A transaction reads at its first place in the order, and writes
-/// at its last one.
+/// Finds the sources of reads under a total order: each source is the last writer of the key. A transaction reads at its first
+/// place in the order, and writes at its last place.
 fn witness(history: &History, mut order: Vec<u32>) -> Witness {
     let mut last: FxHashMap<u32, u32> = FxHashMap::default();
     let mut reads_from = Vec::new();
@@ -137,14 +137,14 @@ fn witness(history: &History, mut order: Vec<u32>) -> Witness {
     Witness { commit_order: order, reads_from }
 }
 
-/// A transaction whose counters have another total than they can have. Where nobody recorded what they held at first, two
-/// transactions must disagree.
+/// Finds a transaction that read counters with an impossible total. If their initial values were not recorded, two transactions
+/// must disagree.
 fn wrong_total(history: &History, level: Level) -> Option<Violation> {
     let refuted = [Isolation::ParallelSnapshot, Isolation::PrefixConsistency]
         .map(|isolation| Level::new(isolation, Strength::Free))
         .into_iter()
         .find(|&weaker| level.implies(weaker))?;
-    // Readers of the same counters ask the same question: whether their total is constant, and what the first one found.
+    // Readers of the same counters share an entry: whether the total is constant, and what the first reader found.
     let mut known: FxHashMap<Vec<u32>, (bool, u32, u64)> = FxHashMap::default();
     for reader in history.transactions().filter(|&t| history.outcome(t) == Outcome::Committed) {
         let ops = history.ops(reader);
@@ -178,7 +178,7 @@ fn wrong_total(history: &History, level: Level) -> Option<Violation> {
     None
 }
 
-/// Whether nobody changes the total of these counters.
+/// Whether no transaction changes the total of these counters.
 fn closed(history: &History, keys: &[u32]) -> bool {
     let keeps = |t: u32| {
         let added = history.ops(t).iter().filter(|op| op.action == Action::Add);

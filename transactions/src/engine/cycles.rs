@@ -1,12 +1,12 @@
-//! Short cycles in a graph that has some.
+//! Finds short cycles in a cyclic graph.
 
 use crate::graph::{Edge, Graph, Marks};
 
-/// So many cycles of one component are enough at a time.
+/// The maximum number of cycles of one component at a time.
 const ENOUGH: usize = 64;
 
-/// Short cycles, at least one for each component with several nodes: each is closed by an edge of the least class that
-/// `class` gives, where that leads to one.
+/// Finds short cycles, at least one for each component with several nodes. If possible, each cycle is closed by an edge of the
+/// least `class`.
 pub(super) fn short(graph: &Graph, marks: &mut Marks, class: impl Fn(Edge) -> u8) -> Vec<Vec<Edge>> {
     let (component, count) = graph.components();
     let mut closing: Vec<(u32, u8, Edge)> = Vec::new();
@@ -38,11 +38,11 @@ pub(super) fn short(graph: &Graph, marks: &mut Marks, class: impl Fn(Edge) -> u8
     cycles
 }
 
-/// So many cycles are enough at a time where there may be one at every place.
+/// The maximum number of cycles at a time, when there may be one at every place.
 pub(super) const MANY: usize = 4096;
 
-/// Cycles in which one edge alone goes back in an order that most edges respect: `place` tells it. Each is looked for
-/// between the ends of that edge, so that many can be found in one large component.
+/// Finds cycles in which only one edge goes backwards in `place`, an order that most edges respect. Each search stays between the
+/// ends of that edge, so that many cycles can be found in one large component.
 pub(super) fn near(graph: &Graph, place: &[u32], marks: &mut Marks) -> Vec<Vec<Edge>> {
     let mut cycles = Vec::new();
     let most = marks.work + 8 * graph.len() as u64 + 4096;

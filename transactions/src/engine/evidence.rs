@@ -1,4 +1,4 @@
-//! From ways in a graph to evidence: which transactions, in which order, why, and what that is called.
+//! Turns paths in a graph into evidence: the transactions, their order, the reasons, and the name of the anomaly.
 
 use super::mend::{Inference, Link};
 use super::strong::Strong;
@@ -12,7 +12,7 @@ use crate::history::{Action, History};
 use crate::level::{Isolation, Level};
 use crate::sources::{Fault, NONE};
 
-/// One read shows it.
+/// A violation that one read shows.
 pub(super) fn of_fault(history: &History, fault: &Fault) -> Violation {
     let key = history.ops(fault.reader)[fault.at as usize].key;
     Violation {
@@ -27,21 +27,21 @@ pub(super) fn of_fault(history: &History, fault: &Fault) -> Violation {
     }
 }
 
-/// More steps are no explanation any more.
+/// An explanation with more steps is too long to read.
 const READABLE: usize = 64;
 
-/// A cycle of a level that orders versions. `base` has the orders that were derived, in the order in which they were.
+/// A cycle of a level that orders versions. `base` has the derived orders, in the order of their derivation.
 pub(super) fn of_strong(strong: &Strong<'_>, base: &[Edge], cycle: &[Edge]) -> Box<Violation> {
     let scene = strong.attempt.scene;
     Box::new(match derived(strong, base, cycle, &mut { READABLE }) {
         Some(steps) => named(scene, steps),
-        // Then the transactions say it better.
+        // In this case a list of the transactions is better evidence.
         None => of_nodes(scene, cycle.iter().flat_map(|edge| [edge.from, edge.to])),
     })
 }
 
-/// The steps of a way or a cycle, with how each derived order follows from those before it; `None` if that takes more than `left` steps,
-/// or is about several versions at once.
+/// The steps of a path or a cycle, with the reason why each derived order follows from earlier ones. Returns `None` if that takes
+/// more than `left` steps, or involves several versions at once.
 fn derived(strong: &Strong<'_>, base: &[Edge], edges: &[Edge], left: &mut usize) -> Option<Vec<Step>> {
     *left = left.checked_sub(edges.len())?;
     let mut because: Vec<Option<Because>> = Vec::with_capacity(edges.len());
@@ -64,7 +64,7 @@ fn sight(strong: &Strong<'_>, base: &[Edge], (edge, read): (Edge, u32), left: &m
     if scene.transaction(edge.to) != Some(scene.sources.writer(attempt.source(read))) {
         return None;
     }
-    // What came later may rest on this.
+    // Later edges may depend on this one.
     let before = &base[..base.iter().position(|&other| other == edge)?];
     let graph = Graph::new(scene.nodes(), &strong.known(before, &[]));
     let way = graph.way(edge.from, scene.snapshot(read.transaction), &mut Marks::default(), |_| true)?;
@@ -73,7 +73,7 @@ fn sight(strong: &Strong<'_>, base: &[Edge], (edge, read): (Edge, u32), left: &m
     Some(Because::Overwritten { reader: read.transaction, position, way })
 }
 
-/// How the order of versions behind an edge is known, where it is known of itself.
+/// How the order of versions for an edge is known, if it is known directly.
 fn known(strong: &Strong<'_>, edge: Edge, from: u32, to: u32) -> Option<Because> {
     let (attempt, sources) = (&strong.attempt, strong.attempt.scene.sources);
     let (earlier, later) = match edge.why() {
@@ -95,7 +95,7 @@ pub(super) fn of_story(strong: &Strong<'_>, cycle: &[Link]) -> Box<Violation> {
     Box::new(named(strong.attempt.scene, told(strong, cycle)))
 }
 
-/// The steps of a way or a cycle. Stories are short, and so is this recursion.
+/// The steps of a path or a cycle. Explanations are short, so this recursion is not deep.
 fn told(strong: &Strong<'_>, links: &[Link]) -> Vec<Step> {
     let scene = strong.attempt.scene;
     let edges: Vec<Edge> = links.iter().map(|link| link.edge).collect();
@@ -136,14 +136,15 @@ fn because(scene: Scene<'_>, runs: &Runs, earlier: u32, later: u32) -> Because {
     }
 }
 
-/// Whether a version stands in a list that was read.
+/// Whether a version appears in a list that was read.
 fn listed(scene: Scene<'_>, version: u32) -> bool {
     let next = &scene.sources.next;
     let range = scene.sources.versions_of(scene.sources.versions[version as usize].key);
     next[version as usize] != NONE || next[range.start as usize..range.end as usize].contains(&version)
 }
 
-/// A cycle of a level for which sources decide. One that is not closed goes back from what a reader saw to the reader.
+/// A cycle of a level that depends only on sources. If it is not closed, it is completed with the path from the transaction that
+/// the reader saw back to the reader.
 pub(super) fn of_weak(weak: &Weak<'_>, cycle: &[Edge], marks: &mut Marks) -> Box<Violation> {
     let scene = weak.attempt.scene;
     let mut cycle = cycle.to_vec();
@@ -171,14 +172,14 @@ pub(super) fn of_weak(weak: &Weak<'_>, cycle: &[Edge], marks: &mut Marks) -> Box
     Box::new(name(scene.level, steps))
 }
 
-/// The edges between transactions, without halves and moments. `because` gets the place of an edge, the edge, and its two
+/// The edges between transactions, without halves and moments. `because` gets the index of an edge, the edge, and its two
 /// transactions.
 fn steps(
     scene: Scene<'_>,
     edges: &[Edge],
     because: impl Fn(usize, Edge, u32, u32) -> Option<Because>,
 ) -> Vec<Step> {
-    // Begin where a transaction is left, not in the middle of the moments.
+    // Start at an edge that leaves a transaction, not in the middle of the moments.
     let first = edges.iter().position(|edge| scene.transaction(edge.from).is_some()).unwrap_or(0);
     let mut left = NONE;
     let mut steps = Vec::new();
@@ -207,7 +208,7 @@ fn steps(
     steps
 }
 
-/// What a cycle is called; where a look at a table missed what was written, it is not the items alone.
+/// Names the anomaly of a cycle. If a table scan missed a write, the anomaly is not only about items.
 fn named(scene: Scene<'_>, steps: Vec<Step>) -> Violation {
     let mut violation = name(scene.level, steps);
     let missed = |step: &Step| {
@@ -223,7 +224,7 @@ fn named(scene: Scene<'_>, steps: Vec<Step>) -> Violation {
     violation
 }
 
-/// What a cycle is called.
+/// Names the anomaly of a cycle.
 fn name(level: Level, steps: Vec<Step>) -> Violation {
     let count = |why| steps.iter().filter(|step| step.why == why).count();
     let overwritten = steps.iter().find_map(|step| match &step.because {
@@ -244,7 +245,7 @@ fn name(level: Level, steps: Vec<Step>) -> Violation {
     };
     let anomaly = match (count(Reason::Replaces), overwritten) {
         (1.., _) if level.isolation() == Isolation::CursorStability => Anomaly::LostUpdate,
-        // What weaker levels forbid has been looked for in its transactions.
+        // Its transactions have already been checked for the anomalies of weaker levels.
         (0, Some(way))
             if level.isolation() > Isolation::TransactionalCausal
                 && !matches!(way[..], [Step { why: Reason::Session | Reason::RealTime, .. }]) =>
@@ -275,7 +276,7 @@ pub(super) fn of_core(scene: Scene<'_>, transactions: Vec<u32>) -> Violation {
     Violation { anomaly, level: scene.level, key: None, proof }
 }
 
-/// What is seen where a level is violated, and none of the weaker ones.
+/// The anomaly to report when a level is violated, but no weaker level is.
 fn of_level(level: Level) -> Anomaly {
     match level.isolation() {
         Isolation::ReadCommitted => Anomaly::CircularInformation,

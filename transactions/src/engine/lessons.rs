@@ -1,25 +1,26 @@
-//! What a long search has learnt, so that another run goes on from there.
+//! The progress of a long search, from which another run can continue.
 //!
-//! The solver is deterministic: told the same clauses in the same order, it supposes the same. So the clauses of each round are kept, and the
-//! orders that were derived; another run tells them to a new solver, and need not look at the graphs from which they came.
+//! The solver is deterministic: given the same clauses in the same order, it makes the same assumptions. So the clauses of each
+//! round and the derived orders are saved. Another run gives them to a new solver, and does not need the graphs that they came
+//! from.
 
 use super::choices::{Choice, Choices};
 use super::{Budget, Stop};
 use crate::graph::Edge;
 
-/// Where a search leaves what it has learnt, in words that mean something to this version of the crate alone.
+/// Storage for the progress of a search. Only this version of the crate understands the encoding.
 pub trait Memory: Sync {
-    /// What the same search had learnt when it was ended.
+    /// The progress that the same search had saved when it was stopped.
     fn before(&self) -> Option<Vec<u32>>;
-    /// Whether somebody waits for what it has learnt.
+    /// Whether the caller is waiting for the progress to be saved.
     fn is_asked(&self) -> bool;
-    /// Keeps what it has learnt.
+    /// Saves the progress.
     fn keep(&self, learnt: Vec<u32>);
-    /// Whether anybody will ever ask for what it has learnt: else nothing is remembered for that.
+    /// Whether the caller will ever ask for the progress. If not, the search does not record it.
     fn is_kept(&self) -> bool {
         true
     }
-    /// The search holds so many bytes more; false ends it.
+    /// Reports that the search uses this many more bytes. A result of false ends the search.
     fn hold(&self, bytes: usize) -> bool {
         let _ = bytes;
         true
@@ -29,29 +30,29 @@ pub trait Memory: Sync {
 /// See the module.
 #[derive(Clone, PartialEq, Eq, Default, Debug)]
 pub(super) struct Lessons {
-    /// For each round its clauses: what does not hold together.
+    /// The clauses of each round. Each lists choices that cannot all hold.
     clauses: Vec<Vec<Vec<Choice>>>,
     /// The transactions of all cycles so far.
     pub(super) involved: Vec<u32>,
-    /// How many rounds there were, and how many of them asked what follows from known orders.
+    /// The number of rounds, and how many of them derived new orders from known ones.
     pub(super) round: u32,
     pub(super) passes: u32,
 }
 
 impl Lessons {
-    /// These transactions are on cycles.
+    /// Records that these transactions are on cycles.
     pub(super) fn involve(&mut self, transactions: impl Iterator<Item = u32>) {
         self.involved.extend(transactions);
         self.involved.sort_unstable();
         self.involved.dedup();
     }
 
-    /// A round has ended with these clauses.
+    /// Records the clauses with which a round ended.
     pub(super) fn add(&mut self, clauses: Vec<Vec<Choice>>) {
         self.clauses.push(clauses);
     }
 
-    /// Tells a new solver all of it; false if nothing is left to be supposed.
+    /// Gives all clauses to a new solver. Returns false if no assignment is left.
     ///
     /// # Errors
     /// The limit that was reached.
@@ -64,7 +65,7 @@ impl Lessons {
         Ok(is_open)
     }
 
-    /// Keeps them, with the orders that are known.
+    /// Saves the lessons and the known orders.
     pub(super) fn keep(&self, base: &[Edge], memory: &dyn Memory) {
         let mut words = vec![self.round, self.passes];
         list(&mut words, base, |words, edge| words.extend(edge.words()));
@@ -82,7 +83,7 @@ impl Lessons {
         memory.keep(words);
     }
 
-    /// What the search had learnt before, if it was ended, and the orders that it knew.
+    /// The lessons and the known orders of an earlier run, if it was stopped.
     pub(super) fn before(budget: &Budget<'_>) -> Option<(Self, Vec<Edge>)> {
         let words = budget.limits.memory?.before()?;
         let mut words = words.into_iter();

@@ -1,27 +1,27 @@
-//! One order of everything, found by mending a first one.
+//! Finds a total order by repairing a first guess.
 //!
-//! Problem: each read's source is known, and so is a part of the order in which versions were installed. Is there an order of all
-//! transactions (of their snapshots and commits, where the level tells them apart) in which each read returns the last
-//! version before it?
+//! Problem: the source of each read is known, and so is a part of the order of versions. Is there an order of all transactions
+//! (or of their snapshots and commits, if the level separates them) in which each read returns the last version before it?
 //!
-//! Algorithm: take an order that respects what is known. A read that is wrong there has a version between its source and itself:
+//! Algorithm: take an order that respects the known orders. A wrong read has another version between its source and itself:
 //!
 //! ```text
 //! … a … n … r …      r read a, n replaced it: either r comes before n, or n before a
 //! ```
 //!
-//! If a way leads from a to n, or from n to r, only one of the two is left: it is added to what is known, and the order is mended
-//! between the two places. Where both are possible the question waits until everything else is done; then the one that moves
-//! less is supposed. Two writers of one key that overlap under snapshot isolation are such a question as well.
+//! If a path leads from a to n, or from n to r, only one of the two options is left. It is added to the known orders, and the
+//! order is repaired between the two places. If both are possible, the question waits until everything else is done. Then the
+//! option that moves less is assumed. Two writers of one key that overlap under snapshot isolation raise the same kind of
+//! question.
 //!
-//! Where neither is possible, the suppositions that led there are looked up; the last of them is turned round (conflict-directed
-//! backjumping, Prosser 1993). If there is none, no order explains the history.
+//! If neither is possible, the assumptions that led there are looked up, and the last of them is reversed (conflict-directed
+//! backjumping, Prosser 1993). If there is no such assumption, no order explains the history.
 //!
-//! Correctness: an order without a question left is a witness. What is added follows from what was there, or is a supposition
-//! that is taken back; each possibility is excluded once.
+//! Correctness: an order with no question left is a witness. Each added edge follows from earlier edges, or is an assumption that
+//! can be undone. Each possibility is excluded once.
 //!
-//! Complexity: a question costs what lies between the three places, which is little where readers are not far from what
-//! they read. The number of suppositions is exponential at worst, and nearly none in the histories of stores.
+//! Complexity: the cost of a question is the part of the order between the three places. It is small if readers are close to
+//! their sources. The number of assumptions is exponential at worst, and nearly zero in the histories of real stores.
 
 mod lines;
 mod story;
@@ -36,20 +36,20 @@ use lines::Lines;
 use std::collections::VecDeque;
 use topological::Topological;
 
-/// A story of more edges says nothing to anybody.
+/// An explanation with more edges is too long to read.
 const LONGEST: usize = 256;
 
-/// What mending led to.
+/// The result of the repair.
 pub(super) enum Mended {
     /// An order of all nodes that explains everything.
     Order(Vec<u32>),
-    /// There is none: a cycle of what is known and what follows from it, if it is a short story.
+    /// There is no order. Holds a cycle of known and derived edges, if its explanation is short.
     Never { cycle: Option<Vec<Link>>, nodes: Vec<u32> },
     /// The steps were used up.
     Unclear,
 }
 
-/// An edge of a cycle, and for those that are not known of themselves how they follow.
+/// An edge of a cycle, with its derivation if it is not known directly.
 #[derive(Clone, Debug)]
 pub(super) struct Link {
     pub edge: Edge,
@@ -59,15 +59,15 @@ pub(super) struct Link {
 /// How it is known which of two versions came first.
 #[derive(Clone, Debug)]
 pub(super) enum Inference {
-    /// The one is the initial version.
+    /// The earlier one is the initial version.
     First,
-    /// A way leads from the one to the other.
+    /// A path leads from the earlier version to the later one.
     Way(Vec<Link>),
-    /// This read returned the later one, and a way leads from the earlier one to it.
+    /// This read returned the later version, and a path leads from the earlier version to the read.
     Overwritten(u32, Vec<Link>),
 }
 
-/// One of two orders must hold; of the second one it may be known that it cannot.
+/// One of two orders must hold. The second one may already be known to be impossible.
 #[derive(Clone, Copy, Debug)]
 struct Question {
     first: Edge,
@@ -77,11 +77,11 @@ struct Question {
 /// Why an edge was added.
 #[derive(Clone, Copy, Debug)]
 enum Reason {
-    /// This one is impossible.
+    /// This alternative is impossible.
     Instead(Option<Edge>),
-    /// For no reason; this one might be as well.
+    /// It is an assumption. This alternative may also be possible.
     Supposed(Edge),
-    /// What was supposed instead led to a contradiction: place in `Mending::refuted`.
+    /// The opposite assumption led to a contradiction. Holds an index into `Mending::refuted`.
     Refuted(u32),
 }
 
@@ -100,16 +100,16 @@ struct Mending<'a> {
     /// Versions whose successor or whose reads may have changed.
     todo: VecDeque<u32>,
     waits: Vec<bool>,
-    /// Versions of which it is open what comes first.
+    /// Versions with a question whose answer is still open.
     open: VecDeque<u32>,
-    /// What was added, and why.
+    /// The added edges, and their reasons.
     reasons: Vec<(Edge, Reason)>,
     refuted: Vec<Contradiction>,
     halves: bool,
     exclusive: bool,
 }
 
-/// Looks for an order. `graph` has what is known, and `nodes` is an order that it allows; `most` steps are taken.
+/// Looks for an order in at most `most` steps. `graph` has the known edges, and `nodes` is an order that respects them.
 pub(super) fn mend(
     attempt: &Attempt<'_>,
     accesses: &Accesses,
@@ -123,7 +123,7 @@ pub(super) fn mend(
         attempt,
         accesses,
         order: Topological::new(graph, nodes),
-        // The initial versions last: they are replaced once.
+        // The initial versions come last, because they are replaced once.
         todo: (lines.initial()..lines.len()).chain(0..lines.initial()).collect(),
         waits: vec![true; lines.len() as usize],
         lines,
@@ -175,14 +175,14 @@ impl Mending<'_> {
         }
     }
 
-    /// What is wrong between a version and the next one.
+    /// Finds a conflict between a version and the next one.
     fn question(&self, version: u32) -> Option<Question> {
         let next = self.lines.next(version)?;
         let scene = self.attempt.scene;
         let (old, new) = (self.lines.writer(version), self.lines.writer(next));
         let commit = scene.commit(new);
         let place = self.order.place(commit);
-        // The last reader: whatever comes behind him comes behind the others.
+        // Take the last reader: a node that comes after it also comes after the other readers.
         let last = self.lines.readers(version).iter().filter_map(|reader| {
             let snapshot = scene.snapshot(reader.transaction);
             (reader.transaction != new).then(|| (self.order.place(snapshot), snapshot, reader.read))
@@ -202,7 +202,7 @@ impl Mending<'_> {
         })
     }
 
-    /// Adds the one order that is possible, or supposes one; false if it is open.
+    /// Adds the only possible order, or assumes one. Returns false if the question stays open.
     fn answer(&mut self, question: Question, suppose: bool) -> Result<bool, Contradiction> {
         let Question { first, second } = question;
         let Some(second) = second.filter(|second| !self.order.leads(second.to, second.from)) else {
@@ -217,7 +217,7 @@ impl Mending<'_> {
             return Ok(true);
         }
         if suppose {
-            // What moves less disturbs less.
+            // Prefer the edge that moves less, because it disturbs the order less.
             let distance = |edge: Edge| self.order.place(edge.from) - self.order.place(edge.to);
             let (one, other) =
                 if distance(second) < distance(first) { (second, first) } else { (first, second) };
@@ -226,7 +226,7 @@ impl Mending<'_> {
         Ok(suppose)
     }
 
-    /// Adds an order, and notes what may have changed; false if it is impossible.
+    /// Adds an order, and notes what may have changed. Returns false if the order is impossible.
     fn add(&mut self, edge: Edge, reason: Reason) -> bool {
         if !self.order.add(edge.from, edge.to) {
             return false;
@@ -251,14 +251,14 @@ impl Mending<'_> {
         true
     }
 
-    /// Next: what it is about is still in the caches.
+    /// Schedules a version to be examined next, because its data is still in the caches.
     fn look_at(&mut self, version: u32) {
         if !std::mem::replace(&mut self.waits[version as usize], true) {
             self.todo.push_front(version);
         }
     }
 
-    /// A version whose transaction commits later than before takes its place in the line.
+    /// Moves a version to its new place in the line, after its transaction has moved to a later commit.
     fn advance(&mut self, version: u32) {
         let scene = self.attempt.scene;
         let place = |this: &Self, version: u32| this.order.place(scene.commit(this.lines.writer(version)));
@@ -277,7 +277,7 @@ impl Mending<'_> {
         }
     }
 
-    /// Turns round the last supposition that led to a contradiction. The error names the nodes, if there is none.
+    /// Reverses the last assumption that led to a contradiction. If there is no such assumption, the error names the nodes.
     fn turn(&mut self, mut found: Contradiction) -> Result<(), Vec<u32>> {
         loop {
             found.supposed.sort_unstable();

@@ -1,8 +1,9 @@
-//! What each session comes behind between two of its reads of a key.
+//! The versions that enter a session's past between two of its reads of a key.
 //!
-//! Problem: which versions were before a reader that returned another one? There may be as many as transactions, but what a session
-//! saw of a key before comes before what it read then, and of each chain of transactions only the last one tells
-//! something new. So each version is looked at once a session. Sessions are looked at in parallel.
+//! Problem: which versions came before a reader that returned another version? There may be as many as there are transactions.
+//! But the versions of a key that a session saw earlier come before the version that it read then. And in each chain of
+//! transactions, only the last version adds information. So each version is examined once per session. Sessions are processed in
+//! parallel.
 //!
 //! Complexity: O(n · sessions).
 
@@ -17,7 +18,7 @@ use crate::history::Outcome;
 use crate::sources::NONE;
 use rayon::prelude::*;
 
-/// A version that a session has come behind: its transaction's chain and place there.
+/// A version in a session's past: the chain of its transaction, and the place in that chain.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 struct Entry {
     chain: u32,
@@ -52,8 +53,8 @@ impl Fresh {
     }
 }
 
-/// The edges that `tell` makes of each read (its place among the reads, and its source) and a version of its key that was
-/// before its transaction, and is not known to be before the source.
+/// The edges that `tell` makes from pairs of a read (its index among the reads, and its source) and a version of its key. The
+/// version comes before the reader, and is not known to come before the source.
 pub(super) fn behind(
     attempt: &Attempt<'_>,
     accesses: &Accesses,
@@ -106,7 +107,7 @@ fn of_session(
                 }
             }
         }
-        // Later reads must not go back behind what these returned.
+        // Later reads must not return older versions than these reads did.
         for &read in reads {
             let source = attempt.source(sources.reads[read as usize]);
             let key = sources.versions[source as usize].key;

@@ -1,9 +1,9 @@
-//! Orders of versions that follow from what everybody must have seen.
+//! Derives orders of versions from the versions that each reader must have seen.
 //!
-//! A reader before which a version was installed, and which returned another one, puts the first before the second: so the
-//! run of the one is before the run of the other. What follows is added to the known orders, and the question asked
-//! again, until nothing is new. (Biswas & Enea, OOPSLA 2019.) Pasts are vectors of counters, one a session, or sets where the level
-//! does not respect sessions. This is for reads whose sources are known.
+//! If a version was installed before a reader that returned another version, the first comes before the second. So the run of the
+//! first comes before the run of the second. Derived orders are added to the known ones, and this repeats until nothing is new
+//! (Biswas & Enea, OOPSLA 2019). A past is a vector with one counter per session, or a set if the level does not respect
+//! sessions. This applies to reads whose sources are known.
 
 use super::accesses::Accesses;
 use super::attempt::Attempt;
@@ -14,7 +14,7 @@ use super::versions::Runs;
 use crate::graph::{Edge, Graph, Why};
 use crate::sources::NONE;
 
-/// What follows from the pasts in a graph without cycles, `order` being one of its nodes.
+/// Derives orders from the pasts in a graph without cycles. `order` is an order of its nodes.
 pub(super) fn follows(
     attempt: &Attempt<'_>,
     accesses: &Accesses,
@@ -31,8 +31,8 @@ pub(super) fn follows(
     })
 }
 
-/// What follows from a read that returned one version and came behind another one of its key; `sees` tells whether a writer is known to
-/// come behind the last version of the other one's run.
+/// Derives orders from a read that returned one version and came after another version of its key. `sees` returns whether a
+/// writer is known to come after the last version of that other version's run.
 fn orders(
     attempt: &Attempt<'_>,
     runs: &Runs,
@@ -45,7 +45,7 @@ fn orders(
     if from == to {
         return None;
     }
-    // Nothing is before the initial run; the cycle that this makes says so.
+    // Nothing comes before the initial run. The cycle that this edge makes reports that.
     let writer = if sources.writer(to) == NONE { sources.writer(source) } else { sources.writer(to) };
     if writer == NONE {
         let reader = sources.reads[read as usize].transaction;
@@ -57,7 +57,7 @@ fn orders(
     (!sees(writer, last)).then_some(edge)
 }
 
-/// The same where sessions do not order transactions.
+/// Derives the same orders when sessions do not order transactions.
 pub(super) fn follows_without_sessions(
     attempt: &Attempt<'_>,
     runs: &Runs,

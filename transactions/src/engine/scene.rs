@@ -1,4 +1,4 @@
-//! What a check works on: a history, who read what, a level; and the edges that the level's strength gives.
+//! The input of a check: a history, the sources of its reads, and a level. Also the edges that the level's strength adds.
 //!
 //! A node of a graph is a transaction, or one of its two halves where the level distinguishes them: its snapshot (when it
 //! reads) and its commit. Then everything that a level forbids is a cycle:
@@ -10,8 +10,8 @@
 //! | generalized | commit → snapshot; commit → commit | commit → snapshot | snapshot → commit |
 //! | prefix consistency | commit → snapshot | commit → commit | snapshot → commit |
 //!
-//! Real time is a chain of moments in the order of the ends: a commit enters the chain, a start leaves it. So it takes O(n)
-//! edges.
+//! Real time is a chain of moments in the order of the ends. A commit enters the chain, and a start leaves it. So real time needs
+//! O(n) edges.
 
 use crate::graph::{Edge, Why};
 use crate::history::{Action, History, NEVER, Outcome};
@@ -28,8 +28,8 @@ pub(super) struct Scene<'a> {
 }
 
 impl<'a> Scene<'a> {
-    /// Whether a read must return the last version before it: under cursor stability those alone that hold what their transactions
-    /// go on to write.
+    /// Whether a read must return the last version before it. Under cursor stability this applies only to reads that hold a key
+    /// which their transaction writes later.
     #[inline]
     pub(super) fn counts(self, read: Read) -> bool {
         if self.level.isolation() != Isolation::CursorStability {
@@ -48,19 +48,19 @@ impl<'a> Scene<'a> {
         )
     }
 
-    /// Where a transaction reads.
+    /// The node at which a transaction reads.
     #[inline]
     pub(super) fn snapshot(self, transaction: u32) -> u32 {
         if self.halves() { transaction * 2 } else { transaction }
     }
 
-    /// Where its writes take effect.
+    /// The node at which its writes take effect.
     #[inline]
     pub(super) fn commit(self, transaction: u32) -> u32 {
         if self.halves() { transaction * 2 + 1 } else { transaction }
     }
 
-    /// Where its writes come behind other versions.
+    /// The node at which its writes are ordered after other versions.
     #[inline]
     pub(super) fn install(self, transaction: u32) -> u32 {
         let late = self.level.isolation() == Isolation::PrefixConsistency;
@@ -74,7 +74,7 @@ impl<'a> Scene<'a> {
         ((transaction as usize) < self.history.len()).then_some(transaction)
     }
 
-    /// How many nodes are transactions or halves of them; moments come behind.
+    /// The number of nodes that are transactions or their halves. Moments come after them.
     pub(super) fn nodes_of_transactions(self) -> usize {
         self.history.len() * if self.halves() { 2 } else { 1 }
     }
@@ -87,13 +87,13 @@ impl<'a> Scene<'a> {
         self.moment(if self.level.needs_times() { self.ended.len() } else { 0 }) as usize
     }
 
-    /// How many transactions had ended before this one began: the first so many of `ended`.
+    /// How many transactions had ended before this one began. They are a prefix of `ended`.
     pub(super) fn ended_before(self, transaction: u32) -> usize {
         let start = self.history.start(transaction);
         self.ended.partition_point(|&other| self.history.end(other) < start)
     }
 
-    /// Sessions and real time, as the level's strength asks.
+    /// Adds the edges of sessions and real time that the level's strength requires.
     pub(super) fn base(self, edges: &mut Vec<Edge>) {
         let history = self.history;
         if self.halves() {

@@ -1,15 +1,16 @@
-//! An order in which versions may have been installed, where it is not known: the first supposition.
+//! Makes the first assumption about the order of versions, where that order is not known.
 //!
-//! Problem: known orders leave the versions of a key beside one another. Of the orders that respect them, which one
-//! explains the reads?
+//! Problem: the known orders leave some versions of a key unordered. Which of the orders that respect them explains the reads?
 //!
-//! Algorithm: transactions take place one after the other, always the one that should come earliest; whoever would replace a
-//! version that is still to be read waits until it has been. Where everybody waits, the earliest goes on all the same: its
-//! supposition is wrong, and has to be mended. Where snapshots are apart from commits, a snapshot waits until its commit could follow at
-//! once; one that cannot wait any longer is no wrong supposition, so these go on before commits do.
+//! Algorithm: run the transactions one after the other, always the one that should come earliest. A transaction that would
+//! replace a version waits until all reads of that version are done. If all transactions wait, the earliest runs anyway. That
+//! assumption is wrong, and must be repaired later. If snapshots are separate from commits, a snapshot waits until its commit
+//! could follow at once. A snapshot that cannot wait any longer is not a wrong assumption, so waiting snapshots run before
+//! waiting commits.
 //!
-//! What a transaction read and wrote may leave open when it took place. It follows what its session did before, even under levels that
-//! do not ask for that: else it would come long before the others, and each version since then would have to be moved past it.
+//! The reads and writes of a transaction may leave open when it ran. It then follows the previous transaction of its session,
+//! even if the level does not require that. Otherwise it would come long before the others, and each later version would have to
+//! be moved past it.
 //!
 //! Complexity: O(m log n) for m edges.
 
@@ -26,7 +27,7 @@ struct Schedule<'a> {
     attempt: &'a Attempt<'a>,
     accesses: &'a Accesses,
     runs: &'a Runs,
-    /// For each key its version as things stand.
+    /// The current version of each key.
     current: Vec<u32>,
     /// For each version how many reads of it are still to come.
     pending: Vec<u32>,
@@ -59,7 +60,7 @@ pub(super) fn schedule(
         behind: vec![NONE; graph.len()],
     };
     let mut incoming = graph.incoming();
-    // Those that wait, in case that nobody else is left.
+    // The waiting nodes, in case no other node is left.
     let mut held: BinaryHeap<Reverse<(bool, u64, u32)>> = BinaryHeap::new();
     let ready = (0..graph.len() as u32).filter(|&node| incoming[node as usize] == 0);
     let mut ready: BinaryHeap<_> = ready.map(|node| Reverse((rank[node as usize], node))).collect();
@@ -123,9 +124,9 @@ pub(super) fn schedule(
     order
 }
 
-/// What each session did one after the other: a good guess even where the level does not ask for it.
+/// The order of each session. It is a good guess even if the level does not require it.
 struct Sessions {
-    /// For each transaction the one before it in its session, and the one behind it.
+    /// For each transaction, the previous and the next one in its session.
     before: Vec<u32>,
     behind: Vec<u32>,
     /// Nodes that wait for the transaction before theirs.
@@ -157,7 +158,7 @@ impl Sessions {
         waits
     }
 
-    /// Who need not wait any longer now that a node has taken place.
+    /// The nodes that can stop waiting now that this node has run.
     fn behind(&mut self, scene: Scene<'_>, node: u32) -> impl Iterator<Item = u32> + use<> {
         let own = scene.transaction(node).filter(|&t| scene.commit(t) == node);
         let next = own.map_or(NONE, |t| self.behind[t as usize]);
@@ -192,10 +193,10 @@ pub(super) fn rank(scene: Scene<'_>) -> Vec<u64> {
 }
 
 impl Schedule<'_> {
-    /// A version that the node would replace, and that others have still to read.
+    /// A version that the node would replace, and that others still have to read.
     fn blocked(&self, node: u32) -> Option<u32> {
         let scene = self.attempt.scene;
-        // Of a snapshot that is asked for whose commit is to follow at once.
+        // A snapshot is checked too, because its commit should follow at once.
         let transaction = scene.transaction(node)?;
         let unread = scene.snapshot(transaction) == node;
         if !self.attempt.present(transaction) {
@@ -214,7 +215,7 @@ impl Schedule<'_> {
         })
     }
 
-    /// The node takes place; `wake` gets those that need not wait any longer.
+    /// Runs the node. `wake` gets the nodes that can stop waiting.
     fn pass(&mut self, node: u32, mut wake: impl FnMut(u32)) {
         let scene = self.attempt.scene;
         let Some(transaction) = scene.transaction(node) else { return };
@@ -222,7 +223,7 @@ impl Schedule<'_> {
             for &read in self.accesses.reads.of(transaction) {
                 let source = self.attempt.source(scene.sources.reads[read as usize]) as usize;
                 self.pending[source] -= 1;
-                // Somebody may wait for all readers but himself.
+                // A reader may be waiting for all other readers.
                 if self.pending[source] <= 1 {
                     let mut next = std::mem::replace(&mut self.waiting[source], NONE);
                     while next != NONE {
@@ -236,7 +237,7 @@ impl Schedule<'_> {
             for &version in self.accesses.writes.of(transaction) {
                 let key = scene.sources.versions[version as usize].key;
                 let before = std::mem::replace(&mut self.current[key as usize], version);
-                // Who waited for the reads of what is gone has somebody else to wait for, if anybody.
+                // Nodes that waited for the reads of the replaced version now wait for something else, or for nothing.
                 let mut next = std::mem::replace(&mut self.waiting[before as usize], NONE);
                 while next != NONE {
                     wake(next);

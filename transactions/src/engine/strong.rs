@@ -1,9 +1,9 @@
 //! Levels that need to know in which order versions were installed: serializable, the snapshot levels, prefix consistency,
 //! cursor stability.
 //!
-//! Known orders make a first graph; an order of it puts the runs of versions of each key side by side; with them the
-//! graph is complete, and the level holds iff it has no cycle. Where each key has one run (lists, registers that are read
-//! before they are written) nothing is supposed, and one pass decides.
+//! The known orders make a first graph. An order of that graph puts the runs of versions of each key one after the other. This
+//! completes the graph, and the level holds iff it has no cycle. If each key has one run (lists, and registers that are read
+//! before they are written), nothing is assumed, and one pass decides.
 //!
 //! Parallel snapshot isolation allows cycles with two replacements, so it looks for those with one.
 
@@ -65,7 +65,8 @@ impl Strong<'_> {
         Outcome::Holds(self.attempt.commits_of(&order))
     }
 
-    /// Looks for one order that explains everything; `None` where the level asks for several, or what is known has a cycle.
+    /// Looks for one order that explains everything. Returns `None` if the level asks for several orders, or the known edges have
+    /// a cycle.
     pub(super) fn mend(&self, base: &[Edge], most: u64) -> Option<Mended> {
         let scene = self.attempt.scene;
         if self.runs.heads.is_empty() || scene.level.isolation() == Isolation::ParallelSnapshot {
@@ -76,20 +77,20 @@ impl Strong<'_> {
         (order.len() == graph.len()).then(|| mend(&self.attempt, self.accesses, &graph, order, most))
     }
 
-    /// Adds to the base orders what follows from the pasts that everybody has, where these are known.
+    /// Adds to the base the orders that follow from the pasts of the transactions, if these pasts are known.
     pub(super) fn saturate(&self, base: &mut Vec<Edge>) {
         let scene = self.attempt.scene;
-        // Where sessions do not matter, what is not serializable has shorter cycles than this leads to.
+        // If sessions do not matter, a history that is not serializable has shorter cycles than this method finds.
         let short = scene.level.strength() == Strength::Free
             && matches!(scene.level.isolation(), Isolation::Serializable | Isolation::RepeatableRead);
         let known = scene.sources.open.is_empty() && !short;
-        // Under these two nobody need see what his session did before.
+        // Under these two levels, a transaction need not see the earlier transactions of its session.
         let blind =
             matches!(scene.level.isolation(), Isolation::CursorStability | Isolation::GeneralizedSnapshot);
         if !known || blind || self.runs.heads.is_empty() {
             return;
         }
-        // What is only supposed must not be taken for known.
+        // An assumption must not be treated as known.
         let graph = Graph::new(scene.nodes(), &self.known(base, &[]));
         let order = graph.order();
         if order.len() == graph.len() {
@@ -99,7 +100,7 @@ impl Strong<'_> {
                 }
                 _ => saturate::follows(&self.attempt, self.accesses, self.runs, &graph, &order),
             };
-            // One read that missed what its reader had seen is a violation. A cycle with two of them need not be.
+            // One read that missed a version that its reader had seen is a violation. A cycle with two such reads need not be.
             match derived.iter().find(|edge| matches!(edge.why(), Why::Replaces(_))) {
                 Some(&edge) => base.push(edge),
                 None => base.extend(derived),
@@ -107,13 +108,13 @@ impl Strong<'_> {
         }
     }
 
-    /// Whether a reader must come before whoever replaces what it read.
+    /// Whether a reader must come before the writer that replaces the version that it read.
     fn replaces(&self) -> bool {
         let isolation = self.attempt.scene.level.isolation();
         isolation != Isolation::ParallelSnapshot
     }
 
-    /// What holds whatever is supposed, and what is decided.
+    /// The edges that hold under every assumption, and the decided orders.
     pub(super) fn known(&self, base: &[Edge], decided: &[(u32, u32)]) -> Vec<Edge> {
         let (scene, runs) = (self.attempt.scene, self.runs);
         let mut edges = self.edges(base, &runs.next, self.replaces());
@@ -140,7 +141,7 @@ impl Strong<'_> {
         edges
     }
 
-    /// All orders, where each version is followed by this one.
+    /// All edges, if `after` gives the successor of each version.
     fn edges(&self, base: &[Edge], after: &[u32], replaces: bool) -> Vec<Edge> {
         let scene = self.attempt.scene;
         let sources = scene.sources;
@@ -161,7 +162,7 @@ impl Strong<'_> {
         edges
     }
 
-    /// From each reader to whoever replaced what it read.
+    /// Adds an edge from each reader to the writer that replaced the version that it read.
     fn replacing(&self, after: &[u32], edges: &mut Vec<Edge>) {
         let scene = self.attempt.scene;
         for (at, &read) in (0..).zip(&scene.sources.reads) {
@@ -173,8 +174,8 @@ impl Strong<'_> {
         }
     }
 
-    /// Cycles in which exactly one version is replaced: somebody comes behind the version that replaces what he read. `order` is one of
-    /// the graph, which knows of no replacements.
+    /// Finds cycles with exactly one replacement: a reader comes after the version that replaces the one that it read. `order` is
+    /// an order of the graph, which has no edges for replacements.
     fn single(&self, (graph, order): (&Graph, &[u32]), after: &[u32], marks: &mut Marks) -> Vec<Vec<Edge>> {
         let (attempt, scene) = (&self.attempt, self.attempt.scene);
         let sources = scene.sources;
@@ -196,7 +197,7 @@ impl Strong<'_> {
             wrong
         });
         let place = places(order);
-        // Short ways say more, and are sooner found.
+        // Short paths are better evidence, and are found faster.
         wrong.sort_by_key(|edge| place[edge.from as usize] - place[edge.to as usize]);
         let most = marks.work + 16 * graph.len() as u64 + 4096;
         let mut cycles: Vec<Vec<Edge>> = Vec::new();
@@ -215,7 +216,7 @@ impl Strong<'_> {
         cycles
     }
 
-    /// What an edge rests on.
+    /// Adds the choices that an edge depends on.
     pub(super) fn choices(&self, edge: Edge, choices: &mut Vec<Choice>) {
         let (attempt, scene) = (&self.attempt, self.attempt.scene);
         let sources = scene.sources;
@@ -257,7 +258,7 @@ fn places(order: &[u32]) -> Vec<u32> {
     place
 }
 
-/// Cycles are best closed by what is least certain.
+/// Ranks edges, because a cycle is best closed by its least certain edge.
 fn class(edge: Edge) -> u8 {
     match edge.why() {
         Why::Replaces(_) => 0,

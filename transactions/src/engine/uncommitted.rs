@@ -1,4 +1,4 @@
-//! Read uncommitted: the elements of each list that was read stand in the commit order, and what nobody saw comes behind them.
+//! Read uncommitted: the elements of each list that was read follow the commit order, and unseen appends come after them.
 
 use super::attempt::{Attempt, Outcome};
 use super::cycles;
@@ -11,7 +11,7 @@ pub(super) fn judge(attempt: &Attempt<'_>, base: &[Edge], marks: &mut Marks) -> 
     let (history, sources) = (attempt.scene.history, attempt.scene.sources);
     let mut edges = base.to_vec();
     attempt.recorded(&mut edges);
-    // Who appended each element, and his how-manieth operation that was.
+    // For each element: the transaction that appended it, and the position of that operation in the transaction.
     let mut writers: FxHashMap<(u32, u64), (u32, u32)> = FxHashMap::default();
     let lists = sources.is_list.contains(&true);
     for transaction in history.transactions().filter(|&t| lists && history.outcome(t) == Fate::Committed) {

@@ -1,4 +1,4 @@
-//! What a check says, and what it may spend.
+//! The result of a check, and its limits.
 
 use super::lessons::Memory;
 use crate::certificate::{Names, Violation, Witness};
@@ -6,19 +6,19 @@ use crate::history::{Found, History};
 use std::cell::Cell;
 use std::fmt;
 
-/// What a check says.
+/// The result of a check.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Verdict {
     /// The history satisfies the level.
     Consistent(Witness),
-    /// It does not.
+    /// The history violates the level.
     Violated(Box<Violation>),
     /// A limit was reached first.
     Unknown(Stop),
 }
 
 impl Verdict {
-    /// The verdict on a history without misses, by the places of operations in the whole one.
+    /// Translates the verdict on a history without misses to the positions of operations in the whole history.
     pub(super) fn of_whole(self, whole: &History, found: &Found) -> Self {
         let before = |t, position| found.before(whole, t, position);
         match self {
@@ -42,11 +42,12 @@ impl Verdict {
 pub enum Stop {
     /// The steps were used up.
     Work,
-    /// The caller asked.
+    /// The caller asked to stop.
     Interrupted,
-    /// Too many transactions may have made the sums that counters returned. Now that all are tried, a limit ends that, and this is not said.
+    /// Too many transactions may have made the sums that counters returned. No longer returned: all are tried until a limit is
+    /// reached.
     Sums,
-    /// What counters held at first was not recorded.
+    /// The initial values of counters were not recorded.
     Beginning,
 }
 
@@ -66,11 +67,11 @@ impl fmt::Display for Stop {
 /// What a check may spend. The default is no limit.
 #[derive(Clone, Copy, Default)]
 pub struct Limits<'a> {
-    /// Steps: looks at an edge, or at a literal of a clause.
+    /// The maximum number of steps. A step examines an edge, or a literal of a clause.
     pub work: Option<u64>,
-    /// Whether to end soon; asked now and then.
+    /// Returns whether the check should stop soon. It is called from time to time.
     pub stop: Option<&'a (dyn Fn() -> bool + Sync)>,
-    /// Where a long search leaves what it has learnt, and says how many bytes it takes.
+    /// Where a long search saves its progress, and reports how many bytes it uses.
     pub memory: Option<&'a dyn Memory>,
 }
 
@@ -83,9 +84,9 @@ impl fmt::Debug for Limits<'_> {
 pub(super) struct Budget<'a> {
     pub limits: Limits<'a>,
     pub spent: Cell<u64>,
-    /// Gives up where the first supposition is not nearly right.
+    /// Whether to give up if the first assumption is not nearly right.
     pub brief: bool,
-    /// There is no memory for more.
+    /// Whether the memory limit is reached.
     is_full: Cell<bool>,
 }
 
@@ -99,7 +100,7 @@ impl<'a> Budget<'a> {
         self.spent.set(self.spent.get() + steps);
     }
 
-    /// So many bytes more are held, until the check ends.
+    /// Reserves this many more bytes until the check ends.
     pub(super) fn hold(&self, bytes: usize) -> Result<(), Stop> {
         if self.limits.memory.is_some_and(|memory| !memory.hold(bytes)) {
             self.is_full.set(true);

@@ -1,7 +1,8 @@
-//! In which order the versions of each key were installed, as far as it is known, and what is supposed beyond.
+//! The order of the versions of each key: the known part, and the assumed rest.
 //!
-//! The versions of a key come in *runs* whose order is known: a list as somebody read it; and, where lost updates are
-//! forbidden, whatever read a version and then wrote the key, right behind it. Runs are put side by side as a supposition.
+//! The versions of a key form *runs* whose order is known. A list that was read is a run. If lost updates are forbidden, a
+//! transaction that read a version and then wrote the key comes directly after that version. The order between runs is an
+//! assumption.
 //!
 //! ```text
 //! initial → T1 → T4    T2 → T3    T5      three runs of a key: the initial one is first, the others may change places
@@ -66,8 +67,7 @@ impl Runs {
         }
     }
 
-    /// The next version of each, once the runs of each key stand in the order of their ranks; `present` tells which
-    /// versions there are.
+    /// The successor of each version, after the runs of each key are sorted by rank. `present` returns whether a version exists.
     pub(super) fn line_up(
         &self,
         scene: Scene<'_>,
@@ -98,7 +98,7 @@ impl Runs {
         after
     }
 
-    /// The last version of a run, from any of it.
+    /// The last version of the run that contains this version.
     pub(super) fn last(&self, mut version: u32) -> u32 {
         while self.next[version as usize] != NONE {
             version = self.next[version as usize];
@@ -107,7 +107,7 @@ impl Runs {
     }
 }
 
-/// Transactions that each read the next version of a key from the one before, in a circle.
+/// The violation in which transactions form a cycle, and each reads the previous one's version of a key.
 fn circle(scene: Scene<'_>, next: &[u32], version: u32) -> Box<Violation> {
     let key = scene.sources.versions[version as usize].key;
     let mut steps = Vec::new();
@@ -130,7 +130,7 @@ fn circle(scene: Scene<'_>, next: &[u32], version: u32) -> Box<Violation> {
     })
 }
 
-/// Whoever read a version and wrote the key installed the next one.
+/// Links versions: a transaction that read a version and wrote the key installed the next version.
 fn link(scene: Scene<'_>, next: &mut [u32]) -> Result<(), Box<Violation>> {
     let (history, sources) = (scene.history, scene.sources);
     let cursors = scene.level.isolation() == Isolation::CursorStability;

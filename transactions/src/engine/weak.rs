@@ -1,15 +1,16 @@
-//! Levels for which the sources of reads decide: read committed, monotonic atomic view, read atomic, transactional causal.
+//! Levels that depend only on the sources of reads: read committed, monotonic atomic view, read atomic, transactional causal.
 //!
-//! What a transaction sees is plain once sources are known. A read that returned one version although it saw another one of
-//! the key puts the other one first:
+//! Once the sources are known, it is clear what each transaction sees. If a read returned one version although it saw another
+//! version of the key, the other version comes first:
 //!
 //! ```text
 //! T1 writes x, y    T2 writes x    T3 reads y from T1 and x from T2: so T1's x comes before T2's
 //! ```
 //!
-//! The level holds iff these orders, with reads-from and the base order, have no cycle; any order of the graph is then a
-//! commit order, since whatever is visible comes before the source. (Biswas & Enea, OOPSLA 2019; Møldrup & Pavlogiannis, PLDI
-//! 2025.) What a session saw of a key before is in front of what it read then, so each version is looked at once a session.
+//! The level holds iff these orders, with reads-from and the base order, have no cycle. Any order of the graph is then a commit
+//! order, because every visible version comes before the source (Biswas & Enea, OOPSLA 2019; Møldrup & Pavlogiannis, PLDI 2025).
+//! The versions of a key that a session saw earlier come before the version that it read then. So each version is examined once
+//! per session.
 
 use super::accesses::Accesses;
 use super::attempt::{Attempt, Outcome};
@@ -58,7 +59,7 @@ impl Weak<'_> {
         Outcome::Holds(order.into_iter().filter(here).collect())
     }
 
-    /// Lists as they were read, and the appends that nobody read behind them.
+    /// Orders the elements of lists as they were read, and puts unread appends after them.
     fn lists(&self, edges: &mut Vec<Edge>) {
         let sources = self.attempt.scene.sources;
         if sources.next.is_empty() {
@@ -95,7 +96,7 @@ impl Weak<'_> {
         }
     }
 
-    /// What a read saw of its key comes before what it returned; if that is the initial version, nothing can.
+    /// A version that a read saw comes before the version that it returned. Nothing can come before the initial version.
     #[inline]
     fn saw(&self, at: u32, read: Read, version: u32, edges: &mut Vec<Edge>) -> Result<(), Vec<Vec<Edge>>> {
         let sources = self.attempt.scene.sources;
@@ -111,9 +112,9 @@ impl Weak<'_> {
         Ok(())
     }
 
-    /// Each read sees the sources of the transaction's other reads; `earlier`: of those before it alone.
+    /// Each read sees the sources of the transaction's other reads. With `earlier`, it sees only those of earlier reads.
     ///
-    /// What the sources wrote is looked up among the keys that the transaction read: Σ reads · writes of their sources.
+    /// The writes of the sources are looked up among the keys that the transaction read: Σ reads · writes of their sources.
     fn together(&self, earlier: bool, edges: &mut Vec<Edge>) -> Result<(), Vec<Vec<Edge>>> {
         let scene = self.attempt.scene;
         let sources = scene.sources;
@@ -172,7 +173,7 @@ impl Weak<'_> {
         Ok(())
     }
 
-    /// A session's last write of the key that a read returned, before the reader; earlier ones come before that one.
+    /// Each read sees its session's last write of the key before the reader. Earlier writes come before that one.
     fn sessions(&self, edges: &mut Vec<Edge>) -> Result<(), Vec<Vec<Edge>>> {
         let scene = self.attempt.scene;
         let (history, sources) = (scene.history, scene.sources);
@@ -201,8 +202,8 @@ impl Weak<'_> {
 
     /// Versions whose transactions had ended before the reader began.
     ///
-    /// Those that had ended before the source did follow one another in a chain of nodes behind the others; only those that
-    /// overlap the source's end are named one by one, at most one for each session.
+    /// Versions that ended before the source ended form a chain of extra nodes, numbered after the other nodes. Only versions
+    /// that overlap the source's end get their own edges, at most one for each session.
     fn ended(&self, edges: &mut Vec<Edge>) -> Result<(), Vec<Vec<Edge>>> {
         let scene = self.attempt.scene;
         let (history, sources) = (scene.history, scene.sources);
@@ -222,7 +223,7 @@ impl Weak<'_> {
                 let start = history.start(read.transaction);
                 let seen = by_end.partition_point(|&(end, _)| end < start);
                 let source = sources.writer(self.attempt.source(read));
-                // What had ended before the source began is before it anyway.
+                // A transaction that ended before the source began comes before it anyway.
                 let from = match source {
                     NONE => 0,
                     source => by_end.partition_point(|&(end, _)| end < history.start(source)),
@@ -269,7 +270,7 @@ impl Weak<'_> {
         Ok(())
     }
 
-    /// What an edge rests on.
+    /// Adds the choices that an edge depends on.
     pub(super) fn choices(&self, edge: Edge, marks: &mut Marks, choices: &mut Vec<Choice>) {
         match edge.why() {
             Why::Reads(read) => self.attempt.choice(read, choices),
@@ -309,7 +310,7 @@ impl Weak<'_> {
             scene.sources.writer(self.attempt.source(other)) == seen
                 && (scene.level.isolation() != Isolation::MonotonicAtomicView || other.at <= at)
         });
-        // One whose source is certain says most.
+        // A read with a certain source is the best evidence.
         let certain = |&other: &u32| scene.sources.reads[other as usize].source & crate::sources::OPEN == 0;
         if let Some(other) = direct.clone().find(certain).or_else(|| direct.clone().next()) {
             return vec![Edge::new(seen, reader, Why::Reads(other))];

@@ -1,8 +1,8 @@
-//! The weakest level that the transactions of a violation break by themselves, and as few of them as show it.
+//! Finds the weakest level that the transactions of a violation break by themselves, and as few of them as show it.
 //!
-//! What a cycle is called depends on the level at which it was found: a fractured read breaks serializability, too. So the few
-//! transactions that take part are judged again from below, with those reads alone whose writers are among them. Whatever is
-//! put back cannot mend it: it adds no source, and orders never need a transaction's absence.
+//! The name of a cycle depends on the level at which it was found: a fractured read breaks serializability, too. So the few
+//! transactions involved are checked again, weakest level first, with only the reads whose writers are among them. Adding
+//! transactions back cannot repair the violation: they add no source, and no order depends on the absence of a transaction.
 
 use super::{Limits, Trial, Verdict};
 use crate::certificate::{Because, Names, Proof, Step, Violation};
@@ -12,9 +12,9 @@ use crate::naive;
 use crate::sources::{NONE, OPEN, Read};
 use rustc_hash::FxHashMap;
 
-/// More transactions are not judged again.
+/// The maximum number of transactions that are checked again.
 const MOST: usize = 48;
-/// What one of these verdicts may cost.
+/// The budget of one of these checks.
 const WORK: u64 = 1 << 20;
 
 const UPWARDS: [Isolation; 9] = [
@@ -30,7 +30,7 @@ const UPWARDS: [Isolation; 9] = [
 ];
 
 pub(super) fn weakest(trial: &Trial<'_>, violation: Box<Violation>) -> Box<Violation> {
-    // With faults only read uncommitted comes so far: then what was aborted matters, too.
+    // If there are faults, only read uncommitted gets here. Then aborted transactions matter, too.
     if matches!(violation.proof, Proof::Read { .. }) || !trial.sources.faults.is_empty() {
         return violation;
     }
@@ -44,10 +44,10 @@ pub(super) fn weakest(trial: &Trial<'_>, violation: Box<Violation>) -> Box<Viola
             };
             part.back(&found).map(Box::new)
         };
-        // A core speaks for itself, without what others have read.
+        // A core must hold by itself, without the reads of other transactions.
         of(true).and_then(|found| if is_core(&found) { of(false) } else { Some(found) })
     };
-    // What sums say is not said by sources: whoever adds to a counter belongs to whoever reads it.
+    // Sums have no sources, so every transaction that adds to a counter must stay with its readers.
     if let (Proof::Core { transactions, .. }, true) = (&violation.proof, trial.history.has_counters()) {
         let here = |&t: &u32| trial.history.outcome(t) != Outcome::Aborted;
         let all: Vec<u32> = trial.history.transactions().filter(here).collect();
@@ -56,7 +56,7 @@ pub(super) fn weakest(trial: &Trial<'_>, violation: Box<Violation>) -> Box<Viola
         return Box::new(Violation { proof: Proof::Core { transactions, exhausted }, ..*violation });
     }
     let few = |set: &Vec<u32>| set.len() <= MOST;
-    // What a core names may rest on others; of a small history all of them are tried.
+    // A core may depend on transactions that it does not name. In a small history, all of them are tried.
     let all = trial.history.transactions().filter(|&t| trial.history.outcome(t) != Outcome::Aborted);
     let all: Vec<u32> = all.take(MOST + 1).collect();
     let named = violation.witnesses();
@@ -71,7 +71,7 @@ pub(super) fn weakest(trial: &Trial<'_>, violation: Box<Violation>) -> Box<Viola
     let Some((mut best, mut set)) = found else {
         return match violation.proof {
             Proof::Core { transactions, .. } => {
-                // It may rest on anybody.
+                // It may depend on any transaction.
                 let exhausted = all.len() > naive::MOST;
                 let transactions = if exhausted { transactions } else { all };
                 Box::new(Violation { proof: Proof::Core { transactions, exhausted }, ..*violation })
@@ -93,7 +93,7 @@ pub(super) fn weakest(trial: &Trial<'_>, violation: Box<Violation>) -> Box<Viola
     if !is_core(&best) {
         return best;
     }
-    // No single cycle shows it: leave out what is not needed.
+    // No single cycle shows it, so remove the transactions that are not needed.
     let level = best.level;
     let mut at = set.len();
     while at > 0 {
@@ -113,7 +113,7 @@ pub(super) fn weakest(trial: &Trial<'_>, violation: Box<Violation>) -> Box<Viola
     best
 }
 
-/// With all transactions that may have written what these read; `None` where they are many.
+/// Adds all transactions that may have written the values that these read. Returns `None` if there are too many.
 fn closed(trial: &Trial<'_>, transactions: &[u32]) -> Option<Vec<u32>> {
     let (history, sources) = (trial.history, &trial.sources);
     let add = |version: u32, set: &mut Vec<u32>| {
@@ -137,7 +137,7 @@ fn closed(trial: &Trial<'_>, transactions: &[u32]) -> Option<Vec<u32>> {
                 sources.open[(source & !OPEN) as usize].iter().for_each(|&version| add(version, &mut set));
             }
         }
-        // Of a list all that stands in it.
+        // For a list, add the writers of all its elements.
         let lists = history.ops(transaction).iter().filter(|op| op.action == Action::ReadList);
         for op in lists.filter(|_| history.outcome(transaction) == Outcome::Committed) {
             let length = history.list(*op).len();
@@ -172,7 +172,7 @@ struct Part<'a> {
 }
 
 impl<'a> Part<'a> {
-    /// `shown`: with the orders of appends that lists showed to whoever else read them.
+    /// With `shown`, it includes the orders of appends that other readers saw in the lists.
     fn new(trial: &Trial<'_>, transactions: &'a [u32], shown: bool) -> Option<Self> {
         let (whole, sources) = (trial.history, &trial.sources);
         let mut builder = Builder::new();
@@ -189,7 +189,7 @@ impl<'a> Part<'a> {
             let read_at =
                 |at: u32| reads.iter().map(|&read| sources.reads[read as usize]).find(|r| r.at == at);
             for (place, op) in (0..).zip(whole.ops(transaction)) {
-                // What a transaction read of its own writes is as it should be, or there would be a fault.
+                // A transaction's reads of its own writes are correct, because otherwise there would be a fault.
                 if whole.is_counter(op.key) {
                     continue;
                 }
@@ -228,7 +228,7 @@ impl<'a> Part<'a> {
         let recorded = !whole.recorded().is_empty();
         let lists = |of: &&u32| shown && !recorded && sources.is_list[**of as usize];
         for (&of, &key) in key_of.iter().filter(|(of, _)| lists(of)) {
-            // What a list showed that nobody here has read.
+            // The order that a list showed to readers outside this part.
             let order: Vec<u32> =
                 chain(trial, of).filter_map(|version| place(&sources.writer(version))).collect();
             if order.len() > 1 {
@@ -238,7 +238,7 @@ impl<'a> Part<'a> {
         Some(Self { history: builder.finish().ok()?, transactions, keys, kept, recorded })
     }
 
-    /// The same violation, by the names of the whole history.
+    /// Translates a violation to the names of the whole history.
     fn back(&self, violation: &Violation) -> Option<Violation> {
         let mut found = violation.renamed(&Names {
             transaction: &|t| self.transactions.get(t as usize).copied(),
@@ -252,7 +252,7 @@ impl<'a> Part<'a> {
     }
 }
 
-/// An order that was taken from a list is known by that list.
+/// If an order was taken from a list, gives that list as its reason.
 fn shown(step: &mut Step) {
     match &mut step.because {
         Some(because @ Because::Recorded) => *because = Because::List,
@@ -261,7 +261,7 @@ fn shown(step: &mut Step) {
     }
 }
 
-/// Whether everybody who may have written what a read returned is among these.
+/// Whether all possible sources of a read are among these transactions.
 fn within(trial: &Trial<'_>, read: Read, transactions: &[u32]) -> bool {
     let sources = &trial.sources;
     let known = |&version: &u32| {
@@ -282,7 +282,7 @@ fn chain<'a>(trial: &'a Trial<'_>, key: u32) -> impl Iterator<Item = u32> + 'a {
     std::iter::successors(Some(trial.sources.versions_of(key).start), after).skip(1)
 }
 
-/// Of a list that was read the elements that these transactions appended.
+/// The elements that these transactions appended to a list that was read.
 fn listed(trial: &Trial<'_>, read: Read, transactions: &[u32]) -> Vec<u64> {
     let (history, sources) = (trial.history, &trial.sources);
     let key = sources.versions[read.source as usize].key;

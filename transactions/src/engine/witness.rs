@@ -1,4 +1,4 @@
-//! From an order of the transactions to a witness.
+//! Builds a witness from an order of the transactions.
 
 mod quick;
 mod replay;
@@ -14,10 +14,10 @@ use crate::sources::{NONE, OPEN, Read};
 use quick::quick;
 use replay::{Rule, replay};
 
-/// One order of everything that explains all reads: a witness for most levels.
+/// A total order that explains all reads. It is a witness for most levels.
 #[derive(Debug)]
 pub(super) struct Replayed {
-    /// What it extends.
+    /// The strength whose orders it extends.
     strength: Strength,
     order: Vec<u32>,
     /// For each read whose source is open the version that it returned there.
@@ -25,7 +25,7 @@ pub(super) struct Replayed {
 }
 
 impl Trial<'_> {
-    /// A witness that is found without a graph: of an order that satisfies all levels, or this one.
+    /// Finds a witness without a graph, from an order that satisfies all levels, or this level.
     pub(super) fn soon(&self, level: Level) -> Option<Witness> {
         let sources_decide = matches!(
             level.isolation(),
@@ -60,9 +60,9 @@ impl Trial<'_> {
         self.sources.open.is_empty() && self.sources.faults.is_empty()
     }
 
-    /// One order that explains everything, where sources are known and it is soon found: the same for all levels.
+    /// An order that explains everything, if the sources are known and it is found quickly. It is the same for all levels.
     fn replayed(&self) -> Option<&Replayed> {
-        // Else others may find one.
+        // Otherwise the caller may find one.
         if !self.is_plain() {
             return self.replayed.get()?.as_ref()?.as_ref().ok();
         }
@@ -82,7 +82,7 @@ impl Trial<'_> {
         Witness { commit_order, reads_from: self.reads_from(|read| attempt.source(read)) }
     }
 
-    /// Whom each read returned, by its version.
+    /// The source of each read, from the version that it returned.
     fn reads_from(&self, source: impl Fn(Read) -> u32) -> Vec<ReadFrom> {
         let read_from = |&read: &Read| {
             let source = self.sources.writer(source(read));

@@ -1,7 +1,7 @@
-//! What keys held at first, where nobody recorded it: the first read tells, less what had been added before it.
+//! Infers initial values that were not recorded: the result of the first read, minus the amounts added before it.
 //!
-//! Where somebody had added to a counter before its first read was over, that is left open: the counter is *free*, and may have held anything
-//! that explains all reads.
+//! If a transaction added to a counter before its first read ended, the value stays open. The counter is then *free*, and may
+//! have any initial value that explains all reads.
 
 use super::{History, Outcome};
 use rustc_hash::{FxHashMap, FxHashSet};
@@ -13,8 +13,8 @@ struct First {
     value: u64,
 }
 
-/// Sets what these keys held at first. Whoever wrote one of them while its first read was under way, or at an unknown time, makes it a
-/// guess, or free. O(n).
+/// Sets the initial values of these keys. A write during a key's first read, or at an unknown time, makes its value a guess, or
+/// free. O(n).
 pub(super) fn infer(history: &mut History, keys: &[u32]) {
     if keys.is_empty() {
         return;
@@ -41,7 +41,7 @@ pub(super) fn infer(history: &mut History, keys: &[u32]) {
                 known.value = known.value.wrapping_sub(op.value);
             }
             match history.is_counter(op.key) {
-                // Whoever read first may have missed what was over: levels without real time allow that.
+                // The first reader may have missed a finished transaction. Levels without real time allow that.
                 true if !after => _ = free.insert(op.key),
                 true => {}
                 false => guessed |= !after,

@@ -1,12 +1,12 @@
-//! Makes histories, and refuses what is malformed.
+//! Builds histories, and rejects malformed input.
 
 use super::{APART, Action, History, NEVER, NIL, Op, Outcome};
 use std::fmt;
 
-/// More operations are not kept: their numbers leave room for three marks.
+/// The maximum number of operations. Their numbers must leave room for three flag bits.
 const MOST: usize = 1 << 29;
 
-/// Takes transactions one by one, those of a session in its order.
+/// Takes transactions one by one. The transactions of a session must come in their order.
 ///
 /// # Examples
 /// ```
@@ -24,11 +24,11 @@ pub struct Builder {
     history: History,
     timed: Option<bool>,
     mixed_times: bool,
-    /// Keys of which nobody recorded what they held at first.
+    /// Keys whose initial values were not recorded.
     unrecorded: Vec<u32>,
 }
 
-/// Why a history cannot be judged.
+/// Why a history cannot be checked.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub enum HistoryError {
@@ -39,7 +39,7 @@ pub enum HistoryError {
         /// The transaction that uses it the other way.
         transaction: u32,
     },
-    /// Two transactions, or one twice, append the same element to one list: nobody can tell which was read.
+    /// The same element is appended twice to one list, by one or two transactions. So it is not clear which was read.
     Repeated {
         /// The list.
         key: u32,
@@ -59,7 +59,7 @@ pub enum HistoryError {
     Times,
     /// More operations than can be numbered.
     TooLong,
-    /// A recorded order of versions is one of a counter.
+    /// An order of versions was recorded for a counter.
     Counted {
         /// The counter.
         key: u32,
@@ -124,17 +124,17 @@ impl Builder {
         Self { history, timed: None, mixed_times: false, unrecorded: Vec::new() }
     }
 
-    /// What registers hold at first, if they have no value of their own.
+    /// Sets the initial value of the registers that have no value of their own.
     pub fn initial(&mut self, value: u64) {
         self.history.initial = value;
     }
 
-    /// What a register holds at first.
+    /// Sets the initial value of one register.
     pub fn initial_of(&mut self, key: u32, value: u64) {
         self.history.initial_of.insert(key, value);
     }
 
-    /// What a register or counter holds at first was not recorded: the first read tells.
+    /// Declares that the initial value of a register or counter was not recorded. It is inferred from the first read.
     pub fn unrecorded(&mut self, key: u32) {
         self.unrecorded.push(key);
     }
@@ -166,7 +166,7 @@ impl Builder {
         self.push(Action::ReadByCursor, key, value);
     }
 
-    /// The transaction looks at a whole table, in which a register would stand if it held anything but `nothing`.
+    /// The transaction scans a whole table, which would contain the register if it held anything but `nothing`.
     pub fn miss(&mut self, key: u32, nothing: u64) {
         self.push(Action::Miss, key, nothing);
     }
@@ -186,10 +186,10 @@ impl Builder {
         self.push(Action::Add, key, amount.cast_unsigned());
     }
 
-    /// The transaction reads a list; whether it is the longest one so far of which all others are beginnings. Linear in its
-    /// length.
+    /// The transaction reads a list. Returns whether it is the longest one so far, and all others are prefixes of it. Linear in
+    /// its length.
     pub fn read_list(&mut self, key: u32, list: &[u64]) -> bool {
-        // Nobody judges what these read.
+        // The reads of these transactions are not checked.
         if self.history.outcome.last() != Some(&Outcome::Committed) {
             return false;
         }
@@ -210,10 +210,10 @@ impl Builder {
         value == self.history.longest[key as usize].len() as u64
     }
 
-    /// The transaction reads the first so many elements of the longest list that was read of the key so far.
+    /// The transaction reads the first `length` elements of the longest list that was read of the key so far.
     ///
     /// # Panics
-    /// If that has fewer.
+    /// If that list is shorter.
     pub fn read_beginning(&mut self, key: u32, length: usize) {
         if self.history.outcome.last() == Some(&Outcome::Committed) {
             assert!(length <= self.history.longest(key).len(), "no more than was read");
@@ -238,7 +238,7 @@ impl Builder {
     /// The history.
     ///
     /// # Errors
-    /// If it is malformed; repeated elements of lists are found when it is judged.
+    /// If it is malformed. Repeated elements of lists are found later, when it is checked.
     pub fn finish(mut self) -> Result<History, HistoryError> {
         if self.mixed_times {
             return Err(HistoryError::Times);

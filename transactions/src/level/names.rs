@@ -1,4 +1,4 @@
-//! What the levels are called.
+//! The names of the levels.
 
 use super::{Isolation, Level, Strength};
 
@@ -39,8 +39,8 @@ const NAMES: &[(Isolation, Strength, &str)] = &[
     (Isolation::ReadUncommitted, Strength::Free, "read-uncommitted"),
 ];
 
-/// The short names that papers and users have, and Adya's; in either case of letters, except where a consistency model of
-/// single operations has the same one (RC: release consistency, PC: processor consistency), which stands in capitals only.
+/// Short names from papers, from users and from Adya. Upper and lower case both work, unless a consistency model of single
+/// operations has the same name (RC: release consistency, PC: processor consistency). Such a name works in capitals only.
 const SHORT: &[(&str, &str)] = &[
     ("ru", "read-uncommitted"),
     ("pl-1", "read-uncommitted"),

@@ -1,17 +1,17 @@
 //! Versions, external reads and appended elements, sorted by key.
 //!
-//! Two passes over the operations: one counts, one puts everything in its place. What belongs to one key then stands together, in
-//! the order of the input, and nobody has to go back to the operations.
+//! There are two passes over the operations: one counts, and one puts everything in its place. The data of one key is then stored
+//! together, in the order of the input, so later steps do not need the operations.
 
 use super::faults::Suspect;
 use super::{Deed, Did, NONE, Read, Version};
 use crate::history::{Action, History, Op, Outcome};
 use std::ops::Range;
 
-/// In the value of a read: the list is no prefix of the longest one.
+/// A flag in the value of a read: the list is not a prefix of the longest one.
 const APART: u64 = 1 << 63;
 
-/// What stands for a list until its source is known.
+/// The value that represents a list until its source is known.
 fn of_list(op: Op, own: u32) -> u64 {
     History::prefix(op).map_or(APART, |length| length as u64 | u64::from(own) << 32)
 }
@@ -32,7 +32,7 @@ impl Read {
         (self.value() & APART == 0).then_some(self.source as usize)
     }
 
-    /// How often its transaction had appended to the list before, likewise.
+    /// How often its transaction had appended to the list before. Also valid only before the source is known.
     pub(super) fn own(self) -> u32 {
         self.rest
     }
@@ -47,7 +47,7 @@ pub(super) struct Appended {
     pub nth: u32,
 }
 
-/// Rows of one length each, of which all stand in one column.
+/// Rows, each with its own length, stored in one column.
 #[derive(Debug)]
 pub(super) struct Rows<T> {
     pub items: Vec<T>,
@@ -55,7 +55,7 @@ pub(super) struct Rows<T> {
 }
 
 impl<T: Copy> Rows<T> {
-    /// `first` has the length of each row behind its place.
+    /// `first[i + 1]` is the length of row `i`.
     fn new(mut first: Vec<u32>, blank: T) -> Self {
         for row in 1..first.len() {
             first[row] += first[row - 1];
@@ -81,9 +81,9 @@ pub(super) struct ByKey {
     pub reads: Rows<Read>,
     pub elements: Rows<Appended>,
     pub is_list: Vec<bool>,
-    /// Of those operations alone that write, as yet.
+    /// So far filled in only for operations that write.
     pub by_op: Vec<Deed>,
-    /// Registers that a transaction read after it had written them otherwise.
+    /// Reads of registers that returned a different value than their own transaction had written.
     pub suspects: Vec<Suspect>,
 }
 
@@ -95,7 +95,7 @@ struct Own {
     appends: u32,
 }
 
-/// The same, as a reader has to know it.
+/// The part of that state that a reader needs.
 #[derive(Clone, Copy)]
 struct Left {
     transaction: u32,
@@ -122,7 +122,7 @@ impl ByKey {
         Self { versions, reads, elements, is_list, by_op, suspects }
     }
 
-    /// The version that a transaction left of a key, if it wrote it.
+    /// The version of a key that a transaction installed, if it wrote the key.
     pub(super) fn version_by(&self, key: u32, transaction: u32) -> Option<u32> {
         let own = &self.versions.of(key)[1..];
         let place = own.binary_search_by_key(&transaction, |version| version.transaction).ok()?;
@@ -130,8 +130,8 @@ impl ByKey {
     }
 }
 
-/// Goes through the operations of all transactions that did not abort: who did it, where it stands, what it is. What counters returned
-/// is no single transaction's value.
+/// Visits the operations of all transactions that did not abort, each with its transaction and position. A value that a counter
+/// returned does not come from a single transaction.
 #[inline]
 fn each(history: &History, transactions: Range<u32>, mut take: impl FnMut(u32, usize, Op)) {
     for transaction in transactions.filter(|&t| history.outcome(t) != Outcome::Aborted) {
@@ -212,7 +212,7 @@ fn read(history: &History, mut reads: Rows<Read>) -> (Rows<Read>, Vec<Suspect>) 
     (reads, suspects)
 }
 
-/// For each key, one place behind its own, how many versions, reads and elements there are; and whether it is a list.
+/// For each key, at the index after its own: the number of versions, reads and elements. Also whether it is a list.
 struct Counts {
     versions: Vec<u32>,
     reads: Vec<u32>,
@@ -227,7 +227,7 @@ impl Counts {
         let (mut elements, mut is_list) = (vec![0; keys + 1], vec![false; keys]);
         let mut last = vec![NONE; keys];
         each(history, transactions, |transaction, _, op| {
-            // Whether it reads or writes is as good as random: nothing here waits to know it.
+            // Reads and writes alternate almost at random, so this code does not branch on that.
             let (key, writes) = (op.key as usize, op.writes());
             let (lists, appends) = (op.action == Action::ReadList, op.action == Action::Append);
             let committed = history.outcome(transaction) == Outcome::Committed;
@@ -241,7 +241,7 @@ impl Counts {
         Self { versions, reads, elements, is_list }
     }
 
-    /// Of these transactions and others.
+    /// Combines these counts with those of other transactions.
     fn with(mut self, other: &Self) -> Self {
         let add =
             |own: &mut [u32], other: &[u32]| own.iter_mut().zip(other).for_each(|(own, other)| *own += other);

@@ -1,22 +1,22 @@
-//! What is wrong with one read by itself.
+//! Faults that a single read shows.
 
 use super::NONE;
 use crate::anomaly::Anomaly;
 use crate::history::{Action, History, Op, Outcome};
 use rustc_hash::{FxHashMap, FxHashSet};
 
-/// A read that no choice of the rest explains.
+/// A read that no choice of sources and orders can explain.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(crate) struct Fault {
     pub anomaly: Anomaly,
     pub reader: u32,
     /// The place of the read in its transaction.
     pub at: u32,
-    /// Who wrote what it read, or read something that does not fit it.
+    /// The transaction that wrote the value, or that read something incompatible with it.
     pub with: Option<u32>,
 }
 
-/// A read without a version that it may have returned.
+/// A read that has no possible source.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Suspect {
     pub reader: u32,
@@ -24,7 +24,7 @@ pub(super) struct Suspect {
     pub at: u32,
 }
 
-/// Who wrote a value, one key's.
+/// The writers of one value of one key.
 #[derive(Clone, Copy)]
 struct Writers {
     /// Two transactions that did not abort.
@@ -32,13 +32,13 @@ struct Writers {
     aborted: u32,
 }
 
-/// Says of each suspect what is wrong with it. Linear in the history, once, and in the lists that stand by themselves.
+/// Finds the fault of each suspect. Linear in the history, once, and in the lists that are stored separately.
 pub(super) fn explain(history: &History, mut suspects: Vec<Suspect>) -> Vec<Fault> {
     if suspects.is_empty() {
         return Vec::new();
     }
     let index = Index::of(history);
-    // Of the lists that are prefixes of one another the longest shows what is wrong with all.
+    // Among lists that are prefixes of one another, the longest shows the faults of all.
     let length = |suspect: &Suspect| {
         let op = history.all_ops()[suspect.at as usize];
         if op.action == Action::ReadList { History::prefix(op).unwrap_or(usize::MAX) } else { 0 }
@@ -63,7 +63,7 @@ pub(super) fn explain(history: &History, mut suspects: Vec<Suspect>) -> Vec<Faul
     faults
 }
 
-/// Who wrote what, and who read the longest lists.
+/// The writers of each value, and the readers of the longest lists.
 struct Index {
     writers: FxHashMap<(u32, u64), Writers>,
     longest: FxHashMap<u32, (usize, u32)>,
@@ -97,7 +97,7 @@ impl Index {
         index
     }
 
-    /// Somebody else who wrote the value, and whether he aborted; committed ones first.
+    /// Another transaction that wrote the value, and whether it aborted. Committed ones are preferred.
     fn other(&self, op: Op, value: u64, reader: u32) -> Option<(u32, bool)> {
         let writers = self.writers.get(&(op.key, value))?;
         let live = writers.live.into_iter().find(|&t| t != NONE && t != reader);
@@ -118,7 +118,7 @@ impl Index {
         }
     }
 
-    /// `brief`: a longer list has been explained that this one is a prefix of.
+    /// `brief` means that this list is a prefix of a longer one that has been explained.
     fn list(&self, history: &History, reader: u32, at: usize, brief: bool) -> Option<(Anomaly, Option<u32>)> {
         let op = history.all_ops()[at];
         let list = history.list(op);
@@ -154,7 +154,7 @@ impl Index {
             return Some((Anomaly::AbortedRead, aborted));
         }
         if History::prefix(op).is_none() {
-            // It disagrees with the longest one: else it would be a prefix of it.
+            // It disagrees with the longest list, because otherwise it would be a prefix of it.
             let other = self.longest.get(&op.key).map(|&(_, reader)| reader);
             return Some((Anomaly::IncompatibleOrder, other));
         }

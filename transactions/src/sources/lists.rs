@@ -1,7 +1,7 @@
 //! Which version of a list was read.
 //!
-//! The longest list that was read of a key is its history: each transaction's appends stand in it side by side, and each
-//! read is a prefix that ends where a transaction's appends do, or, after own appends, behind these.
+//! The longest list that was read of a key is the history of that key. Each transaction's appends are adjacent in it. Each read
+//! is a prefix that ends with the last append of a transaction, or with the reader's own appends if it made any.
 //!
 //! ```text
 //! longest   [ 1  2 | 5 | 3  4 ]
@@ -14,7 +14,7 @@ use super::table::Table;
 use super::{NONE, Part, Read};
 use crate::history::{History, HistoryError, Outcome};
 
-/// Room that is used again for each key.
+/// Buffers that are reused for each key.
 #[derive(Default)]
 pub(super) struct Scratch {
     /// For each length of the longest list the version that ends there.
@@ -50,12 +50,12 @@ pub(super) fn resolve(
     ends[0] = range.start;
     let mut last = range.start;
     let mut at = 0;
-    // So much of the list is as it should be.
+    // The length of the correct prefix of the list.
     let mut sound = longest.len();
     'versions: while at < longest.len() {
         let begin = at;
         let first = match find(table, longest[at]) {
-            // An element that stands there again is none of its transaction's.
+            // A repeated element does not belong to its transaction.
             Some(first)
                 if elements[first as usize].nth == 0
                     && begins[(elements[first as usize].version - range.start) as usize] == usize::MAX =>
@@ -104,7 +104,7 @@ pub(super) fn resolve(
         if source.is_none() {
             part.suspects.push(Suspect { reader: read.transaction, at: read.at });
         }
-        // What follows own appends tells its place by the list alone: it has no source either.
+        // A read after own appends gets its place from the list alone, so it has no source either.
         (read.source, read.rest) = (source.unwrap_or(NONE), 0);
     }
     Ok(())

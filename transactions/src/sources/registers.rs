@@ -1,4 +1,4 @@
-//! Who wrote the value that a register returned.
+//! Finds the writer of the value that a register returned.
 
 use super::by_key::ByKey;
 use super::faults::Suspect;
@@ -29,7 +29,7 @@ pub(super) fn resolve(
         }
     }
     repeated.sort_unstable();
-    // Whoever read the same may have read it from the same.
+    // Reads of the same value have the same candidates.
     let mut known: FxHashMap<u64, Arc<[u32]>> = FxHashMap::default();
     for read in reads {
         let value = read.value();
@@ -48,7 +48,7 @@ pub(super) fn resolve(
             let all = || first.into_iter().chain(others.iter().map(|&(_, version)| version));
             let number = |version: u32| start + version;
             let candidates = match versions.binary_search_by_key(&read.transaction, |of| of.transaction) {
-                // Nobody reads from himself.
+                // A transaction does not read from itself.
                 Ok(own) if versions[own].value == value => all().filter(by_other).map(number).collect(),
                 _ => Arc::clone(known.entry(value).or_insert_with(|| all().map(number).collect())),
             };

@@ -1,8 +1,8 @@
-//! From the values of one key to places: open addressing, with as much room as the key needs.
+//! A hash table from the values of one key to places. It uses open addressing, and only as much room as the key needs.
 
 use super::NONE;
 
-/// The values themselves stand elsewhere: whoever asks tells the value of a place.
+/// The values are stored elsewhere. The caller passes a function that returns the value of a place.
 #[derive(Default)]
 pub(super) struct Table {
     slots: Vec<u32>,
@@ -10,7 +10,7 @@ pub(super) struct Table {
 }
 
 impl Table {
-    /// Forgets everything, and makes room for so many values.
+    /// Clears the table, and makes room for this many values.
     pub(super) fn clear(&mut self, values: usize) {
         let size = (values * 2).next_power_of_two().max(4);
         self.slots.clear();
@@ -18,7 +18,7 @@ impl Table {
         self.shift = 64 - size.trailing_zeros();
     }
 
-    /// The slot of a value: that of a place with it, or an empty one.
+    /// The slot of a value: the slot of a place with this value, or an empty slot.
     #[inline]
     fn slot(&self, value: u64, of: impl Fn(u32) -> u64) -> usize {
         let mut slot = (value.wrapping_mul(0x9e37_79b9_7f4a_7c15) >> self.shift) as usize;
@@ -31,7 +31,7 @@ impl Table {
         }
     }
 
-    /// Remembers a place, unless there is one with this value: that one.
+    /// Inserts a place. If a place with this value exists already, returns that place instead.
     #[inline]
     pub(super) fn insert(&mut self, value: u64, place: u32, of: impl Fn(u32) -> u64) -> Option<u32> {
         let slot = self.slot(value, of);

@@ -26,7 +26,7 @@ pub(super) fn check(history: &History, level: Level, steps: &[Step]) -> Result<(
     if case.forbids(steps) { Ok(()) } else { refuted(format!("{level} allows such a cycle")) }
 }
 
-/// A moment of a transaction: what it read is of the one, what it wrote of the other.
+/// One of the two moments of a transaction: its reads belong to the first, and its writes to the second.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Half {
     Snapshot,
@@ -34,8 +34,8 @@ enum Half {
 }
 
 impl Half {
-    /// Between which halves each order is, for levels that have one order of everything. Where a transaction is one moment,
-    /// any step follows any other.
+    /// The halves that each kind of order connects, for levels that have one total order. If a transaction is one moment, any
+    /// step may follow any other.
     fn of(isolation: Isolation) -> Option<fn(Why) -> (Self, Self)> {
         use Half::{Commit, Snapshot};
         match isolation {
@@ -81,13 +81,13 @@ impl Case<'_> {
             Isolation::GeneralizedSnapshot => after(&|why| matches!(why, Why::Reads | Why::Version)),
             Isolation::PrefixConsistency => after(&|why| !matches!(why, Why::Replaces | Why::Version)),
             Isolation::ParallelSnapshot => replaced <= 1,
-            // What replaced the initial version was seen: by one step, or by a way.
+            // The writer that replaced the initial version was seen, through one step or through a path.
             Isolation::TransactionalCausal => replaced == 0 || replaced == 1 && !versions,
             Isolation::ReadAtomic => replaced == 0 || replaced == 1 && !versions && steps.len() == 2,
             Isolation::MonotonicAtomicView => {
                 replaced == 0 || replaced == 1 && steps.len() == 2 && self.earlier(steps)
             }
-            // What a cursor holds is not replaced before its transaction writes it.
+            // A value that a cursor holds is not replaced before the cursor's transaction writes it.
             Isolation::CursorStability => steps
                 .iter()
                 .filter(|step| step.why == Why::Replaces)
@@ -96,7 +96,7 @@ impl Case<'_> {
         }
     }
 
-    /// Whether a reader saw a transaction, and then read past it.
+    /// Whether a reader saw a transaction, and then read an older version.
     fn earlier(&self, steps: &[Step]) -> bool {
         let (mut seen, mut missed) = (None, None);
         for step in steps {
@@ -135,7 +135,7 @@ impl Case<'_> {
             (Why::Replaces, Some(key)) => {
                 let later = |source| self.after(key, source, to, step.because.as_ref());
                 let replaced = |source: Option<u32>| source != Some(to) && later(source);
-                // Under cursor stability only what a cursor held on to is not replaced before.
+                // Under cursor stability, only a value that a cursor held is protected from being replaced.
                 from != to
                     && match self.level.isolation() {
                         Isolation::CursorStability => self.updated(key, from).is_some_and(replaced),
@@ -182,7 +182,8 @@ impl Case<'_> {
         }
     }
 
-    /// Whether the level forbids lost updates: then whoever reads a version and writes the key installs the next one.
+    /// Whether the level forbids lost updates. If so, a transaction that reads a version and writes the key installs the next
+    /// one.
     fn updates(&self) -> bool {
         self.level.implies(Level::new(Isolation::CursorStability, Strength::Free))
     }
@@ -197,7 +198,7 @@ impl Case<'_> {
         sources.find(|&(at, _)| through(at) && self.facts.writes(transaction, key)).map(|(_, source)| source)
     }
 
-    /// Whether `earlier` follows the initial version by updates alone, and `later` is none of those on the way.
+    /// Whether `earlier` follows the initial version by updates alone, and `later` is not one of those updates.
     fn first(&self, key: u32, earlier: u32, later: u32) -> bool {
         let mut at = earlier;
         for _ in 0..self.history.len() {
@@ -213,7 +214,7 @@ impl Case<'_> {
         false
     }
 
-    /// Whether a list shows both in this order, or the one and not the other.
+    /// Whether a list shows both in this order, or shows only the earlier one.
     fn listed(&self, key: u32, earlier: u32, later: u32) -> bool {
         let appended = |t: u32| {
             let ops = self.history.ops(t).iter();
@@ -248,7 +249,7 @@ impl Case<'_> {
         linked && way.iter().all(|step| follows(step) && self.holds(step)) && at <= end
     }
 
-    /// Whether a way shows that a reader saw a transaction, as the level has it.
+    /// Whether a path shows that a reader saw a transaction, as the level defines it.
     fn saw(&self, seen: u32, reader: u32, position: u32, way: &[Step]) -> bool {
         let linked = way.windows(2).all(|pair| pair[0].to == pair[1].from)
             && way.first().is_some_and(|step| step.from == seen)
@@ -256,7 +257,7 @@ impl Case<'_> {
         if Half::of(self.level.isolation()).is_some() {
             return self.leads(seen, reader, way, Half::Commit, Half::Snapshot);
         }
-        // Without lost updates whoever installs the next version has seen the one before.
+        // Without lost updates, the writer of the next version has seen the previous one.
         let updates = self.level.isolation() == Isolation::ParallelSnapshot;
         let plain = |step: &Step| match step.why {
             Why::Reads | Why::Session | Why::RealTime => true,

@@ -1,4 +1,4 @@
-//! Who may have written what was read.
+//! The possible writers of each value that was read.
 
 use crate::history::{Action, History, NIL, Op, Outcome};
 use rustc_hash::FxHashMap;
@@ -23,12 +23,12 @@ impl<'a> Facts<'a> {
         Self { history, writers }
     }
 
-    /// Who may have committed a value of a key, or replaced it himself.
+    /// The transactions that may have committed a value of a key, even if they replaced it themselves.
     pub(super) fn of(&self, key: u32, value: u64) -> &[u32] {
         self.writers.get(&(key, value)).map_or(&[], Vec::as_slice)
     }
 
-    /// Who may have written what a transaction read, and is not among those.
+    /// A possible source of one of the transaction's reads that is not in `among`.
     pub(super) fn missing(&self, transaction: u32, among: &[u32]) -> Option<u32> {
         if self.history.outcome(transaction) != Outcome::Committed {
             return None;
@@ -39,7 +39,7 @@ impl<'a> Facts<'a> {
             let own = ops[..at].iter().any(|other| other.key == op.key && other.writes());
             let absent = |t: &&u32| **t != transaction && !among.contains(t);
             if self.history.is_counter(op.key) {
-                // Whoever adds to it may be part of the sum.
+                // Any transaction that adds to it may be part of the sum.
                 let adds = |&t: &u32| self.history.outcome(t) != Outcome::Aborted && self.writes(t, op.key);
                 return self.history.transactions().filter(adds).find(|t| absent(&t));
             }
@@ -58,14 +58,14 @@ impl<'a> Facts<'a> {
         })
     }
 
-    /// What a transaction left of a register.
+    /// The last value that a transaction wrote to a register.
     pub(super) fn left(&self, transaction: u32, key: u32) -> Option<u64> {
         let writes = |op: &&Op| op.key == key && op.action == Action::Write;
         self.history.ops(transaction).iter().rev().find(writes)?.value()
     }
 
-    /// The only source that a committed transaction's external reads of a key can have: `Some(None)` is the initial version.
-    /// `None`: there are several, or none, or no such read. Of a list it is the writer of the last element.
+    /// The only possible source of a committed transaction's external reads of a key. `Some(None)` is the initial version. `None`
+    /// means several sources, no source, or no such read. For a list, the source is the writer of the last element.
     pub(super) fn source(&self, reader: u32, key: u32, at: usize) -> Option<Option<u32>> {
         let ops = self.history.ops(reader);
         let op = *ops.get(at)?;

@@ -80,7 +80,7 @@ pub(super) fn check(
         Anomaly::NonRepeatableRead => {
             let mine = facts.source(reader, op.key, at);
             let again = |&(_, source): &(usize, _)| Some(source) != mine;
-            // Two values have two sources, whoever they are.
+            // Two different values have two different sources, even if these are not known.
             let from_others = |at: usize| {
                 let is_read = matches!(ops[at].action, Action::Read | Action::ReadByCursor);
                 is_read && !ops[..at].iter().any(|other| other.key == op.key && other.writes())
@@ -96,7 +96,7 @@ pub(super) fn check(
         }
         Anomaly::LostUpdate => {
             let mine = facts.source(reader, op.key, at);
-            // Cursor stability speaks of what was read through cursors alone.
+            // Cursor stability applies only to reads through cursors.
             let counts = |t: u32, at: usize| {
                 violation.level.isolation() != Isolation::CursorStability
                     || history.ops(t)[at].action == Action::ReadByCursor
@@ -124,8 +124,8 @@ pub(super) fn check(
     }
 }
 
-/// Whether a level makes two reads of a key in one transaction agree; cursor stability does for those through a cursor that
-/// a write follows.
+/// Whether a level requires that two reads of a key in one transaction agree. Cursor stability does so for cursor reads that a
+/// write follows.
 fn stable(level: Level) -> bool {
     level.implies(Level::new(Isolation::ReadAtomic, Strength::Free))
         || level.isolation() == Isolation::CursorStability
@@ -136,7 +136,7 @@ fn unique(level: Level) -> bool {
     level.implies(Level::new(Isolation::CursorStability, Strength::Free))
 }
 
-/// Whether a list ends, or goes on with another's element, in the middle of what a transaction appended.
+/// Whether a list ends, or continues with another transaction's element, in the middle of one transaction's appends.
 fn intermediate(history: &History, reader: u32, key: u32, list: &[u64]) -> bool {
     history.transactions().filter(|&t| history.outcome(t) != Outcome::Aborted).any(|t| {
         let appends = history.ops(t).iter().filter(|op| op.key == key && op.action == Action::Append);
@@ -149,8 +149,8 @@ fn intermediate(history: &History, reader: u32, key: u32, list: &[u64]) -> bool 
     })
 }
 
-/// Whether a transaction read counters that every other one leaves with the same total, and found another total than there was
-/// at first; or, where that was not recorded, than another reader.
+/// Whether a transaction read counters whose total no other transaction changes, and found a total that differs from the initial
+/// one. If the initial total was not recorded, it is compared with that of another reader.
 fn wrong_total(history: &History, reader: u32, with: &[u32]) -> bool {
     let read = |reader: u32| {
         let mut read = std::collections::BTreeMap::new();

@@ -1,4 +1,4 @@
-//! A witness's commit order, and whether each read returned what its source had installed.
+//! Checks a witness's commit order, and that each read returned the version that its source installed.
 
 use super::{Fault, refuted};
 use crate::certificate::Witness;
@@ -6,7 +6,7 @@ use crate::history::{Action, History, NEVER, Outcome};
 use crate::level::{Isolation, Level, Strength};
 use rustc_hash::{FxHashMap, FxHashSet};
 
-/// A read: places in the commit order stand for transactions.
+/// A read. Transactions are given by their places in the commit order.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Read {
     pub reader: u32,
@@ -84,13 +84,13 @@ impl<'a> Replay<'a> {
         Ok(())
     }
 
-    /// What free counters must have held at first: what one read returned, less what had been added by then.
+    /// The initial values of free counters: the result of one read, minus the amounts added by then.
     fn beginnings(&self, witness: &Witness) -> FxHashMap<u32, u64> {
         let mut found: FxHashMap<u32, u64> = FxHashMap::default();
         for key in self.history.free() {
             let ops = |t: u32| self.history.ops(t).iter().filter(move |op| op.key == key);
             let read = witness.reads_from.iter().find_map(|read| {
-                // Whether it names a transaction is looked at later.
+                // Whether it names a valid transaction is checked later.
                 let known = (read.reader as usize) < self.history.len();
                 let op =
                     known.then(|| self.history.ops(read.reader).get(read.position as usize)).flatten()?;
@@ -113,11 +113,11 @@ impl<'a> Replay<'a> {
             witness.reads_from.iter().map(|read| (read.reader, read.position, read.source)).collect();
         given.sort_unstable();
         let mut given = given.into_iter();
-        // What each key holds; of a list all its elements so far, and their number after each transaction.
+        // The value of each key. For a list: all its elements so far, and their number after each transaction.
         let mut registers: FxHashMap<(u32, u32), u64> = FxHashMap::default();
         let mut lists: FxHashMap<u32, Vec<u64>> = FxHashMap::default();
         let mut lengths: FxHashMap<(u32, u32), (usize, usize)> = FxHashMap::default();
-        // What each counter holds, and for each transaction what it found and left.
+        // The value of each counter, and its value before and after each transaction.
         let free = self.beginnings(witness);
         let initial = |key: u32| free.get(&key).copied().unwrap_or_else(|| history.initial(key));
         let mut counters: FxHashMap<u32, u64> = FxHashMap::default();
@@ -235,7 +235,7 @@ impl<'a> Replay<'a> {
         }
     }
 
-    /// Read uncommitted: own writes are read back, all else was written by somebody, and lists stand in the commit order.
+    /// Read uncommitted: own writes are read back, every other value was written, and lists follow the commit order.
     fn uncommitted(&self) -> Result<(), Fault> {
         let history = self.history;
         let mut writers: FxHashMap<(u32, u64), (u32, u32, bool)> = FxHashMap::default();
@@ -293,7 +293,7 @@ impl<'a> Replay<'a> {
         self.unseen_last()
     }
 
-    /// Where all reads of a list are beginnings of the longest one, whoever appended to it without being seen comes behind those who were.
+    /// If all reads of a list are prefixes of the longest one, unseen writers of the list come after the writers that were seen.
     fn unseen_last(&self) -> Result<(), Fault> {
         let history = self.history;
         let committed = || history.transactions().filter(|&t| history.outcome(t) == Outcome::Committed);
@@ -310,7 +310,7 @@ impl<'a> Replay<'a> {
             .iter()
             .flat_map(|(&key, (list, _))| list.iter().map(move |&element| (key, element)))
             .collect();
-        // For each list the last place of somebody who was seen, and the first of somebody who was not.
+        // For each list: the last place of a writer that was seen, and the first place of a writer that was not.
         let mut places: FxHashMap<u32, (u32, u32)> = FxHashMap::default();
         for transaction in committed() {
             let Some(place) = self.place[transaction as usize] else { continue };

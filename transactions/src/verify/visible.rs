@@ -1,7 +1,7 @@
 //! The least visible sets that a level allows, and whether each read returned the last version in them.
 //!
-//! All transactions are places in the commit order. Prefixes are one number, so the levels that see prefixes take a binary
-//! search a read. Causal pasts are sets of bits, computed for some hundred writers at a time.
+//! Each transaction is given by its place in the commit order. A prefix is one number, so levels that see prefixes need one
+//! binary search per read. Causal pasts are bit sets, computed for a few hundred writers at a time.
 
 use super::replay::{Read, Replay};
 use super::{Fault, refuted};
@@ -17,12 +17,12 @@ const WORDS: usize = 8;
 struct Sets<'a> {
     replay: &'a Replay<'a>,
     level: Level,
-    /// For each key the places of those who wrote it, ascending.
+    /// For each key, the places of its writers, ascending.
     writers: FxHashMap<u32, Vec<u32>>,
-    /// For each place what the level's strength puts before it: the last of its session, and those that had ended.
+    /// For each place, the transactions that the strength puts before it: the last of its session, and those that had ended.
     session: Vec<Option<u32>>,
     ended: Vec<usize>,
-    /// The places of those with a known end, by end, with the greatest place so far.
+    /// The places of the transactions with a known end, by end, each with the greatest place so far.
     by_end: Vec<(i64, u32, u32)>,
 }
 
@@ -35,7 +35,7 @@ pub(super) fn check(replay: &Replay<'_>, level: Level) -> Result<(), Fault> {
         Isolation::CursorStability => sets.cursors(),
         Isolation::MonotonicAtomicView | Isolation::ReadAtomic => sets.direct(),
         Isolation::TransactionalCausal | Isolation::ParallelSnapshot => {
-            // Whatever sees more in prefixes explains it, too, and is checked sooner.
+            // If larger visible sets that are prefixes explain the reads, that is enough, and it is faster to check.
             let update = level.isolation() == Isolation::ParallelSnapshot;
             let prefix = if update { Isolation::Snapshot } else { Isolation::PrefixConsistency };
             if [Isolation::Serializable, prefix]
@@ -153,13 +153,13 @@ impl<'a> Sets<'a> {
         Ok(())
     }
 
-    /// Sources, and what the strength adds, without what those saw.
+    /// Checks with the sources and the transactions that the strength adds, but not with their own pasts.
     fn direct(&self) -> Result<(), Fault> {
         let monotonic = self.level.isolation() == Isolation::MonotonicAtomicView;
         let history = self.replay.history;
         // For each session and key its last write so far.
         let mut own: FxHashMap<(u32, u32), u32> = FxHashMap::default();
-        // For each key those with a known end, by end, with the greatest place so far.
+        // For each key, the writers with a known end, by end, each with the greatest place so far.
         let mut ended: FxHashMap<u32, Vec<(i64, u32)>> = FxHashMap::default();
         if !monotonic && self.level.needs_times() {
             for &(end, place, _) in &self.by_end {
@@ -198,7 +198,7 @@ impl<'a> Sets<'a> {
         Ok(())
     }
 
-    /// What was read through a cursor and then written has not been written by others in between.
+    /// Checks that no other transaction wrote a key between a cursor read and the write that follows it.
     fn cursors(&self) -> Result<(), Fault> {
         let history = self.replay.history;
         for read in &self.replay.reads {
@@ -213,7 +213,7 @@ impl<'a> Sets<'a> {
         Ok(())
     }
 
-    /// Causal pasts, some writers at a time: who sees them follows from the transactions in between.
+    /// Checks causal pasts, some writers at a time. The transactions in between determine which readers see them.
     fn causal(&self) -> Result<(), Fault> {
         let (count, width) = (self.replay.order.len(), WORDS * usize::BITS as usize);
         let reads = self.reads();
@@ -230,7 +230,7 @@ impl<'a> Sets<'a> {
         for from in (0..count).step_by(width) {
             let until = (from + width).min(count);
             let mut rows = vec![[0_usize; WORDS]; count - from];
-            // Who had ended, seen together.
+            // For each moment, the combined past of all transactions that had ended.
             let mut moments = vec![[0_usize; WORDS]; self.by_end.len() + 1];
             let mut order: Vec<(usize, u32)> = Vec::new();
             if self.level.needs_times() {
@@ -251,7 +251,7 @@ impl<'a> Sets<'a> {
                     }
                 };
                 before[place].iter().for_each(|&other| see(other as usize, &rows));
-                // All that had ended before it began come before it, so their rows are there.
+                // All transactions that ended before it began come before it, so their rows are ready.
                 let ended = self.ended[place];
                 if ended > reached {
                     for &(at, other) in &order[reached..ended] {

@@ -1,4 +1,4 @@
-//! The engine says what the definitions say.
+//! The engine agrees with the definitions.
 
 mod memory;
 mod random;
@@ -11,7 +11,7 @@ use tribunal_transactions::history::History;
 use tribunal_transactions::level::Level;
 use tribunal_transactions::{naive, verify};
 
-/// How many histories are compared: `TRIBUNAL_CASES`, or few enough for every day.
+/// How many histories are compared: `TRIBUNAL_CASES`, or a small number for everyday runs.
 fn cases(usual: u64) -> u64 {
     std::env::var("TRIBUNAL_CASES").ok().and_then(|cases| cases.parse().ok()).unwrap_or(usual)
 }
@@ -44,7 +44,7 @@ fn engine_enumerator_and_verifier_agree() {
     let mut holds = vec![0; Level::ALL.len()];
     let cases = cases(400);
     let first: u64 = std::env::var("TRIBUNAL_SEED").ok().and_then(|seed| seed.parse().ok()).unwrap_or(0);
-    // The smallest history for each kind of disagreement, so that one run tells of all.
+    // The smallest history for each kind of disagreement, so that one run reports all kinds.
     let mut wrong: BTreeMap<String, (usize, u64, String)> = BTreeMap::new();
     for seed in first..first + cases {
         let history = random::history(&mut Random(seed), if seed % 20 == 0 { 6 } else { 5 });
@@ -60,7 +60,7 @@ fn engine_enumerator_and_verifier_agree() {
                     continue;
                 }
             };
-            // Of the sums of many transactions nobody tries all.
+            // With many transactions, the engine cannot try all sums.
             if history.has_counters() && matches!(verdict, Verdict::Unknown(Stop::Work)) {
                 holds[at] += u64::from(expected.contains(&level));
                 continue;

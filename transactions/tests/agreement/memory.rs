@@ -1,4 +1,4 @@
-//! A search that was ended after any of its rounds goes on to the same verdict.
+//! A search that is stopped after any round and then resumed reaches the same verdict.
 
 use super::{Random, cases, random, show};
 use std::sync::{Mutex, PoisonError};

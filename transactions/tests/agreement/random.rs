@@ -1,4 +1,4 @@
-//! Small random histories in which a good part of the levels holds and a good part does not.
+//! Small random histories in which many levels hold and many do not.
 
 use tribunal_transactions::history::{Builder, History, NIL, Outcome};
 
@@ -38,8 +38,8 @@ enum Op {
     Write(u64),
 }
 
-/// A history of at most `most` transactions. There is a hidden order in which they committed; most reads return what it says,
-/// some what was there earlier, a few anything.
+/// A history of at most `most` transactions, which committed in a hidden order. Most reads follow that order, some return an
+/// older value, and a few return anything.
 pub(crate) fn history(random: &mut Random, most: usize) -> History {
     let (count, keys, sessions) = (2 + random.below(most - 1), 1 + random.below(3), 1 + random.below(3));
     let counts = random.chance(15);
@@ -88,7 +88,7 @@ pub(crate) fn history(random: &mut Random, most: usize) -> History {
         }
     }
     let mut builder = Builder::new();
-    // What some counters held at first was not recorded.
+    // The initial values of some counters were not recorded.
     let beginnings: Vec<u64> =
         kinds.iter().map(|kind| if *kind == Kind::Counter && random.chance(50) { 7 } else { 0 }).collect();
     for (key, _) in (0..).zip(&beginnings).filter(|(_, beginning)| **beginning > 0) {

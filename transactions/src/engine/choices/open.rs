@@ -1,4 +1,4 @@
-//! Reads of which it is open whom they read from: several wrote what they returned.
+//! Open reads: their source is not known, because several transactions wrote the value that they returned.
 
 use super::super::scene::Scene;
 use super::super::{Trial, plain};
@@ -10,20 +10,20 @@ use crate::sources::{NONE, OPEN};
 use rustc_hash::FxHashMap;
 
 impl Trial<'_> {
-    /// Whether it is open who read what: somebody else may [know](Self::suppose) an order that explains everything.
+    /// Whether some read has an open source. Then the caller may [supply](Self::suppose) an order that explains everything.
     #[must_use]
     pub fn is_ambiguous(&self) -> bool {
         !self.sources.open.is_empty() && self.sources.faults.is_empty()
     }
 
-    /// A transaction that read two values of a key which it had not written: whoever wrote them, they are two versions. Where sources are
-    /// known, cycles say more. O(n).
+    /// Finds a transaction that read two values of a key that it had not written. These are two versions, whatever their sources
+    /// are. If the sources are known, cycles give better evidence. O(n).
     pub(in super::super) fn torn(&self, level: Level) -> Option<Violation> {
         if !self.is_ambiguous() || !level.implies(plain(Isolation::ReadAtomic)) {
             return None;
         }
         let ops = self.history.all_ops();
-        // For each key who read it last: the value, and whether it is open from whom.
+        // For each key: its last reader, the value, and whether the source is open.
         let mut last: Vec<Option<(u32, u64, bool)>> = vec![None; self.history.keys() as usize];
         let committed = |t: &u32| self.history.outcome(*t) == Fate::Committed;
         for transaction in self.history.transactions().filter(committed) {
@@ -51,8 +51,9 @@ impl Trial<'_> {
         None
     }
 
-    /// For each open read which of its candidates is likely: the last version that had been committed when the reader looked. That is at its
-    /// end, or at its beginning where the level lets it read from a snapshot. Versions of certain transactions come first.
+    /// The likely candidate of each open read: the last version that was committed at the time of the read. That time is the
+    /// reader's end, or its start if the level lets it read from a snapshot. Versions of transactions that certainly committed
+    /// come first.
     pub(in super::super) fn all_likely(&self, scene: Scene<'_>) -> Vec<usize> {
         let history = self.history;
         let committed = |t: u32| if history.is_timed() { history.end(t) } else { i64::from(t) };
@@ -60,7 +61,7 @@ impl Trial<'_> {
             true if scene.halves() => history.start(t),
             _ => committed(t),
         };
-        // Reads of one value share their candidates: for each of these the certain ones, by the time at which they were committed.
+        // Reads of one value share their candidates. For each such set, this holds the certainly committed ones, by commit time.
         let mut certain = FxHashMap::default();
         let mut likely = vec![0; self.sources.open.len()];
         for read in self.sources.reads.iter().filter(|read| read.source & OPEN != 0) {

@@ -11,7 +11,7 @@ use crate::history::{Action, Builder, History, Op, Outcome};
 use crate::level::Level;
 use rustc_hash::FxHashMap;
 
-/// What a counter's reads may have seen: the transactions that added to it in their order, and how many of them each read saw.
+/// A guess about a counter: the transactions that added to it, in order, and how many of them each read saw.
 #[derive(Clone, Default)]
 struct Guess {
     order: Vec<u32>,
@@ -22,9 +22,9 @@ struct Guess {
 #[derive(Clone, Copy)]
 struct Read {
     reader: u32,
-    /// The sum without what the reader had added itself.
+    /// The sum without the reader's own additions.
     others: u64,
-    /// Whether it had added something.
+    /// Whether the reader had added something.
     own: bool,
 }
 
@@ -39,7 +39,7 @@ pub(super) fn judge(history: &History, level: Level, budget: &Budget<'_>) -> Dec
     let reads = reads(history);
     let mut all: Vec<Guesses<'_>> =
         reads.iter().map(|(key, reads)| Guesses::new(history, *key, reads)).collect();
-    // As the digits of a number: the first counter goes on, and where it has no more guesses, begins anew, and the next one goes on.
+    // Count as with digits: advance the first counter. When it has no more guesses, restart it and advance the next one.
     let mut chosen: Vec<Guess> = Vec::with_capacity(all.len());
     for guesses in &mut all {
         let Some(first) = guesses.next(budget)? else { return Ok(Err(Box::new(whole(history, level)))) };
@@ -73,7 +73,7 @@ pub(super) fn judge(history: &History, level: Level, budget: &Budget<'_>) -> Dec
     }
 }
 
-/// All that happened cannot be explained together.
+/// A violation whose core is the whole history.
 fn whole(history: &History, level: Level) -> Violation {
     core(level, history.transactions().filter(|&t| history.outcome(t) != Outcome::Aborted).collect())
 }
@@ -95,21 +95,21 @@ fn reads(history: &History) -> Reads {
     reads.into_iter().collect()
 }
 
-/// All orders of a counter's writers that explain its reads, as far as the reads go, one after the other.
+/// Enumerates all orders of a counter's writers that explain its reads. An order is only as long as the reads need.
 struct Guesses<'a> {
     reads: &'a [Read],
-    /// Who added, and how much.
+    /// Each writer, and the amount that it added.
     writers: Vec<(u32, u64)>,
-    /// The writers of the order, by number, and the sums before and behind each.
+    /// The writers in the order, by number, and the sums before and after each.
     order: Vec<usize>,
     sums: Vec<u64>,
-    /// Whether the counter may have held anything at first; and what else it may have held, as this order goes.
+    /// Whether the counter may have any initial value, and the other initial values that fit this order.
     is_free: bool,
     beginnings: Vec<u64>,
-    /// For each read the lengths of the order that it may have seen, and which of them is next.
+    /// For each read, the lengths of the prefixes of the order that it may have seen, and which of them is next.
     fits: Vec<Vec<usize>>,
     next: Vec<usize>,
-    /// Whether the order has guesses left; `None`: it is new.
+    /// Whether the order has guesses left. `None` means that the order is new.
     has_more: Option<bool>,
     is_over: bool,
 }
@@ -162,7 +162,7 @@ impl<'a> Guesses<'a> {
         Ok(None)
     }
 
-    /// What the counter may have held at first, and what each read may have seen of the order then.
+    /// Finds the possible initial values of the counter, and the prefixes of the order that each read may have seen.
     fn look(&mut self) {
         self.beginnings = match self.reads.first().filter(|_| self.is_free) {
             Some(first) => self.sums.iter().map(|&sum| first.others.wrapping_sub(sum)).collect(),
@@ -173,12 +173,12 @@ impl<'a> Guesses<'a> {
         self.fit();
     }
 
-    /// Goes on with the next beginning that leaves each read something that it can have seen.
+    /// Moves to the next initial value for which each read has a prefix that fits.
     fn fit(&mut self) {
         let Self { reads, writers, order, sums, .. } = self;
         let fits = |read: &Read, beginning: u64| -> Vec<usize> {
             let place = order.iter().position(|&writer| writers[writer].0 == read.reader);
-            // What the reader adds itself comes behind what it saw, and at once where it had added before.
+            // The reader's own addition comes after the prefix that it saw, and directly after it if it added before the read.
             let right = |&length: &usize| {
                 if read.own { place == Some(length) } else { place.is_none_or(|own| length <= own) }
             };
@@ -196,7 +196,7 @@ impl<'a> Guesses<'a> {
         }
     }
 
-    /// Other lengths of the same order, or another beginning.
+    /// Moves to other lengths of the same order, or to another initial value.
     fn turn(&mut self) {
         for (at, fits) in self.next.iter_mut().zip(&self.fits) {
             *at += 1;
@@ -208,7 +208,7 @@ impl<'a> Guesses<'a> {
         self.fit();
     }
 
-    /// The next order: a longer one, if there is any; false if this was the last.
+    /// Moves to the next order, a longer one if possible. Returns false if this was the last.
     fn go_on(&mut self) -> bool {
         let mut from = 0;
         loop {
@@ -226,7 +226,7 @@ impl<'a> Guesses<'a> {
     }
 }
 
-/// The history with lists for counters; an element is the place of what was added.
+/// The history with lists instead of counters. Each element is the position of an addition.
 fn listed(history: &History, lists: &FxHashMap<u32, &Guess>) -> Option<History> {
     let mut builder = Builder::new();
     let mut read = FxHashMap::default();

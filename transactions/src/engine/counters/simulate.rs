@@ -1,8 +1,8 @@
-//! One transaction after the other, as a store may have run them.
+//! Runs the transactions one after the other, as a store may have run them.
 //!
-//! A transaction that only reads, and finds what it recorded, goes first: that harms nobody. Else the writers that may come
-//! next are tried, the one that ended first before the others (Wing & Gong 1993); a state that was given up is not
-//! entered again (Lowe 2017). One of unknown outcome is tried where a reader misses something that it wrote.
+//! A read-only transaction that finds its recorded values goes first, because it affects no other. Otherwise the writers that may
+//! come next are tried, earliest end first (Wing & Gong 1993). A state that has failed is not entered again (Lowe 2017). A
+//! transaction of unknown outcome is tried when a reader misses something that it wrote.
 
 use super::super::{Budget, Stop};
 use crate::history::{Action, History, NEVER, Op, Outcome};
@@ -14,16 +14,16 @@ pub(super) enum Simulated {
     Order(Vec<u32>),
     /// There is no order.
     Never,
-    /// Too much was tried.
+    /// The search gave up after too many states.
     Unclear,
 }
 
 /// A choice that was made.
 struct Frame {
     transaction: u32,
-    /// What it changed: a key, and what that held.
+    /// Its changes, each a key and its old value.
     undo: usize,
-    /// What else may come instead.
+    /// The other transactions that may come instead.
     others: Vec<u32>,
 }
 
@@ -36,18 +36,18 @@ struct Simulation<'a> {
     unknown: Vec<u32>,
     used: Vec<bool>,
     registers: Vec<u64>,
-    /// Counters of which nobody has said yet what they hold: a register then has what was added to it.
+    /// Counters whose value no read has fixed yet. Their register holds the sum of the additions so far.
     free: Vec<bool>,
-    /// Those that began so.
+    /// The counters that were free at the start.
     began_free: Vec<u32>,
     lists: FxHashMap<u32, Vec<u64>>,
-    /// A key, what it held, and whether it was free.
+    /// A key, its old value, and whether it was free.
     changes: Vec<(u32, u64, bool)>,
-    /// Whether the state follows from what is done, in whatever order that was.
+    /// Whether the state depends only on the set of finished transactions, and not on their order.
     commutes: bool,
 }
 
-/// Tries at most so many states for each transaction.
+/// Tries at most the given number of states per transaction.
 ///
 /// # Errors
 /// The limit that was reached.
@@ -103,7 +103,7 @@ pub(super) fn simulate(
                 return Ok(Simulated::Unclear);
             }
         }
-        // Back to where something else may come.
+        // Backtrack to the last choice that has an alternative.
         while next.is_empty() {
             let Some(frame) = frames.pop() else { return Ok(Simulated::Never) };
             simulation.undo(&frame);
@@ -119,11 +119,11 @@ pub(super) fn simulate(
 }
 
 impl Simulation<'_> {
-    /// Who may come next, and whether that is a transaction that only reads.
+    /// The transactions that may come next, and whether the result is one read-only transaction.
     fn next(&self) -> (Vec<u32>, bool) {
         let history = self.history;
         let fronts = self.sessions.iter().zip(&self.done).filter_map(|(of, &done)| of.get(done).copied());
-        // Whoever begins after somebody else's end comes after him.
+        // A transaction that begins after the end of another one comes after it.
         let timed = self.strength == Strength::RealTime;
         let end = fronts.clone().map(|t| history.end(t)).min().unwrap_or(NEVER);
         let ready = |t: &u32| !timed || history.start(*t) <= end;
@@ -135,7 +135,7 @@ impl Simulation<'_> {
                 Ok(()) if !history.ops(transaction).iter().any(|op| op.writes() || self.is_free(op.key)) => {
                     return (vec![transaction], true);
                 }
-                // Whoever reads a free counter first says what it holds.
+                // The first reader of a free counter fixes its value.
                 Ok(()) => writers.push(transaction),
             }
         }
@@ -156,7 +156,7 @@ impl Simulation<'_> {
         self.free[key as usize]
     }
 
-    /// Whether a transaction would find what it read; else the key of which it misses something.
+    /// Checks that a transaction would find the values that it read. The error is the key where something is missing.
     fn runs(&self, transaction: u32) -> Result<(), u32> {
         let history = self.history;
         let ops = history.ops(transaction);
@@ -173,7 +173,7 @@ impl Simulation<'_> {
                     if other.action == Action::Add { held.wrapping_add(other.value) } else { other.value }
                 };
                 if self.is_free(op.key) {
-                    // All that it reads of the counter must agree.
+                    // All its reads of the counter must agree.
                     let reads = |other: &&Op| other.key == op.key && !other.writes();
                     let first = ops[..at].iter().position(|other| reads(&other));
                     first.is_none_or(|first| {
@@ -237,7 +237,7 @@ impl Simulation<'_> {
         }
     }
 
-    /// All that what comes next depends on.
+    /// The state that the rest of the search depends on.
     fn state(&self) -> Box<[u64]> {
         let mut state: Vec<u64> = self.done.iter().map(|&done| done as u64).collect();
         state.extend(self.unknown.iter().filter(|&&t| self.used[t as usize]).map(|&t| u64::from(t)));

@@ -1,7 +1,7 @@
-//! The versions of each key in the order of their commits, as it changes.
+//! The versions of each key in the current order of their commits.
 //!
-//! They are numbered anew, in the order of their transactions: what is near in time is looked at together, and so it lies
-//! together in memory.
+//! The versions get new numbers, in the order of their transactions. Versions that are close in time are used together, so they
+//! are kept together in memory.
 
 use crate::engine::accesses::Accesses;
 use crate::engine::attempt::Attempt;
@@ -14,13 +14,13 @@ struct Version {
     id: u32,
     /// The transaction that wrote it; [`NONE`] for an initial one.
     writer: u32,
-    /// Its place in `Lines::line`.
+    /// Its index in `Lines::line`.
     slot: u32,
-    /// Its readers are those from here on, up to those of the next version.
+    /// The index of its first reader. Its readers end where those of the next version begin.
     readers: u32,
 }
 
-/// Who read a version.
+/// A reader of a version.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Reader {
     pub transaction: u32,
@@ -31,13 +31,13 @@ pub(super) struct Reader {
 pub(super) struct Lines {
     versions: Vec<Version>,
     readers: Vec<Reader>,
-    /// Key by key the versions in their order, and [`NONE`] behind the last one.
+    /// The versions of each key in their order, with [`NONE`] after the last one.
     line: Vec<u32>,
     /// For each transaction its first version; the others follow.
     written: Vec<u32>,
     /// The versions that were read, transaction by transaction, as in [`Accesses::reads`].
     read: Vec<u32>,
-    /// How many versions are initial ones: the first ones.
+    /// The number of initial versions. They come first.
     initial: u32,
 }
 
@@ -47,7 +47,7 @@ impl Lines {
         let scene = attempt.scene;
         let sources = scene.sources;
         let keys = sources.first_version.len() - 1;
-        // Behind the versions of each key there is room for one number more.
+        // After the versions of each key there is room for one more number.
         let mut end: Vec<u32> =
             (0..).zip(&sources.first_version[..keys]).map(|(key, first)| first + key).collect();
         let mut number = vec![NONE; sources.versions.len()];
@@ -75,9 +75,9 @@ impl Lines {
                 push(&mut lines.versions, transaction, version);
             }
         }
-        // Behind the last version stands where the readers end.
+        // An extra entry after the last version marks the end of the readers.
         lines.versions.push(Version { id: NONE, writer: NONE, slot: NONE, readers: 0 });
-        // Transaction by transaction: what they read was mostly written not long before.
+        // Go transaction by transaction, because most reads return recent writes.
         let reads = |transaction| {
             accesses.reads.of(transaction).iter().map(|&read| (read, sources.reads[read as usize]))
         };
@@ -112,7 +112,7 @@ impl Lines {
         self.versions.len() as u32 - 1
     }
 
-    /// How many of them, the first ones, are initial.
+    /// The number of initial versions. They come first.
     pub(super) fn initial(&self) -> u32 {
         self.initial
     }
@@ -145,26 +145,26 @@ impl Lines {
         (0..count).map(move |at| first + at)
     }
 
-    /// The version that was read by one of [`Accesses::reads`], which are numbered through.
+    /// The version that one of [`Accesses::reads`] returned. The reads are numbered across all rows.
     #[inline]
     pub(super) fn read_by(&self, at: usize) -> u32 {
         self.read[at]
     }
 
-    /// The version of the key that comes behind this one, as things stand.
+    /// The next version of the key in the current order.
     #[inline]
     pub(super) fn next(&self, version: u32) -> Option<u32> {
         let next = self.line[self.versions[version as usize].slot as usize + 1];
         (next != NONE).then_some(next)
     }
 
-    /// The one before it; no initial one is asked for.
+    /// The previous version. Must not be called for an initial version.
     #[inline]
     pub(super) fn previous(&self, version: u32) -> u32 {
         self.line[self.versions[version as usize].slot as usize - 1]
     }
 
-    /// Lets a version and the one behind it change places.
+    /// Swaps a version and the next one.
     pub(super) fn swap(&mut self, version: u32, next: u32) {
         let slot = self.versions[version as usize].slot;
         self.line.swap(slot as usize, slot as usize + 1);

@@ -1,4 +1,4 @@
-//! How a contradiction came about: the suppositions behind it, or the cycle that it is.
+//! Explains a contradiction: by the assumptions that it depends on, or by a cycle.
 
 use super::topological::Part;
 use super::{Contradiction, Inference, LONGEST, Link, Mending, Question, Reason};
@@ -6,7 +6,7 @@ use crate::graph::{Edge, Why};
 use rustc_hash::FxHashSet;
 
 impl Mending<'_> {
-    /// Why these are impossible: the suppositions behind the ways that lead back.
+    /// Explains why these edges are impossible: collects the assumptions on the paths that lead back.
     pub(super) fn explain(&mut self, edges: &[Option<Edge>], mut found: Contradiction) -> Contradiction {
         let mut todo: Vec<(Edge, u32)> =
             edges.iter().flatten().map(|&edge| (edge, self.order.added())).collect();
@@ -38,7 +38,7 @@ impl Mending<'_> {
         found
     }
 
-    /// The cycle that a question without an answer leads to; `None` if something was supposed, or the story is long.
+    /// The cycle that a question without an answer leads to. Returns `None` if it depends on an assumption, or is too long.
     pub(super) fn story(&mut self, Question { first, second }: Question) -> Option<Vec<Link>> {
         let mut left = LONGEST;
         let count = self.order.added();

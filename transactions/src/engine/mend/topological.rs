@@ -1,8 +1,8 @@
-//! An order of nodes that respects a graph, and edges that are added to it one by one.
+//! A topological order of a graph that stays valid while edges are added one by one.
 //!
-//! An edge that goes back in the order moves what lies behind its target, up to its source, behind the source; the rest of the
-//! order stays as it is (Pearce & Kelly, JEA 2006). So an edge costs what lies between its ends. Edges are taken back in the
-//! opposite order; the order of the nodes respects fewer edges as well, and stays.
+//! If a new edge goes backwards in the order, the nodes that follow from its target, up to its source, move after the source. The
+//! rest of the order does not change (Pearce & Kelly, JEA 2006). So the cost of an edge is the part of the order between its
+//! ends. Edges are removed in reverse order. The order of the nodes stays, because it is also valid for fewer edges.
 //!
 //! ```text
 //! … to  a  b  c  from …      to → b, and now from → to:      … a  c  from  to  b …
@@ -16,7 +16,7 @@ use crate::sources::NONE;
 struct Link {
     from: u32,
     to: u32,
-    /// The one added before it at the same node.
+    /// The previous edge that was added at the same node.
     before: u32,
 }
 
@@ -29,16 +29,16 @@ pub(super) struct Topological<'a> {
     last: Vec<u32>,
     mark: Vec<u32>,
     now: u32,
-    /// What the last search began with and what it looked for in vain, and what it met.
+    /// The start of the last search, the target that it did not find, and the nodes that it visited.
     searched: (u32, u32),
     met: Vec<u32>,
-    /// What the last edge has moved, in its order.
+    /// The nodes that the last edge moved, in order.
     pub moved: Vec<u32>,
     /// How many edges were looked at, and nodes moved.
     pub work: u64,
 }
 
-/// A part of a way.
+/// A part of a path.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Part {
     Known(Edge),
@@ -47,7 +47,7 @@ pub(super) enum Part {
 }
 
 impl<'a> Topological<'a> {
-    /// `nodes` are all of the graph, in an order that it allows.
+    /// `nodes` has all nodes of the graph, in a topological order.
     pub(super) fn new(graph: &'a Graph, nodes: Vec<u32>) -> Self {
         let mut place = vec![0; nodes.len()];
         for (at, &node) in (0..).zip(&nodes) {
@@ -69,7 +69,7 @@ impl<'a> Topological<'a> {
         self.links.len() as u32
     }
 
-    /// Whether a way leads from one node to another. Linear in what lies between them.
+    /// Whether a path leads from one node to another. Linear in the part of the order between them.
     pub(super) fn leads(&mut self, from: u32, to: u32) -> bool {
         self.searched = (NONE, NONE);
         self.met.clear();
@@ -105,7 +105,7 @@ impl<'a> Topological<'a> {
         false
     }
 
-    /// Adds an edge, and makes the order respect it; false if a way leads back.
+    /// Adds an edge, and makes the order respect it. Returns false if a path leads back.
     pub(super) fn add(&mut self, from: u32, to: u32) -> bool {
         self.moved.clear();
         if self.place(to) < self.place(from) {
@@ -122,7 +122,7 @@ impl<'a> Topological<'a> {
         true
     }
 
-    /// What the last search met comes behind `from`.
+    /// Moves the nodes that the last search visited after `from`.
     fn rearrange(&mut self, from: u32, to: u32) {
         let (first, last) = (self.place(to), self.place(from));
         self.work += u64::from(last - first) / 8;
@@ -143,7 +143,7 @@ impl<'a> Topological<'a> {
         }
     }
 
-    /// Takes back all added edges but the first so many.
+    /// Removes all added edges except the first `count`.
     pub(super) fn undo(&mut self, count: u32) {
         while self.links.len() > count as usize
             && let Some(link) = self.links.pop()
@@ -153,7 +153,7 @@ impl<'a> Topological<'a> {
         self.searched = (NONE, NONE);
     }
 
-    /// A shortest way between two nodes by what is known and the first `count` added edges. Empty from a node to itself.
+    /// A shortest path between two nodes over the known edges and the first `count` added edges. Empty from a node to itself.
     pub(super) fn way(&mut self, from: u32, to: u32, count: u32) -> Vec<Part> {
         if from == to {
             return Vec::new();
@@ -162,7 +162,7 @@ impl<'a> Topological<'a> {
         self.now += 1;
         self.searched = (NONE, NONE);
         self.mark[from as usize] = self.now;
-        // Each with the place in here from which it was reached.
+        // Each entry has the index of the entry from which it was reached.
         let mut met: Vec<(u32, usize, Part)> = vec![(from, 0, Part::Added(NONE))];
         let mut at = 0;
         while let Some(&(node, ..)) = met.get(at) {

@@ -1,17 +1,19 @@
-//! What each read came behind, of each session the latest version: for levels that keep the order of sessions.
+//! The latest version of each session in the past of each read, for levels that respect sessions.
 //!
-//! Problem: which versions of its key were before a reader, and not before what it returned?
+//! Problem: which versions of a key came before a reader, but not before the version that it returned?
 //!
-//! Algorithm: key by key, for its versions stay in the caches. Of each chain of transactions the latest version before the reader
-//! says all, for the earlier ones are before that one. What a session saw of a key before is in front of what it read then, so
-//! only what came between its two reads is asked for, and what it read the first time:
+//! Algorithm: go key by key, because the versions of one key stay in the caches. In each chain of transactions, only the latest
+//! version before the reader matters, because the earlier ones come before it. The versions that a session saw earlier come
+//! before the version that it read then. So it is enough to examine the versions between its two reads, and the source of the
+//! first read:
 //!
 //! ```text
 //! chain 1   x₁ ─────── x₂ ─────── x₃            the session read x before and behind x₁, and returned x₁;
 //! session       r(x)=x₁ ───── r(x)=y₁           now x₂ is new to it: x₂ comes before y₁, and so does x₁
 //! ```
 //!
-//! Complexity: O(reads · chains) at worst; a chain whose part of the reader's past is that of the returned version costs a comparison.
+//! Complexity: O(reads · chains) at worst. A chain costs one comparison if the reader and the returned version have the same past
+//! in it.
 
 use super::Entry;
 use crate::engine::attempt::Attempt;
@@ -21,16 +23,16 @@ use crate::history::Outcome;
 use crate::sources::NONE;
 use rayon::prelude::*;
 
-/// What is used again for each key.
+/// Buffers that are reused for each key.
 struct Room {
     /// For each session the last of its transactions that read the key, and what that returned.
     last: Vec<(u32, u32)>,
     versions: Vec<Entry>,
-    /// Where the versions of each chain stand.
+    /// The range of the versions of each chain.
     chains: Vec<(u32, u32, u32)>,
 }
 
-/// The edges that `tell` makes of each read (its place among the reads, and its source) and a version that it came behind.
+/// The edges that `tell` makes from each read (its index among the reads, and its source) and a version in its past.
 pub(in crate::engine) fn latest(
     attempt: &Attempt<'_>,
     clocks: &Clocks,

@@ -1,9 +1,9 @@
-//! Who comes behind which versions, where sessions do not order transactions.
+//! Finds which nodes come after which versions, when sessions do not order transactions.
 //!
-//! Problem: as [above](super). Without sessions a past is no vector of counters, but any set of transactions.
+//! Problem: as [above](super). Without sessions, a past is not a vector of counters. It can be any set of transactions.
 //!
-//! Algorithm: versions are looked at in blocks. One sweep over the graph, in an order of it, gives each node the set of those of the
-//! block that it comes behind: what its predecessors wrote, and what they come behind. Blocks are looked at in parallel.
+//! Algorithm: process the versions in blocks. One sweep over the graph, in topological order, gives each node the versions of the
+//! block that come before it: those that its predecessors wrote, and those in their pasts. Blocks are processed in parallel.
 //!
 //! ```text
 //! W(x1) ──▶ R(x1) W(y1) ──▶ R(y1) R(x?)      behind x1 and y1: what it reads of x is x1, or later
@@ -19,13 +19,13 @@ use bitvec::view::BitView;
 use rayon::prelude::*;
 use std::ops::Range;
 
-/// Versions of a block.
+/// The number of versions in a block.
 const WIDTH: usize = 512;
 
 /// Some versions of a block, one bit each.
 type Set = [usize; WIDTH / usize::BITS as usize];
 
-/// Versions, and who comes behind them.
+/// A block of versions, and the nodes that come after them.
 pub(in super::super) struct Block<'a> {
     pub versions: &'a [u32],
     /// By node.
@@ -33,18 +33,18 @@ pub(in super::super) struct Block<'a> {
 }
 
 impl Block<'_> {
-    /// The places of those versions within `range` that a node comes behind.
+    /// The places of the versions within `range` that come before a node.
     pub(in super::super) fn seen(&self, node: u32, range: Range<usize>) -> impl Iterator<Item = usize> {
         let set = self.behind[node as usize];
         range.filter(move |&place| set.view_bits::<Lsb0>()[place])
     }
 
-    /// Whether a node comes behind the version of that place.
+    /// Whether a node comes after the version at this place.
     pub(in super::super) fn has_seen(&self, node: u32, place: usize) -> bool {
         self.seen(node, place..place + 1).next().is_some()
     }
 
-    /// The keys whose versions these are, with the places of their versions.
+    /// The keys of these versions, each with the places of its versions.
     pub(in super::super) fn keys(&self, sources: &Sources) -> impl Iterator<Item = (u32, Range<usize>)> {
         let key = |version: u32| sources.versions[version as usize].key;
         let mut from = 0;
@@ -56,7 +56,7 @@ impl Block<'_> {
     }
 }
 
-/// What `tell` makes of each block of these versions, which stand in the order of their keys. `order` is one of all nodes of the graph.
+/// Calls `tell` on each block of these versions, which are sorted by key. `order` is an order of all nodes of the graph.
 pub(in super::super) fn sweep<T: Send>(
     attempt: &Attempt<'_>,
     (graph, order): (&Graph, &[u32]),
@@ -84,7 +84,7 @@ pub(in super::super) fn sweep<T: Send>(
         tell(&Block { versions, behind })
     };
     if versions.len() <= WIDTH {
-        // To ask other threads takes longer.
+        // Using other threads would take longer.
         return of_block(&mut empty(), versions);
     }
     let blocks = versions.par_chunks(WIDTH).map_init(empty, of_block);
@@ -113,7 +113,7 @@ mod tests {
         let mut builder = Builder::new();
         for transaction in 0..count {
             builder.begin(transaction as u32, Outcome::Committed, None);
-            // Somebody far back, or next to nobody.
+            // Most transactions read from a source that may be far back. A few read nothing.
             if transaction > 0 && below(20) > 0 {
                 let source = transaction - 1 - below(transaction.min(90));
                 builder.read((source % 7) as u32, source + 1);

@@ -1,19 +1,20 @@
-//! An order for the levels for which sources decide, found without a graph.
+//! Finds an order without a graph, for the levels that depend only on sources.
 //!
-//! Problem: what everybody saw puts many versions before others (see [`weak`](super::super::weak)), and nearly all of these orders hold of
-//! themselves wherever versions were installed as their transactions ran.
+//! Problem: visibility puts many versions before others (see [`weak`](super::super::weak)). Nearly all of these orders already
+//! hold if versions were installed in the order in which their transactions ran.
 //!
-//! Algorithm: an order in which versions are there before they are read. Then, for each read, the last version of the key that its
-//! transaction saw: if it comes behind the one that was returned, it has to come before it. Such contradictions are few; the next order respects
-//! them, until there are none. Where there is no such order, or no end soon, the whole graph decides, and finds the evidence.
+//! Algorithm: take an order in which each version is installed before it is read. For each read, find the last version of the key
+//! that its transaction saw. If that version comes after the returned one, it must move before it. Such contradictions are few.
+//! The next order respects them, and this repeats until there are none. If there is no such order, or it takes too many rounds,
+//! the whole graph decides and finds the evidence.
 //!
 //! ```text
 //! order  … a … b … c …      T saw writes of x by a, b and c, and read b's: c must come before b
 //! ```
 //!
-//! Correctness: if the last one seen does not come behind the one returned, none does.
+//! Correctness: if the last version seen does not come after the returned one, no version seen does.
 //!
-//! Complexity: O(n) an order, and what the level lets see: Σ reads · writes of their sources; for causality see [`causal`].
+//! Complexity: O(n) per order, plus the cost of visibility: Σ reads · writes of their sources. For causality see [`causal`].
 
 mod causal;
 
@@ -25,7 +26,7 @@ use crate::level::{Isolation, Strength};
 use crate::sources::{Deed, NONE};
 use causal::Causal;
 
-/// So many orders are tried.
+/// The maximum number of orders that are tried.
 const ROUNDS: usize = 8;
 
 /// One transaction before another.
@@ -35,21 +36,21 @@ type Order = (u32, u32);
 struct Quick<'a> {
     scene: Scene<'a>,
     order: Vec<u32>,
-    /// For each transaction its place, from 1; what is initial stands at 0.
+    /// The place of each transaction, from 1. Initial versions are at 0.
     place: Vec<u32>,
     /// For each transaction the keys that it wrote.
     written: &'a Rows,
 }
 
-/// What a chain of transactions wrote, in its order: every session goes through it.
+/// The writes of a chain of transactions, in order. Every session goes through them.
 struct Chain {
-    /// Where what each transaction wrote begins, and behind the last one the end.
+    /// The start of each transaction's writes, followed by the end of the last one's.
     first: Vec<u32>,
     /// Keys, each with the place of the transaction.
     written: Vec<(u32, u32)>,
 }
 
-/// The transactions in an order that shows that the level holds, where one is soon found. The sources of all reads must be known.
+/// An order of the transactions that shows that the level holds, if one is found quickly. The sources of all reads must be known.
 pub(super) fn quick(scene: Scene<'_>) -> Option<Vec<u32>> {
     let isolation = scene.level.isolation();
     if isolation == Isolation::ReadCommitted {
@@ -61,7 +62,7 @@ pub(super) fn quick(scene: Scene<'_>) -> Option<Vec<u32>> {
     }
     let written = written(scene);
     let mut known: Vec<Order> = Vec::new();
-    // What comes before whom does not depend on the order.
+    // The pasts do not depend on the order.
     let mut pasts = None;
     for _ in 0..ROUNDS {
         let quick = Quick::new(scene, &written, &known)?;
@@ -89,7 +90,7 @@ fn written(scene: Scene<'_>) -> Rows {
 }
 
 impl<'a> Quick<'a> {
-    /// An order in which versions are there before they are read, and that respects what is known.
+    /// An order in which each version is installed before it is read, and that respects the known orders.
     fn new(scene: Scene<'a>, written: &'a Rows, known: &[Order]) -> Option<Self> {
         let order = replay(scene, Rule::There(known))?;
         let mut place = vec![0; scene.history.len()];
@@ -99,7 +100,7 @@ impl<'a> Quick<'a> {
         Some(Self { scene, order, place, written })
     }
 
-    /// The external reads of a transaction: the key, and who wrote what was returned.
+    /// The external reads of a transaction, each as its key and its source.
     fn reads(&self, transaction: u32) -> impl DoubleEndedIterator<Item = (u32, u32)> + '_ {
         let (history, sources) = (self.scene.history, self.scene.sources);
         let did = sources.by_op[history.range(transaction)].iter().map(Deed::get);
@@ -113,7 +114,8 @@ impl<'a> Quick<'a> {
         if writer == NONE { 0 } else { self.place[writer as usize] }
     }
 
-    /// Holds what a read saw last against what it returned; `None` if that was the initial version: nothing comes before it.
+    /// Compares the last version that a read saw with the returned one. Returns `None` if it would have to come before the
+    /// initial version.
     #[inline]
     fn hold(&self, seen: u32, returned: u32, found: &mut Vec<Order>) -> Option<()> {
         if seen > self.place(returned) {
@@ -135,11 +137,11 @@ impl<'a> Quick<'a> {
         Some(found)
     }
 
-    /// Whoever read from a transaction saw all that it wrote; under monotonic atomic view from then on.
+    /// A transaction that read from another one saw all its writes. Under monotonic atomic view, this holds from that read on.
     fn together(&self) -> Option<Vec<Order>> {
         let history = self.scene.history;
         let from_then_on = self.scene.level.isolation() == Isolation::MonotonicAtomicView;
-        // For each key who read it last, and the first place of what he was returned.
+        // For each key: its last reader, and the first place of a version that this reader got.
         let mut read = vec![(NONE, 0_u32); history.keys() as usize];
         let mut found = Vec::new();
         for transaction in history.transactions().filter(|&t| history.outcome(t) == Outcome::Committed) {
@@ -170,14 +172,14 @@ impl<'a> Quick<'a> {
         Some(found)
     }
 
-    /// Everybody saw what his session had done before, and under real time what had ended before he began.
+    /// Each transaction saw the earlier ones of its session. Under real time, it also saw those that ended before it began.
     fn before(&self) -> Option<Vec<Order>> {
         let history = self.scene.history;
         let mut found = Vec::new();
         let committed = |&t: &u32| history.outcome(t) == Outcome::Committed;
         let mut by_session: Vec<u32> = history.transactions().filter(committed).collect();
         by_session.sort_by_key(|&t| history.session(t));
-        // For each key its last writer of the session, and his place.
+        // For each key: its last writer in the session, and that writer's place.
         let mut last = vec![(NONE, 0); history.keys() as usize];
         for transaction in by_session {
             let session = history.session(transaction);

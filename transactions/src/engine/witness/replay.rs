@@ -1,23 +1,23 @@
-//! One order of everything, found in one pass: what most stores' histories have, and what satisfies every level at once.
+//! Finds a total order in one pass. Most histories of real stores have one, and it satisfies every level at once.
 //!
-//! Problem: is there an order of the transactions in which each read returns the last version of its key? Where each version's
-//! successor is known (lists; registers that are read before they are written) the question has a definite answer; elsewhere a good
-//! guess often is one.
+//! Problem: is there an order of the transactions in which each read returns the last version of its key? If each version's
+//! successor is known (lists, and registers that are read before they are written), the answer is definite. Otherwise a good
+//! guess often finds such an order.
 //!
-//! Algorithm: replay the history. Transactions are taken as they ended; one that reads a version that is still to come, or would
-//! replace one that is still to be read, waits for just that, and is looked at again when it has happened. Whoever began after
-//! another one had ended has to wait for it, too.
+//! Algorithm: replay the history, and take the transactions in the order of their ends. A transaction waits if it reads a version
+//! that is not installed yet, or would replace a version that still has reads. It is examined again when that event has happened.
+//! A transaction also waits for those that ended before it began.
 //!
 //! ```text
 //! T1 reads x = 2    T2 writes x = 2         T1 waits for T2's version, and takes place when it is there
 //! ```
 //!
-//! Correctness: what has taken place was replayed, so it is a witness. Where everybody waits nothing is said: others decide, and
-//! find the evidence.
+//! Correctness: the order was replayed, so it is a witness. If all transactions wait, there is no result. Then other methods
+//! decide, and find the evidence.
 //!
-//! The weaker levels ask for less: that a version is there before it is read ([`Rule::There`]).
+//! The weaker levels only require that a version is installed before it is read ([`Rule::There`]).
 //!
-//! Complexity: O(n) looks, for each transaction waits for few things; and the order of the starts.
+//! Complexity: O(n) steps, because each transaction waits for few events, plus sorting the starts.
 
 use super::super::accesses::Rows;
 use super::super::scene::Scene;
@@ -25,14 +25,14 @@ use crate::history::{History, Outcome};
 use crate::level::{Isolation, Strength};
 use crate::sources::{Did, NONE, Presence, Sources};
 
-/// What is still to happen to a version.
+/// The pending events of a version.
 #[derive(Clone, Copy)]
 struct Version {
-    /// So many reads of it.
+    /// The number of its reads that are still to come.
     unread: u32,
     /// The first transaction that waits for it, or for its reads.
     waiting: u32,
-    /// Those who wait read it so often themselves, at most.
+    /// The maximum number of times that a waiting transaction reads it itself.
     own: u32,
 }
 
@@ -41,7 +41,7 @@ struct Version {
 pub(super) enum Rule<'a> {
     /// Each read returns the last version.
     Last,
-    /// Each read returns a version that is there, and these orders are kept.
+    /// Each read returns a version that is already installed, and these orders are respected.
     There(&'a [(u32, u32)]),
 }
 
@@ -50,35 +50,35 @@ struct Replay<'a> {
     last: bool,
     /// For each transaction others that it has to wait for.
     others: Option<Rows>,
-    /// Under real time those whose end is known, by end, but for the first ones that have taken place.
+    /// Under real time: the transactions with a known end, by end, without the prefix that has already run.
     ended: &'a [u32],
     history: &'a History,
     sources: &'a Sources,
     versions: Vec<Version>,
-    /// For each key its version as things stand.
+    /// The current version of each key.
     current: Vec<u32>,
-    /// For each version the one that must be there before, if that is known.
+    /// For each version, the version that must be installed before it, if that is known.
     previous: Vec<u32>,
-    /// For each transaction the one before it in its session, the first one that waits for it, and the next one that waits for what
-    /// it waits for.
+    /// For each transaction: the previous one in its session, the first one that waits for it, and the next one that waits for
+    /// the same event.
     before: Vec<u32>,
     waiting: Vec<u32>,
     behind: Vec<u32>,
     done: Vec<bool>,
-    /// Whose turn has come.
+    /// For each transaction, whether its turn has come.
     called: Vec<bool>,
-    /// Those whose wait is over.
+    /// The transactions whose wait is over.
     ready: Vec<u32>,
     order: Vec<u32>,
 }
 
-/// The transactions in an order that follows the rule, and extends what the level's strength asks; `None` if none was found. The
-/// sources of all reads must be known.
+/// An order of the transactions that follows the rule and extends the orders of the level's strength, or `None` if none was
+/// found. The sources of all reads must be known.
 pub(super) fn replay(scene: Scene<'_>, rule: Rule<'_>) -> Option<Vec<u32>> {
     let (history, sources) = (scene.history, scene.sources);
     let mut queue: Vec<u32> =
         history.transactions().filter(|&t| sources.presence[t as usize] == Presence::Yes).collect();
-    // Commits are the last thing that transactions do. Where it does not matter who overwrote whom, any order is as good.
+    // A transaction commits at its end. If the order of overwrites does not matter, any order will do.
     let any = matches!(rule, Rule::There(_)) && scene.level.isolation() == Isolation::ReadCommitted;
     if history.is_timed() && !any {
         let mut by_end: Vec<(i64, u32)> = queue.iter().map(|&t| (history.end(t), t)).collect();
@@ -144,7 +144,7 @@ impl<'a> Replay<'a> {
         }
     }
 
-    /// Lets a transaction take place, or wait; `None` if it never can.
+    /// Runs a transaction, or makes it wait. Returns `None` if it can never run.
     fn take(&mut self, transaction: u32) -> Option<()> {
         let own = self.before[transaction as usize];
         let others = self.others.as_ref().map_or(&[][..], |others| others.of(transaction));
@@ -173,7 +173,7 @@ impl<'a> Replay<'a> {
         Some(())
     }
 
-    /// Somebody who had ended before a transaction began, and has not taken place.
+    /// A transaction that ended before this one began, and has not run yet.
     fn ended_before(&mut self, transaction: u32) -> Option<u32> {
         while self.ended.first().is_some_and(|&first| self.done[first as usize]) {
             self.ended = &self.ended[1..];
@@ -182,18 +182,18 @@ impl<'a> Replay<'a> {
         (self.history.end(first) < self.history.start(transaction)).then_some(first)
     }
 
-    /// Whoever has to be there before one of a transaction's operations, and is not.
+    /// A transaction that must run before one of this transaction's operations, and has not run yet.
     fn missing(&self, transaction: u32, range: std::ops::Range<usize>) -> Option<u32> {
         if !self.previous.is_empty() {
             return range.clone().find_map(|at| self.missing_at(at));
         }
-        // Writes wait for nobody: what they installed is their own.
+        // Writes wait for no transaction, because they install their own version.
         let is_missing =
             |&writer: &u32| writer != NONE && writer != transaction && !self.done[writer as usize];
         self.sources.by_op[range].iter().map(|did| did.get().writer).find(is_missing)
     }
 
-    /// The same of one operation.
+    /// Like `missing`, for one operation.
     #[inline]
     fn missing_at(&self, at: usize) -> Option<u32> {
         let Did { version, writer } = self.sources.by_op[at].get();
@@ -207,8 +207,8 @@ impl<'a> Replay<'a> {
         (writer != NONE && !self.done[writer as usize]).then_some(writer)
     }
 
-    /// Whether all reads of a transaction return the last versions, and it replaces none that others have still to read. Else it
-    /// waits; `None` if it does for ever.
+    /// Whether all reads of a transaction return the last versions, and it replaces no version that others still have to read. If
+    /// not, it waits. Returns `None` if it would wait forever.
     fn reads_last(&mut self, transaction: u32, range: std::ops::Range<usize>) -> Option<bool> {
         for at in range.clone() {
             let version = self.sources.by_op[at].get().version;
@@ -245,7 +245,7 @@ impl<'a> Replay<'a> {
         Some(true)
     }
 
-    /// An operation of a transaction that takes place.
+    /// Applies an operation of a transaction that runs.
     fn pass(&mut self, at: usize) {
         let version = self.sources.by_op[at].get().version;
         if version == NONE {
@@ -273,14 +273,14 @@ impl<'a> Replay<'a> {
         self.read_by(ops).filter(|&read| read == version).count() as u32
     }
 
-    /// These operations have not read yet.
+    /// Marks the reads of these operations as not done yet.
     fn put_back(&mut self, ops: std::ops::Range<usize>) {
         for version in self.read_by(ops) {
             self.versions[version as usize].unread += 1;
         }
     }
 
-    /// A transaction whose end is not known takes place when somebody needs it.
+    /// A transaction with an unknown end runs when another one needs it.
     fn call(&mut self, transaction: u32) {
         if transaction != NONE
             && self.history.outcome(transaction) == Outcome::Unknown
@@ -303,14 +303,14 @@ impl<'a> Replay<'a> {
         }
     }
 
-    /// Whether a version is there, or was.
+    /// Whether a version has been installed, even if it is replaced by now.
     fn is_there(&self, version: u32) -> bool {
         let writer = self.sources.writer(version);
         writer == NONE || self.done[writer as usize]
     }
 }
 
-/// Whether an order is that in which the store itself put the versions, where it told.
+/// Whether an order agrees with the orders of versions that the store recorded.
 pub(in super::super) fn keeps_recorded(history: &History, order: &[u32]) -> bool {
     if history.recorded().is_empty() {
         return true;
@@ -324,8 +324,8 @@ pub(in super::super) fn keeps_recorded(history: &History, order: &[u32]) -> bool
     history.recorded().iter().all(|(_, order)| kept(order))
 }
 
-/// For each version the one that must be there before: of lists as they were read, the last one read for those that nobody read; and
-/// what the store recorded. Empty if there is none of that.
+/// For each version, the version that must be installed before it. Lists keep the order in which they were read, and unread
+/// appends follow the last element read. Orders that the store recorded count, too. Empty if there are no such orders.
 fn previous(history: &History, sources: &Sources) -> Vec<u32> {
     if sources.next.is_empty() && history.recorded().is_empty() {
         return Vec::new();

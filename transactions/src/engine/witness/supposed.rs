@@ -1,11 +1,12 @@
-//! One order of everything that somebody else has found, where it is open who read what.
+//! Uses a total order that the caller has found, when the sources of reads are open.
 //!
-//! Problem: values repeat, so most reads may have returned one of many versions, and a search for an order that explains them all is lost.
-//! Who looks for one that respects real time has less to choose, and such an order satisfies every level.
+//! Problem: values repeat, so most reads have many possible sources, and a search for an order that explains them all is
+//! hopeless. A search for an order that respects real time has fewer choices, and such an order satisfies every level.
 //!
-//! Algorithm: replay it. Each read returned what its key held then.
+//! Algorithm: replay the order. Each read returned the value that its key held then.
 //!
-//! Correctness: nothing is taken for granted. An order that does not explain everything, or contradicts a session or real time, is none.
+//! Correctness: the order is not trusted. It is rejected if it does not explain everything, or contradicts a session or real
+//! time.
 //!
 //! Complexity: O(n), and the candidates of each open read.
 
@@ -19,9 +20,9 @@ use crate::level::{Level, Strength};
 use crate::sources::{NONE, OPEN, Presence};
 
 impl Trial<'_> {
-    /// Goes on with an order of the transactions that took effect, if `find` knows one: where it explains everything, so does it for each
-    /// level. Or `find` knows that there is none in real time, because of the transactions that it names: these are given back. Others are
-    /// asked only once.
+    /// Continues with the order of the effective transactions that `find` returns, if any. If it explains everything, it does so
+    /// for each level. `find` may instead report that no order respects real time because of some transactions, which are then
+    /// returned. The question is asked only once.
     pub fn suppose(&self, find: impl FnOnce() -> Option<Result<Vec<u32>, Vec<u32>>>) -> Option<Vec<u32>> {
         let found = self.replayed.get_or_init(|| match find()? {
             Ok(order) => self.explained_by(order).map(Ok),
@@ -30,7 +31,7 @@ impl Trial<'_> {
         found.as_ref()?.as_ref().err().cloned()
     }
 
-    /// The evidence that a level is violated, where somebody else has found that no order explains these transactions.
+    /// The evidence that a level is violated, when the caller has found that no order explains these transactions.
     #[must_use]
     pub fn violated_by(&self, level: Level, transactions: Vec<u32>) -> Box<Violation> {
         let mut found = weakest(self, Box::new(of_core(self.scene(level), transactions)));

@@ -1,17 +1,17 @@
-//! Everybody's past, held against one order after another.
+//! Checks one order after another against the causal past of each transaction.
 //!
-//! Problem: each order that is tried has to put all that a reader saw of a key before what he was returned. To go through everybody's past
-//! takes far longer than to make an order.
+//! Problem: each order must put all versions of a key that a reader saw before the version that it got. Going through all pasts
+//! takes much longer than making an order.
 //!
-//! Algorithm: the first order is held against all of it, and what contradicts it is known from then on. The next order respects that, and
-//! is otherwise the same but for a few places. So only two versions of a key that changed places can be wrong now:
+//! Algorithm: check the first order against all pasts, and remember the contradictions. The next order respects them, and differs
+//! in only a few places. So only two versions of a key that changed places can be wrong now:
 //!
 //! ```text
 //! last order  … a … b …      this order  … b … a …      wrong if somebody who saw a was returned b
 //! ```
 //!
-//! Correctness: of two versions that did not change places the last order had told; what was wrong there is known, all of it. Where that
-//! is too much to write down, the next order is held against everything again.
+//! Correctness: two versions that did not change places were checked with the last order, and all its contradictions are known.
+//! If they are too many to store, the next order is checked against all pasts again.
 //!
 //! Complexity: O(n · sessions) the first time, then O(n log n).
 
@@ -23,26 +23,26 @@ use rayon::prelude::*;
 /// What is known of the last order.
 pub(super) struct Causal {
     clocks: Clocks,
-    /// The places of the transactions, if all that was wrong with them is known.
+    /// The places of the transactions, if all contradictions of that order are known.
     last: Option<Vec<u32>>,
 }
 
-/// A version of a key that has come behind another one, which it was before.
+/// A version of a key that came before another version, and now comes after it.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 struct Swapped {
     key: u32,
-    /// Who wrote the one that is before now.
+    /// The writer of the version that now comes first.
     before: u32,
     behind: u32,
 }
 
 impl Causal {
-    /// Pasts do not depend on the order, as long as versions are there before they are read.
+    /// Pasts do not depend on the order, as long as each version is installed before it is read.
     pub(super) fn new(quick: &Quick<'_>) -> Self {
         Self { clocks: Clocks::of_reads(quick.scene, &quick.order), last: None }
     }
 
-    /// What is wrong with an order that respects all that was wrong with those before; `None` if no order can mend it.
+    /// The contradictions of an order that fixes all earlier contradictions. Returns `None` if no order can fix them.
     pub(super) fn wrong(&mut self, quick: &Quick<'_>) -> Option<Vec<Order>> {
         let swapped = self.last.as_deref().and_then(|last| self.swapped(quick, last));
         let (found, is_all) = match swapped {
@@ -53,10 +53,11 @@ impl Causal {
         Some(found)
     }
 
-    /// Contradictions among what has changed places; `None` if that takes many steps, as where one version has moved past all others.
+    /// Contradictions among the versions that changed places. Returns `None` if that takes many steps, for example if one version
+    /// has moved past all others.
     fn swapped(&self, quick: &Quick<'_>, last: &[u32]) -> Option<Vec<Order>> {
         let (history, sources) = (quick.scene.history, quick.scene.sources);
-        // For each key its writers, each with the latest place that one up to him had.
+        // The writers of each key, each with the latest old place among the writers up to it.
         let mut lines: Vec<Vec<(u32, u32)>> = vec![Vec::new(); history.keys() as usize];
         let (mut swapped, mut left) = (Vec::new(), 8 * history.all_ops().len());
         for &behind in &quick.order {
@@ -93,7 +94,8 @@ impl Causal {
         Some(found)
     }
 
-    /// All contradictions, and whether these are all; of each read at least one. Sessions are looked at in parallel.
+    /// The contradictions, at least one for each wrong read, and whether the list is complete. Sessions are processed in
+    /// parallel.
     fn whole(&self, quick: &Quick<'_>) -> Option<(Vec<Order>, bool)> {
         let (clocks, history) = (&self.clocks, quick.scene.history);
         let room = || (vec![0; history.keys() as usize], vec![0; clocks.width()]);
@@ -135,8 +137,8 @@ impl Causal {
         Some((found.into_iter().flat_map(|(found, _)| found).collect(), is_all))
     }
 
-    /// All that a reader saw of a key, and that stands behind what he was returned. Takes as many steps as are left, and gives what is
-    /// left then.
+    /// Finds all versions of a key that a reader saw, and that come after the version that it got. Takes at most the remaining
+    /// steps, and returns how many are left.
     fn others(
         &self,
         quick: &Quick<'_>,
@@ -165,7 +167,7 @@ mod tests {
     use crate::history::{Builder, History, NIL, Outcome};
     use crate::level::Level;
 
-    /// Transactions that see a store some of whose writes come late: most are legal in some order, and few in that of their ends.
+    /// A history of a store in which some writes arrive late. Most are legal in some order, but few in the order of their ends.
     fn history(mut random: u64) -> History {
         let mut below = |bound: u64| {
             random = random.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
