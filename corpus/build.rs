@@ -1,4 +1,4 @@
-//! Lists the litmus histories, so that they are part of the library: a file in `litmus/` is all it takes to add one.
+//! Lists the litmus histories, so that they are part of the library. To add one, put a file in `litmus/`.
 
 use std::fmt::Write as _;
 use std::path::{Path, PathBuf};

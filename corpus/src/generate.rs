@@ -1,16 +1,16 @@
-//! Generated histories: valid by construction, or with a violation that is one by construction.
+//! Generated histories. By construction, each is valid or contains a real violation.
 //!
-//! Closed-loop clients, each doing one operation after the other, are simulated against an object whose operations take
-//! effect at one moment between call and return (any data type; strict, linearizable, sequential), or against replicas
-//! that hear of each other's writes late (registers; the weaker models). The simulation is recorded as it ran, so that it
-//! is itself the witness; a [`Violation`] is planted afterwards by changing what a few operations are recorded to have
-//! seen, with an argument beside the planter why no order can explain the result.
+//! The generator simulates closed-loop clients, each doing one operation after the other. They work on an object whose operations
+//! take effect at one moment between call and return (any data type; strict, linearizable, sequential), or on replicas that
+//! receive each other's writes late (registers; the weaker models). The simulation is recorded as it ran, so it is its own
+//! witness. A [`Violation`] is planted afterwards by changing the recorded results of a few operations. A comment on each
+//! planting function explains why no order can explain the result.
 //!
 //! The time of an event (a call or a return) is its place among all events, so that no two are the same.
 //!
 //! # Determinism
-//! The same [`Generate`] gives the same history, on every machine and in every version: the generator of random numbers
-//! is this crate's own, all of its arithmetic is on integers, and a test holds what they give.
+//! The same [`Generate`] gives the same history, on every machine and in every version. This crate has its own generator of
+//! random numbers, all its arithmetic is on integers, and a test pins the output.
 //!
 //! # Examples
 //! ```
@@ -52,38 +52,38 @@ use tribunal_checker::spec::{Scope, SpecKind};
 pub struct Generate {
     /// The data type.
     pub spec: SpecKind,
-    /// What the history satisfies by construction, and nothing stronger unless by chance: one of strict, linearizable and
-    /// sequential, or, of registers, any of the other models; for some of the client-centric guarantees it satisfies all
-    /// four.
+    /// The model that the history satisfies by construction. It satisfies stronger models only by chance. The model is strict,
+    /// linearizable or sequential, or for registers any other model. For a subset of the client-centric guarantees, the history
+    /// satisfies all four.
     pub model: Model,
     /// How many operations.
     pub operations: usize,
-    /// How many clients run at a time. One whose operation stays unknown goes on as a new process.
+    /// How many clients run at a time. A client whose operation has an unknown outcome continues as a new process.
     pub processes: usize,
     /// How many keys (or locks) the operations are spread over.
     pub keys: usize,
-    /// What is written, inserted or added.
+    /// The values that are written, inserted or added.
     pub values: Values,
-    /// The share of its time that a client spends inside operations: at 1 it calls as soon as the last call returned, so
-    /// that every operation overlaps about as many others as there are clients.
+    /// The share of its time that a client spends inside operations. At 1 it calls as soon as the last call has returned, so
+    /// every operation overlaps about as many others as there are clients.
     pub busy: f64,
     /// The share of operations whose outcome is unknown (`info`); about half of them took effect.
     pub info: f64,
     /// The share of operations that failed, without effect.
     pub fail: f64,
-    /// The share of operations that only look: `read`, `contains`.
+    /// The share of operations that only read: `read`, `contains`.
     pub reads: f64,
     /// The share of `cas` among the operations of a register that do not only read.
     pub cas: f64,
-    /// Whether a `cas` that found another value than its old one is recorded as an `ok` operation that answered so, and
-    /// not as a failed one.
+    /// Whether a `cas` that did not find its expected value is recorded as an `ok` operation that reports the mismatch, and not
+    /// as a failed operation.
     pub mismatches: bool,
-    /// The share of `put` among the operations of an append-list that do not only read. Without any, a list that has
-    /// grown long is left for a new key.
+    /// The share of `put` among the operations of an append-list that do not only read. At 0, clients move to a new key when a
+    /// list has grown long.
     pub puts: f64,
     /// How many permits each semaphore has.
     pub permits: u32,
-    /// Whether times are recorded. Without them the history is one for models of program order.
+    /// Whether times are recorded. Without them, the history suits only models of program order.
     pub timed: bool,
     /// A violation of the model to plant.
     pub violation: Option<Violation>,
@@ -98,7 +98,7 @@ pub struct Generate {
 pub enum Values {
     /// Each value once.
     Unique,
-    /// The integers from 1 to this, again and again; of a set, its elements.
+    /// The integers from 1 to this, again and again. For a set, these are its elements.
     Few(u32),
 }
 
@@ -139,7 +139,7 @@ impl Generate {
         }
     }
 
-    /// Refuses what cannot be generated.
+    /// Rejects options that cannot be generated.
     fn check(&self) -> Result<(), GenerateError> {
         let shares = [
             ("busy", self.busy),
@@ -177,7 +177,7 @@ impl Generate {
         self.violation.map_or(Ok(()), |violation| violation.fits(self))
     }
 
-    /// Refuses models of which there are no histories to be had.
+    /// Rejects models for which no history can be generated.
     fn check_model(&self) -> Result<(), GenerateError> {
         let (model, spec) = (self.model, self.spec);
         let waits = spec.definition().is_some_and(Definition::waits);
@@ -185,7 +185,7 @@ impl Generate {
             return Err(GenerateError::Untimed { spec });
         }
         let satisfied = match model {
-            // Who waits for a lock gets it later than at its call.
+            // A client that waits for a lock gets it later than at its call.
             Model::Strict => spec.scope() != Scope::Lock && !waits,
             Model::Linearizable | Model::Sequential => true,
             model => spec == SpecKind::Register && Replicas::satisfy(model),
@@ -216,7 +216,7 @@ impl Generate {
 /// no place where the violation can be planted.
 ///
 /// # Complexity
-/// O(n log p) for `n` operations of `p` clients, about 90 bytes an operation while it works.
+/// O(n log p) for `n` operations of `p` clients, and about 90 bytes per operation while it works.
 pub fn generate(options: &Generate) -> Result<Generated, GenerateError> {
     let mut random = Random::new(options.seed);
     if let Model::Isolation(level) = options.model {
@@ -234,15 +234,15 @@ pub fn generate(options: &Generate) -> Result<Generated, GenerateError> {
     Ok(Generated { history: draft.finish(options)?, planted })
 }
 
-/// Generates a history of a system that crashes so many times, and loses what it did last each time: buffered-durable linearizable,
-/// and as a rule nothing stronger. Where a violation is planted nothing is lost, and no crash comes between the operations that it is
-/// made of; locks lose nothing either.
+/// Generates a history of a system that crashes `crashes` times, and loses its latest changes each time. The history is
+/// buffered-durable linearizable, and usually nothing stronger. If a violation is planted, nothing is lost, and no crash comes
+/// between the operations of the violation. Locks lose nothing either.
 ///
 /// # Errors
-/// As [`generate`], of linearizable histories.
+/// As [`generate`] for linearizable histories.
 ///
 /// # Complexity
-/// As [`generate`], and for each crash a copy of what the objects hold.
+/// As [`generate`], plus a copy of the objects' state for each crash.
 pub fn generate_losing(options: &Generate, crashes: u32) -> Result<Generated, GenerateError> {
     if options.violation.is_some() || options.model != Model::Linearizable {
         let Generated { history, planted } = generate(options)?;
@@ -254,9 +254,9 @@ pub fn generate_losing(options: &Generate, crashes: u32) -> Result<Generated, Ge
     Ok(Generated { history: draft.finish(options)?.crashed_at(&times), planted: Vec::new() })
 }
 
-/// Transactions on registers, or on lists: what satisfies the strongest levels satisfies all.
+/// Transactions on registers or on lists. A history that satisfies the strongest levels satisfies all levels.
 fn transactions(options: &Generate, level: Level, random: &mut Random) -> Result<Generated, GenerateError> {
-    // Of transactions it is two that replace one version.
+    // For transactions, this means that two of them replace the same version.
     let violation = options.violation.map(|violation| match violation {
         Violation::LostUpdate => Violation::ReplacedTwice,
         other => other,

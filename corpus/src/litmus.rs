@@ -1,7 +1,7 @@
 //! The litmus histories: small ones, mostly from the literature, with verdicts that a language model derived, and why.
 //!
-//! They are part of the library, text and all; `corpus/litmus/README.md` says how they are organised, how to read one
-//! and how to add one.
+//! They are part of the library, with their full text. `corpus/litmus/README.md` says how they are organised, how to read one and
+//! how to add one.
 
 use std::fmt;
 use tribunal_checker::history::History;
@@ -35,7 +35,7 @@ pub struct Litmus {
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub enum LitmusError {
-    /// It is no history.
+    /// It is not a valid history.
     Format(FormatError),
     /// It does not hold exactly one history.
     NotOne {
@@ -48,7 +48,7 @@ pub enum LitmusError {
     Expectation {
         /// The file.
         path: String,
-        /// The model's name as it stands there.
+        /// The model's name as the file spells it.
         model: String,
     },
 }
@@ -135,7 +135,7 @@ mod tests {
         }
     }
 
-    /// Where no sets of guarantees are named: three histories or more on each side of every model.
+    /// Every model has at least three consistent and three violated histories. Sets of guarantees are left out.
     #[test]
     fn every_model_has_histories_on_both_sides() {
         let mut sides: BTreeMap<Model, [usize; 2]> = BTreeMap::new();

@@ -1,11 +1,11 @@
 //! Closed-loop clients: each calls, waits for the return, thinks, and calls again.
 //!
-//! Each operation takes effect at one moment between its call and its return, drawn at random, or at its call where the
-//! history is to be strict. An operation of unknown outcome takes effect at some moment after its call, or never. Of atomic
-//! objects the order of those moments is the view, and the history linearizable.
+//! Each operation takes effect at a random moment between its call and its return, or at its call if the history must be strict.
+//! An operation of unknown outcome takes effect at some moment after its call, or never. For atomic objects, the order of those
+//! moments is the view, and the history is linearizable.
 //!
-//! A sequential history is the same recording with each process's clock wrong by a time of its own: the view still
-//! respects program order, and real time no longer.
+//! A sequential history is the same recording with a different offset on each process's clock. The view still respects program
+//! order, but no longer real time.
 
 use super::Generate;
 use super::draft::{Draft, NEVER, Row};
@@ -20,8 +20,8 @@ pub(super) fn simulate(options: &Generate, random: &mut Random) -> Draft {
     simulate_losing(options, 0, random).0
 }
 
-/// The same, of objects that crash so many times, and go back each time to what they held a few operations before; with the times of
-/// the crashes. Clients do not notice.
+/// Like `simulate`, but the objects crash `crashes` times, and each time go back to their state of a few operations before. Also
+/// returns the times of the crashes. Clients do not notice.
 pub(super) fn simulate_losing(options: &Generate, crashes: u32, random: &mut Random) -> (Draft, Vec<i64>) {
     let mut simulation = Simulation {
         options,
@@ -45,7 +45,7 @@ pub(super) fn simulate_losing(options: &Generate, crashes: u32, random: &mut Ran
     (draft, crashes)
 }
 
-/// A crash takes back what was done since so many operations were called, for each client.
+/// A crash undoes the effects of this many recent calls per client.
 const LOST: usize = 4;
 
 struct Simulation<'a> {
@@ -109,7 +109,7 @@ impl Simulation<'_> {
         self.draft.rows.push(row);
     }
 
-    /// Crashes, if so many operations have been called; or keeps what the next crash goes back to.
+    /// Crashes if enough operations have been called, or saves the state that the next crash goes back to.
     fn crash(&mut self) {
         let Generate { operations, processes, .. } = *self.options;
         let next = operations * (self.crashes.len() + 1) / (self.crashes.len() + 1 + self.left as usize);
@@ -139,7 +139,7 @@ impl Simulation<'_> {
 
     fn effect(&mut self, event: Event) {
         let row = &mut self.draft.rows[event.op as usize];
-        // Nobody learns what an operation of unknown outcome answers.
+        // The result of an operation of unknown outcome is not recorded.
         let mut unseen = *row;
         let effect = self.object.apply(if event.kind == Kind::Ghost { &mut unseen } else { row }, event);
         if event.kind == Kind::Effect && effect != Effect::Waits {

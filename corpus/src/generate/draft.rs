@@ -9,31 +9,31 @@ use tribunal_checker::model::Model;
 use tribunal_checker::spec::named::{Call, Definition, record_answer, record_call, split_waits};
 use tribunal_checker::spec::{Scope, SpecKind};
 
-/// `null`, among the values of rows, which else are the integers that they are.
+/// Represents `null` in rows. The other values are plain integers.
 pub(super) const NIL: i64 = i64::MIN;
 /// No value.
 pub(super) const ABSENT: i64 = i64::MIN + 1;
 /// The end of an operation that did not return.
 pub(super) const NEVER: u32 = u32::MAX;
 
-/// So many priorities there are: a value's is its rest.
+/// The number of priorities. A value's priority is its remainder modulo this number.
 pub(super) const PRIORITIES: i64 = 4;
 
-/// So many places has a bounded queue.
+/// The capacity of a bounded queue.
 pub(super) const PLACES: usize = 3;
 
-/// So many accounts there are.
+/// The number of accounts.
 pub(super) const ACCOUNTS: u32 = 4;
 
-/// What each holds at first.
+/// The initial balance of each account.
 pub(super) const FIRST: i64 = 20;
 
 /// An operation. Its position among the rows is its id in the history.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Row {
-    /// Argument or result; a `cas`'s old value; of a list's read the list, of a `txn`, and at a bank, its first access.
+    /// The argument or result. For a `cas`: the old value. For a list read: the list. For a `txn` or a bank: the first access.
     pub(super) a: i64,
-    /// A `cas`'s new value; what came back to an `echo`; the [`Range`] of a list's read; how many accesses there are.
+    /// For a `cas`: the new value. For an `echo`: the answer. For a list read: its [`Range`]. Otherwise the number of accesses.
     pub(super) b: i64,
     pub(super) start: u32,
     pub(super) end: u32,
@@ -66,7 +66,7 @@ impl Row {
         self.function == function && self.outcome == Outcome::Ok
     }
 
-    /// What it may have written to its register.
+    /// The value that it may have written to its register.
     pub(super) fn written(&self) -> Option<i64> {
         match self.function {
             _ if self.outcome == Outcome::Fail => None,
@@ -103,7 +103,7 @@ impl Range {
     }
 }
 
-/// What an operation of a type whose calls go by name did.
+/// The record of an operation of a type with named calls.
 #[derive(Clone, Debug)]
 pub(super) struct Called {
     pub(super) call: &'static Call,
@@ -117,11 +117,11 @@ pub(super) struct Called {
 pub(super) struct Draft {
     /// In the order of their calls.
     pub(super) rows: Vec<Row>,
-    /// For each list of an append-list history what was appended or put, in that order: value, row.
+    /// For each list of an append-list history, the elements that were appended or put, in order: value, row.
     pub(super) lists: Vec<Vec<(i64, u32)>>,
     /// The accesses of transactions.
     pub(super) accesses: Vec<Access>,
-    /// For each row its call, where calls go by name; and the initial value of their objects.
+    /// For types with named calls: the call of each row, and the initial value of the objects.
     pub(super) calls: Vec<Called>,
     pub(super) initial: Option<Datum>,
 }
@@ -133,7 +133,7 @@ impl Draft {
         row.a as usize..(row.a + row.b) as usize
     }
 
-    /// Sets each process's clock wrong, by at most as much as about sixteen operations of everybody take.
+    /// Shifts each process's clock by at most the time of about sixteen operations of every process.
     pub(super) fn skew(&mut self, random: &mut Random) {
         let processes = 1 + self.rows.iter().map(|row| row.process).max().unwrap_or(0);
         let most = 32 * u64::from(processes);
@@ -165,7 +165,7 @@ struct Writer<'a> {
     draft: &'a Draft,
     spec: SpecKind,
     builder: HistoryBuilder,
-    /// One object has no name.
+    /// Whether objects have names. A single object has none.
     named: bool,
     processes: Vec<ProcessId>,
     micros: Vec<Micro>,
@@ -233,7 +233,7 @@ impl<'a> Writer<'a> {
         Ok(())
     }
 
-    /// The micro-operations of a call by name, and its yes or no.
+    /// The micro-operations of a named call, and its yes or no.
     fn call(
         &mut self,
         definition: &Definition,
@@ -298,7 +298,7 @@ impl<'a> Writer<'a> {
         }
     }
 
-    /// What was transferred, or found.
+    /// The amount that was transferred, or the balances that were read.
     fn banked(&mut self, row: &Row) -> Value {
         let accesses = &self.draft.accesses[self.draft.accesses_of(row)];
         let pairs: Vec<(Box<str>, Datum)> = match (row.function, accesses) {

@@ -9,22 +9,22 @@ use tribunal_checker::spec::SpecKind;
 #[derive(Clone, PartialEq, Debug)]
 #[non_exhaustive]
 pub enum GenerateError {
-    /// A share that is none.
+    /// A share that is not between 0 and 1.
     NotAShare {
-        /// Which.
+        /// The name of the option.
         name: &'static str,
-        /// What it is.
+        /// Its value.
         share: f64,
     },
     /// A number that is too small or too large.
     OutOfRange {
-        /// Which.
+        /// The name of the option.
         name: &'static str,
-        /// What it is.
+        /// Its value.
         number: u64,
-        /// The least that it may be.
+        /// The minimum.
         least: u64,
-        /// The greatest.
+        /// The maximum.
         most: u64,
     },
     /// No generator makes histories of the type that satisfy the model and nothing more.
@@ -36,12 +36,12 @@ pub enum GenerateError {
     },
     /// Histories of the model are not generated with such operations.
     NotOffered {
-        /// Which.
+        /// The name of the option.
         name: &'static str,
         /// The model.
         model: Model,
     },
-    /// The violation is none of that data type and model.
+    /// The violation does not apply to this data type and model.
     NotOf {
         /// The violation.
         violation: Violation,
@@ -50,12 +50,12 @@ pub enum GenerateError {
         /// The data type.
         spec: SpecKind,
     },
-    /// The violation is one only where no value is repeated.
+    /// The violation needs values that do not repeat.
     NeedsUnique {
         /// The violation.
         violation: Violation,
     },
-    /// The violation is one only where times are recorded.
+    /// The violation needs recorded times.
     NeedsTimes {
         /// The violation.
         violation: Violation,

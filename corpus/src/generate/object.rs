@@ -1,4 +1,4 @@
-//! The objects that clients work on: what they do next, and what it does.
+//! The objects that clients work on: they choose the next operation, and apply it.
 
 mod bag;
 mod bank;
@@ -25,7 +25,7 @@ use tribunal_checker::spec::SpecKind;
 
 /// All objects of a history.
 pub(super) trait Object {
-    /// What a client does next, if anything; `left` operations are still to be called.
+    /// The next operation of a client, if any. `left` operations are still to be called.
     fn choose(&mut self, client: u32, left: usize, random: &mut Random) -> Option<Row>;
 
     /// Runs an operation and writes its results down.
@@ -41,16 +41,16 @@ pub(super) trait Object {
         random.chance(0.5)
     }
 
-    /// A client's operation fails, or it will never learn what became of it: it goes on without.
+    /// Tells the object that a client's operation failed or has an unknown outcome. The client continues without it.
     fn give_up(&mut self, _: u32, _: &Row) {}
 
-    /// A crash goes back to what there is now.
+    /// Saves the current state, to which a crash goes back.
     fn keep(&mut self) {}
 
-    /// A crash: what was done since [`keep`](Self::keep) is lost, if the type can lose anything.
+    /// A crash: the changes since [`keep`](Self::keep) are lost, if the type can lose anything.
     fn fall_back(&mut self) {}
 
-    /// Gives the recording what does not fit into rows.
+    /// Moves the data that does not fit into rows to the recording.
     fn hand_over(self: Box<Self>, _: &mut Draft) {}
 }
 
@@ -61,9 +61,9 @@ pub(super) enum Effect {
     Done,
     /// It will happen when another one makes it possible.
     Waits,
-    /// It has happened, and so has this one, which waited.
+    /// It has happened, and so has this other operation, which was waiting.
     Wakes {
-        /// Whose operation.
+        /// The client of the waiting operation.
         client: u32,
         /// Its row.
         op: u32,

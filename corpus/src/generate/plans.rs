@@ -16,7 +16,7 @@ pub(super) struct Event {
     /// Makes the order total: events of one tick happen in the order in which they were planned.
     number: u64,
     pub(super) kind: Kind,
-    /// Whose.
+    /// The client.
     pub(super) client: u32,
     /// The operation's row.
     pub(super) op: u32,
@@ -84,7 +84,7 @@ impl Plans {
         self.plans.push(Reverse(Event { time, number: self.planned, kind, client, op, until }));
     }
 
-    /// Plans the client's next call, after some thought.
+    /// Plans the client's next call, after its think time.
     pub(super) fn plan_call(&mut self, now: u64, client: u32, random: &mut Random) {
         let think = if self.think == 0 { 0 } else { random.exponential(self.think) };
         self.plan(now + think, Kind::Call, client, 0, 0);
@@ -100,7 +100,7 @@ impl Plans {
         self.process[client as usize]
     }
 
-    /// Makes a client go on as a process of its own: what it did before has an unknown outcome.
+    /// Makes a client continue as a new process, because its last operation has an unknown outcome.
     pub(super) fn retire(&mut self, client: u32) {
         self.process[client as usize] = self.processes;
         self.processes += 1;

@@ -23,7 +23,7 @@ use tribunal_checker::spec::SpecKind;
 /// A value that no simulation gives out.
 const NOBODYS: i64 = 1 << 40;
 
-/// How many operations before or behind one are looked at as its partners.
+/// How many operations before or after an operation are tried as its partners.
 const REACH: usize = 1 << 14;
 
 /// Where to plant.
@@ -32,11 +32,11 @@ struct Site<'a> {
     options: &'a Generate,
     /// The model must respect the recorded times.
     real_time: bool,
-    /// The operation from which on a place is looked for.
+    /// The operation at which the search for a place starts.
     from: usize,
 }
 
-/// Plants a violation: the operations that it is made of.
+/// Plants a violation, and returns the operations that form it.
 pub(super) fn plant(
     violation: Violation,
     options: &Generate,
@@ -100,7 +100,7 @@ pub(super) fn plant(
 }
 
 impl Site<'_> {
-    /// The operations as candidates: from the place that is asked for to the end, then back from there to the beginning.
+    /// The candidate operations: from the requested place to the end, then backwards from that place to the beginning.
     fn candidates(&self) -> impl Iterator<Item = usize> + use<> {
         (self.from..self.draft.rows.len()).chain((0..self.from).rev())
     }
@@ -116,7 +116,7 @@ impl Site<'_> {
             && (first.process == second.process && a < b || self.real_time && first.end < second.start)
     }
 
-    /// The nearest operation behind `op` backwards that is one of those wanted.
+    /// Searches backwards from `op` for the nearest operation that `wanted` accepts.
     fn nearest(&self, op: usize, wanted: impl Fn(usize, &Row) -> bool) -> Option<usize> {
         (op.saturating_sub(REACH)..op).rev().find(|&other| wanted(other, self.row(other)))
     }

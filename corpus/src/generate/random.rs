@@ -23,7 +23,7 @@ impl Random {
         z ^ z >> 31
     }
 
-    /// A number below `end`, which is not 0; the bias is below `end` in 2^64.
+    /// A number below `end`, which must not be 0. The bias is less than `end` in 2^64.
     pub(super) fn below(&mut self, end: u64) -> u64 {
         debug_assert!(end > 0);
         ((u128::from(self.bits()) * u128::from(end)) >> 64) as u64
@@ -58,7 +58,7 @@ impl Random {
 mod tests {
     use super::*;
 
-    /// Vectors of the published algorithm.
+    /// Test vectors of the published algorithm.
     #[test]
     fn the_stream_never_changes() {
         let mut random = Random::new(1_234_567);

@@ -45,7 +45,7 @@ fn is_consistent_by_engine(history: &History, model: Model, spec: SpecKind) -> b
     matches!(judged.expect("a verdict").verdict, Verdict::Consistent(_))
 }
 
-/// A crash takes back nothing of what was planted.
+/// A crash does not undo a planted violation.
 #[test]
 fn crashes_spare_violations() {
     for seed in 0..12 {
@@ -59,7 +59,7 @@ fn crashes_spare_violations() {
     }
 }
 
-/// What a crash loses shows: no store that keeps everything gives such a history.
+/// The losses of a crash are visible: a store that keeps everything cannot give such a history.
 #[test]
 fn crashes_lose_what_was_done_last() {
     for &spec in SpecKind::ALL {
@@ -118,7 +118,7 @@ fn planted_violations_are_violations() {
                         generated.planted
                     );
                     planted += 1;
-                    // Some find a place in few histories.
+                    // Some violations can be planted in only a few histories.
                     if planted == 50 {
                         break;
                     }
@@ -148,7 +148,7 @@ fn weaker(model: Model, seed: u64) -> Generate {
 
 #[test]
 fn weaker_models_hold_by_construction_and_are_violated_by_plants() {
-    // Nobody generates stale reads yet.
+    // There is no generator for stale reads yet.
     let stale = |model: Model| model.is_stale_view() || model.is_one_writer();
     for &model in Model::NAMED.iter().filter(|model| !model.is_one_view() && !stale(**model)) {
         let mut planted = 0;
@@ -172,7 +172,7 @@ fn weaker_models_hold_by_construction_and_are_violated_by_plants() {
     }
 }
 
-/// What the definition says, where it is written down.
+/// The verdict of the definition, if the model has one.
 fn judged(history: &History, model: Model) -> Option<bool> {
     judge(history, model, &NaiveOptions::default()).ok().map(|verdict| verdict.is_consistent())
 }
@@ -181,7 +181,7 @@ fn is_enumerated(model: Model) -> bool {
     judged(&generate(&weaker(model, 1)).expect("a history").history, model).is_some()
 }
 
-/// What the enumerator cannot do: histories of some length, with many clients.
+/// Histories that are too large for the enumerator: longer ones, with many clients.
 #[test]
 fn longer_histories_by_the_engine() {
     for &spec in SpecKind::ALL {
@@ -245,8 +245,8 @@ fn what_contradicts_itself_is_refused() {
     }
 }
 
-/// Work is counted by the bytes of what a search remembers: no load on the machine changes them. `TRIBUNAL_CASES` sets the number of
-/// seeds.
+/// Work is counted by the bytes that a search stores, so the load on the machine does not affect it. `TRIBUNAL_CASES` sets the
+/// number of seeds.
 #[test]
 fn small_histories_take_little() {
     let cases = std::env::var("TRIBUNAL_CASES").ok().and_then(|cases| cases.parse().ok()).unwrap_or(3);
@@ -257,7 +257,7 @@ fn small_histories_take_little() {
                 let Ok(generated) = generate(&Generate { violation, ..small(spec, seed) }) else { continue };
                 for &model in Model::NAMED {
                     let options = Options { spec: Some(spec), limits: limits.clone(), ..Options::default() };
-                    // What a model is not about it refuses.
+                    // A model rejects histories that it does not apply to.
                     let Ok(judgement) = check(&generated.history, model, &options) else { continue };
                     assert!(
                         !matches!(judgement.verdict, Verdict::Unknown(_)),

@@ -9,13 +9,13 @@ use tribunal_checker::spec::SpecKind::{
     Mutex, MvRegister, PriorityBag, PriorityQueue, Queue, ReentrantMutex, Register, Semaphore, Set, Stack,
 };
 
-/// What the violations are, where, and what they need.
+/// The facts about a violation: its name, where it applies, and what it needs.
 struct Facts {
     name: &'static str,
     specs: &'static [SpecKind],
     /// No value is written or inserted twice.
     unique: bool,
-    /// Times are recorded, and the model speaks of them.
+    /// Times are recorded, and the model uses them.
     times: bool,
     /// Also violates the models weaker than sequential.
     weak: bool,
@@ -25,8 +25,8 @@ struct Facts {
 
 macro_rules! violations {
     ($($(#[$doc:meta])* $variant:ident = $name:literal, [$($spec:ident),*], $($need:ident)*;)+) => {
-        /// A violation that can be planted. "Before" is what the model must respect: real time, or program order where it
-        /// speaks of nothing else.
+        /// A violation that can be planted. "Before" means the order that the model must respect: real time, or program order if
+        /// the model uses only that.
         #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
         #[non_exhaustive]
         pub enum Violation {
@@ -53,30 +53,31 @@ macro_rules! violations {
 }
 
 violations! {
-    /// An operation returns what nobody ever put in; a call by name gives an answer that no state gives. Planted: that operation.
+    /// An operation returns a value that nobody put in, or a named call gives an answer that no state gives. Planted: that
+    /// operation.
     ThinAir = "thin-air", [
         Register, Counter, AppendList, Set, Queue, Stack, PriorityQueue, MultiRegister, Bag, AtLeastOnce, PriorityBag,
         LwwRegister, MvRegister
     ], weak eventual;
-    /// A read returns a value although every write of it is before a write that is before the read. A list's read lacks
-    /// an element whose append is before it. Planted: the read, the write between, the write read from; for models weaker
-    /// than sequential, where the reader knows the write between through an earlier read, also that read, and the write
-    /// that it reads from.
+    /// A read returns a value although every write of it is before another write that is before the read. For a list, the read
+    /// lacks an element whose append is before it. Planted: the read, the write in between, the source write. For models weaker
+    /// than sequential, the reader may know the write in between through an earlier read. Then that read and its source write
+    /// follow.
     StaleRead = "stale-read", [Register, AppendList, MultiRegister, LwwRegister, MvRegister], weak;
     /// A read returns the initial value, which nobody writes, although a write is before it. Planted: the read, the
     /// write.
     StaleInitial = "stale-initial", [Register, MultiRegister, LwwRegister, MvRegister], ;
-    /// Nobody ever reads what a write has written: every read that had returned its value returns an older one, and at
-    /// least one of them comes after it. Planted: the write, the reads.
+    /// A write is never read: every read that had returned its value returns an older one, and at least one of these reads comes
+    /// after the write. Planted: the write, the reads.
     LostWrite = "lost-write", [Register], unique;
     /// Two cas succeed from the same value, which was written once. Planted: the two.
     LostUpdate = "lost-update", [Register], unique;
     /// A read of a counter returns less than was added before it. Planted: the read.
     WrongCount = "wrong-count", [Counter], ;
-    /// An operation on an element gives the wrong answer at a moment when nobody else changes the element. Planted: it.
+    /// An operation on an element gives the wrong answer while no other operation changes the element. Planted: that operation.
     FlippedAnswer = "flipped-answer", [Set], times;
-    /// Two removals, one before the other, return each other's values, of which the one had to come out first. Planted:
-    /// the two.
+    /// Two removals, one before the other, return each other's values, although one value had to come out first. Planted: the
+    /// two.
     SwappedRemovals = "swapped-removals", [Queue, Stack, PriorityQueue], unique;
     /// Two removals return the same value, which was inserted once. Planted: the two.
     DuplicateRemoval = "duplicate-removal", [Queue, Stack, PriorityQueue, Bag, PriorityBag], unique;
@@ -85,9 +86,9 @@ violations! {
     /// A removal finds nothing, although a value was inserted before and is removed after it. Planted: the removal, the
     /// insertion, the other removal.
     WrongEmpty = "wrong-empty", [Queue, Stack, PriorityQueue, Bag, PriorityBag], unique;
-    /// A list's read shows two elements the wrong way round. Planted: the read, the two appends as it shows them.
+    /// A list's read shows two elements in the wrong order. Planted: the read, the two appends in the order that it shows.
     Reordered = "reordered", [AppendList], unique;
-    /// An acquire returns while all permits are held. Planted: it.
+    /// An acquire returns while all permits are held. Planted: that acquire.
     DoubleHold = "double-hold", [Mutex, Semaphore, ReentrantMutex], times;
     /// A release without its acquire, which failed. Planted: the acquire.
     UnpairedRelease = "unpaired-release", [Mutex, Semaphore, ReentrantMutex], ;
@@ -95,21 +96,21 @@ violations! {
     DuplicateId = "duplicate-id", [Ids, GrowingIds], ;
     /// Two operations, one before the other, get each other's identifiers. Planted: the two.
     BackwardId = "backward-id", [GrowingIds], ;
-    /// A read finds more in all accounts together than there is. Planted: the read.
+    /// A read finds a total of all accounts that is too high. Planted: the read.
     WrongTotal = "wrong-total", [Bank], ;
-    /// An echo answers with what nobody sent. Planted: it.
+    /// An echo returns a value that nobody sent. Planted: that operation.
     WrongEcho = "wrong-echo", [Echo], ;
-    // The others are anomalies: what they violate are isolation levels, whatever the data type.
-    /// G1b: a transaction reads what another one has replaced itself. Planted: the writer, the reader.
+    // The remaining variants are anomalies: they violate isolation levels, whatever the data type.
+    /// G1b: a transaction reads a value that its writer later replaced itself. Planted: the writer, the reader.
     IntermediateRead = "intermediate-read", [], ;
     /// G1c: two transactions read from each other. Planted: the two.
     CircularInformation = "circular-information", [], ;
-    /// OTV: a transaction sees part of another one, and then what that had replaced. Planted: who was replaced, who replaced him,
-    /// the reader.
+    /// OTV: a transaction sees part of another one, and then a version that this other one had replaced. Planted: the old writer,
+    /// the new writer, the reader.
     Vanishes = "vanishes", [], ;
-    /// A transaction sees part of another one, and part not. Planted: the writer, the reader.
+    /// A transaction sees only part of another one. Planted: the writer, the reader.
     FracturedRead = "fractured-read", [], ;
-    /// A transaction sees another one, and not what that had seen. Planted: who was not seen, who had seen him, the reader.
+    /// A transaction sees a second one, but not a third that the second had seen. Planted: the third, the second, the reader.
     Causality = "causality", [], ;
     /// P4: two transactions read the same version of a key, and both replace it. Planted: the two.
     ReplacedTwice = "replaced-twice", [], ;
@@ -132,7 +133,7 @@ impl Violation {
         Self::ALL.iter().copied().find(|violation| violation.name() == name)
     }
 
-    /// What isolation levels call it.
+    /// Its name as an anomaly of isolation levels.
     pub(super) fn anomaly(self) -> Option<Anomaly> {
         Some(match self {
             Self::IntermediateRead => Anomaly::IntermediateRead,
@@ -162,14 +163,14 @@ impl Violation {
         self.facts().specs.contains(&spec) || self == Self::ThinAir && spec.definition().is_some()
     }
 
-    /// Refuses a history in which it would be no violation.
+    /// Rejects options for a history in which it would not be a violation.
     pub(super) fn fits(self, options: &Generate) -> Result<(), GenerateError> {
         let facts = self.facts();
         let (model, spec) = (options.model, options.spec);
         let violates = match model {
             model if model.is_one_view() => true,
             Model::Eventual => facts.eventual,
-            // What the reader knows of, it knows by several guarantees together.
+            // The reader knows of the write only through several guarantees together.
             Model::Session(set) if set != Guarantees::ALL => self == Self::ThinAir,
             _ => facts.weak,
         };

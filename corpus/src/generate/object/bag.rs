@@ -1,4 +1,4 @@
-//! Queues that promise less: no order, values that come again, priorities with ties, few places.
+//! Queues with weaker guarantees: no order, repeated deliveries, priorities with ties, limited capacity.
 
 use super::super::draft::{PLACES, PRIORITIES};
 use super::container::Container;
@@ -67,7 +67,7 @@ impl Container for AtLeastOnce {
 
     fn remove(&mut self) -> Option<i64> {
         self.turn += 1;
-        // Now and then one comes again.
+        // Sometimes a value is delivered again.
         if let Some(&again) = self.delivered.first().filter(|_| self.turn.is_multiple_of(5)) {
             return Some(again);
         }
@@ -77,7 +77,7 @@ impl Container for AtLeastOnce {
     }
 }
 
-/// Gives its values back by priority, the last inserted of equal ones first.
+/// Returns its values by priority. Among equal priorities, the last inserted comes first.
 #[derive(Clone, Default, Debug)]
 pub(super) struct PriorityBag(Vec<i64>);
 

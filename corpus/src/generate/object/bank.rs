@@ -7,13 +7,13 @@ use super::super::random::Random;
 use super::{Effect, Object};
 use tribunal_checker::history::Function;
 
-/// One bank a key.
+/// One bank per key.
 #[derive(Debug)]
 pub(super) struct Banks {
     held: Vec<[i64; ACCOUNTS as usize]>,
     kept: Vec<[i64; ACCOUNTS as usize]>,
     reads: f64,
-    /// Of a transfer both accounts with the amount, of a read what each account held.
+    /// For a transfer: both accounts, with the amount. For a read: the balance of each account.
     accesses: Vec<Access>,
 }
 
@@ -54,7 +54,7 @@ impl Object for Banks {
             accesses.iter_mut().for_each(|access| access.value = held[access.key as usize]);
             return Effect::Done;
         }
-        // Clients ask for no more than there is.
+        // Clients never transfer more than the account holds.
         let [from, to] = [0, 1].map(|at| accesses[at].key as usize);
         let amount = accesses[0].value.min(held[from]);
         accesses.iter_mut().for_each(|access| access.value = amount);

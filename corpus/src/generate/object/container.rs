@@ -8,7 +8,7 @@ use super::{Effect, Fresh, Object};
 use std::collections::{BinaryHeap, VecDeque};
 use tribunal_checker::history::Function;
 
-/// What gives values back in some order.
+/// A container that returns its values in some order.
 pub(super) trait Container: Clone + Default {
     const INSERT: Function;
     const REMOVE: Function;
@@ -16,19 +16,19 @@ pub(super) trait Container: Clone + Default {
     fn insert(&mut self, value: i64);
     fn remove(&mut self) -> Option<i64>;
 
-    /// Whether it refuses what it is given.
+    /// Whether it refuses new values.
     fn is_full(&self) -> bool {
         false
     }
 }
 
-/// One container a key.
+/// One container per key.
 #[derive(Debug)]
 pub(super) struct Containers<C> {
     state: Vec<C>,
     kept: Vec<C>,
     fresh: Fresh,
-    /// Values are given out in no order of size.
+    /// Whether new values come in no order of size.
     scattered: bool,
 }
 
@@ -88,7 +88,7 @@ impl<C: Container> Object for Containers<C> {
     }
 }
 
-/// A permutation of the integers below 2^32, so that what is unique stays so: an odd multiplier and a shift, twice.
+/// A permutation of the integers below 2^32, so unique values stay unique: an odd multiplier and a shift, twice.
 pub(super) fn scatter(value: i64) -> i64 {
     let mut z = u32::try_from(value).expect("fewer values than operations");
     z = (z ^ z >> 16).wrapping_mul(0x7feb_352d);

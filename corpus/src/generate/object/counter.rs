@@ -7,7 +7,7 @@ use super::super::random::Random;
 use super::{Effect, Object};
 use tribunal_checker::history::Function;
 
-/// One counter a key.
+/// One counter per key.
 #[derive(Debug)]
 pub(super) struct Counters {
     state: Vec<i64>,

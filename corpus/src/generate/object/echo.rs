@@ -7,7 +7,7 @@ use super::super::random::Random;
 use super::{Effect, Fresh, Object};
 use tribunal_checker::history::Function;
 
-/// What clients send.
+/// The values that clients send.
 #[derive(Debug)]
 pub(super) struct Echoes {
     fresh: Fresh,

@@ -1,4 +1,4 @@
-//! Identifiers: one counter a key; unique ones are its numbers in no order of size.
+//! Identifiers, with one counter per key. Unique identifiers are the counter's numbers in a scattered order.
 
 use super::super::Generate;
 use super::super::draft::{ABSENT, Row};
@@ -9,7 +9,7 @@ use super::{Effect, Object};
 use tribunal_checker::history::Function;
 use tribunal_checker::spec::SpecKind;
 
-/// How many were given out by each.
+/// How many identifiers each counter has given out.
 #[derive(Debug)]
 pub(super) struct Ids {
     given: Vec<i64>,

@@ -7,7 +7,7 @@ use super::super::random::Random;
 use super::{Effect, Fresh, Object};
 use tribunal_checker::history::Function;
 
-/// A list of that length is replaced, or left for a new key: reads return all of it.
+/// A list of this length is replaced, or clients move to a new key, because reads return the whole list.
 const LONG: usize = 32;
 
 /// Lists by key.
@@ -80,7 +80,7 @@ impl Object for Lists {
     fn fall_back(&mut self) {
         self.kept.resize(self.lists.len(), (0, 0));
         for ((order, from), &(begin, end)) in self.lists.iter_mut().zip(&self.kept) {
-            // What is there stands together, behind all that ever was.
+            // The current content is stored in one piece, after all earlier elements.
             *from = u32::try_from(order.len()).expect("fewer elements than operations");
             order.extend_from_within(begin as usize..end as usize);
         }

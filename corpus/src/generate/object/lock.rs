@@ -13,11 +13,11 @@ use tribunal_checker::spec::SpecKind;
 #[derive(Debug)]
 pub(super) struct Locks {
     free: Vec<u32>,
-    /// For each lock who waits for it: clients, and the rows of their acquires.
+    /// The waiters of each lock: clients, and the rows of their acquires.
     waiting: Vec<VecDeque<(u32, u32)>>,
     /// For each client the lock that it has acquired, or is about to.
     holds: Vec<Option<u32>>,
-    /// How many clients have.
+    /// How many clients have such a lock.
     holders: usize,
 }
 
@@ -34,8 +34,8 @@ impl Locks {
 }
 
 impl Object for Locks {
-    /// An acquire is called only if its release can be called too, so that all who wait come to hold. What is left over is
-    /// an acquire that fails.
+    /// An acquire is called only if its release can be called too, so that every waiter gets the lock. A leftover operation is an
+    /// acquire that fails.
     fn choose(&mut self, client: u32, left: usize, random: &mut Random) -> Option<Row> {
         let hold = &mut self.holds[client as usize];
         if let Some(lock) = hold.take() {
@@ -60,7 +60,7 @@ impl Object for Locks {
         row.function == Function::Acquire
     }
 
-    /// A lock that nobody gives back would stop everybody: a release takes effect, an acquire does not.
+    /// A lock that is never released would stop all clients. So a release takes effect, and an acquire does not.
     fn takes_effect(&self, row: &Row, _: &mut Random) -> bool {
         row.function == Function::Release
     }

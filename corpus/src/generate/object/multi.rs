@@ -19,7 +19,7 @@ pub(super) struct MultiRegister {
     fresh: Fresh,
     reads: f64,
     accesses: Vec<Access>,
-    /// Of lists the state is their length; what was appended to each, with nobody's row.
+    /// For lists, the state is their length. This holds the elements appended to each list, without a real row.
     lists: Option<Vec<Vec<(i64, u32)>>>,
 }
 
@@ -65,7 +65,7 @@ impl Object for MultiRegister {
                         lists[access.key as usize].push((access.value, 0));
                     }
                 }
-                // Nobody learns what a transaction of unknown outcome has read.
+                // The reads of a transaction of unknown outcome are not recorded.
                 _ if row.outcome == Outcome::Info => {}
                 _ => {
                     let length = self.lists.as_ref().map(|lists| lists[access.key as usize].len());

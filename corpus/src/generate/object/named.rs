@@ -1,8 +1,8 @@
-//! Objects of the data types whose calls go by name, from their definitions alone.
+//! Objects of the data types with named calls, built from their definitions alone.
 //!
-//! A definition says which arguments fit, but not which make sense. So a client tries some calls on the object as it is, and prefers
-//! one that changes it and keeps it small. Arguments come from what was passed or answered lately. The object then answers at the
-//! moment of the effect, when others may have changed it.
+//! A definition says which arguments fit, but not which make sense. So a client tries some calls on the current object, and
+//! prefers a call that changes it and keeps it small. Arguments come from recent arguments and answers. The object then answers
+//! at the moment of the effect, when others may have changed it.
 
 use super::{Effect, Fresh, Object};
 use crate::generate::Generate;
@@ -13,7 +13,7 @@ use std::collections::VecDeque;
 use tribunal_checker::history::{Datum, Function, Outcome};
 use tribunal_checker::spec::named::{Call, Definition, Parameter, Returns, Simulated};
 
-/// So many values of each object are remembered, and so many keys has a type whose keys are one object, at least.
+/// How many values are remembered per object. Also the minimum number of keys of a type whose keys form one object.
 const FEW: usize = 8;
 
 /// How often a client tries another call, and other arguments for it.
@@ -74,7 +74,7 @@ impl Named {
 
     /// A value that a parameter takes.
     fn value(&self, parameter: &Parameter, object: usize, random: &mut Random) -> Datum {
-        // What takes a list takes anything. Another optional parameter is an amount or a word of its description.
+        // A parameter that takes a list takes anything. Any other optional parameter is an amount or a word from its description.
         let is_free = !parameter.is_optional || parameter.takes(&Datum::List(Vec::new()));
         let (recent, words) = (&self.recent[object], parameter.what.split([' ', ',']).collect::<Vec<_>>());
         let draw = |random: &mut Random| match random.index(8) {
@@ -112,7 +112,7 @@ impl Named {
         }
     }
 
-    /// A call that looks, or one that does not.
+    /// Draws a read-only call if `looks` is set, and another call otherwise.
     fn draw(&mut self, looks: bool, object: usize, process: u32, random: &mut Random) -> Called {
         let definition = self.definition;
         let is_half = |call: &Call| definition.waits() && ["arrive", "leave"].contains(&call.name);
@@ -132,7 +132,7 @@ impl Named {
             if looks || call.waits() {
                 return called;
             }
-            // A call that needs nothing but a value, and does nothing with a new one, wants an old one: it removes or acknowledges it.
+            // If a call needs only a value and does nothing with a new one, it needs an old one, to remove or acknowledge it.
             let new = Some(new).filter(|_| call.parameters.iter().filter(|one| !one.is_optional).count() > 1);
             let now = &self.objects[object];
             let changed = |argument: &Datum| {
@@ -154,7 +154,7 @@ impl Named {
         }
     }
 
-    /// Runs a call with one of its answers; false if it has none in this state.
+    /// Runs a call with one of its answers. Returns false if it has none in this state.
     fn run(&mut self, op: usize, object: usize, process: u32) -> bool {
         let Called { call, key, argument, .. } = &self.calls[op];
         let ask =
@@ -189,7 +189,7 @@ impl Named {
         true
     }
 
-    /// Runs one half of a call that waits; false if it cannot run yet.
+    /// Runs one half of a call that waits. Returns false if it cannot run yet.
     fn half(&mut self, name: &str, row: &Row) -> bool {
         let (call, object) = (
             self.definition.call(name).expect("a call that waits has halves"),
@@ -202,7 +202,7 @@ impl Named {
             .is_some()
     }
 
-    /// Lets a call arrive, and lets those leave that can.
+    /// Lets a call arrive, and releases the waiting calls that can leave.
     fn arrive(&mut self, row: &Row, event: Event) -> Effect {
         let before = self.objects[row.object as usize].clone();
         self.half("arrive", row);
@@ -250,7 +250,7 @@ impl Object for Named {
         if self.calls[op].call.waits() {
             return self.arrive(row, event);
         }
-        // A call may have no answer at all, such as an increment of a text. The client has made another one then.
+        // A call may have no answer at all, such as an increment of a text. Then another call replaces it.
         while !self.run(op, object, row.process) {
             let mut random = Random::new(self.random.bits());
             self.calls[op] = self.draw(false, object, row.process, &mut random);
@@ -270,7 +270,7 @@ impl Object for Named {
     }
 
     fn hand_over(self: Box<Self>, draft: &mut Draft) {
-        // What still waits at the end has no answer.
+        // A call that is still waiting at the end has no answer.
         draft.rows.iter_mut().filter(|row| row.end == NEVER).for_each(|row| row.outcome = Outcome::Info);
         (draft.calls, draft.initial) =
             (self.calls, Some(self.initial).filter(|initial| *initial != Datum::Null));

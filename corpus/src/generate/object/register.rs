@@ -10,7 +10,7 @@ use tribunal_checker::history::{Function, Outcome};
 /// How often a `cas` expects what the register holds when it is called.
 const HOPEFUL: f64 = 0.7;
 
-/// One register a key.
+/// One register per key.
 #[derive(Debug)]
 pub(super) struct Registers {
     state: Vec<i64>,

@@ -1,34 +1,36 @@
-//! Replicated registers, for the models weaker than sequential: every client works on a copy of its own and hears of the
-//! others' writes late.
+//! Replicated registers, for the models weaker than sequential. Every client works on its own copy, and receives the writes of
+//! the others late.
 //!
-//! Writes travel in **channels**, each of which delivers its writes in their order; a write may name others that have to
-//! arrive before it. Whenever a client does something, some channels deliver to it up to some point. All writes together
-//! have an order in which they were issued. What the history then satisfies follows from three choices:
+//! Writes travel in **channels**, and each channel delivers its writes in order. A write may name other writes that must arrive
+//! before it. Whenever a client does something, some channels deliver to it up to some point. All writes have one order of issue.
+//! Three choices determine which model the history satisfies:
 //!
-//! | model | a channel is of | a write waits for | a copy keeps |
+//! | model | one channel for each | a write waits for | a copy keeps |
 //! |---|---|---|---|
-//! | fifo | a writer | nothing | what arrives |
-//! | causal | a writer | what its writer read since its last write | what arrives |
-//! | causal-convergent, client-centric and its parts, eventual | a writer | the same | what was issued last |
-//! | causal-weak | a writer | the same | of every other key this, of the rest that |
-//! | processor | a writer | the last write to its key | what arrives |
-//! | cache | a writer and key | the last write to its key | what arrives |
-//! | slow | a writer and key | nothing | what arrives |
-//! | weak, release | a writer | nothing | what was issued last |
-//! | entry | a writer and key | nothing | what was issued last |
+//! | fifo | writer | nothing | what arrives |
+//! | causal | writer | what its writer read since its last write | what arrives |
+//! | causal-convergent, client-centric and its parts, eventual | writer | the same | what was issued last |
+//! | causal-weak | writer | the same | for every second key what was issued last, for the rest what arrives |
+//! | processor | writer | the last write to its key | what arrives |
+//! | cache | writer and key | the last write to its key | what arrives |
+//! | slow | writer and key | nothing | what arrives |
+//! | weak, release | writer | nothing | what was issued last |
+//! | entry | writer and key | nothing | what was issued last |
 //!
-//! **Why.** Where a copy keeps what arrives, the order of arrival at a client, its own operations among it, is its view
-//! (what never arrives comes last, in the order of issue): it is legal, as a read returns what arrived last; it respects
-//! program order, as channels do; causal order, as whatever a write waits for is there before it, and what that waited
-//! for; and the order of issue of each key, where a write waits for the last one (its writer too waits, before it
-//! writes). A channel of one key promises the order on that key alone: slow, cache. Where a copy keeps what was issued
-//! last, the order of issue is the arbitration: it contains the causal order, as nobody reads what was not issued, and a
-//! read returns the last write in it among all that arrived, which are at least those in its past. A value that arrived
-//! and was replaced is never causally after what replaced it, so causal-weak allows both.
+//! **Why.** If a copy keeps what arrives, a client's view is the order of arrival, including its own operations. Writes that
+//! never arrive come last, in the order of issue. This view is legal, because a read returns the write that arrived last. It
+//! respects program order, because channels do. It respects causal order, because the writes that a write waits for arrive before
+//! it, and so do the writes that those waited for. It respects the order of issue of each key if a write waits for the last one
+//! (its writer also waits before it writes). A channel for one key guarantees the order only on that key: slow, cache.
 //!
-//! **Synchronisation.** With weak, release and entry, clients take locks (of entry, the one that guards the key; with
-//! weak, `sync` is all) and find there what the last one to give it back had heard of. So every write that comes before a
-//! read in happens-before has arrived, and what the read returns is that or was issued later.
+//! If a copy keeps what was issued last, the order of issue is the arbitration. It contains the causal order, because no client
+//! reads a write before it is issued. A read returns the last write in that order among all that arrived, and these include all
+//! writes in its past. A value that arrived and was replaced is never causally after the value that replaced it, so causal-weak
+//! allows both kinds of copy.
+//!
+//! **Synchronisation.** With weak, release and entry, clients take locks. With entry it is the lock that guards the key, and with
+//! weak there is only `sync`. A client that takes a lock receives all writes that the last releaser had received. So every write
+//! that happens before a read has arrived, and the read returns that write or one that was issued later.
 
 mod critical;
 mod store;
@@ -54,16 +56,15 @@ pub(in super::super) struct Replicas {
     fresh: Fresh,
     keys: usize,
     reads: f64,
-    /// Of eventual: how many operations at the end only read, and everything has arrived.
+    /// For eventual: the number of final operations that only read, after everything has arrived.
     final_reads: usize,
-    /// The key that each client reads next there: all in turn, so that what it read of a key before is not its last word.
+    /// The key that each client reads next in that phase. It reads all keys in turn, so no earlier read is its last of a key.
     turns: Vec<u32>,
     random: Random,
 }
 
 impl Replicas {
-    /// Whether there are replicas that satisfy the model: no more than it, but for single guarantees, of which they
-    /// give all four.
+    /// Whether there are replicas that satisfy the model and nothing stronger. For single guarantees, the replicas give all four.
     pub(in super::super) fn satisfy(model: Model) -> bool {
         !model.is_one_view()
             && !model.is_stale_view()
@@ -130,7 +131,7 @@ impl Object for Replicas {
             }
         }
         match row.function {
-            // Nobody learns what a read of unknown outcome has seen.
+            // The result of a read of unknown outcome is not recorded.
             Function::Read if row.outcome == Outcome::Info => {}
             Function::Read => row.a = self.store.read(client, row.object),
             _ => self.store.write(client, row.object, row.a),

@@ -7,14 +7,14 @@ use super::super::{Generate, Values};
 use super::{Effect, Object};
 use tribunal_checker::history::Function;
 
-/// One set a key.
+/// One set per key.
 #[derive(Debug)]
 pub(super) struct Sets {
     /// For each set, by element, whether it is in.
     state: Vec<Vec<bool>>,
     kept: Vec<Vec<bool>>,
     few: Option<u32>,
-    /// With unique values: how many elements of late are removed and looked for.
+    /// With unique values: the number of recent elements that clients remove and look for.
     recent: usize,
     reads: f64,
 }
@@ -69,7 +69,7 @@ impl Object for Sets {
 
     fn fall_back(&mut self) {
         for (state, kept) in self.state.iter_mut().zip(&self.kept) {
-            // Elements stay chosen: others are added next.
+            // Elements are not reused: the next additions use new ones.
             state.fill(false);
             state[..kept.len()].copy_from_slice(kept);
         }

@@ -1,7 +1,7 @@
 //! Anomalies of transactions, on registers that nobody else uses.
 //!
-//! Some transactions, whoever ran them and whenever, get steps more. What these say by themselves no commit order explains under
-//! the level that the anomaly refutes; so it does not matter what else the transactions do.
+//! Some transactions get extra steps, regardless of their sessions and times. Under the level that the anomaly refutes, no commit
+//! order explains these steps alone. So it does not matter what else the transactions do.
 
 use super::super::Violation;
 use super::super::draft::{Access, NIL};
@@ -14,7 +14,7 @@ type Step = (u32, bool, i64);
 const READ: bool = false;
 const WRITE: bool = true;
 
-/// For each transaction that takes part what it does besides.
+/// The extra steps of each transaction that takes part.
 fn steps(violation: Violation) -> &'static [&'static [Step]] {
     match violation {
         Violation::IntermediateRead => &[&[(0, WRITE, 1), (0, WRITE, 2)], &[(0, READ, 1)]],

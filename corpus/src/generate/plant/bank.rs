@@ -3,7 +3,7 @@
 use super::Site;
 use tribunal_checker::history::Function;
 
-/// A read that finds one more than there is.
+/// A read whose total is too high by one.
 pub(super) fn wrong_total(site: &mut Site<'_>) -> Option<Vec<usize>> {
     let read = site.candidates().find(|&op| site.row(op).is(Function::Read))?;
     let first = site.draft.accesses_of(site.row(read)).start;

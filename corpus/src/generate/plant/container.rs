@@ -6,7 +6,7 @@ use std::collections::HashMap;
 use tribunal_checker::history::{Function, Outcome};
 use tribunal_checker::spec::SpecKind;
 
-/// How many removals behind one are looked at as its partners.
+/// How many later removals are tried as partners of a removal.
 const PARTNERS: usize = 1 << 9;
 
 /// A removal of a value that nobody inserts.
@@ -20,8 +20,8 @@ pub(super) fn thin_air(site: &mut Site<'_>) -> Option<Vec<usize>> {
 /// before `b`:
 ///
 /// - queue: `a` was inserted before `b`. Then `b` comes out first.
-/// - stack: `b` was inserted before `a`, and `a` before `x`. Then `x` takes `b` while `a`, inserted later, is still in,
-///   for only `y` takes it out.
+/// - stack: `b` was inserted before `a`, and `a` before `x`. Then `x` takes `b` while `a`, inserted later, is still in, because
+///   only `y` takes it out.
 /// - priority queue: `a` is greater than `b` and inserted before `x`. Then `x` takes `b` while `a` is in.
 pub(super) fn swapped(site: &mut Site<'_>) -> Option<Vec<usize>> {
     let table = Table::new(site);
@@ -108,7 +108,7 @@ fn pairs<'a>(site: &'a Site<'_>) -> impl Iterator<Item = (usize, usize)> + 'a {
     })
 }
 
-/// Who inserted each value.
+/// The operation that inserted each value.
 struct Table(HashMap<i64, usize>);
 
 impl Table {
@@ -118,7 +118,7 @@ impl Table {
         Self(inserts.map(|(op, row)| (row.a, op)).collect())
     }
 
-    /// The insertion of what a removal took.
+    /// The insertion of the value that a removal took.
     fn insertion(&self, site: &Site<'_>, removal: usize) -> Option<usize> {
         self.0.get(&site.row(removal).a).copied()
     }

@@ -19,7 +19,7 @@ pub(super) fn thin_air(site: &mut Site<'_>) -> Option<Vec<usize>> {
     Some(vec![read])
 }
 
-/// A read of one less than was added before it, each time one, and never anything taken away.
+/// A read that returns one less than was added before it. Each addition adds one, and nothing is ever subtracted.
 pub(super) fn wrong_count(site: &mut Site<'_>) -> Option<Vec<usize>> {
     for read in site.candidates().filter(|&op| site.row(op).is(Function::Read)).take(TRIALS) {
         let key = site.row(read).object;

@@ -3,14 +3,14 @@
 use super::{REACH, Site};
 use tribunal_checker::history::Function;
 
-/// Two that were given out by one object are the same.
+/// One object gives out the same identifier twice.
 pub(super) fn duplicate(site: &mut Site<'_>) -> Option<Vec<usize>> {
     let (first, second) = pair(site, |_, _| true)?;
     site.draft.rows[second].a = site.row(first).a;
     Some(vec![first, second])
 }
 
-/// The second was asked for when the first had been given out, and is smaller.
+/// The second identifier was requested after the first was given out, but is smaller.
 pub(super) fn backward(site: &mut Site<'_>) -> Option<Vec<usize>> {
     let (first, second) = pair(site, |first, second| site.before(first, second))?;
     let rows = &mut site.draft.rows;

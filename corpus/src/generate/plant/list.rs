@@ -17,11 +17,12 @@ pub(super) fn thin_air(site: &mut Site<'_>) -> Option<Vec<usize>> {
     Some(vec![read])
 }
 
-/// A read that lacks an element, and those behind it, although the append is before the read.
+/// A read that lacks an element and all later ones, although the append is before the read.
 ///
-/// Where values are unique and nothing is put, the content has each element from its append on. Where values repeat, all
-/// elements that it shows, and the one that it lacks, are appended before it, so that it is too short. With puts, values are unique, so that content which begins with a put stands only behind that put and before
-/// the next; the put must be before the append, lest the append came first and was replaced.
+/// If values are unique and there are no puts, the content has each element from its append on. If values repeat, all elements
+/// that the read shows, and the one that it lacks, are appended before it, so the read is too short. With puts, values are
+/// unique, so content that begins with a put exists only between that put and the next. The put must be before the append,
+/// because otherwise the append could have come first and been replaced.
 pub(super) fn stale_read(site: &mut Site<'_>) -> Option<Vec<usize>> {
     let puts = site.draft.rows.iter().any(|row| row.function == Function::Put);
     if puts && site.options.values != Values::Unique {
@@ -50,7 +51,7 @@ pub(super) fn stale_read(site: &mut Site<'_>) -> Option<Vec<usize>> {
     Some(vec![read, append])
 }
 
-/// A read that shows two elements the wrong way round, one append of which is before the other.
+/// A read that shows two elements in the wrong order, although one append is before the other.
 pub(super) fn reordered(site: &mut Site<'_>) -> Option<Vec<usize>> {
     let found = reads(site).take(TRIALS).find_map(|read| {
         let seen = content(site, read);
@@ -81,7 +82,7 @@ fn content<'a>(site: &'a Site<'_>, read: usize) -> &'a [(i64, u32)] {
     &site.draft.lists[list][from as usize..to as usize]
 }
 
-/// Makes a read have seen this.
+/// Changes the result of a read to these elements.
 fn show(site: &mut Site<'_>, read: usize, seen: Vec<(i64, u32)>) {
     let row = &mut site.draft.rows[read];
     row.a = i64::try_from(site.draft.lists.len()).expect("the position of a list");

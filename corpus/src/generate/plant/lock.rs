@@ -44,8 +44,8 @@ pub(super) fn double_hold(site: &mut Site<'_>) -> Option<Vec<usize>> {
 
 /// An acquire fails, its release does not.
 ///
-/// Of a mutex, its process releases what it does not hold. Of a semaphore, more permits are given back in the end than can
-/// have been taken, which is checked by counting them.
+/// For a mutex, the process then releases a lock that it does not hold. For a semaphore, more permits are released in the end
+/// than can have been taken. This is checked by counting them.
 pub(super) fn unpaired_release(site: &mut Site<'_>) -> Option<Vec<usize>> {
     let holds = holds(site);
     let acquire = holds.iter().map(|hold| hold.acquire).min_by_key(|acquire| acquire.abs_diff(site.from))?;

@@ -1,7 +1,8 @@
-//! A wrong answer of a call that goes by name.
+//! A wrong answer to a named call.
 //!
-//! No state gives a value that nobody put in, or a negative count. A type that answers only yes or no has no such answer. There a call
-//! moves to a key of its own, with an answer that the first state does not give. Nothing else changes that key, so no order helps.
+//! No state returns a value that nobody put in, or a negative count. A type that answers only yes or no has no such answer. For
+//! such a type, a call moves to a key of its own, with an answer that the initial state does not give. Nothing else changes that
+//! key, so no order can explain the answer.
 
 use super::Site;
 use crate::generate::draft::Called;

@@ -5,7 +5,7 @@ use super::super::draft::{NIL, Row};
 use super::{NOBODYS, Site};
 use tribunal_checker::history::Function;
 
-/// How many operations are tried as targets where a trial costs more than a look.
+/// How many operations are tried as targets when each attempt is expensive.
 const TRIALS: usize = 1 << 10;
 
 /// A read of a value that nobody writes: no view can hold it.
@@ -17,8 +17,8 @@ pub(super) fn thin_air(site: &mut Site<'_>) -> Option<Vec<usize>> {
 
 /// A read `r` of the value of `w0`, with `w0` before `w1` before `r`.
 ///
-/// Every write of the value that may come before `r` in a view, `w0` alone or the last of them, is before `w1`, and `w1`
-/// before `r`: in every view `w1` stands between them and `r`, and what it wrote is another value.
+/// Every write of the value that may come before `r` in a view is before `w1`. `w0` is the only such write, or the last one. `w1`
+/// is before `r`, so in every view `w1` is between those writes and `r`, and it wrote a different value.
 pub(super) fn stale_read(site: &mut Site<'_>) -> Option<Vec<usize>> {
     for read in site.candidates().filter(|&op| site.row(op).is(Function::Read)).take(TRIALS) {
         if let Some((between, from)) = overwritten(site, read) {
@@ -29,7 +29,7 @@ pub(super) fn stale_read(site: &mut Site<'_>) -> Option<Vec<usize>> {
     None
 }
 
-/// A read of the initial value, which is never written, behind a write.
+/// A read of the initial value after a write. The initial value is never written.
 pub(super) fn stale_initial(site: &mut Site<'_>) -> Option<Vec<usize>> {
     for read in site.candidates().filter(|&op| site.row(op).is(Function::Read)).take(TRIALS) {
         let key = site.row(read).object;
@@ -42,8 +42,8 @@ pub(super) fn stale_initial(site: &mut Site<'_>) -> Option<Vec<usize>> {
     None
 }
 
-/// A write `w` whose value every read is made to have missed. One of the reads, `r`, comes after it, and what they
-/// return instead was written by `w0`, before `w`: `r` is a stale read.
+/// Changes every read of a write `w` so that it misses `w`. The reads return the value of `w0` instead, which is before `w`. One
+/// of them, `r`, comes after `w`, so `r` is a stale read.
 pub(super) fn lost_write(site: &mut Site<'_>) -> Option<Vec<usize>> {
     for read in site.candidates().filter(|&op| site.row(op).is(Function::Read)).take(TRIALS) {
         let Row { object: key, a: value, .. } = *site.row(read);
@@ -70,8 +70,8 @@ pub(super) fn lost_write(site: &mut Site<'_>) -> Option<Vec<usize>> {
     None
 }
 
-/// A second successful cas from a value that is written once: after the first in any view the register holds another
-/// value, and never that one again.
+/// A second successful cas from a value that is written once. In any view, the register holds a different value after the first
+/// cas, and never holds the old value again.
 pub(super) fn lost_update(site: &mut Site<'_>) -> Option<Vec<usize>> {
     let swapped = |row: &Row| row.is(Function::Cas) && row.answer != Some(false);
     for second in site.candidates().filter(|&op| swapped(site.row(op))).take(TRIALS) {
@@ -90,8 +90,8 @@ fn writes(row: &Row, key: u32) -> bool {
     row.object == key && row.outcome == tribunal_checker::history::Outcome::Ok && row.written().is_some()
 }
 
-/// `w1` and `w0` for a read: `w0` before `w1` before the read, and every other write of `w0`'s value too, or else after
-/// the read.
+/// Finds `w1` and `w0` for a read: `w0` is before `w1`, and `w1` is before the read. Every other write of `w0`'s value is also
+/// before `w1`, or after the read.
 fn overwritten(site: &Site<'_>, read: usize) -> Option<(usize, usize)> {
     let key = site.row(read).object;
     let between = site.nearest(read, |op, row| writes(row, key) && site.before(op, read))?;

@@ -15,9 +15,9 @@ pub(super) fn thin_air(site: &mut Site<'_>) -> Option<Vec<usize>> {
 
 /// The wrong answer about an element at a moment when nobody else changes it.
 ///
-/// Every other add and remove of the element that may have happened has returned before the operation was called, or was
-/// called after it returned. So the same ones come before it in every view, and each that succeeded has turned "in" to
-/// "out" or back: their number says what the state is, and so the answer.
+/// Every other add and remove of the element that may have happened returned before the operation was called, or was called after
+/// it returned. So the same changes come before it in every view. Each successful change turned "in" to "out" or back, so their
+/// number determines the state, and the answer.
 pub(super) fn flipped_answer(site: &mut Site<'_>) -> Option<Vec<usize>> {
     let rows = &site.draft.rows;
     let mut by_element: Vec<usize> = (0..rows.len()).collect();
@@ -34,7 +34,7 @@ pub(super) fn flipped_answer(site: &mut Site<'_>) -> Option<Vec<usize>> {
     Some(vec![op])
 }
 
-/// The operations, of one element and in the order of their calls, that overlap no change by another one.
+/// Among the operations on one element, in the order of their calls, finds those that overlap no change by another operation.
 fn lonely(site: &Site<'_>, group: &[usize], alone: &mut Vec<usize>) {
     let changes =
         |op: usize| site.row(op).function != Function::Contains && site.row(op).outcome != Outcome::Fail;

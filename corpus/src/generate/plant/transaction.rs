@@ -1,4 +1,4 @@
-//! Violations of transactions on registers: those of the registers, access by access.
+//! Violations of transactions on registers: the violations of registers, applied to single accesses.
 
 use super::super::draft::{Access, NIL};
 use super::{NOBODYS, REACH, Site};
@@ -14,15 +14,15 @@ pub(super) fn thin_air(site: &mut Site<'_>) -> Option<Vec<usize>> {
     Some(vec![op])
 }
 
-/// A read of a value whose every write is before another write of the key that is before the read: as of registers.
-/// Transactions are atomic, so the write between is wholly between.
+/// A stale read, as for registers: every write of the value is before another write of the key, which is before the read.
+/// Transactions are atomic, so that other write is completely between them.
 pub(super) fn stale_read(site: &mut Site<'_>) -> Option<Vec<usize>> {
     let reads: Vec<_> = outer_reads(site).take(TRIALS).collect();
     for (read, access) in reads {
         let key = site.draft.accesses[access].key;
         let Some(between) = nearest(site, read, key) else { continue };
         let Some(from) = nearest(site, between, key) else { continue };
-        // What a transaction leaves behind is what it writes last.
+        // A transaction's last write is the value that it leaves.
         let value = writes(site, from, key).last()?.value;
         let repeated = |op: usize| writes(site, op, key).any(|write| write.value == value);
         if (0..site.draft.rows.len()).all(|op| !repeated(op) || site.before(op, between) && op != between) {
@@ -33,7 +33,7 @@ pub(super) fn stale_read(site: &mut Site<'_>) -> Option<Vec<usize>> {
     None
 }
 
-/// A read of the initial value, which is never written, behind a write.
+/// A read of the initial value after a write. The initial value is never written.
 pub(super) fn stale_initial(site: &mut Site<'_>) -> Option<Vec<usize>> {
     let reads: Vec<_> = outer_reads(site).take(TRIALS).collect();
     let (read, access, write) = reads.into_iter().find_map(|(read, access)| {
@@ -58,7 +58,7 @@ fn outer_reads<'a>(site: &'a Site<'_>) -> impl Iterator<Item = (usize, usize)> +
     })
 }
 
-/// What a transaction may have written to a key.
+/// The writes of a key that a transaction may have made.
 fn writes<'a>(site: &'a Site<'_>, op: usize, key: u32) -> impl Iterator<Item = &'a Access> {
     let row = site.row(op);
     let accesses = &site.draft.accesses[site.draft.accesses_of(row)];

@@ -14,8 +14,8 @@ const TRIALS: usize = 1 << 8;
 ///
 /// - weak, release, entry: it wrote `w1` itself. Arbitration respects program order, so `w0` is before `w1` in it.
 /// - slow, cache: it read `w1` before. Every view of the key has `w0`, `w1`, that read, `r` in program order.
-/// - the others: it read before, of any key, what that process wrote at `w2`, which is `w1` or comes after it. Every
-///   causal order has `w0`, `w1`, `w2`, that read, `r`, and so has every view of the reader that respects program orders.
+/// - the others: it earlier read a write `w2` of that process, on any key, and `w2` is `w1` or comes after it. Every causal order
+///   has `w0`, `w1`, `w2`, that read, `r`, and so has every view of the reader that respects program orders.
 pub(super) fn stale_read(site: &mut Site<'_>) -> Option<Vec<usize>> {
     let writers: HashMap<i64, usize> =
         site.draft.rows.iter().enumerate().filter_map(|(op, row)| Some((row.written()?, op))).collect();

@@ -1,4 +1,4 @@
-//! Histories in which the values of one key repeat: the other keys tell as much as before.
+//! Histories in which the values of one key repeat. The other keys give as much information as before.
 
 use super::super::{Generate, Values, Violation, generate};
 use tribunal_checker::engine::{Options, check};
@@ -9,7 +9,7 @@ use tribunal_checker::spec::SpecKind;
 use tribunal_checker::verdict::Verdict;
 use tribunal_formats::{Format, ReadOptions, read_bytes, write};
 
-/// The same history, but that few values are written to one key.
+/// The same history, but one key gets only a few different values.
 fn folded(history: &History, key: &str) -> History {
     let mut text = Vec::new();
     write(history, Format::Native, &mut text).expect("a native history");
@@ -86,7 +86,7 @@ fn processor_is_decided_where_every_value_repeats() {
             ..Generate::new(SpecKind::Register)
         };
         let history = generate(&options).expect("a history").history;
-        // What a search of so many sources would not be content with.
+        // A search over this many sources would need more memory than this.
         let limits = Limits { memory: Some(8 << 20), ..Limits::default() };
         let verdict = check(&history, Model::Processor, &Options { limits, ..Options::default() });
         let verdict = verdict.expect("registers").verdict;

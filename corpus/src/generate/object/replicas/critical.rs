@@ -1,4 +1,4 @@
-//! Locks and syncs around what clients read and write.
+//! Locks and syncs around the reads and writes of clients.
 
 use super::super::super::Generate;
 use super::super::super::draft::{ABSENT, Row};
@@ -10,13 +10,13 @@ use std::collections::VecDeque;
 use tribunal_checker::history::Function;
 use tribunal_checker::model::Model;
 
-/// The share of operations outside that begin a critical section, or are a sync.
+/// The share of operations outside critical sections that begin one, or are a sync.
 const SYNCS: f64 = 0.1;
 
 /// How many reads and writes a critical section has at most.
 const LENGTH: usize = 8;
 
-/// Who is where, and what the locks know.
+/// Which client is in which critical section, and the writes that each lock passes on.
 #[derive(Debug)]
 pub(super) struct Critical {
     model: Model,
@@ -30,7 +30,7 @@ pub(super) struct Critical {
 struct Lock {
     held: bool,
     waiting: VecDeque<(u32, u32)>,
-    /// What the last one to give it back had heard of: channel, how much.
+    /// The writes that the last releaser had received: channel, count.
     heard: Vec<(usize, u32)>,
 }
 
@@ -45,8 +45,8 @@ impl Critical {
         }
     }
 
-    /// The client's next synchronisation; `None` inside if it reads or writes, outside if it can do nothing any more. A
-    /// critical section begins only if there is room for its end.
+    /// The client's next synchronisation. Inside a critical section, `None` means that it reads or writes. Outside, it means that
+    /// it can do nothing more. A critical section begins only if there is room for its end.
     #[expect(
         clippy::option_option,
         reason = "whether it does anything, and whether that is a synchronisation"
@@ -119,7 +119,7 @@ impl Critical {
     }
 }
 
-/// What a lock knows arrives at the process that takes it.
+/// Delivers the writes that a lock passes on to the process that takes it.
 fn hear(lock: &Lock, client: usize, store: &mut Store) {
     for &(channel, count) in &lock.heard {
         store.deliver(client, channel, count);

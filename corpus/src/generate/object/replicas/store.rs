@@ -15,7 +15,7 @@ enum Waits {
     Key,
 }
 
-/// A write's place: so many writes into a channel.
+/// A write's place: a channel, and a position in it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 struct Place {
     channel: u32,
@@ -30,9 +30,9 @@ struct Write {
     /// Its place in the order of issue, from 1.
     issued: u32,
     value: i64,
-    /// Where what it waits for begins in the table.
+    /// The start of the writes that it waits for, in the table.
     waits: u32,
-    /// How much that is.
+    /// The number of those writes.
     waits_for: u32,
 }
 
@@ -49,7 +49,7 @@ struct Cell {
 pub(super) struct Store {
     clients: usize,
     keys: usize,
-    /// Channels are of a writer and a key, not of a writer.
+    /// Whether there is a channel for each writer and key, instead of one for each writer.
     by_key: bool,
     waits: Waits,
     /// By key, whether a copy keeps what was issued last, and not what arrives.
@@ -65,7 +65,7 @@ pub(super) struct Store {
     /// By key: its last write.
     last: Vec<Option<Place>>,
     issued: u32,
-    /// Of a delivery: what is to arrive, the most urgent last.
+    /// During a delivery: the writes that must arrive, the most urgent last.
     stack: Vec<Place>,
 }
 
@@ -146,7 +146,7 @@ impl Store {
         self.deliver(client, channel, count);
     }
 
-    /// Some channel that may speak of the key delivers up to some point.
+    /// Lets some channel that may carry the key deliver up to some point.
     pub(super) fn deliver_some(&mut self, client: usize, key: u32, random: &mut Random) {
         let channel = self.channel(random.index(self.clients), key);
         let (arrived, sent) = (self.arrived(client, channel), number(self.channels[channel].len()));
@@ -163,7 +163,7 @@ impl Store {
         }
     }
 
-    /// How much has arrived at a client, of the channels that speak of the key; of all without a key.
+    /// How many writes have arrived at a client from each channel that carries the key. Without a key, from every channel.
     pub(super) fn heard(&self, client: usize, key: Option<u32>) -> Vec<(usize, u32)> {
         let channels: Vec<usize> = match key {
             Some(key) => (0..self.clients).map(|writer| self.channel(writer, key)).collect(),
@@ -174,7 +174,7 @@ impl Store {
 
     /// Lets at least `count` writes of a channel arrive, and whatever they wait for.
     ///
-    /// The stack never holds a write twice at work: what waits was issued after what it waits for.
+    /// A write is never in progress twice on the stack, because a write is issued after the writes that it waits for.
     pub(super) fn deliver(&mut self, client: usize, channel: usize, count: u32) {
         self.stack.push(Place { channel: number(channel), count });
         while let Some(&Place { channel, count }) = self.stack.last() {
