@@ -1,4 +1,4 @@
-//! What two judges say differently, collected over many histories.
+//! Differences between two checkers, collected over many histories.
 
 use std::collections::BTreeMap;
 use std::sync::{Mutex, PoisonError};
@@ -8,7 +8,7 @@ use std::sync::{Mutex, PoisonError};
 pub struct Differences(Mutex<BTreeMap<String, (usize, String)>>);
 
 impl Differences {
-    /// Notes one.
+    /// Records a difference.
     pub fn add(&self, what: String, text: &str) {
         let mut all = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         let entry = all.entry(what).or_insert_with(|| (0, text.to_owned()));

@@ -1,6 +1,6 @@
-//! Small histories in which everything meets that an operation, a header or an event can have.
+//! Small histories that combine all features that an operation, a header or an event can have.
 //!
-//! There is a hidden order in which things happened, so a good part of the histories is right; and lies, so that a good part is not.
+//! The operations happen in a hidden order, so many histories are correct. Some results are falsified, so many are not.
 
 mod named;
 mod random;
@@ -114,7 +114,7 @@ pub fn history(random: &mut Random, spec: &str) -> String {
         line.insert("start".into(), json!(start));
         line.insert("end".into(), json!(end));
         if line.get("outcome").is_some_and(|outcome| outcome == "info") {
-            // Nobody knows, so it goes on as somebody else.
+            // The outcome is unknown, so the client continues as a new process.
             names[client] += 3;
         }
         lines.push(line);
@@ -143,12 +143,12 @@ struct Maker<'a> {
     clock: i64,
     version: i64,
     fence: i64,
-    /// Who holds which lock beside the data.
+    /// The holders of the locks that are used beside the data.
     holds: Vec<(i64, &'static str)>,
 }
 
 impl Maker<'_> {
-    /// The line of an operation without its times; mostly it answers what it should.
+    /// The line of an operation without its times. Its answer is usually correct.
     fn operation(&mut self, known: &mut History, process: i64) -> Map<String, Value> {
         let is_honest = self.random.chance(self.features.honest);
         if self.features.locks && self.random.chance(40) {
@@ -202,7 +202,7 @@ impl Maker<'_> {
         line.as_object().cloned().unwrap_or_default()
     }
 
-    /// The state behind the last operation. A drain takes all that is there.
+    /// The state after the last operation. A drain takes everything that is there.
     fn after(&self, known: &History) -> Option<State> {
         let last = known.ops.last()?;
         if last.f != "drain" {
@@ -318,7 +318,7 @@ impl Maker<'_> {
         line
     }
 
-    /// What an operation has besides.
+    /// Adds the optional features of an operation.
     fn features_of(&mut self, line: &mut Map<String, Value>) {
         let Features { levels, leases, versions, unknown, unanswered, .. } = self.features;
         let f = line["f"].as_str().unwrap_or_default().to_owned();

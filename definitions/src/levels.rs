@@ -1,7 +1,7 @@
 //! The isolation levels: whether some commit order of the transactions, and some source for each read, explain what was read.
 //!
-//! A transaction sees some of those before it in the commit order, and each read returns what the last of these wrote to the key. The levels
-//! differ in what must be visible. Sets of transactions are numbers, a bit for each.
+//! A transaction sees some of the transactions before it in the commit order. Each read returns the last write of the key among
+//! these. The levels differ in what must be visible. A set of transactions is a number with one bit for each.
 
 use crate::record::{History, Op, Outcome};
 use serde_json::{Map, Value};
@@ -31,7 +31,7 @@ struct Transaction {
     steps: Vec<(String, Step)>,
 }
 
-/// What is asked.
+/// The level to check.
 #[derive(Clone, Copy)]
 struct Asked<'a> {
     level: &'a str,
@@ -88,7 +88,7 @@ fn steps(op: &Op) -> impl Iterator<Item = &Value> {
     op.value.as_ref().and_then(Value::as_array).into_iter().flatten()
 }
 
-/// A key that holds nothing, and an empty list, read alike.
+/// Compares values. A key that holds nothing reads the same as an empty list.
 fn is_same(held: &Value, read: &Value) -> bool {
     let nothing = |value: &Value| value.is_null() || *value == Value::Array(Vec::new());
     held == read || nothing(held) && nothing(read)
@@ -134,7 +134,7 @@ impl Transaction {
         self.steps.iter().any(|(of, step)| of == key && matches!(step, Step::Write(_) | Step::Append(_)))
     }
 
-    /// What a key holds behind so many of its steps, if it held this before.
+    /// The value of a key after this many steps of the transaction, if it held `before` at first.
     fn leaves(&self, key: &str, before: Value, steps: usize) -> Value {
         self.steps[..steps].iter().filter(|(of, _)| of == key).fold(before, |held, (_, step)| match step {
             Step::Write(value) => value.clone(),
@@ -153,7 +153,7 @@ struct World<'a> {
 }
 
 impl World<'_> {
-    /// Whether the commit order can be gone on with, once these have committed, and see these.
+    /// Whether the commit order can be completed, given the committed transactions `done` and their visible sets `sees`.
     fn order(&self, asked: Asked<'_>, left: &[usize], done: &mut Vec<usize>, sees: &mut Vec<Set>) -> bool {
         if left.is_empty() {
             return asked.level != "read-uncommitted" || self.is_uncommitted(done);
@@ -164,7 +164,7 @@ impl World<'_> {
                 return false;
             }
             self.views(asked, next, done).into_iter().any(|view| {
-                // Who sees a transaction sees what that one saw.
+                // Seeing a transaction implies seeing everything that it saw.
                 let Some(view) = self.closed(asked, next, &view, done, sees) else { return false };
                 done.push(next);
                 sees.push(view);
@@ -182,13 +182,13 @@ impl World<'_> {
         let numbered = first.version.zip(second.version).is_some_and(|(a, b)| a < b);
         let share = || first.steps.iter().any(|(key, _)| first.writes(key) && second.writes(key));
         let timed = asked.time || asked.level == "generalized-snapshot-isolation";
-        // Times of one session may touch; its calls are still one after the other.
+        // Times of one session may touch, but its calls are still one after the other.
         (asked.session || timed) && self.is_earlier(a, b)
             || timed && first.times.1 < second.times.0
             || self.history.versions != crate::record::Versions::None && numbered && share()
     }
 
-    /// Whether one session did one before the other.
+    /// Whether one session ran `a` before `b`.
     fn is_earlier(&self, a: usize, b: usize) -> bool {
         let (first, second) = (&self.all[a], &self.all[b]);
         first.session == second.session
@@ -196,7 +196,7 @@ impl World<'_> {
             && (first.times, a) < (second.times, b)
     }
 
-    /// What a key holds once so many have committed: for each that wrote it, and at first.
+    /// The versions of a key after `done` have committed: one for each writer, and the initial one.
     fn versions(&self, key: &str, done: &[usize]) -> Vec<(Option<usize>, Value)> {
         let mut versions = vec![(None, self.history.initial(key))];
         for &at in done.iter().filter(|&&at| self.all[at].writes(key)) {
@@ -213,7 +213,7 @@ impl World<'_> {
         if asked.level == "read-uncommitted" {
             return views;
         }
-        // What one of unknown outcome has read is not known.
+        // The reads of a transaction of unknown outcome are not known.
         let steps = if own.outcome == Outcome::Ok { own.steps.len() } else { 0 };
         for at in 0..steps {
             let (key, step) = &own.steps[at];
@@ -227,14 +227,14 @@ impl World<'_> {
             }
             let wrote = own.steps[..at].iter().any(|(of, step)| of == key && matches!(step, Step::Write(_)));
             let mut versions = self.versions(key, done);
-            // What a cursor holds is not overwritten before its reader writes it.
+            // A value that a cursor holds is not overwritten before its reader writes it.
             if asked.level == "cursor-stability" && matches!(step, Step::Cursor(_)) && own.writes(key) {
                 versions.drain(..versions.len() - 1);
             }
             let fits = versions.iter().filter(|version| is_right(&own.leaves(key, version.1.clone(), at)));
             let sources: Vec<Option<usize>> = fits.map(|version| version.0).collect();
             if wrote || matches!(step, Step::Miss(_)) && asked.level == "repeatable-read" {
-                // It reads what it has written itself; or what was not returned says nothing.
+                // The transaction reads its own write, or this is a miss that constrains nothing.
                 if sources.is_empty() {
                     return Vec::new();
                 }
@@ -249,8 +249,8 @@ impl World<'_> {
         views
     }
 
-    /// Read uncommitted: whoever has written a key reads that again, all else was written by somebody at some time, and what was read of a
-    /// list stands in the commit order.
+    /// Read uncommitted: a transaction reads back its own writes, every other value was written by some transaction at some time,
+    /// and each list that was read follows the commit order.
     fn is_uncommitted(&self, order: &[usize]) -> bool {
         let committed = || order.iter().filter(|&&at| self.all[at].outcome == Outcome::Ok);
         let values = committed().all(|&reader| {
@@ -289,8 +289,8 @@ impl World<'_> {
         })
     }
 
-    /// Whether each read of a list shows what was there at first, and then elements of others, once each and in the commit order, with the
-    /// reader's own behind them; and nobody who was never seen committed before somebody who was, if all reads agree.
+    /// Whether each read of a list shows the initial elements, then elements of others (once each, in commit order), then the
+    /// reader's own. If all reads agree, also requires that no unseen writer committed before a writer that was seen.
     fn is_ordered(&self, key: &str, order: &[usize]) -> bool {
         let appends = |at: usize, steps: usize| {
             let steps = self.all[at].steps[..steps].iter().filter(|(of, _)| of == key);
@@ -298,7 +298,7 @@ impl World<'_> {
         };
         let all = |at: usize| appends(at, self.all[at].steps.len());
         let writer = |element: &Value| (0..self.all.len()).find(|&at| all(at).any(|other| other == element));
-        // Where an element stands in the commit order; nothing if its writer has aborted.
+        // The place of an element in the commit order, or nothing if its writer has aborted.
         let place = |element: &Value| {
             let by = writer(element)?;
             let place = order.iter().position(|&at| at == by)?;
@@ -346,7 +346,7 @@ impl World<'_> {
         let sources = |reads: &[(String, Option<usize>)]| {
             reads.iter().filter_map(|read| read.1).fold(0, |set, at| set | bit(place(at)))
         };
-        // Whether a read returns what the last writer wrote that is visible.
+        // Whether a read returns the write of the last visible writer.
         let is_last = |set: Set, (key, source): &(String, Option<usize>)| {
             let mut visible =
                 (0..done.len()).filter(|&at| set >> at & 1 == 1 && self.all[done[at]].writes(key));

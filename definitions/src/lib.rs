@@ -1,7 +1,7 @@
 //! What each model and each data type of tribunal means, in code: by enumeration, from the recorded lines of JSON.
 //!
-//! This crate shares nothing with the engine, its readers or its verifier, and has no other purpose than to disagree with them. It is
-//! small and slow: for histories of a handful of operations. `docs/models.md` and `docs/data-types.md` say the same in words.
+//! This crate shares nothing with the engine, its readers or its verifier. Its only purpose is to find their mistakes. It is
+//! small and slow, and meant for histories of a few operations. `docs/models.md` and `docs/data-types.md` say the same in words.
 
 pub mod differences;
 pub mod generate;
@@ -39,14 +39,14 @@ pub fn satisfies(history: &History, model: &str) -> Option<bool> {
         | "durable-linearizable"
         | "buffered-durable-linearizable" => Some(orders::explains(history, model)),
         _ if model.contains("-atomic=") => {
-            // Only linearizable and the models of crashes look at levels and versions; and nothing ends by itself here.
+            // Only linearizable and the crash models use levels and versions. Nothing expires here.
             let plain = |op: &record::Op| {
                 op.level == record::Level::Linearizable && op.version.is_none() && op.until.is_none()
             };
             let applies = history.spec == "register" && history.ops.iter().all(plain);
             applies.then(|| orders::explains(history, model))
         }
-        // Somebody has to read through a cursor.
+        // The history needs at least one read through a cursor.
         _ if model.ends_with("cursor-stability") && !levels::has_cursors(history) => None,
         _ if history.spec == "transactions" => Some(levels::explains(history, model)),
         _ => registers::explains(history, model),

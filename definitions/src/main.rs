@@ -1,7 +1,7 @@
-//! Prints small histories in which features meet, with what the definitions say of them: for tests in other languages.
+//! Prints small histories that combine features, with the verdicts of the definitions, for tests in other languages.
 //!
-//! `tribunal-definitions 100` prints a line of JSON for each: its lines, and whether it is linearizable and sequential. No two things happen at
-//! one moment, and nothing is recorded that only a file can have: crashes, leases, versions, fences.
+//! `tribunal-definitions 100` prints a line of JSON for each history: its lines, and whether it is linearizable and sequential.
+//! No two events have the same time. Features that only a file can have are left out: crashes, leases, versions, fences.
 
 use serde_json::{Value, json};
 use tribunal_definitions::generate::{Random, SPECS, history, one_by_one};

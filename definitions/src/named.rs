@@ -1,4 +1,4 @@
-//! The data types whose calls go by name: for each call, all answers that it may give and what each leaves.
+//! The data types with named calls: all possible answers of each call, and the state after each answer.
 
 mod containers;
 mod stores;
@@ -35,7 +35,7 @@ pub fn beginning(spec: &str, given: &Value) -> Value {
     }
 }
 
-/// All that a call may answer and leave.
+/// All possible answers of a call, each with the state after it.
 #[must_use]
 pub fn outcomes(history: &History, held: &Value, op: &Op) -> Outcomes {
     let line = op.value.as_ref().expect("the line");
@@ -57,7 +57,7 @@ pub fn outcomes(history: &History, held: &Value, op: &Op) -> Outcomes {
     }
 }
 
-/// What a call may leave if it answers as it was recorded.
+/// The possible states after a call that answers as it was recorded.
 #[must_use]
 pub fn step(history: &History, held: &Value, op: &Op) -> Vec<Value> {
     let fits = |(answer, _): &(Value, Value)| op.result.as_ref().is_none_or(|result| result == answer);
@@ -75,7 +75,7 @@ fn limit(value: &Value) -> usize {
     value.as_u64().map_or(usize::MAX, |limit| limit as usize)
 }
 
-/// Takes one such item out of a list, and tells whether there was one.
+/// Removes one such item from a list, and returns whether there was one.
 fn take(items: &mut Vec<Value>, item: &Value) -> bool {
     items.iter().position(|other| other == item).map(|at| items.remove(at)).is_some()
 }

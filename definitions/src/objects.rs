@@ -5,10 +5,10 @@ use crate::record::{History, Op};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 
-/// What the objects hold, by key. Whatever is missing holds what it held at first.
+/// The state of the objects, by key. A missing key has its initial value.
 pub type State = BTreeMap<String, Value>;
 
-/// What an operation may leave, where it runs in a state and answers as it was recorded; nothing, if it cannot.
+/// The possible states after an operation that runs in this state and answers as recorded. Empty if that is impossible.
 #[must_use]
 pub fn steps(history: &History, state: &State, number: usize) -> Vec<State> {
     let op = &history.ops[number];
@@ -21,7 +21,7 @@ pub fn steps(history: &History, state: &State, number: usize) -> Vec<State> {
     match op.f.as_str() {
         "sync" | "flush" => vec![state.clone()],
         "call" => named::step(history, &held(&op.key), op).into_iter().map(|to| with(&op.key, to)).collect(),
-        // Locks beside other data are set aside.
+        // Locks beside other data are ignored.
         "acquire" | "release" if !is_about_locks(history) => vec![state.clone()],
         "keys" => {
             let mut full: Vec<String> =
@@ -52,7 +52,7 @@ pub fn steps(history: &History, state: &State, number: usize) -> Vec<State> {
     }
 }
 
-/// Whether locks are what is judged.
+/// Whether the locks are the objects to check.
 #[must_use]
 pub fn is_about_locks(history: &History) -> bool {
     ["mutex", "reentrant-mutex", "semaphore"].contains(&history.spec.as_str())
@@ -64,7 +64,7 @@ pub fn held(history: &History, state: &State, key: &str) -> Value {
     state.get(key).cloned().unwrap_or_else(|| beginning(history, key))
 }
 
-/// Whether some object holds something else.
+/// Whether the state of some object has changed.
 #[must_use]
 pub fn is_changed(history: &History, before: &State, after: &State) -> bool {
     before.keys().chain(after.keys()).any(|key| held(history, before, key) != held(history, after, key))
@@ -115,11 +115,11 @@ fn beginning(history: &History, key: &str) -> Value {
     }
 }
 
-/// What an operation may leave of its own object.
+/// The possible states of an operation's own object after it.
 fn step(history: &History, held: &Value, number: usize) -> Vec<Value> {
     let op = &history.ops[number];
     let argument = || op.value.clone().unwrap_or(Value::Null);
-    // What was answered, where that is known.
+    // The answer, if it is known.
     let answer = op.value.clone().filter(|_| op.is_answered());
     let said = op.ok.filter(|_| op.is_answered());
     if op.f == "end" {
@@ -159,7 +159,7 @@ fn step(history: &History, held: &Value, number: usize) -> Vec<Value> {
                 _ => unless(said == Some(true), held.clone()),
             }
         }
-        // What is refused finds all places taken.
+        // An enqueue is refused only if the queue is full.
         "bounded-queue" if op.f == "enqueue" => {
             let given = history.initial(&op.key);
             let places = given["capacity"].as_i64().or(given.as_i64()).expect("a number of places");
@@ -198,7 +198,7 @@ fn step(history: &History, held: &Value, number: usize) -> Vec<Value> {
     }
 }
 
-/// What is left once that which an operation did has ended by itself.
+/// The state after the effect of an operation has expired.
 fn ended(history: &History, held: &Value, by: u64) -> Value {
     match history.spec.as_str() {
         "register" | "multi-register" if held["by"] == json!(by) => json!({ "is": null, "by": null }),
@@ -212,7 +212,7 @@ fn ended(history: &History, held: &Value, by: u64) -> Value {
             }
             after
         }
-        // What was delivered comes back, in front of all others.
+        // The delivered value returns to the queue, in front of all others.
         _ => {
             let again = history.ops[by as usize].value.clone().into_iter();
             let values = again.filter(|value| !value.is_null()).chain(list(held)).collect();
@@ -221,7 +221,7 @@ fn ended(history: &History, held: &Value, by: u64) -> Value {
     }
 }
 
-/// A register holds a value, and knows which operation wrote it: what ends by itself ends that operation's value.
+/// A register holds a value and the operation that wrote it, because an expiry removes only that operation's value.
 fn register(op: &Op, held: &Value, number: usize) -> Vec<Value> {
     let (now, argument) = (&held["is"], op.value.clone().unwrap_or(Value::Null));
     let write = |value: Value| json!({ "is": value, "by": number });
@@ -235,14 +235,14 @@ fn register(op: &Op, held: &Value, number: usize) -> Vec<Value> {
         "delete" => vec![write(Value::Null)],
         "put-if-absent" if now.is_null() => unless(said == Some(false), write(argument)),
         "put-if-absent" => unless(said == Some(true), held.clone()),
-        // A cas that says nothing has matched; one of which nobody knows the outcome may not have.
+        // A cas without an answer has matched. A cas of unknown outcome may not have matched.
         "cas" if *now == argument[0] => unless(said == Some(false), write(argument[1].clone())),
         "cas" => unless(said != Some(false) && op.is_answered(), held.clone()),
         other => panic!("a register has no {other}"),
     }
 }
 
-/// What gives its values back.
+/// A container, which returns the values that were put in.
 fn container(spec: &str, op: &Op, held: &Value) -> Vec<Value> {
     let values = if spec == "at-least-once" { list(&held["new"]) } else { list(held) };
     let rebuilt = |values: Vec<Value>| match spec {
@@ -281,7 +281,7 @@ fn container(spec: &str, op: &Op, held: &Value) -> Vec<Value> {
             _ => rebuilt(left),
         });
     }
-    // What was delivered may come again; what went in again waits to be delivered.
+    // A delivered value may come again. A value that was inserted again waits to be delivered.
     let is_old = |value: &Value| !values.contains(value) && answer.is_none_or(|answer| answer == value);
     let again = spec == "at-least-once" && list(&held["old"]).iter().any(is_old);
     let found_nothing = values.is_empty() && answer.is_none_or(Value::is_null);
@@ -296,8 +296,8 @@ fn priority(value: &Value) -> i64 {
     value.as_i64().or(value[0].as_i64()).unwrap_or(i64::MIN)
 }
 
-/// A lock knows who holds it: how often, beside others or not, with which lease, and whether a fence came with it. `late` are those whose
-/// leases have ended.
+/// A lock knows its holders: how often each holds it, whether shared, with which lease, and whether it got a fence. `late` lists
+/// the processes whose leases have ended.
 fn lock(spec: &str, op: &Op, held: &Value, number: usize) -> Vec<Value> {
     let (me, own) = (&op.process, &held["by"][&op.process]);
     let others = held["by"].as_object().into_iter().flatten().filter(|(process, _)| *process != me);
@@ -310,7 +310,7 @@ fn lock(spec: &str, op: &Op, held: &Value, number: usize) -> Vec<Value> {
         if times == 1 {
             after["by"].as_object_mut().expect("holders").remove(me);
         }
-        // Whose lease has ended may not have heard of it, and is told "no".
+        // A process whose lease has ended may not know that yet, and gets the answer "no".
         let is_late = times == 0 && said.is_none() && list(&held["late"]).contains(&json!(me));
         return match (said, times) {
             (Some(false), _) => unless(times > 0, held.clone()),
@@ -326,7 +326,7 @@ fn lock(spec: &str, op: &Op, held: &Value, number: usize) -> Vec<Value> {
         return unless(is_free || op.is_answered() && said != Some(false), held.clone());
     }
     let fence = op.fence.filter(|_| op.is_answered());
-    // It grows with each hold; those who hold the lock at a time may have the same one.
+    // The fence grows with each hold. Processes that hold the lock at the same time may have the same fence.
     let grows = match (fence, held["fence"].as_i64()) {
         (Some(fence), Some(last)) if own["fenced"] == true => fence == last,
         (Some(fence), Some(last)) if own.is_null() && !others.is_empty() => fence >= last,
@@ -344,7 +344,7 @@ fn lock(spec: &str, op: &Op, held: &Value, number: usize) -> Vec<Value> {
     unless(!grows, after)
 }
 
-/// Accounts, none of which ever holds less than nothing. One that a read leaves out holds 0.
+/// Accounts, whose balances are never negative. An account that a read leaves out holds 0.
 fn bank(op: &Op, held: &Value, answer: Option<Value>) -> Vec<Value> {
     let balance = |accounts: &Value, name: &str| accounts[name].as_i64().unwrap_or(0);
     if op.f == "read" {
@@ -367,7 +367,7 @@ fn bank(op: &Op, held: &Value, answer: Option<Value>) -> Vec<Value> {
     unless(balance(&after, from) < 0, after)
 }
 
-/// The state after, unless something speaks against it.
+/// The state `after`, or no state if `wrong` is true.
 fn unless(wrong: bool, after: Value) -> Vec<Value> {
     if wrong { Vec::new() } else { vec![after] }
 }

@@ -1,8 +1,8 @@
 //! The models that ask for one order of all operations.
 //!
-//! Each operation takes effect at one moment. A model says in which *window* of time that lies, whether the operation must have happened,
-//! and which others come before it whatever the time is. The history satisfies the model if some order fits into the windows, and the data
-//! type allows it.
+//! Each operation takes effect at one moment. A model says in which *window* of time that moment lies, whether the operation must
+//! have happened, and which others come before it regardless of time. The history satisfies the model if some order fits into the
+//! windows, and the data type allows it.
 
 use crate::objects::{State, held, is_about_locks, is_changed, steps};
 use crate::record::{History, Level, NEVER, Op, Outcome, Versions};
@@ -24,7 +24,7 @@ struct Item {
     after: Vec<usize>,
 }
 
-/// Whether one order of everything explains a history: by `strict`, `linearizable`, `sequential`, or a model of systems that crash.
+/// Whether a total order explains a history under `strict`, `linearizable`, `sequential`, or a model of systems that crash.
 #[must_use]
 pub fn explains(history: &History, model: &str) -> bool {
     // Without a crash nothing can be lost.
@@ -35,7 +35,7 @@ pub fn explains(history: &History, model: &str) -> bool {
     let history = &spelled_out(history, model);
     let items: Vec<Item> = (0..history.ops.len()).map(|op| item(history, model, op)).collect();
     let reach = model.strip_prefix("k-atomic=").map_or(1, |k| k.parse().expect("a number"));
-    // What works on several keys counts the changes of all.
+    // If an operation works on several keys, versions count the changes of all keys.
     let is_joint = history.ops.iter().any(|op| ["txn", "keys"].contains(&op.f.as_str()));
     let counts: &[Count] = match history.versions {
         Versions::None => &[Count::Nothing],
@@ -49,14 +49,14 @@ pub fn explains(history: &History, model: &str) -> bool {
     })
 }
 
-/// A drain is a removal of each value that it took, and then a look that found nothing. What may end by itself is one operation more; so is
-/// a crash that may take back what was done.
+/// Expands a drain into one removal for each value that it took, and a last removal that found nothing. Adds an operation for
+/// each possible expiry, and for each crash that may undo changes.
 fn spelled_out(history: &History, model: &str) -> History {
     let mut whole = history.clone();
     for (number, op) in history.ops.iter().enumerate().filter(|(_, op)| op.f == "drain") {
         let take = |value: Option<Value>| Op { f: "dequeue".into(), value, ..op.clone() };
         let taken = op.value.as_ref().filter(|_| op.is_answered()).and_then(Value::as_array);
-        // What is not known may have been anything that was ever put there.
+        // An unknown result may have been any value that was ever put there.
         let puts = history.ops.iter().filter(|put| put.f == "enqueue" && put.key == op.key).count();
         let most = puts + history.initial(&op.key).as_array().map_or(0, Vec::len);
         let taken = taken.map_or(vec![None; most], |taken| taken.iter().cloned().map(Some).collect());
@@ -100,7 +100,7 @@ fn item(history: &History, model: &str, number: usize) -> Item {
         item.certain = false;
         item.latest = last_moment(history, model, op, crash);
     }
-    // What was asked for counts in real time, and for what was seen: a change takes effect when it is called.
+    // The requested level affects real time and visibility. A change takes effect when it is called.
     let looks_at_levels = !["strict", "sequential", "buffered-durable-linearizable"].contains(&model);
     let is_weak = looks_at_levels && !changes(op);
     let level = if is_weak { op.level } else { Level::Linearizable };
@@ -110,7 +110,7 @@ fn item(history: &History, model: &str, number: usize) -> Item {
         _ if level != Level::Linearizable => item.earliest = EVER,
         _ => {}
     }
-    // Reads may have begun so much earlier: then time alone says what is before them.
+    // Reads may have begun this much earlier. Then only time decides what is before them.
     let delta = model.strip_prefix("delta-atomic=").map_or(0, |delta| delta.parse().expect("a number"));
     let is_moved = |op: &Op| delta > 0 && op.f == "read";
     if is_moved(op) {
@@ -118,7 +118,7 @@ fn item(history: &History, model: &str, number: usize) -> Item {
         return item;
     }
     for (other, before) in history.ops.iter().enumerate() {
-        // What a drain took comes before it found nothing.
+        // The removals of a drain come before its last removal, which found nothing.
         let place =
             |op: &Op, number| (op.start, op.end, op.part_of.unwrap_or(number), op.part_of.is_none(), number);
         let is_earlier = before.process == op.process
@@ -131,7 +131,7 @@ fn item(history: &History, model: &str, number: usize) -> Item {
             Level::MonotonicReads => finds_out(before),
             Level::Eventual => false,
         };
-        // The end of a lease comes behind what it ends.
+        // The end of a lease comes after the operation that it ends.
         let is_ended = op.f == "end" && op.value == Some(json!(other));
         if is_earlier && counts || is_ended {
             item.after.push(other);
@@ -181,14 +181,14 @@ fn may_change(op: &Op) -> bool {
     }
 }
 
-/// Whether an operation changed something, as far as its answer tells.
+/// Whether an operation changed something, as far as its answer shows.
 fn changes(op: &Op) -> bool {
     let is_empty = op.is_answered() && op.value.as_ref().is_some_and(Value::is_null);
     let takes = ["dequeue", "pop", "poll"].contains(&op.f.as_str());
     op.outcome != Outcome::Fail && may_change(op) && op.ok != Some(false) && !(takes && is_empty)
 }
 
-/// Whether whoever called has learnt something about the state.
+/// Whether the caller has learnt something about the state.
 fn finds_out(op: &Op) -> bool {
     let looks = ["read", "contains", "keys", "dequeue", "pop", "poll", "txn", "cas", "put-if-absent"];
     looks.contains(&op.f.as_str()) || op.ok.is_some() || op.result.is_some() || op.fence.is_some()
@@ -206,13 +206,13 @@ struct Search<'a> {
     history: &'a History,
     items: &'a [Item],
     count: Count,
-    /// A read may return one of the last so many values.
+    /// A read may return one of this many latest values.
     reach: usize,
 }
 
 impl Search<'_> {
-    /// Whether what is left can be ordered, once these items are done (a bit each) and the objects and versions are so; `past`: how the
-    /// objects were before, as far as a stale read or a crash may go back.
+    /// Whether the remaining items can be ordered, given the items that are done (one bit each), the objects and the versions.
+    /// `past` has the earlier states of the objects, as far back as a stale read or a crash may go.
     fn go_on(
         &self,
         done: u32,
@@ -252,7 +252,7 @@ impl Search<'_> {
         })
     }
 
-    /// What an operation may leave.
+    /// The possible states after an operation.
     fn after(&self, state: &State, past: &[State], number: usize) -> Vec<State> {
         let op = &self.history.ops[number];
         let known = || [past, from_ref(state)].concat();
@@ -260,7 +260,7 @@ impl Search<'_> {
             // The store is as it was at some moment since the last crash or flush.
             "crash" => known(),
             "read" if self.reach > 1 => {
-                // The states between two writes of the key hold the same.
+                // All states between two writes of the key have the same value for it.
                 let mut held: Vec<Value> =
                     known().iter().map(|state| held(self.history, state, &op.key)).collect();
                 held.dedup();
@@ -274,7 +274,7 @@ impl Search<'_> {
         }
     }
 
-    /// The states to which it may go back from behind an operation.
+    /// The earlier states that are still reachable after an operation.
     fn past(&self, past: &[State], state: &State, number: usize) -> Vec<State> {
         let is_buffered = self.history.ops.iter().any(|op| op.f == "crash");
         match self.history.ops[number].f.as_str() {
@@ -285,14 +285,14 @@ impl Search<'_> {
         }
     }
 
-    /// How far the system has counted after an operation; `None` if the operation says something else.
+    /// The system's version counters after an operation, or `None` if the operation reports a different version.
     fn versions(&self, versions: &State, op: usize, is_changed: bool) -> Option<State> {
         let op = &self.history.ops[op];
-        // Locks beside other data are no part of it.
+        // Locks beside other data do not count.
         if ["acquire", "release"].contains(&op.f.as_str()) && !is_about_locks(self.history) {
             return Some(versions.clone());
         }
-        // Where the answer does not tell, the state does.
+        // If the answer does not show whether something changed, the state does.
         let is_told = match op.f.as_str() {
             "cas" | "put-if-absent" => op.is_answered(),
             "add" | "remove" => op.is_answered() && op.ok.is_some(),

@@ -5,24 +5,24 @@ pub(crate) mod named;
 use named::{NAMED, operations};
 use serde_json::Value;
 
-/// When an operation ends of which nobody knows the end.
+/// The end time of an operation whose end is unknown.
 pub const NEVER: i64 = i64::MAX;
 
-/// What became of an operation.
+/// The outcome of an operation.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Outcome {
     /// It took effect once.
     Ok,
     /// It took no effect.
     Fail,
-    /// Nobody knows.
+    /// The outcome is unknown.
     Info,
 }
 
-/// What an operation was asked to see.
+/// The consistency level that an operation requested: what it must see.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Level {
-    /// Everything that was over before it.
+    /// Everything that ended before it began.
     Linearizable,
     /// What its process did before.
     Sequential,
@@ -35,7 +35,7 @@ pub enum Level {
 /// One line about an operation. What is not on the line is `None`.
 #[derive(Clone, Debug)]
 pub struct Op {
-    /// Who called.
+    /// The calling process.
     pub process: String,
     /// The function.
     pub f: String,
@@ -45,19 +45,19 @@ pub struct Op {
     pub value: Option<Value>,
     /// The result of a function that has an argument.
     pub result: Option<Value>,
-    /// Whether it did what it was to do.
+    /// Whether it succeeded.
     pub ok: Option<bool>,
-    /// What became of it.
+    /// Its outcome.
     pub outcome: Outcome,
-    /// When it began; the place of the line where there are no times.
+    /// When it began. Without times, this is the position of the line.
     pub start: i64,
-    /// When it was over.
+    /// When it ended.
     pub end: i64,
-    /// What it was asked to see.
+    /// The level that it requested.
     pub level: Level,
-    /// Where the system says that it stands.
+    /// The version that the system reported for it.
     pub version: Option<i64>,
-    /// When what it did may end by itself.
+    /// When its effect may expire.
     pub until: Option<i64>,
     /// The number that came with a lock.
     pub fence: Option<i64>,
@@ -69,23 +69,23 @@ pub struct Op {
     pub part_of: Option<usize>,
 }
 
-/// Everything under way was cut off.
+/// A crash, which cuts off all running operations.
 #[derive(Clone, Debug)]
 pub struct Crash {
-    /// When.
+    /// The time of the crash.
     pub time: i64,
-    /// Whose calls; `None`: everybody's.
+    /// The process that crashed, or `None` for all processes.
     pub process: Option<String>,
 }
 
 /// How the system counts its changes.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Versions {
-    /// It does not, or nobody says so.
+    /// It does not count them, or the history does not say so.
     None,
-    /// One after the other.
+    /// Consecutive numbers.
     All,
-    /// Upwards.
+    /// Growing numbers, with gaps allowed.
     Sparse,
 }
 
@@ -116,7 +116,7 @@ impl History {
     /// Reads the lines of a history whose header names the data type.
     ///
     /// # Panics
-    /// If it is none: this reads what is made for it.
+    /// If the text is not such a history. This reader is only for input that was made for it.
     #[must_use]
     pub fn read(text: &str) -> Self {
         let lines: Vec<Value> = text.lines().map(|line| serde_json::from_str(line).expect("JSON")).collect();
@@ -165,7 +165,7 @@ impl Op {
     fn read(place: i64, line: &Value) -> Self {
         let text = |name: &str| line.get(name).map(Value::to_string);
         let number = |name: &str| line.get(name).and_then(Value::as_i64);
-        // Whether it wrote is what it would have answered.
+        // Its missing answer would say whether it wrote.
         let is_open = line["f"] == "put-if-absent" && line.get("ok").is_none();
         let outcome = match line["outcome"].as_str() {
             Some("fail") => Outcome::Fail,
@@ -200,7 +200,7 @@ impl Op {
         }
     }
 
-    /// Something that the system does at one moment, and nobody asked for.
+    /// An action of the system at one moment, which no client requested.
     #[must_use]
     pub fn of_system(f: &str, time: i64) -> Self {
         let line =
@@ -208,7 +208,7 @@ impl Op {
         Self::read(0, &line)
     }
 
-    /// Whether what it answered is known.
+    /// Whether its answer is known.
     #[must_use]
     pub fn is_answered(&self) -> bool {
         self.outcome == Outcome::Ok

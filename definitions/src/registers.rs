@@ -1,6 +1,6 @@
 //! The models that are about registers, and ask for more than one order.
 //!
-//! Sets of operations are numbers, a bit for each. A relation says for each operation the set of those before it.
+//! A set of operations is a number with one bit for each. A relation gives, for each operation, the set of operations before it.
 
 mod clock;
 mod locks;
@@ -18,13 +18,13 @@ struct Access {
     key: String,
     read: Option<Value>,
     write: Option<Value>,
-    /// When it began and was over, and its line.
+    /// Its start, its end, and its line.
     place: (i64, i64, usize),
     /// The operations of its process before it.
     before: Set,
 }
 
-/// What happened: the operations of unknown outcome that did, and the others.
+/// The operations that happened, including the chosen ones of unknown outcome.
 struct Run {
     accesses: Vec<Access>,
     initial: Vec<Value>,
@@ -76,7 +76,7 @@ pub fn explains(history: &History, model: &str) -> Option<bool> {
     }))
 }
 
-/// A value that may end by itself is taken away by somebody who finds it.
+/// A value that may expire is removed by an extra operation that finds it.
 fn with_ends(history: &History) -> History {
     let mut whole = history.clone();
     for (number, op) in history.ops.iter().enumerate().filter(|(_, op)| op.until.is_some()) {
@@ -91,7 +91,7 @@ fn with_ends(history: &History) -> History {
     whole
 }
 
-/// What an operation has read and written; neither, if these models set it aside.
+/// What an operation has read and written. Both are `None` if these models ignore it.
 fn access(op: &Op) -> (Option<Value>, Option<Value>) {
     let value = || op.value.clone();
     match op.f.as_str() {
@@ -148,7 +148,7 @@ impl Run {
         self.accesses.iter().map(|access| access.before).collect()
     }
 
-    /// Whether some order of these operations extends the relation and is legal; `from`: each read is from that write.
+    /// Whether some order of these operations extends the relation and is legal. `from` gives the source of each read.
     fn view(&self, ops: Set, before: &[Set], from: Option<&[Option<usize>]>) -> bool {
         self.go_on((ops, before, from), 0, &vec![None; self.accesses.len()], &mut HashSet::new())
     }
@@ -220,7 +220,7 @@ impl Run {
         self.view(self.set(own), &self.program_order(), None)
     }
 
-    /// Whether some choice of the write that each read is from, or the initial value, is right.
+    /// Whether `right` accepts some choice of a source (a write, or the initial value) for each read.
     fn sources(&self, right: &dyn Fn(&Self, &[Option<usize>]) -> bool) -> bool {
         let candidates = self.all().map(|op| {
             let access = &self.accesses[op];
@@ -240,7 +240,7 @@ impl Run {
         })
     }
 
-    /// Program order and reads-from, closed; `None` if that goes in a circle.
+    /// The transitive closure of program order and reads-from, or `None` if it has a cycle.
     fn causal_order(&self, from: &[Option<usize>]) -> Option<Vec<Set>> {
         let mut before = self.program_order();
         for (op, from) in from.iter().enumerate() {
@@ -254,7 +254,7 @@ impl Run {
         let Some(before) = self.causal_order(from) else { return false };
         self.processes().iter().all(|process| {
             let own = self.set(|access| access.write.is_some() || access.process == *process);
-            // Whose cas it is, it must succeed; from which write, only its own process says.
+            // Every cas must succeed, but its source is fixed only in the view of its own process.
             self.view(own, &before, Some(from))
         })
     }
@@ -325,13 +325,13 @@ impl Run {
                 }
                 if is(op, true) {
                     sees[op] |= from[op].map_or(0, |from| 1 << from);
-                    // What a write follows is seen with it.
+                    // A read that sees a write also sees the writes that this one follows.
                     sees[op] |= self
                         .all()
                         .filter(|&write| sees[op] >> write & 1 == 1)
                         .fold(0, |set, write| set | before[write]);
                 }
-                // A cas comes behind what it has read.
+                // A cas comes after the write that it read.
                 if is(op, true) && is(op, false) {
                     before[op] |= from[op].map_or(0, |from| 1 << from);
                     if wfr {
@@ -356,7 +356,7 @@ fn distinct(names: impl Iterator<Item = String>) -> Vec<String> {
     names
 }
 
-/// What is before what is before an operation, is before it.
+/// The transitive closure of a relation.
 fn closed(before: &[Set]) -> Vec<Set> {
     let mut closed = before.to_vec();
     for middle in 0..closed.len() {
@@ -380,7 +380,7 @@ fn permutations(items: &[usize]) -> Vec<Vec<usize>> {
     items.iter().flat_map(first).collect()
 }
 
-/// All ways to choose one of so many each time.
+/// All ways to choose one index below each of the `counts`.
 fn choices(counts: &[usize]) -> impl Iterator<Item = Vec<usize>> + use<'_> {
     let all: usize = counts.iter().product();
     (0..all).map(|mut number| {

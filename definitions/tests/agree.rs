@@ -1,4 +1,4 @@
-//! The program against the definitions, on histories in which everything meets.
+//! Compares the program with the definitions, on histories that combine all features.
 
 use rayon::prelude::*;
 use std::collections::BTreeMap;
@@ -90,7 +90,7 @@ fn checked(text: &str, model: &str) -> String {
     }
 }
 
-/// Compares the verdicts on many histories, and tells of each kind of difference with the shortest history that shows it.
+/// Compares the verdicts on many histories, and reports each kind of difference with the shortest history that shows it.
 fn compare(models: &[&str], cases: u64, make: &(dyn Fn(u64) -> Vec<(String, String)> + Sync)) {
     let differences = Differences::default();
     let verdicts = Mutex::new(BTreeMap::<String, usize>::new());
@@ -145,7 +145,7 @@ fn levels_say_what_the_definitions_say() {
     });
 }
 
-/// What `check` and the definitions say by the model that a difference names, if they still differ.
+/// The verdicts of `check` and the definitions for the model that a difference names, if they still differ.
 fn difference(text: &str, what: &str) -> String {
     let model = what.split([' ', ':']).nth(1).unwrap_or_default();
     let said = checked(text, model);
@@ -171,7 +171,7 @@ fn shrunk(text: &str, differs: &dyn Fn(&str) -> bool) -> String {
     lines.join("\n")
 }
 
-/// Histories of which the program has said something else than the definitions; parted by blank lines.
+/// Histories on which the program once disagreed with the definitions, separated by blank lines.
 const CASES: &str = include_str!("cases.jsonl");
 
 #[test]
@@ -188,7 +188,7 @@ fn what_was_wrong_once_is_right() {
     }
 }
 
-/// What else the program says of a history, where that contradicts the verdict of `check`.
+/// The other outputs of the program for a history that contradict the verdict of `check`.
 fn other_doors(text: &str) -> Vec<String> {
     let read = read_bytes(text.as_bytes(), "case", &ReadOptions::new()).expect("it is JSON");
     let Ok(history) = &read[0].history else { return Vec::new() };

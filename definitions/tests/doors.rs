@@ -1,4 +1,5 @@
-//! What else judges a history: `monitor`, built-in data types as definitions, and typed calls in Rust. Each must say what `check` says.
+//! Other ways to check a history: `monitor`, built-in data types as definitions, and typed calls in Rust. Each must agree with
+//! `check`.
 
 use rayon::prelude::*;
 use serde_json::{Value, json};
@@ -27,7 +28,7 @@ fn run(args: &[&str], input: &str) -> (i32, String) {
     (code, String::from_utf8([output, errors].concat()).expect("it prints text"))
 }
 
-/// Models of transactions that share what they find out about a history, each asked again and again on all cores.
+/// Models of transactions share their findings about a history. Each is checked again and again on all cores.
 #[test]
 fn models_side_by_side_say_the_same_each_time() {
     let history = r#"{"tribunal":1,"versions":true}
@@ -87,7 +88,7 @@ fn events(text: &str) -> Vec<String> {
         answer["type"] = line.get("outcome").cloned().unwrap_or(json!("ok"));
         events.push(((start, 1, place), call));
         if let Some(end) = end {
-            // One that took no time ends behind its start.
+            // An operation that took no time still ends after its start.
             events.push(((end, if end == start { 1 } else { 0 }, place), answer));
         }
     }
@@ -105,7 +106,7 @@ fn monitor_says_what_check_says_at_every_event() {
                 let text = events[..until].join("\n") + "\n";
                 let (whole, _) = run(&["check", "-q", "-m", model, "-"], &text);
                 let (followed, said) = run(&["monitor", "-m", model, "-"], &text);
-                // What only the whole history tells is refused; and what is violated stays so, whatever comes then.
+                // Input that needs the whole history is refused. A violated history stays violated, whatever comes later.
                 if whole == 2
                     || followed == 2 && said.contains("checked as it comes") && !NAMED.contains(&spec)
                 {
@@ -150,7 +151,7 @@ fn a_built_in_type_printed_as_a_definition_says_the_same() {
         }
         let (built_in, _) = run(&["check", "-q", "-"], text);
         let (defined, said) = run(&["check", "--spec", file, "-"], text);
-        // Whether a result could have been wrong is not known of an own type.
+        // For a user-defined type, it is not known whether a result could have been wrong.
         if defined % 4 != built_in % 4 {
             let said: String = said.chars().take(100).filter(|letter| !letter.is_numeric()).collect();
             differences.add(format!("{spec} as a definition: {defined}, not {built_in}: {said}"), text);
@@ -181,7 +182,7 @@ fn the_verifier_confirms_exactly_the_violations_of_calls_by_name() {
                 continue;
             };
             for name in ["linearizable", "strict", "strict-linearizable", "durable-linearizable"] {
-                // What is too long for the definition is held to the engine.
+                // A history that is too long for the definition is compared with the engine.
                 let holds = match is_long {
                     true => Some(run(&["check", "-q", "-m", name, "-"], &text).0)
                         .filter(|&code| code != 2)
@@ -240,7 +241,7 @@ fn generated_calls_by_name_are_what_they_claim() {
                     let text: String =
                         lines.map(|line| line.replace("\"arrive\"", "\"await\"") + "\n").collect();
                     planted += u64::from(!plant.is_empty());
-                    // The definitions of these know only texts as keys, and only a few tags.
+                    // The definitions of these types know only texts as keys, and only a few tags.
                     let holds = match ["tagged-register", "map", "ordered-map", "hash", "ordered-set"]
                         .contains(spec)
                     {
@@ -266,7 +267,7 @@ fn typed_calls_get_the_same_verdicts() {
     let differences = Differences::default();
     let judged = Mutex::new(0);
     each(1, &|spec, text| {
-        // A typed store holds nothing at first, each of its reads has a result, and nothing ends by itself.
+        // A typed store starts empty, each of its reads has a result, and nothing expires.
         let is_read =
             |line: &str| line.contains("\"read\"") && !line.contains("\"value\"") && !line.contains("info");
         let has = |words: &[&str]| words.iter().any(|word| text.contains(word));

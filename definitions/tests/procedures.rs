@@ -1,4 +1,4 @@
-//! No answer depends on one procedure: without any of them a verdict stays as it is, or becomes unknown.
+//! No verdict depends on one procedure: if any procedure is turned off, the verdict stays the same or becomes unknown.
 
 use rayon::prelude::*;
 use serde_json::{Value, json};
@@ -18,7 +18,7 @@ use tribunal_definitions::satisfies;
 const MODELS: &[&str] = &["linearizable", "sequential", "causal", "processor", "weak", "client-centric"];
 const LEVELS: &[&str] = &["strong-serializable", "serializable", "snapshot-isolation", "read-atomic"];
 
-/// Histories long enough for every procedure: what `generate` is asked for, and the model that they satisfy.
+/// Histories long enough for every procedure: the arguments of `generate`, and the model that they satisfy.
 const LONG: &[(&str, &str)] = &[
     ("-n 200 -p 3", "linearizable"),
     ("-n 200 -p 3 --values 4", "linearizable"),
@@ -51,7 +51,7 @@ const LONG: &[(&str, &str)] = &[
     ("-n 60 -p 4 -k 3 --untimed -m fifo --values 10", "fifo"),
 ];
 
-/// The verdict, and what was asked for it.
+/// The verdict, and the procedures that were used for it.
 fn judged(text: &str, model: &str, without: &[&str]) -> (String, BTreeSet<&'static str>) {
     let read = read_bytes(text.as_bytes(), "case", &ReadOptions::new()).expect("it is JSON");
     let Ok(recorded) = &read[0].history else { return ("refused".into(), BTreeSet::new()) };
@@ -71,7 +71,7 @@ fn judged(text: &str, model: &str, without: &[&str]) -> (String, BTreeSet<&'stat
     (verdict.into(), procedures.asked().iter().map(|asked| asked.name).collect())
 }
 
-/// The same, by a clock that ticks so rarely that operations touch.
+/// The same history, recorded by a clock that ticks so rarely that operations touch.
 fn coarse(text: &str) -> String {
     let line = |line: &str| {
         let mut line: Value = serde_json::from_str(line).expect("it is JSON");

@@ -1,4 +1,4 @@
-//! Histories of the data types whose calls go by name.
+//! Histories of the data types with named calls.
 
 use super::{Features, Random, times};
 use crate::named::{beginning, looks, outcomes};
@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 
 const MAP: &str = "get get contains set:v set:v get-and-set:v set-if-absent:v get-or-set:v replace:v cas:[ov delete get-and-delete delete-if:v append:k increment:n decrement:n";
 
-/// The calls of a type, each with a letter for each argument; `[` says that these stand in a list.
+/// The calls of a type, each with a letter for each argument. `[` means that the arguments are in a list.
 fn calls(spec: &str) -> String {
     match spec {
         "versioned-register" => "read read read write:v write-if:[ve write-if:[ve write-if:[ve update-if:[ve create:v delete delete-if:e",
@@ -76,7 +76,7 @@ pub(super) fn history(random: &mut Random, spec: &str, features: Features, more:
         random.chance(20),
         ["deque", "work-queue", "message-group"].contains(&spec) && random.chance(70),
     );
-    // A few calls meet each other more often than all.
+    // Calls interact more often if only a few kinds are used.
     let all: Vec<&str> = all.split(' ').collect();
     let calls: Vec<&str> = (0..4 + random.below(8)).map(|_| random.one(&all)).collect();
     let mut states: BTreeMap<String, Vec<Value>> = BTreeMap::new();

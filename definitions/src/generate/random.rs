@@ -1,4 +1,4 @@
-//! Chance that is the same in every run.
+//! Random numbers that are the same in every run.
 
 /// A generator of numbers that is the same on every machine (Steele, Lea & Flood, "Fast splittable pseudorandom number generators",
 /// 2014).
@@ -14,12 +14,12 @@ impl Random {
         word ^ word >> 31
     }
 
-    /// A number below another one.
+    /// A number below `bound`.
     pub fn below(&mut self, bound: i64) -> i64 {
         (self.next() % bound as u64) as i64
     }
 
-    /// True in so many of a hundred cases.
+    /// True with this probability, in percent.
     pub fn chance(&mut self, percent: i64) -> bool {
         self.below(100) < percent
     }

@@ -4,7 +4,7 @@ use super::{Features, Random};
 use serde_json::{Map, Value, json};
 use std::collections::BTreeMap;
 
-/// Puts times on the clock that the history has, and crashes among the operations.
+/// Converts the times to the history's clock, and adds crashes among the operations.
 pub(super) fn finish(
     random: &mut Random,
     features: Features,
@@ -51,8 +51,8 @@ pub(super) fn finish(
     lines.map(|line| line.to_string() + "\n").collect()
 }
 
-/// The same history with a moment for each call and each answer: what touched is one after the other in one process, and at one time between
-/// two.
+/// The same history with a moment for each call and each answer. Events that had the same time become consecutive within one
+/// process, and stay simultaneous between two processes.
 #[must_use]
 pub fn one_by_one(text: &str) -> String {
     let mut lines: Vec<Value> = text.lines().filter_map(|line| serde_json::from_str(line).ok()).collect();

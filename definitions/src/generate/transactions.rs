@@ -23,7 +23,7 @@ pub fn transactions(random: &mut Random) -> String {
         let (mut steps, mut is_written) = (Vec::new(), Vec::new());
         for _ in 0..1 + random.below(3) {
             let key = random.one(&["x", "y"]);
-            // Mostly it reads what is there.
+            // A read usually returns the current value.
             let lies = !random.chance(honest);
             let read = |random: &mut Random, held: &Value| {
                 if lies { random.one(&[json!(null), json!(1), json!(2)]) } else { held.clone() }

@@ -3,7 +3,7 @@
 use super::{Outcomes, list, take};
 use serde_json::{Value, json};
 
-/// It holds pairs of a process and a mode. No two processes may hold it unless one is a plain reader and the other no writer.
+/// It holds pairs of a process and a mode. Two processes may hold it only if one is a plain reader and the other is not a writer.
 pub(super) fn rw_lock(held: &Value, f: &str, argument: &Value, process: &str) -> Outcomes {
     let mut holds = list(held);
     let (gives, takes) = match (f, argument.as_str()) {

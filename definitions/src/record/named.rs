@@ -1,9 +1,9 @@
-//! The lines of data types whose calls go by name.
+//! The lines of data types with named calls.
 
 use super::Op;
 use serde_json::{Value, json};
 
-/// These data types.
+/// The names of these data types.
 pub const NAMED: &[&str] = &[
     "versioned-register",
     "tagged-register",

@@ -1,9 +1,9 @@
-//! The models of registers that look at the clock, and ask for no order of everything.
+//! The models of registers that use real time, but need no total order.
 
 use super::{Run, Set, access};
 use crate::record::{History, Op};
 
-/// Whether regular and safe apply: nobody else writes a key, what is written does not depend on what is there, and nothing ends by itself.
+/// Whether regular and safe apply: each key has one writer, writes do not depend on the current value, and nothing expires.
 pub(super) fn is_one_writers(history: &History) -> bool {
     let writes = || history.ops.iter().filter(|op| access(op).1.is_some());
     if history.ops.iter().any(|op| op.until.is_some()) {
@@ -14,7 +14,7 @@ pub(super) fn is_one_writers(history: &History) -> bool {
 }
 
 impl Run {
-    /// Whether an operation was over when another one began.
+    /// Whether an operation ended before another one began.
     fn is_over(&self, a: usize, b: usize) -> bool {
         let (before, after) = (&self.accesses[a], &self.accesses[b]);
         before.place.1 < after.place.0 || after.before >> a & 1 == 1
@@ -48,8 +48,8 @@ impl Run {
         })
     }
 
-    /// Each read shows something that was written, or what was there at first; and the last reads of all processes agree, where they began
-    /// after all writes to the key had ended.
+    /// Each read returns a written value or the initial one. The last reads of all processes agree, if they began after all
+    /// writes to the key had ended.
     pub(super) fn eventual(&self, history: &History) -> bool {
         self.sources(&|_, _| true) && self.keys().iter().all(|key| self.is_settled(history, key))
     }
@@ -62,7 +62,7 @@ impl Run {
             let last = own
                 .filter(|&op| self.accesses[op].read.is_some())
                 .max_by_key(|&op| self.accesses[op].place)?;
-            // One whose result was not recorded may have shown anything.
+            // A read whose result was not recorded may have returned anything.
             let hides = |op: &Op| {
                 of(&op.key, &op.process) && op.f == "read" && op.is_answered() && op.value.is_none()
             };

@@ -1,9 +1,9 @@
-//! The models in which locks and barriers say what is seen: weak, release and entry.
+//! The models in which locks and barriers determine what is visible: weak, release and entry.
 
 use super::{Run, Set, closed, permutations};
 use crate::record::{History, Outcome};
 
-/// Something that happened: an access, or what synchronises.
+/// An operation that happened: an access, or a synchronisation.
 struct Thing<'a> {
     process: &'a str,
     place: (i64, i64, usize),
@@ -13,13 +13,13 @@ struct Thing<'a> {
     shared: bool,
 }
 
-/// One order of all that synchronises.
+/// One order of all synchronisations.
 struct Order<'a> {
     things: &'a [Thing<'a>],
     syncs: &'a [usize],
 }
 
-/// Whether some order of what synchronises explains what was read.
+/// Whether some order of the synchronisations explains the reads.
 pub(super) fn explain(history: &History, run: &Run, model: &str) -> bool {
     let synchronises = |&op: &usize| ["acquire", "release", "sync"].contains(&history.ops[op].f.as_str());
     let syncs: Vec<usize> = (0..history.ops.len()).filter(synchronises).collect();
@@ -70,7 +70,7 @@ impl Order<'_> {
         place(a).zip(place(b)).is_some_and(|(a, b)| a < b)
     }
 
-    /// Whether it keeps the order of each process and of real time, and nobody takes a lock that he or somebody else holds.
+    /// Whether it respects the order of each process and real time, and no process takes a lock that is already held.
     fn is_possible(&self) -> bool {
         let must = |a: usize, b: usize| self.program(a, b) || self.things[a].place.1 < self.things[b].place.0;
         let mut holds: Vec<usize> = Vec::new();
@@ -79,7 +79,7 @@ impl Order<'_> {
             let is_own = |&hold: &usize| {
                 self.things[hold].key == this.key && self.things[hold].process == this.process
             };
-            // Shared holds may be there together.
+            // Shared holds may overlap.
             let beside = |hold: &usize| {
                 self.things[*hold].key != this.key
                     || !is_own(hold) && self.things[*hold].shared && this.shared
@@ -94,7 +94,7 @@ impl Order<'_> {
         })
     }
 
-    /// For each thing what happens before it.
+    /// For each operation, the set of operations that happen before it.
     fn happens_before(&self, history: &History, model: &str) -> Vec<Set> {
         let directly = |a: usize, b: usize| match model {
             "weak" => (!self.is(a, "") || !self.is(b, "")) && self.program(a, b) || self.has(a, b),
@@ -114,7 +114,7 @@ impl Order<'_> {
         closed(&(0..self.things.len()).map(before).collect::<Vec<_>>())
     }
 
-    /// Whether the lock that guards a key was released behind one access, and acquired before the other one.
+    /// Whether the lock that guards a key was released after one access, and acquired before the other one.
     fn is_handed_on(&self, history: &History, a: usize, b: usize) -> bool {
         let key = self.things[a].key;
         let named = history.guards.iter().find(|(of, _)| of == key).map(|(_, lock)| lock.clone());
