@@ -10,7 +10,7 @@ use tribunal_checker::history::Datum;
 pub struct About {
     /// The name of each call, and what it does and answers.
     pub calls: Vec<(String, String)>,
-    /// Of each example: what it shows, whether it is linearizable, and its lines.
+    /// For each example: what it shows, whether it is linearizable, and its lines.
     pub examples: Vec<(String, bool, String)>,
 }
 
@@ -18,7 +18,7 @@ impl Script {
     /// Its calls and examples. A definition need not have either.
     ///
     /// # Errors
-    /// If one of the two functions fails, or gives something of another form.
+    /// If one of the two functions fails, or returns a value of the wrong form.
     ///
     /// # Examples
     /// ```

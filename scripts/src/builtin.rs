@@ -1,11 +1,11 @@
-//! The built-in data types as definitions, to begin one's own from.
+//! The built-in data types as definitions, as a starting point for your own.
 
 use std::fmt::Write;
 use std::sync::LazyLock;
 use tribunal_checker::spec::SpecKind;
 use tribunal_checker::spec::named::{Definition, Parameter};
 
-/// Types whose calls go by name. Their files have the steps; calls and examples are those of the built-in type.
+/// Types with named calls. Their files have the steps. The calls and examples come from the built-in type.
 static NAMED: LazyLock<[(SpecKind, String); 5]> = LazyLock::new(|| {
     [
         (SpecKind::VersionedRegister, include_str!("builtin/versioned-register.rhai")),
@@ -17,8 +17,8 @@ static NAMED: LazyLock<[(SpecKind, String); 5]> = LazyLock::new(|| {
     .map(|(kind, steps)| (kind, steps.to_owned() + &kind.definition().map(declaration).unwrap_or_default()))
 });
 
-/// The definition of a built-in data type; `None` for those that are about several objects at once. That of a mutex knows
-/// no shared mode.
+/// The definition of a built-in data type, or `None` for types that work on several objects at once. The definition of a mutex
+/// has no shared mode.
 #[must_use]
 pub fn source(kind: SpecKind) -> Option<&'static str> {
     Some(match kind {

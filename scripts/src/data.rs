@@ -3,10 +3,10 @@
 use rhai::{Array, Dynamic, FLOAT, INT, ImmutableString, Map};
 use tribunal_checker::history::Datum;
 
-/// Deeper values than this are none that a state should have.
+/// The maximum nesting depth of a state.
 const DEEPEST: usize = 64;
 
-/// The result of a call that nobody knows.
+/// The unknown result of a call.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Unknown;
 
@@ -14,7 +14,7 @@ pub(crate) struct Unknown;
 #[derive(Clone, Debug)]
 pub(crate) struct AnyOf(pub(crate) Array);
 
-/// A value as scripts see it. Integers of more than 64 bits are texts there.
+/// A value as scripts see it. Integers of more than 64 bits become texts.
 pub(crate) fn dynamic(datum: &Datum) -> Dynamic {
     match datum {
         Datum::Null => Dynamic::UNIT,
@@ -32,7 +32,7 @@ pub(crate) fn dynamic(datum: &Datum) -> Dynamic {
 /// A value that a script made.
 ///
 /// # Errors
-/// If it is none that can be remembered: a function, an iterator, a number that is no number, or one nested too deeply.
+/// If the value cannot be stored: a function, an iterator, a float that is not a number, or a value nested too deeply.
 pub(crate) fn datum(value: Dynamic) -> Result<Datum, String> {
     shallow(value, DEEPEST)
 }

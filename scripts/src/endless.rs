@@ -1,7 +1,7 @@
-//! Which loop of a definition has no end: the language stops it, and does not say where.
+//! Finds the endless loop in a definition. The language stops such a loop, but does not say where it is.
 //!
-//! The call is made once more, with a mark behind the brace that opens each loop's body. Of the loops around the last mark that was
-//! passed the one that has turned most often since it began is the one without an end; those in it end, and begin anew.
+//! The call runs once more, with a mark after the opening brace of each loop's body. Among the loops around the last mark that
+//! was passed, the endless one has the most iterations since it began. The loops inside it end and begin again.
 
 use crate::engine::engine;
 use rhai::{Dynamic, INT, Position, Scope};
@@ -14,11 +14,11 @@ const MARK: &str = "passed__";
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 struct Loop {
     line: usize,
-    /// The loop in whose body it stands.
+    /// The enclosing loop.
     within: Option<usize>,
 }
 
-/// How often a loop has turned: in all, since it began, and how often the one around it had then.
+/// The iterations of a loop: in total, since it began, and those of the enclosing loop at that time.
 #[derive(Clone, Copy, Default, Debug)]
 struct Turns {
     all: u64,
@@ -36,7 +36,7 @@ thread_local! {
     static PASSED: RefCell<Passed> = RefCell::default();
 }
 
-/// Where the loop begins that keeps a call from coming to an end.
+/// The start of the loop that keeps a call from ending.
 pub(crate) fn place(source: &str, function: &str, arguments: Vec<Dynamic>) -> Option<Position> {
     let (marked, loops) = marked(source);
     PASSED.set(Passed { turns: vec![Turns::default(); loops.len()], last: None });
@@ -63,7 +63,7 @@ pub(crate) fn place(source: &str, function: &str, arguments: Vec<Dynamic>) -> Op
 /// A definition with a mark in each loop, and its loops. Lines stay where they are.
 fn marked(source: &str) -> (String, Vec<Loop>) {
     let (mut text, mut loops): (String, Vec<Loop>) = (String::new(), Vec::new());
-    // For each open brace the loop whose body it opens; and a loop whose body is still to come.
+    // For each open brace, the loop whose body it opens. Also a loop whose body is still to come.
     let (mut open, mut next): (Vec<Option<usize>>, Option<usize>) = (Vec::new(), None);
     let (mut rest, mut line) = (source, 1);
     while let Some(first) = rest.chars().next() {
@@ -94,7 +94,7 @@ fn marked(source: &str) -> (String, Vec<Loop>) {
     (text, loops)
 }
 
-/// How long the token is that comes next: a word, a text, a remark, or a character.
+/// The length of the next token: a word, a text, a comment, or a character.
 fn token(rest: &str, first: char) -> usize {
     let until =
         |end: &str, from: usize| rest[from..].find(end).map_or(rest.len(), |at| from + at + end.len());

@@ -1,17 +1,17 @@
-//! The language as definitions have it: it computes, and does nothing else.
+//! The script engine for definitions. It can only compute.
 
 use crate::data::AnyOf;
 use crate::unknown;
 use rhai::packages::{Package, StandardPackage};
 use rhai::{Array, Engine};
 
-/// What one step may spend. The language measures a value anew whenever it has changed, and that recurses: so the sizes bound the time
-/// of a step, and the stack, too.
+/// The limits of one step. The language measures a value again, recursively, whenever it changes. So the size limits also bound
+/// the time of a step, and the stack.
 const OPERATIONS: u64 = 50_000;
 const ELEMENTS: usize = 4_000;
 const BYTES: usize = 1 << 20;
 
-/// Makes the language.
+/// Creates the script engine.
 pub(crate) fn engine() -> Engine {
     let mut engine = Engine::new_raw();
     StandardPackage::new().register_into_engine(&mut engine);
@@ -21,7 +21,7 @@ pub(crate) fn engine() -> Engine {
     engine.set_max_string_size(BYTES);
     engine.set_max_call_levels(32);
     engine.set_max_expr_depths(64, 64);
-    // A step that prints is no function of its arguments, and would be printed once for many calls.
+    // A step that prints is not a pure function, and would print only once for many calls.
     engine.disable_symbol("print").disable_symbol("debug").disable_symbol("eval").disable_symbol("import");
 
     engine.register_type_with_name::<AnyOf>("any_of").register_fn("any_of", |states: Array| AnyOf(states));

@@ -10,7 +10,7 @@ use std::sync::{Arc, OnceLock};
 use tribunal_checker::history::{CallTimes, CustomCall, CustomFault, CustomType, Datum, NEVER};
 use tribunal_checker::spec::named::Call;
 
-/// The definition, and what went wrong with it first.
+/// The definition, and its first error.
 pub(crate) struct Instance {
     program: Arc<Program>,
     fault: OnceLock<CustomFault>,
@@ -22,7 +22,7 @@ impl fmt::Debug for Instance {
     }
 }
 
-/// What a function may ask for.
+/// The arguments that a function may ask for.
 #[derive(Clone, Copy, Default)]
 struct Asked<'a> {
     given: Option<&'a Datum>,
@@ -64,7 +64,7 @@ impl Asked<'_> {
 }
 
 impl Script {
-    /// The data type, for one history: what goes wrong there concerns no other.
+    /// The data type for one history. An error there does not affect other histories.
     #[must_use]
     pub fn for_history(&self) -> Arc<dyn CustomType> {
         Arc::new(Instance::new(Arc::clone(&self.program)))
@@ -91,7 +91,7 @@ impl Instance {
         let declared = asked.call.and_then(|call| self.declared(call));
         let arguments: Vec<Dynamic> =
             arguments.iter().map(|&argument| asked.argument(argument, declared)).collect();
-        // Its statements run, too: constants are there only then.
+        // The top-level statements run too, because constants exist only then.
         let answer = engine.call_fn::<Dynamic>(&mut Scope::new(), tree, function, arguments.clone());
         answer.map(Dynamic::flatten).map_err(|error| {
             let inner = error.unwrap_inner();
@@ -102,7 +102,7 @@ impl Instance {
         })
     }
 
-    /// What an error says, and how to mend it.
+    /// The message of an error, and how to fix it.
     fn message(&self, function: &str, error: &EvalAltResult) -> String {
         let Program { engine, tree, .. } = &*self.program;
         let is_constant =
@@ -121,7 +121,7 @@ impl Instance {
                 )
             }
             other => {
-                // The position is told in front.
+                // The position is printed at the start of the message.
                 let text = other.to_string();
                 text.rsplit_once(" (line ").map_or(text.clone(), |(text, _)| text.to_owned())
             }
@@ -163,7 +163,7 @@ impl Instance {
     }
 }
 
-/// True where a state was `before`, and `after` looks like a yes or no instead of one.
+/// Whether `before` was a state, but `after` looks like a yes or no instead of a state.
 fn is_answer(before: &Datum, after: &Datum) -> bool {
     matches!(after, Datum::Bool(_)) && !matches!(before, Datum::Bool(_))
 }
@@ -255,7 +255,7 @@ impl CustomType for Instance {
     fn explain(&self, state: &Datum, call: &CustomCall, result: Option<&Datum>) -> Option<String> {
         let explain = self.program.explain.as_ref()?;
         let asked = Asked { state: Some(state), call: Some(call), result, ..Asked::default() };
-        // A verdict stands without it.
+        // The verdict does not depend on the explanation.
         let answer = self.ask("explain", explain, &asked).ok()?;
         answer.try_cast::<ImmutableString>().map(|text| text.to_string())
     }

@@ -18,10 +18,11 @@
 //! }
 //! ```
 //!
-//! `step` gives the state after a call, or nothing where the call cannot have had this result. For a result that is not known
-//! it gives every state that some result leads to. Whoever defines a type needs to know nothing of searches: each step is asked once, and remembered.
+//! `step` returns the state after a call, or nothing if the call cannot have had this result. For an unknown result it returns
+//! every state that some result leads to. The author of a type needs to know nothing about searches: each step is computed once,
+//! and cached.
 //!
-//! A definition can do nothing but compute: it has no files, no clock and no chance, and a [bound](Script) on its work and memory.
+//! A definition can only compute. It has no files, no clock and no randomness, and its work and memory are [limited](Script).
 
 mod about;
 mod builtin;

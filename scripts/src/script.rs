@@ -16,11 +16,11 @@ use tribunal_checker::spec::named::Definition;
 pub struct ScriptError {
     /// The file's name.
     pub name: String,
-    /// 1-based, or 0 for the whole.
+    /// 1-based, or 0 for the whole file.
     pub line: usize,
     /// 1-based, or 0 for the whole line.
     pub column: usize,
-    /// What is wrong, and how to mend it.
+    /// What is wrong, and how to fix it.
     pub message: String,
 }
 
@@ -37,8 +37,8 @@ pub struct ScriptError {
 /// | `calls()` | optional: a list that [declares](Self::declared) each call, with its other names, its arguments and its kind of answer |
 /// | `examples()` | optional: see [`about`](Self::about) |
 ///
-/// Arguments are given by their names: each function may leave some out, and ask for `key` and `process`, too. A step may take 50,000
-/// operations of the language, and values of 4,000 elements or a mebibyte of text.
+/// Arguments are passed by name. Each function may leave some out, and may also ask for `key` and `process`. A step may take
+/// 50,000 operations of the language, and values of 4,000 elements or a mebibyte of text.
 ///
 /// # Examples
 /// ```
@@ -65,7 +65,7 @@ impl fmt::Debug for Script {
     }
 }
 
-/// What a definition is run from.
+/// Everything that is needed to run a definition.
 pub(crate) struct Program {
     pub(crate) name: String,
     pub(crate) engine: Engine,
@@ -81,7 +81,7 @@ pub(crate) struct Program {
 }
 
 impl Program {
-    /// Whether one of the functions that see calls asks for this. `partition` sees the key as it was recorded in any case.
+    /// Whether a function that sees calls asks for this argument. `partition` always sees the key as it was recorded.
     pub(crate) fn asks(&self, argument: Argument) -> bool {
         let partition = self.partition.as_ref().filter(|_| argument != Argument::Key);
         let others = [self.reads.as_ref(), self.explain.as_ref(), partition];
@@ -101,7 +101,7 @@ pub(crate) enum Argument {
     Result,
     /// An argument that the definition declares.
     Declared(&'static str),
-    /// The `until` of a call. Rhai keeps that word for itself.
+    /// The `until` of a call. It has another name because `until` is a keyword of Rhai.
     Deadline,
     End,
 }
@@ -111,7 +111,7 @@ impl Argument {
     const RESULT: (&str, Self) = ("result", Self::Result);
     const TIMES: [(&str, Self); 2] = [("deadline", Self::Deadline), ("end", Self::End)];
 
-    /// What a call is made of.
+    /// The arguments that describe a call.
     fn of_call(declared: Option<&Definition>) -> Vec<(&'static str, Self)> {
         let value = if declared.is_some() { Self::Declared("value") } else { Self::Value };
         let mut all = vec![("process", Self::Process), ("f", Self::F), ("key", Self::Key), ("value", value)];
@@ -124,10 +124,10 @@ impl Argument {
 }
 
 impl Script {
-    /// Reads a definition; `name` is what errors call it by.
+    /// Reads a definition. Error messages refer to it by `name`.
     ///
     /// # Errors
-    /// If it is none.
+    /// If the source is not a valid definition.
     pub fn new(name: &str, source: &str) -> Result<Self, ScriptError> {
         let engine = engine();
         let tree = engine.compile(source).map_err(|error| {
@@ -180,7 +180,7 @@ impl Script {
         Ok(Self { program: Arc::new(program) })
     }
 
-    /// How its calls are read, if `calls()` gives a list that declares them. Readers need it among the types of their options.
+    /// How its calls are read, if `calls()` returns a list that declares them. Readers need it among the types in their options.
     ///
     /// `step` may then ask for each declared argument by its name, for `deadline` (the call's `until`), and for `end`.
     ///
@@ -200,7 +200,7 @@ impl Script {
     }
 }
 
-/// What a function without arguments gives; `None` if it is not there, and null if it gives no JSON value.
+/// The result of a function without arguments: `None` if the function does not exist, and null if it returns no JSON value.
 pub(crate) fn given(
     name: &str,
     engine: &Engine,
@@ -215,7 +215,7 @@ pub(crate) fn given(
     Ok(Some(datum(given).unwrap_or(Datum::Null)))
 }
 
-/// The calls that a definition declares: `calls()` gives a list that has objects.
+/// The calls that a definition declares, if `calls()` returns a list that contains objects.
 fn declared(name: &str, engine: &Engine, tree: &AST) -> Result<Option<&'static Definition>, ScriptError> {
     let is_list = |calls: &Datum| matches!(calls, Datum::List(all) if all.iter().any(|one| matches!(one, Datum::Map(_))));
     let calls = given(name, engine, tree, "calls")?.filter(is_list);
@@ -224,7 +224,7 @@ fn declared(name: &str, engine: &Engine, tree: &AST) -> Result<Option<&'static D
         .transpose()
 }
 
-/// What a function asks for; `None` if it is not there.
+/// The arguments that a function asks for, or `None` if the function does not exist.
 fn arguments(
     name: &str,
     tree: &AST,

@@ -1,8 +1,8 @@
-//! Results that nobody knows.
+//! Unknown results.
 //!
-//! A call that timed out may have answered anything, so a step must give every state that some answer leads to. We run it once for
-//! each way in which its comparisons can turn out: a comparison of the unknown result with a value is true in one run and false in
-//! the next. What a run has learnt holds to its end: a result that equals 3 equals nothing else.
+//! A call that timed out may have answered anything, so a step must return every state that some answer leads to. The step runs
+//! once for each way in which its comparisons can turn out: a comparison of the unknown result with a value is true in one run
+//! and false in the next. Within one run the answers stay consistent: a result that equals 3 equals nothing else.
 //!
 //! ```text
 //! if result == 1 { a } else if result == 2 { b } else { c }      runs: = 1 → a;  ≠ 1, = 2 → b;  ≠ 1, ≠ 2 → c
@@ -14,10 +14,10 @@ use std::cell::RefCell;
 use std::cmp::Ordering;
 use tribunal_checker::history::Datum;
 
-/// More ways than this are too many.
+/// The maximum number of ways.
 const WAYS: usize = 256;
 
-/// How the comparisons of a run turn out, and what that says of the result.
+/// How the comparisons of a run turn out, and what that implies about the result.
 #[derive(Default, Debug)]
 struct Way {
     turns: Vec<bool>,
@@ -57,7 +57,7 @@ impl Way {
         equals
     }
 
-    /// Whether the result stands so to the value.
+    /// Whether the comparison of the result with the value is true.
     fn compares(&mut self, value: Dynamic, fits: fn(Ordering) -> bool) -> bool {
         match (&self.is, datum(value)) {
             (Some(is), Ok(value)) => fits(is.cmp(&value)),
@@ -65,7 +65,7 @@ impl Way {
         }
     }
 
-    /// Makes ready for the next run; false if there is none.
+    /// Prepares the next run. Returns false if there is none.
     fn next(&mut self) -> bool {
         while self.turns.last() == Some(&false) {
             self.turns.pop();
@@ -80,7 +80,7 @@ impl Way {
     }
 }
 
-/// Does something in every way in which comparisons with an unknown result can turn out.
+/// Calls `run` once for every way in which comparisons with an unknown result can turn out.
 ///
 /// # Errors
 /// The first error, or that there are too many ways.
@@ -98,7 +98,7 @@ pub(crate) fn in_every_way<T>(mut run: impl FnMut() -> Result<T, String>) -> Res
     }
 }
 
-/// Gives the language comparisons with unknown results.
+/// Adds comparisons with unknown results to the language.
 pub(crate) fn register(engine: &mut Engine) {
     engine.register_type_with_name::<Unknown>("unknown result");
     engine.register_fn("is_known", |_: Unknown| false).register_fn("is_known", |_: Dynamic| true);

@@ -1,4 +1,4 @@
-//! Definitions judge as the built-in types that they describe, and what is wrong with one is said.
+//! Definitions give the same verdicts as the built-in types that they describe, and their errors are reported.
 
 use tribunal_checker::engine::{CheckError, Judgement, Options, check};
 use tribunal_checker::history::History;
@@ -9,7 +9,7 @@ use tribunal_corpus::{Generate, Values, Violation, generate};
 use tribunal_formats::{Format, ReadOptions, read_bytes, write};
 use tribunal_scripts::{Script, source};
 
-/// The history of some lines, its calls to be judged by a definition.
+/// Reads a history from lines, so that a definition checks its calls.
 fn defined(lines: &str, script: &Script) -> History {
     let mut options = ReadOptions::new();
     options.spec = Some(SpecKind::Custom.name().into());
@@ -138,7 +138,7 @@ fn faults_name_the_place_and_the_call() {
 fn a_value_that_is_nested_without_end_is_refused() {
     let line = "{\"process\":0,\"f\":\"go\",\"start\":1,\"end\":2}\n";
     let nests = "fn initial() { 0 }\nfn step() { let a = []; for i in 0..2000 { a = [a]; } a }";
-    // Without optimisation the language needs more than a test has.
+    // Without optimisation, the language needs more stack than a test has.
     let judged =
         std::thread::Builder::new().stack_size(16 << 20).spawn(|| judge(line, nests, Model::Linearizable));
     let told = judged.expect("a thread").join().expect("no panic").expect_err("a fault").to_string();
