@@ -1,4 +1,4 @@
-//! Quorum systems: the loads, resiliences and intersections that a person waits for.
+//! Quorum systems: the time to compute loads, resiliences and intersections, which a user waits for.
 
 use divan::{Bencher, black_box};
 use tribunal_quorum::{
@@ -19,7 +19,7 @@ fn unequal(mut system: QuorumSystem) -> QuorumSystem {
     system
 }
 
-/// Reads share replicas between their parts; writes are the dual. These hang tools that multiply the dual out.
+/// Reads share replicas between their parts, and writes are the dual. Tools that expand the dual hang on these systems.
 fn with_dual(shape: &Shape) -> QuorumSystem {
     let system = shape.system(None).expect("a shape");
     QuorumSystem::new(system.replicas().to_vec(), system.reads().clone(), system.reads().dual())

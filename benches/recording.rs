@@ -1,6 +1,6 @@
 //! What recording costs: nanoseconds for each operation (an invocation and its answer), by threads.
 //!
-//! `cargo bench --bench recording`. The clock alone costs two looks at it; the difference is the recorder's.
+//! `cargo bench --bench recording`. The baseline reads the clock twice. The difference from it is the cost of the recorder.
 
 use divan::counter::ItemsCount;
 use divan::{Bencher, black_box};
@@ -18,7 +18,7 @@ fn main() {
     divan::main();
 }
 
-/// Every thread makes its calls between two barriers; what is measured lies between them.
+/// Every thread makes its calls between two barriers. The time between the barriers is measured.
 fn run(bencher: Bencher<'_, '_>, threads: usize, recorder: impl Fn() -> Recorder<Store> + Sync) {
     bencher.counter(ItemsCount::new(CALLS * threads as u64)).with_inputs(&recorder).bench_local_values(
         |recorder| {

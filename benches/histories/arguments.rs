@@ -19,11 +19,11 @@ pub(crate) enum What {
 #[derive(Clone, Debug)]
 pub(crate) struct Arguments {
     pub(crate) what: Vec<What>,
-    /// The large sizes too.
+    /// Whether to run the large sizes too.
     pub(crate) full: bool,
-    /// Only rows whose names hold one of these; all if there are none.
+    /// Run only the rows whose names contain one of these. If it is empty, run all rows.
     only: Vec<String>,
-    /// For each check.
+    /// The time limit of each check.
     pub(crate) timeout: Duration,
     /// Threads of each check.
     pub(crate) threads: usize,
@@ -79,7 +79,7 @@ impl Arguments {
         Ok(arguments)
     }
 
-    /// The same with so many threads for each check.
+    /// The same arguments, with this many threads for each check.
     pub(crate) fn with_threads(&self, threads: usize) -> Self {
         Self { threads, ..self.clone() }
     }

@@ -1,4 +1,4 @@
-//! A case: a history in a file, judged by a process of its own.
+//! A case: a history in a file, checked by a process of its own.
 
 use super::arguments::Arguments;
 use super::{child, table};
@@ -12,28 +12,28 @@ use tribunal_checker::model::Model;
 use tribunal_corpus::{Generate, generate};
 use tribunal_formats::{Format, write};
 
-/// What a case may take besides its check, to read its history.
+/// The time that a case may take to read its history, in addition to the check.
 const READING: Duration = Duration::from_secs(120);
 
-/// A file that goes when its owner does.
+/// A file that is deleted when this value is dropped.
 pub(crate) struct Temporary(PathBuf);
 
-/// What a case has cost.
+/// The cost of a case.
 #[derive(Clone, Default, Debug)]
 pub(crate) struct Cost {
     pub(crate) operations: usize,
-    /// Of the file.
+    /// The size of the file.
     pub(crate) bytes: u64,
     pub(crate) read: Duration,
     pub(crate) check: Duration,
-    /// Of the process, at its peak; 0 where the system does not tell.
+    /// The peak memory of the process, or 0 if the system does not report it.
     pub(crate) memory: u64,
     pub(crate) verdict: String,
     pub(crate) method: String,
 }
 
 impl Cost {
-    /// The case has a verdict.
+    /// Whether the case has a verdict.
     pub(crate) fn is_known(&self) -> bool {
         self.verdict == "consistent" || self.verdict == "violated"
     }
@@ -62,25 +62,25 @@ impl Temporary {
 
 impl Drop for Temporary {
     fn drop(&mut self) {
-        // Nothing is left to do where it cannot be removed.
+        // If the file cannot be removed, there is nothing else to do.
         let _ = std::fs::remove_file(&self.0);
     }
 }
 
-/// Generates a history; the nearest seed that has a place for the violation.
+/// Generates a history, with the nearest seed that has a place for the violation.
 pub(crate) fn make(options: &Generate) -> History {
     let seeds = options.seed..options.seed + 100;
     let made = seeds.map(|seed| generate(&Generate { seed, ..options.clone() })).find_map(Result::ok);
     made.unwrap_or_else(|| panic!("{:?}", generate(options).map(|_| ()))).history
 }
 
-/// Judges a generated history in a process of its own.
+/// Checks a generated history in a process of its own.
 pub(crate) fn judge(options: &Generate, model: Model, arguments: &Arguments) -> Cost {
     let file = Temporary::native(&make(options));
     judge_file(file.path(), Some(model), arguments)
 }
 
-/// Judges the history in a file in a process of its own; without a model it is only read.
+/// Checks the history in a file in a process of its own. Without a model, the file is only read.
 pub(crate) fn judge_file(path: &Path, model: Option<Model>, arguments: &Arguments) -> Cost {
     let mut command = Command::new(std::env::current_exe().expect("the path of this program"));
     command.arg(child::FLAG).arg(path).arg(model.map_or("-", Model::name));
@@ -106,7 +106,7 @@ pub(crate) fn judge_file(path: &Path, model: Option<Model>, arguments: &Argument
     if ended { cost } else { Cost { verdict: "unknown (killed)".into(), ..cost } }
 }
 
-/// One row a size, until one is not decided.
+/// Prints one row per size, until a size is not decided.
 pub(crate) fn series(name: &str, options: &Generate, model: Model, sizes: &[usize], arguments: &Arguments) {
     if !arguments.wants(name) {
         return;

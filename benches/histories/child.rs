@@ -1,4 +1,4 @@
-//! The process of a case: reads a history, judges it, says what that has cost.
+//! The process of a case: it reads a history, checks it, and reports the cost.
 
 use super::case::Cost;
 use std::fmt::Write as _;
@@ -14,13 +14,13 @@ use tribunal_formats::{ReadOptions, read_path};
 /// The first argument of such a process.
 pub(crate) const FLAG: &str = "--case";
 
-/// A check that takes less is repeated, and the fastest counts.
+/// A check that takes less time than this is repeated, and the fastest run counts.
 const SHORT: Duration = Duration::from_millis(50);
 
-/// How often at most.
+/// The maximum number of repetitions.
 const REPEATS: usize = 5;
 
-/// Tables of a check may take so much.
+/// The memory limit for the tables of a check.
 const MEMORY: u64 = 8 << 30;
 
 /// Runs a case: FILE MODEL SECONDS THREADS.
@@ -77,7 +77,7 @@ fn say(cost: &Cost) -> String {
     text
 }
 
-/// What such a process has said.
+/// Parses the output of such a process.
 pub(crate) fn understand(text: &str) -> Cost {
     let mut cost = Cost::default();
     for (name, value) in text.lines().filter_map(|line| line.split_once(' ')) {

@@ -1,7 +1,7 @@
-//! Cliffs: what repeated values, a coarse clock, lost answers and a violation each do to the time of a verdict.
+//! Cliffs: how repeated values, a coarse clock, lost answers and a violation each affect the time of a check.
 //!
-//! One row a data type and kind of recording, one column a size: seconds of a check, or why there is no verdict. All are of ten
-//! clients that are always busy. `--only queue` keeps the rows of one data type.
+//! There is one row per data type and kind of recording, and one column per size. A cell shows the seconds of a check, or why
+//! there is no verdict. All histories have ten clients that are always busy. `--only queue` keeps the rows of one data type.
 
 use super::arguments::Arguments;
 use super::case::{Temporary, judge_file};
@@ -13,7 +13,7 @@ use tribunal_checker::spec::SpecKind;
 use tribunal_corpus::{Generate, Values, Violation, generate};
 use tribunal_formats::{Format, write};
 
-/// The data types, with what can be planted.
+/// The data types, with the violations that can be planted.
 const TYPES: [(SpecKind, &[Violation]); 10] = [
     (SpecKind::Register, &[Violation::StaleRead, Violation::ThinAir]),
     (SpecKind::Counter, &[Violation::WrongCount]),

@@ -1,6 +1,6 @@
 //! Clocks of milliseconds: most operations begin at the instant at which their client's last one ended.
 
-/// So many events happen within a tick.
+/// The number of events in one tick.
 const TICK: u64 = 8;
 
 /// A history in the native format as a coarse clock would have recorded it.

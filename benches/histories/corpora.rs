@@ -21,7 +21,7 @@ use tribunal_formats::{NilRead, ReadOptions, read_path};
 /// The variable that names the folder.
 pub(crate) const FOLDER: &str = "TRIBUNAL_CORPORA";
 
-/// How often a file is judged; the fastest counts.
+/// How often a file is checked. The fastest run counts.
 const REPEATS: usize = 5;
 
 /// A line of the list.
@@ -31,11 +31,11 @@ struct Entry {
     expected: String,
 }
 
-/// How files of a kind are judged.
+/// How files of one kind are checked.
 #[derive(Clone)]
 struct Rules {
     spec: SpecKind,
-    /// As it is given on the command line, too.
+    /// The initial value, and its form on the command line.
     initial: Option<(Datum, &'static str)>,
     nil_read: NilRead,
 }
@@ -50,7 +50,7 @@ struct Group {
     worst: Duration,
 }
 
-/// Judges every file; true if every verdict is right.
+/// Checks every file. Returns true if every verdict is right.
 pub(crate) fn run(arguments: &Arguments) -> bool {
     let Some(folder) = std::env::var_os(FOLDER).map(PathBuf::from) else {
         eprintln!("set {FOLDER} to the folder of the corpora");
@@ -106,7 +106,7 @@ fn entries(folder: &Path) -> Vec<Entry> {
 }
 
 impl Rules {
-    /// What the columns `format` and `model` say in words.
+    /// The rules that the columns `format` and `model` describe.
     fn of(format: &str, model: &str) -> Self {
         let zero = || Some((Datum::Int(0), "0"));
         let (spec, initial) = match model {
@@ -121,7 +121,7 @@ impl Rules {
         Self { spec, initial, nil_read }
     }
 
-    /// The same for the program.
+    /// The same rules as command-line flags.
     fn flags(&self) -> Vec<String> {
         let nil_read = if self.nil_read == NilRead::Any { "any" } else { "initial" };
         let mut flags = vec!["--spec", self.spec.name(), "--nil-read", nil_read];
@@ -149,7 +149,7 @@ impl Rules {
     }
 }
 
-/// The verdict in the words of the list, and how long it took to read the file and judge it.
+/// The verdict in the words of the list, and how long it took to read the file and check it.
 fn judge(path: &Path, rules: &Rules, arguments: &Arguments) -> (String, Duration) {
     let limits = Limits { timeout: Some(arguments.timeout), threads: None, ..Limits::default() };
     let options = Options { spec: Some(rules.spec), limits, ..Options::default() };

@@ -37,7 +37,7 @@ pub(crate) fn jepsen_json(history: &History, out: &mut dyn Write) {
     });
 }
 
-/// A list history as porcupine's key-value files are: `get` returns the elements behind one another.
+/// A list history in the form of porcupine's key-value files: `get` returns the concatenated elements.
 pub(crate) fn kv(history: &History, out: &mut dyn Write) {
     each(history, |(op, response)| {
         let micro = history.micro(op);
@@ -54,8 +54,8 @@ pub(crate) fn kv(history: &History, out: &mut dyn Write) {
     });
 }
 
-/// As many operations as the history has, in transactions as Jepsen's list-append test writes them: 10 clients and 10 lists at a time,
-/// which end at 32 elements.
+/// Transactions as Jepsen's list-append test writes them, with as many operations as the history has. There are 10 clients and 10
+/// lists at a time, and a list ends at 32 elements.
 pub(crate) fn list_append(history: &History, out: &mut dyn Write) {
     const CLIENTS: usize = 10;
     let mut random = 7_u64;
@@ -85,7 +85,7 @@ pub(crate) fn list_append(history: &History, out: &mut dyn Write) {
             }
             count += 1;
         }
-        // Whoever calls again has been answered.
+        // A client calls again only after it has got its answer.
         let client = below(CLIENTS as u64) as usize;
         let steps = std::mem::replace(&mut answers[client], answer.join(" "));
         for (kind, steps) in

@@ -1,7 +1,7 @@
-//! The stress ladder: histories on which checkers that search blow up, and the times that their authors' programs took.
+//! The stress ladder: histories on which search-based checkers blow up, and the times that other checkers took.
 //!
-//! The peers were measured on another day and a machine like this one may be, parsing excluded, on histories of the same
-//! shape (closed-loop clients, always busy) but not the same ones: orders of magnitude count here, not digits.
+//! The peers were measured on another day, on a machine that may be like this one, without parsing. Their histories had the same
+//! shape (closed-loop clients, always busy) but were not the same. So compare orders of magnitude, not digits.
 
 use super::arguments::Arguments;
 use super::case::judge;
@@ -10,7 +10,7 @@ use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecKind::{self, Counter, Queue, Register, Stack};
 use tribunal_corpus::{Generate, Values, Violation};
 
-/// A rung: its name, the history, what peers take.
+/// A rung: its name, the history, and the times of the peers.
 struct Rung(&'static str, Generate, &'static str);
 
 /// Runs the benchmark.

@@ -1,13 +1,13 @@
-//! The benchmarks: how fast histories are read and judged, how that grows, and what it takes in memory.
+//! The benchmarks: how fast histories are read and checked, how the time grows, and how much memory it takes.
 //!
 //! ```text
 //! cargo bench --bench histories -- [parse] [scaling] [models] [ladder] [repeated] [cliffs] [threads] [corpora]
 //!     [--full] [--only TEXT]… [--timeout SECONDS] [--threads N]
 //! ```
 //!
-//! Without names all of them run, `corpora` only if `TRIBUNAL_CORPORA` names the folder of the corpora. `--only` keeps the
-//! rows whose names hold the text. Every case runs in a process of its own, so that its peak memory is its own and a case
-//! that blows up ends as `unknown` and stops nobody. Histories are generated (the same ones every time), written to a
+//! Without names, all benchmarks run. `corpora` runs only if `TRIBUNAL_CORPORA` names the folder of the corpora. `--only` keeps
+//! the rows whose names contain the text. Every case runs in its own process, so it has its own peak memory, and a case that
+//! blows up ends as `unknown` without stopping the others. Histories are generated (the same ones every time), written to a
 //! temporary file, and read back by that process.
 
 mod arguments;

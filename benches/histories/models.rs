@@ -1,4 +1,4 @@
-//! How the verdicts on every model but the linearizable ones scale, with known reads-from.
+//! How the checks of all models except the linearizable ones scale, with known reads-from.
 
 use super::arguments::Arguments;
 use super::case::series;
@@ -16,7 +16,7 @@ pub(crate) fn run(arguments: &Arguments) {
     let sizes: &[usize] = if arguments.full { &[10_000, 100_000, 1_000_000] } else { &[10_000, 100_000] };
     let each = Guarantees::EACH.map(Model::Session);
     for &model in Model::NAMED.iter().filter(|model| !model.needs_times() || **model == Model::Eventual) {
-        // The guarantees one by one are judged on histories that satisfy all four.
+        // Each single guarantee is checked on histories that satisfy all four.
         let made = if each.contains(&model) { Model::Session(Guarantees::ALL) } else { model };
         let violations =
             [None, Some(Violation::StaleRead).filter(|_| !each.contains(&model) && model != Model::Eventual)];
@@ -37,7 +37,7 @@ pub(crate) fn run(arguments: &Arguments) {
     table::title("The same without any synchronisation");
     table::head("model, clients, history");
     for model in [Model::Weak, Model::Release, Model::Entry] {
-        // Processes agree on the order of writes in the one, and in the other not even with themselves.
+        // In the first case the processes agree on the order of writes. In the second, a process even disagrees with itself.
         for (made, violation) in [(Model::CausalConvergent, None), (Model::Fifo, Some(Violation::StaleRead))]
         {
             let kind = violation.map_or("valid", Violation::name);

@@ -9,7 +9,7 @@ use tribunal_checker::spec::SpecKind;
 use tribunal_corpus::Generate;
 use tribunal_formats::{Format, write};
 
-/// A format: its name, the file's extension, the data type, who writes it.
+/// A format: its name, the file's extension, the data type, and the function that writes it.
 type Row = (&'static str, &'static str, SpecKind, fn(&History, &mut dyn Write));
 
 const ROWS: [Row; 7] = [
@@ -32,7 +32,7 @@ pub(crate) fn run(arguments: &Arguments) {
     let sizes: &[usize] = if arguments.full { &[1_000_000, 10_000_000] } else { &[100_000, 1_000_000] };
     for (name, extension, spec, fill) in ROWS.into_iter().filter(|row| arguments.wants(row.0)) {
         for &operations in sizes {
-            // Times are columns in a figure: it is as wide as its history is long.
+            // In a figure, times are columns. So a figure is as wide as its history is long.
             let (operations, timed) =
                 if name == "hist" { (operations / 100, false) } else { (operations, true) };
             let options = Generate { operations, timed, processes: 10, keys: 10, ..Generate::new(spec) };

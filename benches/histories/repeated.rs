@@ -18,7 +18,7 @@ pub(crate) fn run(arguments: &Arguments) {
         [("writes", 0.0, 0.0), ("30 % cas", 0.3, 0.0), ("2 % of unknown outcome", 0.0, 0.02)]
     {
         for processes in [10, 20, 40] {
-            // What may take effect at any time leaves no place for a stale read.
+            // Operations that may take effect at any time leave no place for a stale read.
             for violation in
                 [None, Some(Violation::StaleRead)].into_iter().take(if info == 0.0 { 2 } else { 1 })
             {

@@ -49,7 +49,7 @@ fn types() -> Vec<(&'static str, Generate, Violation)> {
             SpecKind::Mutex | SpecKind::Semaphore => Violation::DoubleHold,
             _ => Violation::StaleRead,
         };
-        // Transactions on one key would be a register's.
+        // Transactions on one key would be just operations on a register.
         let keys = if spec == SpecKind::MultiRegister { 5 } else { 1 };
         types.push((spec.name(), Generate { keys, ..Generate::new(spec) }, violation));
     }

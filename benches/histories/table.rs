@@ -33,7 +33,7 @@ pub(crate) fn row(name: &str, cost: &Cost) {
 /// Prints how the check's time grows with the number of operations, where two sizes or more were decided.
 pub(crate) fn growth(costs: &[Cost]) {
     let known: Vec<&Cost> = costs.iter().filter(|cost| cost.is_known()).collect();
-    // Small histories tell more of caches than of growth.
+    // Small histories show the effect of caches more than the growth.
     let large: Vec<&Cost> = known.iter().copied().filter(|cost| cost.operations >= 100_000).collect();
     let points = if large.len() >= 2 { large } else { known };
     if let (Some(first), Some(last), Some(exponent)) = (points.first(), points.last(), exponent(&points)) {
@@ -54,7 +54,7 @@ fn exponent(points: &[&Cost]) -> Option<f64> {
     (spread > 0.0).then_some(together / spread)
 }
 
-/// Seconds with three digits that mean something.
+/// Seconds, with three significant digits.
 pub(crate) fn seconds(duration: Duration) -> String {
     let seconds = duration.as_secs_f64();
     match seconds {
@@ -66,12 +66,12 @@ pub(crate) fn seconds(duration: Duration) -> String {
     }
 }
 
-/// So many a second.
+/// The amount per second.
 pub(crate) fn rate(amount: f64, duration: Duration) -> String {
     if duration.is_zero() { "–".into() } else { format!("{:.2}", amount / duration.as_secs_f64()) }
 }
 
-/// Megabytes; a dash where the system did not tell.
+/// Megabytes, or a dash if the system did not report them.
 pub(crate) fn megabytes(bytes: u64) -> String {
     if bytes == 0 { "–".into() } else { format!("{}", bytes / 1_000_000) }
 }

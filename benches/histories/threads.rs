@@ -1,7 +1,7 @@
-//! What more threads gain: over keys, over windows of one key, and inside one that has none.
+//! The gain from more threads: over keys, over windows of one key, and inside a key that has no windows.
 //!
-//! Each history is judged by one thread and by several in turns, and the fastest of each counts: other programs on the
-//! machine make both slower, but seldom all the time.
+//! Each history is checked in turn with one thread and with several, and the fastest run of each counts. Other programs on the
+//! machine slow both down, but seldom all the time.
 
 use super::arguments::Arguments;
 use super::case::{Cost, Temporary, judge_file, make};
@@ -18,7 +18,7 @@ use tribunal_formats::{Format, write};
 /// How often both are tried.
 const ROUNDS: usize = 3;
 
-/// The same of whole commands, which take a moment.
+/// How often whole commands are tried. Each takes only a moment.
 const COMMANDS: usize = 30;
 
 /// Runs the benchmark.
@@ -46,7 +46,7 @@ pub(crate) fn run(arguments: &Arguments) {
     commands(several.threads, arguments);
 }
 
-/// `tribunal check`, from its start to its end, with all that it reads.
+/// Measures `tribunal check` from start to end, including the reading of its input.
 fn commands(threads: usize, arguments: &Arguments) {
     let register = Generate { operations: 1_000_000, ..Generate::new(Register) };
     let files = (1..=40).map(|seed| Generate { operations: 50_000, seed, ..register.clone() });
