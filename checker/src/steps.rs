@@ -1,19 +1,19 @@
-//! How a violated history goes, step by step, up to the operation that no order explains.
+//! The steps of a violated history, up to the operation that no order explains.
 //!
 //! # Problem
-//! A person understands a violation by what the object held: first this, then that, and then somebody found something else.
+//! A person understands a violation by what the object held: first this, then that, and then a client found something else.
 //!
 //! # Algorithm
-//! Of the smallest violated part, the operation that was answered last is the one that does not fit. All that was done to its object up to its
-//! answer, but for itself, has an order, or something else does not fit before it: then that is told. The data type says what the
-//! object held after each step of the order, and what the operation should have found.
+//! The misfit is the operation of the smallest violated part that returned last. Take all other operations on its object up to
+//! its return. Either they have an order, or an earlier operation does not fit, and then that one is reported. The data type
+//! gives the state after each step of the order, and what the misfit should have found.
 //!
 //! # Why it is correct
-//! Nothing is left out that was done to the object by then, so what is said is true of the whole history. What it could have found is told only
-//! where each answer was tried.
+//! No operation on the object up to that time is left out, so the steps are true of the whole history. The possible results are
+//! reported only if each of them was tried.
 //!
 //! # Complexity
-//! That of some checks of the object's operations.
+//! A few checks of the object's operations.
 
 mod course;
 mod named;
@@ -31,11 +31,11 @@ use crate::spec::{AnyOp, AnySpec, AnyState, Contents, Decoder, Object, SpecKind,
 use crate::verdict::Verdict;
 use possible::Answers;
 
-/// More operations on the object than these are not told.
+/// No steps are reported if the object has more operations than this.
 const MOST: usize = 100_000;
-/// Containers with more than these are told by the values of the violated part alone.
+/// For a container with more operations than this, only the values of the violated part are used.
 const LONG: usize = 2_000;
-/// Something else may fit nowhere before so many times.
+/// How often an earlier operation may turn out to be the misfit.
 const ROUNDS: usize = 4;
 /// Bytes that the states may take together.
 const ROOM: usize = 1 << 28;
@@ -45,19 +45,19 @@ const ROOM: usize = 1 << 28;
 pub struct Steps {
     /// The operations on the object that explain one another, in the order in which they took effect.
     pub order: Vec<OpId>,
-    /// An instant at which each can have done so; empty in a history without times.
+    /// For each operation, an instant at which it can have taken effect. Empty in a history without times.
     pub moments: Vec<i64>,
-    /// What does not fit.
+    /// The operation that does not fit.
     pub misfit: OpId,
-    /// It comes after so many of the others for certain.
+    /// The misfit certainly comes after this many of the others.
     pub behind: usize,
-    /// What it could have found, if that is known: all of it.
+    /// All results that the misfit could have returned, if they are known.
     pub possible: Option<Vec<String>>,
-    /// The operations that made its answer right, and wrong again, and the last that changed the object before it; in their order.
+    /// The operations that made the misfit's result right and then wrong again, and the last change before it, in order.
     pub telling: Vec<OpId>,
-    /// Its answer fits no state from this step on. If that is later than `behind`, it competes with the step before.
+    /// The misfit's result fits no state from this step on. If that is later than `behind`, it competes with the step before.
     pub unfit: usize,
-    /// Of a call that goes by name: what it may answer from there on. Empty where it must wait.
+    /// For a named call: the results that it may return from that step on. Empty if it must wait.
     pub answers: Vec<String>,
     kind: SpecKind,
     history: History,
@@ -65,7 +65,7 @@ pub struct Steps {
 }
 
 impl Steps {
-    /// What the object held after so many steps.
+    /// What the object held after this many steps.
     #[must_use]
     pub fn holds(&self, after: usize) -> Contents {
         self.states[after].contents(self.kind, &self.history)
@@ -78,8 +78,8 @@ impl Steps {
     }
 }
 
-/// The steps up to the violation that `part` shows: operations that violate the model by themselves. `None` for models that ask for more than
-/// one order, and where it is too much work.
+/// The steps up to the violation in `part`, a set of operations that violate the model by themselves. Returns `None` for models
+/// that need more than one order, and if it is too much work.
 ///
 /// # Examples
 /// ```
@@ -120,7 +120,7 @@ pub fn steps(
     for _ in 0..ROUNDS {
         let mut scene = Scene::new(history, model, spec, misfit, part)?;
         if before.replace(misfit) == Some(misfit) && model == Model::Linearizable {
-            // Its answer is wrong, but the operations beside it rest on its effect. So their answers are left open.
+            // The misfit's result is wrong, but overlapping operations depend on its effect. So their results are left open.
             let overlaps = |op: &OpId| *op != misfit && history.end(*op) >= history.start(misfit);
             scene.pending = scene.ops.iter().copied().filter(overlaps).collect();
         }
@@ -128,7 +128,7 @@ pub fn steps(
         match check(&others, model, &options).ok()?.verdict {
             Verdict::Consistent(witness) => return scene.steps(model, &options, order_of(witness)?),
             Verdict::Violated(refutation) => {
-                // The first of many: no part that a refutation names says which that is, but all beginnings do.
+                // Find the first of many violations. The part that a refutation names does not show it, but the prefixes do.
                 let others = match model {
                     Model::Sequential => earlier(&refutation).iter().map(|op| scene.other(*op)).collect(),
                     _ => scene.ops,
@@ -141,7 +141,7 @@ pub fn steps(
     None
 }
 
-/// What a refutation is about.
+/// The operations that a refutation is about.
 fn earlier(refutation: &Refutation) -> Vec<OpId> {
     match refutation {
         Refutation::Core { operations, .. } => operations.clone(),
@@ -159,7 +159,7 @@ fn order_of(witness: Witness) -> Option<Vec<OpId>> {
     }
 }
 
-/// The operation with whose answer a violated part begins to be violated.
+/// The operation whose return first makes the part violated.
 fn first_wrong(history: &History, part: &[OpId], model: Model, options: &Options) -> Option<OpId> {
     let mut answered: Vec<OpId> =
         part.iter().copied().filter(|&op| history.outcome(op) == Outcome::Ok).collect();
@@ -168,7 +168,7 @@ fn first_wrong(history: &History, part: &[OpId], model: Model, options: &Options
     }
     let end = |op: OpId| if model == Model::Strict { history.start(op) } else { history.end(op) };
     answered.sort_by_key(|&op| (end(op), op));
-    // A longer beginning of a violated one is violated.
+    // If a prefix is violated, every longer prefix is violated too.
     let (mut right, mut wrong) = (0, answered.len().checked_sub(1)?);
     while right < wrong {
         let middle = usize::midpoint(right, wrong);
@@ -181,7 +181,7 @@ fn first_wrong(history: &History, part: &[OpId], model: Model, options: &Options
             Verdict::Unknown(_) => return None,
         }
     }
-    // Of a call that waits, the second half is the one that must not have happened.
+    // For a blocking call, the second half is the one that should not have happened.
     let call = |op: OpId| (history.process(op), history.start(op), history.end(op));
     let half = answered
         .iter()
@@ -189,7 +189,7 @@ fn first_wrong(history: &History, part: &[OpId], model: Model, options: &Options
     Some(half.copied().unwrap_or(answered[wrong]))
 }
 
-/// What was done to one object up to an answer.
+/// The operations on one object up to the return of the misfit.
 struct Scene<'a> {
     whole: &'a History,
     spec: SpecKind,
@@ -197,7 +197,7 @@ struct Scene<'a> {
     misfit: OpId,
     /// Ascending, with the misfit.
     ops: Vec<OpId>,
-    /// Those that had not been answered by then.
+    /// The operations that had not returned by then.
     pending: Vec<OpId>,
 }
 
@@ -207,7 +207,7 @@ impl<'a> Scene<'a> {
         let of_object = |op: &OpId| kept(whole, spec, *op) && object_of(whole, spec, *op) == Some(object);
         let mut scene = Self { whole, spec, object, misfit, ops: Vec::new(), pending: Vec::new() };
         if model == Model::Sequential {
-            // No time says what had happened by then.
+            // Without times, we do not know what had happened by then.
             scene.ops = part.iter().copied().filter(of_object).collect();
             scene.ops.sort_unstable();
             return Some(scene);
@@ -224,7 +224,7 @@ impl<'a> Scene<'a> {
         Some(scene)
     }
 
-    /// Keeps the operations on the values of a part, where there are many: what containers hold of others does not matter.
+    /// If there are many operations, keeps only those on the values of `part`. Other values in a container do not matter.
     fn project(&mut self, part: &[OpId]) {
         let is_container = matches!(
             self.spec,
@@ -322,7 +322,7 @@ impl<'a> Scene<'a> {
 
 /// What the object holds before the first action, and after each.
 fn replay(machine: &AnySpec, actions: &[AnyOp]) -> Option<Vec<AnyState>> {
-    // Where an action may leave several states, those that are left to be tried.
+    // An action may leave several states. These are the ones still to be tried.
     let mut ways = vec![vec![machine.initial()]];
     let (mut tried, mut bytes) = (0, 0);
     while ways.len() <= actions.len() {
@@ -349,7 +349,7 @@ fn replay(machine: &AnySpec, actions: &[AnyOp]) -> Option<Vec<AnyState>> {
     ways.into_iter().map(|mut way| way.pop()).collect()
 }
 
-/// Who made an answer right that is wrong now, who made it wrong, and who changed the object last.
+/// The operations that made the wrong result right, made it wrong again, and changed the object last.
 fn telling(
     order: &[OpId],
     states: &[AnyState],

@@ -9,7 +9,7 @@ use crate::verdict::Verdict;
 
 /// Bytes of states that may be copied.
 const WORK: usize = 1 << 30;
-/// So many possible states are followed at once.
+/// This many possible states are followed at once.
 const STATES: usize = 64;
 
 /// A state of an object.
@@ -24,8 +24,9 @@ pub struct Held {
     pub contents: Vec<Contents>,
 }
 
-/// The states after the `wanted` ones of `ops`, which are the operations on one object, in ascending order. If they are not linearizable, the
-/// states end at the instant `doubt`, or at the first violation. `None` if `options` name no data type, or a limit is reached.
+/// The states after each `wanted` operation. `ops` are the operations on one object, in ascending order. If they are not
+/// linearizable, the states end at the instant `doubt`, or at the first violation. `None` if `options` name no data type, or a
+/// limit is reached.
 ///
 /// # Complexity
 /// One check of the operations, or O(log n) checks if they are violated before `doubt`.

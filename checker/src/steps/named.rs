@@ -1,8 +1,8 @@
-//! What the steps say about a call that goes by name.
+//! The steps for a call that is identified by name.
 
 use crate::spec::{AnyOp, AnySpec, AnyState};
 
-/// So many states are asked for an answer.
+/// The call is tried in this many states.
 const ASKED: usize = 64;
 
 /// Keeps of each state only the key or field that the wrong call works on, if it works on one.
@@ -16,7 +16,7 @@ pub(super) fn focus(spec: &AnySpec, wrong: &AnyOp, states: &mut [AnyState]) {
     }
 }
 
-/// What the wrong call may answer in these states, each answer once.
+/// The distinct results that the wrong call may return in these states.
 pub(super) fn answers(spec: &AnySpec, wrong: &AnyOp, states: &[AnyState]) -> Vec<String> {
     let mut answers = Vec::new();
     for state in states.iter().take(ASKED) {

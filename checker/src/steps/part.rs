@@ -1,4 +1,4 @@
-//! What a few operations say by themselves, where no single order leads up to a violation.
+//! Facts from a few operations alone, for a violation that no single order leads up to.
 
 use crate::engine::{Options, answer};
 use crate::history::{History, OpId, Value};
@@ -30,7 +30,7 @@ pub fn after_each(history: &History, spec: SpecKind, ops: &[OpId]) -> Vec<Conten
             let Ok(action) = spec.operation(&mut decoder, op) else { break };
             let mut next = Vec::new();
             machine.step(&state, &action, &mut next);
-            // An operation without an answer is taken to have had its effect.
+            // An operation without a result is assumed to have taken effect.
             let Some(after) = next.into_iter().max_by_key(|after| *after != state) else { break };
             state = after;
         }
@@ -39,8 +39,8 @@ pub fn after_each(history: &History, spec: SpecKind, ops: &[OpId]) -> Vec<Conten
     held
 }
 
-/// The `values` that `read` could have returned without a violation of the model by `part`, which is in ascending order. There are none if
-/// the part is not violated as it is.
+/// The `values` that `read` could have returned so that `part` satisfies the model. `part` is in ascending order. The result is
+/// empty if the part is not violated as it is.
 ///
 /// # Complexity
 /// One bounded check of the part for each value.

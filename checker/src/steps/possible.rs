@@ -1,19 +1,19 @@
-//! What an operation could have found in the place of what it did: every answer that makes the history right.
+//! The results that an operation could have returned instead: every result that makes the history consistent.
 //!
-//! Answers that no order can give are not tried. What is left is few values, or nothing is said.
+//! Results that no order can give are not tried. If more than a few values remain, nothing is reported.
 
 use crate::history::{Function, History, OpId, Outcome, Value};
 use crate::spec::{AnyState, Contents, SpecKind};
 use rustc_hash::FxHashSet;
 
-/// So many answers are tried.
+/// At most this many results are tried.
 const TRIED: usize = 8;
-/// Of longer histories none is.
+/// No result is tried in a history longer than this.
 const LONG: usize = 20_000;
 
 /// An operation whose answer is wrong.
 pub(super) struct Answers<'a> {
-    /// What was done to the object up to then, with the operation.
+    /// The operations on the object up to then, including the wrong one.
     pub(super) history: &'a History,
     pub(super) misfit: OpId,
     pub(super) spec: SpecKind,
@@ -22,7 +22,7 @@ pub(super) struct Answers<'a> {
 }
 
 impl Answers<'_> {
-    /// All answers; `None` if they are not known. `judge` says whether a history is right.
+    /// All possible results; `None` if they are not known. `judge` returns whether a history is consistent.
     pub(super) fn possible(&self, judge: &dyn Fn(&History) -> Option<bool>) -> Option<Vec<String>> {
         let Self { history, misfit, spec, states } = *self;
         if history.len() > LONG {
@@ -49,7 +49,7 @@ impl Answers<'_> {
         (!found.is_empty()).then_some(found)
     }
 
-    /// The values that may be found, the first of them in the order that is known.
+    /// The values that may be found. The first ones come from the known order.
     fn values(&self) -> Option<Vec<Value>> {
         let mut tried: Vec<Value> =
             self.states.iter().flat_map(|state| state.next_values(self.history)).collect();
@@ -61,8 +61,9 @@ impl Answers<'_> {
         (tried.len() <= TRIED).then_some(tried)
     }
 
-    /// What else might have been found, had operations that overlap taken effect in another order: what was put in no later than that, where
-    /// the first comes out first; what is greater, where the greatest does; else what was put in no earlier.
+    /// Other values that might have been found if overlapping operations took effect in another order. For first in, first out:
+    /// values put in no later than the found one. If the greatest comes out first: greater values. Otherwise: values put in no
+    /// earlier.
     fn rivals(&self, found: &[Value]) -> Vec<Value> {
         let Self { history, misfit, spec, .. } = *self;
         let value = |op: OpId| history.micros(op).last().map_or(Value::ABSENT, |micro| micro.value);
@@ -71,7 +72,7 @@ impl Answers<'_> {
         };
         let (takes, puts): (Vec<OpId>, Vec<OpId>) =
             history.ops().filter(|&op| op != misfit).partition(|&op| takes(history.function(op)));
-        // What these took nobody knows: anything may come out next.
+        // We do not know what these operations took, so any value may come out next.
         let is_open =
             takes.iter().any(|&op| history.outcome(op) != Outcome::Ok) && spec != SpecKind::Register;
         let taken: FxHashSet<Value> = match spec {
@@ -79,7 +80,7 @@ impl Answers<'_> {
             _ => takes.into_iter().filter(|&op| history.outcome(op) == Outcome::Ok).map(value).collect(),
         };
         let of_found = || puts.iter().copied().filter(|&op| found.contains(&value(op)));
-        // A value that was put in beside the take may have come too late to hide the others.
+        // A value that was put in during the take may have come too late to hide the others.
         let certain = || of_found().filter(|&op| history.end(op) < history.start(misfit));
         let is_rival: Box<dyn Fn(OpId) -> bool> = match spec {
             _ if is_open || !history.is_timed() => Box::new(|_| true),
@@ -113,7 +114,7 @@ impl Answers<'_> {
             .collect()
     }
 
-    /// The sums that a counter may have: some of what overlaps counts.
+    /// The sums that a counter may have. Any subset of the overlapping operations may count.
     fn sums(&self) -> Option<Vec<Value>> {
         let Self { history, misfit, states, .. } = *self;
         let amount = |op: OpId| history.micro(op).value.as_small_int();
@@ -133,7 +134,7 @@ impl Answers<'_> {
         if fits { (least..=most).map(Value::small_int).collect() } else { None }
     }
 
-    /// Whether there is one state alone that it can have found: all changes had ended by then, one after the other.
+    /// Whether the operation can have found only one state: all changes had ended by then, one after the other.
     fn is_settled(&self) -> bool {
         let Self { history, misfit, .. } = *self;
         let changes = || history.ops().filter(|&op| op != misfit && !history.changed_nothing(op));

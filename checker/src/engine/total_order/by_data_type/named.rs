@@ -1,7 +1,8 @@
-//! Data types whose calls go by name.
+//! Checks for data types whose calls are identified by name.
 //!
-//! Each of them gets a [`sweep`] over the states of its definition. Two kinds get more, because the whole history tells what one state
-//! cannot: [`versions`] tell when a write of unknown outcome may take effect, and what comes out of a [`queue`] tells how it went in.
+//! Each type gets a [`sweep`] over the states of its definition. Two kinds get more, because the whole history shows more than
+//! one state. The [`versions`] show when a write of unknown outcome may take effect. The values that leave a [`queue`] show the
+//! order in which they went in.
 
 mod call;
 mod config;
@@ -20,12 +21,13 @@ use rustc_hash::FxHashMap;
 use sweep::{MUST, Sweep, Swept, World};
 use versions::Lost;
 
-/// Configurations that a sweep may make for each operation. Where it needs more, the complete search is likely to be faster.
+/// Configurations that a sweep may make for each operation. If it needs more, the complete search is likely to be faster.
 const EFFORT: u64 = 40;
 /// Operations that lie more than this many events before a dead end are far from it.
 const FAR: u32 = 128;
 
-/// Decides one object; `None` = a search must. `after` has the operations that program order puts behind others which they touch.
+/// Checks one object; `None` if a search is needed. `after` has the operations that follow, in program order, others whose times
+/// they touch.
 pub(super) fn decide(
     decoder: &mut Decoder<'_>,
     kind: SpecKind,
@@ -68,7 +70,7 @@ pub(super) fn decide(
     answer(world.decide(sweep()))
 }
 
-/// An object as its definition has it.
+/// An object that behaves as its definition says.
 struct Defined<'a, 'h> {
     spec: &'a Named,
     calls: &'a Calls<'a, 'h>,
@@ -87,8 +89,8 @@ impl Defined<'_, '_> {
             Ok(order) => return Swept::Order(order),
             Err(rank) => rank,
         };
-        // Counts and scans tie all parts together, which makes a sweep slow. They change nothing, so what is violated without the
-        // earlier ones is violated with them.
+        // Counts and scans tie all parts together, which makes a sweep slow. They change nothing, so a history that is violated
+        // without the earlier ones is also violated with them.
         if rank > FAR && certain.iter().take(FAR as usize).any(|&item| self.part(item).is_some()) {
             let counts = |&item: &u32| {
                 call[item as usize] < rank + FAR
@@ -120,7 +122,7 @@ impl World for Defined<'_, '_> {
     }
 
     fn is_harmless(&self, item: u32) -> bool {
-        // A process that leaves a barrier uses up only what was given to itself.
+        // A process that leaves a barrier uses up only what it was given itself.
         self.has_leaves && self.calls.get(item).is_some_and(|call| call.name == "leave")
     }
 

@@ -1,8 +1,8 @@
 //! Barrier: Java's `CyclicBarrier`, Python's `threading.Barrier`, `pthread_barrier_wait`.
 //!
-//! A call that waits for others has no one moment. As in the dual data structures of Scherer and Scott it has two: it arrives, and it
-//! leaves. The state has under `ROUND` the number of the round, how many wait in it, and their indexes. Under each process
-//! that has not left it has the round in which it arrived, or a list of them.
+//! A call that waits for others does not happen at a single moment. As in the dual data structures of Scherer and Scott, it has
+//! two: it arrives, and it leaves. Under `ROUND`, the state has the number of the round, how many wait in it, and their indexes.
+//! For each process that has not left, it has the round in which the process arrived, or a list of such rounds.
 
 use super::prelude::*;
 

@@ -74,7 +74,7 @@ fn dialect(word: &str, has: &dyn Fn(&str) -> bool) -> Option<&'static str> {
     // C++'s queue has push, pop and front.
     let pops_front = is_java || any("front enqueue");
     Some(match word {
-        // Beside `enqueue` it could mean either end, so it names no call.
+        // Together with `enqueue`, `push` could mean either end, so it maps to no call.
         "push" if has("enqueue") => "",
         "push" if is_java => "push-front",
         "push" => "push-back",
@@ -98,7 +98,7 @@ fn numbered(values: &[Datum]) -> Table {
     (0..).map(Datum::Int).zip(values.iter().cloned()).collect()
 }
 
-/// How many values stand in the line. Other cells come behind them.
+/// The number of values in the queue. Other cells come after them.
 pub(super) fn length(state: &Table) -> usize {
     state.rank(|cell| matches!(cell, Datum::Int(_)))
 }

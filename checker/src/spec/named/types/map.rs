@@ -1,4 +1,4 @@
-//! Map whose calls answer as those of Java's `ConcurrentMap` and of Redis' strings do.
+//! Map whose calls return the same results as Java's `ConcurrentMap` and Redis' strings.
 //!
 //! Each key is an object. Its state has the value, and under `EXPIRES` the time from which it may be gone. A hash and an ordered map
 //! use the same steps on one of their many cells.
@@ -139,7 +139,7 @@ fn cell<'a>(step: &Step<'a>) -> (&'a Datum, &'a Datum) {
 
 /// The state in which a cell has a new value, or none.
 fn stored(state: &Table, cell: &Datum, value: &Datum) -> Table {
-    // Where the key is the whole object, its expiry goes with the old value.
+    // If the key is the whole object, its expiry is removed with the old value.
     let state = if *cell == Datum::Null { &Table::default() } else { state };
     if *value == Datum::Null { state.without(cell) } else { state.with(cell.clone(), value.clone()) }
 }
@@ -193,7 +193,7 @@ fn append(step: &mut Step<'_>) {
     }
 }
 
-/// On what is no number, and beyond 64 bits, the call cannot succeed.
+/// The call cannot succeed if the value is not a number, or if the sum needs more than 64 bits.
 pub(super) fn add(step: &mut Step<'_>, sign: i64) {
     let ((cell, old), amount) = (cell(step), number(step.argument("value")).unwrap_or(1));
     let old = if *old == Datum::Null { Some(0) } else { number(old) };
@@ -202,8 +202,8 @@ pub(super) fn add(step: &mut Step<'_>, sign: i64) {
     }
 }
 
-/// Runs a call on the value, and without it if it may have expired. A key that is gone keeps its time, because no call that returned
-/// earlier can find it so.
+/// Runs a call with the value, and also without it if it may have expired. An expired key keeps its expiry time, because a call
+/// that returned earlier cannot find it expired.
 fn around(step: &mut Step<'_>) {
     let until = step.state.get(EXPIRES).and_then(number);
     if until.is_none() || step.state.len() == 2 {

@@ -1,6 +1,6 @@
 //! Message group of a FIFO queue, as in Amazon SQS: the front is delivered again and again until it is deleted.
 //!
-//! The state has the messages as a deque has them, and counts in `DELIVERED` how many of the first ones were delivered.
+//! The state stores the messages as a deque does. `DELIVERED` counts how many of the first ones were delivered.
 
 use super::deque::{LIMIT, length, list};
 use super::prelude::*;
@@ -11,7 +11,7 @@ pub(in crate::spec) static DEFINITION: Definition = Definition {
             If your queue may answer \"nothing\" while messages are ready, record those calls with \"outcome\":\"fail\".",
     starts_with: "a list, front first",
     initial: list,
-    // A queue that promises no order has the same words.
+    // A queue that promises no order has the same call names.
     shown_by: Some(&[]),
     picture: |state| {
         let show =
@@ -96,7 +96,7 @@ fn delete(step: &mut Step<'_>) {
         let Some(place) = state.range(0..delivered(state)).position(|(_, other)| same(other, message)) else {
             return state.clone();
         };
-        // Those before it move up, so that the numbers stay consecutive.
+        // The messages before it move up, so that the numbers stay consecutive.
         let moved = state.range(1..place + 1).zip(state.iter());
         let moved = moved.fold(state.clone(), |after, ((cell, _), (_, message))| {
             after.with(cell.clone(), message.clone())

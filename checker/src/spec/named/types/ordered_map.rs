@@ -113,7 +113,7 @@ pub(super) fn scan(step: &mut Step<'_>) {
         let entries = entries.map(|(key, value)| if has_values { pair(key, value) } else { key.clone() });
         return step.finds(&Datum::List(entries.collect()));
     };
-    // The answer is sorted. In an object, a key that is a number stands as a text.
+    // The result is sorted. In an object, a numeric key is written as a string.
     let told = items(result);
     let find = |key: &Datum| {
         told.binary_search_by(|item| if has_values { &items(item)[0] } else { item }.cmp(key)).ok()

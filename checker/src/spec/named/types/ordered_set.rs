@@ -65,7 +65,7 @@ pub(in crate::spec) static DEFINITION: Definition = Definition {
 
 const VALUE: &[Parameter] = &[Parameter::VALUE];
 
-/// The element of a call, and whether it is in.
+/// The element of a call, and whether it is in the set.
 fn element<'a>(step: &Step<'a>) -> (&'a Datum, bool) {
     let element = step.argument("value");
     (element, step.state.get(element).is_some())

@@ -96,7 +96,7 @@ fn moved(state: &Table, who: &Datum, from: Option<i64>, to: Option<i64>) -> Tabl
     }
 }
 
-/// The processes whose holds do not go together with one of this mode.
+/// The processes whose holds conflict with a hold of this mode.
 fn in_the_way(state: &Table, mode: i64) -> impl Iterator<Item = &Datum> {
     holds(state).filter(move |(_, held)| held + mode >= WRITE).map(|(who, _)| who)
 }

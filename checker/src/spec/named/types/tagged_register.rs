@@ -1,7 +1,7 @@
 //! Tagged register: a value whose version the system chooses, such as an ETag.
 //!
-//! The state has `[value, tag]` under `NOW`, and under each tag that was ever seen the value that it stood for. A write that does not
-//! tell its tag leaves null there; the first call that shows the tag fills it in.
+//! The state has `[value, tag]` under `NOW`. Under each tag that was ever seen, it has the value of that tag. A write that does
+//! not return its tag leaves null there. The first call that shows the tag fills it in.
 
 use super::prelude::*;
 use super::versioned_register::{
@@ -73,7 +73,7 @@ fn tagged(state: &Table, value: &Datum, tag: &Datum) -> Option<Table> {
     }
 }
 
-/// The state once a call has shown that this is its tag; `None` if it cannot be. Null shows nothing.
+/// The state after a call has shown this as the current tag; `None` if that is impossible. Null shows nothing.
 fn showing(state: &Table, shown: &Datum) -> Option<Table> {
     match now(state)? {
         (_, tag) if *shown == Datum::Null || same(tag, shown) => Some(state.clone()),

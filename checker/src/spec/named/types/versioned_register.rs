@@ -82,19 +82,19 @@ const EXPECTED: Parameter = Parameter::new("expected", "expectedversion ifversio
 const COUNTED: Parameter =
     EXPECTED.must_be("an integer", |version| *version == Datum::Null || number(version).is_some());
 
-/// The answer of a conditional write, which names a version unless the recorded one names none.
+/// The result of a conditional write. It has a version unless the recorded result has none.
 pub(super) fn answer(step: &Step<'_>, is_done: bool, version: &Datum) -> Datum {
     let name = if is_done { "version" } else { "found" };
     match step.result {
         Some(Datum::Bool(_)) => Datum::Bool(is_done),
         Some(told) if member(told, name).is_some_and(|told| same(told, version)) => told.clone(),
-        // A missing key may be told as version 0.
+        // A missing key may be reported as version 0.
         Some(told) if *version == Datum::Null && member(told, name) == Some(&Datum::Int(0)) => told.clone(),
         _ => Datum::Map(vec![(name.into(), version.clone())]),
     }
 }
 
-/// Answers a read of a missing key. Many servers tell it as an empty value of version 0.
+/// Answers a read of a missing key. Many servers report it as an empty value of version 0.
 pub(super) fn read_nothing(step: &mut Step<'_>) {
     let is_empty = |told: &&Datum| match items(told) {
         [Datum::Null, Datum::Null | Datum::Int(0)] => true,
@@ -139,7 +139,7 @@ fn delete(step: &mut Step<'_>) {
     step.may(deleted(step), |_| Table::default());
 }
 
-/// The answer of a delete that was done. A version that it names belongs to no value, so any will do.
+/// The result of a successful delete. A version in it belongs to no value, so any version is accepted.
 pub(super) fn deleted<'a>(step: &Step<'a>) -> &'a Datum {
     step.result.filter(|told| member(told, "version").is_some()).unwrap_or(&Datum::Bool(true))
 }

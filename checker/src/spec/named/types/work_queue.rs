@@ -1,6 +1,6 @@
-//! Work queue: what a consumer gives back is delivered again before anything new, as with RabbitMQ's requeue.
+//! Work queue: a message that a consumer gives back is delivered again before any new one, as with RabbitMQ's requeue.
 //!
-//! The state has new messages as a deque has them, and counts `[BACK, message]` and `[OUT, message]`.
+//! The state stores new messages as a deque does, and counts `[BACK, message]` and `[OUT, message]`.
 
 use super::deque::{appended, length, list};
 use super::prelude::*;

@@ -1,4 +1,4 @@
-//! An operation, as these procedures take it.
+//! An operation in the form that these checks use.
 
 use super::{NONE, Timeline};
 use crate::history::Datum;
@@ -18,22 +18,22 @@ pub(super) struct Call {
     pub name: &'static str,
     pub op: Invocation,
     pub result: Option<Datum>,
-    /// A hash of the one part of the object that it works on. Parts that share a hash count as one, which costs time only.
+    /// A hash of the one part of the object that the call works on. Parts that share a hash count as one, which only costs time.
     pub part: Option<u64>,
-    /// It has changed nothing.
+    /// The call changed nothing.
     pub is_quiet: bool,
     /// Its outcome is not known.
     pub is_lost: bool,
 }
 
-/// The calls of a timeline. Each is decoded when it is needed, because to hold all of them takes longer than to check them.
+/// The calls of a timeline. Each is decoded on demand, because storing all of them takes longer than checking them.
 pub(super) struct Calls<'a, 'h> {
     kind: SpecKind,
     spec: &'a Named,
     line: &'a Timeline,
     decoder: RefCell<&'a mut Decoder<'h>>,
     recent: RefCell<Vec<Option<(u32, Rc<Call>)>>>,
-    /// An operation did not fit the type. No answer counts then, and the search names the error.
+    /// An operation did not fit the type. Then no result counts, and the search reports the error.
     pub is_misfit: Cell<bool>,
 }
 
@@ -56,7 +56,7 @@ impl<'a, 'h> Calls<'a, 'h> {
         kept.as_ref().map(|kept| Rc::clone(&kept.1))
     }
 
-    /// All of them in order, up to the first that does not fit.
+    /// All calls in order, up to the first one that does not fit the type.
     pub(super) fn iter(&self) -> impl Iterator<Item = Call> {
         (0..self.line.op.len()).inspect(|&item| limits::ask_at(item)).map_while(|item| self.decode(item))
     }

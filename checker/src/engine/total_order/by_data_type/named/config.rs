@@ -4,7 +4,7 @@ use hashbrown::HashTable;
 use rustc_hash::FxBuildHasher;
 use std::hash::{BuildHasher, Hash};
 
-/// One way in which things can have gone so far.
+/// One possible execution so far.
 pub(super) struct Config<S> {
     pub state: S,
     /// The slots of the placed operations.
@@ -22,7 +22,7 @@ impl<S> Config<S> {
     }
 }
 
-/// Configurations, without those for which an earlier one is as good.
+/// A set of configurations. A new one is dropped if an earlier one is as good.
 pub(super) struct Configs<S> {
     pub all: Vec<Config<S>>,
     pub table: HashTable<(u64, u32)>,

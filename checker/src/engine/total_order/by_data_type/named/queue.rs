@@ -5,15 +5,16 @@
 //! is exponential in the length of the queue.
 //!
 //! # Algorithm
-//! A [sweep](super::sweep) finds an order in which only the sizes are right. A replay finds where a call shows a value `v` while another
-//! value `u` is nearer to that end. Each such place gives a clause: `u` and `v` went in the other way round, or `u` was out by then, or not
-//! in yet. Parts that the times forbid are dropped. The last part of a clause must hold; otherwise one part is wished for, with a
-//! weight that grows while the clause stays false (Morris' breakout method). A few operations are [shifted](shift) to keep each new wish. Where that fails,
-//! the operations around it are swept again.
+//! A [sweep](super::sweep) finds an order in which only the sizes are right. A replay finds where a call shows a value `v` while
+//! another value `u` is nearer to that end. Each such place gives a clause: `u` and `v` went in the other way round, or `u` was
+//! out by then, or not in yet. Parts that the times forbid are dropped. If one part is left, it must hold. Otherwise one part
+//! becomes a wish (a soft constraint), with a weight that grows while the clause stays false (Morris' breakout method). A few
+//! operations are [shifted](shift) to satisfy each new wish. If that fails, the operations around it are swept again.
 //!
 //! # Why it is correct
-//! Sizes and clauses hold in every legal order. So there is none if a clause is empty, or if a sweep of all operations gets stuck. An order is
-//! replayed by the definition of the type before it is believed. The procedure is not complete: it ends when it makes no progress.
+//! Sizes and clauses hold in every legal order. So no legal order exists if a clause is empty, or if a sweep of all operations
+//! gets stuck. An order is accepted only after a replay with the definition of the type. The procedure is not complete: it ends
+//! when it makes no progress.
 //!
 //! # Complexity
 //! A round is linear. There are at most [`ROUNDS`] of them.
@@ -32,17 +33,17 @@ use std::hash::BuildHasher;
 use std::ops::Range;
 
 const ROUNDS: usize = 2_000;
-/// So many rounds may pass without fewer false clauses.
+/// This many rounds may pass without a drop in the number of false clauses.
 const PATIENCE: usize = 100;
 /// Configurations for each operation. They are cheap here.
 const EFFORT: u64 = 4_000;
-/// So many operations on both sides of a false clause are swept with it, and more as its weight grows.
+/// This many operations on both sides of a false clause are swept with it, and more as its weight grows.
 const MARGIN: usize = 4;
 
-/// Pairs of operations, of which at least one comes in this order.
+/// Pairs of operations. At least one pair must come in the given order.
 struct Clause {
     pairs: Vec<(u32, u32)>,
-    /// The pair that is wished for, and how much.
+    /// The pair that is the current wish, and its weight.
     wished: usize,
     weight: u32,
     /// The call that shows a value, and the others that the clause is about.
@@ -74,7 +75,7 @@ pub(super) fn decide(kind: SpecKind, spec: &Named, calls: &[Call], sweep: Sweep<
         .filter(is_impossible)
         .min_by_key(|pair| line.ret[pair.0 as usize].max(line.ret[pair.1 as usize]))
     {
-        // A look that comes after its value was taken is the wrong one of the two.
+        // If a call sees a value after it was taken, that call is the wrong one of the two.
         return Swept::Stuck(if all.moves[first as usize].shows { first } else { then }, vec![first, then]);
     }
     if !all.is_exact {
@@ -86,7 +87,7 @@ pub(super) fn decide(kind: SpecKind, spec: &Named, calls: &[Call], sweep: Sweep<
         let first = first as usize;
         line.ret[first] = line.ret[first].min(line.ret[then as usize]);
     }
-    // The other calls of unknown outcome are taken not to have happened.
+    // Assume that the other calls of unknown outcome did not happen.
     let is_left_out: Vec<bool> = line.ret.iter().map(|&ret| ret == NONE).collect();
     let is_exact = !is_left_out.contains(&true);
     let mut sweep = Sweep::new(&line, meter);
@@ -175,7 +176,7 @@ impl Repair<'_> {
         }
     }
 
-    /// Adds a clause for each value that is not where a call shows it. It ends at a clause that the times leave empty.
+    /// Adds a clause for each value that is not where a call shows it. Stops at a clause that the times leave empty.
     fn replay(&mut self) {
         let mut held: VecDeque<u32> = (0..self.all.initial).collect();
         let (mut cleared_by, mut passed) = (vec![NONE; self.all.put_by.len()], Vec::new());
@@ -258,7 +259,7 @@ impl Repair<'_> {
         Clause { pairs, wished: 0, weight: 0, about }
     }
 
-    /// Turns the clauses into wishes, and returns those that are not kept, each with its margin.
+    /// Turns the clauses into wishes. Returns the broken wishes, each with its margin.
     fn wish(&mut self) -> Result<Vec<(u32, u32, usize)>, Swept> {
         let (wishes, place) = (&mut self.sweep.wishes, &self.place);
         let holds = |&(first, then): &(u32, u32)| place[first as usize] < place[then as usize];
@@ -281,7 +282,7 @@ impl Repair<'_> {
                 ));
             }
             let margin = MARGIN + (*weight as usize).min(10 * MARGIN);
-            // Without noise, clauses that hinder each other would take turns for ever.
+            // Without noise, conflicting clauses would take turns for ever.
             let noise = FxBuildHasher.hash_one((*weight, *about, *weight)) as usize >> 8 & 0xffff;
             *wished =
                 pairs.iter().position(holds).unwrap_or(if *weight == 0 { 0 } else { noise % pairs.len() });
@@ -289,7 +290,7 @@ impl Repair<'_> {
             let (first, then) = pairs[*wished];
             wishes[then as usize].push((first, *weight));
             if !holds(&(first, then)) {
-                // What must hold gets more room, because all is swept again if it does not fit.
+                // A wish that must hold gets more room, because everything is swept again if it does not fit.
                 let margin = if *weight == MUST { margin + 3 * MARGIN } else { margin };
                 broken.push((first, then, margin));
             }

@@ -1,16 +1,18 @@
 //! One pass over calls and returns that keeps every configuration which is still possible.
 //!
 //! # Algorithm
-//! Just-in-time linearization (Lowe, "Testing for linearizability"), breadth first. A configuration is a state, and which operations in
-//! flight are placed. When an operation returns, each configuration places operations until that one is among them. Unlike the complete
-//! search it numbers no states and keeps no old ones, which is what large states and unique calls need.
+//! Just-in-time linearization (Lowe, "Testing for linearizability"), breadth first. A configuration is a state and the set of
+//! operations in flight that are placed. When an operation returns, each configuration places operations until that one is among
+//! them. Unlike the complete search, the sweep does not number states or keep old ones. That suits large states and unique calls.
 //!
-//! An operation may wish for others to come before it. A wish that is not kept has a cost, and of equal configurations the cheapest stays.
+//! An operation may have wishes: other operations that should come before it. A broken wish has a cost. Of equal configurations,
+//! the cheapest stays.
 //!
 //! # Why it is correct
-//! Two rules leave choices out. An operation that changes nothing is placed as soon as it is legal and costs nothing, because that takes
-//! nothing from any other. And an operation waits if it commutes with all that the returning one depends on, because it can be placed
-//! directly behind that one instead. Where there are more than [`WIDTH`] configurations some are dropped; then only an order is an answer.
+//! Two rules skip choices. An operation that changes nothing is placed as soon as it is legal and costs nothing, because that
+//! blocks no other operation. And an operation waits if it commutes with everything that the returning one depends on, because it
+//! can be placed directly after that one instead. If there are more than [`WIDTH`] configurations, some are dropped. Then the
+//! result counts only if it is an order.
 //!
 //! # Complexity
 //! Linear in the operations; the caller says how many configurations each may take.
@@ -25,15 +27,15 @@ use std::hash::Hash;
 
 /// The cost of a wish that must be kept.
 pub(super) const MUST: u32 = u32::MAX;
-/// So many configurations go on from one step.
+/// At most this many configurations are kept after a step.
 const WIDTH: usize = 512;
-/// A crowded moment may take the effort of so many operations ahead.
+/// A moment with many operations in flight may borrow the effort of this many later operations.
 const SLACK: u64 = 500;
-/// So many operations before one that is stuck are named with it.
+/// This many operations before a stuck operation are reported with it.
 const NAMED: usize = 4;
-/// In the place of a slot: the operation has not been called yet.
+/// Instead of a slot: the operation has not been called yet.
 const AHEAD: u8 = 254;
-/// It has returned, or is no part of this sweep.
+/// Instead of a slot: the operation has returned, or is not part of this sweep.
 const OVER: u8 = 255;
 
 /// What operations do. They are the items of a timeline.
@@ -43,10 +45,10 @@ pub(super) trait World {
     /// Calls `next` with each state that an operation may leave.
     fn step(&self, state: &Self::State, item: u32, next: &mut dyn FnMut(Self::State));
 
-    /// Whether it leaves a state as it is, or narrows down what that allows.
+    /// Whether the operation leaves a state unchanged, or only narrows down what the state allows.
     fn is_quiet(&self, item: u32) -> bool;
 
-    /// Whether it hinders no other operation, although it changes the state.
+    /// Whether the operation blocks no other operation, although it changes the state.
     fn is_harmless(&self, _: u32) -> bool {
         false
     }
@@ -60,10 +62,10 @@ pub(super) trait World {
     }
 }
 
-/// What a sweep came to.
+/// The result of a sweep.
 pub(super) enum Swept {
     Order(Vec<u32>),
-    /// There is no order: an operation that cannot be placed, and those around it.
+    /// There is no order. Holds an operation that cannot be placed, and the operations around it.
     Stuck(u32, Vec<u32>),
     Open,
 }
@@ -72,11 +74,11 @@ pub(super) enum Swept {
 pub(super) struct Sweep<'a> {
     pub line: &'a Timeline,
     pub meter: &'a Meter,
-    /// For each operation those that it wishes before itself, and what it costs if one is not.
+    /// For each operation, the operations that should come before it, each with the cost if it does not.
     pub wishes: Vec<Vec<(u32, u32)>>,
     slot_of: Vec<u8>,
     in_slot: [u32; 128],
-    /// The slots that are taken, and those of quiet or harmless operations.
+    /// The occupied slots, and the slots of quiet or harmless operations.
     flying: u128,
     quiet: u128,
     /// Placed operations, each with the place of the one before it.
@@ -103,7 +105,7 @@ impl<'a> Sweep<'a> {
         }
     }
 
-    /// The cheapest order of some operations, which all have happened, with at most `effort` configurations for each.
+    /// Finds the cheapest order of `items`, which have all happened, with at most `effort` configurations for each.
     pub(super) fn run<W: World>(&mut self, world: &W, state: W::State, items: &[u32], effort: u64) -> Swept {
         let events = self.begin(items, effort);
         let swept = self.pass(world, state, &events, effort);
@@ -184,7 +186,7 @@ impl<'a> Sweep<'a> {
         places.take_while(|&at| at != 0).map(|at| self.trail[at as usize].0)
     }
 
-    /// Replaces the configurations by those that follow from them and have the slot `due` placed, the cheapest first.
+    /// Replaces the configurations by their successors that have the slot `due` placed, the cheapest first.
     fn serve<W: World>(
         &mut self,
         world: &W,
@@ -214,7 +216,7 @@ impl<'a> Sweep<'a> {
         Some(())
     }
 
-    /// Moves the best configurations that are new to those that were seen, and tells their places there.
+    /// Moves the best new configurations to the set of seen ones, and returns their positions there.
     fn admit<S: Eq + Hash>(
         &mut self,
         layer: &mut Vec<Config<S>>,
@@ -313,7 +315,7 @@ impl<'a> Sweep<'a> {
         Some(())
     }
 
-    /// Places those of these slots that leave the state as it is or are harmless, and cost nothing.
+    /// Places each of these slots that costs nothing and is harmless or leaves the state unchanged.
     fn place_quiet<W: World>(&mut self, world: &W, config: &mut Config<W::State>, among: u128) {
         for slot in slots(among & self.quiet & !config.placed) {
             let (item, mut after) = (self.in_slot[slot], None);

@@ -1,12 +1,12 @@
-//! In which states a conditional write of unknown outcome can take effect.
+//! Finds the states in which a conditional write of unknown outcome can take effect.
 //!
 //! # Problem
-//! Such a write stays possible for ever. To try each in each state takes quadratic time, and to remember which ones were used takes
-//! exponential time.
+//! Such a write stays possible for ever. Trying each write in each state takes quadratic time, and remembering which ones were
+//! used takes exponential time.
 //!
 //! # Why it is correct
-//! Where versions count, a write has an effect only at the version that it expects. If nothing is deleted, that version never comes
-//! again, so nobody need remember that the write was used.
+//! If versions count the writes, a write has an effect only at the version that it expects. If nothing is deleted, that version
+//! never comes again, so there is no need to remember that the write was used.
 //!
 //! A tag stands for one value. If any answer shows which, a write that expects the tag has an effect only while the key holds that value.
 //! If that value is written once, the key does not hold it again.
@@ -21,7 +21,7 @@ use crate::spec::named::value::{items, member, normal, number};
 use crate::spec::{Named, SequentialSpec, SpecKind};
 use rustc_hash::FxHashMap;
 
-/// The calls of unknown outcome, each with whether its use must be remembered; in the order in which they began.
+/// The calls of unknown outcome, in the order of their starts. Each has a flag for whether its use must be remembered.
 #[derive(Default)]
 pub(super) struct Lost {
     is_tagged: bool,
@@ -103,7 +103,7 @@ impl Lost {
         self.anywhere.is_empty() && self.needing.is_empty()
     }
 
-    /// Those that may have an effect in a state.
+    /// The calls that may have an effect in a state.
     pub(super) fn at(&self, state: &Table) -> [&[(u32, bool)]; 2] {
         let needing = match self.is_tagged {
             _ if self.needing.is_empty() => None,

@@ -19,9 +19,9 @@ pub(super) struct Move {
     pub puts: Option<u32>,
     /// The values that it names, the one at its end first.
     pub values: Vec<u32>,
-    /// They stand at its end.
+    /// The call shows that the values are at its end.
     pub shows: bool,
-    /// It takes them out.
+    /// The call removes the values.
     pub takes: bool,
     pub clears: bool,
     /// The sizes at which it is legal.
@@ -33,14 +33,14 @@ pub(super) struct Move {
 /// All calls.
 pub(super) struct Moves {
     pub moves: Vec<Move>,
-    /// The first so many values are in at first.
+    /// The number of initial values. They have the lowest numbers.
     pub initial: u32,
     /// For each value the call that puts it in and the one that takes it out, or [`NONE`].
     pub put_by: Vec<u32>,
     pub taken_by: Vec<u32>,
     /// Pairs of calls that come in this order. A call that is paired with itself cannot be placed.
     pub orders: Vec<(u32, u32)>,
-    /// It is known what each call did that returned. Otherwise only the pairs are certain.
+    /// The effect of each call that returned is known. Otherwise only the pairs are certain.
     pub is_exact: bool,
 }
 
@@ -141,7 +141,7 @@ impl Move {
             values: values.iter().map(id).collect(),
             shows: true,
             takes: !is_group && !call.is_quiet,
-            // A message group may deliver less than it has. When it may is left to the replay.
+            // A message group may deliver fewer messages than it has. The replay checks when that is allowed.
             sizes: exactly((is_all && !is_group).then_some(values.len() as i64)),
             ..idle.clone()
         };
@@ -190,7 +190,7 @@ impl Move {
 }
 
 impl World for Moves {
-    /// The size, and how many of that were given back.
+    /// The size, and how many of those messages were given back.
     type State = (i64, i64);
 
     fn step(&self, &(size, back): &(i64, i64), item: u32, next: &mut dyn FnMut((i64, i64))) {

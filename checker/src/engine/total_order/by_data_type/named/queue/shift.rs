@@ -1,4 +1,4 @@
-//! Keeps a wish by moving a few operations, which costs far less than a sweep of their neighbourhood.
+//! Satisfies a wish by moving a few operations, which costs far less than a sweep of their neighbourhood.
 
 use super::super::sweep::World;
 use super::Repair;
@@ -78,7 +78,7 @@ impl Repair<'_> {
             || self.sweep.wishes[then as usize].iter().any(|wish| wish.0 == first)
     }
 
-    /// Whether operations keep all times, wishes and sizes in this order, and leave the state that the old order left.
+    /// Whether this order respects all times, wishes and sizes, and ends in the same state as the old order.
     fn is_legal(&self, places: &Range<usize>, order: &[u32]) -> bool {
         let step = |state, &item: &u32| {
             let mut after = None;

@@ -5,8 +5,8 @@
 //! returns soonest first. Configurations that led nowhere are remembered, as in Lowe's "Testing for linearizability".
 //!
 //! # Why it is correct
-//! It answers only with an order in which each step was legal. It forgets old choices and gives up early, so it never says that there is
-//! no order: the pass that goes breadth first does that.
+//! It returns only an order in which each step was legal. It forgets old choices and gives up early, so it never reports that
+//! there is no order. Only the breadth-first pass does that.
 //!
 //! # Complexity
 //! Linear. Most histories take one or two steps for each operation, where breadth first takes a step for each set of operations in flight.
@@ -20,7 +20,7 @@ use std::collections::VecDeque;
 const FEW: usize = 48;
 /// If that is too few, it goes back to a configuration that it has kept, and then remembers this many.
 const MANY: usize = 1 << 12;
-/// Configurations for each operation, and the most that can be saved up for one hard place.
+/// Configurations for each operation, and the most that can be saved up for one difficult point.
 const EFFORT: u64 = 12;
 const SAVED: u64 = 1 << 15;
 
@@ -47,7 +47,7 @@ impl Sweep<'_> {
     /// A legal order of some operations that have all happened, if it is easy to find. It keeps the wishes that must be kept.
     ///
     /// # Errors
-    /// The rank of the furthest event that it came to.
+    /// The rank of the furthest event that the search reached.
     pub(in super::super) fn dive<W: World>(
         &mut self,
         world: &W,
@@ -70,7 +70,7 @@ impl Sweep<'_> {
         let (mut choices, mut next) = (VecDeque::from([choice(0, Config::new(state))]), Vec::new());
         // The configurations that led nowhere, and the latest event of any of them.
         let (mut failed, mut latest) = (FxHashSet::default(), 0);
-        // The two newest of some choices that were forgotten, far apart.
+        // Some forgotten choices are saved, far apart. These are the two newest.
         let (mut most, mut kept) = (FEW, VecDeque::<Choice<W::State>>::new());
         loop {
             if choices.is_empty() && most == FEW {
@@ -158,7 +158,7 @@ impl Sweep<'_> {
         Some(())
     }
 
-    /// Takes back the events from this one on.
+    /// Undoes this event and all later ones.
     fn rewind(&mut self, world: &impl World, cursor: &mut Cursor, event: usize) {
         while cursor.at > event {
             cursor.at -= 1;
