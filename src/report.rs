@@ -1,4 +1,4 @@
-//! Results for people and for programs: one file an output format.
+//! Results for people and for programs, with one file for each output format.
 
 mod case;
 mod crashes;
@@ -49,7 +49,7 @@ use tribunal_checker::history::{Clock, History};
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecKind;
 
-/// What is said of one history and one model.
+/// The result for one history and one model.
 #[derive(Clone, Debug)]
 pub(crate) struct Outcome {
     /// `PATH` or `PATH#NAME`.
@@ -62,7 +62,7 @@ pub(crate) struct Outcome {
     /// The procedure that found the answer.
     pub(crate) method: Option<&'static str>,
     pub(crate) elapsed: Duration,
-    /// Holds for lack of anything to check.
+    /// The model holds only because there is nothing to check.
     pub(crate) vacuous: bool,
     /// What a violation is about.
     pub(crate) explanation: Option<Explanation>,
@@ -71,11 +71,11 @@ pub(crate) struct Outcome {
     pub(crate) labelling: Option<Labelling>,
     /// k-atomic, delta-atomic: the least bound.
     pub(crate) staleness: Option<Staleness>,
-    /// eventual, of sets: what was missing for a while, or to the end.
+    /// eventual, for sets: the elements that were missing for a while, or until the end.
     pub(crate) missing: Vec<Missing>,
     /// eventual: the settle time, in the history's clock.
     pub(crate) settle: i64,
-    /// Where it stands among the others, in a profile.
+    /// In a profile: the position of this model among the others.
     pub(crate) standing: Option<Standing>,
     /// How the times of the history were written.
     pub(crate) clock: Clock,
@@ -89,7 +89,7 @@ impl Outcome {
         (self.answer.kind(), self.vacuous)
     }
 
-    /// Whether something was checked that could have been wrong, with an answer or without.
+    /// Whether the check covered something that could have been wrong, even if it reached no verdict.
     pub(crate) fn is_telling(&self) -> bool {
         match &self.answer {
             Answer::Consistent(_) => !self.vacuous,
@@ -98,7 +98,7 @@ impl Outcome {
         }
     }
 
-    /// An answer, of a history of which nothing else is known.
+    /// An outcome with an answer and no other facts about the history.
     pub(crate) fn new(history: &str, model: Model, spec: Option<SpecKind>, answer: Answer) -> Self {
         Self {
             history: history.to_owned(),
@@ -176,13 +176,13 @@ impl Answer {
     }
 }
 
-/// The reason of a model that does not apply because the history has no operations.
+/// The reason given when a model does not apply because the history has no operations.
 pub(crate) const NOTHING: &str = "nothing to judge";
 
-/// What is said of a verdict that is consistent and proves nothing.
+/// The text for a verdict that is consistent but proves nothing.
 pub(crate) const VACUOUS: &str = "consistent, but no result could have been wrong";
 
-/// How many histories were checked, and with which answers; an answer is of one history and one model.
+/// The number of checked histories, and of each kind of answer. There is one answer for each history and model.
 #[derive(Clone, Copy, Default, Serialize, Deserialize, Debug)]
 pub(crate) struct Totals {
     pub(crate) histories: usize,
@@ -212,7 +212,7 @@ impl Totals {
         totals
     }
 
-    /// Adds those of others.
+    /// Adds the counts of `other`.
     pub(crate) fn add(&mut self, other: &Self) {
         self.histories += other.histories;
         self.consistent += other.consistent;

@@ -1,4 +1,4 @@
-//! A result as a test case: what CI systems are told.
+//! A result as a test case for CI systems.
 
 use super::human;
 use super::look::Look;
@@ -21,7 +21,7 @@ pub(crate) enum Status {
     Errored,
     /// No verdict, and that is no failure.
     Skipped,
-    /// The question does not arise.
+    /// The check does not apply.
     Aside,
 }
 
@@ -37,7 +37,7 @@ pub(crate) struct Case {
     pub(crate) verdict: Cow<'static, str>,
     /// One line: what is wrong. Empty if it passed.
     pub(crate) message: String,
-    /// Of a consistent k-atomic or delta-atomic: how stale reads are.
+    /// For a consistent k-atomic or delta-atomic: how stale reads are.
     pub(crate) bound: Option<String>,
     /// More lines, such as a picture; may be empty.
     pub(crate) details: String,

@@ -4,7 +4,7 @@
 use super::notation::{embed, process};
 use tribunal_checker::history::{Crash, History, NEVER, OpId, Outcome, ProcessId};
 
-/// A crash in words: of whom.
+/// A crash in words: who crashed.
 #[cfg(feature = "verdict")]
 pub(crate) fn crash_text(history: &History, kind: &tribunal_checker::history::EventKind) -> String {
     match kind.crash() {
@@ -48,13 +48,13 @@ pub(crate) fn among(history: &History, ops: &[OpId]) -> Vec<Line> {
         }
     }
     lines.sort_by_key(|line| line.time);
-    // A line tells of those that come at once, and of the first of many behind everything.
+    // One line stands for crashes at the same time. Of many crashes after all operations, only the first is shown.
     let behind = lines.partition_point(|line| line.time <= to);
     lines.truncate(behind + 1);
     lines
 }
 
-/// Where an instant stands among places of which the times are known, ascending: between its neighbours, or up to `last`.
+/// The position of an instant among ascending positions with known times: between its neighbours, or up to `last`.
 pub(crate) fn place(ticks: &[(f64, Option<i64>)], time: i64, last: f64) -> f64 {
     let known = || ticks.iter().filter_map(|&(place, at)| Some((place, at?)));
     let before = known().rfind(|&(_, at)| at <= time);

@@ -1,8 +1,9 @@
-//! What a violation is about, as data: the operations that matter, the orders between them that are forced and why, and a
-//! paragraph made from both. Rendering is elsewhere.
+//! A violation as data: the operations that matter, the forced orders between them with their reasons, and a paragraph made from
+//! both. Rendering is elsewhere.
 //!
-//! The operations are those of a smallest violated part of the history. A cycle of forced orders is told by the read that closes it;
-//! where the certificate is a set of operations, [`orders`] derives what is forced among them, and often finds the cycle.
+//! The operations come from a smallest violated part of the history. A cycle of forced orders is explained by the read that
+//! closes it. If the certificate is a set of operations, [`orders`] derives the forced orders among them, and often finds the
+//! cycle.
 
 mod answers;
 mod cases;
@@ -49,18 +50,19 @@ pub(crate) const SHOWN: usize = 16;
 struct Reason {
     /// One sentence, without its full stop.
     sentence: String,
-    /// The operations that it names, but the one that does not fit.
+    /// The operations that it names, except the one that does not fit.
     with: Vec<OpId>,
 }
 
 impl Reason {
-    /// A reason that takes no other operation.
+    /// A reason that needs no other operation.
     fn alone(sentence: String) -> Self {
         Self { sentence, with: Vec::new() }
     }
 }
 
-/// Explains a violation of a [settled](crate::minimise::settled) history by its smallest part; without one, by what the certificate says of the whole.
+/// Explains a violation of a [settled](crate::minimise::settled) history by its smallest part. Without one, it uses the
+/// certificate of the whole history.
 pub(crate) fn explain(
     history: &History,
     model: Model,
@@ -112,7 +114,7 @@ fn explained(
 
 /// Explains a part of a history that was shrunk, in the ids of the whole.
 fn explain_shrunk(model: Model, spec: SpecKind, shrunk: &Shrunk) -> Explanation {
-    // Transactions may be told as what they did to one register.
+    // Transactions may be described as operations on one register.
     let spec = shrunk.judgement.as_ref().map_or(spec, |judgement| judgement.spec);
     let part = Part { history: &shrunk.history, model, spec };
     let refutation = shrunk.judgement.as_ref().and_then(|judgement| match &judgement.verdict {
@@ -161,7 +163,7 @@ fn made(told: Told, shown: Vec<OpId>, complete: bool, whole: &dyn Fn(OpId) -> Op
     }
 }
 
-/// A violated part: few operations, mostly.
+/// A violated part. It usually has few operations.
 #[derive(Clone, Copy)]
 struct Part<'a> {
     history: &'a History,
@@ -196,13 +198,13 @@ impl Part<'_> {
         }
     }
 
-    /// By a simple reason why an operation does not fit, or a circle of forced orders, or all that is forced.
+    /// Explains with a simple reason why an operation does not fit, or with a cycle of forced orders, or with all forced orders.
     fn by_orders(&self, stuck: Option<OpId>) -> Told {
         if self.model == Model::BufferedDurableLinearizable {
             return recovery::nothing_left(self.history, stuck);
         }
         let forced = orders::derive(self.history, self.model, self.spec);
-        // Those that end last are the ones that an order gets stuck at.
+        // An order gets stuck at the operations that end last.
         let mut candidates: Vec<OpId> = self.history.ops().collect();
         candidates.sort_by_key(|&op| std::cmp::Reverse((Some(op) == stuck, self.history.end(op), op)));
         let found = candidates.into_iter().find_map(|op| Some((op, self.reason(op)?)));
@@ -223,7 +225,7 @@ impl Part<'_> {
         }
     }
 
-    /// More operations than a picture can show: what is to be said without naming all of them.
+    /// Explains a part that has more operations than a picture can show, without naming all of them.
     fn too_large(&self, refutation: Option<&Refutation>) -> Told {
         let stuck = match refutation {
             Some(Refutation::Core { stuck, .. }) => *stuck,
@@ -256,12 +258,12 @@ impl Part<'_> {
         }
     }
 
-    /// Why an operation does not fit, where a simple reason tells it.
+    /// Why an operation does not fit, if there is a simple reason.
     fn reason(&self, stuck: OpId) -> Option<Reason> {
         let Self { history, model, spec } = *self;
         match history.function(stuck) {
             _ if !model.is_one_view() || history.outcome(stuck) != Outcome::Ok => None,
-            // What was overwritten may come back.
+            // An overwritten value may come back.
             _ if model == Model::BufferedDurableLinearizable => None,
             Function::Read | Function::Cas if spec == SpecKind::Register => {
                 register::reason(history, model, stuck)
@@ -300,7 +302,7 @@ impl Part<'_> {
     }
 }
 
-/// At most [`SHOWN`] operations, those nearest to `center` in the input, with it.
+/// At most [`SHOWN`] operations: `center` and the ones nearest to it in the input.
 fn nearest(operations: &[OpId], center: Option<OpId>) -> Vec<OpId> {
     let mut sorted = operations.to_vec();
     sorted.extend(center);
@@ -312,7 +314,7 @@ fn nearest(operations: &[OpId], center: Option<OpId>) -> Vec<OpId> {
     sorted
 }
 
-/// Operations that overlap an operation or stand beside it, on its object.
+/// The operations on the same object that overlap `op` or are next to it.
 fn around(history: &History, op: OpId) -> Vec<OpId> {
     let object = |op: OpId| history.micros(op).next().map(|micro| (micro.key(), micro.lock()));
     let same: Vec<OpId> = history

@@ -1,4 +1,4 @@
-//! Why what an operation answered beside its argument does not fit: identifiers, sums, fences, attempts that failed.
+//! Reasons why the result of an operation does not fit: identifiers, sums, fences, failed attempts.
 
 use super::Reason;
 use super::object::{Object, happened};
@@ -73,7 +73,7 @@ pub(super) fn echo(history: &History, stuck: OpId) -> Option<Reason> {
     (answer.is_known() && sent != answer).then(|| Reason::alone(sentence))
 }
 
-/// Why `stuck`, an increment that answered with the sum, does not fit: another one had left as much or more before it.
+/// Why `stuck`, an increment that returned the sum, does not fit: an earlier one had already reached that sum or more.
 pub(super) fn sum(history: &History, model: Model, stuck: OpId) -> Option<Reason> {
     let ops = Object::of(history, model, stuck);
     let amounts = |op| ops.value(op).as_small_int().is_none_or(|amount| amount > 0);
@@ -107,7 +107,7 @@ fn increment(history: &History, op: OpId) -> String {
     format!("{}'s inc of {}", who(history, op), value(history, history.micro(op).value, 24))
 }
 
-/// Why `stuck`, an acquire or release, does not fit for what it answered.
+/// Why the result of `stuck`, an acquire or release, does not fit.
 pub(super) fn lock(history: &History, model: Model, spec: SpecKind, stuck: OpId) -> Option<Reason> {
     let ops = Object::of(history, model, stuck);
     let what = object(history, stuck).unwrap_or_else(|| "the lock".into());

@@ -1,7 +1,7 @@
-//! Why a few operations on one register fit into no order, told by two cases.
+//! Explains with two cases why a few operations on one register fit into no order.
 //!
-//! Where values repeat, no read is to blame by itself. But often two operations overlap of which one must come first, and whichever it
-//! is, somebody then finds the wrong value:
+//! If values repeat, no single read is wrong by itself. But often two operations overlap and one of them must come first. In both
+//! cases, a later operation finds the wrong value:
 //!
 //! ```text
 //!   the register holds 6
@@ -11,8 +11,8 @@
 //!   b first: the cas finds 5        a first: the read finds 5
 //! ```
 //!
-//! A case is told only if *every* order of it comes to an end at that operation with that value, which is found by trying them all:
-//! there are few, for parts are small.
+//! A case is reported only if *every* order in it gets stuck at that operation with that value. All orders are tried. There are
+//! few, because parts are small.
 
 use super::Reason;
 use super::object::precedes;
@@ -98,8 +98,8 @@ struct Register<'a> {
 }
 
 impl Register<'_> {
-    /// The operation at which every order ends that respects `before`, and the value that it finds there; `None` if there is no one such
-    /// operation, or an order of all.
+    /// The operation at which every order that respects `before` gets stuck, and the value that it finds there. `None` if there
+    /// is no single such operation, or if a complete order exists.
     fn end(&self, before: &[u32]) -> Option<(usize, Value)> {
         let mut common: Option<Vec<(usize, Value)>> = None;
         let (mut seen, mut open) = (vec![(0_u32, self.initial)], vec![(0_u32, self.initial)]);
@@ -132,7 +132,7 @@ impl Register<'_> {
         common?.pop()
     }
 
-    /// What the register holds after an operation; `None` if it cannot have answered so.
+    /// What the register holds after an operation; `None` if its result is impossible.
     fn step(&self, op: OpId, holds: Value) -> Option<Value> {
         let mut micros = self.history.micros(op).map(|micro| micro.value);
         let first = micros.next()?;

@@ -1,7 +1,7 @@
 //! Why something that was taken from a queue, a stack or a priority queue does not fit.
 //!
-//! The simple reasons: nobody put it in; it was taken more often than it was put in; it was put in only later; something else was
-//! in front of it, or on it, or greater; and of a take that found nothing, that something was there.
+//! The simple reasons: nobody put the value in; it was taken more often than it was put in; it was put in only later; another
+//! value was in front of it, on top of it, or greater. For a take that found nothing: a value was there.
 
 mod inside;
 
@@ -22,7 +22,7 @@ pub(super) fn reason(history: &History, model: Model, spec: SpecKind, taker: OpI
         }
         return inside::not_empty(&ops, put_for(take), take);
     }
-    // What was there at first was put in by nobody.
+    // No operation put the initial values in.
     let at_first = |value: &Datum| matches!(ops.initial(), Some(Datum::List(items)) if items.contains(value));
     if history.values().get(taken.value).is_none_or(|value| at_first(&value)) {
         return None;
@@ -74,7 +74,7 @@ pub(super) fn reason(history: &History, model: Model, spec: SpecKind, taker: OpI
     }
 }
 
-/// Why a bounded queue cannot have refused a value: so few of its places can have been taken.
+/// Why a bounded queue cannot have refused a value: too few of its places can have been in use.
 pub(super) fn refused(history: &History, model: Model, refused: OpId) -> Option<Reason> {
     let ops = Object::of(history, model, refused);
     let initial = ops.initial()?;

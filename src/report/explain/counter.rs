@@ -1,7 +1,7 @@
 //! Why a number that was read from a counter does not fit.
 //!
-//! The simple reasons: more had been added before; so much can never have been added by then; another read had seen more
-//! already. They hold where nothing was subtracted.
+//! The simple reasons: more had been added before; that much cannot have been added by then; another read had already seen more.
+//! They hold if nothing was subtracted.
 
 use super::Reason;
 use super::object::{Object, happened, tally};

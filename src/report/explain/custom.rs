@@ -1,4 +1,4 @@
-//! Why a call of a user's own data type does not fit: what the definition says of the state that the longest order leaves.
+//! Why a call of a user's own data type does not fit. The definition is applied to the state after the longest order.
 
 pub(super) mod named;
 
@@ -10,7 +10,7 @@ use tribunal_checker::history::{Datum, History, OpId};
 /// The longest state that is written out.
 const LONGEST: usize = 60;
 
-/// Why `stuck` is not legal behind `before`.
+/// Why `stuck` is not legal after `before`.
 pub(super) fn reason(history: &History, stuck: OpId, before: &[OpId]) -> Option<Reason> {
     let (of, call) = (history.custom_type()?, history.custom_call(stuck)?);
     let given = history.values().get(history.default_initial()).unwrap_or(Datum::Null);

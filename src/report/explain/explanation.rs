@@ -5,7 +5,7 @@ use tribunal_checker::certificate::Edge;
 use tribunal_checker::history::{History, KeyId, NEVER, OpId};
 use tribunal_checker::protocols::figure::Figure;
 
-/// What to tell about a violation.
+/// The explanation of a violation.
 #[derive(Clone, Default, PartialEq, Eq, Debug)]
 pub(crate) struct Explanation {
     /// One sentence, without its full stop.
@@ -16,9 +16,9 @@ pub(crate) struct Explanation {
     pub(crate) operations: Vec<OpId>,
     /// The operations that cannot be fitted in.
     pub(crate) guilty: Vec<OpId>,
-    /// Forced orders among the operations: those of the circle, if there is one, then those on which they rest.
+    /// Forced orders among the operations: first the cycle, if there is one, then the orders that it depends on.
     pub(crate) orders: Vec<Edge>,
-    /// It is told as a circle of forced orders.
+    /// The violation is explained as a cycle of forced orders.
     pub(crate) circle: bool,
     /// The operations violate the model by themselves.
     pub(crate) complete: bool,
@@ -28,12 +28,12 @@ pub(crate) struct Explanation {
     pub(crate) instead: Option<String>,
     /// What some operations are called here.
     pub(crate) names: Vec<Name>,
-    /// The way up to the violation, where one order tells it.
+    /// The steps up to the violation, if a single order leads to it.
     pub(crate) walk: Option<Walk>,
     pub(crate) missed: Option<Missed>,
-    /// Of transactions: the key on which the violation shows.
+    /// For transactions: the key on which the violation shows.
     pub(crate) key: Option<KeyId>,
-    /// Of the log of a protocol: the picture of its events, which stands in the place of operations.
+    /// For the log of a protocol: the picture of its events, shown instead of operations.
     pub(crate) figure: Option<Figure>,
     /// The names and values of the ids on the operations' lines.
     pub(crate) ids: BTreeMap<OpId, Vec<(String, String)>>,
@@ -44,7 +44,7 @@ pub(crate) struct Explanation {
 pub(crate) struct Walk {
     /// What the state after each step is called: `x holds`.
     pub(crate) name: String,
-    /// How many come before them.
+    /// The number of earlier steps.
     pub(crate) earlier: usize,
     /// Each operation, with what the object held after it.
     pub(crate) steps: Vec<(OpId, String)>,
@@ -52,7 +52,7 @@ pub(crate) struct Walk {
 
 #[cfg(feature = "verdict")]
 impl Explanation {
-    /// What helps to find an operation in the log, besides its line: its time of day, its ids.
+    /// The time of day and the ids of an operation. Like its line, they help to find it in the log.
     pub(crate) fn marks(&self, history: &History, op: OpId) -> String {
         let is_written = history.is_timed() && history.clock() != tribunal_checker::history::Clock::Integers;
         let time = is_written.then(|| history.time(history.start(op)));
@@ -76,7 +76,7 @@ pub(crate) struct Name {
     pub(crate) label: String,
     /// What it did.
     pub(crate) sentence: String,
-    /// The sentence says what it should have found, where it found something else.
+    /// The sentence already says what the operation should have found instead.
     pub(crate) corrected: bool,
 }
 
@@ -87,7 +87,7 @@ pub(crate) fn said(history: &History, names: &[Name], op: OpId) -> String {
     name.map_or_else(|| crate::report::notation::did(history, op), |name| name.sentence.clone())
 }
 
-/// What stands behind the words for an operation that does not fit: what it should have found.
+/// The text after the words for a wrong operation: what it should have found.
 #[cfg(feature = "verdict")]
 pub(crate) fn correction(instead: Option<&str>, names: &[Name], op: OpId) -> String {
     let is_said = names.iter().any(|name| name.op == op && name.corrected);
@@ -99,7 +99,7 @@ pub(crate) fn correction(instead: Option<&str>, names: &[Name], op: OpId) -> Str
 pub(crate) struct Lane {
     /// `x holds`, `door is held by`.
     pub(crate) name: String,
-    /// From when on it held what; the first one from before everything that is shown.
+    /// Each state with the time from which it held. The first one dates from before everything that is shown.
     pub(crate) held: Vec<(i64, String)>,
 }
 
@@ -108,12 +108,12 @@ pub(crate) struct Lane {
 pub(crate) struct Missed {
     pub(crate) read: OpId,
     pub(crate) write: OpId,
-    /// Of transactions: on which key.
+    /// For transactions: the key.
     pub(crate) key: Option<KeyId>,
 }
 
-/// The start and end of each operation in a picture. Without times, an operation stands after those that its process did before, and after
-/// those whose value it returned.
+/// The start and end of each operation in a picture. Without times, an operation comes after the earlier operations of its
+/// process, and after the operations whose value it returned.
 pub(crate) fn spans(history: &History, shown: &[OpId]) -> BTreeMap<OpId, (i64, Option<i64>)> {
     if history.is_timed() {
         let span = |op| (history.start(op), Some(history.end(op)).filter(|&end| end != NEVER));
@@ -130,7 +130,7 @@ pub(crate) fn spans(history: &History, shown: &[OpId]) -> BTreeMap<OpId, (i64, O
     let (mut left, mut spans) = (shown.to_vec(), BTreeMap::<OpId, (i64, Option<i64>)>::new());
     left.sort_unstable();
     while !left.is_empty() {
-        // In a circle, the order of each process wins.
+        // In a cycle, the order of each process wins.
         let op = left.remove(left.iter().position(|&b| !left.iter().any(|&a| leads(a, b))).unwrap_or(0));
         let start =
             spans.iter().filter(|(a, _)| leads(**a, op)).map(|(_, span)| span.0 + 2).max().unwrap_or(0);

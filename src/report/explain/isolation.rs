@@ -43,7 +43,7 @@ pub(super) fn tell(history: &History, refuted: &Refuted) -> (Told, Vec<Name>) {
                 let clauses: Vec<String> = steps.iter().map(|step| told.clause(step)).collect();
                 text.push_str(&format!(" {}. No order of them fits.", clauses.join("; ")));
             }
-            // What was missed leads back in time: the sentence says it.
+            // The arrow of a missed write would lead back in time, so only the sentence reports it.
             orders = steps.iter().filter(|step| step.why != Reason::Replaces).map(edge).collect();
             if let Some(step) = told.last_miss() {
                 guilty.push(OpId(step.from));
@@ -64,7 +64,7 @@ pub(super) fn tell(history: &History, refuted: &Refuted) -> (Told, Vec<Name>) {
     (Told { summary, text, named, guilty, orders, circle, instead, missed }, names)
 }
 
-/// The reads that close a circle: each from the reader to the writer that it missed. The reader need not be in the circle.
+/// The reads that close a cycle: each from the reader to the writer that it missed. The reader need not be in the cycle.
 fn misses(violation: &Violation) -> Vec<Step> {
     let Proof::Cycle(steps) = &violation.proof else { return Vec::new() };
     let miss = |step: &Step| {
@@ -104,7 +104,8 @@ impl Scene<'_> {
         self.cell_where(op, key, writes, &|_| true)
     }
 
-    /// What a transaction read from a key that `writer` wrote, or else that it did not write. A key may be read several times.
+    /// The value that a transaction read from a key: from `writer` if `is_from_it`, or else not from it. A key may be read
+    /// several times.
     fn read(&self, op: u32, key: Option<u32>, writer: u32, is_from_it: bool) -> String {
         self.cell_where(op, key, false, &|read| self.writes(OpId(writer), read) == is_from_it)
     }
@@ -135,9 +136,9 @@ impl Scene<'_> {
         found.map_or_else(|| self.key(key), |found| format!("{} = {found}", self.key(key)))
     }
 
-    /// Of the transactions that missed a write, the one that began last: if the others are right, it is wrong.
+    /// The last transaction to begin among those that missed a write. If the others are right, it is wrong.
     fn last_miss(&self) -> Option<&Step> {
-        // A reader that is in the circle itself explains it best.
+        // A reader that is in the cycle itself explains it best.
         self.misses
             .iter()
             .max_by_key(|step| (step.why == Reason::Replaces, self.history.start(OpId(step.from)), step.from))
@@ -150,7 +151,7 @@ impl Scene<'_> {
         self.history.micros(OpId(step.to)).filter(changes).last()
     }
 
-    /// The same in words: `wrote x = 3`, `appended 3 to x`.
+    /// That change in words: `wrote x = 3`, `appended 3 to x`.
     fn wrote(&self, step: &Step) -> String {
         self.change(step).map_or_else(
             || format!("wrote {}", self.cell(step.to, step.key, true)),
@@ -158,7 +159,7 @@ impl Scene<'_> {
         )
     }
 
-    /// What a transaction should have read that missed a write: `x should be 3`.
+    /// For a transaction that missed a write, the value that it should have read: `x should be 3`.
     fn newer(&self, missed: &Step) -> String {
         let written = self.cell(missed.to, missed.key, true);
         if self.change(missed).is_none() {
@@ -194,7 +195,7 @@ impl Scene<'_> {
         }
     }
 
-    /// Whether the summary says all that there is to say of a circle.
+    /// Whether the summary fully explains the cycle.
     fn is_told_whole(&self) -> bool {
         matches!(&self.violation.proof, Proof::Cycle(steps) if self.of_two(steps).is_some())
     }
@@ -252,7 +253,7 @@ impl Scene<'_> {
         }
     }
 
-    /// A read of a transaction that differs from its step before on that key.
+    /// A read of a transaction that contradicts its previous step on that key.
     fn contradiction(&self, op: u32, anomaly: Anomaly) -> Option<String> {
         let on_key = self
             .history
@@ -268,7 +269,7 @@ impl Scene<'_> {
         Some(format!("{}, but then {}", micro_did(self.history, a), micro_did(self.history, b)))
     }
 
-    /// Two transactions of which one must come before the other, and missed it.
+    /// Explains a cycle of two transactions: one must come before the other, but the other missed it.
     fn of_two(&self, steps: &[Step]) -> Option<String> {
         let [one, other] = steps else { return None };
         let (first, second) = if one.why == Reason::Replaces { (other, one) } else { (one, other) };
@@ -326,7 +327,7 @@ impl Scene<'_> {
         }
     }
 
-    /// What a transaction is called, and did as far as it matters.
+    /// The name of a transaction, and its steps that matter.
     fn named(&self, op: OpId) -> Name {
         let keys: Vec<u32> = match &self.violation.proof {
             Proof::Cycle(steps) => steps.iter().filter_map(|step| step.key).collect(),

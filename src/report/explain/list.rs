@@ -1,7 +1,7 @@
 //! Why the content that was read from an append-list does not fit.
 //!
-//! The simple reasons, where nothing was put in place of the whole content: it lacks what had been appended; it has what nobody had
-//! appended; it has two elements the wrong way round; it does not go on from what another read had seen.
+//! The simple reasons, if the whole content was never replaced: the read lacks an appended element; it has an element that nobody
+//! appended; it has two elements in the wrong order; it does not extend what another read had seen.
 
 use super::Reason;
 use super::object::{Object, happened};
@@ -71,7 +71,7 @@ fn holds(content: &Datum, piece: &Datum) -> bool {
         (Datum::Text(content), Datum::Text(piece)) => content.contains(&**piece),
         (Datum::Null, Datum::Text(piece)) => piece.is_empty(),
         (Datum::Null, _) => false,
-        // No content of this type: nothing is said about it.
+        // The content is not of this type, so nothing is concluded.
         _ => true,
     }
 }

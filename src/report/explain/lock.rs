@@ -1,7 +1,7 @@
 //! Why an acquire or a release of a mutex or semaphore does not fit.
 //!
-//! The simple reasons: it got a lock that another process held all the while; two holds lie in each other; all permits were taken; it
-//! gave back what it did not hold, or what nobody had taken.
+//! The simple reasons: it got a lock that another process held the whole time; two holds overlap; all permits were taken; it
+//! released something that it did not hold, or that nobody had acquired.
 
 use super::Reason;
 use super::object::Object;
@@ -25,7 +25,7 @@ pub(super) fn of_mutex(history: &History, model: Model, stuck: OpId) -> Option<R
         let held = mine(ops.possible(Function::Acquire)) > mine(ops.certain(Function::Release));
         return (!held).then(|| Reason::alone(format!("{me} released {what}, which it did not hold")));
     }
-    // A hold whose lease may have ended is none for certain.
+    // A hold is not certain if its lease may have ended.
     let may_be_over = |other: OpId| {
         let until = history.until(other);
         let ends = |&end: &OpId| history.micro(end).value.as_small_int() == until;

@@ -1,5 +1,6 @@
-//! What is nearly there where a value was read that nobody wrote: the same value as a text or in other letters, a write that was recorded as
-//! failed, a write to another key, what the key holds at first. Mostly the recording is wrong then, and not the store.
+//! Near misses for a value that was read but never written: the same value as a string or in other letters, a write that was
+//! recorded as failed, a write to another key, the initial value of the key. In these cases the recording is usually wrong, not
+//! the store.
 
 mod first;
 
@@ -9,14 +10,14 @@ use tribunal_checker::history::{Datum, Function, History, MicroOp, OpId, Outcome
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecKind;
 
-/// Adds what a reader should look at, if one of the wrong operations found what nobody had put there.
+/// Adds a hint for the user if a wrong operation found a value that nobody wrote.
 pub(super) fn add(
     history: &History,
     model: Model,
     spec: SpecKind,
     mut explanation: Explanation,
 ) -> Explanation {
-    // Of stores and logs that number what they did, a value in the picture may be a count.
+    // In stores and logs that number their changes, a value in the picture may be a count.
     let single = !matches!(
         spec,
         SpecKind::AppendList | SpecKind::Set | SpecKind::Counter | SpecKind::VersionedStore | SpecKind::Log
@@ -34,7 +35,7 @@ pub(super) fn add(
     explanation
 }
 
-/// What is nearly there, as a sentence without its full stop.
+/// The near miss, as a sentence without its full stop.
 fn near_miss(history: &History, guilty: &[OpId]) -> Option<String> {
     guilty.iter().find_map(|&reader| {
         let found = |micro: &MicroOp| takes(micro.function) && micro.value.is_known();
@@ -65,7 +66,7 @@ fn of_value(history: &History, reader: OpId, found: MicroOp) -> Option<String> {
         return None;
     }
     let what = value(history, found.value, 24);
-    // What began later explains nothing.
+    // An operation that began later explains nothing.
     let in_time = |op: OpId| !history.is_timed() || history.start(op) <= history.end(reader);
     if let Some((op, _)) = puts().find(|(op, micro)| same(micro) && micro.key() == Some(key) && in_time(*op))
     {
@@ -111,7 +112,7 @@ fn of_value(history: &History, reader: OpId, found: MicroOp) -> Option<String> {
     None
 }
 
-/// Whether an operation read what nobody put there.
+/// Whether an operation read a value that nobody wrote.
 fn is_from_nowhere(history: &History, reader: OpId) -> bool {
     history.micros(reader).any(|found| {
         let is_put = |micro: MicroOp| {
@@ -123,7 +124,7 @@ fn is_from_nowhere(history: &History, reader: OpId) -> bool {
     })
 }
 
-/// The text without what an eye skips.
+/// The text without the differences that a reader overlooks.
 fn folded(text: &str) -> String {
     text.split_whitespace().collect::<Vec<_>>().join(" ").to_lowercase()
 }
@@ -142,7 +143,7 @@ fn spelled(text: &str) -> Option<Datum> {
     .filter(|datum| datum.to_string() == text)
 }
 
-/// What a value is, for people.
+/// The type of a value, in words.
 fn kind(datum: &Datum) -> &'static str {
     match datum {
         Datum::Text(_) => "a text",

@@ -1,7 +1,7 @@
 //! The operations on one object, seen from one of them that does not fit.
 //!
-//! Reasons are told from what is certain: which of two operations the model forces to come first, going by these two alone, and
-//! what nobody can have undone in between. What may have happened counts as if it had, where that speaks against the reason.
+//! Reasons use only certain facts: the order that the model forces between two operations taken alone, and effects that nobody
+//! can have undone in between. An operation that may have happened counts as if it had, if that weakens the reason.
 
 use crate::report::notation::{count, grouped, who};
 use tribunal_checker::history::{Datum, Function, History, OpId, OperationLevel, Outcome, Value};
@@ -32,19 +32,19 @@ impl<'a> Object<'a> {
         precedes(self.history, self.model, a, b)
     }
 
-    /// The others with a function. What a full queue refused was not put in.
+    /// The other operations with this function. A value that a full queue refused was not put in.
     pub(super) fn with(&self, function: Function) -> impl Iterator<Item = OpId> + '_ {
         let others = self.others.iter().copied();
         others.filter(move |&op| self.history.function(op) == function && !was_refused(self.history, op))
     }
 
-    /// Those that took effect before the stuck one for certain.
+    /// The operations that certainly took effect before the stuck one.
     pub(super) fn certain(&self, function: Function) -> Vec<OpId> {
         let certain = |&op: &OpId| happened(self.history, op) && self.before(op, self.stuck);
         self.with(function).filter(certain).collect()
     }
 
-    /// Those that may have taken effect before the stuck one.
+    /// The operations that may have taken effect before the stuck one.
     pub(super) fn possible(&self, function: Function) -> Vec<OpId> {
         self.with(function).filter(|&op| !self.before(self.stuck, op)).collect()
     }
@@ -58,7 +58,7 @@ impl<'a> Object<'a> {
         self.history.micro(op).value
     }
 
-    /// Those that may have taken out what `put` has put in.
+    /// The operations that may have taken out the value of `put`.
     pub(super) fn takers(&self, put: OpId, take: Function) -> Vec<OpId> {
         let value = self.value(put);
         let takes = || {
@@ -66,7 +66,7 @@ impl<'a> Object<'a> {
         };
         let known = |op: OpId| happened(self.history, op) && self.value(op).is_known();
         let puts = self.with(self.history.function(put)).filter(|&op| self.value(op) == value);
-        // What was there once, and was taken for certain, nobody else took.
+        // If a value was put in once and certainly taken, no other operation took it.
         if puts.count() == 1
             && let Some(taker) = takes().find(|&op| known(op) && self.value(op) == value)
         {
@@ -75,7 +75,7 @@ impl<'a> Object<'a> {
         takes().filter(|&op| !known(op) || self.value(op) == value).collect()
     }
 
-    /// What the object began with.
+    /// The initial value of the object.
     pub(super) fn initial(&self) -> Option<Datum> {
         let key = self.history.micro(self.stuck).key();
         let value = key.map_or(self.history.default_initial(), |key| self.history.initial(key));
@@ -93,9 +93,9 @@ pub(super) fn happened(history: &History, op: OpId) -> bool {
     history.outcome(op) == Outcome::Ok
 }
 
-/// Whether the model demands that `a` comes before `b`, going by these two alone.
+/// Whether the model demands that `a` comes before `b`, looking only at these two.
 pub(super) fn precedes(history: &History, model: Model, a: OpId, b: OpId) -> bool {
-    // Where operations have levels, each comes after what its own asks.
+    // If operations have levels, the level of each one decides what it must follow.
     let level = if model == Model::Linearizable { history.level(b) } else { OperationLevel::Linearizable };
     let key = |op: OpId| (history.start(op), history.end(op), op.0);
     let program_order = history.process(a) == history.process(b) && key(a) < key(b);

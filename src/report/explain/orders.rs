@@ -1,11 +1,11 @@
 //! The orders that are forced among a few operations.
 //!
-//! Base orders: program order, real time where the model speaks of it, reads-from where only one write can have been read.
-//! For registers three rules derive more, in the one view of a model, or in that of one process: a write before a read that reads another write is before that
-//! write; a read is before every write that is after the one it reads; a read of the initial value is before every write
-//! to its key. They are applied until a circle closes or nothing new follows.
+//! The base orders are program order, real time if the model uses it, and reads-from if only one write can have been read. For
+//! registers, three rules derive more, in the single view of a model or in the view of one process. A write that precedes a read
+//! of another write precedes that other write. A read precedes every write that follows the write that it reads. A read of the
+//! initial value precedes every write to its key. The rules are applied until a cycle closes or nothing new follows.
 //!
-//! Complexity: O(m³) edges are looked at for each order derived, of m operations.
+//! Complexity: O(m³) edges are examined for each derived order, with m operations.
 
 mod base;
 
@@ -16,16 +16,16 @@ use tribunal_checker::history::{Function, History, OpId, Outcome, ProcessId};
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecKind;
 
-/// What is forced.
+/// The forced orders.
 pub(super) enum Forced {
-    /// Orders in a circle, and those that the derivations in it rest on.
+    /// Orders in a cycle, and the orders from which they are derived.
     Circle { edges: Vec<Edge>, lemmas: Vec<Edge> },
-    /// Orders, those left out that follow from others.
+    /// Orders, without the ones that follow from others.
     Orders(Vec<Edge>),
 }
 
 impl Forced {
-    /// All of them, and what an operation reads, if that is forced.
+    /// All orders, and the write that `reader` reads from, if that is forced.
     pub(super) fn with_source(self, history: &History, reader: OpId) -> Vec<Edge> {
         let mut orders = match self {
             Self::Circle { mut edges, lemmas } => {
@@ -74,8 +74,8 @@ pub(super) fn derive(history: &History, model: Model, spec: SpecKind) -> Forced 
     Forced::Orders(orders)
 }
 
-/// A circle in the views of several processes that agree on the order of the writes to each key: what puts one write before
-/// another in one of them does so in all.
+/// A cycle in the views of several processes that agree on the order of the writes to each key. An order of two writes in one
+/// view holds in all views.
 fn agreed(history: &History, ops: &[OpId], ground: &[Edge], sources: &[Edge]) -> Option<Forced> {
     let mut shared: Vec<Edge> = Vec::new();
     let writes = |op: OpId| given(history, op).first().map(|cell| cell.0);
@@ -108,21 +108,21 @@ fn agreed(history: &History, ops: &[OpId], ground: &[Edge], sources: &[Edge]) ->
 /// Which rules derive orders, in which view.
 #[derive(Clone, Copy)]
 struct Rules {
-    /// The process in whose view they do; `None` = in one that all share.
+    /// The process in whose view the rules apply; `None` for a view that all processes share.
     of: Option<ProcessId>,
-    /// Reads-from orders whoever reads.
+    /// Reads-from is an order for the reads of every process.
     all_sources: bool,
     /// Reads-from is an order.
     sources: bool,
     /// A read is before every write that is after the one it reads.
     from_read: bool,
-    /// What is derived serves to derive more.
+    /// Derived orders are used to derive more.
     ways: bool,
-    /// What is derived stands beside what else is derived in one circle.
+    /// Several derived orders may appear in one cycle.
     together: bool,
 }
 
-/// The views of a model, and the rules that hold in each; none for models whose rules are others.
+/// The views of a model, and the rules that hold in each. Empty for models with other rules.
 fn scenes(history: &History, model: Model) -> Vec<Rules> {
     let shared =
         Rules { of: None, all_sources: true, sources: true, from_read: true, ways: true, together: true };
@@ -137,11 +137,11 @@ fn scenes(history: &History, model: Model) -> Vec<Rules> {
         Model::Fifo | Model::Slow | Model::Processor => each(false),
         Model::CausalWeak => vec![Rules { from_read: false, ways: false, together: false, ..shared }],
         Model::CausalConvergent => vec![Rules { from_read: false, ways: false, ..shared }],
-        // Steps along program order are those that the guarantees speak of: a way to a read says what it has seen.
+        // The guarantees are about steps along program order. A path to a read shows what the read has seen.
         Model::Session(_) if plain && history.logs().is_empty() => {
             vec![Rules { from_read: false, ways: false, ..shared }]
         }
-        // What happens before is along locks, and one process's operations on a key.
+        // Happens-before follows locks, and the operations of one process on a key.
         Model::Weak | Model::Release | Model::Entry if plain => {
             vec![Rules { sources: false, from_read: false, ways: false, ..shared }]
         }
@@ -172,19 +172,19 @@ pub(super) fn of_one_step(
 struct Net<'a> {
     history: &'a History,
     rules: Rules,
-    /// Those that stand in the history.
+    /// The orders that come directly from the history.
     base: Vec<Edge>,
     /// All of them.
     edges: Vec<Edge>,
 }
 
 impl Net<'_> {
-    /// A circle of base orders.
+    /// A cycle of base orders.
     fn base_circle(&self) -> Option<Forced> {
         self.base.iter().find_map(|edge| self.circle(edge, &self.base))
     }
 
-    /// Derives until a circle closes, or nothing new follows.
+    /// Derives until a cycle closes, or nothing new follows.
     fn close(&mut self, ops: &[OpId], readers: &[OpId]) -> Option<Forced> {
         loop {
             let found = self.derived(ops, readers);
@@ -201,7 +201,7 @@ impl Net<'_> {
         }
     }
 
-    /// The circle that an order closes with some of the others.
+    /// The cycle that an order closes with some of the others.
     fn circle(&self, edge: &Edge, among: &[Edge]) -> Option<Forced> {
         let back = if edge.from == edge.to { Vec::new() } else { way(among, edge.to, edge.from)? };
         let mut nodes = vec![edge.to];
@@ -216,7 +216,7 @@ impl Net<'_> {
         self.edges.iter().find(|edge| (edge.from, edge.to) == (from, to)).cloned()
     }
 
-    /// The derived orders that derivations rest on, those first that others rest on.
+    /// The derived orders that derivations depend on. Each comes before the orders that depend on it.
     fn lemmas(&self, edges: &[Edge]) -> Vec<Edge> {
         let mut found: Vec<Edge> = Vec::new();
         let mut todo: Vec<Edge> = edges.to_vec();
@@ -232,7 +232,7 @@ impl Net<'_> {
         found
     }
 
-    /// The orders along the way by which an order is derived.
+    /// The orders along the path from which an order is derived.
     fn steps(&self, edge: &Edge) -> Vec<Edge> {
         let Why::Derived { rule, because } = &edge.why else { return Vec::new() };
         let mut nodes = because.clone();
@@ -244,7 +244,7 @@ impl Net<'_> {
         nodes.windows(2).filter_map(|pair| self.edge(pair[0], pair[1])).collect()
     }
 
-    /// The orders that follow by a rule, and did not before.
+    /// The new orders that follow by a rule.
     fn derived(&self, ops: &[OpId], readers: &[OpId]) -> Vec<Edge> {
         let history = self.history;
         let mut found = Vec::new();
@@ -291,7 +291,7 @@ impl Net<'_> {
     }
 }
 
-/// The operations on a shortest way along orders, the first left out.
+/// The operations on a shortest path along orders, without the first.
 fn way(edges: &[Edge], from: OpId, to: OpId) -> Option<Vec<OpId>> {
     let mut came: Vec<(OpId, usize)> = vec![(from, usize::MAX)];
     let mut at = 0;

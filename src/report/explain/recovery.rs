@@ -1,4 +1,4 @@
-//! Violations of the models of systems that crash: what a crash cut off, and what it cannot have taken back.
+//! Violations of the models for systems that crash: operations that a crash cut off, and effects that it cannot have undone.
 
 use super::Explanation;
 use super::tell::Told;
@@ -9,7 +9,7 @@ use tribunal_checker::model::Model;
 /// Operations that one sentence names.
 const NAMED: usize = 2;
 
-/// Says of operations that a crash ended until when they may have taken effect.
+/// For operations that a crash ended, adds the latest time at which they may have taken effect.
 pub(super) fn add(
     history: &History,
     model: Model,
@@ -40,7 +40,7 @@ pub(super) fn add(
     explanation
 }
 
-/// A store that may lose what it did last, but not so much, or not that.
+/// The store may lose its last changes, but it lost too many, or the wrong ones.
 pub(super) fn nothing_left(history: &History, stuck: Option<OpId>) -> Told {
     let flushes: Vec<OpId> = history.ops().filter(|&op| history.function(op) == Function::Sync).collect();
     let observes = |&op: &OpId| history.outcome(op) == Outcome::Ok && history.function(op) != Function::Sync;

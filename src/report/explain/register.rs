@@ -1,7 +1,7 @@
 //! Why a read of a register, or a cas, does not fit.
 //!
-//! The simple reasons: nobody wrote the value; it was written only later; somebody else had replaced it. Where none of them holds,
-//! several operations together are to blame, and the picture must tell.
+//! The simple reasons: nobody wrote the value; it was written only later; another write had replaced it. If none of them holds,
+//! several operations together cause the violation, and the picture must show it.
 
 use super::Reason;
 use super::object::{happened, precedes};
@@ -21,7 +21,7 @@ pub(super) fn reason(history: &History, model: Model, reader: OpId) -> Option<Re
     })
 }
 
-/// Why it cannot have found that.
+/// Why `reader` cannot have found this value.
 fn of_read(history: &History, model: Model, reader: OpId, found: MicroOp) -> Option<Reason> {
     let key = found.key()?;
     let mismatch = history.function(reader) == Function::Cas && history.answer(reader) == Some(false);
@@ -68,7 +68,7 @@ struct Case<'a> {
     initial: bool,
 }
 
-/// A write that took effect before the reader for certain: it came before, or was read before.
+/// A write that certainly took effect before the reader: it came earlier, or an earlier read saw it.
 #[derive(Clone, Copy)]
 struct Replacing {
     write: OpId,
@@ -84,7 +84,7 @@ impl Case<'_> {
         precedes(self.history, self.model, a, b)
     }
 
-    /// All its writes came later.
+    /// All writes of the value came later.
     fn future(&self) -> Option<Reason> {
         let later = !self.initial && self.sources.iter().all(|&source| self.before(self.reader, source));
         later.then(|| {
@@ -97,7 +97,7 @@ impl Case<'_> {
         })
     }
 
-    /// More cas replaced the value than it was written.
+    /// Cas operations replaced the value more often than it was written.
     fn taken(&self, cas: &[OpId]) -> Option<Reason> {
         let (history, reader) = (self.history, self.reader);
         if history.function(reader) != Function::Cas || !happened(history, reader) {
@@ -128,7 +128,7 @@ impl Case<'_> {
         Some(Reason { sentence, with: others.into_iter().chain(self.sources.clone()).take(8).collect() })
     }
 
-    /// Wherever it comes from, another write had replaced it.
+    /// Every source of the value had been replaced by another write.
     fn replaced(&self, writes: &[(OpId, Value)], readers: &[OpId]) -> Option<Reason> {
         let (history, reader) = (self.history, self.reader);
         let value = self.value;
@@ -156,7 +156,7 @@ impl Case<'_> {
             (self.initial && self.sources.is_empty())
                 || self.sources.iter().any(|&source| self.before(source, by.write))
         };
-        // The plainest, and of these the last.
+        // Prefer the simplest, and among those the last.
         let last = |by: &&Replacing| (by.read.is_none(), history.start(by.write), by.write.0);
         let by = *replacing.iter().filter(past).max_by_key(last)?;
         let source = self.sources.iter().copied().rfind(|&source| self.before(source, by.write));

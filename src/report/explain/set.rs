@@ -1,7 +1,7 @@
 //! Why an answer about an element of a set does not fit.
 //!
-//! The simple reasons: the element was in the set, or was not, whenever the operation took effect. That is certain if something
-//! that came before left or found it so, and nothing can have changed it in between.
+//! The simple reasons: the element was in the set, or was not, whenever the operation took effect. That is certain if an earlier
+//! operation left or found it in that state, and nothing can have changed it in between.
 
 use super::Reason;
 use super::object::{Object, happened};
@@ -9,7 +9,7 @@ use crate::report::notation::{did, object, value, who};
 use tribunal_checker::history::{Datum, Function, History, OpId, Value};
 use tribunal_checker::model::Model;
 
-/// Why `stuck`, which told something about a set, does not fit.
+/// Why the result of `stuck`, an operation on a set, does not fit.
 pub(super) fn reason(history: &History, model: Model, stuck: OpId) -> Option<Reason> {
     let ops = Object::of(history, model, stuck);
     if history.function(stuck) != Function::Read {
@@ -23,7 +23,7 @@ pub(super) fn reason(history: &History, model: Model, stuck: OpId) -> Option<Rea
 /// Why it did not find an element in the set, or out of it.
 fn element(ops: &Object<'_>, element: Value, was_in: bool) -> Option<Reason> {
     let history = ops.history;
-    // What can have made it true.
+    // The function that can have made the result true.
     let change = if was_in { Function::Add } else { Function::Remove };
     let changes: Vec<OpId> = ops.with(change).filter(|&op| ops.value(op) == element).collect();
     let unchanged = |since: Option<OpId>| {

@@ -1,7 +1,7 @@
-//! A violation told as it went: what the object held, who changed it, and what did not fit then.
+//! A violation in the order of events: what the object held, who changed it, and which operation did not fit.
 //!
-//! The sentence is true of the whole history: it is made from all that was done to the object with the values that it speaks of, not from the
-//! smallest part.
+//! The sentence is true of the whole history. It is made from all operations on the object with the values that it names, not
+//! from the smallest part.
 
 mod expected;
 mod instead;
@@ -20,18 +20,18 @@ use tribunal_checker::shrink::Shrunk;
 use tribunal_checker::spec::{Contents, SpecKind, kept, object_of};
 use tribunal_checker::steps::Steps;
 
-/// Where more was done to the object, only what concerns the same values is looked at.
+/// If the object has more operations, only the ones with the same values are considered.
 const LONG: usize = 2_000;
-/// So many steps before the misfit can be walked through.
+/// The walk shows this many steps before the misfit.
 const WALKED: usize = 60;
-/// So many changes are told whether they matter or not.
+/// Up to this many changes are all reported, whether they matter or not.
 const FEW: usize = 5;
 /// Characters of a value.
 const LONGEST: usize = 24;
 /// More changes than these are not drawn one by one.
 const DRAWN: usize = 40;
 
-/// Tells the steps up to a violation.
+/// Describes the steps up to a violation.
 pub(super) fn tell(
     history: &History,
     model: Model,
@@ -66,7 +66,7 @@ pub(super) fn tell(
             && history.outcome(**op) == Outcome::Ok
             && (!in_time || history.end(**op) < history.start(misfit))
     };
-    // Else the steps say only what some of the operations left.
+    // Otherwise the steps show the effects of only some operations.
     let is_whole = ops.iter().filter(is_due).count() == steps.order.iter().filter(is_due).count();
     let mut operations = vec![misfit];
     let (summary, mut text) = match reason {
@@ -95,7 +95,7 @@ pub(super) fn tell(
     if let Some((_, Reason { sentence, .. })) = split {
         text = format!("{text} Another order does not explain it either: {sentence}.");
     }
-    // A crowd of operations has no room for a picture, and the lane sums up the earlier ones.
+    // Too many operations do not fit in a picture, and the lane sums up the earlier ones.
     operations.sort_by_key(|&op| (history.start(op), op));
     operations.dedup();
     if operations.len() > 2 * FEW && in_time {
@@ -103,12 +103,12 @@ pub(super) fn tell(
         operations.drain(..operations.len().saturating_sub(3));
         operations.extend(steps.telling.iter().chain([&misfit]));
     }
-    // Where little was done to the object, all of it is told: so everything that it held is seen to come and go.
+    // If the object has few changes, all are shown, so the reader sees every value come and go.
     let changes = changes(steps);
     if changes.len() <= FEW {
         operations.extend(changes);
     }
-    // Every value that the correction names is seen to arrive.
+    // Show the arrival of every value that the correction names.
     for possible in steps.possible.iter().flatten().take(2).filter(|_| spec != SpecKind::Counter) {
         let puts = |op: &&OpId| {
             history.micros(**op).any(|micro| {
@@ -119,7 +119,7 @@ pub(super) fn tell(
             operations.extend(ops.iter().filter(|&&op| history.start(op) <= history.end(misfit)).rfind(puts));
         }
     }
-    // So is every value that a shown operation took out.
+    // Also show the arrival of every value that a shown operation took out.
     let takes = |op: &OpId| shown::is_container(spec) && history.function(*op).returns_value();
     for take in operations.iter().copied().filter(takes).collect::<Vec<_>>() {
         let puts = |op: &&OpId| !takes(op) && history.micro(**op).value == history.micro(take).value;
@@ -127,7 +127,7 @@ pub(super) fn tell(
             operations.extend(ops.iter().filter(|&&op| history.start(op) <= history.end(take)).rfind(puts));
         }
     }
-    // What began later says nothing, unless the sentence rests on it.
+    // An operation that began later does not matter, unless the sentence depends on it.
     let is_early = |op: &OpId| !in_time || history.start(*op) <= history.end(misfit) || named.contains(op);
     if operations.iter().any(|op| *op != misfit && is_early(op)) {
         operations.retain(is_early);
@@ -156,7 +156,7 @@ pub(super) fn tell(
     }
 }
 
-/// Replaces the sentence about a part by one about the whole history, where a simple reason tells it.
+/// Replaces the sentence about a part by one about the whole history, if there is a simple reason.
 pub(super) fn of_whole(
     history: &History,
     model: Model,
@@ -214,7 +214,7 @@ fn changes(steps: &Steps) -> Vec<OpId> {
     (0..steps.order.len()).filter(|&step| steps.changes(step)).map(|step| steps.order[step]).collect()
 }
 
-/// Why the misfit does not fit, where a simple reason tells it; in the ids of the whole.
+/// Why the misfit does not fit, if there is a simple reason. Ids are those of the whole history.
 fn reason(history: &History, model: Model, spec: SpecKind, misfit: OpId, about: &[OpId]) -> Option<Reason> {
     let mut ops = on_object(history, spec, misfit);
     if spec.definition().is_some() {
@@ -299,8 +299,8 @@ fn title(history: &History, spec: SpecKind, steps: &Steps, is_whole: bool) -> St
     }
 }
 
-/// What the object held from the first operation that is shown to the last. There is no lane if it held so much that the values which
-/// matter might not be seen.
+/// What the object held from the first shown operation to the last. There is no lane if it held so much that the important values
+/// might be hidden.
 fn lane(history: &History, spec: SpecKind, steps: &Steps, shown: &[OpId], is_whole: bool) -> Option<Lane> {
     let is_by_value = is_by_value(history, spec, steps.misfit);
     if spec == SpecKind::Echo || is_by_value && steps.holds(steps.behind).more > 0 {
@@ -327,11 +327,11 @@ fn lane(history: &History, spec: SpecKind, steps: &Steps, shown: &[OpId], is_who
         written(history, spec, &if hides { shown::only(contents, &values, !is_by_value) } else { contents })
     };
     let mut held = vec![(from, holds(first))];
-    // What overlaps the misfit may as well have come after it.
+    // An operation that overlaps the misfit may also have come after it.
     let is_told =
         |&step: &usize| steps.changes(step) && (step < steps.behind || shown.contains(&steps.order[step]));
     let changes: Vec<usize> = (first..steps.order.len()).filter(is_told).collect();
-    // Where there are many, those that are shown, and the last ones.
+    // If there are many changes, draw the shown ones and the last ones.
     let is_drawn = |&(at, step): &(usize, &usize)| {
         changes.len() <= DRAWN || at + DRAWN / 2 > changes.len() || shown.contains(&steps.order[*step])
     };

@@ -1,15 +1,15 @@
-//! Why something was in a queue, a stack or a priority queue all the while.
+//! Why a value was in a queue, a stack or a priority queue the whole time.
 //!
-//! A value is certainly inside from the end of what put it in to the first beginning of anything that may have taken it. A take
-//! that found the queue empty, or took a smaller value from a priority queue, does not fit if such stays cover it without a gap; and
-//! one that took a value from a stack does not if another certainly lay on top.
+//! A value is certainly inside from the end of its put to the first start of an operation that may have taken it. This interval
+//! is a stay. A take that found the queue empty, or took a smaller value from a priority queue, does not fit if stays cover it
+//! without a gap. A take from a stack does not fit if another value was certainly on top.
 
 use crate::report::explain::Reason;
 use crate::report::explain::object::{Object, happened};
 use crate::report::notation::{container, object, value, who};
 use tribunal_checker::history::{Datum, Function, NEVER, OpId, Value};
 
-/// Stays that are told one by one.
+/// The most stays that are listed one by one.
 const TOLD: usize = 3;
 
 /// A value that was put in, and how long it certainly stayed.
@@ -28,7 +28,7 @@ pub(super) fn not_empty(ops: &Object<'_>, put: Function, take: Function) -> Opti
     Some(told(ops, &format!("{me} found {what} empty, but"), "was in it", &stays))
 }
 
-/// The same for a queue that may deliver a value again: one value had not been delivered at all.
+/// Like `not_empty`, for a queue that may deliver a value again: one value had not been delivered at all.
 pub(super) fn not_delivered(ops: &Object<'_>) -> Option<Reason> {
     let (history, takes) = (ops.history, ops.possible(Function::Dequeue));
     let may_be = |take: OpId, put: OpId| {
@@ -47,8 +47,8 @@ pub(super) fn not_delivered(ops: &Object<'_>) -> Option<Reason> {
     Some(Reason { sentence, with: vec![put] })
 }
 
-/// Why `stuck`, which took a value from a priority queue, does not fit: a greater one was there. `pairs`: of `[priority, value]` only
-/// the priority counts.
+/// Why `stuck`, which took a value from a priority queue, does not fit: a greater one was there. With `pairs`, values are
+/// `[priority, value]` and only the priority counts.
 pub(super) fn not_greatest(ops: &Object<'_>, pairs: bool) -> Option<Reason> {
     let get = |value: Value| match ops.history.values().get(value)? {
         Datum::List(items) if pairs => items.into_iter().next(),
@@ -107,7 +107,7 @@ fn is_left(ops: &Object<'_>, put: OpId) -> bool {
     ops.takers(put, take).iter().all(|&op| op != ops.stuck && ops.before(ops.stuck, op))
 }
 
-/// Stays, one after the other without a gap, such that one of them holds whenever the stuck operation took effect.
+/// A chain of stays without a gap. One of them holds, whenever the stuck operation took effect.
 fn cover(ops: &Object<'_>, stays: &[Stay]) -> Option<Vec<Stay>> {
     if let Some(&stay) = stays.iter().find(|stay| spans(ops, stay)) {
         return Some(vec![stay]);

@@ -1,4 +1,4 @@
-//! Why a call of a built-in type whose calls go by name does not fit.
+//! Why a call of a built-in type with named calls does not fit.
 
 use super::super::Reason;
 use super::super::object::{is_only_order, precedes};
@@ -11,7 +11,7 @@ use tribunal_checker::spec::SpecKind;
 use tribunal_checker::spec::named::Misfit;
 use tribunal_checker::steps::Steps;
 
-/// So many answers are named, and so many changes that overlap the call.
+/// The most results that are listed, and the most changes that overlap the call.
 const FEW: usize = 3;
 
 /// What the call should have answered, or what the object held. `ops` are all operations on the object.
@@ -55,7 +55,7 @@ pub(in crate::report::explain) fn reason(
     Some(Reason { sentence: format!("{}, but {when} {why}", did(history, misfit)), with })
 }
 
-/// The same without steps, for a call that finds one value in a queue whose values differ.
+/// Like `reason`, but without steps: for a call that finds one value in a queue with distinct values.
 pub(in crate::report::explain) fn in_queue(
     history: &History,
     model: Model,

@@ -1,4 +1,4 @@
-//! What keys held at first, where reads returned what nobody wrote: said only if the history is right with it.
+//! Suggests initial values when reads returned values that nobody wrote, but only if they make the history consistent.
 
 use std::collections::{BTreeMap, BTreeSet};
 use tribunal_checker::engine::{Options, check};
@@ -10,7 +10,7 @@ use tribunal_checker::verdict::Verdict;
 /// Longer histories are not checked again: their recordings begin with what they are about.
 const MOST: usize = 4096;
 
-/// Which options make the history right, as they are typed, and what must be true then.
+/// The options that make the history consistent, as a user types them, and the assumption that they make.
 pub(super) fn advice(history: &History, model: Model, spec: SpecKind) -> Option<(String, &'static str)> {
     const HELD: &str = "the keys held that at first";
     if history.len() > MOST || history.initial_values().next().is_some() {
@@ -23,7 +23,7 @@ pub(super) fn advice(history: &History, model: Model, spec: SpecKind) -> Option<
         let options = Options { spec: Some(spec), ..Options::default() };
         matches!(check(history, model, &options), Ok(judged) if matches!(judged.verdict, Verdict::Consistent(_)))
     };
-    // One value for every key, where that does.
+    // One value for all keys, if that is enough.
     let values: BTreeSet<&Datum> = named.values().collect();
     if let (1, Some(&value)) = (values.len(), values.first())
         && right(&history.clone().with_initial(value))
@@ -31,7 +31,7 @@ pub(super) fn advice(history: &History, model: Model, spec: SpecKind) -> Option<
         return Some((format!("--initial '{value}'"), HELD));
     }
     if named.is_empty() || !right(&history.clone().with_initial_of(named.clone())) {
-        // A part of a log may lack the write. But nobody ever writes a sum, so that would excuse every wrong one.
+        // An excerpt of a log may lack the write. But a sum is never written, so this would excuse every wrong sum.
         return (!matches!(spec, SpecKind::Counter | SpecKind::Bank) && right(&history.clone().as_excerpt()))
             .then(|| ("--excerpt".into(), "it is a part of a longer one"));
     }
@@ -43,7 +43,7 @@ pub(super) fn advice(history: &History, model: Model, spec: SpecKind) -> Option<
     Some((format!("--initial-of '{object}'"), HELD))
 }
 
-/// For each key what its first read returned that somebody had not written by then: of a list the elements that nobody appended.
+/// For each key, the value of its first read if nobody had written it by then. For a list, the elements that nobody appended.
 fn held(history: &History) -> BTreeMap<KeyId, Datum> {
     let put = |key: KeyId, value: &Datum, by: OpId| {
         history.ops().filter(|&op| op != by && history.outcome(op) != Outcome::Fail).any(|op| {

@@ -1,17 +1,17 @@
-//! The orders that stand in the history, and what operations read and write.
+//! The orders that come directly from the history, and what operations read and write.
 
 use super::super::object::precedes;
 use tribunal_checker::certificate::{Edge, Why};
 use tribunal_checker::history::{Function, History, KeyId, OpId, Outcome, Value};
 use tribunal_checker::model::{Guarantees, Model};
 
-/// Program order and real time, without what follows from others of them.
+/// Program order and real time, without the orders that follow from others.
 pub(super) fn base(history: &History, model: Model, ops: &[OpId]) -> Vec<Edge> {
     orders(history, model, ops, false)
 }
 
-/// Those of them from which the rules derive more: in a synchronised model, what happens before, and the order of one process's
-/// operations on a key.
+/// The base orders from which the rules derive more. In a synchronised model, these are happens-before and the order of one
+/// process's operations on a key.
 pub(super) fn ground(history: &History, model: Model, ops: &[OpId]) -> Vec<Edge> {
     orders(history, model, ops, model.is_synchronised())
 }
@@ -48,7 +48,7 @@ fn orders(history: &History, model: Model, ops: &[OpId], happens: bool) -> Vec<E
                 _ => model.is_synchronised() && both_sync && history.end(a) < history.start(b),
             }
     };
-    // Which steps of a session the client-centric guarantees speak of.
+    // The steps of a session that the client-centric guarantees cover.
     let speaks = |a: OpId, b: OpId| match model {
         Model::Session(set) => {
             let writes = |op: OpId| history.function(op) != Function::Read;
@@ -63,7 +63,7 @@ fn orders(history: &History, model: Model, ops: &[OpId], happens: bool) -> Vec<E
         _ => !happens || counts(history, model, a, b),
     };
     let time = |a: OpId, b: OpId| time(a, b) && (!happens || hands_on(history, model, a, b));
-    // Where operations have levels, each comes after what its own asks.
+    // If operations have levels, the level of each one decides what it must follow.
     let asks = |a: OpId, b: OpId| !history.has_levels() || precedes(history, model, a, b);
     let before = |a: OpId, b: OpId| ((program(a, b) && speaks(a, b)) || time(a, b)) && asks(a, b);
     let mut found = Vec::new();
@@ -81,7 +81,7 @@ fn orders(history: &History, model: Model, ops: &[OpId], happens: bool) -> Vec<E
     found
 }
 
-/// Whether the order of one process's operations counts in a synchronised model: on one key, or for what synchronises.
+/// Whether program order counts in a synchronised model: on one key, or for synchronisation operations.
 fn counts(history: &History, model: Model, a: OpId, b: OpId) -> bool {
     let of = |op: OpId| history.function(op);
     let one_key = history.micro(a).key().is_some() && history.micro(a).key() == history.micro(b).key();

@@ -1,5 +1,5 @@
-//! The few words beside the wrong operation, where no exact answer is known. They rest on the operations that are shown: `expected 2` means
-//! that these would fit with that answer.
+//! The hint beside the wrong operation, if no exact result is known. It depends on the shown operations: `expected 2` means that
+//! they would fit with that result.
 
 use super::instead::opposite;
 use super::shown::{WRITTEN, changes, effects, holders, total, writes};
@@ -53,7 +53,7 @@ pub(super) fn of(history: &History, model: Model, spec: SpecKind, told: &Explana
         value => Some(format!("should not see {} here", found(history, value))),
     };
     match (function, spec) {
-        // There timestamps say what is right, not the order of the picture.
+        // In protocols, timestamps decide what is right, not the order of the picture.
         _ if matches!(model, Model::Protocol(_)) => None,
         (Function::Txn, _) => scene.of_transaction(),
         (Function::Read, SpecKind::Bank) => Some(format!("should add up to {}", total(history)?)),
@@ -195,7 +195,7 @@ impl Scene<'_> {
         Some(format!("should have {}", found(self.history, missing)))
     }
 
-    /// What had added an element before the wrong operation, unless something may have taken elements away.
+    /// The operations that added an element before the wrong one, unless elements may have been removed.
     fn added(&self) -> Option<Vec<OpId>> {
         let history = self.history;
         let changes = || self.before.iter().copied().filter(|&op| changes(history, op));

@@ -1,4 +1,4 @@
-//! The few words beside the operation that does not fit.
+//! The hint beside the operation that does not fit.
 
 use super::shown::changes;
 use super::{FEW, LONGEST, written};
@@ -121,7 +121,7 @@ pub(super) fn opposite(history: &History, op: OpId) -> Option<&'static str> {
     })
 }
 
-/// What a call that goes by name should have answered in the order that comes closest.
+/// What a named call should have returned in the order that comes closest.
 fn of_call(history: &History, spec: SpecKind, steps: &Steps) -> Option<String> {
     let answers: Vec<String> = steps.answers.iter().take(3).map(|answer| embed(answer, LONGEST)).collect();
     let more = if steps.answers.len() > answers.len() { " or …" } else { "" };

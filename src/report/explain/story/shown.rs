@@ -1,5 +1,5 @@
-//! What the shown operations say by themselves: which values a lane may name, and the lane where neither one order nor the view of one client
-//! gives one.
+//! Facts from the shown operations alone: which values a lane may name, and a lane for cases where neither one order nor the view
+//! of one client gives one.
 
 use super::{FEW, noun, written};
 use crate::report::explain::spans;
@@ -8,10 +8,10 @@ use tribunal_checker::history::{Datum, Function, History, KeyId, MicroOp, OpId, 
 use tribunal_checker::spec::{Contents, SpecKind, object_of};
 use tribunal_checker::steps::after_each;
 
-/// How the name of a lane begins that is a list of values, and not a state.
+/// The start of the name of a lane that is a list of values, not a state.
 pub(super) const WRITTEN: &str = "written to";
 
-/// The name of a lane, and from when on it holds what.
+/// The name of a lane, and each state with its start time.
 type Drawn = (String, Vec<(i64, String)>);
 
 /// The shown operations that may have had an effect by the end of the wrong one, each with the time at which that is drawn.
@@ -83,7 +83,7 @@ pub(super) fn lane(
     }
 }
 
-/// Who of the others had acquired the lock of `wrong` and not yet released it.
+/// The other processes that had acquired the lock of `wrong` and not yet released it.
 pub(super) fn holders(history: &History, effects: &[(i64, OpId)], wrong: OpId) -> Vec<(i64, String)> {
     let lock = |op: OpId| history.micros(op).next().and_then(MicroOp::lock);
     let (mut names, mut held) = (Vec::new(), vec![(i64::MIN, "nobody".to_owned())]);
@@ -141,7 +141,8 @@ pub(super) fn is_container(spec: SpecKind) -> bool {
     matches!(noun(spec), "queue" | "stack" | "bag")
 }
 
-/// The first value of a register, and those that the shown operations were given. Where the object is no container, also those that they found.
+/// The initial value of a register, and the arguments of the shown operations. If the object is not a container, also the values
+/// that they found.
 pub(super) fn values(history: &History, spec: SpecKind, shown: &[OpId]) -> Vec<String> {
     let of = |&op: &OpId| match history.custom_call(op).map(|call| call.argument) {
         Some(Datum::Text(text)) => vec![text.into()],
@@ -159,7 +160,7 @@ pub(super) fn values(history: &History, spec: SpecKind, shown: &[OpId]) -> Vec<S
     shown.iter().flat_map(of).chain(first.map(|first| history.values().plain(first).into_owned())).collect()
 }
 
-/// The contents with `…` in the place of everything but `values`; with `counts`, with the number of the others in that place.
+/// The contents with `…` instead of everything except `values`. With `counts`, the number of the other values is shown there.
 pub(super) fn only(contents: Contents, values: &[String], counts: bool) -> Contents {
     let is_shown = |item: &str| {
         let is_it = |value: &String| {

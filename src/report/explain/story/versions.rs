@@ -16,7 +16,7 @@ struct Scene {
     /// The operations to show, the wrong one first.
     shown: Vec<usize>,
     instead: Option<String>,
-    /// The name of the lane, and from when on it holds what.
+    /// The name of the lane, and each state with its start time.
     name: String,
     held: Vec<(i64, String)>,
 }
@@ -76,7 +76,7 @@ fn moment(history: &History, op: usize) -> i64 {
     if history.outcome(op) == Outcome::Ok { history.end(op) } else { history.start(op) }
 }
 
-/// The greatest number that anybody had been told, at the start and at the answer of each operation that is shown.
+/// The greatest number returned so far, at the start and at the return of each shown operation.
 fn greatest(history: &History, shown: &[usize], number: &dyn Fn(usize) -> Option<i64>) -> Vec<(i64, String)> {
     let times = |&op: &usize| [history.start(OpId::from_index(op)), moment(history, op)];
     let mut times: Vec<i64> = shown.iter().take(SHOWN).flat_map(times).collect();
@@ -106,7 +106,7 @@ fn of_clash(history: &History, clash: Clash) -> Option<Scene> {
         _ => return None,
     };
     let mut shown = vec![wrong.index(), other.index()];
-    // Versions may count each key by itself, so the lane has only these two.
+    // Each key may have its own versions, so the lane has only these two.
     let version = |op: usize| history.version(OpId::from_index(op)).filter(|_| shown.contains(&op));
     let held = greatest(history, &shown, &version);
     shown.dedup();

@@ -22,7 +22,7 @@ pub(in crate::report::explain) fn add(
     }
     let order = in_time(history, &told.operations);
     if told.guilty.is_empty() {
-        // Of operations that contradict each other, people blame the last one that has an answer to be wrong.
+        // If operations contradict each other, people blame the last one that has a result.
         let answers = |op: &&OpId| {
             let is_plain = matches!(
                 history.function(**op),
@@ -45,7 +45,7 @@ pub(in crate::report::explain) fn add(
     told
 }
 
-/// The name of the lane, and from when on it holds what.
+/// The name of the lane, and each state with its start time.
 fn lane(
     history: &History,
     (model, spec): (Model, SpecKind),

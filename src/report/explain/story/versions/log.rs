@@ -21,7 +21,7 @@ fn records(log: &Log, partition: Partition, sent: bool) -> impl Iterator<Item = 
     })
 }
 
-/// The offsets that an operation committed or was told, each with its partition.
+/// The offsets that an operation committed or received, each with its partition.
 fn offsets(history: &History, op: usize) -> impl Iterator<Item = (String, MicroOp)> {
     history.micros(OpId::from_index(op)).filter_map(|micro| {
         let key = value(history, history.key_name(micro.key()?), usize::MAX);
@@ -95,7 +95,7 @@ pub(super) fn scene(history: &History, log: &Log, finding: &Finding) -> Scene {
         Anomaly::CommitSkip => Some(format!("should consume {this} first")),
         _ => None,
     };
-    // What was acknowledged, by offset. `None` stands for a record that does not matter here.
+    // The acknowledged records, by offset. `None` stands for a record that does not matter here.
     let acknowledged =
         sent().filter(|one| log.operation(one.0).outcome == Outcome::Ok).map(|(op, record)| {
             let value = Some(record.value).filter(|value| values.contains(value) && shown.contains(&op));

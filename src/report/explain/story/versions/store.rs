@@ -27,7 +27,7 @@ fn revision(store: &Store, op: usize) -> Option<i64> {
     }
 }
 
-/// The puts and deletes of an answered transaction, each with the value that it left. A delete that found nothing is none of them.
+/// The puts and deletes of an answered transaction, each with the value that it left. A delete that found nothing is left out.
 fn changes(store: &Store, op: usize) -> impl Iterator<Item = (Key, Option<Value>)> {
     let operation = store.operation(op);
     let (steps, done): (&[Step], &[_]) = match (operation.request, operation.outcome) {
@@ -56,7 +56,7 @@ pub(super) fn scene(history: &History, store: &Store, found: &Violation) -> Scen
         // People look for the fault in the later one.
         Fault::RealTime => shown.reverse(),
         Fault::Answer(Mismatch::Entry { told, .. }) => shown.extend(maker(told.modified)),
-        // A watch is no operation, so the change that it was promised stands for it.
+        // A watch is not an operation, so the change that it should have received is shown instead.
         _ if shown.is_empty() => {
             let first = || (0..store.len()).filter(|&op| revision(store, op) >= Some(found.revision));
             shown.extend(maker(found.revision).or_else(|| first().min_by_key(|&op| moment(history, op))));
@@ -103,7 +103,7 @@ fn of_key(
     made.dedup();
     let mut last = i64::MIN;
     let held = |&(at, op, left): &(i64, usize, Option<Value>)| {
-        // The revision was there when the first answer had it.
+        // The revision existed by the time of the first answer that had it.
         let seen = shown.iter().filter(|&&other| revision(store, other) >= Some(at));
         let seen = seen.map(|&other| moment(history, other)).fold(moment(history, op), i64::min);
         last = last.max(seen).max(history.start(OpId::from_index(op)));
