@@ -1,8 +1,8 @@
 //! Results for GitHub: workflow commands, which become annotations at the files of histories.
 //!
-//! A violation, an error and an unknown verdict are `::error`; what passes without being proved is a `::warning`. GitHub keeps
-//! ten of each for a step, so the worst stand at the end and the others before them as plain lines. Text goes through
-//! GitHub's escapes (`%`, line ends; `:` and `,` in properties), so nothing that a history holds can begin a command.
+//! A violation, an error and an unknown verdict are `::error`. A result that passes without proof is a `::warning`. GitHub keeps
+//! ten of each for a step, so the worst come at the end, and the others come before them as plain lines. Text is escaped for
+//! GitHub (`%`, line ends; `:` and `,` in properties), so no text in a history can begin a command.
 
 use super::case::{Case, Status};
 use super::notation::count;
@@ -18,7 +18,7 @@ const KEPT: usize = 10;
 pub(super) struct Annotations {
     errors: Vec<Annotation>,
     warnings: Vec<Annotation>,
-    /// How many were no annotations in the end.
+    /// The number of cases that did not become annotations.
     left: usize,
     seen: usize,
     passed: usize,
@@ -26,15 +26,15 @@ pub(super) struct Annotations {
 
 #[derive(Debug)]
 struct Annotation {
-    /// The worst first, and of these the first.
+    /// The worst first, and among those the earliest.
     rank: (u8, usize),
     command: String,
-    /// What stands in the log instead.
+    /// The line that goes to the log instead.
     line: String,
 }
 
 impl Annotations {
-    /// Takes in a case; gives what goes to the log at once.
+    /// Adds a case. Returns the text that goes to the log at once.
     pub(super) fn add(&mut self, case: &Case) -> String {
         self.seen += 1;
         let (kind, gravity) = match (case.status, &*case.verdict) {

@@ -1,8 +1,8 @@
-//! Results as one page: a single file that needs no network, of bounded size whatever the histories'.
+//! Results as one page: a single file that needs no network. Its size is bounded, however large the histories are.
 //!
-//! Each history is rendered where it was checked ([`Section`]); a [`Page`] keeps what fits, violated ones first, and says
-//! what it left out. All text of histories goes through maud's escapes, or in base64 into a script element
-//! that is only data; the page forbids itself every request.
+//! Each history is rendered where it was checked ([`Section`]). A [`Page`] keeps the sections that fit, violated ones first, and
+//! says what it left out. All text of histories is escaped by maud, or goes as base64 into a script element that holds only data.
+//! The page forbids all requests.
 
 mod arrows;
 mod cause;
@@ -49,7 +49,7 @@ const NAME: usize = 160;
 pub(crate) struct Section {
     name: String,
     cases: Vec<Case>,
-    /// In a few words what a profile found; of other results the verdicts say it.
+    /// A short summary of a profile. For other results, the verdicts are enough.
     profile: Option<String>,
     /// Rendered pictures and tables; empty where there is no history to draw.
     details: String,
@@ -61,7 +61,7 @@ pub(crate) struct Section {
 }
 
 impl Section {
-    /// Of a history of this run; `history` is absent where it could not be read.
+    /// The section for a history of this run. `history` is absent if it could not be read.
     pub(super) fn of(outcomes: &[Outcome], history: Option<&History>, unknown_passes: bool) -> Self {
         let case = |outcome| Case::of(&super::Record::of(outcome), unknown_passes);
         let cases = outcomes.iter().map(case).collect();
@@ -78,7 +78,7 @@ impl Section {
         Self { details, profile, clients, ..Self::of_cases(cases) }
     }
 
-    /// Of results without the history: its operations cannot be shown. There must be a case.
+    /// The section for results without their history, so no operations are shown. There must be a case.
     pub(super) fn of_cases(cases: Vec<Case>) -> Self {
         Self {
             name: cases[0].history.clone(),
@@ -110,7 +110,7 @@ pub(super) struct Page {
 }
 
 impl Page {
-    /// Takes in the next history.
+    /// Adds the next history.
     pub(super) fn add(&mut self, mut section: Section) {
         section.order = self.seen;
         self.seen += 1;
@@ -121,7 +121,7 @@ impl Page {
         }
     }
 
-    /// Drops what the page cannot hold: the worst are kept, and of these the first.
+    /// Drops the sections that do not fit. Keeps the worst, and among those the earliest.
     fn settle(&mut self) {
         self.sections.sort_by_key(|section| (section.rank(), section.order));
         self.sections.truncate(LISTED);
@@ -296,7 +296,7 @@ fn verdicts(section: &Section) -> Markup {
     }
 }
 
-/// `keys`, or `key` of one.
+/// `keys`, or `key` if there is one.
 fn unit<'a>(what: &'a str, value: &str) -> &'a str {
     match (what, value) {
         ("operations", "1") => "operation",
@@ -330,7 +330,7 @@ fn colour(section: &Section) -> &'static str {
     if section.profile.is_some() { "none" } else { class(gravest(section)) }
 }
 
-/// A status has a sign too, for those who do not see its colour.
+/// A status also has a sign, for readers who cannot see its colour.
 fn sign(case: &Case) -> &'static str {
     match case.status {
         Status::Passed => "✓",
@@ -351,7 +351,7 @@ fn gravest(section: &Section) -> Option<&Case> {
         .find_map(|status| section.cases.iter().find(|case| case.status == status))
 }
 
-/// `violated: linearizable, sequential`; of a profile what holds.
+/// `violated: linearizable, sequential`. For a profile, the models that hold.
 fn gist(section: &Section) -> String {
     if let Some(profile) = &section.profile {
         return shortened(profile, 120);

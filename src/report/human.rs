@@ -17,7 +17,7 @@ use tribunal_checker::protocols::figure::Figure;
 pub(super) fn outcomes(outcomes: &[&Outcome], history: Option<&History>, look: &Look, walks: bool) -> String {
     let mut text = String::new();
     for (i, outcome) in outcomes.iter().enumerate() {
-        // What cannot be read, or fits no data type, does so for no model: said once.
+        // If a history cannot be read, or fits no data type, the error is the same for every model. Report it once.
         if let (Answer::Error { message, .. }, Some(Answer::Error { message: before, .. })) =
             (&outcome.answer, i.checked_sub(1).map(|before| &outcomes[before].answer))
             && message == before
@@ -56,7 +56,7 @@ pub(super) fn records(records: &[&Record], look: &Look) -> String {
     text
 }
 
-/// What a reader should know besides, each thing once.
+/// Further notes for the reader, each only once.
 pub(super) fn notes<'a>(
     outcomes: impl Iterator<Item = &'a Outcome> + Clone,
     history: Option<&History>,
@@ -90,7 +90,7 @@ fn labels(outcome: &Outcome, history: &History) -> Option<String> {
     })
 }
 
-/// `12 histories: 10 consistent, 2 violated`, where there is more than one answer; and which ones they are.
+/// `12 histories: 10 consistent, 2 violated`, if there is more than one answer, with the names of the histories.
 pub(super) fn totals(totals: &Totals, named: &Named, look: &Look) -> String {
     let kinds = [
         (totals.consistent, "consistent", Role::Good),
@@ -227,7 +227,7 @@ pub(crate) fn picture(history: &History, explanation: &Explanation, look: &Look)
     if let Some(events) = &explanation.figure {
         return text + &figure::draw(events, look) + "\n";
     }
-    // What watchers were told may need no operation.
+    // A violation in the events that watchers received may involve no operation.
     if !explanation.operations.is_empty() {
         for line in draw(history, explanation, look) {
             text.push_str(&line);
@@ -310,7 +310,7 @@ fn place(history: &History, op: OpId) -> String {
     }
 }
 
-/// Text in lines that fit, each behind `indent`.
+/// Wraps text into lines that fit, each starting with `indent`.
 pub(super) fn paragraph(text: &str, indent: &str, look: &Look, role: Role) -> String {
     let width = look.width.saturating_sub(plain_width(indent)).max(20);
     wrap(text, width).iter().map(|line| format!("{indent}{}\n", look.paint(role, line))).collect()

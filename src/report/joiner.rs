@@ -40,7 +40,7 @@ impl Renderer {
                 Piece::Case(Box::new(Case::of_outcome(outcome, history, self.unknown_passes)))
             }),
             ReportFormat::Whole => {
-                // Whoever shows it knows all characters, whatever the locale of the process.
+                // The program that shows the text can display all characters, whatever the locale of this process.
                 let look = Look { color: false, unicode: true, ..self.look };
                 let people = Self { format: ReportFormat::Human, look, ..*self };
                 let told =
@@ -78,7 +78,7 @@ impl Renderer {
         }
     }
 
-    /// Whether something is said of a verdict.
+    /// Whether a verdict is reported.
     fn tells(&self, verdict: (Kind, bool)) -> bool {
         !self.quiet || verdict != (Kind::Consistent, false)
     }
@@ -89,7 +89,7 @@ impl Renderer {
     }
 }
 
-/// The worst verdict of a history, with its name, if it is a grave one.
+/// The worst verdict of a history, with the history's name, if the verdict is serious.
 fn gravest<'a>(verdicts: impl Iterator<Item = (Kind, &'a String)>) -> Option<(Kind, String)> {
     let worst = verdicts.max_by_key(|verdict| verdict.0.gravity())?;
     (worst.0.gravity() > 0).then(|| (worst.0, worst.1.clone()))
@@ -100,7 +100,7 @@ fn gravest<'a>(verdicts: impl Iterator<Item = (Kind, &'a String)>) -> Option<(Ki
 pub(crate) struct Joiner {
     renderer: Renderer,
     first: bool,
-    /// Of a format that begins with sums: what is written at the end.
+    /// For a format that begins with totals: the cases, which are written at the end.
     cases: Vec<Case>,
     #[cfg(feature = "check")]
     page: Page,
@@ -122,7 +122,7 @@ impl Joiner {
         }
     }
 
-    /// A result with what stands between it and the one before; may be empty.
+    /// A result with the separator from the previous one. May be empty.
     pub(crate) fn piece(&mut self, piece: Piece) -> String {
         match piece {
             Piece::Text(text) => {
@@ -153,7 +153,7 @@ impl Joiner {
         }
     }
 
-    /// What stands behind the last result.
+    /// The text after the last result.
     pub(crate) fn end(&mut self, totals: &Totals) -> String {
         match self.renderer.format {
             ReportFormat::Json if self.first => "[]\n".into(),

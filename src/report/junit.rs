@@ -1,8 +1,8 @@
 //! Results for CI systems: JUnit XML, a suite for each history, a test case for each model.
 //!
-//! A violation is a failure; what could not be read, or is unknown, an error. The text of a failure is the one for people.
-//! There is no standard: what is written is what the published schemas and the readers of Jenkins, GitLab and GitHub's
-//! actions have in common.
+//! A violation is a failure. An unreadable history or an unknown verdict is an error. A failure has the text for people. There is
+//! no standard, so the output uses what the published schemas and the readers of Jenkins, GitLab and GitHub's actions have in
+//! common.
 
 use super::case::{Case, Status};
 use crate::text::{clean, clean_lines};
@@ -25,7 +25,7 @@ fn report(out: &mut Out, cases: &[Case]) -> io::Result<()> {
     out.write_event(Event::Decl(BytesDecl::new("1.0", Some("UTF-8"), None)))?;
     let [tests, _, errors, failures, time] = sums(cases);
     let report = out.create_element("testsuites").with_attribute(("name", "tribunal"));
-    // The published schemas count what was skipped in suites alone.
+    // The published schemas count skipped cases only in suites.
     let report = report.with_attributes(borrowed(&[tests, failures, errors, time]));
     report.write_inner_content(|out| {
         cases.chunk_by(|a, b| a.history == b.history).try_for_each(|cases| suite(out, cases))
@@ -52,7 +52,7 @@ fn suite(out: &mut Out, cases: &[Case]) -> io::Result<()> {
 
 fn test_case(out: &mut Out, case: &Case) -> io::Result<()> {
     let name = if case.model.is_empty() { "certificate" } else { &case.model };
-    // Jenkins takes what stands in front of the last dot for a package, and the rest for the name.
+    // Jenkins treats the text before the last dot as a package, and the rest as the name.
     let class = clean(&case.history).replace('.', "_");
     let test = out.create_element("testcase").with_attribute(("name", clean(name)));
     let test = test.with_attribute(("classname", &*class)).with_attribute(("time", &*seconds(case.seconds)));

@@ -50,7 +50,7 @@ impl Lines {
     pub(crate) const ALL: Self = Self { sessions: true, cache: true, one_view: false };
 }
 
-/// The picture, each model behind its mark, or a list where the terminal is too narrow.
+/// The picture, with each model after its mark, or a list if the terminal is too narrow.
 pub(crate) fn draw(lines: Lines, look: &Look, mark: &dyn Fn(Model) -> (char, Role)) -> Vec<String> {
     let grid = if look.width < WIDTH { list(lines) } else { picture(lines) };
     grid.iter().map(|line| paint(line, look, mark)).collect()
@@ -171,7 +171,7 @@ mod tests {
         found
     }
 
-    /// Who is drawn to imply whom: each line has one model at its top, or else at its left end.
+    /// The implications that are drawn. Each line has one model at its top, or else at its left end.
     fn drawn(grid: &[Vec<char>]) -> BTreeSet<(Model, Model)> {
         let mut edges = BTreeSet::new();
         let mut seen = BTreeSet::new();

@@ -1,6 +1,6 @@
-//! The isolation levels as a table: one row each, a column for what they respect besides.
+//! The isolation levels as a table: a row for each level, and a column for each extra order that it respects.
 //!
-//! A level implies those to its left; what it implies below stands in the list of models.
+//! A level implies the levels to its left. The list of models says which lower rows it implies.
 
 use super::look::{Look, Role, plain_width};
 use tribunal_checker::isolation::{Isolation, Level, Strength};
@@ -25,7 +25,7 @@ const ROWS: [(Isolation, &str); 12] = [
 const COLUMNS: [(Strength, &str); 3] =
     [(Strength::Free, "plain"), (Strength::Session, "strong-session-"), (Strength::RealTime, "strong-")];
 
-/// The table; `mark` gives what stands for each level.
+/// The table. `mark` gives the mark of each level.
 pub(crate) fn draw_levels(look: &Look, mark: &dyn Fn(Model) -> (char, Role)) -> Vec<String> {
     let width = ROWS.iter().map(|(_, name)| name.len()).max().unwrap_or(0);
     let heads: Vec<&str> = COLUMNS.iter().map(|(_, head)| *head).collect();

@@ -73,7 +73,7 @@ fn call(history: &History, op: OpId, longest: usize) -> Option<String> {
         Datum::Text(text) => embed(text, longest),
         other => embed(&other.to_string(), longest),
     };
-    // A line that has one value tells what a read found, or what a write was given.
+    // In a line with one value, the value is the result of a read or the argument of a write.
     let argument = Some(&call.argument)
         .filter(|&argument| *argument != Datum::Null && Some(argument) != result.as_ref());
     let arguments: Vec<String> =
@@ -157,7 +157,7 @@ pub(crate) fn object(history: &History, op: OpId) -> Option<String> {
     (name != Value::NULL).then(|| embed(&history.values().plain(name), LONGEST))
 }
 
-/// An operation in words: `P0's write of 1 to x`; `P0's eventual read of 1 from x`, if it was asked for less than linearizable.
+/// An operation in words: `P0's write of 1 to x`, or `P0's eventual read of 1 from x` if its level is weaker than linearizable.
 pub(crate) fn words(history: &History, op: OpId) -> String {
     let (who, text) = (who(history, op), plain_words(history, op));
     match (history.level(op), text.strip_prefix(&format!("{who}'s "))) {
@@ -246,7 +246,7 @@ pub(crate) fn count(number: usize, what: &str) -> String {
     format!("{} {plural}", grouped(number))
 }
 
-/// A number with its thousands apart.
+/// A number with thousands separators.
 pub(crate) fn grouped(number: usize) -> String {
     let digits = number.to_string();
     let mut text = String::new();

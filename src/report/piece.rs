@@ -15,9 +15,9 @@ pub(crate) struct Renderer {
     pub(crate) look: Look,
     /// An unknown verdict is no failure.
     pub(crate) unknown_passes: bool,
-    /// For the human format: nothing is said of what is consistent.
+    /// For the human format: consistent results are not reported.
     pub(crate) quiet: bool,
-    /// For the human format: violations are told step by step.
+    /// For the human format: violations are shown step by step.
     pub(crate) walks: bool,
 }
 
@@ -26,7 +26,7 @@ pub(crate) struct Renderer {
 pub(crate) enum Piece {
     /// Text as it stands.
     Text(String),
-    /// For people: what is told of a history, and what the last line may say of it.
+    /// For people: the report of a history, and its entry for the last line.
     Told(String, Option<(Kind, String)>),
     /// For test reports.
     Case(Box<Case>),

@@ -1,4 +1,4 @@
-//! A profile for people: the lattice with a mark at each model, and what it comes to.
+//! A profile for people: the lattice with a mark at each model, and a summary.
 
 use super::human::{facts, notes, paragraph, told};
 use super::lattice::{Lines, draw};
@@ -16,13 +16,13 @@ use tribunal_checker::model::{Guarantees, Model};
 /// Where a model stands among the others.
 #[derive(Clone, Copy, Default, Debug)]
 pub(crate) struct Standing {
-    /// Its verdict follows from that of this one.
+    /// The model from whose verdict this verdict follows.
     pub(crate) because: Option<Model>,
     /// It holds, and no other one that holds implies it.
     pub(crate) strongest: bool,
     /// It breaks, and implies no other one that breaks.
     pub(crate) weakest: bool,
-    /// The evidence is of this very model.
+    /// The evidence is for this model itself.
     pub(crate) evident: bool,
 }
 
@@ -147,7 +147,8 @@ fn summary(outcomes: &[Outcome], history: &History, look: &Look) -> String {
     text
 }
 
-/// The strongest that hold, the weakest that break and why, how stale reads are, the unknown ones, those that do not apply.
+/// The strongest models that hold, the weakest that break and why, how stale reads are, and the models that are unknown or do not
+/// apply.
 pub(super) fn remarks(outcomes: &[Outcome]) -> Vec<Remark> {
     let mut remarks: Vec<Remark> = Vec::new();
     let mut say = |remark: String, depth: usize, role: Role| remarks.push((depth, role, remark));

@@ -7,7 +7,7 @@ mod drawing;
 pub(crate) mod human;
 pub(crate) mod json;
 
-/// Everything found of one configuration.
+/// All results for one configuration.
 pub(crate) struct Outcome {
     pub(crate) system: QuorumSystem,
     pub(crate) judgement: Judgement,
@@ -15,7 +15,7 @@ pub(crate) struct Outcome {
     pub(crate) requirements: Vec<Requirement>,
     pub(crate) what_ifs: Vec<WhatIf>,
     pub(crate) down: ReplicaSet,
-    /// Where a product's settings were checked.
+    /// Present if a product's settings were checked.
     pub(crate) product: Option<Product>,
     pub(crate) staleness: Option<Stale>,
     /// Minimal quorums of reads and of writes, where they were asked for.
@@ -29,7 +29,7 @@ pub(crate) struct Listing {
     pub(crate) all: bool,
 }
 
-/// What is said of a product's settings.
+/// The results for a product's settings.
 pub(crate) struct Product {
     pub(crate) name: &'static str,
     pub(crate) statements: Vec<String>,
@@ -50,6 +50,6 @@ pub(crate) struct Visibility {
     pub(crate) seed: u64,
     /// Milliseconds after the write, and the probability that a read then is fresh.
     pub(crate) fresh: Vec<(f64, f64)>,
-    /// A probability, and the milliseconds after which reads are fresh with it.
+    /// A probability, and the milliseconds after which reads are fresh with that probability.
     pub(crate) nearly_sure: (f64, f64),
 }

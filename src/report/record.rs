@@ -1,5 +1,5 @@
-//! A result without its evidence: what every output form tells of a history and a model, whether it was found in this
-//! run or read from the results of another.
+//! A result without its evidence. Every output format reports this for a history and a model, whether it was found in this run or
+//! read from the results of another.
 
 use super::{Answer, NOTHING, Outcome, VACUOUS};
 use serde::{Deserialize, Serialize};
@@ -9,7 +9,7 @@ use tribunal_checker::history::Clock;
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecKind;
 
-/// The fields of a result object, in the order in which they are written; the certificate stands behind them.
+/// The fields of a result object, in the order in which they are written. The certificate comes after them.
 #[derive(Clone, PartialEq, Serialize, Deserialize, Debug)]
 pub(crate) struct Record {
     /// `PATH` or `PATH#NAME`.
@@ -27,7 +27,7 @@ pub(crate) struct Record {
     pub(crate) elapsed_ms: f64,
     /// The version of this form.
     pub(crate) tribunal: u8,
-    /// Of `unknown`: the limit that was reached; of `inapplicable`: what the history lacks.
+    /// For `unknown`: the limit that was reached. For `inapplicable`: what the history lacks.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) reason: Option<String>,
     /// In a profile: the model whose verdict settles this one.
@@ -39,19 +39,19 @@ pub(crate) struct Record {
     /// In a profile: it breaks, and no model that it implies does.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub(crate) weakest: bool,
-    /// Of `eventual`: how long after the last write a read must start to be final.
+    /// For `eventual`: how long after the last write a read must start to be final.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) settle: Option<i64>,
-    /// Of a consistent `k-atomic`: the least k.
+    /// For a consistent `k-atomic`: the least k.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) k: Option<u32>,
-    /// Of a consistent `delta-atomic`: the least delta.
+    /// For a consistent `delta-atomic`: the least delta.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) delta: Option<u64>,
-    /// The same for people, if the times were not written as integers.
+    /// The least delta as text for people, if the times were not written as integers.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) delta_text: Option<String>,
-    /// Of `eventual`, of sets: what was missing that had been put in, at most [`MISSING`].
+    /// For `eventual` on sets: elements that were added but missing, at most [`MISSING`].
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(crate) missing: Vec<Gap>,
     /// One sentence, without its full stop: what is violated, how far an unknown check came, why a consistent verdict proves
@@ -72,13 +72,13 @@ pub(crate) struct Record {
     pub(crate) error: Option<Fault>,
 }
 
-/// So many elements that were missing are told one by one.
+/// This many missing elements are listed one by one.
 const MISSING: usize = 100;
 
 /// An element that was missing.
 #[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize, Debug)]
 pub(crate) struct Gap {
-    /// What had put it in.
+    /// The operation that added it.
     operation: u32,
     /// The last read that lacks it.
     read: u32,
@@ -101,7 +101,7 @@ pub(crate) enum Kind {
 }
 
 impl Kind {
-    /// How much it matters to a reader; 0 if it is no more than was hoped for.
+    /// How much the verdict matters to a reader; 0 if it needs no attention.
     pub(super) fn gravity(self) -> u8 {
         match self {
             Self::Consistent | Self::Inapplicable => 0,
@@ -141,7 +141,7 @@ impl Record {
         k.or_else(|| delta.map(|delta| format!("delta = {delta}")))
     }
 
-    /// Without operations there was nothing to check, though earlier versions, and streams that end at once, are consistent.
+    /// Without operations there was nothing to check, although earlier versions, and streams that end at once, report consistent.
     pub(crate) fn without_pretence(mut self) -> Self {
         if self.verdict == Kind::Consistent && self.operations == 0 {
             self.verdict = Kind::Inapplicable;
@@ -240,7 +240,7 @@ fn summary(outcome: &Outcome) -> Option<String> {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Carried {
     None,
-    /// Those of violations, if they are short.
+    /// The certificates of violations, if they are short.
     Small,
     All,
 }
@@ -248,7 +248,7 @@ pub(crate) enum Carried {
 /// The histories that the last line names.
 #[derive(Default, Debug)]
 pub(super) struct Named {
-    /// Of the worst kind that came.
+    /// The worst kind of verdict so far.
     pub(super) kind: Option<Kind>,
     pub(super) names: Vec<String>,
     /// How many more there are.

@@ -1,4 +1,4 @@
-//! Draws operations in the terminal: time to the right and to scale, a row a process, an interval a bar.
+//! Draws operations in the terminal. Time runs to the right and is to scale. Each process is a row, and each interval is a bar.
 //!
 //! ```text
 //! P0  ├──W(x)1──┤   ├──W(x)2──┤
@@ -8,8 +8,9 @@
 //!
 //! Forced orders that neither the rows nor time show are arrows between the rows.
 //!
-//! An operation that never returned runs off the right edge. A crash is a line through the rows that it ends. Where even short labels do not fit, operations are
-//! labelled by number and listed below. In a history without times a row tells the order of its process alone.
+//! An operation that never returned runs off the right edge. A crash is a line through the rows that it ends. If even short
+//! labels do not fit, operations are labelled by number and listed below. In a history without times, a row shows only the order
+//! of its process.
 
 mod arrows;
 mod canvas;
@@ -33,7 +34,7 @@ const INDENT: &str = "    ";
 /// How labels are written, from roomy to tight.
 #[derive(Clone, Copy)]
 enum Labels {
-    /// Values of at most so many characters, and so many columns of bar around the label.
+    /// Values of at most `longest` characters, and `around` columns of bar around the label.
     Notation { longest: usize, around: usize },
     /// The operation's number; what it does is listed below.
     Numbers,
@@ -63,7 +64,7 @@ pub(crate) fn draw(history: &History, explanation: &Explanation, look: &Look) ->
     let all_names = names.iter().map(String::as_str).chain(lane.map(|lane| lane.name.as_str()));
     let name_width = all_names.map(plain_width).max().unwrap_or(0);
     let available = look.width.saturating_sub(INDENT.len() + name_width + 2);
-    // Where there is plenty of it, some is left for the hint behind the guilty.
+    // If there is plenty of room, some is left for the hint after the wrong operation.
     let hint = plain_width(&hint(explanation, look)).min(HINT);
     let room = if available >= 60 { available - hint } else { available };
     let spans = spans(history, shown);
@@ -140,7 +141,7 @@ impl Picture {
         }
     }
 
-    /// Draws a line for each crash, and tells what stands above the rows.
+    /// Draws a line for each crash, and returns the text above the rows.
     fn crashes(&mut self, history: &History, shown: &[OpId], layout: &Layout, look: &Look) -> String {
         #[expect(clippy::cast_precision_loss, reason = "columns of a terminal")]
         let ticks: Vec<(f64, Option<i64>)> =
@@ -173,7 +174,7 @@ impl Picture {
 
     /// The forced orders that one does not see by looking at the rows: neither program order nor time.
     fn arrows(&self, explanation: &Explanation) -> Vec<Arrow> {
-        // What the object held says it better.
+        // The lane of states explains it better.
         if explanation.lane.is_some() && !explanation.circle {
             return Vec::new();
         }
@@ -183,7 +184,7 @@ impl Picture {
             Why::ProgramOrder | Why::RealTime => false,
             // With a lane, arrows only show how a client came to know of a write.
             _ if explanation.lane.is_some() => matches!(edge.why, Why::ReadsFrom | Why::Sync),
-            // Where a read is told to be wrong, the arrow is what leaps over the truth.
+            // If a read is reported as wrong, its arrow shows that it skipped the right value.
             Why::ReadsFrom => explanation.circle || explanation.guilty.contains(&edge.to),
             _ => explanation.circle,
         };
@@ -213,7 +214,7 @@ impl Picture {
         let hint = hint(explanation, look);
         let available = look.width.saturating_sub(INDENT.len() + name_width + 2);
         let wrong = self.places.iter().find(|place| explanation.guilty == [place.0]);
-        // Behind another operation the hint would seem to be about that one.
+        // After another operation, the hint would seem to be about that one.
         let below = wrong.filter(|&&(_, row, (from, to))| {
             to + 1 + plain_width(&hint) > available
                 || self.places.iter().any(|other| other.1 == row && other.2.0 > from)
@@ -246,7 +247,7 @@ impl Picture {
     }
 }
 
-/// What stands behind the operation that does not fit.
+/// The hint after the operation that does not fit.
 fn hint(explanation: &Explanation, look: &Look) -> String {
     let sign = look.pick("  ◀", "  <-");
     match (explanation.guilty.len(), &explanation.instead) {
@@ -284,7 +285,7 @@ fn held(lane: &Lane, layout: &Layout, available: usize, look: &Look) -> String {
     let mut stretches: Vec<(usize, &str)> = vec![(0, &lane.held[0].1)];
     for (time, text) in &lane.held[1..] {
         let begins = column(*time).max(stretches.last().map_or(0, |last| last.0));
-        // What did not last for a column is not seen.
+        // A state that lasted less than one column is not shown.
         stretches.retain(|stretch| stretch.0 < begins || stretch.0 == 0 && begins > 0);
         stretches.push((begins, text));
     }
@@ -300,7 +301,7 @@ fn held(lane: &Lane, layout: &Layout, available: usize, look: &Look) -> String {
     line.trim_end_matches([' ', '│', '|']).to_owned()
 }
 
-/// As much of a text as fits; nothing where that says nothing.
+/// As much of a text as fits. Empty if that is too little to be useful.
 fn fitting(text: &str, room: usize) -> String {
     match plain_width(text) {
         width if width <= room => text.to_owned(),
@@ -309,8 +310,8 @@ fn fitting(text: &str, room: usize) -> String {
     }
 }
 
-/// The times below the picture: as many as fit, `//` where a long stretch is cut short. Large ones count from the first,
-/// which stands in full.
+/// The times below the picture: as many as fit, with `//` where a long stretch is cut short. Large times are relative to the
+/// first one, which is written in full.
 fn axis(history: &History, layout: &Layout) -> String {
     let times = || layout.ticks.iter().filter_map(|tick| tick.1);
     let base = times().next().unwrap_or(0);
@@ -333,7 +334,7 @@ fn axis(history: &History, layout: &Layout) -> String {
     text
 }
 
-/// The operations one a line, long ones on several.
+/// The operations, one on each line. Long ones take several lines.
 fn list(history: &History, shown: &[OpId], look: &Look) -> Vec<String> {
     let mut lines = Vec::new();
     for &op in shown {

@@ -1,4 +1,4 @@
-//! What certificates turned out to be worth.
+//! The results of verifying certificates.
 
 use super::ReportFormat;
 use super::case::{Case, Status};
@@ -10,7 +10,7 @@ use serde::Serialize;
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecKind;
 
-/// What a certificate is worth.
+/// The status of a certificate after verification.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub(crate) enum Worth {
@@ -24,13 +24,13 @@ pub(crate) enum Worth {
     Error,
 }
 
-/// What is said of one certificate.
+/// The result for one certificate.
 #[derive(Debug)]
 pub(crate) struct Verification {
     pub(crate) history: String,
     pub(crate) model: Option<Model>,
     pub(crate) spec: Option<SpecKind>,
-    /// The verdict that it is a certificate of, if a result said so.
+    /// The verdict that the certificate is for, if a result named it.
     pub(crate) verdict: Option<String>,
     pub(crate) worth: Worth,
     /// Why it is not verified.

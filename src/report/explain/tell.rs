@@ -7,13 +7,13 @@ use tribunal_checker::certificate::{Edge, Why};
 use tribunal_checker::history::{Function, History, OpId};
 use tribunal_checker::model::Model;
 
-/// Operations beyond that many are not told one by one.
+/// With more operations than this, they are not described one by one.
 const TOLD: usize = 12;
 
-/// Operations beyond that many are counted, not named: the picture has them all.
+/// With more operations than this, they are counted, not named. The picture has them all.
 pub(super) const NAMED: usize = 5;
 
-/// A violation in words, in the ids of the part that is told about.
+/// A violation in words, in the ids of the part that it describes.
 #[derive(Debug)]
 pub(super) struct Told {
     /// One sentence, without its full stop.
@@ -25,7 +25,7 @@ pub(super) struct Told {
     /// The operations that cannot be fitted in.
     pub(super) guilty: Vec<OpId>,
     pub(super) orders: Vec<Edge>,
-    /// It is told as a circle of orders.
+    /// The violation is explained as a cycle of orders.
     pub(super) circle: bool,
     /// What the wrong operation should have found.
     pub(super) instead: Option<String>,
@@ -95,7 +95,7 @@ fn missed(edge: &Edge) -> Option<Missed> {
     Some(Missed { read, write, key: None })
 }
 
-/// A circle of forced orders, told by one read: the other orders put a write before it, and it missed that write.
+/// A cycle of forced orders, explained by one read: the other orders put a write before it, and it missed that write.
 pub(super) fn cycle(history: &History, edges: &[Edge], lemmas: &[Edge]) -> Told {
     let all: Vec<Edge> = edges.iter().chain(lemmas).cloned().collect();
     let named: Vec<OpId> = all.iter().flat_map(|edge| [&[edge.from, edge.to], way(edge)].concat()).collect();
@@ -181,7 +181,7 @@ pub(super) fn no_order(history: &History, model: Model, stuck: Option<OpId>, ord
     Told { text, ..Told::sentence(summary, stuck.into_iter().collect(), all, orders) }
 }
 
-/// That there is nothing of the kind that a model asks for; `operations` is their number in words.
+/// A sentence that says that nothing satisfies the model. `operations` is the number of operations in words.
 pub(super) fn nothing_explains(model: Model, operations: &str) -> String {
     match model {
         Model::Fifo | Model::Slow | Model::Causal | Model::CausalWeak => {

@@ -37,7 +37,7 @@ fn planted() -> impl Iterator<Item = (History, Model, SpecKind)> {
     Violation::ALL.iter().flat_map(move |&violation| of_kind(violation))
 }
 
-/// Those that are violated, explained: once for all tests.
+/// The violated histories with their explanations, computed once for all tests.
 static EXPLAINED: LazyLock<Vec<(History, Explanation, Shrunk)>> = LazyLock::new(|| {
     let explained = planted().filter_map(|(history, model, spec)| {
         explained(&history, model, spec).map(|(explanation, shrunk)| (history, explanation, shrunk))

@@ -1,7 +1,7 @@
 //! The operations of a violation and the orders between them, as a graph for Graphviz.
 //!
-//! A column a process, its operations from top to bottom; orders that the model forces are arrows with their reasons, those
-//! in a circle in red.
+//! Each process is a column, with its operations from top to bottom. Orders that the model forces are arrows with their reasons.
+//! Arrows in a cycle are red.
 
 use crate::report::explain::Explanation;
 use crate::report::look::wrap;
@@ -21,7 +21,7 @@ const LONGEST: usize = 32;
 pub(crate) fn dot(history: &History, explanation: &Explanation, title: &str) -> String {
     let mut text = String::from("digraph violation {\n");
     let summary = wrap(&format!("{}.", explanation.summary), TITLE);
-    // Writing to a text does not fail.
+    // Writing to a string does not fail.
     let _ = writeln!(text, "  label={};", quoted(&format!("{title}\n{}", summary.join("\n"))));
     text.push_str("  labelloc=t;\n  fontname=\"Helvetica\";\n  fontsize=12;\n  nodesep=0.5;\n  node [shape=box, fontname=\"Helvetica\"];\n  edge [fontname=\"Helvetica\", fontsize=10];\n");
     let mut processes: Vec<ProcessId> =

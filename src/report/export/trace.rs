@@ -1,10 +1,11 @@
 //! A history as a trace in the format of Chrome's tracing (the JSON object form), for Perfetto and `chrome://tracing`.
 //!
-//! A thread a process; each operation a slice, the forced orders of a violation flows between slices, crashes and remarks
-//! instants. Perfetto knows no colours, so what matters says so in its name; and it drops flows that go back in time, which every
-//! circle has, so each begins at the earlier slice and its name tells the direction. The clock counts from the first call and is taken for nanoseconds; operations without times are a
-//! microsecond each, in the order of the input. An operation that never ended ends with the next one of its process, for slices of one
-//! thread must not overlap.
+//! Each process is a thread, and each operation is a slice. The forced orders of a violation are flows between slices. Crashes
+//! and remarks are instants. Perfetto has no colours, so important slices are marked in their names. It also drops flows that go
+//! back in time, and every cycle has one. So each flow begins at the earlier slice, and its name gives the direction. The clock
+//! starts at the first call, and its unit is assumed to be nanoseconds. Operations without times take a microsecond each, in the
+//! order of the input. An operation that never ended is cut off at the next one of its process, because slices of one thread must
+//! not overlap.
 
 use crate::report::crashes::crash_text;
 use crate::report::explain::Explanation;

@@ -15,7 +15,7 @@ pub(super) struct Spot {
 
 impl Spot {
     fn middle(self) -> f64 {
-        // Of a bar that runs off to the right, the part near its beginning.
+        // For a bar that runs off to the right, use the part near its beginning.
         f64::midpoint(self.left, self.right.min(self.left + 160.0))
     }
 
@@ -78,8 +78,8 @@ pub(super) fn lines(arrows: &[Arrow], forced: bool) -> Markup {
     }
 }
 
-/// The labels of the arrows, above all lines: each where it covers no bar, no other label and no other arrow, if there is such a
-/// place in a picture of that height.
+/// The labels of the arrows, drawn over all lines. Each is placed so that it covers no bar, label or other arrow, if a picture of
+/// this height has such a place.
 pub(super) fn labels(arrows: &[Arrow], bars: &[Spot], height: f64) -> Markup {
     let mut placed: Vec<Spot> = Vec::new();
     for (i, arrow) in arrows.iter().enumerate().filter(|(_, arrow)| !arrow.label.is_empty()) {
@@ -103,7 +103,7 @@ fn same_row(from: Spot, to: Spot) -> bool {
     (from.top - to.top).abs() < 1.0
 }
 
-/// Whether all that is in other rows is above: arrows to there leave upwards, so those along the row take the other side.
+/// Whether all bars in other rows are above. Arrows to them leave upwards, so arrows along the row take the other side.
 fn is_lowest(spot: Spot, bars: &[Spot]) -> bool {
     bars.iter().all(|bar| bar.top <= spot.top) && bars.iter().any(|bar| bar.top < spot.top)
 }
@@ -165,7 +165,7 @@ impl Way {
     }
 }
 
-/// Of a letter of a label.
+/// The width of a letter in a label.
 const LETTER: f64 = 6.8;
 
 /// Below the bars of a row.
@@ -174,7 +174,7 @@ fn below(from: Spot, to: Spot) -> Way {
     Way([(x0, y), (x0, y + 17.0), (x1, y + 17.0), (x1, y)])
 }
 
-/// From bar to bar; not straight along a row where it is `blocked`, then `under` the row or over it.
+/// The curve from bar to bar. If the row is `blocked`, the curve runs `under` the row or over it.
 fn route(from: Spot, to: Spot, lane: usize, blocked: bool, under: bool) -> Way {
     #[expect(clippy::cast_precision_loss, reason = "a small number")]
     let shift = [-20.0, 20.0, -48.0, 48.0, 0.0][lane % 5] + (lane / 5) as f64 * 3.0;
@@ -198,9 +198,9 @@ fn route(from: Spot, to: Spot, lane: usize, blocked: bool, under: bool) -> Way {
     Way([(x0, y0), (x0, middle), (x1, middle), (x1, y1)])
 }
 
-/// A length in a tenth of a point.
+/// A length, rounded to a tenth of a point.
 pub(super) fn number(points: f64) -> String {
-    // Pages are made of these, and a float takes long to write.
+    // A page has many such numbers, and formatting a float is slow.
     #[expect(clippy::cast_possible_truncation, reason = "a page is no longer")]
     let tenths = (points * 10.0).round_ties_even() as i64;
     let (sign, whole, tenth) =

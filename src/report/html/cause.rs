@@ -14,7 +14,7 @@ pub(super) struct Cause {
     pub(super) marks: std::collections::BTreeMap<OpId, String>,
     /// In the order of the input.
     pub(super) operations: Vec<OpId>,
-    /// Those that cannot be fitted in.
+    /// The operations that do not fit.
     pub(super) guilty: Vec<OpId>,
     pub(super) arrows: Vec<Arrow>,
     /// The operations shown are a violation by themselves.
@@ -33,12 +33,12 @@ pub(super) struct Arrow {
     pub(super) to: OpId,
     /// A word or two.
     pub(super) label: &'static str,
-    /// A sentence; empty for what is drawn to help only.
+    /// A sentence. Empty for an arrow that is only a reading aid.
     pub(super) sentence: String,
 }
 
 impl Arrow {
-    /// One of the cycle's, not drawn to help only.
+    /// Whether the arrow is part of the cycle, not only a reading aid.
     pub(super) fn forced(&self) -> bool {
         !self.sentence.is_empty()
     }
@@ -52,7 +52,7 @@ pub(super) fn cause(told: &Explanation, history: &History) -> Cause {
         None => (text.trim_end_matches('.').to_owned(), String::new()),
     };
     let marks = operations.iter().map(|&op| (op, told.marks(history, op))).collect();
-    // What the object held says it better than arrows.
+    // The lane of states explains it better than arrows.
     let mut orders = orders;
     orders.retain(|edge| lane.is_none() || told.circle && edge.why == Why::Sync);
     // Recorded facts come before conclusions.
@@ -129,7 +129,7 @@ fn derived(
     }
 }
 
-/// Pairs of a write and an operation that returned its value, where no other of those shown wrote it.
+/// Pairs of a write and an operation that returned its value, if no other shown operation wrote that value.
 fn reads_from(history: &History, operations: &[OpId]) -> Vec<(OpId, OpId)> {
     let written = |op: OpId| match history.function(op) {
         Function::Cas if history.answer(op) == Some(false) => None,

@@ -1,7 +1,7 @@
 //! The timeline of all clients: its markup, and the data from which `clients.js` draws it.
 //!
-//! Two megabytes leave 12 bits for each of a million operations. So every operation is counted, by client and stretch of time, and those
-//! around the violation are there in full. The data is JSON, compressed.
+//! Two megabytes leave 12 bits for each of a million operations. So all operations are counted, by client and time interval, and
+//! only the operations around the violation are stored in full. The data is compressed JSON.
 
 use super::{faults, rows, states};
 use crate::report::notation::{clip, count, process};
@@ -12,11 +12,11 @@ use serde_json::{Value, json};
 use std::io::Write as _;
 use tribunal_checker::history::{Clock, History, NEVER, OpId, Outcome as Effect, ProcessId};
 
-/// Operations that are there in full: of a violated history, and of another one.
+/// The number of operations stored in full: for a violated history, and for any other.
 const ROWS: [usize; 2] = [20_000, 5_000];
 /// Bytes of the data.
 const BYTES: usize = 1_000_000;
-/// More processes than these share lanes where they do not run at the same time; and the most lanes.
+/// With more processes than this, processes that do not run at the same time share lanes. Then the maximum number of lanes.
 const APART: usize = 24;
 const LANES: usize = 200;
 /// Counts of all lanes together, and stretches of the latency graph.
@@ -100,7 +100,7 @@ fn lanes(history: &History, axis: &rows::Axis) -> (Vec<usize>, Vec<String>) {
             history.process_name(ProcessId::from_index(id)).as_small_int().unwrap_or(NEVER)
         }
     });
-    // Of each lane: until when it is taken, its first process, and how many it has.
+    // For each lane: until when it is taken, its first process, and its number of processes.
     let (mut lane_of, mut lanes) = (vec![0; lives.len()], Vec::<(i64, usize, usize)>::new());
     for id in order {
         let free = lanes.iter().position(|lane| shares && lane.0 < lives[id].0);

@@ -18,7 +18,7 @@ const KINDS: [(&[&str], &[&str]); 4] = [
     (&["start"], &["stop", "heal", "end"]),
 ];
 
-/// From when to when each fault lasted, and its text. A fault without an end is an instant.
+/// The start, end and text of each fault. A fault without an end is an instant.
 pub(super) fn of(history: &History, axis: &Axis) -> Vec<(i64, i64, String)> {
     let (mut faults, mut open) = (Vec::<(i64, i64, String)>::new(), [None::<usize>; KINDS.len()]);
     let mut previous = None;

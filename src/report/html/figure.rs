@@ -58,7 +58,7 @@ fn painted(color: &str, inner: &Markup) -> Markup {
     html! { g class=(class) color=(color) fill="currentColor" { (inner) } }
 }
 
-/// The point that lies so far from one point in the direction of another.
+/// The point at distance `far` from `from`, in the direction of `to`.
 fn towards(from: Point, to: Point, far: f64) -> Point {
     let share = far / (to.0 - from.0).hypot(to.1 - from.1).max(1.0);
     (from.0 + (to.0 - from.0) * share, from.1 + (to.1 - from.1) * share)

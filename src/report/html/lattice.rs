@@ -1,6 +1,7 @@
-//! The models as a picture: stronger above weaker, checked ones coloured, what follows from them pale.
+//! The models as a picture. Stronger ones are above weaker ones. Checked ones are coloured, and implied ones are pale.
 //!
-//! A model's row is its longest path from a strongest model; in a row models stand where those above them do, on average.
+//! A model's row is its longest path from a strongest model. Within a row, a model is at the average position of the models above
+//! it.
 
 use super::arrows::number;
 use super::palette::{BAD, BAD_SOFT, DOUBT, DOUBT_SOFT, FAINT, GOOD, GOOD_SOFT, LETTERS, LINE, PANEL, PAPER};
@@ -14,15 +15,15 @@ use tribunal_checker::engine::{Options, applies};
 use tribunal_checker::history::History;
 use tribunal_checker::model::{Condition, Guarantees, IMPLICATIONS, Model, implied};
 
-/// How wide the picture is in a window, and on a telephone: there the rows are broken, so that letters stay as large.
+/// The width of the picture in a window, and on a phone. On a phone the rows wrap, so that letters keep their size.
 const WIDE: f64 = 1000.0;
 const NARROW: f64 = 372.0;
 
 const ROW: f64 = 54.0;
-/// From a line of a broken row to the next.
+/// The distance between the lines of a wrapped row.
 const LINE_HEIGHT: f64 = 36.0;
 const BOX: f64 = 28.0;
-/// Between neighbours, at the least.
+/// The smallest gap between neighbours.
 const GAP: f64 = 8.0;
 
 /// What is known of a model.
@@ -44,16 +45,16 @@ struct Node {
     width: f64,
 }
 
-/// What follows from what for histories of one kind.
+/// The implications between models for histories of one kind.
 struct Order {
     kind: usize,
-    /// Stronger and weaker models, without those that follow from others.
+    /// Pairs of a stronger and a weaker model, without the pairs that follow from others.
     edges: Vec<(Model, Model)>,
-    /// All that a model implies.
+    /// All models that each model implies.
     weaker: Vec<(Model, Vec<Model>)>,
 }
 
-/// The conditions of implications; those that hold for a history are a kind, a bit each.
+/// The conditions of implications. The kind of a history has one bit for each condition that holds.
 const CONDITIONS: [Condition; 3] = [Condition::WithoutCas, Condition::WithoutLocks, Condition::UntimedSyncs];
 const KINDS: usize = 1 << CONDITIONS.len();
 
@@ -91,7 +92,7 @@ pub(super) fn draw(outcomes: &[Outcome], history: &History) -> Markup {
     let spec = outcomes.iter().find_map(|outcome| outcome.spec);
     let options = Options { spec, ..Options::default() };
     let state = |model: Model| match state(model, outcomes, order) {
-        // What follows from another verdict holds for histories that the model is about.
+        // An implied verdict holds only if the model applies to the history.
         State::Follows(_) if applies(history, model, &options).is_err() => State::Judged(Kind::Inapplicable),
         state => state,
     };
@@ -110,7 +111,7 @@ pub(super) fn draw(outcomes: &[Outcome], history: &History) -> Markup {
 }
 
 fn picture(outcomes: &[Outcome], order: &Order, state: &impl Fn(Model) -> State, width: f64) -> Markup {
-    // Places are the same for all histories; what does not hold for this one is not drawn.
+    // Positions are the same for all histories. An implication that does not hold for this one is not drawn.
     let nodes = nodes(outcomes, &Order::of(KINDS - 1).edges, state, width);
     let height = nodes.iter().map(|node| node.y).fold(0.0, f64::max) + BOX + 8.0;
     let find = |model: Model| nodes.iter().find(|node| node.model == model);
@@ -135,7 +136,7 @@ fn picture(outcomes: &[Outcome], order: &Order, state: &impl Fn(Model) -> State,
     }
 }
 
-/// Stronger and weaker models, without those that follow from others.
+/// Pairs of a stronger and a weaker model, without the pairs that follow from others.
 fn edges(given: &impl Fn(Condition) -> bool, below: &[(Model, Vec<Model>)]) -> Vec<(Model, Model)> {
     let named =
         IMPLICATIONS.iter().filter(|edge| given(edge.condition)).map(|edge| (edge.stronger, edge.weaker));
@@ -209,7 +210,7 @@ fn above(model: Model, edges: &[(Model, Model)], nodes: &[Node]) -> Option<f64> 
     (!places.is_empty()).then(|| places.iter().sum::<f64>() / count)
 }
 
-/// Puts the models of a row side by side, evenly, on as many lines as it takes; gives the top of the next row.
+/// Spreads the models of a row evenly, on as many lines as needed. Returns the top of the next row.
 fn spread(
     own: &[(f64, Model)],
     mut top: f64,
@@ -262,7 +263,7 @@ fn state(model: Model, outcomes: &[Outcome], order: &Order) -> State {
     State::Open
 }
 
-/// Its class, its sign, its colours: ground and line.
+/// The class, the sign, and the background and line colours of a state.
 fn look(state: State) -> (&'static str, &'static str, [&'static str; 2]) {
     match state {
         State::Judged(Kind::Consistent) => ("model good", "✓ ", [GOOD_SOFT, GOOD]),

@@ -1,4 +1,4 @@
-//! The whole history in one strip: how many operations began when, what became of them, faults, and where the violation is.
+//! The whole history in one strip: how many operations began when, their outcomes, faults, and where the violation is.
 
 use super::arrows::number;
 use super::cause::Cause;
@@ -139,7 +139,7 @@ fn buckets(history: &History, axis: &Axis) -> Vec<Bucket> {
 #[expect(clippy::cast_precision_loss, reason = "a page has few points")]
 fn column(i: usize, buckets: usize, bucket: Bucket, peak: usize) -> Markup {
     let wide = WIDTH / buckets as f64;
-    // Whatever is there is seen, however little.
+    // Even the smallest count is visible.
     let tall = |number: usize| if number == 0 { 0.0 } else { (number as f64 / peak as f64 * TALL).max(1.0) };
     let parts =
         [("ok", OK, tall(bucket.ok)), ("info", INFO, tall(bucket.info)), ("fail", FAIL, tall(bucket.fail))];

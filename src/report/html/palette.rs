@@ -1,5 +1,5 @@
-//! The light colours, as attributes of the pictures: where a page may not bring a style sheet, as in Jenkins, they are all there
-//! is. Elsewhere the style sheet beats them; a test holds both to the same values.
+//! The light colours, as attributes of the pictures. They are the only colours where a page may not have a style sheet, as in
+//! Jenkins. Elsewhere the style sheet overrides them. A test checks that both have the same values.
 
 pub(super) const PAPER: &str = "#fff";
 pub(super) const PANEL: &str = "#f6f7f9";
@@ -19,7 +19,7 @@ pub(super) const INFO: &str = "#d39a2d";
 pub(super) const FAIL: &str = "#a8b0bb";
 pub(super) const MARK: &str = "#7a4fc0";
 
-/// The letters of pictures.
+/// The fonts of pictures.
 pub(super) const LETTERS: &str = "ui-monospace, Menlo, 'DejaVu Sans Mono', monospace";
 
 #[cfg(test)]

@@ -1,9 +1,9 @@
 //! Where on the page each instant stands.
 //!
-//! As in the terminal's picture, but in points: the leftmost place of each instant is a longest path over the instants in
-//! order, such that a bar has room for its label; the largest scale at which all fits the width is found by bisection. Long
-//! stretches in which nothing starts or ends are cut short. Instants are (time, starts before ends), so that operations
-//! that only touch overlap.
+//! The layout works as in the terminal, but in points. The leftmost position of each instant is a longest path over the instants
+//! in order, such that each bar has room for its label. Bisection finds the largest scale at which everything fits the width.
+//! Long stretches in which nothing starts or ends are cut short. Instants are sorted by time, with starts before ends, so that
+//! operations that only touch overlap.
 
 /// Points between neighbouring instants, at the least.
 const GAP: f64 = 12.0;
@@ -14,7 +14,7 @@ const ROOMIEST: f64 = 120.0;
 /// A stretch longer than this many times the median is cut to it.
 const CUT: i64 = 4;
 
-/// What is to be placed.
+/// A bar to place.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Bar {
     pub(super) start: i64,
@@ -24,7 +24,7 @@ pub(super) struct Bar {
     pub(super) label: f64,
 }
 
-/// Where it is.
+/// The positions of the bars.
 #[derive(Debug)]
 pub(super) struct Placed {
     /// Left and right end of each bar, in the order given.

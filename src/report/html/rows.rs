@@ -1,7 +1,7 @@
 //! The operations around a violation, as data for the page's table and timeline.
 //!
-//! All operations in the order of their starts, of which those are taken that stand nearest to one that matters; where none
-//! matters, the first ones.
+//! The operations are sorted by start, and the ones nearest to an important operation are taken. If none is important, the first
+//! ones are taken.
 
 use crate::report::notation::{clip, process, short};
 use maud::{Markup, html};
@@ -78,7 +78,8 @@ impl Axis {
     }
 }
 
-/// At most `most` operations with their places in the order of starts: those nearest to one that matters come first.
+/// At most `most` operations with their positions in the order of starts. The ones nearest to an operation in `matter` come
+/// first.
 pub(super) fn nearest(history: &History, matter: &[OpId], most: usize) -> Vec<(usize, OpId)> {
     let key = |op: &OpId| (history.start(*op), *op);
     let mut order: Vec<OpId> = history.ops().collect();
@@ -126,7 +127,7 @@ pub(super) fn json(
     (names.into(), rows)
 }
 
-/// A number with its thousands apart.
+/// A number with thousands separators.
 pub(super) fn grouped(number: i128) -> String {
     let digits = number.unsigned_abs().to_string();
     let mut text = String::new();

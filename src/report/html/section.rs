@@ -23,7 +23,7 @@ pub(super) fn details(outcomes: &[Outcome], history: &History) -> Markup {
         return events;
     }
     let mut violated: Vec<(&Outcome, Cause)> = Vec::new();
-    // The weakest model says most: what violates it violates the stronger ones.
+    // The weakest model says most, because a history that violates it also violates the stronger ones.
     let mut by_strength: Vec<&Outcome> = outcomes.iter().collect();
     by_strength.sort_by_key(|outcome| Model::NAMED.iter().position(|&model| model == outcome.model));
     for &outcome in by_strength.iter().rev() {
@@ -95,7 +95,7 @@ fn violation(cause: &Cause, history: &History) -> Markup {
     }
 }
 
-/// What happened, one sentence an operation, in the order of time.
+/// What happened, with one sentence for each operation, in the order of time.
 fn story(history: &History, cause: &Cause) -> Markup {
     let ops = in_time(history, &cause.operations);
     html! {

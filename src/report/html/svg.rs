@@ -1,6 +1,6 @@
 //! The picture of a violation as a document of its own, for a README or an issue.
 //!
-//! As on the page, dark or light as the reader prefers, on a ground of its own, so that it can be read on any.
+//! It looks as on the page, dark or light as the reader prefers. It has its own background, so that it is readable on any page.
 
 use super::cause::cause;
 use super::{figure, timeline};

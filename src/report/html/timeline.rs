@@ -11,7 +11,7 @@ use crate::report::notation::{clip, process, short, words};
 use maud::{Markup, PreEscaped, html};
 use tribunal_checker::history::{History, OpId, Outcome, ProcessId};
 
-/// Points that the picture takes, where its labels let it.
+/// The width of the picture in points, if its labels allow it.
 const WIDTH: f64 = 1040.0;
 /// Beside the last bar.
 const RIGHT: f64 = 14.0;
@@ -20,7 +20,7 @@ const BAR: f64 = 26.0;
 const LANE: f64 = 40.0;
 const ROW: f64 = 74.0;
 const TOP: f64 = 34.0;
-/// Of a character of a label, and of a process's name.
+/// The width of a character in a label, and in the name of a process.
 const CHARACTER: f64 = 7.3;
 
 /// Characters of a value in a label.
@@ -76,7 +76,7 @@ pub(super) fn picture(history: &History, cause: &Cause, style: Option<&str>) -> 
     let mut used: Vec<OpId> = Vec::new();
     let mut number_of = 0;
     let mut arrows: Vec<Arrow> = Vec::new();
-    // Those that help come first, so that the forced ones keep clear of them.
+    // Helper arrows come first, so that the forced ones keep clear of them.
     for arrow in [false, true]
         .into_iter()
         .flat_map(|forced| cause.arrows.iter().filter(move |arrow| arrow.forced() == forced))
@@ -149,7 +149,7 @@ fn held(lane: &Lane, ticks: &[(f64, Option<i64>)], margin: f64, right: f64) -> M
     }
 }
 
-/// As much of a text as has room.
+/// As much of a text as fits.
 fn within(text: &str, room: f64) -> String {
     #[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "a small number")]
     let characters = (room.max(0.0) / CHARACTER) as usize;
@@ -163,7 +163,7 @@ fn points(characters: usize) -> f64 {
     characters * CHARACTER
 }
 
-/// The upper edge of each bar, such that those of a process that overlap are below each other; and the rows.
+/// The upper edge of each bar, and the rows. Overlapping bars of a process are placed below each other.
 fn lanes(
     history: &History,
     ops: &[OpId],
@@ -255,7 +255,7 @@ fn axis(history: &History, ticks: &[(f64, Option<i64>)], margin: f64, width: f64
             Some(time) if time == base => history.time(time),
             Some(time) => history.time_after(base, time),
         };
-        // What would run over the edge is moved in from it.
+        // A label that would run over the edge is moved inwards.
         let x_text = x.min(width - points(text.len()) + 2.0);
         let fits = x_text >= free;
         if fits {
@@ -273,7 +273,7 @@ fn axis(history: &History, ticks: &[(f64, Option<i64>)], margin: f64, width: f64
     }
 }
 
-/// For those who do not see it.
+/// The text for readers who cannot see the picture.
 fn spoken(history: &History, cause: &Cause) -> String {
     let ops: Vec<String> = cause.operations.iter().map(|&op| words(history, op)).collect();
     format!("{}. A timeline of: {}", cause.sentence, ops.join("; "))

@@ -1,11 +1,11 @@
-//! All that a program needs which has this one inside, and shows results in a form of its own: one JSON object a line for
-//! each history.
+//! Everything needed by a program that embeds this one and shows results in its own form: one line with a JSON object for each
+//! history.
 //!
 //! ```text
 //! {"text": what people are told, "results": [{"result": the result object, "picture": SVG, "part": JSON Lines}, …]}
 //! ```
-//! A violation has a picture, and its part where that violates the model by itself: whoever has lost the history can check it
-//! again. The form may change with the program; it is no interface.
+//! A violation has a picture. It also has its part, if the part violates the model by itself, so a caller can check it again
+//! without the history. The form is not a stable interface and may change with the program.
 
 use super::object;
 use crate::report::record::Carried;
@@ -30,7 +30,7 @@ struct Member {
     part: Option<String>,
 }
 
-/// The line of one history, without its end; `text` is what people are told.
+/// The line of one history, without a line end. `text` is the report for people.
 pub(in crate::report) fn line(
     text: String,
     outcomes: &[Outcome],
@@ -49,7 +49,7 @@ fn member(outcome: &Outcome, history: Option<&History>, certificates: Carried) -
     let part = shown.filter(|(_, explanation)| explanation.complete).and_then(|(history, explanation)| {
         let mut lines = Vec::new();
         let part = history.subset(&explanation.operations, &[]);
-        // What the whole told of the data type, the part may not.
+        // The whole history may show the data type while the part does not.
         let spec = outcome.spec.filter(|&spec| infer(&part) != Ok(spec));
         let part = spec.map_or(part.clone(), |spec| part.with_spec(spec.name()));
         write(&part, Format::Native, &mut lines).ok()?;

@@ -1,10 +1,10 @@
-//! What the terminal and the environment say of it.
+//! Detects the look from the terminal and the environment.
 
 use super::Look;
 use std::env;
 use std::sync::atomic::{AtomicU8, Ordering};
 
-/// Widths of the output where nothing tells one, and the widest that is made use of.
+/// The width of the output if none is known, and the largest width that is used.
 const DEFAULT_WIDTH: usize = 100;
 const WIDEST: usize = 160;
 const NARROWEST: usize = 30;
@@ -26,7 +26,7 @@ static COLOR: AtomicU8 = AtomicU8::new(0);
 const ALWAYS: u8 = 1;
 const NEVER: u8 = 2;
 
-/// Sets when text is coloured, for all that comes.
+/// Sets when text is coloured, for all later output.
 pub(crate) fn color(when: Color) {
     let when = match when {
         Color::Auto => 0,
@@ -37,8 +37,8 @@ pub(crate) fn color(when: Color) {
 }
 
 impl Look {
-    /// Finds out: colours on a terminal only and never with `NO_COLOR`, box-drawing where the locale is UTF-8, width
-    /// from `COLUMNS` or the terminal.
+    /// Detects the look. Colours are used only on a terminal and never with `NO_COLOR`. Box-drawing is used if the locale is
+    /// UTF-8. The width comes from `COLUMNS` or the terminal.
     pub(crate) fn detect(terminal: bool) -> Self {
         let color = match COLOR.load(Ordering::Relaxed) {
             ALWAYS => true,

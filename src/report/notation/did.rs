@@ -3,7 +3,7 @@
 use super::{LONGEST, call, container, embed, listed, object, value, who};
 use tribunal_checker::history::{Datum, Function, History, MicroOp, OpId, Outcome, Value};
 
-/// What somebody did and was told.
+/// What a process did, and the result that it got.
 pub(crate) fn did(history: &History, op: OpId) -> String {
     let (who, what) = (who(history, op), told(history, op));
     match history.outcome(op) {

@@ -1,4 +1,4 @@
-//! Quorums drawn over their replicas: a column a replica, a row a quorum.
+//! Quorums drawn over their replicas: a column for each replica, a row for each quorum.
 
 use tribunal_quorum::{QuorumSystem, ReplicaSet, Witness};
 

@@ -40,7 +40,8 @@ pub(crate) fn render(outcome: &Outcome, look: &Look) -> String {
     text
 }
 
-/// The least read and write quorums, no smaller than they are, with which reads meet writes and writes meet.
+/// The smallest read and write quorums, at least the current sizes, with which reads intersect writes and writes intersect each
+/// other.
 fn proposal(system: &QuorumSystem) -> Option<(u64, u64)> {
     let voting = system.voting()?;
     let w = voting.w().max(voting.total() / 2 + 1);
@@ -56,7 +57,7 @@ fn role(verdict: Verdict) -> Role {
     }
 }
 
-/// The mark of what holds, does not, or is not known.
+/// The mark for a check that holds, fails, or is unknown.
 fn mark(holds: Option<bool>, look: &Look) -> String {
     match holds {
         Some(true) => look.paint(Role::Good, look.pick("✓", "+")),
@@ -98,7 +99,7 @@ fn check_lines(text: &mut String, system: &QuorumSystem, check: &Check, look: &L
     let dash = look.pick("—", "--");
     let mark = mark(check.exact.ok(), look);
     let mut head = String::new();
-    // The mark may be painted, which no line's width counts.
+    // The mark may have colour codes, which must not count in the width of a line.
     paragraph(&mut head, &format!("  {}: {} {dash} {word}", check.id, check.rule), 4, look);
     let _ = write!(text, "{mark} {}", &head[2..]);
     if let Some(inequality) = &check.inequality {
@@ -157,7 +158,7 @@ fn measures(text: &mut String, outcome: &Outcome, look: &Look) {
         }
     }
     match measures.nondominated {
-        // A product's quorums are not the reader's to choose.
+        // The user cannot choose the quorums of a product.
         _ if outcome.product.is_some() => {}
         Ok(true) => {
             text.push_str("  quorums nondominated: it is not safe to make one smaller, or to add one\n");

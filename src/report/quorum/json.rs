@@ -93,7 +93,7 @@ fn one_check(system: &QuorumSystem, check: &Check) -> Value {
     object
 }
 
-/// Role to names; what the quorums share, where that is more than nothing.
+/// The names for each role, and the intersection of the quorums if it is not empty.
 fn one_witness(system: &QuorumSystem, witness: &Witness) -> Value {
     let mut object = Map::new();
     for quorum in &witness.quorums {

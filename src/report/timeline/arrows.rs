@@ -25,7 +25,7 @@ impl Arrow {
 /// The characters of an arrow: line across, line down, crossing, heads down and up.
 type Strokes = [char; 5];
 
-/// The rows with lines for the arrows between them; for each line, the row that it is, if it is one.
+/// The rows, with lines for the arrows between them. Also returns the row of each line, if the line is a row.
 pub(super) fn weave(
     rows: Vec<Row>,
     arrows: &[Arrow],
@@ -38,7 +38,7 @@ pub(super) fn weave(
     for (number, row) in rows.into_iter().enumerate() {
         line_of.push(lines.len());
         lines.push((row, Some(number)));
-        // Those that point up stand directly below the row that they point to.
+        // Arrows that point up are directly below the row that they point to.
         for up in [true, false] {
             for (arrow, lane) in arrows.iter().zip(&mut lanes) {
                 if arrow.gap() == number && (arrow.to.0 == number) == up {

@@ -15,7 +15,7 @@ pub(super) struct Row {
 #[derive(Clone)]
 enum Cell {
     Char(char),
-    /// A label, which begins here. It is written as a whole: only so it is as wide as it was measured.
+    /// A label that begins here. It is written as a whole, because only then does it have its measured width.
     Label(String),
     /// The rest of a label.
     Covered,
@@ -81,8 +81,7 @@ impl Row {
         }
     }
 
-    /// The row as text, without spaces at its end; with a hint behind it if a wrong bar is in it and
-    /// `available` columns suffice.
+    /// The row as text, without trailing spaces. A hint follows if the row has a wrong bar and `available` columns are enough.
     pub(super) fn text(&self, look: &Look, hint: &str, available: usize) -> String {
         let mut text = String::new();
         for run in self.cells[..self.used].chunk_by(|a, b| a.1 == b.1) {

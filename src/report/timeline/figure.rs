@@ -11,7 +11,7 @@ use crate::report::notation::{clip, count};
 use crate::text::clean;
 use tribunal_checker::protocols::figure::{Figure, Mark};
 
-/// The sentences need so many columns. Where the lanes would take them, there are no lanes.
+/// The sentences need this many columns. If the lanes would leave fewer, they are not drawn.
 const SENTENCE: usize = 24;
 
 /// The lines of a figure, each with its end.

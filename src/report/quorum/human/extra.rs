@@ -1,4 +1,4 @@
-//! What only some configurations have: a product's words, and staleness.
+//! Sections that only some configurations have: a product's statements, and staleness.
 
 use std::fmt::Write;
 
@@ -36,7 +36,7 @@ fn pairs(text: &mut String, pairs: &[Pair], look: &Look) {
     }
 }
 
-/// Who decides, who never matters, and the votes that would say the same.
+/// The replicas that decide, the replicas that never matter, and equivalent votes.
 pub(super) fn influence(text: &mut String, outcome: &Outcome, look: &Look) {
     let (system, measures) = (&outcome.system, &outcome.measures);
     for (name, own) in ["read", "write"].into_iter().zip(&measures.influence) {
