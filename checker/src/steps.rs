@@ -35,7 +35,7 @@ use possible::Answers;
 const MOST: usize = 100_000;
 /// For a container with more operations than this, only the values of the violated part are used.
 const LONG: usize = 2_000;
-/// How often an earlier operation may turn out to be the misfit.
+/// The most attempts to find the misfit, because an earlier operation may also fit nowhere.
 const ROUNDS: usize = 4;
 /// Bytes that the states may take together.
 const ROOM: usize = 1 << 28;
@@ -207,7 +207,7 @@ impl<'a> Scene<'a> {
         let of_object = |op: &OpId| kept(whole, spec, *op) && object_of(whole, spec, *op) == Some(object);
         let mut scene = Self { whole, spec, object, misfit, ops: Vec::new(), pending: Vec::new() };
         if model == Model::Sequential {
-            // Without times, we do not know what had happened by then.
+            // In this model, times do not say what had happened by then.
             scene.ops = part.iter().copied().filter(of_object).collect();
             scene.ops.sort_unstable();
             return Some(scene);
