@@ -1,4 +1,4 @@
-//! One door to the engine: a history, what it is a history of, a model, limits.
+//! A single entry point to the engine. It takes a history, its specification, a model and limits.
 
 use crate::checker::engine;
 use crate::{
@@ -9,10 +9,10 @@ use crate::{
 /// A history that can be checked by specifications of type `S`: [`Calls`] and slices of [`Call`] by their own
 /// [`SequentialSpec`], a [`History`] by a [`SpecKind`] or by [`Options`].
 pub trait Judged<S: ?Sized> {
-    /// Why it cannot be checked.
+    /// The error if the history cannot be checked.
     type Error;
 
-    /// Checks it.
+    /// Checks the history.
     ///
     /// # Errors
     /// If it cannot be checked.
@@ -47,7 +47,7 @@ impl Judged<SpecKind> for History {
 impl Judged<Options> for History {
     type Error = CheckError;
 
-    /// The limits given here count, not those of the options.
+    /// Uses the limits given here and ignores the limits in the options.
     fn judge(&self, options: &Options, model: Model, limits: &Limits) -> Result<Verdict, CheckError> {
         let options = Options { limits: limits.clone(), ..options.clone() };
         Ok(engine::check(self, model, &options)?.verdict)
@@ -56,13 +56,13 @@ impl Judged<Options> for History {
 
 /// Checks a history by a consistency model.
 ///
-/// Typed calls are checked against the one-view models (strict, linearizable, sequential), and by every other where their
-/// specification says that they are calls on [registers](SequentialSpec::registers), as
-/// [`Registers`](crate::spec::Registers) does. A recorded [`History`] of registers is checked by any;
-/// [`checker::engine::check`] gives more than the verdict.
+/// Typed calls can be checked against the one-view models (strict, linearizable, sequential). They can be checked against every
+/// other model if their specification says that they are calls on [registers](SequentialSpec::registers), as
+/// [`Registers`](crate::spec::Registers) does. A recorded [`History`] of registers can be checked against any model.
+/// [`checker::engine::check`] returns more than the verdict.
 ///
 /// # Errors
-/// If the history cannot be checked: it is malformed, or the model is not about its kind.
+/// If the history cannot be checked: it is malformed, or the model does not apply to its data type.
 ///
 /// # Complexity
 /// As the engine's: NP-complete in general for the one-view models.

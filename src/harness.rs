@@ -1,8 +1,8 @@
 //! For test harnesses: record what clients do and see, check it in one line, and fail with a message worth reading.
 //!
-//! [`Recorder`] hands out one [`Client`] for each thread, task or connection; [`Client::invoke`] gives a [`Pending`] call,
-//! which is answered, or dropped and then of unknown outcome. [`Recorder::finish`] gives the [`Calls`];
-//! [`assert_consistent!`](crate::assert_consistent) checks them, and a [`Watch`] does so while the test runs.
+//! [`Recorder`] hands out one [`Client`] for each thread, task or connection. [`Client::invoke`] returns a [`Pending`] call.
+//! Answer that call, or drop it to record an unknown outcome. [`Recorder::finish`] returns the [`Calls`].
+//! [`assert_consistent!`](crate::assert_consistent) checks them, and a [`Watch`] checks them while the test runs.
 
 mod calls;
 mod chunk;
@@ -39,16 +39,16 @@ use serde::de::DeserializeOwned;
 
 /// A specification whose calls can be written to a file and read again: operations and results derive serde's traits.
 ///
-/// Implemented for every such type; nothing is left to do but to derive.
+/// It is implemented for every such type, so you only need to derive those traits.
 ///
-/// An operation that serialises as an object with a text `f` has its members on the line as they are, and so has a
-/// result that is an object; any other result is the member `value`. That is how operations of one's own become lines
-/// that the program `tribunal` can check: see [`Registers`](crate::spec::Registers).
+/// If an operation serialises as an object with a string `f`, its members stand on the line unchanged. The same holds for a
+/// result that is an object. Any other result becomes the member `value`. In this way your own operations become lines that the
+/// program `tribunal` can check: see [`Registers`](crate::spec::Registers).
 pub trait SavedSpec: SequentialSpec<Op: Saved, Ret: Saved> {}
 
 impl<S: SequentialSpec<Op: Saved, Ret: Saved>> SavedSpec for S {}
 
-/// What can be written as JSON and read again.
+/// A type that can be written as JSON and read again.
 pub trait Saved: Serialize + DeserializeOwned {}
 
 impl<T: Serialize + DeserializeOwned> Saved for T {}

@@ -1,15 +1,14 @@
 //! tribunal checks recorded histories: it decides whether what the clients of a system did and saw satisfies a
 //! consistency model, and gives evidence for its verdict that someone else can check.
 //!
-//! This page is for authors of test harnesses. The program `tribunal` is described in the README; the theory in
-//! [`checker`].
+//! This page is for authors of test harnesses. The README describes the program `tribunal`, and [`checker`] describes the theory.
 //!
 //! There are three ways in, for three kinds of user.
 //!
 //! # A test of a system of your own: record, and assert
-//! A [`Recorder`] costs a look at the clock and an atomic step for each event; [`assert_consistent!`] checks what it
-//! recorded, and its message explains a violation with a picture and says how to check the saved history again. A store is
-//! a [`Registers`](spec::Registers), and [`Plain`](spec::Plain) makes a specification of any sequential implementation:
+//! A [`Recorder`] costs one clock read and one atomic step for each event. [`assert_consistent!`] checks the recorded calls. Its
+//! message explains a violation with a picture and says how to check the saved history again. Use [`Registers`](spec::Registers)
+//! for a store. [`Plain`](spec::Plain) makes a specification from any sequential implementation:
 //! ```
 //! use tribunal::spec::{Registers, RegistersOp, RegistersRet};
 //! use tribunal::{Calls, Model, Recorder, assert_consistent};
@@ -107,8 +106,8 @@
 //! ```
 //!
 //! # What to record
-//! - Take an operation's start **before** the request leaves and its end **after** the answer has come, from one monotonic
-//!   clock; different processes may share a clock tick. A [`Recorder`] does.
+//! - Take an operation's start **before** the request leaves and its end **after** the answer has come, from one monotonic clock.
+//!   Different processes may share a clock tick. A [`Recorder`] does this for you.
 //! - A call without an answer (a timeout, a lost connection) is [`Outcome::Info`]: it may or may not have taken effect. Its
 //!   process makes no more calls; go on with a new one. If the system crashed, say so ([`Recorder::crash`]): its clients
 //!   go on. A call that certainly took no effect is [`Outcome::Fail`].
@@ -116,13 +115,14 @@
 //!
 //! # Verdicts
 //! [`Verdict::Violated`] is a bug, with a [`Refutation`] that names the operations. [`Verdict::Unknown`] comes only from
-//! [`Limits`]; never let it pass for a yes. [`certificate::verify`](checker::certificate::verify) checks the evidence of
-//! either verdict with code that shares nothing with the engine.
+//! [`Limits`]. Never treat it as a pass. [`certificate::verify`](checker::certificate::verify) checks the evidence of either
+//! verdict with code that shares nothing with the engine.
 //!
 //! # Features, dependencies, compilers
-//! `cli` (default) builds the program, and all it needs. A harness wants `default-features = false`: the engine, the
-//! recorder, and few and small dependencies (a test pins them); with `formats`, files of every format; with `quorum`, quorum
-//! configurations. No async runtime is needed, and any will do. Rust 1.88 or later; a later minimum is a minor version.
+//! `cli` (default) builds the program and all it needs. A harness should set `default-features = false`. It then gets the engine,
+//! the recorder, and a few small dependencies (a test pins them). `formats` adds files of every format, and `quorum` adds quorum
+//! configurations. No async runtime is needed, and any will do. It needs Rust 1.88 or later. Raising that minimum is a minor
+//! version.
 
 // A build with the command `check` alone does not use the parts that only the other commands need.
 #![cfg_attr(all(feature = "verdict", not(feature = "check")), allow(dead_code, unused_imports))]
@@ -132,7 +132,7 @@ pub mod cli;
 #[cfg(feature = "verdict")]
 mod report;
 
-/// Of the reports, what tells about a violation: for messages.
+/// The parts of the reports that explain a violation, for messages.
 #[cfg(not(feature = "verdict"))]
 mod report {
     mod crashes;
@@ -174,17 +174,17 @@ pub use harness::{
     Saved, SavedError, SavedSpec, Seen, Trial, Watch, replay,
 };
 
-/// The README's examples, held true.
+/// Runs the README's examples as doctests.
 #[cfg(doctest)]
 #[doc = include_str!("../README.md")]
 struct Readme;
 
-/// The examples of the page on tests, held true.
+/// Runs the examples of the page on tests as doctests.
 #[cfg(doctest)]
 #[doc = include_str!("../docs/testing.md")]
 struct Testing;
 
-/// The example of the page on versioned stores, held true.
+/// Runs the example of the page on versioned stores as a doctest.
 #[cfg(doctest)]
 #[doc = include_str!("../docs/versions.md")]
 struct Versions;

@@ -1,4 +1,4 @@
-//! Between deciding and telling: the smallest part of a violated history, with bounded effort.
+//! The step between the verdict and the report: finds the smallest part of a violated history, with bounded effort.
 
 use std::borrow::Cow;
 use tribunal_checker::certificate::{OneStep, Refutation};
@@ -11,20 +11,20 @@ use tribunal_checker::spec::SpecKind;
 use tribunal_checker::steps::{Steps, steps};
 use tribunal_versions::{self as store, log, stream};
 
-/// How many operations the parts that are tried for a report may have together, beside so many for each operation of the
-/// history: to explain must not take longer than to check.
+/// The total number of operations in the parts that are tried for a report, plus an allowance for each operation of the history.
+/// Explaining must not take longer than checking.
 const EFFORT: u64 = 200_000;
 const EFFORT_EACH: u64 = 4;
 
-/// More operations make a long history.
+/// A history with more operations counts as long.
 const LONG: usize = 5_000;
 
-/// Bytes that the search of a part may take for its tables, besides so many for each operation of the history. Searches that
-/// are long are large, so this bounds their steps, and the same history is told in the same way on every machine.
+/// Bytes that the search of a part may use for its tables, plus an allowance for each operation of the history. Long searches are
+/// large, so this bounds their steps, and a history gets the same report on every machine.
 const TABLES: u64 = 16 << 20;
 const TABLES_EACH: u64 = 1 << 10;
 
-/// The history that a violation is told by: where versions settle what comes before what, as they have it.
+/// The history that is used to report a violation. Where versions fix the order, it has that order.
 pub(crate) fn settled(history: Cow<'_, History>, model: Model) -> Cow<'_, History> {
     if model == Model::Linearizable
         && let Some(Ok(settled)) = history.settled()
@@ -34,12 +34,12 @@ pub(crate) fn settled(history: Cow<'_, History>, model: Model) -> Cow<'_, Histor
     history
 }
 
-/// What a violation is told by.
+/// The data that is used to report a violation.
 #[derive(Default)]
 pub(crate) struct Smallest {
     /// A smallest violated part.
     pub(crate) part: Option<Shrunk>,
-    /// How the history goes up to it, where the model asks for one order.
+    /// The steps that lead to the violation, if the model requires one order.
     pub(crate) steps: Option<Steps>,
     /// What is wrong, where the answers carry their order.
     pub(crate) numbered: Option<Numbered>,
@@ -68,8 +68,9 @@ impl Numbered {
     }
 }
 
-/// A smallest violated part of a [settled] history for a report, with bounded effort, which is counted in work, and within the limits; `settle` as in
-/// the check. Nothing if that was too much work, and of transactions, whose refutations are small.
+/// Finds a smallest violated part of a [settled] history for a report. The effort is bounded, counted in work, and within the
+/// limits. `settle` is the same as in the check. Returns nothing if that was too much work, and for transactions, whose
+/// refutations are small.
 pub(crate) fn smallest(
     history: &History,
     model: Model,
@@ -91,7 +92,7 @@ pub(crate) fn smallest(
     let memory = Some(limits.memory.map_or(tables, |most| most.min(tables)));
     let limits = Limits { memory, ..limits.clone() };
     let check = Options { spec: Some(spec), settle, limits };
-    // Of these types a sound part keeps every earlier change, so a long history has no small one to look for.
+    // For these types a sound part keeps every earlier change, so a long history has no small part to look for.
     if let Refutation::Core { stuck: Some(stuck), exhausted: true, .. } = refutation
         && spec.definition().is_some()
         && history.len() > LONG
@@ -110,7 +111,7 @@ pub(crate) fn smallest(
     Smallest { part: is_true.then_some(shrunk), steps, numbered: None }
 }
 
-/// Whether a part's refutation says that nobody wrote a value which the whole history writes: true of the part alone.
+/// Whether a part's refutation says that nobody wrote a value which the whole history does write. That is true only of the part.
 fn hides_a_write(history: &History, refutation: &Refutation) -> bool {
     let Refutation::OneStep { kind: OneStep::ThinAir, read, .. } = refutation else { return false };
     let cell = |micro: MicroOp| (micro.key(), micro.value);
@@ -121,11 +122,11 @@ fn hides_a_write(history: &History, refutation: &Refutation) -> bool {
         };
         history.ops().any(|op| history.outcome(op) != Outcome::Fail && writes(op))
     };
-    // Of what a transaction read, one value is enough.
+    // One of the values that a transaction read is enough.
     history.micros(*read).filter(|micro| micro.function != Function::Write).all(is_written)
 }
 
-/// The part as a certificate of the whole: for the caller to verify.
+/// The part as a certificate of the whole history. The caller must verify it.
 #[cfg(feature = "verdict")]
 pub(crate) fn as_core(part: &Shrunk) -> Refutation {
     Refutation::Core {

@@ -18,7 +18,7 @@ pub use unordered::Unordered;
 
 use std::hash::{DefaultHasher, Hash, Hasher};
 
-/// A part's number. Parts that share one by accident are checked together, which is as right.
+/// A part's number. Parts that share a number by accident are checked together, which is still correct.
 fn part(key: &impl Hash) -> u64 {
     let mut hasher = DefaultHasher::new();
     key.hash(&mut hasher);

@@ -1,8 +1,8 @@
-//! Texts of any script amid our own: how wide they are, where they may be cut, what in them must not act.
+//! Handles text of any script inside our output: its width, where it may be cut, and which characters must be escaped.
 //!
-//! The width of a text is not the sum of its characters' widths: joined emoji take the place of one, lam and alef are drawn
-//! as one letter, marks stand on the letter before. And a key in Hebrew turns the digits behind it around, unless it
-//! is isolated from them: `W(א)1` is read as `W(1(א`.
+//! The width of a text is not the sum of its characters' widths. Joined emoji take the place of one, lam and alef are drawn as
+//! one letter, and marks sit on the previous letter. Also, a key in Hebrew changes the direction of the digits after it, unless
+//! it is isolated from them: `W(א)1` is read as `W(1(א`.
 
 use std::borrow::Cow;
 use unicode_segmentation::UnicodeSegmentation;
@@ -20,19 +20,19 @@ pub(crate) fn width(text: &str) -> usize {
     if text.bytes().all(|byte| matches!(byte, b' '..=b'~')) { text.len() } else { text.width() }
 }
 
-/// A text in which nothing acts: control characters, line ends and what turns the direction of the text behind it are escaped.
+/// Escapes control characters, line ends, and characters that change the direction of the text after them.
 pub(crate) fn clean(text: &str) -> Cow<'_, str> {
     if text.contains(acts) { text.chars().map(|c| escaped(c, acts(c))).collect() } else { text.into() }
 }
 
-/// A text of several lines in which nothing else acts; [`clean`].
+/// Like [`clean`], but keeps the line breaks.
 #[cfg(feature = "verdict")]
 pub(crate) fn clean_lines(text: &str) -> Cow<'_, str> {
     let acts = |c| c != '\n' && acts(c);
     if text.contains(acts) { text.chars().map(|c| escaped(c, acts(c))).collect() } else { text.into() }
 }
 
-/// At most `longest` letters of a text, its middle left out; [`clean`].
+/// Shortens a text to at most `longest` letters by leaving out its middle, and applies [`clean`].
 pub(crate) fn clip(text: &str, longest: usize) -> String {
     let clean = clean(text);
     if clean.len() <= longest {
@@ -47,7 +47,7 @@ pub(crate) fn clip(text: &str, longest: usize) -> String {
     [&letters[..head], &[".."], &letters[letters.len() - tail..]].concat().concat()
 }
 
-/// A name or a value of a history amid other text: as [`clip`], and whatever its script, the text around it keeps its order.
+/// Like [`clip`], for a name or a value of a history inside other text. The text around it keeps its order, whatever the script.
 pub(crate) fn embed(text: &str, longest: usize) -> String {
     let isolates = |c| matches!(c, '\u{2066}'..=POP);
     let text = match text.contains(isolates) {
@@ -58,7 +58,7 @@ pub(crate) fn embed(text: &str, longest: usize) -> String {
     if clipped.contains(leads_left) { format!("{ISOLATE}{clipped}{POP}") } else { clipped }
 }
 
-/// What a reader takes for letters.
+/// Splits a text into the units that a reader sees as letters.
 fn letters(text: &str) -> Vec<&str> {
     let mut letters = Vec::new();
     for letter in text.graphemes(true) {
@@ -74,7 +74,7 @@ fn escaped(c: char, escape: bool) -> String {
     if escape { c.escape_default().collect() } else { c.into() }
 }
 
-/// Terminals, and readers of XML and JavaScript, do something else with it than show it.
+/// Whether terminals, or parsers of XML and JavaScript, interpret this character instead of showing it.
 fn acts(c: char) -> bool {
     c.is_control() || matches!(c, '\u{2028}'..='\u{202e}' | '\u{feff}' | '\u{fffe}' | '\u{ffff}')
 }

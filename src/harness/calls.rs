@@ -5,10 +5,10 @@ use crate::{Call, CallCrash, Outcome, SequentialSpec};
 use std::fmt;
 use std::ops::{Bound, RangeBounds};
 
-/// A call, and where the system says that it stands in the order.
+/// A call and its version: its position in the order, as the system reports it.
 pub(super) type Versioned<S> = (Call<<S as SequentialSpec>::Op, <S as SequentialSpec>::Ret>, Option<i64>);
 
-/// What the clients of a system did and saw, by start.
+/// The calls that the clients of a system made, with their results, sorted by start time.
 ///
 /// # Examples
 /// ```
@@ -23,9 +23,9 @@ pub(super) type Versioned<S> = (Call<<S as SequentialSpec>::Op, <S as Sequential
 /// ```
 pub struct Calls<S: SequentialSpec> {
     pub(super) calls: Vec<Call<S::Op, S::Ret>>,
-    /// Where the system says that each stands; empty where it says nothing.
+    /// The version of each call. Empty if the system reports none.
     pub(super) versions: Vec<Option<i64>>,
-    /// Which consistency each was asked for; empty where all were asked for linearizable.
+    /// The consistency level that each call requested. Empty if all requested linearizable.
     pub(super) levels: Vec<OperationLevel>,
     pub(super) annotations: Vec<Annotation>,
     pub(super) crashes: Vec<CallCrash>,
@@ -40,7 +40,7 @@ pub struct Annotation {
     pub text: String,
     /// When it began, on the recorder's clock.
     pub start: i64,
-    /// When it ended; `None` = it lasted.
+    /// When it ended, or `None` if it did not end.
     pub end: Option<i64>,
 }
 
@@ -67,7 +67,7 @@ impl<S: SequentialSpec> Calls<S> {
         Self::versioned(calls.into_iter().map(|call| (call, None)).collect())
     }
 
-    /// Calls that were recorded by other means, with where the system says that each stands; see [`ok_at`](crate::Pending::ok_at).
+    /// Calls that were recorded by other means, with the versions that the system reported. See [`ok_at`](crate::Pending::ok_at).
     #[must_use]
     pub fn versioned(mut calls: Vec<Versioned<S>>) -> Self {
         calls.sort_by_key(|(call, _)| call.start);
@@ -79,27 +79,27 @@ impl<S: SequentialSpec> Calls<S> {
         Self { calls, versions, levels: Vec::new(), annotations, crashes, warnings }
     }
 
-    /// Where the system says that a call stands.
+    /// The version of a call: its position in the order, as the system reports it.
     #[must_use]
     pub fn version(&self, call: usize) -> Option<i64> {
         self.versions.get(call).copied().flatten()
     }
 
-    /// The same calls, each asked for a consistency of its own, in their order; those that are not told of for linearizable. See
-    /// [`at`](crate::Pending::at).
+    /// Sets the consistency level that each call requested, in the order of the calls. Calls without an entry are linearizable.
+    /// See [`at`](crate::Pending::at).
     #[must_use]
     pub fn with_levels(self, levels: Vec<OperationLevel>) -> Self {
         let is_weak = levels.iter().any(|&level| level != OperationLevel::Linearizable);
         Self { levels: if is_weak { levels } else { Vec::new() }, ..self }
     }
 
-    /// Which consistency a call was asked for.
+    /// The consistency level that a call requested.
     #[must_use]
     pub fn level(&self, call: usize) -> OperationLevel {
         self.levels.get(call).copied().unwrap_or_default()
     }
 
-    /// The same calls, of a system that crashed then: for the models of systems that do.
+    /// Sets the crashes of the system, for the models of systems that crash.
     #[must_use]
     pub fn with_crashes(self, mut crashes: Vec<CallCrash>) -> Self {
         crashes.sort_by_key(|crash| crash.time);
@@ -129,19 +129,20 @@ impl<S: SequentialSpec> Calls<S> {
         &self.crashes
     }
 
-    /// What happened around the calls, by start.
+    /// The events around the calls, sorted by start time.
     #[must_use]
     pub fn annotations(&self) -> &[Annotation] {
         &self.annotations
     }
 
-    /// What a reader of the verdict should know: a torn last line that was set aside, a file that could not be written.
+    /// Warnings for the reader of the verdict, such as a truncated last line that was ignored, or a file that could not be
+    /// written.
     #[must_use]
     pub fn warnings(&self) -> &[String] {
         &self.warnings
     }
 
-    /// The calls by outcome: ok, failed, unknown.
+    /// The number of calls with each outcome: ok, failed, unknown.
     #[must_use]
     pub fn outcomes(&self) -> [usize; 3] {
         [Outcome::Ok, Outcome::Fail, Outcome::Info]
@@ -171,7 +172,7 @@ impl<S: SequentialSpec> Clone for Calls<S> {
 }
 
 impl<S: SequentialSpec> PartialEq for Calls<S> {
-    /// Everything that was recorded is the same. When a call without an answer was given up is no part of that.
+    /// Compares everything that was recorded, except the time at which a call without an answer was given up.
     fn eq(&self, other: &Self) -> bool {
         let is_same = |(a, b): (&Call<_, _>, &Call<_, _>)| {
             a == b || a.outcome == Outcome::Info && *a == Call { end: a.end, ..b.clone() }

@@ -1,9 +1,9 @@
-//! Where a client's calls are kept while the test runs: written by the client alone, readable by every thread at any time.
+//! Stores a client's calls while the test runs. Only the client writes, and any thread can read at any time.
 //!
-//! Problem: recording must not change the test, so no lock and no allocation on the way; and nothing may be lost when a
-//! client is killed, leaked, or still running when the history is taken. Solution: chunks of slots that are each written
-//! once (two `OnceLock`s, the call and its answer), in order; a chunk twice as large follows a full one. Reading walks
-//! over the slots up to the first that is not written. Nothing is ever moved.
+//! Problem: recording must not change the test, so it must not lock or allocate during a call. And nothing may be lost when a
+//! client is killed, leaked, or still running when the history is taken. Solution: chunks of slots. Each slot is written once, in
+//! order (two `OnceLock`s: the call and its answer). A full chunk is followed by one that is twice as large. A reader walks over
+//! the slots up to the first empty one. Nothing is ever moved.
 
 use crate::checker::history::OperationLevel;
 use crate::{Outcome, SequentialSpec};
@@ -20,14 +20,14 @@ pub(super) struct Invoked<S: SequentialSpec> {
     pub(super) start: i64,
 }
 
-/// What became of it.
+/// The outcome of a call.
 pub(super) struct Answered<S: SequentialSpec> {
     pub(super) outcome: Outcome,
     pub(super) ret: Option<S::Ret>,
     pub(super) end: i64,
-    /// Where the system says that it stands.
+    /// The position in the order, as the system reports it.
     pub(super) version: Option<i64>,
-    /// Which consistency it was asked for.
+    /// The requested consistency level.
     pub(super) level: OperationLevel,
 }
 
@@ -64,14 +64,14 @@ fn slots<S: SequentialSpec>(length: usize) -> Chunk<S> {
 }
 
 impl<S: SequentialSpec> Writer<S> {
-    /// A lane with room for so many calls before it allocates.
+    /// A lane that holds this many calls before it allocates.
     pub(super) fn new(capacity: usize) -> Self {
         let chunk = slots(capacity.max(FIRST));
         let lane = Arc::new(Lane { chunks: Mutex::new(vec![Arc::clone(&chunk)]) });
         Self { lane, chunk, used: 0 }
     }
 
-    /// Writes a call down.
+    /// Records a call.
     pub(super) fn invoke(&mut self, call: Invoked<S>) {
         if self.used == self.chunk.len() {
             self.chunk = slots((2 * self.used).min(LARGEST.max(self.used)));
@@ -83,7 +83,7 @@ impl<S: SequentialSpec> Writer<S> {
         self.used += 1;
     }
 
-    /// The call that was written down last.
+    /// The call that was recorded last.
     pub(super) fn last(&self) -> &Slot<S> {
         &self.chunk[self.used - 1]
     }

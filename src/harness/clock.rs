@@ -1,4 +1,4 @@
-//! Time, and how it is made strict.
+//! Clocks, and a wrapper that makes their times increase strictly.
 
 use std::sync::atomic::{AtomicI64, Ordering};
 use std::time::Instant;
@@ -17,8 +17,8 @@ use std::time::Instant;
 /// assert_eq!((simulated.now(), logical.now()), (0, 0));
 /// ```
 pub trait Clock: Send + Sync {
-    /// The time now, in nanoseconds from any moment on, or in any other unit. It may stand still, and even go back: the
-    /// recorder makes a strict order of it.
+    /// The current time, in nanoseconds since any moment, or in any other unit. It may stand still and even go back, because the
+    /// recorder turns the times into a strict order.
     fn now(&self) -> i64;
 }
 
@@ -34,14 +34,13 @@ impl<F: Fn() -> i64 + Send + Sync> Clock for F {
     }
 }
 
-/// The latest time that a history can hold, with room for the sequence behind it.
+/// The latest time that a history can hold. It leaves room for the events that follow.
 const LATEST: i64 = i64::MAX / 2;
 
-/// Gives every event a time of its own: the clock's, or the one after the last where the clock has not moved on.
+/// Gives every event a unique time: the clock's time, or the previous time plus one if the clock has not advanced.
 ///
-/// The order of the times is the order of one atomic variable's changes. What happened before another event (was
-/// returned before the other was invoked) changed it earlier, whatever thread either ran on; so the recorded
-/// intervals contain the real ones and lose no real-time order.
+/// The times are ordered like the changes of one atomic variable. If one call returned before another was invoked, it changed the
+/// variable earlier, on whichever threads they ran. So the recorded intervals contain the real ones and lose no real-time order.
 pub(super) struct Strict {
     clock: Box<dyn Clock>,
     last: AtomicI64,

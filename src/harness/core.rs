@@ -1,11 +1,11 @@
 //! The few calls that a violation is about.
 //!
-//! Problem: a history of hundreds of calls violates a model; which of them does a person need to see? A call is
-//! *forgotten* when all that is known of it is that it was invoked: it may have happened at any time since, or never, with
-//! any result (and if it only observes, it is left out). Forgetting allows more, so calls that violate the model although
-//! all others are forgotten are reason enough, whatever the others did. Algorithm: [delta debugging](crate::checker::minimise::delta)
-//! over the set of calls that are not forgotten. Each try is a check under small limits, and one that ends in
-//! `unknown` forgets nothing; so the result is a core, not always a minimal one.
+//! Problem: a history of hundreds of calls violates a model. Which of them does a person need to see? A call is *forgotten* when
+//! we keep only the fact that it was invoked. It may have happened at any later time, or never, with any result (if it only
+//! observes, it is left out). Forgetting allows more orders. So if some calls violate the model while all others are forgotten,
+//! they prove the violation, whatever the others did. Algorithm: [delta debugging](crate::checker::minimise::delta) over the set
+//! of calls that are not forgotten. Each try is a check under small limits, and a try that ends in `unknown` forgets nothing. So
+//! the result is a core, but not always a minimal one.
 
 use crate::checker::certificate::Refutation;
 use crate::checker::minimise::delta::{Violated, minimise};
@@ -13,7 +13,7 @@ use crate::{Call, Limits, Model, OpId, Outcome, SequentialSpec, Verdict, check_c
 use std::ops::Range;
 use std::time::{Duration, Instant};
 
-/// What the search for a core may spend.
+/// The budget of the search for a core.
 const TRIES: usize = 400;
 const TRY: Limits = Limits {
     timeout: Some(Duration::from_millis(250)),
@@ -23,14 +23,14 @@ const TRY: Limits = Limits {
 };
 const ALL: Duration = Duration::from_secs(5);
 
-/// So many calls at the end of the longest order are shown.
+/// This many calls at the end of the longest order are shown.
 const NEEDED: usize = 6;
 
-/// A violation, as a person wants to see it; numbers are indices of calls.
+/// A violation, prepared for display. The numbers are indices of calls.
 pub(super) struct Core<S: SequentialSpec> {
     /// The calls that matter, by start.
     pub(super) shown: Vec<usize>,
-    /// The one that cannot be placed.
+    /// The call that cannot be placed.
     pub(super) stuck: Option<usize>,
     /// The longest order of calls that was reached.
     pub(super) longest: Vec<usize>,
@@ -130,7 +130,7 @@ struct Forgetting<'a, S: SequentialSpec> {
     calls: &'a [Call<S::Op, S::Ret>],
     model: Model,
     part: Vec<usize>,
-    /// Those of the part that are not forgotten, the last one first: early calls are forgotten first.
+    /// The calls of the part that are not forgotten, last call first, so that early calls are forgotten first.
     kept: Vec<usize>,
     stuck: Option<usize>,
     longest: Vec<usize>,

@@ -10,18 +10,19 @@ use crate::{
     Call, CallError, Limits, Model, OpId, Outcome, Refutation, SequentialSpec, Verdict, Witness, check_calls,
 };
 
-/// Whether a model looks at the versions of calls. Without crashes those about crashes are linearizable.
+/// Whether a model uses the versions of calls. Without crashes, the crash models equal linearizable.
 fn counts_versions<S: SequentialSpec>(calls: &Calls<S>, model: Model) -> bool {
     let is_linearizable = model == Model::Linearizable || model.is_recovery() && calls.crashes.is_empty();
     is_linearizable && !calls.versions.is_empty()
 }
 
-/// Whether a crash may take back what was done.
+/// Whether a crash may undo completed calls.
 fn may_lose<S: SequentialSpec>(calls: &Calls<S>, model: Model) -> bool {
     model == Model::BufferedDurableLinearizable && !calls.crashes.is_empty()
 }
 
-/// Whether only a recorded history has room for what was recorded beside the calls: levels, and versions where it is open what happened.
+/// Whether the check needs a recorded history, because only that can hold the extra data: levels, and versions where outcomes are
+/// unknown.
 fn needs_history<S: SequentialSpec>(calls: &Calls<S>, spec: &S, model: Model) -> bool {
     if model != Model::Linearizable && !model.is_recovery() || may_lose(calls, model) {
         return false;
@@ -30,7 +31,7 @@ fn needs_history<S: SequentialSpec>(calls: &Calls<S>, spec: &S, model: Model) ->
     !calls.levels.is_empty() || !calls.versions.is_empty() && is_open() && spec.registers(&[]).is_some()
 }
 
-/// What the engine says of recorded calls, with the levels, versions and crashes that were recorded beside them.
+/// The engine's verdict on recorded calls, with their levels, versions and crashes.
 pub(crate) fn verdict<S: SequentialSpec>(
     calls: &Calls<S>,
     spec: &S,
@@ -63,7 +64,7 @@ impl Trial {
     /// If it violates the model, cannot be checked, reaches a limit, or proves too little.
     ///
     /// # Complexity
-    /// As [`check_calls`]; explaining a violation makes up to some hundred small checks more.
+    /// The same as [`check_calls`]. Explaining a violation takes up to a few hundred more small checks.
     pub fn judge<S: SequentialSpec>(
         &self,
         calls: &Calls<S>,
@@ -90,14 +91,14 @@ impl Trial {
         Ok(passed)
     }
 
-    /// Checks calls; those that a crash cut off, as a model has them.
+    /// Checks calls. The model decides how to treat calls that a crash cut off.
     fn judge_calls<S: SequentialSpec>(
         &self,
         calls: &Calls<S>,
         spec: &S,
         model: Model,
     ) -> Result<Passed, Failure> {
-        // Calls as their versions have them, if every one has one.
+        // Order the calls by their versions, if every call has one.
         let by_history = needs_history(calls, spec, model);
         let settled = match counts_versions(calls, model) && !by_history {
             true => settle_calls(spec, calls, &calls.versions, self.sparse_versions),
@@ -116,7 +117,7 @@ impl Trial {
         };
         let mut census = Census::of(calls, spec);
         match (&verdict, &registers) {
-            // What registers hold is told as the program tells it.
+            // For registers, the state is reported as the program reports it.
             (Verdict::Violated(_), None)
                 if spec.registers(&[]).is_some()
                     && let Ok(told) = registers::judge(self, calls, spec, model)
@@ -165,8 +166,8 @@ impl Trial {
         message::violation(calls, spec, model, &core)
     }
 
-    /// Checks a history, saves it where it fails, and panics then: what [`assert_consistent!`](crate::assert_consistent)
-    /// does.
+    /// Checks a history. If the check fails, saves the history and panics. [`assert_consistent!`](crate::assert_consistent) does
+    /// this.
     ///
     /// # Panics
     /// If the history does not pass.

@@ -1,9 +1,8 @@
 //! A call as a line of JSON, and back.
 //!
-//! An operation that serialises as an object with a text `f`, and whose members have no name that lines use for
-//! something else, stands on its line member by member: that makes it a line of the native format. Any other is
-//! `"f":"call","op":…`. A result that is an object stands beside it member by member; else it is `value`, or `ret` where
-//! the operation has a `value`.
+//! An operation is written member by member if it serialises as an object with a string `f` and no member has a reserved name.
+//! The line is then in the native format. Any other operation is written as `"f":"call","op":…`. A result that is an object is
+//! added member by member. Any other result is `value`, or `ret` if the operation has a `value`.
 
 use super::SavedSpec;
 use super::chunk::Answered;
@@ -14,13 +13,13 @@ use serde_json::{Map, Value};
 use std::fmt::Write as _;
 use std::io::Write as _;
 
-/// What a line's other members are called.
+/// The reserved names: the other members of a line.
 const TAKEN: &[&str] = &[
     "process", "type", "time", "start", "end", "outcome", "op", "ret", "event", "text", "log", "ahead",
     "history", "tribunal", "until", "id",
 ];
 
-/// What a line calls the place that the system says a call has, where the header claims that.
+/// The member that holds a call's version, if the header declares versions.
 const VERSION: &str = "version";
 
 /// Whether a line uses a name for something else.
@@ -28,7 +27,7 @@ fn is_taken(name: &str, versions: bool) -> bool {
     TAKEN.contains(&name) || versions && name == VERSION
 }
 
-/// What a line calls the consistency that was asked for, where the header claims that.
+/// The member that holds the requested consistency level, if the header declares levels.
 const LEVEL: &str = "level";
 
 /// The function of an operation that does not name its own.
@@ -36,7 +35,7 @@ const CALL: &str = "call";
 
 type Members = Map<String, Value>;
 
-/// The line of an invocation, in a file that claims versions.
+/// The line of an invocation, in a file that declares versions.
 pub(super) fn invoked<S: SavedSpec>(
     text: &mut Vec<u8>,
     process: u64,
@@ -50,7 +49,7 @@ pub(super) fn invoked<S: SavedSpec>(
     Ok(())
 }
 
-/// The line of an answer, in a file that claims versions: it repeats the function, and has the result.
+/// The line of an answer, in a file that declares versions. It repeats the function and has the result.
 pub(super) fn answered<S: SavedSpec>(
     text: &mut Vec<u8>,
     process: u64,
@@ -74,7 +73,7 @@ pub(super) fn answered<S: SavedSpec>(
     Ok(())
 }
 
-/// What was asked for, where that is less than linearizable.
+/// The requested level, if it is weaker than linearizable.
 fn level(level: OperationLevel) -> String {
     match level {
         OperationLevel::Linearizable => String::new(),
@@ -82,7 +81,7 @@ fn level(level: OperationLevel) -> String {
     }
 }
 
-/// The line of a whole call. `versions`, `levels`: the header claims them.
+/// The line of a whole call. `versions` and `levels` say whether the header declares them.
 pub(super) fn whole<S: SavedSpec>(
     call: &Call<S::Op, S::Ret>,
     version: Option<i64>,
@@ -168,12 +167,12 @@ pub(super) fn op<S: SavedSpec>(line: &Members) -> Result<S::Op, String> {
     serde_json::from_value(op).map_err(|error| format!("no operation of {}: {error}", name::<S>()))
 }
 
-/// Where the system says that a call stands.
+/// The version of a call, as the system reports it.
 pub(super) fn version(line: &Members) -> Option<i64> {
     line.get(VERSION).and_then(Value::as_i64)
 }
 
-/// The result on a line, of an operation. `versions`: the header claims them.
+/// Reads the result of an operation from a line. `versions` says whether the header declares them.
 pub(super) fn ret<S: SavedSpec>(line: &Members, op: &S::Op, versions: bool) -> Result<S::Ret, String> {
     let op = match line.get("op") {
         Some(op) => as_a_whole(op.clone()),
@@ -194,7 +193,7 @@ pub(super) fn ret<S: SavedSpec>(line: &Members, op: &S::Op, versions: bool) -> R
             Err(why) => error = Some(why.to_string()),
         }
     }
-    // What was written so is what was meant.
+    // Prefer the candidate that would be written exactly like this.
     let exact = candidates
         .iter()
         .position(|ret| ret_members(&op, ret, versions).is_ok_and(|members| members == rest));

@@ -2,10 +2,10 @@
 
 /// Asserts that a history satisfies a model, and proves something.
 ///
-/// `assert_consistent!(history, spec, model)` or `assert_consistent!(history, spec, model, trial)`, with a
-/// [`Trial`](crate::Trial) for limits and requirements; gives what [`Passed`](crate::Passed). `history` is an expression
-/// of [`Calls`](crate::Calls), or a reference to them: the run of the system, best. With `TRIBUNAL_REPLAY=path` in the
-/// environment it is not evaluated, and the saved history at `path` is checked instead.
+/// Write `assert_consistent!(history, spec, model)`, or `assert_consistent!(history, spec, model, trial)` with a
+/// [`Trial`](crate::Trial) for limits and requirements. It returns a [`Passed`](crate::Passed). `history` is an expression of
+/// type [`Calls`](crate::Calls), or a reference to them. Ideally this expression runs the system. With `TRIBUNAL_REPLAY=path` in
+/// the environment it is not evaluated, and the saved history at `path` is checked instead.
 ///
 /// # Panics
 /// If the history violates the model, a limit is reached, or the history proves too little. The message explains the

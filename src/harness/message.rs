@@ -16,7 +16,7 @@ const LONG: usize = 200;
 /// More calls than this are not listed.
 const LISTED: usize = 24;
 
-/// A value as a line of at most so many characters.
+/// A value as one line of at most `longest` characters.
 fn text(value: &impl Debug, longest: usize) -> String {
     let whole = format!("{value:?}");
     let mut text: String = whole.chars().take(longest).collect();
@@ -31,7 +31,7 @@ fn call_text<Op: Debug, Ret: Debug>(call: &Call<Op, Ret>, longest: usize) -> Str
     let op = text(&call.op, longest);
     let ret = call.ret.as_ref().filter(|_| call.outcome == Outcome::Ok);
     match ret.map(|ret| text(ret, longest)) {
-        // Without a result worth the name the operation says it all.
+        // If the result is `()`, the operation alone is enough.
         Some(ret) if ret == "()" => op,
         Some(ret) => format!("{op} → {ret}"),
         None => format!("{op} → ?"),
@@ -66,7 +66,7 @@ pub(super) fn violation<S: SequentialSpec>(
     message
 }
 
-/// Explains a violation of a model about registers, by what the reports of the program tell of it.
+/// Explains a violation of a register model with the explanation from the program's reports.
 pub(super) fn explained<S: SequentialSpec>(
     calls: &Calls<S>,
     model: Model,
@@ -100,7 +100,7 @@ fn others_do_not_matter(others: usize) -> String {
     }
 }
 
-/// Says that a limit came first, and what to do.
+/// Says that a limit was reached before a verdict, and what to do.
 pub(super) fn unknown(calls: usize, model: Model, unknown: &Unknown) -> String {
     let (reason, progress) = (unknown.reason, &unknown.progress);
     let mut message = format!(
@@ -129,7 +129,7 @@ pub(super) fn vacuous(model: Model, census: &Census, lacking: &[String]) -> Stri
     message
 }
 
-/// The calls with their times, an empty line behind them, and what the wrong ones should have found.
+/// Lists the calls with their times, then an empty line, then the results that the wrong calls should have had.
 fn list<S: SequentialSpec>(
     message: &mut String,
     calls: &Calls<S>,
@@ -153,7 +153,7 @@ fn list<S: SequentialSpec>(
     message.push('\n');
 }
 
-/// A text in lines that can be read.
+/// Wraps a text into readable lines.
 fn paragraph(message: &mut String, text: &str) {
     let mut line = String::from(" ");
     for word in text.split(' ') {
@@ -194,7 +194,7 @@ fn picture<S: SequentialSpec>(message: &mut String, calls: &Calls<S>, core: &Cor
     }
 }
 
-/// Why the call that is stuck is stuck.
+/// Explains why the stuck call cannot be placed.
 fn reason<S: SequentialSpec>(message: &mut String, calls: &Calls<S>, spec: &S, core: &Core<S>) {
     let Some(stuck) = core.stuck else { return };
     let call = &calls[stuck];
@@ -210,7 +210,7 @@ fn reason<S: SequentialSpec>(message: &mut String, calls: &Calls<S>, spec: &S, c
     _ = writeln!(message, "  {order}, {why}. No other order explains all results.");
 }
 
-/// What happened around the calls that are shown.
+/// Lists the events around the calls that are shown.
 fn around<S: SequentialSpec>(message: &mut String, calls: &Calls<S>, shown: &[usize]) {
     let start = shown.iter().map(|&at| calls[at].start).min().unwrap_or(0);
     let end = shown.iter().map(|&at| calls[at].end).max().unwrap_or(i64::MAX);

@@ -1,19 +1,19 @@
 //! Linearizability of a stream of calls: one state set, moved along in time.
 //!
-//! Algorithm: just-in-time linearization (Lowe, *Testing for linearizability*, 2017). A configuration is a state and the
-//! calls that are pending and have taken effect already. When a call is invoked it becomes pending; when it returns, every
-//! configuration is continued by pending calls, in every order, until that call has taken effect, and those where it
-//! cannot are dropped. Calls of unknown outcome stay pending.
+//! Algorithm: just-in-time linearization (Lowe, *Testing for linearizability*, 2017). A configuration is a state plus the pending
+//! calls that have already taken effect. A call becomes pending when it is invoked. When it returns, every configuration is
+//! extended by pending calls, in every order, until that call has taken effect. Configurations in which it cannot take effect are
+//! dropped. Calls of unknown outcome stay pending.
 //!
-//! Soundness and completeness: after each return the configurations are exactly those that some order of the events so
-//! far, within the recorded intervals, can reach; none is left iff no order explains the prefix, and a prefix that is not
-//! linearizable has no linearizable continuation. Termination: each continuation takes a call out of finitely many.
-//! Memory: what is pending, and at most [`CONFIGURATIONS`]; exponential in what is pending, or the monitor gives up.
+//! Soundness and completeness: after each return, the set holds exactly the configurations that some order of the events so far
+//! can reach within the recorded intervals. The set is empty iff no order explains the prefix, and a prefix that is not
+//! linearizable has no linearizable continuation. Termination: each extension uses one of finitely many calls. Memory: the
+//! pending calls and at most [`CONFIGURATIONS`]. The set is exponential in the pending calls, or the monitor gives up.
 
 use crate::SequentialSpec;
 use std::collections::{BTreeMap, HashSet};
 
-/// More configurations than this at a time are not followed.
+/// The most configurations that are followed at a time.
 const CONFIGURATIONS: usize = 1 << 16;
 
 /// What the monitor knows after an event.
@@ -21,7 +21,7 @@ const CONFIGURATIONS: usize = 1 << 16;
 pub(super) enum Step {
     /// Some order explains everything so far.
     Fine,
-    /// None does.
+    /// No order explains the events so far.
     Violated,
     /// There are too many ways to explain it.
     TooMany,
@@ -42,9 +42,9 @@ impl<S: SequentialSpec> Monitor<S> {
         Self { configurations: HashSet::from([(spec.initial(), Vec::new())]), pending: BTreeMap::new() }
     }
 
-    /// A call begins. Its result is known already: the stream is read behind the present.
+    /// Begins a call. Its result is already known, because the stream is read with a delay.
     pub(super) fn invoke(&mut self, spec: &S, call: i64, op: S::Op, ret: Option<S::Ret>) {
-        // Of a call that only observes, and whose result nobody knows, nothing can ever be told.
+        // A call that only observes and has no known result can never show anything.
         if ret.is_some() || !spec.observes(&op, None) {
             self.pending.insert(call, (op, ret));
         }
@@ -99,7 +99,7 @@ impl<S: SequentialSpec> Monitor<S> {
         })
     }
 
-    /// The number of configurations and of pending calls: what it remembers.
+    /// The size of the monitor's memory: the number of configurations and of pending calls.
     #[cfg(test)]
     pub(super) fn size(&self) -> (usize, usize) {
         (self.configurations.len(), self.pending.len())

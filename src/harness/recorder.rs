@@ -1,4 +1,4 @@
-//! The recorder: what it costs is one look at the clock and one atomic step for each invocation and each answer.
+//! The recorder. Each invocation and each answer costs one clock read and one atomic step.
 
 mod during;
 
@@ -21,8 +21,8 @@ use std::time::Instant;
 
 /// Records the calls of one test run. Clones record the same run.
 ///
-/// Each client writes into memory of its own: no lock, and no allocation but for a chunk of slots now and then (none
-/// with [`client_with_capacity`](Self::client_with_capacity)).
+/// Each client writes into its own memory. It takes no lock and allocates only a chunk of slots now and then (none with
+/// [`client_with_capacity`](Self::client_with_capacity)).
 ///
 /// # Examples
 /// ```
@@ -59,7 +59,7 @@ pub(super) struct Shared<S: SequentialSpec> {
     lanes: Mutex<Vec<Arc<Lane<S>>>>,
     annotations: Mutex<Vec<Annotation>>,
     crashes: Mutex<Vec<CallCrash>>,
-    /// When everything crashed last.
+    /// The time of the last crash of the whole system.
     crashed: AtomicI64,
     sink: Option<Box<dyn Sink<S>>>,
 }
@@ -112,7 +112,7 @@ impl<S: SequentialSpec> Recorder<S> {
         self.client_with_capacity(0)
     }
 
-    /// A client with room for so many calls: it does not allocate before there are more.
+    /// A client with room for this many calls. It allocates only when there are more.
     #[must_use]
     pub fn client_with_capacity(&self, calls: usize) -> Client<S> {
         let writer = Writer::new(calls);
@@ -121,13 +121,13 @@ impl<S: SequentialSpec> Recorder<S> {
         Client { shared: Arc::clone(&self.shared), writer, process, given_up: None, text: Vec::new() }
     }
 
-    /// The time now, as the history has it: for [`annotate`](Self::annotate).
+    /// The current time on the history's clock, for [`annotate`](Self::annotate).
     #[must_use]
     pub fn now(&self) -> i64 {
         self.shared.now()
     }
 
-    /// Remarks on a span of time, such as `annotate("partition n1|n2", from..to)`: it stands in messages and files.
+    /// Annotates a span of time, as in `annotate("partition n1|n2", from..to)`. The text appears in messages and files.
     pub fn annotate(&self, text: &str, span: impl RangeBounds<i64>) {
         let annotation = Annotation::new(text, &span);
         if let Some(sink) = &self.shared.sink {
@@ -136,29 +136,29 @@ impl<S: SequentialSpec> Recorder<S> {
         locked(&self.shared.annotations).push(annotation);
     }
 
-    /// Notes that the system crashed: say so when it is dead, and **before** it is started again. Calls that had not returned are of
-    /// unknown outcome, and how long they may still take effect is for the model to say: see
-    /// [`StrictLinearizable`](crate::Model::StrictLinearizable) and those after it. Clients may go on, under their numbers.
-    /// [`Calls::crashes`] has an example.
+    /// Records that the system crashed. Call this when it is dead and **before** it is started again. Calls that had not returned
+    /// are of unknown outcome. The model decides how long they may still take effect: see
+    /// [`StrictLinearizable`](crate::Model::StrictLinearizable) and the models after it. Clients may continue and keep their
+    /// numbers. [`Calls::crashes`] has an example.
     pub fn crash(&self) {
         let time = self.shared.now();
         self.shared.crashed(CallCrash { time, process: None });
         self.shared.crashed.store(time, Ordering::Release);
     }
 
-    /// Remarks on the time until what it gives is dropped.
+    /// Annotates the time from now until the returned guard is dropped.
     pub fn during(&self, text: &str) -> During<S> {
         During { recorder: self.clone(), text: text.into(), start: self.now() }
     }
 
-    /// The history up to now. Calls that nobody has answered yet are of unknown outcome; clients may go on, but
-    /// what they do from now on is not in it.
+    /// Returns the history up to now. Calls without an answer so far are of unknown outcome. Clients may continue, but their
+    /// later calls are not in this history.
     ///
     /// # Complexity
     /// O(n log n) for n calls; operations and results are cloned.
     #[must_use]
     pub fn finish(&self) -> Calls<S> {
-        // What is not written down by now has its effects later than `cut`: nobody who returned before it saw them.
+        // A call that is not recorded yet takes effect after `cut`, so no call that returned before `cut` saw its effects.
         let cut = self.shared.now();
         let lanes = locked(&self.shared.lanes).clone();
         let (mut calls, mut levels) = (Vec::new(), Vec::new());
@@ -200,13 +200,13 @@ impl<S: SequentialSpec> Recorder<S> {
 }
 
 impl<S: SavedSpec + 'static> Recorder<S> {
-    /// A recorder that also writes each call to a file as it is made, and each answer as it comes: JSON Lines in the
-    /// native format's form of calls and answers. Whatever had been answered when the process was killed is in the file.
+    /// A recorder that also writes each call and each answer to a file as it happens. The file is JSON Lines in the native
+    /// format, with separate lines for calls and answers. If the process is killed, every answered call is in the file.
     ///
     /// A call costs two system calls. Where a write fails, recording goes on in memory, and the history has a warning.
     ///
     /// # Errors
-    /// If the file cannot be created; one that is there is replaced.
+    /// If the file cannot be created. An existing file is replaced.
     pub fn streaming(clock: impl Clock + 'static, path: impl AsRef<Path>) -> io::Result<Self> {
         let sink = FileSink::create(path.as_ref(), std::any::type_name::<S>())?;
         Ok(Self::with_sink(clock, Some(Box::new(sink))))
@@ -238,18 +238,18 @@ pub struct Client<S: SequentialSpec> {
     shared: Arc<Shared<S>>,
     writer: Writer<S>,
     process: u64,
-    /// After a call of unknown outcome: the process that made it, and when. If it was a crash that ended the call, the process is
+    /// After a call of unknown outcome: the process that made it, and the time. If a crash ended the call, the process comes
     /// back.
     given_up: Option<(u64, i64)>,
-    /// A line in the making, for recorders with a file.
+    /// The buffer for the current line, for recorders with a file.
     text: Vec<u8>,
 }
 
 impl<S: SequentialSpec> Client<S> {
     /// Notes that a call begins: do this **before** the request leaves.
     ///
-    /// A call that is neither answered nor given up is of unknown outcome when it is dropped: by a panic, with a
-    /// cancelled future, with a crashed host.
+    /// If a call is dropped before it is answered or given up, its outcome is unknown. This happens on a panic, with a cancelled
+    /// future, or with a crashed host.
     pub fn invoke(&mut self, op: S::Op) -> Pending<'_, S> {
         if let Some((process, start)) = self.given_up.take()
             && self.shared.crashed.load(Ordering::Acquire) > start
@@ -309,8 +309,8 @@ pub struct Pending<'c, S: SequentialSpec> {
 }
 
 impl<S: SequentialSpec> Pending<'_, S> {
-    /// Says that it was asked for less than linearizable: a read from a follower, say. `linearizable` then holds each call to its own
-    /// level, if the specification says that the calls are on [registers](SequentialSpec::registers).
+    /// Records that the call requested a level weaker than linearizable, such as a read from a follower. `linearizable` then
+    /// checks each call at its own level, if the specification says that the calls are on [registers](SequentialSpec::registers).
     ///
     /// # Examples
     /// ```
@@ -334,30 +334,30 @@ impl<S: SequentialSpec> Pending<'_, S> {
         self
     }
 
-    /// It has taken effect, with this result. Say so **after** the answer has come.
+    /// Records that the call took effect with this result. Call this **after** the answer has come.
     pub fn ok(mut self, ret: S::Ret) {
         self.answer(Outcome::Ok, Some(ret), None);
     }
 
-    /// It has taken effect, with this result, and the system says where it stands among the calls on its object: a revision, an offset, a log
-    /// index. Where every call that returned has one, `linearizable` takes their order from it, and searches nothing; see
-    /// [`Trial::sparse_versions`](crate::Trial::sparse_versions).
+    /// Records that the call took effect with this result and version. The version is its position among the calls on its object,
+    /// as the system reports it: a revision, an offset, a log index. If every call that returned has one, `linearizable` takes
+    /// the order from the versions and does not search. See [`Trial::sparse_versions`](crate::Trial::sparse_versions).
     pub fn ok_at(mut self, ret: S::Ret, version: i64) {
         self.answer(Outcome::Ok, Some(ret), Some(version));
     }
 
-    /// It has certainly taken no effect, and never will: a refusal, not a timeout.
+    /// Records that the call certainly took no effect and never will: a refusal, not a timeout.
     pub fn fail(mut self) {
         self.answer(Outcome::Fail, None, None);
     }
 
-    /// Nobody knows whether it has taken effect, or still will: a timeout, a lost connection.
+    /// Records that the call may have taken effect, or still may: a timeout, a lost connection.
     pub fn unknown(mut self) {
         self.answer(Outcome::Info, None, None);
     }
 
-    /// Its process crashed, alone, in the middle of it: what it has done is not known, and the process may come back. The client goes
-    /// on under its number.
+    /// Records that only this call's process crashed, during the call. The effect of the call is unknown, and the process may
+    /// come back. The client continues and keeps its number.
     pub fn crash(mut self) {
         let (time, process) = (self.client.shared.now(), self.client.process);
         self.client.shared.crashed(CallCrash { time, process: Some(process) });

@@ -1,5 +1,6 @@
-//! Models about registers alone (causal, fifo, eventual, …), and calls of different levels, asked of typed calls: the specification says what they are
-//! as calls on registers, the engine checks that history, and the program's explanation is told with the calls as they are.
+//! Checks typed calls against register models (causal, fifo, eventual, …), and checks calls of different levels. The
+//! specification maps the calls to calls on registers, and the engine checks that history. The program's explanation is then
+//! shown with the original calls.
 
 use super::calls::Calls;
 use super::message;
@@ -15,10 +16,11 @@ use crate::{
 use std::borrow::Cow;
 use std::collections::HashSet;
 
-/// A usual stack of a thread.
+/// The usual stack size of a thread.
 const STACK: usize = 8 << 20;
 
-/// Does work on a thread of its own: simulated schedulers give their tasks stacks of a few pages, too little for an explanation.
+/// Runs work on its own thread. Simulated schedulers give their tasks stacks of a few pages, which is too little for an
+/// explanation.
 fn with_room<T: Send>(work: &(impl Fn() -> T + Sync)) -> T {
     std::thread::scope(|scope| {
         match std::thread::Builder::new().stack_size(STACK).spawn_scoped(scope, work) {
@@ -28,7 +30,7 @@ fn with_room<T: Send>(work: &(impl Fn() -> T + Sync)) -> T {
     })
 }
 
-/// The calls as registers, and what the engine says of them.
+/// The calls as a history of registers, and the engine's verdict on it.
 pub(super) struct Judged {
     history: History,
     pub(super) judgement: Judgement,
@@ -77,7 +79,7 @@ impl Judged {
         message::explained(calls, model, history, &explanation)
     }
 
-    /// Why the history satisfies the model for lack of anything to check.
+    /// Explains why the history has nothing that the model could check.
     pub(super) fn nothing_to_judge(&self) -> &'static str {
         match self.judgement.model {
             Model::Eventual => {
@@ -102,9 +104,9 @@ impl Judged {
         done(Outcome::Ok).filter(|&op| history.micros(op).any(reads)).count()
     }
 
-    /// How many results could have been wrong: the initial state refuses every other value, and a state that the key went
-    /// through refuses the initial one. A compare-and-set that found its value has read it; one that did not tells these
-    /// models nothing.
+    /// Counts the results that could have been wrong. The initial state refuses every other value, and a state that the key went
+    /// through refuses the initial value. A compare-and-set that found its value has read it. One that did not find it gives
+    /// these models no information.
     pub(super) fn telling(&self) -> usize {
         let history = &self.history;
         if register_kind(history) == SpecKind::MultiRegister {

@@ -17,7 +17,7 @@ const REPLAY: &str = "TRIBUNAL_REPLAY";
 /// Where reports go.
 const REPORT_DIR: &str = "TRIBUNAL_REPORT_DIR";
 
-/// The saved history that `TRIBUNAL_REPLAY` names, if it is one of this test; `spec` only tells the type.
+/// The saved history that `TRIBUNAL_REPLAY` names, if it belongs to this test. `spec` only selects the type.
 /// [`assert_consistent!`](crate::assert_consistent) asks for it before it runs the system.
 ///
 /// # Panics
@@ -54,9 +54,9 @@ fn saved_by(path: &Path) -> Option<String> {
     header.get("test")?.as_str().map(str::to_owned)
 }
 
-/// What is kept of a failure.
+/// The saved evidence of a failure.
 pub(super) struct Evidence<'a> {
-    /// Where, and whether a report goes there too.
+    /// The directory, and whether a report goes there too.
     directory: (PathBuf, bool),
     place: &'a Place,
 }
@@ -127,7 +127,7 @@ impl<'a> Evidence<'a> {
     }
 }
 
-/// A path as a shell takes it.
+/// A path, quoted for a shell.
 fn quoted(path: &str) -> String {
     let plain = |c: char| c.is_ascii_alphanumeric() || "/._-+=:@%".contains(c);
     if path.chars().all(plain) { path.into() } else { format!("'{}'", path.replace('\'', r"'\''")) }

@@ -16,7 +16,7 @@ use thiserror::Error;
 #[derive(Debug, Error)]
 #[non_exhaustive]
 pub enum SavedError {
-    /// The operating system says no.
+    /// An error of the operating system.
     #[error("{path}: {error}")]
     Io {
         /// The file.
@@ -24,7 +24,7 @@ pub enum SavedError {
         /// What the system said.
         error: io::Error,
     },
-    /// A line is not one of a history of this specification.
+    /// A line does not belong to a history of this specification.
     #[error("{path}:{line}: {what}")]
     Line {
         /// The file.
@@ -91,11 +91,11 @@ impl<S: SavedSpec> Calls<S> {
         out.flush()
     }
 
-    /// The history as one of the built-in types, for models about registers and for other formats: if its operations
-    /// are lines of the native format. Histories of [`Registers`](crate::spec::Registers) are.
+    /// Converts the calls to a history of a built-in type, for register models and for other formats. Its operations must be
+    /// lines of the native format, as those of [`Registers`](crate::spec::Registers) are.
     ///
     /// # Errors
-    /// If a line is none of the native format, or the history malformed.
+    /// If a line is not in the native format, or the history is malformed.
     #[cfg(feature = "formats")]
     pub fn history(&self) -> Result<crate::History, crate::formats::FormatError> {
         use crate::formats::{Format, FormatError, ReadOptions, read_bytes};
@@ -106,9 +106,9 @@ impl<S: SavedSpec> Calls<S> {
         found.swap_remove(0).history
     }
 
-    /// Reads a history that [`save`](Self::save), a [streaming](crate::Recorder::streaming) recorder or anybody else has
-    /// written. A last line that is torn, because its writer was killed, is set aside with a
-    /// [warning](Self::warnings); calls without an answer are of unknown outcome.
+    /// Reads a history that [`save`](Self::save), a [streaming](crate::Recorder::streaming) recorder or another program wrote. If
+    /// the last line is truncated because its writer was killed, it is ignored with a [warning](Self::warnings). Calls without an
+    /// answer are of unknown outcome.
     ///
     /// # Errors
     /// If the file cannot be read, or another line is malformed.
@@ -139,7 +139,7 @@ impl<S: SavedSpec> Calls<S> {
             }
             let what = match serde_json::from_slice(&text) {
                 Ok(line) => reader.take(&line),
-                // Of a whole call that is torn others may have seen the effects: that is an error.
+                // A truncated line of a whole call is an error, because other calls may have seen its effects.
                 Err(error) if !complete && error.is_eof() && !reader.whole => {
                     warnings.push(format!(
                         "{path}:{number}: the last line is torn (its writer was cut off); set aside"
@@ -166,9 +166,9 @@ struct Reader<S: SavedSpec> {
     calls: Vec<Versioned<S>>,
     annotations: Vec<Annotation>,
     crashes: Vec<CallCrash>,
-    /// The header claims versions.
+    /// The header declares versions.
     versions: bool,
-    /// A member `level` is the consistency that a call was asked for, as the header has it: those of the calls so far.
+    /// The levels of the calls so far, if the header declares that the member `level` is the requested consistency level.
     levels: Option<HashMap<usize, OperationLevel>>,
     /// The call that a process has in flight.
     open: HashMap<u64, usize>,
@@ -208,7 +208,7 @@ impl<S: SavedSpec> Reader<S> {
             return Ok(());
         }
         if line.get("event").and_then(Value::as_str) == Some("crash") {
-            // Without a time it tells nothing that a model could use.
+            // Without a time, no model can use it.
             let process = line.get("process").and_then(Value::as_u64);
             let time = line.get("time").and_then(Value::as_i64);
             self.crashes.extend(time.map(|time| CallCrash { time, process }));

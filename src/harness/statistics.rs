@@ -1,8 +1,8 @@
 //! What a history is made of, and whether it can prove anything.
 //!
-//! A history is *telling* as far as its results could have been wrong: a call is telling if the specification refuses its
-//! result in some state that the history went through. Writes to a register never are, nor is a read where
-//! nothing was ever written; a read of a value that comes and goes is, and so is an acquire of a lock that is also held.
+//! A history is *telling* as far as its results could have been wrong. A call is telling if the specification refuses its result
+//! in some state that the history went through. A write to a register is never telling, nor is a read if nothing was ever
+//! written. A read of a value that comes and goes is telling, and so is an acquire of a lock that is held at some time.
 
 use super::calls::Calls;
 use crate::{Call, OpId, Outcome, SequentialSpec};
@@ -18,17 +18,17 @@ const STATES: usize = 64;
 pub struct Census {
     /// All calls.
     pub operations: usize,
-    /// Those that took effect.
+    /// Calls that took effect.
     pub ok: usize,
-    /// Those that took none.
+    /// Calls that took no effect.
     pub failed: usize,
-    /// Those of unknown outcome.
+    /// Calls of unknown outcome.
     pub unknown: usize,
     /// The parts that they worked on ([`SequentialSpec::partition`]); 1 where the object has no parts.
     pub keys: usize,
     /// Pairs of `ok` calls on one part that overlap in time.
     pub overlapping: usize,
-    /// `ok` calls whose result could have been wrong; `None` where the verdict gives no order to tell it by.
+    /// `ok` calls whose result could have been wrong. `None` if the verdict has no order to count them by.
     pub telling: Option<usize>,
 }
 
@@ -38,15 +38,15 @@ pub struct Census {
 #[derive(Clone, Copy, PartialEq, Debug)]
 #[non_exhaustive]
 pub struct Require {
-    /// At least so many calls.
+    /// At least this many calls.
     pub operations: usize,
     /// At least this share of the calls took effect, from 0 to 1.
     pub ok_share: f64,
-    /// At least so many `ok` calls had a result that could have been wrong: successful reads, for the most part.
+    /// At least this many `ok` calls had a result that could have been wrong. These are mostly successful reads.
     pub telling: usize,
-    /// At least so many parts were worked on.
+    /// The calls worked on at least this many parts.
     pub keys: usize,
-    /// At least so many pairs of calls on one part overlapped.
+    /// At least this many pairs of calls on one part overlapped.
     pub overlapping: usize,
 }
 
@@ -57,43 +57,43 @@ impl Default for Require {
 }
 
 impl Require {
-    /// Nothing: for histories that are generated and may be trivial.
+    /// Requires nothing. Use it for generated histories, which may be trivial.
     #[must_use]
     pub fn nothing() -> Self {
         Self { operations: 0, ok_share: 0.0, telling: 0, keys: 0, overlapping: 0 }
     }
 
-    /// Asks for so many calls.
+    /// Requires this many calls.
     #[must_use]
     pub fn operations(self, operations: usize) -> Self {
         Self { operations, ..self }
     }
 
-    /// Asks for that share of calls that took effect.
+    /// Requires that this share of the calls took effect.
     #[must_use]
     pub fn ok_share(self, ok_share: f64) -> Self {
         Self { ok_share, ..self }
     }
 
-    /// Asks for so many calls whose result could have been wrong.
+    /// Requires this many calls whose result could have been wrong.
     #[must_use]
     pub fn telling(self, telling: usize) -> Self {
         Self { telling, ..self }
     }
 
-    /// Asks for so many parts.
+    /// Requires this many parts.
     #[must_use]
     pub fn keys(self, keys: usize) -> Self {
         Self { keys, ..self }
     }
 
-    /// Asks for so many overlapping pairs.
+    /// Requires this many overlapping pairs.
     #[must_use]
     pub fn overlapping(self, overlapping: usize) -> Self {
         Self { overlapping, ..self }
     }
 
-    /// What a history lacks, a sentence each.
+    /// One sentence for each requirement that a history misses.
     pub(super) fn lacking(&self, census: &Census) -> Vec<String> {
         let mut lacking = Vec::new();
         if census.operations < self.operations {

@@ -1,9 +1,9 @@
 //! Writing calls to a file as they are made.
 //!
-//! One line an event, one write a line, appended by the kernel: lines of different threads never mix, and their order is
-//! one in which the events can have happened, since a call's line is written before the call leaves and its answer's
-//! line after the answer has come. A killed process loses nothing that was written, and what it had not written yet no
-//! call had done and no answer had said.
+//! Each event is one line, and each line is one write that the kernel appends. So lines of different threads never mix. Their
+//! order is a possible order of the events, because a call's line is written before the request leaves, and its answer's line
+//! after the answer has come. A killed process loses nothing that was written. A call that was not written yet had done nothing,
+//! and an answer that was not written yet had not been passed on.
 
 use super::calls::Annotation;
 use super::chunk::Answered;
@@ -37,7 +37,7 @@ pub(super) struct FileSink {
 
 impl FileSink {
     pub(super) fn create(path: &Path, spec: &str) -> io::Result<Self> {
-        // Appending makes each write go to the end as it is at that moment; a file that is there would be added to.
+        // In append mode each write goes to the current end of the file. An existing file would grow, so it is emptied first.
         File::create(path)?;
         let file = OpenOptions::new().append(true).open(path)?;
         let sink = Self { file, name: path.display().to_string(), failure: OnceLock::new() };
@@ -47,7 +47,7 @@ impl FileSink {
     }
 
     fn write(&self, written: Result<&[u8], String>) {
-        // Behind a line that failed, perhaps in its middle, others would be misread.
+        // A failed write may leave half a line, and later lines would then be misread.
         if self.failure.get().is_some() {
             return;
         }

@@ -1,4 +1,4 @@
-//! A small picture of calls: a row a process, time to the right, in the order of the instants but not to scale.
+//! A small picture of calls, with one row for each process. Time runs to the right, in order but not to scale.
 
 use crate::text::width;
 use std::collections::HashMap;
@@ -6,16 +6,16 @@ use std::collections::HashMap;
 /// The widest picture.
 const WIDTH: usize = 100;
 
-/// What a bar is drawn from.
+/// The data of one bar.
 pub(super) struct Bar {
     pub(super) process: u64,
     pub(super) start: i64,
     /// `None`: it never returned.
     pub(super) end: Option<i64>,
     pub(super) label: String,
-    /// The state after it, if it is part of the order: its place in that order, and a text.
+    /// If the call is part of the order: its position in that order, and the state after it as text.
     pub(super) left: Option<(usize, String)>,
-    /// What is said of it, if it is one that cannot be.
+    /// The remark on the call, if the call is impossible.
     pub(super) guilty: Option<&'static str>,
 }
 
@@ -81,7 +81,7 @@ pub(super) fn draw(bars: &[Bar]) -> Option<Vec<String>> {
     Some(lines)
 }
 
-/// The bars by process; what overlaps or follows an open bar has a row of its own.
+/// The bars by process. A bar that overlaps or follows an open bar gets its own row.
 fn rows(bars: &[Bar]) -> Vec<Vec<usize>> {
     let mut order: Vec<usize> = (0..bars.len()).collect();
     order.sort_by_key(|&bar| (bars[bar].process, bars[bar].start));
@@ -103,7 +103,7 @@ fn rows(bars: &[Bar]) -> Vec<Vec<usize>> {
     rows
 }
 
-/// Where each instant is: each behind the one before it, with room for the bars between.
+/// The column of each instant: after the previous one, with room for the bars between them.
 fn columns(instants: &[i64], bars: &[Bar], rows: &[Vec<usize>]) -> HashMap<i64, usize> {
     let mut before: HashMap<usize, usize> = HashMap::new();
     for row in rows {

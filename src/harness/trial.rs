@@ -1,4 +1,4 @@
-//! How a test checks a recorded history, and what comes of it: anything but a well-founded yes is a failure.
+//! How a test checks a recorded history, and the result. Anything but a well-founded yes is a failure.
 
 use super::statistics::{Census, Require};
 use crate::{CallError, Limits, Verdict};
@@ -20,7 +20,7 @@ use thiserror::Error;
 #[derive(Clone, Default, Debug)]
 #[non_exhaustive]
 pub struct Trial {
-    /// What the check may spend.
+    /// The limits of the check.
     pub limits: Limits,
     /// What the history must have.
     pub require: Require,
@@ -28,10 +28,10 @@ pub struct Trial {
     pub allow_unknown: bool,
     /// eventual: how long after the last write's end a read must start to be final, in the recorder's clock.
     pub settle: i64,
-    /// Whether the versions that the system tells leave numbers out, as it counts more than these calls.
+    /// Whether the versions that the system reports may skip numbers, because it counts more than these calls.
     pub sparse_versions: bool,
-    /// Where the histories of failures are saved, and a report beside each; `None` = `TRIBUNAL_REPORT_DIR`, else no
-    /// report, and histories in the system's directory for temporary files.
+    /// The directory for the histories of failures, with a report beside each. `None` means `TRIBUNAL_REPORT_DIR`. If that is not
+    /// set either, there is no report, and histories go to the system's directory for temporary files.
     pub report_dir: Option<PathBuf>,
 }
 
@@ -41,9 +41,9 @@ pub struct Trial {
 pub struct Passed {
     /// The verdict: consistent, or unknown where that is allowed.
     pub verdict: Verdict,
-    /// What the history is made of.
+    /// The counts of the history.
     pub census: Census,
-    /// What to know besides: calls that the model has no use for, and were set aside.
+    /// Notes about calls that the model cannot use and that were ignored.
     pub notes: Vec<String>,
 }
 
@@ -60,7 +60,7 @@ pub enum Failure {
     /// A limit was reached first.
     #[error("{message}")]
     Unknown {
-        /// Which, and what to do.
+        /// The limit, and what to do.
         message: String,
     },
     /// The history satisfies the model, but proves too little.
@@ -114,10 +114,11 @@ impl Trial {
         Self { settle, ..self }
     }
 
-    /// Lets the versions that the system tells leave numbers out: it counts more than these calls.
+    /// Allows the versions that the system reports to skip numbers, because it counts more than these calls.
     ///
-    /// A call that is answered by [`ok_at`](crate::Pending::ok_at) made a version, or saw everything up to it. One is made by one call,
-    /// they never go back in real time, and none is skipped unless a call of unknown outcome can have made it.
+    /// A call that is answered by [`ok_at`](crate::Pending::ok_at) created a version, or saw everything up to it. Each version is
+    /// created by one call. Versions never go back in real time. No version is skipped unless a call of unknown outcome can have
+    /// created it.
     ///
     /// # Examples
     /// ```

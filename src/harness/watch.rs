@@ -1,9 +1,9 @@
 //! Checking while the test runs, so that it can stop at the first violation.
 //!
-//! The calls are read where the clients write them, which costs the clients nothing. A call's result must be known before
-//! the monitor hears of its invocation; so the monitor follows up to the earliest call that is still in flight, and
-//! waits there. A call that was written down later than the monitor has come is taken to begin where the monitor is: it was
-//! not sent before it was written down.
+//! The calls are read where the clients write them, which costs the clients nothing. A call's result must be known before the
+//! monitor gets its invocation. So the monitor advances to the earliest call that is still in flight and waits there. If a call
+//! is recorded after the monitor has passed its start, it counts as starting at the monitor's position. This is sound because it
+//! was not sent before it was recorded.
 
 use super::chunk::Lane;
 use super::monitor::{Monitor, Step};
@@ -26,7 +26,7 @@ const PERIOD: Duration = Duration::from_millis(2);
 pub enum Seen {
     /// Nothing wrong up to this time.
     Fine {
-        /// On the recorder's clock; what began later is not checked yet.
+        /// A time on the recorder's clock. Calls that began later are not checked yet.
         until: i64,
     },
     /// No order explains what was recorded up to the return of this call.
@@ -36,7 +36,7 @@ pub enum Seen {
         /// When it returned.
         end: i64,
     },
-    /// It has given up; checking the whole history may still decide.
+    /// The watch has given up. A check of the whole history may still decide.
     Unknown {
         /// Why.
         reason: &'static str,
@@ -45,8 +45,8 @@ pub enum Seen {
 
 /// Checks linearizability while the calls are made.
 ///
-/// Its memory is what is in flight, what has begun since the earliest call in flight, and the states that the object may
-/// be in; the recorder keeps the calls.
+/// It keeps the calls in flight, the calls that began since the earliest call in flight, and the states that the object may be
+/// in. The recorder keeps all calls.
 ///
 /// # Examples
 /// ```
@@ -119,7 +119,7 @@ impl<S: SequentialSpec> Watch<S> {
         Self { inner: Arc::new(inner), thread: None }
     }
 
-    /// Checks what has been recorded since.
+    /// Checks the calls that were recorded since the last poll.
     pub fn poll(&self) -> Seen {
         self.inner.poll()
     }
@@ -130,7 +130,7 @@ impl<S: SequentialSpec> Watch<S> {
         self.inner.violated.load(Ordering::Acquire)
     }
 
-    /// Ends watching, and tells what was seen.
+    /// Stops watching and returns the result so far.
     #[must_use]
     pub fn stop(self) -> Seen {
         self.poll()
@@ -141,7 +141,7 @@ impl<S: SequentialSpec> Drop for Watch<S> {
     fn drop(&mut self) {
         self.inner.stop.store(true, Ordering::Release);
         if let Some(thread) = self.thread.take() {
-            // It panics only if the specification does, which the final check will tell better.
+            // The thread panics only if the specification does, and the final check reports that better.
             _ = thread.join();
         }
     }
@@ -183,7 +183,7 @@ struct Reader<S: SequentialSpec> {
     cursors: Vec<Cursor<S>>,
     /// Every event before this time was checked.
     horizon: i64,
-    /// What was read and is not checked yet, by time. A call's number is the time at which it was invoked.
+    /// Events that were read but not checked yet, by time. A call's number is the time at which it was invoked.
     events: BTreeMap<i64, Event<S>>,
     monitors: HashMap<u64, Monitor<S>>,
     /// Whether the object has parts; `None` before the first call.
@@ -219,7 +219,7 @@ impl<S: SequentialSpec> Reader<S> {
         self.horizon = self.horizon.max(safe);
     }
 
-    /// Reads one client's calls; gives the start of the one that is in flight.
+    /// Reads one client's calls. Returns the start of the call that is in flight.
     fn read_lane(&mut self, at: usize) -> Option<i64> {
         let cursor = &mut self.cursors[at];
         let mut read = Vec::new();
@@ -233,7 +233,7 @@ impl<S: SequentialSpec> Reader<S> {
                 };
                 cursor.slot += 1;
                 if answer.outcome != Outcome::Fail {
-                    // What was asked for less than linearizable may have seen an older state.
+                    // A call with a level weaker than linearizable may have seen an older state.
                     let is_strong = answer.level == OperationLevel::Linearizable;
                     let end = (answer.outcome == Outcome::Ok && is_strong).then_some(answer.end);
                     let ret = answer.ret.clone().filter(|_| is_strong);

@@ -58,8 +58,8 @@ type OnRegisters<Op, Ret> = dyn Fn(&[(&Op, Option<&Ret>)]) -> Option<RegisterCal
 type Explain<T, Op, Ret> = dyn Fn(&T, &Op, Option<&Ret>) -> Option<String> + Send + Sync;
 
 impl<T: Clone + 'static, Op: 'static, Ret: PartialEq + Debug + 'static> Plain<T, Op, Ret> {
-    /// The specification "as this implementation does": `apply` runs one operation and gives its result. It must depend
-    /// on nothing but its arguments.
+    /// A specification that behaves like an implementation. `apply` runs one operation and returns its result. It must depend
+    /// only on its arguments.
     ///
     /// The state is anything that can be cloned, compared and hashed; for a `HashMap` see [`Unordered`](super::Unordered).
     #[must_use]
@@ -90,7 +90,8 @@ impl<T, Op, Ret> Plain<T, Op, Ret> {
         Self { initial, step, partition: None, reads: None, hint: None, explain: None, registers: None }
     }
 
-    /// The object is a product of independent parts, and this is the part that an operation works on: the key of a map.
+    /// Declares that the object is a product of independent parts. `key` returns the part that an operation works on, such as a
+    /// map key.
     #[must_use]
     pub fn partition_by<K: Hash>(mut self, key: impl Fn(&Op) -> K + Send + Sync + 'static) -> Self {
         self.partition = Some(Box::new(move |op| part(&key(op))));
@@ -104,8 +105,8 @@ impl<T, Op, Ret> Plain<T, Op, Ret> {
         self
     }
 
-    /// Which register each operation reads or writes, so that models about registers (causal, fifo, eventual, …) check it,
-    /// too; every register holds `initial` at first. `None` for one operation = these are no registers.
+    /// Declares which register each operation reads or writes, so that register models (causal, fifo, eventual, …) can check it
+    /// too. Every register holds `initial` at first. If one operation gives `None`, the calls do not count as calls on registers.
     ///
     /// # Examples
     /// ```
@@ -153,7 +154,7 @@ impl<T, Op, Ret> Plain<T, Op, Ret> {
         self
     }
 
-    /// Where the system says that an operation stands in the order; see [`SequentialSpec::order_hint`].
+    /// Sets the position that the system reports for an operation in the order. See [`SequentialSpec::order_hint`].
     #[must_use]
     pub fn order_by(
         mut self,

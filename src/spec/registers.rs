@@ -11,8 +11,8 @@ use std::marker::PhantomData;
 /// A key-value store with reads, writes and compare-and-set; a key that holds nothing reads as `None`, and writing `None`
 /// deletes it.
 ///
-/// Every [`Model`](crate::Model) but those about synchronisation checks its histories; they are files that the program
-/// `tribunal` checks, too.
+/// Every [`Model`](crate::Model) except the synchronisation models can check its histories. The program `tribunal` can check
+/// their files too.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Registers<K, V> {
     types: PhantomData<fn() -> (K, V)>,
@@ -45,14 +45,14 @@ pub enum RegistersOp<K, V> {
     Write {
         /// The key.
         key: K,
-        /// What it holds from now on.
+        /// The new value.
         value: Option<V>,
     },
     /// Write the second value if the key holds the first.
     Cas {
         /// The key.
         key: K,
-        /// What it must hold, and what it holds then.
+        /// The expected value and the new value.
         value: (Option<V>, Option<V>),
     },
 }
@@ -85,15 +85,15 @@ impl<K, V> RegistersOp<K, V> {
 #[derive(Clone, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(untagged, bound(deserialize = "V: Deserialize<'de>"))]
 pub enum RegistersRet<V> {
-    /// A read has seen this.
+    /// The result of a read.
     Read {
         /// `None`: the key held nothing.
         #[serde(deserialize_with = "Option::deserialize")]
         value: Option<V>,
     },
-    /// A compare-and-set has (not) found its old value.
+    /// The result of a compare-and-set.
     Cas {
-        /// Whether it has.
+        /// Whether it found its old value.
         ok: bool,
     },
     /// A write has happened.
@@ -101,7 +101,7 @@ pub enum RegistersRet<V> {
 }
 
 impl<V> RegistersRet<V> {
-    /// What a read has seen.
+    /// The result of a read that saw this value.
     pub fn read(value: impl Into<Option<V>>) -> Self {
         Self::Read { value: value.into() }
     }

@@ -1,4 +1,4 @@
-//! Transactions on registers and lists: what databases are tested with.
+//! Transactions on registers and lists, for testing databases.
 
 use super::{RegisterCalls, TransactionStep};
 use crate::SequentialSpec;
@@ -12,9 +12,9 @@ use std::marker::PhantomData;
 /// A store with transactions: each reads and writes registers, and appends to lists. A key is a register or a list, never both;
 /// at first registers read as `None`, and lists are empty.
 ///
-/// Its histories are checked against every isolation level, from read uncommitted to strict serializable, and by the older names of the
-/// same: linearizable, sequential, causal-convergent. They are files that the program `tribunal` checks, too. Append different
-/// elements to a list, or nobody can tell which one was read; write each value of a register once where you can.
+/// Its histories can be checked against every isolation level, from read uncommitted to strict serializable, also under the older
+/// names linearizable, sequential and causal-convergent. The program `tribunal` can check their files too. Append distinct
+/// elements to a list, because otherwise it is unclear which one was read. Write each value of a register once where you can.
 ///
 /// # Examples
 /// Two clients each read what the other one is about to write:
@@ -81,7 +81,7 @@ pub enum Step<K, V> {
     Write {
         /// The key.
         key: K,
-        /// What it holds from now on.
+        /// The new value.
         value: V,
     },
     /// Appends to a list.
@@ -136,7 +136,7 @@ pub struct Transaction<K, V> {
     pub steps: Vec<Step<K, V>>,
 }
 
-/// What a transaction did: its steps with what their reads saw.
+/// The result of a transaction: its steps, with the values that the reads saw.
 #[derive(Clone, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(bound(deserialize = "K: DeserializeOwned, V: DeserializeOwned"))]
 pub struct TransactionDone<K, V> {
@@ -146,12 +146,12 @@ pub struct TransactionDone<K, V> {
 }
 
 impl<K, V> Transaction<K, V> {
-    /// What is asked of the store.
+    /// The request to the store.
     pub fn new(steps: impl Into<Vec<Step<K, V>>>) -> Self {
         Self { steps: steps.into() }
     }
 
-    /// What the store answered.
+    /// The answer of the store.
     pub fn done(steps: impl Into<Vec<Step<K, V>>>) -> TransactionDone<K, V> {
         TransactionDone { steps: steps.into() }
     }
@@ -181,7 +181,7 @@ where
 
     fn step(&self, state: &Self::State, op: &Self::Op, ret: Option<&Self::Ret>, next: &mut Vec<Self::State>) {
         let steps = ret.map_or(&op.steps, |ret| &ret.steps);
-        // An answer repeats what was asked.
+        // An answer repeats the request.
         let asked = |(asked, done): (&Step<K, V>, &Step<K, V>)| match (asked, done) {
             (Step::Read { key, .. }, Step::Read { key: of, .. }) => key == of,
             (asked, done) => asked == done,

@@ -4,7 +4,7 @@ use super::Recorder;
 use crate::SequentialSpec;
 use std::fmt;
 
-/// A span of time that a remark is about: until it is dropped.
+/// An annotated span of time. It ends when this value is dropped.
 #[must_use = "the remark is about the time until this is dropped"]
 pub struct During<S: SequentialSpec> {
     pub(super) recorder: Recorder<S>,

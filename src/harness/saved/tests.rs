@@ -73,7 +73,7 @@ fn a_stream_says_what_memory_says() {
     let (memory, mut file) = (recorder.finish(), Calls::<Store>::open(&path).unwrap());
     assert_eq!(memory.warnings(), [""; 0]);
     for (call, other) in file.calls.iter_mut().zip(memory.iter()) {
-        // When a call of unknown outcome was given up means nothing.
+        // The time at which a call of unknown outcome was given up does not matter.
         if call.outcome == Outcome::Info {
             call.end = other.end;
         }
@@ -196,7 +196,7 @@ fn a_torn_last_line_is_set_aside_and_said() {
     for cut in header..whole.len() {
         fs::write(&path, &whole[..cut]).unwrap();
         let calls = Calls::<Store>::open(&path).unwrap();
-        // A line that lacks nothing but its end is whole.
+        // A line that lacks only its line feed is complete.
         let complete = cut == header || whole[cut - 1] == b'\n' || whole[cut] == b'\n';
         assert_eq!(calls.warnings().is_empty(), complete, "{cut}");
         let answered = calls.iter().filter(|call| call.ret.is_some()).count();
