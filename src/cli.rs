@@ -1,7 +1,8 @@
 //! The command line: [`run`] is the whole program.
 //!
-//! `commands/` has one file a subcommand; beside it stands what they share. Arguments come in as text, are checked once,
-//! and travel on as options that cannot be wrong. Results go to standard output (or `-o FILE`), everything else to standard error.
+//! `commands/` has one file for each subcommand, and the modules beside it hold the shared code. Arguments come in as text, are
+//! checked once, and are passed on as valid options. Results go to standard output (or `-o FILE`), everything else to standard
+//! error.
 
 mod args;
 #[cfg_attr(not(feature = "check"), path = "cli/commands/only_check.rs")]
@@ -83,7 +84,7 @@ impl From<io::Error> for Failure {
     }
 }
 
-/// Runs the program: `args` with its own name first. Gives the exit code.
+/// Runs the program and returns the exit code. `args` starts with the program's name.
 ///
 /// # Examples
 /// ```
@@ -110,7 +111,7 @@ pub fn run<A: Into<OsString> + Clone>(
 }
 
 impl Host {
-    /// Runs the program as [`run`](run) does: `args` with its own name first. Gives the exit code.
+    /// Runs the program as [`run`](run) does and returns the exit code. `args` starts with the program's name.
     ///
     /// # Examples
     /// ```
@@ -156,7 +157,7 @@ fn execute(cli: Result<Cli, clap::Error>, console: &mut Console<'_>) -> Result<E
     }
 }
 
-/// Says why a command ended without a result, if it did; gives the exit code.
+/// Prints the error of a command that ended without a result, if any. Returns the exit code.
 fn conclude(result: Result<Exit, Failure>, console: &mut Console<'_>) -> i32 {
     let exit = match result {
         Ok(exit) => exit,
@@ -168,7 +169,7 @@ fn conclude(result: Result<Exit, Failure>, console: &mut Console<'_>) -> i32 {
     exit as i32
 }
 
-/// Does some work; a panic in it is an error like others, in words.
+/// Runs some work, and turns a panic into an error message.
 fn caught<T>(work: impl FnOnce() -> T) -> Result<T, String> {
     catch_unwind(AssertUnwindSafe(work)).map_err(|panic| {
         let what = panic.downcast_ref::<String>().map(String::as_str);
@@ -194,14 +195,14 @@ fn usage(error: &clap::Error, console: &mut Console<'_>) -> Result<Exit, Failure
     Ok(exit)
 }
 
-/// What to write instead, where a mistake tells what was meant.
+/// Suggests what to write instead, if the mistake shows what the user meant.
 fn advice(error: &clap::Error) -> Option<String> {
     let word = |kind| match error.get(kind) {
         Some(ContextValue::String(word)) => Some(word.as_str()),
         _ => None,
     };
     match error.kind() {
-        // Who names a file alone wants to have it checked.
+        // A user who names only a file wants to check it.
         Misuse::InvalidSubcommand => {
             let word = word(ContextKind::InvalidSubcommand)?;
             let is_input = word == "-" || Path::new(word).exists();

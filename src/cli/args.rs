@@ -132,7 +132,7 @@ impl ReadArgs {
         self.initial.clone()
     }
 
-    /// What is left to do to a history that was read.
+    /// Applies the remaining options to a history that was read.
     pub(super) fn adapt(&self, history: History) -> History {
         let history = match &self.initial {
             Some(initial) => history.with_initial(initial),
@@ -140,7 +140,7 @@ impl ReadArgs {
         };
         let history = match &self.initial_of {
             Some(Datum::Map(pairs)) => {
-                // A key is the text, or else the value that it spells.
+                // The key is this text, or else the value that the text spells.
                 let of = |(name, value): &(Box<str>, Datum)| {
                     let spelled = parse_value(name).map(|key| (key, value.clone()));
                     [Some((Datum::Text(name.clone()), value.clone())), spelled]
@@ -153,7 +153,7 @@ impl ReadArgs {
         let listed = self.listed().find(|own| history.declared_spec() == Some(own.0));
         match self.spec.as_ref().or(listed.map(|own| own.1)) {
             Some(of) => of.give(history),
-            // What promises no order shows once the type is known.
+            // The unordered variant of the type can be chosen only once the type is known.
             None if matches!(self.order, Some(OrderArg::None)) => match infer(&history) {
                 // A bag lacks the calls of the other two. That error is better than a verdict about order.
                 Ok(SpecKind::Queue | SpecKind::Deque | SpecKind::WorkQueue) => {
@@ -169,14 +169,14 @@ impl ReadArgs {
     }
 }
 
-/// Whether what a queue holds is a pair, of a priority and a value.
+/// Whether the elements of a queue are pairs of a priority and a value.
 fn has_pairs(history: &History) -> bool {
     let values = history.ops().flat_map(|op| history.micros(op)).map(|micro| micro.value);
     values.into_iter().any(|value| matches!(history.values().get(value), Some(Datum::List(_))))
 }
 
-/// The history with the times that a model goes by: what is measured in time goes by the recorded clock, where there is one beside
-/// the order of events.
+/// The history with the times that a model uses. Models that measure time use the recorded clock, if there is one besides the
+/// order of events.
 pub(super) fn clocked(history: &History, model: Model, settle: i64) -> Cow<'_, History> {
     let measured = matches!(model, Model::DeltaAtomic(_)) || (model == Model::Eventual && settle > 0);
     match measured && history.has_clock() {
@@ -242,7 +242,7 @@ pub(super) fn model_parser() -> impl TypedValueParser<Value = Model> {
 #[derive(Clone)]
 struct ModelParser;
 
-/// Models that others speak of, whose names resemble those of stronger ones, and what to ask for instead.
+/// Models from other sources whose names resemble the names of stronger models, and what to ask for instead.
 const ELSEWHERE: &[(&[&str], &str)] = &[
     (
         &["strict-serializable", "strict-serializability", "strong-serializable", "external-consistency"],
@@ -279,7 +279,7 @@ impl TypedValueParser for ModelParser {
             let message = format!("{} is no model here; {advice}\n", value.to_string_lossy());
             return Err(clap::Error::raw(ErrorKind::InvalidValue, message).with_cmd(command));
         }
-        // What is no name gets the error that lists them, and the nearest.
+        // An unknown name gets the error that lists all names and the nearest one.
         let name = PossibleValuesParser::new(Self::names()).parse_ref(command, arg, value)?;
         Ok(Model::from_name(&name).expect("only names of models pass"))
     }
@@ -289,7 +289,7 @@ impl TypedValueParser for ModelParser {
     }
 }
 
-/// Any text, of which shells offer these: what is right is told by who reads it.
+/// Accepts any text, and lets shells offer these values. The code that reads the text validates it.
 #[cfg(feature = "quorum")]
 #[derive(Clone)]
 pub(super) struct Offered(pub(super) &'static [&'static str]);

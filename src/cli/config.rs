@@ -1,8 +1,8 @@
 //! `tribunal.toml`: options written down once for a project.
 //!
-//! A table for each command, in it a key for each of its long options. What the file says becomes arguments in front of those on
-//! the command line, and only for options that stand there not; so both mean the same, and are checked by the same code.
-//! `types` may stand before all tables. It then holds for each command that has this option.
+//! The file has a table for each command, with a key for each long option. Its entries become arguments in front of the command
+//! line's arguments, but only for options that the command line does not set. So both mean the same and are checked by the same
+//! code. `types` may stand before all tables. It then holds for each command that has this option.
 
 use super::Failure;
 use clap::error::ErrorKind;
@@ -33,7 +33,7 @@ pub(super) fn with_config(
     let mut program = program();
     program.build();
     let program = &program;
-    // What is wrong on the command line is told when it is parsed in earnest.
+    // Errors on the command line are reported later, by the real parse.
     let Ok(given) = program.clone().ignore_errors(true).try_get_matches_from(&args) else { return Ok(args) };
     let Some((name, given_to)) = given.subcommand() else { return Ok(args) };
     let command = program.find_subcommand(name).filter(|command| is_configurable(command));
@@ -86,7 +86,7 @@ struct Reader<'a> {
 }
 
 impl Reader<'_> {
-    /// What the file says to `command`, but for what is `given`. All of the file must make sense.
+    /// The arguments that the file sets for `command`, except those in `given`. The whole file must be valid.
     fn arguments(&self, command: &Command, given: &ArgMatches) -> Result<Vec<OsString>, String> {
         let table = DeTable::parse(self.text).map_err(|error| {
             self.at(error.span().map_or(0, |span| span.start), error.message().trim_end())
@@ -130,7 +130,7 @@ impl Reader<'_> {
                 }
             }
         }
-        // How often a checkpoint is written says nothing where there is none.
+        // The checkpoint interval has no meaning without a checkpoint.
         let is = |argument: &OsString, name: &str| argument.to_string_lossy().starts_with(name);
         let has_checkpoint = given.try_contains_id("checkpoint").unwrap_or(false)
             || added.iter().any(|argument| is(argument, "--checkpoint="));
@@ -138,7 +138,7 @@ impl Reader<'_> {
         Ok(added)
     }
 
-    /// Whether the command takes these values: that other arguments are missing is not their fault.
+    /// Checks whether the command accepts these values. Other arguments may be missing.
     fn check(&self, command: &Command, args: &[String]) -> Result<(), String> {
         let line = ["tribunal", command.get_name()].into_iter().chain(args.iter().map(String::as_str));
         let Err(error) = self.program.clone().try_get_matches_from(line) else { return Ok(()) };

@@ -1,4 +1,4 @@
-//! The three streams, and files in the place of one.
+//! The three standard streams, and files that replace one of them.
 
 pub(super) mod file;
 
@@ -43,7 +43,7 @@ impl Terminal for Vec<u8> {}
 pub(super) struct Console<'a> {
     /// Taken by the command that reads it.
     pub(super) stdin: Option<Box<dyn Read + Send>>,
-    /// The program that has this one inside, if one has.
+    /// The program that embeds this one, if any.
     pub(super) host: Option<Host>,
     pub(super) meter: Arc<Meter>,
     pub(super) stdout: &'a mut dyn Terminal,
@@ -86,8 +86,8 @@ impl Console<'_> {
         self.progress(&[], output)
     }
 
-    /// Starts to watch over the work of a run: a host ends it by its flag, else signals do. What is not told `patience` later, when all
-    /// has to end, is given up.
+    /// Starts the watchdog of a run. A host stops the work by its flag, otherwise signals stop it. Results that are not reported
+    /// within `patience` after the stop are given up.
     pub(super) fn watch_over(&self, memory: Option<u64>, patience: Duration) -> Arc<Watchdog> {
         let watchdog = match &self.host {
             Some(host) => Watchdog::start_under(memory, Arc::clone(&host.interrupt), patience),
@@ -97,7 +97,7 @@ impl Console<'_> {
         watchdog
     }
 
-    /// Prints an error; gives its exit code.
+    /// Prints an error and returns its exit code.
     pub(super) fn complain(&mut self, message: &str) -> Exit {
         self.say("error", Role::Bad, message);
         Exit::BadInput
@@ -110,7 +110,7 @@ impl Console<'_> {
 
     fn say(&mut self, what: &str, role: Role, message: &str) {
         let look = Look::detect(self.stderr.is_terminal());
-        // Where standard error fails too there is nobody left to tell.
+        // If standard error fails too, there is no way to report it.
         let _ = writeln!(self.stderr, "{}: {}", look.paint(role, what), clean_lines(message));
     }
 }
@@ -152,7 +152,7 @@ impl<'a> Output<'a> {
         self.writer.flush()
     }
 
-    /// Shows what is written so far to those who follow the file: it takes its place now.
+    /// Moves the file into place now, so that users who follow it see the output so far.
     pub(super) fn publish(&mut self) -> io::Result<()> {
         self.writer.flush()?;
         match self.writer.get_mut() {
@@ -161,7 +161,7 @@ impl<'a> Output<'a> {
         }
     }
 
-    /// The output is whole: a file takes its place. Without this the old one stays.
+    /// Ends the output and moves the file into place. Without this call the old file stays.
     pub(super) fn finish(mut self) -> io::Result<()> {
         self.publish()
     }

@@ -12,7 +12,7 @@ use tribunal_formats::ReadOptions;
 #[cfg(feature = "scripts")]
 use tribunal_scripts::Script;
 
-/// What histories are judged as.
+/// The data type that histories are checked as.
 #[derive(Clone, Debug)]
 pub(super) enum DataType {
     /// A type that tribunal knows.
@@ -52,7 +52,7 @@ impl DataType {
         options.types.extend(self.declared().map(|declared| (name.to_owned(), declared)));
     }
 
-    /// The history with what its calls mean.
+    /// Attaches the meaning of the calls to the history.
     pub(super) fn give(&self, history: History) -> History {
         match self {
             Self::BuiltIn(_) => history,
@@ -62,7 +62,7 @@ impl DataType {
     }
 }
 
-/// A definition that histories may be of without `--spec`.
+/// A definition that can apply to histories without `--spec`.
 #[derive(Clone, Debug)]
 pub(super) struct Listed {
     /// The name of its file without the ending. A header may name it so.
@@ -105,7 +105,7 @@ impl TypedValueParser for ListedParser {
 #[derive(Clone)]
 pub(super) struct DataTypeParser;
 
-/// What the names of definitions end in.
+/// The file extension of definitions.
 const EXTENSION: &str = "rhai";
 
 impl DataTypeParser {

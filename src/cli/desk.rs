@@ -1,4 +1,4 @@
-//! What is known of a history in work, for whoever has to go on without the thread that checks it.
+//! The shared state of a running check, so that the run can continue without the thread that does the check.
 
 use super::watchdog::StopHandle;
 use crate::report::Size;
@@ -9,15 +9,15 @@ use tribunal_checker::limits::Stop;
 /// See the module.
 #[derive(Default, Debug)]
 pub(super) struct Desk {
-    /// What ends the check that is under way.
+    /// The handle that stops the current check.
     handle: Mutex<Weak<StopHandle>>,
     size: Mutex<Size>,
-    /// What the engine has said so far, without witnesses.
+    /// The engine's answers so far, without witnesses.
     judgements: Mutex<Vec<Judgement>>,
 }
 
 impl Desk {
-    /// A check begins that this ends; it lasts as long as somebody holds the handle.
+    /// Begins a check that `handle` can stop. It lasts as long as somebody holds the handle.
     pub(super) fn begin(&self, size: Size, handle: &Arc<StopHandle>) {
         *lock(&self.size) = size;
         *lock(&self.handle) = Arc::downgrade(handle);
@@ -38,7 +38,7 @@ impl Desk {
         std::mem::take(&mut *lock(&self.judgements))
     }
 
-    /// The limit that the check under way has passed so far that nobody need wait for it.
+    /// The limit that the current check has exceeded by so much that the run need not wait for it.
     pub(super) fn overdue(&self) -> Option<Stop> {
         lock(&self.handle).upgrade()?.overdue()
     }

@@ -22,7 +22,7 @@ pub(super) enum Exit {
 #[derive(Clone, Copy, Default, Serialize, Deserialize, Debug)]
 pub(super) struct Tally {
     pub(super) totals: Totals,
-    /// What must hold does not: a violation in `check`, of a required model in `profile`.
+    /// A required property fails: a violation in `check`, or a violation of a required model in `profile`.
     pub(super) fails: bool,
     /// A required model does not apply.
     pub(super) unfit: bool,
@@ -30,7 +30,7 @@ pub(super) struct Tally {
     pub(super) any_operation: bool,
     /// A history had fewer operations than required.
     pub(super) too_few: bool,
-    /// No history fell to this shard of a run that has some.
+    /// The run has histories, but none belongs to this shard.
     pub(super) elsewhere: bool,
 }
 
@@ -45,7 +45,7 @@ impl Tally {
         self.elsewhere |= other.elsewhere;
     }
 
-    /// The exit code; the first of these that applies: what must hold does not, an error, an unknown verdict (unless
+    /// The exit code. The first of these that applies decides: a required property fails, an error, an unknown verdict (unless
     /// `unknown_passes`), too few operations.
     pub(super) fn exit(&self, unknown_passes: bool) -> Exit {
         if self.fails {
@@ -61,7 +61,7 @@ impl Tally {
         }
     }
 
-    /// The exit code; warns of what it does not tell, or tells only in a number.
+    /// Returns the exit code, and warns about problems that the code hides or shows only as a number.
     pub(super) fn conclude(&self, unknown_passes: bool, warn: &mut dyn FnMut(&str)) -> Exit {
         if self.totals.unknown > 0 && unknown_passes {
             let verdicts = match self.totals.unknown {

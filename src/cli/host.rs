@@ -7,15 +7,15 @@ use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, Mutex};
 use tribunal_formats::{FormatError, Lines, ReadOptions, Recording, read_stream};
 
-/// What a program lends that has this one inside.
+/// The data that a host provides when it embeds this program.
 ///
-/// It keeps its signals, its standard streams and its settings: no handler is installed, and no `tribunal.toml` is read.
+/// The host keeps its signals, its standard streams and its settings. No handler is installed, and no `tribunal.toml` is read.
 #[derive(Clone, Default, Debug)]
 #[non_exhaustive]
 pub struct Host {
-    /// Histories that it holds in memory: they are the input `-`. Where there is none, that is standard input.
+    /// Histories in the host's memory. They are the input `-`. If there are none, `-` is standard input.
     pub histories: Vec<Recording>,
-    /// Ends the work when it is raised: what is not decided by then is unknown, by interruption.
+    /// Stops the work when it is set. Verdicts that are not decided by then are unknown, because of the interruption.
     pub interrupt: Arc<AtomicBool>,
     /// The text that `histories` were read from, for the ids in reports.
     pub lines: Arc<Lines>,
@@ -24,14 +24,14 @@ pub struct Host {
 }
 
 impl Host {
-    /// Lends these histories.
+    /// A host that provides these histories.
     #[must_use]
     pub fn new(histories: Vec<Recording>) -> Self {
         Self { histories, ..Self::default() }
     }
 }
 
-/// The input `-`: the histories that a host lends, or else the bytes of standard input.
+/// The input `-`: the histories that a host provides, or else the bytes of standard input.
 pub(super) struct Stdin {
     pub(super) histories: Vec<Recording>,
     pub(super) bytes: Box<dyn Read + Send>,
@@ -64,7 +64,7 @@ impl Stdin {
         if self.histories.is_empty() {
             return read_stream(through(Box::new(self)), "-", options, sink);
         }
-        // Who wants no more has said so to the sink.
+        // The sink already knows if the caller wants no more.
         _ = self.histories.into_iter().try_for_each(sink);
         Ok(())
     }

@@ -56,7 +56,7 @@ impl Input {
     }
 }
 
-/// Refuses what cannot be read as it is named.
+/// Refuses inputs that cannot be read in the way they are named.
 pub(super) fn check(paths: &[PathBuf]) -> Result<(), Failure> {
     match paths.iter().filter(|path| is_stdin(path)).count() {
         0 | 1 => Ok(()),
@@ -64,8 +64,8 @@ pub(super) fn check(paths: &[PathBuf]) -> Result<(), Failure> {
     }
 }
 
-/// Refuses to put results in the place of an input: what was recorded would be lost. A file in a folder of histories may be
-/// the last run's results: it is an input if it holds a history, and [`expand`] leaves it out else.
+/// Refuses to overwrite an input with results, because the recording would be lost. A file in a folder of histories may hold the
+/// last run's results. It counts as an input if it holds a history. Otherwise [`expand`] leaves it out.
 pub(super) fn spare(paths: &[PathBuf], output: &OutputArgs) -> Result<(), Failure> {
     let Some(output) = output.output.as_deref() else { return Ok(()) };
     if is_named(output, paths) || is_listed(output, paths) && holds_a_history(output) {
@@ -98,8 +98,8 @@ fn holds_a_history(file: &Path) -> bool {
     found
 }
 
-/// The inputs that paths name. In the place of a folder stand its files, see [`folder`], and its end; it is looked into when its
-/// turn comes. A folder that is one history stands for itself. What the command writes is none of them.
+/// The inputs that paths name. A folder is replaced by its files (see [`folder`]) and an end marker, and is listed when its turn
+/// comes. A folder that is one history stays one input. Files that the command writes are left out.
 pub(super) fn expand(paths: &[PathBuf], output: &OutputArgs) -> impl Iterator<Item = Input> {
     let written: Vec<PathBuf> =
         output.output.iter().chain(&output.beside).filter_map(|path| whole(path)).collect();
@@ -132,7 +132,7 @@ fn is_stdin(path: &Path) -> bool {
     path.as_os_str() == "-"
 }
 
-/// Whether a path is a folder, and the length of what is a file, not a pipe or the like.
+/// Whether a path is a folder, and its length if it is a regular file.
 fn look(path: &Path) -> (bool, Option<u64>) {
     let about = std::fs::metadata(path);
     about.map_or((false, None), |about| (about.is_dir(), about.is_file().then_some(about.len())))

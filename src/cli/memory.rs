@@ -5,8 +5,8 @@
 /// The default limit where the machine does not tell what it has: 2 GiB.
 const FALLBACK: u64 = 2 << 30;
 
-/// The default limit: three quarters of the least of the machine's memory, the cgroup's limit, and what the process may have addresses
-/// for (`ulimit -v`).
+/// The default limit: three quarters of the smallest of the machine's memory, the cgroup's limit, and the process's address space
+/// (`ulimit -v`).
 pub(super) fn default_limit() -> u64 {
     let smaller = [system::machine(), system::cgroup(), system::addresses()].into_iter().flatten().min();
     smaller.map_or(FALLBACK, |bytes| bytes / 4 * 3)
@@ -14,8 +14,8 @@ pub(super) fn default_limit() -> u64 {
 
 /// Makes room for a thread that reads and checks many small histories.
 ///
-/// What a thread allocates grows and shrinks with each of them, and the allocator of Linux's C library asks the system each
-/// time; unless it has seen a large block come and go: then it keeps what would hold another.
+/// A thread's memory grows and shrinks with each history, and the allocator of Linux's C library calls the system each time. But
+/// once it has seen a large block allocated and freed, it keeps enough memory for another one.
 pub(super) fn keep_room() {
     const ROOM: usize = 2 << 20;
     for bytes in [ROOM, ROOM / 2] {
@@ -34,7 +34,7 @@ mod system {
     use std::io::Read;
     use std::path::Path;
 
-    /// The text of a file that does not tell its length: room for all of it saves many calls.
+    /// Reads a file that does not report its length. A buffer for all of it saves many calls.
     fn text(path: impl AsRef<Path>) -> Option<String> {
         let mut text = String::with_capacity(1 << 12);
         File::open(path).ok()?.read_to_string(&mut text).ok()?;

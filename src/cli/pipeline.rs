@@ -1,8 +1,8 @@
 //! Reads histories on one thread, works on them on a pool of threads, hands the results on in the order of the input.
 //!
-//! Memory is bounded: reading waits while twice as many histories as there are threads are in work or wait for their
-//! turn, or while those in work hold [`OPERATIONS`] together. Small files count for less, and are read by the pool's threads
-//! themselves: to hand a small history on would take as long as to read it.
+//! Memory is bounded. Reading waits while twice as many histories as threads are being checked or are queued, or while the
+//! histories being checked hold [`OPERATIONS`] together. Small files count for less, and the pool's threads read them directly,
+//! because handing a small history on would take as long as reading it.
 //!
 //! Where the system gives no threads, as in WebAssembly, the calling thread does everything: [`in_turn`].
 
@@ -31,20 +31,20 @@ use tribunal_checker::history::History;
 use tribunal_checker::limits::{Stop, watched};
 use tribunal_formats::{FormatError, ReadOptions, Recording, read_counted, read_path};
 
-/// Operations of histories in work beyond which reading waits.
+/// Reading waits while the histories being checked have more operations than this.
 const OPERATIONS: usize = 8 << 20;
 
-/// A file of at most so many bytes is read where its histories are worked on.
+/// A file of at most this many bytes is read by the thread that checks its histories.
 const SMALL: u64 = 1 << 18;
 
-/// So is one of at most so many bytes before which others wait: to read several files at a time takes less than to read each on
-/// several threads.
+/// A file of at most this many bytes is also read that way, if other files are waiting. Reading several files at a time is faster
+/// than reading each one on several threads.
 const MEDIUM: u64 = 8 << 20;
 
-/// The stack of a thread that checks: what a user's data type computes recurses.
+/// The stack size of a checking thread. A user's data type may recurse.
 const STACK: usize = 8 << 20;
 
-/// How many small files have the weight of another history.
+/// This many small files weigh as much as one other history.
 const SMALL_FILES: usize = 32;
 
 /// How often the caller is told that it waits.
@@ -58,16 +58,16 @@ const GRACE: Duration = Duration::from_millis(500);
 pub(super) struct ReadHistory {
     /// `PATH` or `PATH#NAME`.
     pub(super) name: String,
-    /// The history and what its reader had to say.
+    /// The history and the notes of its reader.
     pub(super) content: Result<(History, Vec<String>), Fault>,
     /// The file that it stands in, if that can be read again.
     pub(super) file: Option<PathBuf>,
-    /// Where its checker leaves what others may need.
+    /// The state that its checker shares with other threads.
     pub(super) desk: Arc<Desk>,
 }
 
 impl ReadHistory {
-    /// A place where there should be a history, and is none.
+    /// An entry for a history that should be there but is missing.
     fn without(error: FormatError) -> Self {
         let (name, content) = (error.file.to_string(), Err(Fault::Error(error)));
         Self { name, content, file: None, desk: Arc::default() }
@@ -83,7 +83,7 @@ pub(super) enum Fault {
     Panic(String),
     /// Reading was ended.
     Stopped(Stop),
-    /// Whoever checked it did not come back at that limit.
+    /// The checking thread did not stop at this limit.
     LeftBehind(Stop),
 }
 
@@ -107,8 +107,8 @@ pub(super) type Folders = Arc<Mutex<Vec<Arc<Folder>>>>;
 /// What is done with each history, on any thread.
 pub(super) type Work<T> = Arc<dyn Fn(ReadHistory) -> T + Send + Sync>;
 
-/// Reads all inputs and hands `work`'s results to `emit`, in order and as many at a time as are there; calls `idle` many
-/// times a second while it waits.
+/// Reads all inputs and passes `work`'s results to `emit`, in order, in batches of all that are ready. Calls `idle` many times a
+/// second while it waits.
 ///
 /// # Errors
 /// If `emit` fails: then nothing more is read. If the thread that reads cannot be started.
@@ -167,7 +167,7 @@ pub(super) fn in_order<T: Send + 'static>(
     result
 }
 
-/// The same with the calling thread alone: it reads, works on and hands on one history after the other.
+/// Does the work of `in_order` on the calling thread alone, one history after the other.
 fn in_turn<T>(
     reading: Reading,
     work: &Work<T>,
@@ -241,7 +241,7 @@ fn hand_on<T: Send + 'static>(
     ControlFlow::Continue(())
 }
 
-/// Whether an input is a file of at most so many bytes.
+/// Whether an input is a file of at most this many bytes.
 fn has_at_most(bytes: u64, input: &Input) -> bool {
     matches!(input, Input::File(_, Some(length)) | Input::Listed(_, Some(length), _) if *length <= bytes)
 }
@@ -333,7 +333,7 @@ impl<R: Read> Read for Watched<'_, R> {
     }
 }
 
-/// The operations of histories in work.
+/// The number of operations in the histories being checked.
 #[derive(Default)]
 struct Budget {
     held: Mutex<usize>,
@@ -341,7 +341,7 @@ struct Budget {
 }
 
 impl Budget {
-    /// Waits for room; a history that is larger than all the room gets it when nothing else is in work.
+    /// Waits for room. A history that is larger than the whole budget gets it when nothing else is being checked.
     fn take(self: &Arc<Self>, operations: usize) -> Held {
         let held = self.held.lock().unwrap_or_else(PoisonError::into_inner);
         let full = |held: &mut usize| *held > 0 && *held + operations > OPERATIONS;
@@ -350,7 +350,7 @@ impl Budget {
     }
 }
 
-/// Room that a history takes: given back when it is let go.
+/// The room that a history takes. It is given back on drop.
 struct Held {
     of: Arc<Budget>,
     operations: usize,

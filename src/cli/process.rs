@@ -1,4 +1,4 @@
-//! The program as a process of its own: what only that may do, so that a limit holds whatever the work does.
+//! The program as its own process. Only then may it take the steps that enforce a limit whatever the work does.
 
 use std::alloc::{GlobalAlloc, Layout, System};
 use std::cell::Cell;
@@ -10,27 +10,27 @@ use std::time::Duration;
 
 /// The process is this program, and nothing else.
 static IS_OWN: AtomicBool = AtomicBool::new(false);
-/// Work holds more than it may: whoever asks for more has to wait.
+/// The work holds more memory than it may, so threads that allocate have to wait.
 static BRAKE: AtomicBool = AtomicBool::new(false);
-/// So many threads wait for memory that the system does not give.
+/// The number of threads that wait for memory that the system does not give.
 static STARVED: AtomicUsize = AtomicUsize::new(0);
-/// What is given back when the system has no more: room to tell the results.
+/// Memory that is freed when the system has no more, so that the results can still be reported.
 static RESERVE: AtomicPtr<u8> = AtomicPtr::new(null_mut());
 
 const RESERVED: Layout = Layout::new::<[u8; 32 << 20]>();
 
-/// How long each request waits while the brake is on: no lock is held much longer for it, and nothing grows much.
+/// How long each allocation waits while the brake is on. It holds no lock much longer, and lets nothing grow much.
 const PAUSE: Duration = Duration::from_millis(20);
 
 thread_local! {
-    /// This thread tells results, or watches: it waits for nothing.
+    /// This thread reports results or watches the others, so it never waits for memory.
     static TELLS: Cell<bool> = const { Cell::new(false) };
 }
 
-/// Runs the program with the arguments and the streams of the process, and ends that.
+/// Runs the program with the arguments and the streams of the process, and then exits.
 pub fn main() -> ! {
     tells();
-    // WebAssembly starts in the root folder; who runs it says from where.
+    // WebAssembly starts in the root folder. The caller passes the real working directory.
     #[cfg(target_os = "wasi")]
     if let Some(folder) = std::env::var_os("PWD") {
         _ = std::env::set_current_dir(folder);
@@ -46,7 +46,7 @@ pub(super) fn is_own() -> bool {
     IS_OWN.load(Ordering::Relaxed)
 }
 
-/// This thread need not wait for memory: it tells the results of the others, or ends them.
+/// Marks this thread as one that need not wait for memory, because it reports the results of the others or stops them.
 pub(super) fn tells() {
     TELLS.set(true);
 }
@@ -56,7 +56,7 @@ fn works() -> bool {
     is_own() && !TELLS.get()
 }
 
-/// Work has to wait for memory, or need not any more.
+/// Sets whether the work has to wait for memory.
 pub(super) fn brake(is_on: bool) {
     BRAKE.store(is_on, Ordering::Relaxed);
 }
@@ -66,8 +66,8 @@ pub(super) fn is_starved() -> bool {
     STARVED.load(Ordering::Relaxed) > 0
 }
 
-/// The system's allocator, for a process that keeps its limits of memory: a thread that works has to wait where there is none, and is ended
-/// by those who watch. The process does not abort, and its results are told.
+/// The system's allocator, for a process that keeps its memory limits. When there is no memory, a working thread waits, and the
+/// watching threads stop it. The process does not abort, and its results are reported.
 ///
 /// # Examples
 /// ```
@@ -91,7 +91,8 @@ impl Allocator {
     #[cold]
     fn wait(ask: &dyn Fn() -> *mut u8) -> *mut u8 {
         STARVED.fetch_add(1, Ordering::Relaxed);
-        // What works waits until others are ended, and for ever if that does not help: the process ends without it.
+        // A working thread waits until others are stopped. If that does not help, it waits for ever, and the process ends without
+        // it.
         let mut found: *mut u8 = null_mut();
         while works() && found.is_null() {
             sleep(PAUSE);
@@ -100,7 +101,7 @@ impl Allocator {
         if found.is_null() {
             let reserve = RESERVE.swap(null_mut(), Ordering::Relaxed);
             if !reserve.is_null() {
-                // SAFETY: it was allocated so, and whoever takes it out gives it back.
+                // SAFETY: it was allocated with this layout, and only the thread that takes it out frees it.
                 unsafe { System.dealloc(reserve, RESERVED) };
                 found = ask();
             }
@@ -110,7 +111,7 @@ impl Allocator {
     }
 }
 
-// SAFETY: all is done by the system's allocator, whose contract this is; waiting unwinds nothing.
+// SAFETY: the system's allocator does all the work and has the same contract. Waiting does not unwind.
 unsafe impl GlobalAlloc for Allocator {
     unsafe fn alloc(&self, layout: Layout) -> *mut u8 {
         // SAFETY: as the caller promises.

@@ -1,8 +1,8 @@
 //! `--shard I/N`: a run in N jobs, each of which checks its part of the histories.
 //!
-//! Which part a history falls to depends on its name alone, so jobs need not talk to each other, and a history that only
-//! some of them see does not move the others. The results of a shard end with a [`Closing`], which tells `merge` what
-//! belongs to the run: nothing can be cut off, left out or counted twice without being noticed.
+//! A history's shard depends only on its name. So jobs need not talk to each other, and a history that only some of them see does
+//! not move the others. The results of a shard end with a [`Closing`], which tells `merge` what belongs to the run. So `merge`
+//! notices results that are cut off, left out or counted twice.
 
 use super::args::UnknownArg;
 use serde::{Deserialize, Serialize};
@@ -18,7 +18,7 @@ pub(super) struct Shard {
 }
 
 impl Shard {
-    /// Whether a history falls to this shard.
+    /// Whether a history belongs to this shard.
     pub(super) fn has(self, history: &str) -> bool {
         spread(history) % u64::from(self.count) == u64::from(self.index - 1)
     }
@@ -69,13 +69,13 @@ pub(super) struct Closing {
     pub(super) results: usize,
     /// How many histories the whole run has.
     pub(super) histories: usize,
-    /// Which of them fell to this shard: their places in the run, from 0.
+    /// The positions in the run, from 0, of the histories that belong to this shard.
     pub(super) positions: Vec<usize>,
-    /// What the run was told of unknown verdicts.
+    /// How the run was asked to treat unknown verdicts.
     pub(super) unknown: UnknownArg,
     /// Operations that each history must have.
     pub(super) require_ops: usize,
-    /// Of a profile: the models that were required; only their violations count.
+    /// For a profile: the models that were required. Only their violations count.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) required: Option<Vec<String>>,
     /// The version of this form.

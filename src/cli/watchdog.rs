@@ -17,15 +17,15 @@ use tribunal_checker::limits::{Limits, Stop};
 
 const POLL: Duration = Duration::from_millis(20);
 
-/// How long after a limit or a signal work is waited for: what remains to be done then fits into a second.
+/// How long to wait for work after a limit or a signal. The remaining steps then fit into one second.
 const GRACE: Duration = Duration::from_millis(750);
 
-/// How long after the end of everything a command that tells little may take to tell it.
+/// How long a command with little output may take to report after all work was stopped.
 pub(super) const SOON: Duration = Duration::from_millis(1_500);
-/// The same for one that may have pages to write.
+/// The time to report for a command that may have pages to write.
 pub(super) const LATE: Duration = Duration::from_secs(30);
 
-/// How long new work waits for memory that ended work gives back.
+/// How long new work waits for stopped work to free its memory.
 const PATIENCE: Duration = Duration::from_millis(500);
 
 /// The watchdog of one run.
@@ -34,24 +34,24 @@ pub(super) struct Watchdog {
     /// Where the work of the run is counted.
     pub(super) meter: OnceLock<Arc<Meter>>,
     signal: Arc<AtomicBool>,
-    /// How long after the end of everything the process is ended, if it still goes on.
+    /// How long after all work was stopped the process is ended, if it is still running.
     patience: Duration,
     /// Bytes that the process may hold; found out when they are first needed.
     memory: OnceLock<u64>,
     /// When the run has to be over.
     end: OnceLock<Instant>,
-    /// What it held at the last look.
+    /// The bytes that the process held at the last poll.
     held: AtomicU64,
-    /// When it was first seen that nothing more should be begun.
+    /// Why and when it was first seen that no more work should begin.
     over: OnceLock<(Stop, Instant)>,
-    /// The flags of all work that may still run: as long as somebody looks at one, it is raised when the time has come.
+    /// The flags of all work that may still run. As long as a flag is in use, it is raised when its work must stop.
     flags: Mutex<Vec<(Weak<AtomicBool>, Why)>>,
 }
 
 /// Why a flag was raised, and when.
 type Why = Arc<OnceLock<(Stop, Instant)>>;
 
-/// What a piece of work is ended by.
+/// The handle that stops a piece of work.
 #[derive(Debug)]
 pub(super) struct StopHandle {
     flag: Arc<AtomicBool>,
@@ -67,7 +67,7 @@ impl StopHandle {
         stopped.then(|| self.why.get().map_or(Stop::Interrupted, |why| why.0))
     }
 
-    /// The same as an error, for those who read.
+    /// Returns an error if the work was stopped, for readers.
     pub(super) fn go_on(&self) -> io::Result<()> {
         self.stopped().map_or(Ok(()), |stop| Err(io::Error::other(stop.reason())))
     }
@@ -83,19 +83,19 @@ impl StopHandle {
     }
 }
 
-/// Whether a moment is longer ago than work is waited for.
+/// Whether a moment is longer ago than the grace period.
 fn is_past(moment: Instant) -> bool {
     moment.checked_add(GRACE).is_some_and(|end| Instant::now() >= end)
 }
 
 impl Watchdog {
-    /// Starts to watch; ends with the last reference. Where everything has to end, the process does so after `patience`, told or not. `memory` is what the process may hold, by default what
-    /// [`memory::default_limit`] says.
+    /// Starts to watch, until the last reference is dropped. When all work has to stop, the process ends after `patience`, even
+    /// if it has not reported its results. `memory` is the process's limit, by default [`memory::default_limit`].
     pub(super) fn start(memory: Option<u64>, patience: Duration) -> Arc<Self> {
         Self::start_under(memory, signal(), patience)
     }
 
-    /// The same, where another flag than that of the signals ends the work.
+    /// Like `start`, but another flag than that of the signals stops the work.
     pub(super) fn start_under(memory: Option<u64>, signal: Arc<AtomicBool>, patience: Duration) -> Arc<Self> {
         let watchdog = Arc::new(Self {
             meter: OnceLock::new(),
@@ -131,12 +131,12 @@ impl Watchdog {
         self.signal.load(Ordering::SeqCst)
     }
 
-    /// Sets when the run has to be over; the first word counts.
+    /// Sets the deadline of the run. Only the first call counts.
     pub(super) fn end_at(&self, end: Instant) {
         _ = self.end.set(end);
     }
 
-    /// Why nothing more should be begun, if so.
+    /// The reason why no more work should begin, if any.
     pub(super) fn over(&self) -> Option<Stop> {
         let late = || self.end.get().is_some_and(|&end| Instant::now() >= end).then_some(Stop::Timeout);
         let over = self.interrupted().then_some(Stop::Interrupted).or_else(late);
@@ -146,13 +146,13 @@ impl Watchdog {
         }
     }
 
-    /// The same, once that is so long ago that nothing is waited for.
+    /// Like `over`, but only after the grace period has passed.
     pub(super) fn overdue(&self) -> Option<Stop> {
         self.over()?;
         self.over.get().filter(|(_, since)| is_past(*since)).map(|(stop, _)| *stop)
     }
 
-    /// The handle by which new work is ended; after a signal it says so from the beginning.
+    /// A handle that stops new work. After a signal it is stopped from the beginning.
     pub(super) fn stop_handle(&self) -> Arc<StopHandle> {
         let over = self.over().map(|stop| (stop, Instant::now()));
         let flag = Arc::new(AtomicBool::new(over.is_some()));
@@ -187,9 +187,9 @@ impl Watchdog {
         held
     }
 
-    /// The memory that is left; where there is none, waits a little for work that was ended.
+    /// The memory that is left. If there is none, waits a little for stopped work to free some.
     fn room(&self) -> u64 {
-        // To look takes as long as to check a small history: where there was plenty a moment ago, there is.
+        // Measuring takes as long as checking a small history. If there was plenty of memory a moment ago, assume there still is.
         let (held, memory) = (self.held.load(Ordering::Relaxed), self.memory());
         if held < memory / 8 {
             return memory - held;
@@ -209,7 +209,7 @@ impl Watchdog {
         process::brake(held > memory.saturating_add(memory / 7));
         *starved = process::is_starved().then(|| starved.unwrap_or_else(Instant::now));
         if starved.is_some_and(is_past) {
-            // To end what is under way was not enough.
+            // Stopping the running work was not enough.
             _ = self.over.set((Stop::Memory, Instant::now()));
         }
         if let Some(stop) = self.overdue()
@@ -233,7 +233,7 @@ impl Watchdog {
     }
 }
 
-/// Work ends a little before the limit, for tables grow between two looks.
+/// Work stops a little before the limit, because tables grow between two polls.
 fn most_of(bytes: u64) -> u64 {
     bytes - bytes / 8
 }

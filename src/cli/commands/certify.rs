@@ -120,14 +120,14 @@ struct Session<'a> {
     args: &'a CertifyArgs,
     claims: Vec<Claim>,
     watchdog: Arc<Watchdog>,
-    /// The history that was asked for was there.
+    /// The requested history was found.
     found: bool,
 }
 
 type Emit<'e> = &'e mut dyn FnMut(Verification) -> ControlFlow<()>;
 
 impl Session<'_> {
-    /// Reads the input and hands on what each claim about its histories is worth. Gives what a reader should know of a folder.
+    /// Reads the input and emits the result of each claim about its histories. Returns remarks about folders.
     fn read(&mut self, stdin: Stdin, emit: Emit<'_>) -> Vec<String> {
         let options = self.args.read.options();
         let (path, name) = split(&self.args.history);
@@ -163,7 +163,7 @@ impl Session<'_> {
         };
         let about = self.claims.iter().filter(|claim| claim.is_about(&name, model));
         let claims: Vec<&Claim> = about.filter(|claim| claim.claims_something()).collect();
-        // One claim about a history that lay elsewhere when it was made.
+        // A single claim about a history that had another path when the claim was made.
         let claims = match (claims.as_slice(), self.claims.as_slice()) {
             ([], [claim]) if claim.is_of(model) => vec![claim],
             _ => claims,
@@ -237,7 +237,7 @@ impl Session<'_> {
     }
 }
 
-/// A path, and the name of a history in it behind `#`; a file whose own name has a `#` is taken as it stands.
+/// Splits a path from the history name after `#`. A file whose own name has a `#` is not split.
 fn split(history: &str) -> (&str, Option<&str>) {
     if Path::new(history).exists() {
         return (history, None);

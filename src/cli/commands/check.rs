@@ -29,7 +29,7 @@ use std::sync::{Arc, PoisonError};
 use std::time::Duration;
 use tribunal_checker::model::Model;
 
-/// Operations up to which results carry their certificates unasked.
+/// Up to this many operations, results include their certificates by default.
 const INLINE: usize = 1_000;
 
 // The arguments of `check`.
@@ -144,7 +144,7 @@ pub(super) fn run(mut args: CheckArgs, console: &mut Console<'_>) -> Result<Exit
     try_all(args.histories, Question::Models(args.models), args.trial, console)
 }
 
-/// Checks histories and reports what comes out.
+/// Checks histories and reports the results.
 pub(super) fn try_all(
     histories: Vec<PathBuf>,
     question: Question,
@@ -242,7 +242,7 @@ pub(super) fn try_all(
     match written {
         Ok(()) => {}
         Err(error) if error.kind() == ErrorKind::BrokenPipe => {
-            // What was not checked is not known.
+            // Input that was not checked counts as unknown.
             report.tally.totals.unknown += 1;
             report.checkpoint.as_mut().map_or(Ok(()), Checkpoint::write)?;
             return Ok(report.tally.exit(false));
@@ -265,12 +265,12 @@ struct Report {
     joiner: Joiner,
     tally: Tally,
     progress: Progress,
-    /// Of a shard: what is told at the end.
+    /// For a shard: the closing object that is written at the end.
     closing: Option<Closing>,
     format: ReportFormat,
-    /// How many came out of the input.
+    /// The number of histories in the input so far.
     histories: usize,
-    /// Those that are checked again.
+    /// The histories that will be checked again.
     waiting: Waiting,
     checkpoint: Option<Checkpoint>,
 }
@@ -288,12 +288,12 @@ impl Report {
         })
     }
 
-    /// Time passes.
+    /// Called while the run waits for results.
     fn idle(&mut self) {
         self.checkpoint.iter_mut().for_each(Checkpoint::tick);
     }
 
-    /// Takes what was checked, in the order of the input.
+    /// Takes the checked histories, in the order of the input.
     fn take(&mut self, judged: Vec<Option<Judged>>, output: &mut Output<'_>) -> io::Result<()> {
         let (first, mut done) = (self.histories, Vec::new());
         for (position, judged) in (first..).zip(judged) {
@@ -326,7 +326,7 @@ impl Report {
         Ok(())
     }
 
-    /// Writes what stands behind all results.
+    /// Writes the text that follows all results.
     fn finish(&mut self, output: &mut Output<'_>) -> io::Result<()> {
         if let Some(closing) = &mut self.closing {
             closing.histories = self.histories;

@@ -44,7 +44,7 @@ pub(super) fn run(args: &ConvertArgs, console: &mut Console<'_>) -> Result<Exit,
     let stdin = console.take_input();
     let progress = console.progress(&args.histories, &args.output);
     let mut output = Output::open(&args.output, &mut *console.stdout)?;
-    // The line would get between the lines of the history.
+    // The progress line would appear between the lines of the history.
     let progress = (!output.terminal).then_some(progress);
     let several = inputs.iter().filter(|input| !matches!(input, Input::End(_))).count() > 1;
     let (mut complaints, mut any, mut failed) = (Vec::new(), false, None);
@@ -72,7 +72,7 @@ pub(super) fn run(args: &ConvertArgs, console: &mut Console<'_>) -> Result<Exit,
     drop(progress);
     failed.map_or(Ok(()), Err)?;
     let exit = if complaints.is_empty() { Exit::Good } else { Exit::BadInput };
-    // What was left out would be lost with the input.
+    // Replacing the input would lose the histories that were left out.
     if exit == Exit::Good || any && !in_place {
         output.finish()?;
     } else {
@@ -108,7 +108,7 @@ impl From<WriteError> for Trouble {
     }
 }
 
-/// Writes one history. Those of several inputs are named by the input they come from, for their own names may clash.
+/// Writes one history. With several inputs, each history is named after its input, because their own names may clash.
 fn convert(
     recording: Recording,
     args: &ConvertArgs,
@@ -121,7 +121,7 @@ fn convert(
     if args.format == Format::Native {
         return Ok(write(&history, args.format, output)?);
     }
-    // Into memory first: a history that the format cannot hold leaves no half of it behind.
+    // Write to memory first, so that a history which the format cannot hold leaves no partial output.
     let mut bytes = Vec::new();
     write(&history, args.format, &mut bytes)?;
     output.write_all(&bytes).map_err(Trouble::Output)

@@ -1,4 +1,4 @@
-//! `tribunal corpus`: the litmus histories, with what is expected of each and what is found.
+//! `tribunal corpus`: the litmus histories, with their expected and actual verdicts.
 
 use super::Failure;
 use crate::cli::args::{OutputArgs, model_parser};
@@ -45,7 +45,7 @@ enum CorpusFormat {
     Jsonl,
 }
 
-/// What is expected of a history and a model, and what is found.
+/// The expected and the actual verdict for a history and a model.
 #[derive(Serialize)]
 struct Row<'a> {
     history: &'a str,
@@ -137,7 +137,7 @@ fn row(litmus: &Litmus, model: Model, holds: bool) -> Row<'_> {
     }
 }
 
-/// `name  strict no, sequential yes`; what is not as expected says so.
+/// `name  strict no, sequential yes`. An unexpected verdict is marked.
 fn line(litmus: &Litmus, rows: &[Row<'_>], look: Look) -> String {
     let word = |verdict: &str| match verdict {
         "consistent" => "yes",

@@ -122,7 +122,7 @@ pub(super) fn run(args: &GenerateArgs, console: &mut Console<'_>) -> Result<Exit
     }
     let mut output = Output::open(&args.output, &mut *console.stdout)?;
     drop(making);
-    // The line would stand between the operations on a terminal.
+    // On a terminal, the progress line would appear between the operations.
     let progress = (!output.terminal).then_some(progress);
     let step =
         progress.as_ref().and_then(|progress| progress.step(format_args!("writing the history"), None, None));
@@ -153,7 +153,8 @@ impl GenerateArgs {
                 Model::Isolation(_) => SpecKind::MultiRegister,
                 _ => SpecKind::Register,
             }),
-            // What a crash ends took effect before it, if operations do at once; else before its process calls again.
+            // An operation that a crash ends took effect before the crash, if operations take effect at once. Otherwise it took
+            // effect before its process calls again.
             model: match self.model {
                 Model::StrictLinearizable => Model::Strict,
                 model if model.is_recovery() => Model::Linearizable,
@@ -179,7 +180,7 @@ impl GenerateArgs {
     }
 }
 
-/// So many moments at equal distances, at none of which an operation of the planted violation is under way.
+/// Chooses `crashes` evenly spaced times at which no operation of the planted violation is running.
 fn crash_times(generated: &Generated, crashes: u32) -> Vec<i64> {
     let Generated { history, planted, .. } = generated;
     let begin = history.ops().map(|op| history.start(op)).min().unwrap_or(0);

@@ -21,7 +21,7 @@ pub(in crate::cli) struct ManArgs {
 
 /// Runs `man`.
 pub(super) fn run(args: &ManArgs, program: Command, console: &mut Console<'_>) -> Result<Exit, Failure> {
-    // Options that all commands share are told in each page.
+    // Each page lists the options that all commands share.
     let mut program = program;
     program.build();
     if let Some(folder) = &args.folder {
@@ -52,7 +52,7 @@ pub(super) fn run(args: &ManArgs, program: Command, console: &mut Console<'_>) -
 
 fn page(command: &Command, name: &str) -> std::io::Result<Vec<u8>> {
     let mut text = Vec::new();
-    // An empty date would be left out, and what stands behind it would take its place.
+    // An empty date would be left out, and the next field would take its place.
     let page = Man::new(command.clone())
         .title(name.to_uppercase())
         .date(" ")

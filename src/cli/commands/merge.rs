@@ -39,8 +39,8 @@ pub(in crate::cli) struct MergeArgs {
     output: OutputArgs,
 }
 
-/// Runs `merge`: its exit code is that of the whole run. What is missing or comes twice is complained about and, unless
-/// something is violated, makes it 2.
+/// Runs `merge`. Its exit code is that of the whole run. Missing or duplicate results are reported and make the exit code 2,
+/// unless something is violated.
 pub(super) fn run(args: &MergeArgs, console: &mut Console<'_>) -> Result<Exit, Failure> {
     let mut stdin = console.take_stdin();
     let mut parts = Vec::new();
@@ -86,7 +86,7 @@ fn read(path: &Path, stdin: &mut dyn Read) -> std::io::Result<String> {
     }
 }
 
-/// What the run has seen of a history, from its results.
+/// The tally of a history, computed from its results.
 fn of(results: &[(Record, String)], require_ops: usize, required: Option<&[String]>) -> Tally {
     let fails = |record: &Record| {
         let counts = required.is_none_or(|required| required.contains(&record.model));
@@ -96,7 +96,7 @@ fn of(results: &[(Record, String)], require_ops: usize, required: Option<&[Strin
         let is_required = required.is_some_and(|required| required.contains(&record.model));
         is_required && record.verdict == Kind::Inapplicable && record.reason.as_deref() != Some(NOTHING)
     };
-    // Of a profile without required models, all count.
+    // In a profile without required models, all models count.
     let judged = |record: &Record| {
         let counts = required.is_none_or(|required| required.is_empty() || required.contains(&record.model));
         let is_verdict = matches!(record.verdict, Kind::Consistent | Kind::Violated | Kind::Unknown);

@@ -77,7 +77,7 @@ fn explain(model: Model, look: &Look) -> String {
     let mut say = |heading: &str, body: &str| {
         let indent = if heading.is_empty() { 2 } else { 12 };
         for (i, line) in wrap(body, look.width.min(98) - indent).iter().enumerate() {
-            // A blank line behind the definition.
+            // A blank line after the definition.
             let gap = if i == 0 && heading == "times" { "\n" } else { "" };
             let heading = if i == 0 { heading } else { "" };
             text.push_str(&format!("{gap}  {heading:width$}{line}\n", width = indent - 2));

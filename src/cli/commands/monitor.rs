@@ -32,7 +32,7 @@ use tribunal_formats::{EventOrder, Followed, Follower, FormatError, ReadOptions}
 /// How often we look at signals and limits while we wait.
 const TICK: Duration = Duration::from_millis(50);
 
-/// How long a stream must be silent until early events wait no longer for those that are missing.
+/// After this much silence, early events stop waiting for the missing ones.
 const PATIENCE: Duration = Duration::from_secs(1);
 
 // The arguments of `monitor`.
@@ -92,7 +92,7 @@ pub(super) fn run(args: &MonitorArgs, console: &mut Console<'_>) -> Result<Exit,
         let what = "events are checked as they come, not in the order of their time: for that, run check --order time";
         return Err(Failure::Usage(what.into()));
     }
-    // What no stream can be checked by is told before anything is read.
+    // Report a model that cannot check streams before anything is read.
     Online::new(args.model, &Options::default()).map_err(|error| Failure::Usage(error.to_string()))?;
     inputs::spare(args.file.as_slice(), &args.output)?;
     let name = args.file.as_ref().filter(|file| file.as_os_str() != "-").map(|file| file.to_string_lossy());
@@ -149,13 +149,13 @@ struct Monitor<'a, 'o> {
     output: &'a mut Output<'o>,
     stderr: &'a mut dyn Terminal,
     follower: Follower<'a>,
-    /// What the reader of the next result should know.
+    /// Notes for the next result.
     notes: Vec<String>,
-    /// Of the history that is being read; `None` before its first line, and when its result is told.
+    /// The check of the current history. `None` before its first line and after its result is reported.
     trial: Option<Trial>,
-    /// The same, where its calls go by name.
+    /// The check of the current history, if its calls go by name.
     by_name: Option<ByName>,
-    /// The result of the history is told.
+    /// The result of the history has been reported.
     passing: bool,
 }
 
@@ -207,14 +207,14 @@ impl Monitor<'_, '_> {
         }
     }
 
-    /// Takes in a line; false ends everything.
+    /// Takes in a line. Returns false to stop.
     fn line(&mut self, line: &[u8], whole: bool) -> Result<bool, Failure> {
         let read =
             if self.passing { self.follower.pass(line, whole) } else { self.follower.line(line, whole) };
         Ok(self.hear(read)? && self.hear_held(false)?)
     }
 
-    /// Takes in lines that were held back and whose turn has come, or all of them; false ends everything.
+    /// Takes in the held-back lines whose turn has come, or all of them. Returns false to stop.
     fn hear_held(&mut self, all: bool) -> Result<bool, Failure> {
         while let Some(read) = self.follower.due(all, self.passing) {
             if !self.hear(read)? {
@@ -257,7 +257,7 @@ impl Monitor<'_, '_> {
         self.tell_if_decided()
     }
 
-    /// There is time; false ends everything.
+    /// Uses a pause in the stream. Returns false to stop.
     fn idle(&mut self) -> Result<bool, Failure> {
         if self.watchdog.interrupted() {
             if !self.check_kept(Moment::Signal)? {
@@ -280,7 +280,7 @@ impl Monitor<'_, '_> {
         Ok(self.check_kept(Moment::Pause)? && self.tell_if_decided()?)
     }
 
-    /// The file has another content, which is read from its beginning. False ends everything.
+    /// Starts again at the beginning, because the file has new content. Returns false to stop.
     fn begin_anew(&mut self, what: Anew) -> Result<bool, Failure> {
         if what == Anew::Replaced {
             // Nothing is lost: the log goes on.
@@ -299,7 +299,7 @@ impl Monitor<'_, '_> {
         Ok(goes_on)
     }
 
-    /// Tells at once what only the end of the stream will prove.
+    /// Warns at once about a violation that only the end of the stream can prove.
     fn tell_doubt(&mut self) {
         if let Some(doubt) = self.trial.as_mut().and_then(Trial::new_doubt) {
             self.warn(&doubt);
@@ -308,11 +308,11 @@ impl Monitor<'_, '_> {
 
     fn warn(&mut self, text: &str) {
         let warning = Look::detect(self.stderr.is_terminal()).paint(Role::Doubt, "warning");
-        // Where standard error fails too there is nobody left to tell.
+        // If standard error fails too, there is no way to report it.
         let _ = self.progress.aside(|| writeln!(self.stderr, "{warning}: {text}"));
     }
 
-    /// Tells a result that is known before the end; false ends everything.
+    /// Reports a result that is known before the end. Returns false to stop.
     fn tell_if_decided(&mut self) -> Result<bool, Failure> {
         let Some(trial) = self.trial.take_if(|trial| trial.is_decided()) else { return Ok(true) };
         let mut notes = std::mem::take(&mut self.notes);
@@ -330,14 +330,14 @@ impl Monitor<'_, '_> {
         Ok(!violated || self.args.keep_going)
     }
 
-    /// The history is complete; false ends everything.
+    /// Ends a complete history. Returns false to stop.
     fn conclude(&mut self) -> Result<bool, Failure> {
         let Some(trial) = &mut self.trial else { return self.check_kept(Moment::End) };
         trial.finish(self.follower.stream());
         self.tell_if_decided()
     }
 
-    /// Checks a history whose calls go by name, if it is time; false ends everything.
+    /// Checks a history whose calls go by name, if a check is due. Returns false to stop.
     fn check_kept(&mut self, moment: Moment) -> Result<bool, Failure> {
         if self.passing || self.follower.kept().is_none() {
             return Ok(true);
@@ -389,7 +389,7 @@ impl Monitor<'_, '_> {
         let pieces = self.judge.render(std::slice::from_ref(outcome), history);
         let text: String = pieces.into_iter().map(|piece| self.joiner.piece(piece)).collect();
         self.progress.aside(|| self.output.print(&text))?;
-        // Who follows the file sees the result now, not at the end of the stream.
+        // A user who follows the file sees the result now, not at the end of the stream.
         if !text.is_empty() {
             self.output.publish()?;
         }

@@ -1,7 +1,7 @@
 //! `tribunal quorum`: checks a quorum configuration.
 //!
-//! The flags and the file are one thing: each flag sets a field of the configuration, so what a file can say a flag says
-//! in the same words, and errors name the same fields. Flags override the file.
+//! Each flag sets a field of the configuration. So flags and files use the same words, and errors name the same fields. Flags
+//! override the file.
 
 use std::path::PathBuf;
 use std::time::Duration;
@@ -158,7 +158,7 @@ pub(super) fn run(args: &QuorumArgs, console: &mut Console<'_>) -> Result<Exit, 
     let mut output = Output::open(&args.output, &mut *console.stdout)?;
     output.print(&match args.format {
         QuorumFormat::Human => {
-            // Nothing in a name may act on a terminal, or break the table.
+            // A name must not control the terminal or break the table.
             outcome.system = outcome.system.renamed(|name| clean(name).into_owned());
             report::human::render(&outcome, &Look::detect(output.terminal))
         }

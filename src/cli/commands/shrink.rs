@@ -62,7 +62,7 @@ pub(in crate::cli) struct ShrinkArgs {
     output: OutputArgs,
 }
 
-/// Runs `shrink`. What it found is told on standard error, the part itself goes to the output.
+/// Runs `shrink`. The findings go to standard error, and the part itself goes to the output.
 pub(super) fn run(args: &ShrinkArgs, console: &mut Console<'_>) -> Result<Exit, Failure> {
     let own = std::slice::from_ref(&args.history);
     inputs::spare(own, &args.output)?;
@@ -140,7 +140,7 @@ impl Session<'_> {
         self.remarks.push_str(&format!("{}: {}\n", clean(name), clean_lines(message)));
     }
 
-    /// The part of a history; a fault in it is an error of this one alone.
+    /// Shrinks one history. An error affects only this history.
     fn part(&mut self, recording: Recording, output: &mut Output<'_>) -> Result<(), Failure> {
         let name = recording.name.clone();
         caught(|| self.recording(recording, output)).unwrap_or_else(|fault| {
@@ -254,7 +254,7 @@ impl Session<'_> {
         output: &mut Output<'_>,
     ) -> Result<(), Failure> {
         let part = shrunk.history.clone();
-        // What the whole told of the data type, the part may not.
+        // The part alone may not show the data type that the whole history showed.
         let part = if infer(&part) == Ok(spec) { part } else { part.with_spec(spec.name()) };
         let bytes = match self.args.format {
             Some(Format::Native) => rendered(&part, Format::Native).map(|text| numbered(&text, shrunk)),
@@ -273,7 +273,7 @@ impl Session<'_> {
         }
     }
 
-    /// The part in textbook notation, if that can hold it: what is read back from it must be violated, too.
+    /// The part in textbook notation, if the notation can hold it. It must still be violated when it is read back.
     fn notation(&self, part: &History, spec: SpecKind) -> Option<Vec<u8>> {
         let bytes = rendered(part, Format::Notation).ok()?;
         let mut options = ReadOptions::new();

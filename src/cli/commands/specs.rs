@@ -132,7 +132,7 @@ fn list(console: &mut Console<'_>) -> Result<(), Failure> {
     Ok(())
 }
 
-/// What stands in a column.
+/// The content of a column.
 type Cell = fn(&Row) -> &'static str;
 
 /// The columns of a type's table.
@@ -178,7 +178,7 @@ fn explain(spec: SpecKind, console: &mut Console<'_>) -> Result<(), Failure> {
         )?;
     }
     writeln!(console.stdout, "\nA history:\n")?;
-    // Where the operations do not tell the type, its name stands first.
+    // If the operations do not show the type, its name comes first.
     let named = format!("{{\"tribunal\":1,\"spec\":\"{spec}\"}}");
     let named = Some(named.as_str()).filter(|_| !tells_its_type(spec));
     for line in named.into_iter().chain(spec.example().lines()) {
@@ -187,7 +187,7 @@ fn explain(spec: SpecKind, console: &mut Console<'_>) -> Result<(), Failure> {
     Ok(())
 }
 
-/// Whether a history of the type is taken for one without its name.
+/// Whether the type of a history is recognised without its name.
 fn tells_its_type(spec: SpecKind) -> bool {
     let read = read_bytes(spec.example().as_bytes(), "example", &ReadOptions::new());
     let history = read.ok().and_then(|mut read| read.pop()?.history.ok());

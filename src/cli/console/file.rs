@@ -1,16 +1,16 @@
 //! Files that are written beside the one they replace, and take its place once they are whole.
 //!
-//! So a command may read what it writes to, and one that fails leaves the old file as it was. Links stay links; the new
-//! file has the permissions and the owner of the old one. Where a file cannot be replaced (its folder is closed, it is
-//! mounted by itself, it has another owner or other names) its content is, at the end. What is no file, such as a pipe, is
-//! written to directly.
+//! So a command may read the file that it writes, and a command that fails leaves the old file unchanged. Links stay links. The
+//! new file has the permissions and the owner of the old one. Some files cannot be replaced: the folder is not writable, the file
+//! is a mount point, or it has another owner or other names. Then the content is replaced at the end. A target that is not a
+//! file, such as a pipe, is written to directly.
 
 use std::fs::{self, File, Metadata};
 use std::io::{self, ErrorKind, Write};
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicU32, Ordering};
 
-/// Links in a row, beyond which they are taken for a circle.
+/// A longer chain of links counts as a loop.
 const LINKS: usize = 40;
 
 /// A file being written.
@@ -21,7 +21,7 @@ pub(in crate::cli) struct NewFile {
     draft: Option<Draft>,
 }
 
-/// What stands elsewhere until it is whole; removed if it never is.
+/// A temporary file that holds the content until it is complete. It is removed if that never happens.
 #[derive(Debug)]
 struct Draft {
     path: PathBuf,
@@ -32,13 +32,13 @@ struct Draft {
 
 impl Drop for Draft {
     fn drop(&mut self) {
-        // Of one that was moved nothing is left here.
+        // If the draft was moved, nothing is left to remove.
         let _ = fs::remove_file(&self.path);
     }
 }
 
 impl NewFile {
-    /// Begins a file; what stands at `path` is not touched yet.
+    /// Begins a file. An existing file at `path` is not touched yet.
     ///
     /// # Errors
     /// If it could not be written in the end: the folder is missing, the old file is read-only.
@@ -72,7 +72,7 @@ impl NewFile {
         Ok(Self { file, draft: Some(draft) })
     }
 
-    /// Puts the file in its place; what is written afterwards goes there.
+    /// Moves the file into place. Later writes go there.
     ///
     /// # Errors
     /// If the place cannot be written to after all.
@@ -107,8 +107,7 @@ pub(in crate::cli) fn write(
     write_and(path, content, |_| Ok(()))
 }
 
-/// The same; the content is on the disk before it takes the place of the old one, so that a machine which loses its power has one of
-/// the two.
+/// Writes a whole file and syncs it to disk before it replaces the old one. After a power loss, one of the two is there.
 pub(in crate::cli) fn write_safely(
     path: &Path,
     content: impl FnOnce(&mut dyn Write) -> io::Result<()>,
@@ -154,7 +153,7 @@ fn followed(path: &Path) -> PathBuf {
     path
 }
 
-/// A new file of a name that nothing has; folders are listed without it.
+/// Creates a file with an unused name. Listings of input folders skip it.
 fn draft_in(folder: &Path) -> io::Result<(File, PathBuf)> {
     static NUMBER: AtomicU32 = AtomicU32::new(0);
     loop {
@@ -169,7 +168,7 @@ fn draft_in(folder: &Path) -> io::Result<(File, PathBuf)> {
     }
 }
 
-/// Gives a draft the permissions and the owner of the old file; false where it cannot take its place with all that.
+/// Gives a draft the permissions and the owner of the old file. Returns false if it cannot replace the file and keep all that.
 #[cfg(unix)]
 fn takes_after(file: &File, path: &Path, old: &Metadata) -> bool {
     use std::os::unix::fs::{MetadataExt, chown};

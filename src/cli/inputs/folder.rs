@@ -1,8 +1,8 @@
 //! A folder that stands for the histories in it.
 //!
-//! Its files are read sorted by name, without hidden ones and folders. Only a file that is named by itself must be a history:
-//! here others are ignored, and named once, unless there is nothing but others. Jepsen leaves one history in up to three
-//! forms, `history.edn`, `history.txt` and `jepsen.log`: the first of them is read.
+//! Its files are read in the order of their names, without hidden files and subfolders. Only a file that is named directly must
+//! be a history. In a folder, other files are ignored and mentioned once, unless the folder has no history at all. Jepsen leaves
+//! one history in up to three forms: `history.edn`, `history.txt` and `jepsen.log`. The first of them is read.
 
 use super::look;
 use std::io;
@@ -13,7 +13,7 @@ use tribunal_formats::{ErrorKind, FormatError, is_report};
 /// The forms in which Jepsen leaves a history, the best first.
 const FORMS: [&str; 3] = ["history.edn", "history.txt", "jepsen.log"];
 
-/// So many files are named in a message.
+/// A message names at most this many files.
 const SHOWN: usize = 5;
 
 /// A folder, and what its files turned out to be.
@@ -36,7 +36,7 @@ struct Seen {
     unlisted: Option<String>,
     /// One of the files is a history, or should be.
     history: bool,
-    /// Files that are none.
+    /// Files that are not histories.
     others: Vec<(String, FormatError)>,
 }
 
@@ -44,7 +44,7 @@ struct Seen {
 type Files = Vec<(PathBuf, Option<u64>)>;
 
 impl Folder {
-    /// Looks into a folder, and gives the files that may be histories; what the command writes is none of them.
+    /// Lists a folder and returns the files that may be histories. Files that the command writes are left out.
     pub(super) fn open(path: &Path, written: &[PathBuf]) -> (Self, Files) {
         let mut folder = Self {
             path: path.into(),
@@ -116,7 +116,7 @@ impl Folder {
         self.path.to_string_lossy().into_owned()
     }
 
-    /// What a reader of the verdict on this file should know.
+    /// A note for the verdict on this file.
     pub(in crate::cli) fn note(&self, file: &Path) -> Option<String> {
         let (form, others) =
             self.form.as_ref().filter(|(form, others)| form == file && !others.is_empty())?;
@@ -124,12 +124,12 @@ impl Folder {
         Some(format!("read from {form}; {others} beside it should tell the same history"))
     }
 
-    /// One of the files is a history, if perhaps a broken one.
+    /// Records that one of the files is a history, although perhaps a broken one.
     pub(in crate::cli) fn has_history(&self) {
         self.seen().history = true;
     }
 
-    /// What remains of an attempt to read a file: it need not be a history.
+    /// Handles the result of reading a file, which need not be a history.
     pub(in crate::cli) fn settle(
         &self,
         file: &Path,
@@ -162,7 +162,7 @@ impl Folder {
             [] => "the folder holds no files".to_owned(),
             others => format!("the folder holds no history, but {}", list(others)),
         };
-        // What is said of the best candidate helps most: of Jepsen's own store, say.
+        // The error of the best candidate helps most, such as Jepsen's own store.
         let help = seen.others.iter().min_by_key(|(name, _)| (!name.ends_with(".jepsen"), name.clone()));
         let help = help.and_then(|(name, error)| error.help.as_ref().map(|help| format!("{name}: {help}")));
         let inner = self.inner.iter().find(|name| *name == "latest").or(self.inner.last());
@@ -174,7 +174,7 @@ impl Folder {
         Some(FormatError::io(&name, 0, &io::Error::other(why)))
     }
 
-    /// Which files were ignored where others are histories.
+    /// A remark that names the ignored files, if other files are histories.
     pub(in crate::cli) fn remark(&self) -> Option<String> {
         let seen = self.seen();
         let others = Some(&seen.others).filter(|others| seen.history && !others.is_empty())?;

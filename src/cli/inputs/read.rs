@@ -5,7 +5,7 @@ use crate::cli::host::Stdin;
 use std::ops::ControlFlow;
 use tribunal_formats::{FormatError, ReadOptions, Recording, read_counted, read_path};
 
-/// Hands every history to `sink`, and why an input is none; a break ends the reading. Gives what a reader should know of folders.
+/// Passes each history, or the error of an input, to `sink`. A break stops the reading. Returns remarks about folders.
 pub(in crate::cli) fn read(
     inputs: &[Input],
     stdin: Stdin,

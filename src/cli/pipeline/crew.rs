@@ -1,8 +1,8 @@
-//! The threads that work on histories, and how the others go on without one that does not come back.
+//! The threads that work on histories, and how the run continues when one of them does not return.
 //!
-//! A job has a place among the results. While it works on a history, everybody can see which one, since when, and what is known of it
-//! ([`Desk`]). Once that has passed its limit by too much, the job is taken from its thread: the history is told as it is known, what
-//! stands behind it in the same file goes to another thread, and so does all that waits.
+//! Each job has a place among the results. While it works on a history, other threads can see which one, since when, and the
+//! answers so far ([`Desk`]). If the job exceeds its limit by too much, it is taken from its thread, and the history is reported
+//! with the answers so far. The later histories of the same file go to another thread, and so do all waiting jobs.
 
 use super::ending::Ending;
 use super::reorder::ReorderBuffer;
@@ -41,11 +41,11 @@ pub(in crate::cli) fn threads(count: usize) -> io::Result<ThreadPool> {
 pub(super) struct Crew<T> {
     threads: usize,
     pool: Mutex<ThreadPool>,
-    /// What nobody has begun.
+    /// Jobs that have not begun.
     waiting: Mutex<VecDeque<Arc<Job<T>>>>,
-    /// So many threads did not come back.
+    /// The number of threads that did not return.
     lost: Mutex<usize>,
-    /// What somebody works on.
+    /// Jobs that are running.
     begun: Mutex<Vec<Arc<Job<T>>>>,
     pub(super) buffer: Arc<ReorderBuffer<T>>,
     work: Work<T>,
@@ -64,12 +64,12 @@ pub(super) struct Job<T> {
 enum Task {
     /// All histories of a small file, read where they are checked.
     File(Input),
-    /// One that was read elsewhere.
+    /// A history that was read by another thread.
     History(Mutex<Option<ReadHistory>>),
 }
 
 struct State<T> {
-    /// Of the histories that are done.
+    /// The results of the histories that are done.
     results: Vec<T>,
     now: Option<Now>,
     /// The folder that the file stands in ends with its last file.
@@ -78,7 +78,7 @@ struct State<T> {
     held: Option<Held>,
 }
 
-/// The history in work.
+/// The history being checked.
 #[derive(Clone)]
 struct Now {
     name: String,
@@ -142,13 +142,13 @@ impl<T: Send + 'static> Crew<T> {
         }))
     }
 
-    /// Gives a job to whoever has time.
+    /// Gives a job to the next free thread.
     pub(super) fn take_on(self: &Arc<Self>, job: Job<T>) {
         lock(&self.waiting).push_back(Arc::new(job));
         self.call(&lock(&self.pool));
     }
 
-    /// Some thread of the pool begins with what waits longest.
+    /// Lets a thread of the pool begin the job that has waited longest.
     fn call(self: &Arc<Self>, pool: &ThreadPool) {
         let crew = Arc::clone(self);
         pool.spawn(move || {
@@ -162,12 +162,12 @@ impl<T: Send + 'static> Crew<T> {
         match &job.task {
             Task::History(history) => {
                 let history = lock(history).take();
-                // Whether it was taken away meanwhile shows below.
+                // The code below detects whether the job was taken away meanwhile.
                 _ = history.map(|history| job.judge(history, &self.work));
             }
             Task::File(input) => {
                 let mut done = lock(&job.state).as_ref().map_or(0, |state| state.results.len());
-                // Whoever wants no more has said so to the sink.
+                // The sink already knows if the caller wants no more.
                 _ = read(input, &mut None, &self.options, &self.watchdog, &mut |history| {
                     if done > 0 {
                         done -= 1;
@@ -186,7 +186,7 @@ impl<T: Send + 'static> Crew<T> {
         }
     }
 
-    /// Goes on without the threads that should have come back long ago.
+    /// Continues without the threads that should have returned long ago.
     pub(super) fn look_after(self: &Arc<Self>) {
         let over = self.watchdog.overdue();
         let late = |job: &Arc<Job<T>>| {
@@ -205,26 +205,26 @@ impl<T: Send + 'static> Crew<T> {
             *lock(&self.lost) += 1;
         }
         match threads(self.threads) {
-            // The old ones are no more once all that they do has an end.
+            // The old threads exit when all their work has ended.
             Ok(others) => {
                 *lock(&self.lost) = 0;
                 *pool = others;
             }
-            // Nobody is left, and the system gives nobody else.
+            // No thread is left, and the system gives no new ones.
             Err(_) if *lock(&self.lost) >= self.threads => {
                 while let Some(job) = { lock(&self.waiting).pop_front() } {
                     self.leave_behind(&job, Stop::Memory, true);
                 }
             }
-            // Those who are left do the work of all.
+            // The remaining threads do all the work.
             Err(_) => {}
         }
         let waiting = lock(&self.waiting).len();
         (0..waiting).for_each(|_| self.call(&pool));
     }
 
-    /// Tells a job's results as far as they are known; what stands behind them in a file waits for another thread, unless everything is
-    /// over.
+    /// Reports a job's results as far as they are known. The later histories of its file wait for another thread, unless the
+    /// whole run is over.
     fn leave_behind(self: &Arc<Self>, job: &Job<T>, stop: Stop, is_over: bool) {
         let Some(State { mut results, now, ending, held }) = lock(&job.state).take() else { return };
         drop(held);

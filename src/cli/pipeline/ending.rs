@@ -1,4 +1,4 @@
-//! The end of a folder among the results: whether it had anything to check is known when its last file was read, on any
+//! The end of a folder among the results. Whether the folder had anything to check is known once its last file was read, on any
 //! thread.
 
 use super::reorder::ReorderBuffer;
@@ -7,7 +7,7 @@ use crate::cli::inputs::Folder;
 use std::ops::ControlFlow;
 use std::sync::{Arc, OnceLock};
 
-/// Is shared by all who read files of a folder; the last to let go of it fills the folder's place.
+/// Shared by all threads that read files of a folder. The last one to drop it fills the folder's place.
 pub(super) struct Ending<T> {
     folder: Arc<Folder>,
     buffer: Arc<ReorderBuffer<T>>,
@@ -27,7 +27,7 @@ impl<T> Ending<T> {
 
     /// Says which place the end has; nothing is left to be read.
     pub(super) fn stands_at(&self, place: usize) -> ControlFlow<()> {
-        // It is told once, by the reader.
+        // The reader sets it once.
         _ = self.place.set(place);
         ControlFlow::Continue(())
     }

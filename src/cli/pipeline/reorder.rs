@@ -1,9 +1,9 @@
 //! Results in the order of the input, though they are ready in any order.
 //!
-//! Three sides meet here: the reader takes a place for each job and waits while there is no room, the workers fill the
-//! places, and the reporter takes the results from the front. To wake a thread may take longer than to check a small
-//! history, so it is done seldom: the reporter is woken when nothing else is in work, or when the reader waits and half
-//! the room can be cleared; else it looks by itself from time to time.
+//! Three parties meet here. The reader takes a place for each job and waits while there is no room. The workers fill the places.
+//! The reporter takes the results from the front. Waking a thread may take longer than checking a small history, so it is rare.
+//! The reporter is woken when no other job is running, or when the reader waits and half the room can be cleared. Otherwise it
+//! polls from time to time.
 
 use std::collections::VecDeque;
 use std::sync::{Condvar, Mutex, MutexGuard, PoisonError};
@@ -16,7 +16,7 @@ pub(super) struct ReorderBuffer<T> {
     results: Condvar,
     /// Wakes the reader.
     cleared: Condvar,
-    /// What the places may weigh together; one that is heavier stands alone.
+    /// The most that the places may weigh together. A heavier place must be alone.
     room: usize,
 }
 
@@ -47,11 +47,11 @@ enum Reader {
     Ended(bool),
 }
 
-/// What stands at the front.
+/// The content at the front of the buffer.
 pub(super) enum Next<T> {
     /// Results, in order.
     Results(Vec<T>),
-    /// Nothing yet. Where nothing is in work either: how many inputs are read to their end.
+    /// Nothing yet. If no job is running either, it has the number of inputs that are fully read.
     Nothing(Option<usize>),
     /// Nothing, and nothing will come; true if everything was read.
     End(bool),
@@ -168,7 +168,7 @@ mod tests {
 
     const LONG: Duration = Duration::from_secs(60);
 
-    /// All results until the end, and whether it was a good one.
+    /// All results until the end, and whether everything was read.
     fn drain<T>(buffer: &ReorderBuffer<T>) -> (Vec<T>, bool) {
         let mut all = Vec::new();
         loop {

@@ -1,4 +1,4 @@
-//! What is to be certified: results, or a bare certificate.
+//! The input to certify: results, or a bare certificate.
 
 use serde::Deserialize;
 use serde_json::value::RawValue;
@@ -46,7 +46,7 @@ impl Claim {
     }
 }
 
-/// The claims of a text: one JSON object, an array of them, or one a line.
+/// The claims in a text: one JSON object, an array of them, or one on each line.
 pub(super) fn claims(text: &str) -> Result<Vec<Claim>, String> {
     if let Ok(objects) = serde_json::from_str::<Vec<Box<RawValue>>>(text) {
         return objects.into_iter().map(|object| claim(object).map_err(|error| error.to_string())).collect();

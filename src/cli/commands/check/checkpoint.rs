@@ -1,8 +1,8 @@
-//! `--checkpoint FILE`: what a run has checked, and what its long searches have learnt, so that one that was ended goes on from there.
+//! `--checkpoint FILE`: saves the results of a run and the state of its long searches, so that a stopped run can continue.
 //!
-//! A history is found again by its name and its [fingerprint](History::fingerprint), so the order of the input and other inputs do not
-//! matter. How much time and memory a run may spend is none of the options that count: to give more is what one goes on for. The
-//! [form] of the file is always written whole, and takes the place of the old one then.
+//! A history is identified by its name and its [fingerprint](History::fingerprint), so the order of the input and other inputs do
+//! not matter. The limits of time and memory may change between runs, because a user often continues in order to give more. The
+//! [form] of the file is always written whole, and then replaces the old file.
 
 mod form;
 mod searches;
@@ -23,7 +23,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 use tribunal_checker::history::History;
 
-/// What is kept of a history that was checked.
+/// The saved results of a history that was checked.
 #[derive(Serialize, Deserialize, Debug)]
 struct Line {
     history: String,
@@ -34,7 +34,7 @@ struct Line {
     files: Vec<CertificateFile>,
 }
 
-/// What runs before this one have found out, and what this one does.
+/// The results of earlier runs, and the searches of this run.
 #[derive(Default, Debug)]
 pub(super) struct Earlier {
     /// The lines of the file.
@@ -43,7 +43,7 @@ pub(super) struct Earlier {
 }
 
 impl Earlier {
-    /// The results of a history, if it was checked; else its searches begin, or go on.
+    /// Returns the results of a history if it was checked. Otherwise its searches begin or continue.
     pub(super) fn of(&self, known: &Known) -> Option<Judged> {
         let Some(line) = self.lines.get(known) else {
             self.searches.begin(known);
@@ -59,7 +59,7 @@ pub(super) fn known(name: &str, history: &History) -> Known {
     (name.to_owned(), history.fingerprint())
 }
 
-/// The file, as it is being kept.
+/// The checkpoint file while a run updates it.
 #[derive(Debug)]
 pub(super) struct Checkpoint {
     path: PathBuf,
@@ -70,22 +70,22 @@ pub(super) struct Checkpoint {
     searches: Arc<Searches>,
     /// Some line is not in the file yet.
     is_new: bool,
-    /// When it was written last, and how long that took, with what the searches stood still for it.
+    /// When it was written last, and how long that took, including the pause of the searches.
     written: (Instant, Duration),
-    /// When the searches were asked for what they know.
+    /// When the searches were asked for their state.
     asked: Option<Instant>,
 }
 
-/// Writing takes at most one in so many parts of the time.
+/// Writing takes at most 1/`SHARE` of the time.
 const SHARE: u32 = 100;
-/// How long a search is waited for; what it says later is written the next time.
+/// How long to wait for a search's state. A state that comes later is written the next time.
 const PATIENCE: Duration = Duration::from_secs(5);
 
 impl Checkpoint {
-    /// Opens a file, new or not; with what it tells, and a warning where that is not to be used.
+    /// Opens a new or existing file. Returns its content too, and a warning if the content cannot be used.
     ///
     /// # Errors
-    /// If it holds something else: that would be lost.
+    /// If the file is not a checkpoint, because its content would be lost.
     pub(super) fn open(
         path: &Path,
         every: Duration,
@@ -123,7 +123,7 @@ impl Checkpoint {
         Ok((checkpoint, Earlier { lines, searches }, warning))
     }
 
-    /// Takes in what was checked.
+    /// Adds a checked history.
     pub(super) fn add(&mut self, judged: &mut Judged) {
         let Some((history, fingerprint)) = judged.known.take() else { return };
         self.searches.end(&history);
@@ -134,7 +134,7 @@ impl Checkpoint {
             results: std::mem::take(&mut judged.results),
             files: std::mem::take(&mut judged.files),
         };
-        // What has no form in JSON (a folder whose name is no text) is checked again.
+        // Results that have no JSON form (a folder whose name is not text) are checked again.
         if let Ok(text) = serde_json::to_string(&line) {
             self.lines.push_str(&text);
             self.lines.push('\n');
@@ -143,7 +143,7 @@ impl Checkpoint {
         (judged.results, judged.files) = (line.results, line.files);
     }
 
-    /// Writes the file, if it is time to, and once more as soon as the searches have said what they know.
+    /// Writes the file when it is due, and once more as soon as the searches have reported their state.
     pub(super) fn tick(&mut self) {
         let (written, took) = self.written;
         match self.asked {
@@ -155,7 +155,7 @@ impl Checkpoint {
             Some(asked) if self.searches.is_waiting() && asked.elapsed() < PATIENCE => return,
             Some(_) => self.asked = None,
         }
-        // One that cannot be written now may be later: what `write` says at the end counts.
+        // A write that fails now may succeed later. Only the result of the last `write` counts.
         if self.write().is_err() {
             self.written.0 = Instant::now();
         }
@@ -177,7 +177,7 @@ impl Checkpoint {
         Ok(())
     }
 
-    /// What the file had of other histories by the names of these.
+    /// A remark if the file had different histories with the same names.
     pub(super) fn remark(&self) -> Option<String> {
         let strangers = self.searches.strangers();
         let (first, others) = strangers.split_first()?;

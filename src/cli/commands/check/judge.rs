@@ -38,12 +38,12 @@ use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecKind;
 use tribunal_checker::verdict::Verdict;
 
-/// What histories are checked by.
+/// The models that histories are checked against.
 #[derive(Debug)]
 pub(in crate::cli) enum Question {
     /// These models, one by one.
     Models(Vec<Model>),
-    /// All of them, and these must hold.
+    /// All models, of which the required ones must hold.
     Profile {
         /// Named models and sets of guarantees.
         required: Vec<Model>,
@@ -56,9 +56,9 @@ pub(in crate::cli) struct Judge {
     pub(super) settle: i64,
     pub(in crate::cli) read: ReadArgs,
     pub(super) pace: Pace,
-    /// What a limit ends is checked again at the end.
+    /// Whether a history that hits a limit is checked again at the end.
     pub(super) retries: bool,
-    /// What a run before this one checked; `None`: nobody keeps a checkpoint.
+    /// The results of an earlier run, or `None` without a checkpoint.
     pub(super) earlier: Option<Earlier>,
     pub(super) watchdog: Arc<Watchdog>,
     pub(super) renderer: Renderer,
@@ -70,12 +70,12 @@ pub(in crate::cli) struct Judge {
     pub(super) sources: Sources,
 }
 
-/// A history in work.
+/// A history that is being checked.
 #[derive(Clone, Copy)]
 pub(in crate::cli) struct Case<'a> {
     pub(in crate::cli) name: &'a str,
     pub(in crate::cli) history: &'a History,
-    /// What its reader had to say.
+    /// The notes of its reader.
     pub(in crate::cli) notes: &'a [String],
     pub(in crate::cli) desk: &'a Desk,
 }
@@ -113,12 +113,12 @@ impl Judge {
         self.renderer.render(outcomes, history, self.carried(history.map_or(0, History::len)))
     }
 
-    /// Checks one history; `None` if it falls to another shard. Whatever goes wrong with it is its error, and no other's.
+    /// Checks one history. Returns `None` if it belongs to another shard. An error affects only this history.
     pub(super) fn judge(&self, read: ReadHistory) -> Option<Judged> {
         self.judge_or_wait(read, self.retries)
     }
 
-    /// The same; what a limit ended may wait.
+    /// Like `judge`, but a history that hits a limit may wait for a retry.
     pub(super) fn judge_or_wait(&self, read: ReadHistory, waits: bool) -> Option<Judged> {
         let ReadHistory { name, content, file, desk } = read;
         if self.shard.is_some_and(|shard| !shard.has(&name)) {
@@ -174,7 +174,7 @@ impl Judge {
             tally.totals = Totals::of(outcomes.iter().map(Outcome::verdict));
             (self.render(&outcomes, None), Vec::new())
         });
-        // What was told in a hurry may have a larger core than it would have had.
+        // A result that was reported in a hurry may have a larger core than usual.
         let is_final = tally.totals.unknown + tally.totals.errors == 0 && self.watchdog.over().is_none();
         Judged { results, files, tally, known: known.filter(|_| is_final), open: None }
     }
@@ -236,14 +236,14 @@ impl Judge {
         (Options { spec: self.read.spec(), settle: self.settle, limits }, handle)
     }
 
-    /// The options of a check of a history; without the handle, nobody goes on without it.
+    /// The options for checking a history. Without the handle, the run cannot abandon this check.
     fn begin(&self, case: Case<'_>) -> (Options, Arc<StopHandle>) {
         let (options, handle) = self.options();
         case.desk.begin(Size::of(case.history), &handle);
         (options, handle)
     }
 
-    /// What the engine says of one model.
+    /// The engine's result for one model.
     fn judged(&self, case: Case<'_>, model: Model) -> Result<Judgement, CheckError> {
         let (options, handle) = self.begin(case);
         #[cfg(test)]
@@ -295,7 +295,7 @@ impl Judge {
         let timeout = limits.timeout.map(|timeout| timeout.saturating_sub(outcome.elapsed));
         let limits = Limits { timeout, ..limits };
         let _step = self.watchdog.meter().step(format_args!("explaining {}", case.name), None, timeout);
-        // A fault here must not cost the verdict.
+        // An error here must not lose the verdict.
         let told = caught(|| {
             let history = settled(clocked(history, outcome.model, self.settle), outcome.model);
             let smallest = smallest(&history, outcome.model, spec, refutation, self.settle, &limits);
@@ -329,7 +329,7 @@ impl Judge {
         }
     }
 
-    /// Whether evidence that was made over from another model is evidence of this one.
+    /// Whether evidence that was converted from another model is valid for this model.
     fn proves(&self, case: Case<'_>, model: Model, spec: SpecKind, certificate: &Certificate) -> bool {
         let (Options { limits, .. }, _handle) = self.begin(case);
         let options = VerifyOptions { settle: self.settle, limits };

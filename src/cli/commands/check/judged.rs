@@ -1,4 +1,4 @@
-//! What came out for a history, or is known of it so far.
+//! The final or partial results of a history.
 
 use crate::cli::console::file;
 use crate::cli::exit::Tally;
@@ -9,30 +9,30 @@ use std::path::PathBuf;
 use tribunal_checker::history::History;
 use tribunal_checker::limits::Stop;
 
-/// Which history something is known of.
+/// Identifies a history: its name and its fingerprint.
 pub(super) type Known = (String, u128);
 
-/// What came out for one history.
+/// The results of one history.
 #[derive(Default)]
 pub(super) struct Judged {
     /// Results in their output form.
     pub(super) results: Vec<Piece>,
     pub(super) files: Vec<CertificateFile>,
     pub(super) tally: Tally,
-    /// Of which history they are, if every question is answered and somebody keeps a checkpoint.
+    /// The identity of the history, if every question is answered and the run has a checkpoint.
     pub(super) known: Option<Known>,
-    /// A limit ended it, and it is to be checked again: there are no results yet.
+    /// Set if the check hit a limit and will be retried. There are no results yet.
     pub(super) open: Option<Box<Open>>,
 }
 
-/// A history that a limit ended.
+/// A history whose check hit a limit.
 pub(super) struct Open {
     pub(super) name: String,
     pub(super) history: Option<History>,
     pub(super) notes: Vec<String>,
-    /// What is known of it.
+    /// Its results so far.
     pub(super) outcomes: Vec<Outcome>,
-    /// Where it stands, if that can be read again.
+    /// Its file, if that can be read again.
     pub(super) file: Option<PathBuf>,
     /// For a checkpoint.
     pub(super) known: Option<Known>,

@@ -1,13 +1,13 @@
-//! How much time each check gets: of its own limit, and of the whole run's.
+//! Computes the time of each check from its own limit and from the limit of the whole run.
 
 use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
-/// Where the run alone has a limit, a history may take this share of what is left, so that no hard one takes it all; those that this
-/// ends are checked again.
+/// If only the run has a limit, a history may take this share of the remaining time, so that one hard history cannot take it all.
+/// Histories that exceed their share are checked again.
 const SHARE: u32 = 8;
 
-/// How much longer a history that is checked again may take, each time, where the run has no limit.
+/// The factor by which a history's time grows with each retry, if the run has no limit.
 const LONGER: u32 = 4;
 
 /// See the module.
@@ -17,7 +17,7 @@ pub(in crate::cli) struct Pace {
     each: Option<Duration>,
     /// When the run has to be over.
     end: Option<Instant>,
-    /// While histories are checked again: until when the one in work may take.
+    /// During retries: the deadline of the current history.
     again: Mutex<Option<Again>>,
 }
 
@@ -33,7 +33,7 @@ impl Pace {
         Self::new(timeout, None)
     }
 
-    /// All checks together have a time, too, which begins now.
+    /// Also limits the total time of all checks, starting now.
     pub(super) fn new(each: Option<Duration>, total: Option<Duration>) -> Self {
         let end = total.and_then(|total| Instant::now().checked_add(total));
         Self { each, end, again: Mutex::new(None) }
@@ -57,7 +57,7 @@ impl Pace {
         }
     }
 
-    /// Begins the turn of a history that is checked again, in a round from 1 on; so many wait, itself included.
+    /// Begins the retry of a history. `round` counts from 1. `waiting` is the number of waiting histories, including this one.
     pub(super) fn judge_again(&self, round: u32, waiting: u32) {
         let now = Instant::now();
         let time = match self.end {

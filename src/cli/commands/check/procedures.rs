@@ -34,7 +34,7 @@ impl ProcedureArgs {
             .then(|| Procedures::without(self.without.clone()))
     }
 
-    /// Checks a history by the procedures that are asked; with `--trace`, what they did stands in the notes.
+    /// Checks a history with the selected procedures. With `--trace`, the notes say what each one did.
     pub(super) fn during(
         &self,
         procedures: Option<&Arc<Procedures>>,

@@ -1,5 +1,5 @@
-//! Histories of which a limit ended the check: checked again when all others are done, one by one, with the time and the memory that
-//! those left. The hardest come last.
+//! Retries histories whose check hit a limit. They run one by one after all others are done, with the remaining time and memory.
+//! The hardest come last.
 
 use super::Report;
 use super::judge::{Case, Judge, Question};
@@ -18,14 +18,14 @@ use std::time::Duration;
 use tribunal_checker::history::History;
 use tribunal_checker::limits::Stop;
 
-/// Histories that wait may hold so many operations together; of others the file is read again.
+/// The total number of operations that waiting histories may keep in memory. The other histories are read again from their files.
 const HELD: usize = 1 << 19;
 
-/// How often the checkpoint is looked after while one is checked again.
+/// How often the checkpoint is updated during a retry.
 const TICK: Duration = Duration::from_millis(20);
 
 impl Open {
-    /// How hard it seems: the larger, the harder; what was not read comes first, because it may be easy.
+    /// An estimate of the difficulty: the larger, the harder. Unread histories come first, because they may be easy.
     fn size(&self) -> usize {
         self.outcomes.iter().map(|outcome| outcome.size.operations).max().unwrap_or(0)
     }
@@ -53,7 +53,7 @@ impl Waiting {
 }
 
 impl Report {
-    /// Checks the histories that wait in so many rounds, and reports what comes out.
+    /// Retries the waiting histories for the given number of rounds, and reports the results.
     pub(super) fn judge_again(
         &mut self,
         judge: &Arc<Judge>,
@@ -87,7 +87,7 @@ impl Report {
                     Err(stop) => {
                         pool = pipeline::threads(threads)?;
                         let mut outcomes = judge.unread(&name, &Fault::LeftBehind(stop), &desk);
-                        // What was answered before stays so.
+                        // Earlier answers are kept.
                         for known in known.into_iter().filter(|outcome| !is_open(outcome)) {
                             let same = outcomes.iter_mut().find(|outcome| outcome.model == known.model);
                             same.into_iter().for_each(|outcome| *outcome = known.clone());
@@ -107,10 +107,10 @@ impl Report {
         Ok(())
     }
 
-    /// Lets the pool do the work, while time passes here: what it finds out on its way is kept.
+    /// Runs the work on the pool while this thread waits and saves its progress.
     ///
     /// # Errors
-    /// The limit that it has passed so far that it is left behind.
+    /// The limit, if the work has exceeded it by so much that it is abandoned.
     fn meanwhile<T: Send + 'static>(
         &mut self,
         judge: &Judge,
@@ -119,7 +119,7 @@ impl Report {
         work: impl FnOnce() -> T + Send + 'static,
     ) -> Result<T, Stop> {
         let (sender, receiver) = channel();
-        // Whoever was left behind talks to nobody.
+        // If the work was abandoned, nobody receives its result.
         pool.spawn(move || _ = sender.send(catch_unwind(AssertUnwindSafe(work))));
         loop {
             match receiver.recv_timeout(TICK) {
@@ -135,7 +135,7 @@ impl Report {
 }
 
 impl Judge {
-    /// Checks a history again by the models whose answers are open; of one that has to be read again, by all.
+    /// Checks a history again against the models without an answer. If it has to be read again, checks it against all models.
     fn judge_again(&self, open: Open, is_last: bool, desk: &Arc<Desk>) -> Vec<Judged> {
         let Open { name, history, notes, outcomes, file, known } = open;
         let mut judged = Vec::new();

@@ -16,21 +16,21 @@ pub(super) struct Part {
     /// The file.
     source: String,
     results: Vec<Found>,
-    /// Of a shard.
+    /// Present if the part is a shard.
     closing: Option<(Shard, Closing)>,
 }
 
 /// All parts together.
 #[derive(Default, Debug)]
 pub(super) struct Merged {
-    /// The results of each history, in the order of the run; of parts that are no shards in the order given.
+    /// The results of each history, in the order of the run. Parts that are not shards keep the order given.
     pub(super) histories: Vec<Vec<Found>>,
-    /// What is missing, comes twice, or does not fit.
+    /// Messages about results that are missing, duplicated or do not fit.
     pub(super) complaints: Vec<String>,
-    /// What the shards were told.
+    /// The `--unknown` option of the shards.
     pub(super) unknown: Option<UnknownArg>,
     pub(super) require_ops: Option<usize>,
-    /// Of profiles: the models that were required.
+    /// For profiles: the models that were required.
     pub(super) required: Option<Vec<String>>,
 }
 
@@ -42,7 +42,7 @@ struct Probe {
 }
 
 impl Part {
-    /// The parts that stand in a file: lines or an array, each shard up to its closing object.
+    /// Reads the parts in a file, from lines or an array. Each shard ends at its closing object.
     pub(super) fn read(source: &str, text: &str) -> Result<Vec<Self>, String> {
         let mut parts = Vec::new();
         let mut results = Vec::new();

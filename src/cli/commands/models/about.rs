@@ -1,4 +1,4 @@
-//! What is told about each model.
+//! The description of each model.
 
 mod causal;
 mod one_view;
@@ -24,7 +24,7 @@ pub(super) struct About {
     pub(super) breaks: &'static str,
 }
 
-/// What is told about a model.
+/// The description of a model.
 pub(super) fn about(model: Model) -> &'static About {
     match model {
         Model::Strict => &one_view::STRICT,
@@ -63,7 +63,7 @@ pub(super) fn about(model: Model) -> &'static About {
     }
 }
 
-/// The title of a litmus history, and what stands in it.
+/// The title and the lines of a litmus history.
 pub(super) fn example(path: &str) -> (&'static str, Vec<&'static str>) {
     let litmus = litmus().flatten().find(|litmus| litmus.path == path).expect("a test looks them up");
     let figure = |line: &&str| !line.starts_with(['#']) && !line.starts_with("expect:") && !line.is_empty();

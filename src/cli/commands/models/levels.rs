@@ -1,4 +1,4 @@
-//! What is told about the isolation levels.
+//! The descriptions of the isolation levels.
 
 use crate::report::{Look, Role, short, who, wrap};
 use tribunal_checker::history::History;
@@ -102,7 +102,7 @@ const SKEW: &str = "A r(x)null w(y)1|B r(y)null w(x)1";
 const SESSION: &str = "A append(x)1|A append(x)2|B r(x)[2,1]";
 const REAL_TIME: &str = "A append(x)1|B append(x)2|C r(x)[2,1]";
 
-/// What violates a level: of one with sessions or times, what violates nothing without.
+/// An example that violates a level. For a level with sessions or times, it violates nothing without them.
 fn example(level: Level) -> &'static str {
     match level.strength() {
         Strength::Session if level.isolation() != Isolation::TransactionalCausal => SESSION,
@@ -132,7 +132,7 @@ fn history(example: &str) -> History {
     found.remove(0).history.expect("a history")
 }
 
-/// The levels, one line each isolation.
+/// The levels, with one line for each isolation.
 pub(super) fn list(look: &Look) -> String {
     let mut text = String::from(
         "\nOf transactions, each also with the prefixes strong-session- and strong-, which respect sessions and real time:\n\n",

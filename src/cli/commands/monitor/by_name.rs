@@ -19,7 +19,7 @@ use tribunal_checker::model::Model;
 use tribunal_checker::verdict::Verdict;
 use tribunal_formats::{Follower, Recording};
 
-/// After each of so many first lines the history is checked.
+/// The history is checked after each line, up to this many lines.
 const SHORT: usize = 16;
 
 /// Why the history may be checked now.
@@ -35,14 +35,14 @@ pub(super) enum Moment {
     Signal,
 }
 
-/// What is known of such a history.
+/// The state of the check of such a history.
 pub(super) struct ByName {
     model: Model,
     options: Options,
     handle: Arc<StopHandle>,
     meter: Meter,
     begin: Instant,
-    /// So many lines have shown no violation, and what they held.
+    /// The number of lines that have shown no violation, and what they held.
     fine: usize,
     size: Size,
     /// When the last check ended, and how long it took.
@@ -116,7 +116,7 @@ impl ByName {
         Some((outcome, history))
     }
 
-    /// Checks so many lines, and remembers if they show nothing.
+    /// Checks the first `lines` lines, and remembers if they show nothing.
     fn shows(&mut self, judge: &Judge, follower: &Follower<'_>, lines: usize) -> Shown {
         if let Err(stop) = self.meter.check() {
             return Shown::Stop(stop);

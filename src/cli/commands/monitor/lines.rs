@@ -1,5 +1,5 @@
-//! Lines as they come, from a thread of its own: the caller can look at signals and limits while it waits. They are UTF-8, whatever the
-//! input is in.
+//! Reads lines on a separate thread, so that the caller can look at signals and limits while it waits. The lines are UTF-8,
+//! whatever the encoding of the input.
 
 use super::tail::{Anew, Tail};
 use std::io::{self, ErrorKind, Read};
@@ -14,7 +14,7 @@ use tribunal_formats::{TextStream, decompressed};
 /// How many bytes are asked for at a time.
 const CHUNK: usize = 64 << 10;
 
-/// How many pieces may wait to be checked: then reading waits.
+/// Reading pauses when this many pieces wait to be checked.
 const WAITING: usize = 16;
 
 /// The longest line.
@@ -23,24 +23,24 @@ const LONGEST: usize = 64 << 20;
 /// How often a file that has ended is looked at again.
 const PERIOD: Duration = Duration::from_millis(50);
 
-/// What has come.
+/// A message from the reader.
 pub(super) enum Came {
     /// Lines; the last one had its line feed unless the input ended within it.
     Lines(Vec<u8>, bool),
     /// Nothing, yet.
     Nothing,
-    /// What follows is another content of the file, from its beginning.
+    /// The file has new content, which follows from its beginning.
     Anew(Anew),
     /// The end of the input.
     End,
-    /// It cannot be read on.
+    /// Reading failed.
     Failed(String),
 }
 
 /// Where lines come from.
 enum Input<R> {
     Stream(R),
-    /// Its end is not the end.
+    /// A file that may grow after its end is reached.
     Followed(Tail),
 }
 
@@ -65,7 +65,7 @@ impl Lines {
         Self::start(Input::Stream(reader))
     }
 
-    /// The lines of a file; with `follow` its end is not the end.
+    /// The lines of a file. With `follow`, waits for more lines at its end.
     pub(super) fn of_file(path: &Path, follow: bool) -> Result<Self, String> {
         let tail = Tail::open(path).map_err(|error| format!("cannot read {}: {error}", path.display()))?;
         Self::start(if follow { Input::Followed(tail) } else { Input::Stream(Box::new(tail)) })
@@ -82,7 +82,7 @@ impl Lines {
         Ok(Self { receiver, waiting })
     }
 
-    /// What comes next, within a time.
+    /// Waits up to `time` for the next message.
     pub(super) fn wait(&self, time: Duration) -> Came {
         match self.receiver.recv_timeout(time) {
             Ok(came) => {
@@ -148,7 +148,7 @@ fn read(input: Input<Box<dyn Read + Send>>, sender: &SyncSender<Came>, waiting: 
                 match tail.begin_anew() {
                     Ok(None) => {}
                     Ok(Some(what)) => {
-                        // A line that had only begun is gone.
+                        // An incomplete line is dropped.
                         held.clear();
                         text = TextStream::new();
                         if !send(Came::Anew(what)) {

@@ -1,20 +1,20 @@
 //! A file that is followed while others write it: it may be cut and written anew, or another one may take its place.
 //!
-//! A file that has ended is looked at again and again. It is not the one that was read if its path leads to another file now;
-//! if it is shorter than what was read; or if it has grown, but no longer holds what was read first and last. Of a file that
-//! was replaced the rest is read before the new one.
+//! At its end, the file is polled. It counts as a different file in three cases: its path now leads to another file, it is
+//! shorter than the bytes read, or it has grown but no longer holds the first and last bytes read. If a file was replaced, its
+//! rest is read before the new one.
 
 use std::fs::{File, Metadata};
 use std::io::{self, ErrorKind, Read, Seek, SeekFrom};
 use std::path::{Path, PathBuf};
 
-/// So many of the first and of the last bytes that were read are remembered.
+/// This many of the first and of the last bytes read are remembered.
 const MARK: usize = 256;
 
 /// What has happened to a file.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Anew {
-    /// It was cut and written anew; nobody knows what stood there that was not read.
+    /// It was truncated and rewritten. Any content that was not read yet is lost.
     Cut,
     /// Another file has its name, as when logs are rotated. All of the old one was read.
     Replaced,
@@ -38,7 +38,7 @@ impl Tail {
         Ok(Self { path: path.to_owned(), file, position: 0, first: Vec::new(), last: Vec::new() })
     }
 
-    /// Begins anew if the file is not the one that was read; says what has happened to it.
+    /// Starts again if the file is not the one that was read. Returns what happened to it.
     pub(super) fn begin_anew(&mut self) -> io::Result<Option<Anew>> {
         let old = self.file.metadata()?;
         if !old.is_file() {

@@ -1,4 +1,4 @@
-//! One history of a stream: what is known of it, and the result that is made of that.
+//! One history of a stream: the state of its check, and its result.
 
 use super::MonitorArgs;
 use crate::cli::Failure;
@@ -29,20 +29,20 @@ pub(super) struct Trial {
     answer: Option<Result<Standing, OnlineError>>,
     /// The line at which an error was found.
     line: u64,
-    /// What is violated so far and what may still explain it was told.
+    /// Whether the warning about a possible violation was printed.
     told: bool,
-    /// What was recorded that could have been wrong.
+    /// The recorded results that could have been wrong.
     substance: Substance,
 }
 
-/// The result in the place of one that was found in the wrong order.
+/// The replacement for a result that was found with events in the wrong order.
 pub(super) fn refused(outcome: Outcome, error: &FormatError) -> Outcome {
     let answer = Answer::Error { message: message(error), line: error.line, column: error.column };
     Outcome { answer, explanation: None, notes: Vec::new(), ..outcome }
 }
 
 impl Trial {
-    /// Nothing has come.
+    /// Begins a history without events.
     pub(super) fn begin(judge: &Judge, args: &MonitorArgs, name: String) -> Result<Self, Failure> {
         let (options, handle) = judge.options();
         let online = Online::new(args.model, &options).map_err(|error| Failure::Usage(error.to_string()))?;
@@ -78,7 +78,7 @@ impl Trial {
         self.hear(said);
     }
 
-    /// There is a moment's time.
+    /// Uses a pause in the stream.
     pub(super) fn idle(&mut self, stream: &mut HistoryBuilder) {
         let said = self.online.idle(stream);
         self.hear(Ok(said));
@@ -91,7 +91,7 @@ impl Trial {
         }
     }
 
-    /// What nothing explains so far, the first time that there is something.
+    /// Describes the results that nothing explains so far, but only the first time that there are any.
     pub(super) fn new_doubt(&mut self) -> Option<String> {
         let doubt = self.online.doubt().filter(|_| !self.told)?;
         self.told = true;
@@ -149,7 +149,7 @@ impl Trial {
         (outcome, history)
     }
 
-    /// A violation: with the evidence that a check of the prefix finds, where that is still there.
+    /// Reports a violation. If the prefix is still stored, a check of it provides the evidence.
     fn violated(
         &self,
         judge: &Judge,

@@ -1,4 +1,4 @@
-//! A configuration to everything that is reported of it.
+//! Computes everything that is reported about a configuration.
 
 use std::time::{Duration, Instant};
 
@@ -13,7 +13,7 @@ use tribunal_quorum::{
 use crate::cli::progress::Meter;
 use crate::report::quorum::{Listing, Outcome, Product, Stale, Visibility};
 
-/// Systems of more replicas are not asked for their load unless a workload is given.
+/// The load of a system with more replicas is computed only if a workload is given.
 const MOST_UNASKED: usize = 128;
 /// The probability of freshness whose time is given.
 const NEARLY_SURE: f64 = 0.999;
@@ -33,7 +33,7 @@ impl Work<'_> {
     }
 }
 
-/// Checks first, then measures: where time runs out, the verdict is what is left.
+/// Checks first and measures afterwards, so that there is a verdict even if time runs out.
 pub(super) fn evaluate(
     config: &QuorumConfig,
     timeout: Duration,
@@ -70,7 +70,8 @@ pub(super) fn evaluate(
             for replica in system.replicas_mut() {
                 replica.fail_p = config.fail_p;
             }
-            // Products choose whom they contact by themselves: a strategy is what-if, so only where it is asked for.
+            // Real products choose the replicas to contact themselves. A strategy is hypothetical, so it is computed only on
+            // request.
             let require = &config.require;
             let wanted = [require.max_load, require.min_capacity, require.max_latency_ms];
             let unasked = || wanted.iter().any(Option::is_some).then(|| Workload::reads(0.5));

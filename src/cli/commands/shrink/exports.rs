@@ -36,7 +36,7 @@ impl Export {
     }
 }
 
-/// The exports of a run: of the first violated history; a trace also of one that is consistent.
+/// The exports of a run. They show the first violated history. A trace may also show a consistent one.
 pub(super) struct Exports<'a> {
     exports: &'a [Export],
     /// A violation was written.
@@ -53,7 +53,7 @@ impl<'a> Exports<'a> {
         Self { exports, violation: false, passed: 0, any: false }
     }
 
-    /// Writes what was asked for, unless that was done for a history before.
+    /// Writes the requested files, unless they were written for an earlier history.
     pub(super) fn write(
         &mut self,
         history: &History,
@@ -81,7 +81,7 @@ impl<'a> Exports<'a> {
         Ok(())
     }
 
-    /// What the reader should know of what was not written.
+    /// A warning about exports that were not written.
     pub(super) fn warning(&self) -> Option<String> {
         let drawn = self.exports.iter().any(|export| !matches!(export, Export::Trace(_)));
         match self.passed {

@@ -12,7 +12,7 @@ use tribunal_checker::spec::named::{Definition, Returns};
 use tribunal_checker::verdict::Verdict;
 use tribunal_formats::{ReadOptions, read_bytes};
 
-/// Characters of a line of the user's.
+/// The most characters of a user's line.
 const LONGEST: usize = 400;
 
 /// Describes a built-in type.
@@ -71,7 +71,7 @@ pub(super) fn defined(
     run_examples(of, &examples.collect::<Vec<_>>(), console)
 }
 
-/// Prints examples, and says of each that does not get the verdict which it claims.
+/// Prints the examples, and marks each one that does not get the verdict it claims.
 fn run_examples(
     of: &DataType,
     examples: &[(&str, bool, &str)],

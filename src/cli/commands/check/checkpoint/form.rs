@@ -1,8 +1,8 @@
 //! The form of the file.
 //!
-//! It begins with lines of JSON: the version and the options that results depend on; then each history of which every question is
-//! answered, with its results in the form of the output; last what is known of searches, and how many bytes each has. Then come these
-//! bytes, and a checksum of everything.
+//! The file begins with lines of JSON. The first has the version and the options that results depend on. Then comes one line for
+//! each fully checked history, with its results in the output format. The last line lists the saved searches and their sizes in
+//! bytes. These bytes follow, and then a checksum of everything.
 
 use super::Known;
 use super::searches::States;
@@ -16,7 +16,7 @@ use std::sync::Arc;
 pub(super) struct Header {
     /// The version of this form.
     checkpoint: u8,
-    /// The version of the program: others may check otherwise.
+    /// The version of the program, because other versions may check differently.
     version: String,
     /// The options that results depend on.
     options: String,
@@ -30,13 +30,13 @@ impl Header {
     }
 }
 
-/// The last line: what stands behind it.
+/// The last line: an index of the bytes that follow it.
 #[derive(Serialize, Deserialize, Debug)]
 struct Index {
     searches: Vec<Entry>,
 }
 
-/// Of one history.
+/// The index entry of one history.
 #[derive(Serialize, Deserialize, Debug)]
 struct Entry {
     history: String,
@@ -45,7 +45,7 @@ struct Entry {
     states: Vec<(String, usize)>,
 }
 
-/// How the last line begins, and no other.
+/// The start of the last line. No other line starts like this.
 const INDEX: &str = "{\"searches\":";
 
 /// What a file holds.
@@ -56,19 +56,19 @@ pub(super) struct Content {
     pub(super) searches: States,
 }
 
-/// Why a file is not gone on from.
+/// Why a run cannot continue from a file.
 #[derive(PartialEq, Eq, Debug)]
 pub(super) enum Unfit {
     /// It is no checkpoint.
     Other,
-    /// It is one, and why it will not do.
+    /// It is a checkpoint, but cannot be used for this reason.
     Refused(String),
 }
 
 /// Writes a file.
 ///
 /// # Errors
-/// If `out` has one.
+/// If writing to `out` fails.
 pub(super) fn write(out: &mut dyn Write, header: &Header, lines: &str, searches: &States) -> io::Result<()> {
     let line = |of: serde_json::Result<String>| of.map(|text| text + "\n").map_err(io::Error::other);
     let entry = |((history, fingerprint), states): &(Known, Vec<(u128, _)>)| Entry {
@@ -97,7 +97,7 @@ pub(super) fn write(out: &mut dyn Write, header: &Header, lines: &str, searches:
 pub(super) fn read(bytes: &[u8], header: &Header) -> Result<Content, Unfit> {
     let refused = |why: &str| Err(Unfit::Refused(why.into()));
     let first = bytes.split_inclusive(|&byte| byte == b'\n').next().unwrap_or_default();
-    // Of a later form no more is known than this.
+    // This is all that we know about a later version of the form.
     #[derive(Deserialize)]
     struct Form {
         checkpoint: u8,
@@ -119,7 +119,7 @@ pub(super) fn read(bytes: &[u8], header: &Header) -> Result<Content, Unfit> {
     content(first, &bytes[first.len()..]).ok_or_else(|| Unfit::Refused("is torn".into()))
 }
 
-/// The options without the terminal's colours, letters and width: they change how a result looks, and no result.
+/// The options without the terminal's colours, letters and width. These change only how a result looks.
 fn without_look(options: &str) -> String {
     let mut parts = options.split("Look {");
     let first = parts.next().unwrap_or_default();
@@ -127,7 +127,7 @@ fn without_look(options: &str) -> String {
     first.to_owned() + &rest.collect::<String>()
 }
 
-/// What stands behind the first line, if it is as it was written.
+/// The content after the first line, if it is undamaged.
 fn content(first: &[u8], rest: &[u8]) -> Option<Content> {
     let mut end = 0;
     let index = loop {

@@ -1,4 +1,4 @@
-//! What the long searches of a run know, by the names of their histories.
+//! The states of the long searches of a run, by the names of their histories.
 
 use super::Known;
 use std::collections::{BTreeMap, BTreeSet};
@@ -6,7 +6,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 use tribunal_checker::limits::SavedSearches;
 
-/// For each history that is not checked yet: what its searches know.
+/// The states of the searches of each history that is not checked yet.
 pub(super) type States = Vec<(Known, Vec<(u128, Arc<Vec<u8>>)>)>;
 
 /// See the module.
@@ -17,14 +17,14 @@ pub(in crate::cli::commands::check) struct Searches(Mutex<Inner>);
 struct Inner {
     /// Fingerprint and searches of a history.
     running: BTreeMap<String, (u128, Arc<SavedSearches>)>,
-    /// The histories that a run before this one knew by name.
+    /// The histories of an earlier run, by name.
     before: BTreeMap<String, BTreeSet<u128>>,
-    /// Names that are those of other histories now.
+    /// Names that now belong to different histories.
     strangers: BTreeSet<String>,
 }
 
 impl Searches {
-    /// What a run before this one left of searches, and which histories it checked.
+    /// Starts from the search states and the checked histories of an earlier run.
     pub(super) fn new(states: States, judged: impl Iterator<Item = Known>) -> Self {
         let mut inner = Inner::default();
         for (name, fingerprint) in judged {
@@ -37,7 +37,7 @@ impl Searches {
         Self(Mutex::new(inner))
     }
 
-    /// A history is checked; what is known of another one by its name is not for it.
+    /// Begins the check of a history. It does not use the state of a different history with the same name.
     pub(super) fn begin(&self, (name, fingerprint): &Known) {
         let Inner { running, before, strangers } = &mut *self.lock();
         if before.get(name).is_some_and(|known| !known.contains(fingerprint)) {
@@ -48,7 +48,7 @@ impl Searches {
         }
     }
 
-    /// The searches of a history, if it is one of those that are kept.
+    /// The searches of a history, if they are saved.
     pub(in crate::cli::commands::check) fn of(&self, name: &str) -> Option<Arc<SavedSearches>> {
         self.lock().running.get(name).map(|known| Arc::clone(&known.1))
     }
@@ -58,27 +58,27 @@ impl Searches {
         self.lock().running.remove(name);
     }
 
-    /// Asks all searches for what they know.
+    /// Asks all searches for their state.
     pub(super) fn ask(&self) {
         self.each().iter().for_each(|one| one.ask());
     }
 
-    /// Whether some have not said it yet.
+    /// Whether some searches have not reported their state yet.
     pub(super) fn is_waiting(&self) -> bool {
         self.each().iter().any(|one| one.is_waiting())
     }
 
-    /// Whether some know more than was written.
+    /// Whether some searches have a newer state than was written.
     pub(super) fn is_new(&self) -> bool {
         self.each().iter().any(|one| one.is_new())
     }
 
-    /// How long the one that took longest stood still to say it.
+    /// The longest time that a search paused to report its state.
     pub(super) fn took(&self) -> Duration {
         self.each().iter().map(|one| one.took()).max().unwrap_or_default()
     }
 
-    /// What they know.
+    /// The states of all searches.
     pub(super) fn states(&self) -> States {
         let inner = self.lock();
         let states = inner

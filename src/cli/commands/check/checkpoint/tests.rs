@@ -1,4 +1,4 @@
-//! A file is gone on from as it was written, or refused by name.
+//! A run continues from a file exactly as it was written, or refuses the file and names it.
 
 use super::*;
 

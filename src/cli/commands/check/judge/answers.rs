@@ -1,4 +1,4 @@
-//! What the engine and the readers say, as results.
+//! Converts the answers of the engine and the readers to results.
 
 use super::Judge;
 use crate::cli::desk::Desk;
@@ -12,7 +12,7 @@ use tribunal_checker::verdict::Verdict;
 use tribunal_formats::FormatError;
 
 impl Judge {
-    /// The results of a history that could not be read, or checked to the end: of that, what was known by then.
+    /// The results of a history that could not be read or fully checked. They include the answers known by then.
     pub(in crate::cli::commands::check) fn unread(
         &self,
         name: &str,
@@ -44,7 +44,7 @@ impl Judge {
     }
 }
 
-/// Puts a verdict, and what the engine says besides, into a result.
+/// Puts a verdict and the engine's other information into a result.
 pub(super) fn fill(outcome: &mut Outcome, judgement: &Judgement, verdict: Verdict) {
     outcome.spec = Some(judgement.spec);
     outcome.method = Some(judgement.method);
@@ -67,7 +67,7 @@ pub(super) fn error(message: String) -> Answer {
     Answer::Error { message, line: 0, column: 0 }
 }
 
-/// The result in the place of one that could not be told.
+/// The replacement for a result that could not be reported.
 pub(super) fn untold(outcome: &Outcome, fault: &str) -> Outcome {
     let verdict = match outcome.answer.kind() {
         Kind::Error => String::new(),

@@ -35,8 +35,8 @@ impl Judge {
     }
 }
 
-/// A history's name as the name of a file: what is not a letter, a digit, `.`, `-` or `_` is written as `%` and its
-/// bytes in hexadecimal, so that different histories have different files.
+/// A history's name as a file name. Each character other than a letter, a digit, `.`, `-` or `_` is written as `%` and its bytes
+/// in hexadecimal, so that different histories have different files.
 pub(super) fn file_name(history: &str) -> String {
     use std::fmt::Write as _;
     let mut name = String::new();

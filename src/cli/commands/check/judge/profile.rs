@@ -31,7 +31,7 @@ impl Judge {
         self.models().into_iter().map(outcome).collect()
     }
 
-    /// Explains the violations of a profile; one that follows from another has its explanation.
+    /// Explains the violations of a profile. A violation that follows from another one shares its explanation.
     fn explained(&self, mut outcomes: Vec<Outcome>, case: Case<'_>) -> Vec<Outcome> {
         let because = |outcome: &Outcome| outcome.standing.and_then(|standing| standing.because);
         for outcome in outcomes.iter_mut().filter(|outcome| because(outcome).is_none()) {
@@ -72,7 +72,7 @@ impl Judge {
                 let spec = if own { judgement.spec } else { SpecKind::Register };
                 outcome.spec = Some(spec);
                 outcome.method = Some("lattice");
-                // Only from linearizable it follows that nothing is stale.
+                // Only linearizable implies that no read is stale.
                 outcome.staleness = match (model, &judgement.verdict) {
                     (Model::KAtomic(_), Verdict::Consistent(_)) => Some(Staleness::Versions(1)),
                     (Model::DeltaAtomic(_), Verdict::Consistent(_)) => Some(Staleness::Time(0)),

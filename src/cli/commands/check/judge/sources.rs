@@ -10,9 +10,9 @@ use tribunal_formats::Lines;
 /// The texts of a run's inputs.
 #[derive(Default)]
 pub(in crate::cli) struct Sources {
-    /// Of the input `-`, if every input that is not a regular file is that one.
+    /// The lines of the input `-`, if it is the only input that is not a regular file.
     piped: Option<Arc<Lines>>,
-    /// Of files that hold several histories.
+    /// The lines of files that hold several histories.
     shared: Mutex<HashMap<PathBuf, Arc<Lines>>>,
 }
 

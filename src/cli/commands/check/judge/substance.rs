@@ -1,14 +1,15 @@
-//! Whether there was anything to check: what could not have been wrong proves nothing, and must not pass for a proof.
+//! Decides whether there was anything to check. A history in which nothing could be wrong proves nothing, and must not look like
+//! a proof.
 
 use crate::report::{Answer, NOTHING, Outcome, count};
 use tribunal_checker::history::{Function, History, HistoryBuilder, OpId, Outcome as Effect, Value};
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecKind;
 
-/// What was recorded that an order could contradict.
+/// The kinds of recorded results that an order could contradict.
 #[derive(Clone, Copy, Default, Debug)]
 pub(in crate::cli) struct Substance {
-    /// The result of a read, a removal or a cas; what a replica did.
+    /// The result of a read, a removal or a cas, or an action of a replica.
     values: bool,
     /// A lock that was taken or released.
     locks: bool,
@@ -51,7 +52,7 @@ impl Substance {
         match function {
             Function::Acquire | Function::Release => self.locks = true,
             Function::Sync | Function::Ack | Function::Transfer | Function::Echo => {}
-            // It compared, whatever it found.
+            // A cas compared a value, whatever it found.
             Function::Cas => self.values = true,
             Function::Add | Function::Remove | Function::Contains => self.values |= answer.is_some(),
             Function::Read
@@ -72,13 +73,13 @@ impl Substance {
                 let tells = |function: Function| function.returns_value() || function == Function::Contains;
                 self.values |= micros.any(|(function, value)| tells(function) && value.is_known());
             }
-            // Of a user's own data type the result stands last.
+            // For a user's own data type, the result comes last.
             Function::Call => self.values |= micros.last().is_some_and(|(_, value)| value.is_known()),
             _ => self.values = true,
         }
     }
 
-    /// Whether nothing of it matters to a data type and a model: then a history holds whatever happened.
+    /// Whether none of it matters to this data type and model. Then a history passes whatever happened.
     pub(in crate::cli) fn is_lacking(self, spec: Option<SpecKind>, model: Model) -> bool {
         let locks =
             model.is_synchronised() || spec.is_none_or(|spec| spec.functions().contains(&Function::Acquire));
@@ -86,7 +87,7 @@ impl Substance {
     }
 }
 
-/// A consistent result that is so for lack of anything to check says that.
+/// Marks a result that is consistent only because there was nothing to check.
 pub(super) fn without_pretence(outcome: &mut Outcome, history: &History) {
     let Answer::Consistent(_) = &outcome.answer else { return };
     if history.is_empty() {
@@ -104,7 +105,7 @@ pub(super) fn without_pretence(outcome: &mut Outcome, history: &History) {
     }
 }
 
-/// What a reader should know where results were recorded nowhere, or under a name that nobody understands.
+/// A hint for the user if results were not recorded, or were recorded under an unknown name.
 fn without_results(history: &History) -> Option<String> {
     let reads = history.ops().filter(|&op| {
         history.outcome(op) == Effect::Ok && history.micros(op).any(|micro| micro.function.returns_value())

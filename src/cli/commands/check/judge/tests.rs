@@ -1,4 +1,4 @@
-//! What goes wrong with one history does not end the others.
+//! An error in one history does not stop the others.
 
 use super::evidence::file_name;
 
@@ -7,7 +7,7 @@ pub(super) fn trip(name: &str, when: &str) {
     assert!(!name.contains(&format!("panics when {when}")), "as its name says");
 }
 
-/// A check that asks nobody whether it may go on, for a history whose name asks for it.
+/// A check that never looks at its stop flag, for a history whose name asks for it.
 pub(super) fn hang(name: &str) {
     while name.contains("never ends") {
         std::thread::sleep(std::time::Duration::from_millis(10));
@@ -20,7 +20,7 @@ fn histories_have_files_of_their_own() {
     assert_ne!(file_name("a/b"), file_name("a_b"));
 }
 
-/// Small files are judged where they are read, the histories of a large one by other threads.
+/// Small files are checked by the thread that reads them. The histories of a large file are checked by other threads.
 #[test]
 fn a_panic_is_the_error_of_its_history() {
     let write =
@@ -52,7 +52,7 @@ fn a_panic_is_the_error_of_its_history() {
     }
 }
 
-/// Whatever is judged beside it, or behind it in the same file, has its results.
+/// Histories that are checked beside it, or after it in the same file, still get their results.
 #[test]
 fn a_check_that_does_not_end_is_left_behind() {
     let write = "{\"process\":0,\"f\":\"write\",\"value\":1,\"start\":0,\"end\":9}\n";
@@ -71,7 +71,7 @@ fn a_check_that_does_not_end_is_left_behind() {
             let out = String::from_utf8(out).unwrap();
             let mut verdicts: Vec<&str> =
                 out.split("\"verdict\":\"").skip(1).filter_map(|rest| rest.split('"').next()).collect();
-            // What is judged again comes last.
+            // Histories that are checked again come last.
             verdicts.sort_unstable();
             assert_eq!((code, verdicts), (1, vec!["unknown", "violated", "violated"]), "{out}");
             assert!(out.contains("\"reason\":\"timeout\""), "{out}");
@@ -79,7 +79,7 @@ fn a_check_that_does_not_end_is_left_behind() {
     }
 }
 
-/// How often a form tells an error.
+/// How often an output format reports an error.
 fn faults(format: &str) -> usize {
     match format {
         "junit" | "html" => 2,
