@@ -1,6 +1,6 @@
-//! The stable face: what the library exports, what it depends on, and since when it builds.
+//! The stable interface: the library's exports, its dependencies, and the oldest compiler that builds it.
 //!
-//! `UPDATE_SNAPSHOTS=1 cargo test --test face` writes the list anew: read the difference, for a harness will.
+//! `UPDATE_SNAPSHOTS=1 cargo test --test face` rewrites the list. Read the difference, because it affects harnesses.
 
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
@@ -19,7 +19,7 @@ const TREE: &[&str] = &[
     "tribunal-checker",
     "tribunal-protocols",
     "tribunal-transactions",
-    // What is left open between transactions is tried by a SAT solver.
+    // A SAT solver tries the undecided orders between transactions.
     "batsat",
     "bit-vec",
     "tribunal-versions",
@@ -75,10 +75,10 @@ fn a_harness_builds_little() {
     assert_eq!(found, pinned, "a dependency more is a harness's, too");
 }
 
-/// What the program is made of, and by which licences: whoever passes a binary on has to say so.
+/// The components of the program and their licences. Anyone who distributes a binary has to list them.
 #[test]
 fn the_page_of_licences_is_whole() {
-    // What only other systems need is downloaded for this, where nobody did yet.
+    // This downloads the crates that only other systems need, if they are missing.
     let out = Command::new(env!("CARGO"))
         .current_dir(root())
         .args(["tree", "--locked", "-p", "tribunal", "--target", "all"])
@@ -87,7 +87,7 @@ fn the_page_of_licences_is_whole() {
         .expect("cargo");
     assert!(out.status.success(), "{}", String::from_utf8_lossy(&out.stderr));
     let text = String::from_utf8_lossy(&out.stdout);
-    // Our own crates stand with their folder behind the version, and a crate that was named before with a star.
+    // Our own crates have their folder after the version, and a crate that was named before has a star.
     let others = text.lines().filter(|line| !line.contains(" (/")).map(|line| {
         let line = line.trim_end_matches(" (*)").replace(" (proc-macro)", "");
         let (name, rest) = line.split_once(" v").expect("a version");

@@ -87,7 +87,7 @@ fn results_without_histories_have_a_page_too() {
     assert!(ran.code == 0 && ran.out.contains("verified: linearizable"), "{}", ran.out);
 }
 
-/// The tab's page has no faults: of its own, or that a reader without eyes would find.
+/// The tab's page has no errors and no accessibility problems for blind readers.
 fn sound(tab: &mut Tab<'_>) {
     let nameless = "[...document.querySelectorAll('svg[role=img], table, [role=region], section, article')]
         .filter(e => !(e.getAttribute('aria-label') || e.caption)).map(e => e.outerHTML.slice(0, 90))

@@ -1,5 +1,5 @@
-//! The examples of `docs/other-languages.md` run, and so do the tests of the Go module and of the files for the JVM, where their
-//! languages are installed; skipped, loudly, where not.
+//! Runs the examples of `docs/other-languages.md`, and the tests of the Go module and of the JVM files. If a language is not
+//! installed, its tests are skipped with a clear notice.
 
 use std::io::Write;
 use std::path::{Path, PathBuf};

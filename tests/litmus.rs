@@ -1,4 +1,5 @@
-//! The litmus histories hold the engine, the enumerator and the certificates to verdicts that a language model derived for each, and why.
+//! Tests the engine, the enumerator and the certificates against the litmus histories. A language model derived each verdict and
+//! its reason.
 
 use tribunal::formats::certificate;
 use tribunal_checker::certificate::verify::{Verification, VerifyOptions, verify};
@@ -23,7 +24,7 @@ fn expectations() -> impl Iterator<Item = (Litmus, Model, bool)> {
     })
 }
 
-/// What is wrong, all of it: one look at a failure should tell what a change has broken.
+/// Reports all mismatches, so that one failure shows everything that a change has broken.
 fn report(wrong: &[String]) {
     assert!(wrong.is_empty(), "{} wrong:\n{}", wrong.len(), wrong.join("\n"));
 }
@@ -66,7 +67,7 @@ fn the_engine_agrees_and_proves_it() {
     assert!(judged > 2000);
 }
 
-/// Models about which a history expects nothing are judged too: then only the certificate is there to be held to.
+/// Models without an expected verdict are checked too. For them only the certificate can be tested.
 #[test]
 fn every_verdict_on_every_history_is_certified() {
     let (mut judged, mut wrong) = (0, Vec::new());

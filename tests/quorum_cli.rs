@@ -239,12 +239,12 @@ fn drawings_fit_the_terminal() {
     let text = String::from_utf8(output.stdout).unwrap();
     assert!(text.is_ascii(), "{text}");
     assert!(text.contains("write  .   .   .   .   .   .   o"), "{text}");
-    // Headings, drawings and mends of the checks; the tables below are as wide as they are.
+    // Headings, drawings and repairs of the checks. The tables below them may have any width.
     let checks = text.split("  reads ").next().unwrap();
     assert!(checks.lines().count() > 20 && checks.lines().all(|line| line.len() <= 40), "{text}");
 }
 
-/// What `tribunal-quorum` judges has older names, which programs use: each leads to the same types.
+/// The items of `tribunal-quorum` have older paths, which programs use. Each leads to the same types.
 #[test]
 fn older_paths_lead_to_the_crate() {
     use tribunal::checker::quorum::{Limits, QuorumSystem, Verdict, judge};

@@ -28,7 +28,7 @@ fn the_session_is_a_true_one() {
     assert_eq!(timeless(&rest[..end]), timeless(&ran.out));
 }
 
-/// Whoever pastes it into a project has a test that passes: here it runs as part of `tests/harness.rs`.
+/// A user who pastes it into a project gets a passing test. Here it runs as part of `tests/harness.rs`.
 #[test]
 fn its_test_runs_as_it_stands() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR"));

@@ -22,13 +22,13 @@ fn shrunk(history: &History, model: Model, spec: SpecKind) -> Option<(Refutation
     Some((refutation, shrunk))
 }
 
-/// What an operation reads and writes.
+/// The cells that an operation reads or writes.
 fn cells(history: &History, op: OpId, function: Function) -> Vec<(Option<KeyId>, Value)> {
     let of = history.micros(op).filter(|micro| micro.function == function);
     of.map(|micro| (micro.key(), micro.value)).collect()
 }
 
-/// An operation with all that reads what it writes, and so on.
+/// An operation with all operations that read its writes, transitively.
 fn with_readers(history: &History, op: OpId) -> BTreeSet<OpId> {
     let mut gone = BTreeSet::from([op]);
     let mut todo = vec![op];

@@ -1,4 +1,4 @@
-//! Runs that are ended, and go on: limits of the whole run, histories that are judged again, checkpoints.
+//! Runs that are stopped and continued: limits of the whole run, retried histories, checkpoints.
 
 use crate::support::{CONSISTENT, VIOLATED, folder, objects, run_in, slow, timeless, tribunal};
 use std::path::Path;
@@ -35,7 +35,7 @@ fn a_hard_history_is_judged_last_and_none_is_lost() {
         assert_eq!((ran.code, histories.len()), (1, 23), "{limits:?}: {}", ran.out);
         assert_eq!(histories[22], "a-hard.jsonl", "{limits:?}: {}", ran.out);
     }
-    // On one thread, what is told of the times is what the run had, but for reading.
+    // On one thread, the reported times add up to the time of the run, except for reading.
     let begin = Instant::now();
     let ran = run_in(
         folder.path(),
@@ -44,7 +44,7 @@ fn a_hard_history_is_judged_last_and_none_is_lost() {
     let took = begin.elapsed().as_secs_f64() * 1e3;
     let times: f64 = objects(&ran.out).iter().map(|result| result["elapsed_ms"].as_f64().unwrap()).sum();
     assert!(times <= took && times > 600.0, "{times} ms of {took}");
-    // Once the time is up, what was not read is told, too.
+    // Once the time is up, unread input is reported too.
     let ran = run_in(
         folder.path(),
         &[&["check", "--format", "jsonl", "--total-timeout", "1ms"][..], &files].concat(),
@@ -53,7 +53,7 @@ fn a_hard_history_is_judged_last_and_none_is_lost() {
     assert!(files.iter().all(|file| histories.iter().any(|name| name.starts_with(file))), "{}", ran.out);
 }
 
-/// What a shard judges again has its place all the same.
+/// A history that a shard checks again still keeps its position.
 #[test]
 fn shards_with_hard_histories_are_the_whole_run() {
     let folder = mixed();
@@ -91,7 +91,7 @@ fn a_run_that_was_killed_goes_on_from_its_checkpoint() {
         let checkpoint = format!("{format}.checkpoint");
         let mut again = args.to_vec();
         again.extend(["--format", format, "--checkpoint", &checkpoint, "--every", "1ms", "."]);
-        // So many times it is killed: as many as one asks for, or few enough for every day.
+        // The number of kills: as many as requested, or few enough for daily runs.
         let kills = std::env::var("TRIBUNAL_CASES").map_or(3, |cases| cases.parse().unwrap_or(3).min(1000));
         for kill in 0..kills {
             let mut run = Command::new(env!("CARGO_BIN_EXE_tribunal"));
@@ -105,14 +105,15 @@ fn a_run_that_was_killed_goes_on_from_its_checkpoint() {
         assert_eq!(resumed.code, 1, "{}", resumed.err);
         if format == "jsonl" {
             assert_eq!(timeless(&resumed.out), timeless(&whole.out));
-            // Everything is known now, and what is known is told as it was.
+            // All results are saved now, and they are reported unchanged.
             assert_eq!(run_in(folder.path(), &again).out, resumed.out);
         }
         std::fs::remove_file(folder.path().join(&checkpoint)).unwrap();
     }
 }
 
-/// A queue that does not start empty, with repeated values, and a last value that cannot be there: long to search for so few operations.
+/// A queue that does not start empty, with repeated values and an impossible last value. The search is long for so few
+/// operations.
 fn hard(operations: i64) -> String {
     let mut text = String::from("{\"tribunal\":1,\"spec\":\"queue\",\"initial\":[99]}\n");
     let mut push = |process: String, f: &str, value: i64, start: i64, end: i64| {
@@ -129,15 +130,16 @@ fn hard(operations: i64) -> String {
     text
 }
 
-/// The arguments that judge it.
+/// The arguments that check it.
 fn searching(more: &[&'static str]) -> Vec<&'static str> {
     [&["check", "--format", "jsonl", "--threads", "2"][..], more, &["hard.jsonl"]].concat()
 }
 
-/// One long search, ended at random moments, by `kill -9` or more kindly: it goes on from what it knew, to the same bytes.
+/// One long search, stopped at random moments by `kill -9` or a gentler signal. It continues from its saved state and prints the
+/// same bytes.
 #[test]
 fn a_search_that_was_killed_goes_on_from_what_it_knew() {
-    // So many moments: as many as one asks for, or few enough for every day, and then in a shorter search.
+    // The number of moments: as many as requested, or few enough for daily runs, which also use a shorter search.
     let kills = std::env::var("TRIBUNAL_CASES").map_or(2, |cases| cases.parse().unwrap_or(2).min(1000));
     let folder = folder(&[("hard.jsonl", &hard(if kills > 2 { 9 } else { 8 }))]);
     let begin = Instant::now();
@@ -165,7 +167,7 @@ fn a_search_that_was_killed_goes_on_from_what_it_knew() {
             }
             run.wait().unwrap();
         }
-        // What was judged alone takes less.
+        // A checkpoint with only finished results is smaller.
         let size = std::fs::metadata(folder.path().join("c")).map_or(0, |file| file.len());
         resumed += u32::from(size > 4_000);
         let ran = run_in(folder.path(), &args);
@@ -174,7 +176,7 @@ fn a_search_that_was_killed_goes_on_from_what_it_knew() {
         std::fs::remove_file(folder.path().join("c")).unwrap();
     }
     println!("{resumed} of {kills} went on from a search, which took {took:?}");
-    // Few may all have come too early or too late.
+    // With few kills, all may have come too early or too late.
     assert!(kills < 20 || resumed > kills / 4, "{resumed} of {kills} went on from a search");
 }
 
@@ -193,12 +195,12 @@ fn a_checkpoint_of_another_run_is_refused_by_name() {
         "{}",
         other.err
     );
-    // Another history of the same name is judged.
+    // A different history with the same name is checked.
     std::fs::write(folder.path().join("a.jsonl"), VIOLATED).unwrap();
     let other = check(&["-m", "sequential", "a.jsonl"]);
     assert!(other.err.contains("c is of another history by the name of a.jsonl"), "{}", other.err);
     assert_eq!(check(&["a.jsonl"]).code, 1);
-    // What is no checkpoint stays.
+    // A file that is not a checkpoint is kept.
     let ran = run_in(folder.path(), &["check", "--checkpoint", "b.jsonl", "a.jsonl"]);
     assert!(ran.code == 2 && ran.err.contains("b.jsonl is no checkpoint"), "{}", ran.err);
     assert_eq!(std::fs::read_to_string(folder.path().join("b.jsonl")).unwrap(), VIOLATED);

@@ -135,7 +135,7 @@ fn a_transaction_in_which_a_key_changed_is_a_violation_by_itself() {
             &[r#"[["w","x",1]]"#, r#"[["w","x",2]]"#, r#"[["r","x",1],["r","x",2]]"#, r#"[["r","x",2]]"#][..],
             3,
         ),
-        // Nor is it the fault of those who wrote that what they had read is not told.
+        // The writers are not blamed either when the explanation leaves out what they read.
         (
             &[
                 r#"[["w","y",7]]"#,

@@ -94,7 +94,7 @@ fn junit_has_a_case_for_each_history_and_model() {
     valid_junit(&lenient);
 }
 
-/// By the schemas in tests/data, ours and the one that Jenkins judges by, if `xmllint` is there.
+/// Validates against the schemas in tests/data, ours and the one that Jenkins uses, if `xmllint` is installed.
 fn valid_junit(xml: &str) {
     valid_by("junit.xsd", xml);
     valid_by("junit-10.xsd", xml);

@@ -66,7 +66,7 @@ fn usage_errors_are_2() {
     }
 }
 
-/// What is meant is told, not only what is wrong.
+/// The message suggests what the user meant, not only what is wrong.
 #[test]
 fn common_mistakes_lead_on() {
     let folder = folder(FILES);

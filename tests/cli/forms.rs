@@ -1,11 +1,11 @@
-//! All forms of output tell the same verdicts, and none lets pass for one what was no question.
+//! All output formats report the same verdicts, and none shows a verdict where there was nothing to check.
 
 use crate::support::{CONSISTENT, UNTIMED, VIOLATED, folder, objects, run_in};
 use quick_xml::events::Event;
 use std::collections::BTreeMap;
 use std::path::Path;
 
-/// A history and a model, and what is said of them.
+/// The verdict for each history and model.
 type Verdicts = BTreeMap<(String, String), String>;
 
 const WRITES: &str = "{\"process\":0,\"f\":\"write\",\"value\":1,\"start\":0,\"end\":9}\n";
@@ -66,7 +66,7 @@ fn of_junit(text: &str) -> Verdicts {
     }
 }
 
-/// What GitHub reads: nothing is said of what is consistent.
+/// What GitHub reads. Consistent histories are not mentioned.
 fn of_github(text: &str, all: &Verdicts) -> Verdicts {
     let mut verdicts: Verdicts = all.keys().map(|key| (key.clone(), "consistent".to_owned())).collect();
     for line in text.lines().filter(|line| line.starts_with("::error") || line.starts_with("::warning")) {
@@ -229,7 +229,7 @@ fn what_proves_nothing_does_not_pass_by_itself() {
     );
     std::fs::write(folder.path().join("events.jsonl"), events).unwrap();
     agree(folder.path(), &["monitor", "events.jsonl"], 4);
-    // No read is final here: the model had nothing to forbid, and no form lets that pass for a verdict.
+    // No read is final here, so the model had nothing to forbid. No format shows that as a verdict.
     let late = ["check", "-m", "eventual", "--settle", "1000", "good.jsonl"];
     let told = |format: &str| run_in(folder.path(), &[&late[..], &["--format", format]].concat()).out;
     assert!(told("human").contains(VACUOUS) && told("jsonl").contains("\"vacuous\":true"));
@@ -265,7 +265,7 @@ fn many_verdicts_end_with_what_matters() {
     assert!(text.ends_with("tribunal: 27 of 40 verdicts are good\n"), "{text}");
 }
 
-/// A quoted part of a log: who wrote what was read is not in it.
+/// A quoted part of a log. It lacks the writes of the values that were read.
 #[test]
 fn a_part_of_a_history_is_judged_by_what_it_shows() {
     let text = "{\"process\":0,\"f\":\"write\",\"value\":1,\"start\":0,\"end\":1}\n\
@@ -275,6 +275,6 @@ fn a_part_of_a_history_is_judged_by_what_it_shows() {
     let ran = run_in(folder.path(), &["check", "a.jsonl"]);
     assert!(ran.code == 1 && ran.out.contains("--excerpt makes the history right"), "{}", ran.out);
     assert_eq!(run_in(folder.path(), &["check", "--excerpt", "a.jsonl"]).code, 0);
-    // What is stale stays so.
+    // A stale read is still a violation.
     assert_eq!(run_in(folder.path(), &["check", "--excerpt", "b.jsonl"]).code, 1);
 }

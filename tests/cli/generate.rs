@@ -1,4 +1,4 @@
-//! `generate`: what it makes is what its options say.
+//! `generate`: its histories match its options.
 
 use crate::support::{folder, objects, run_in};
 
@@ -24,7 +24,8 @@ fn isolation_levels_have_transactions() {
     assert!(ran.code == 2 && ran.err.contains("is about transactions"), "{}", ran.err);
 }
 
-/// Who read what is open where a few values are written again and again: an order in real time tells it, for each level.
+/// When a few values are written again and again, it is unclear which write a read saw. A real-time order settles it, for each
+/// level.
 #[test]
 fn transactions_whose_values_repeat_are_judged() {
     let folder = folder(&[]);

@@ -16,7 +16,7 @@ fn the_same_bytes_at_any_number_of_threads() {
                 args.extend(["--violation", violation]);
             }
             if run_in(folder.path(), &args).code != 0 {
-                // That violation is none of the type.
+                // That violation does not exist for this type.
                 let _ = std::fs::remove_file(folder.path().join(&name));
             }
         }
@@ -75,8 +75,8 @@ fn a_signal_ends_in_unknown() {
     }
 }
 
-/// Histories that take long, of every data type: few values, many clients, unknown outcomes. Of some types nothing is hard, and of some
-/// there are no few values.
+/// Histories of every data type that take long: few values, many clients, unknown outcomes. Some types have no hard histories,
+/// and some cannot have few values.
 fn hard(folder: &std::path::Path, operations: &str) -> Vec<(&'static str, String)> {
     let types = SpecKind::ALL.iter().filter(|kind| kind.functions() != [Function::Call]);
     let generated = types.filter_map(|kind| {
@@ -90,7 +90,7 @@ fn hard(folder: &std::path::Path, operations: &str) -> Vec<(&'static str, String
     generated.collect()
 }
 
-/// Runs the program under a limit: in any case it ends, and says why something is not known.
+/// Runs the program under a limit. It must always end, and say why a verdict is unknown.
 fn ends(folder: &std::path::Path, args: &[&str], reason: &str) {
     let ran = run_in(folder, args);
     let told = format!("{args:?}: {}{}", ran.out, ran.err);
@@ -99,7 +99,7 @@ fn ends(folder: &std::path::Path, args: &[&str], reason: &str) {
     assert!(!is_unknown || told.contains(reason), "{told}");
 }
 
-/// Every data type by the models of one order, each also where what is found out is kept.
+/// Every data type against the models of one order, each also with its progress saved.
 #[test]
 fn every_data_type_keeps_a_limit_of_time() {
     let folder = folder(&[]);
@@ -131,7 +131,7 @@ fn every_model_keeps_a_limit_of_time() {
     });
 }
 
-/// Every command that judges.
+/// Every command that checks histories.
 #[test]
 fn every_command_keeps_a_limit_of_time() {
     let folder = folder(&[("slow.jsonl", &slow())]);
@@ -191,7 +191,7 @@ fn addresses_that_are_used_up_are_no_abort() {
     assert_eq!(told.matches("\"verdict\"").count(), 2, "{told}");
 }
 
-/// A signal ends whatever is under way, and what was judged by then is told.
+/// A signal stops all running work, and the results up to then are reported.
 #[test]
 #[cfg(unix)]
 fn a_signal_ends_every_data_type() {

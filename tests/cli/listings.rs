@@ -29,8 +29,8 @@ fn every_model_and_data_type_that_is_listed_is_explained() {
     assert!(names(&out(&["formats"])).contains(&"jsonl".to_owned()));
 }
 
-/// Each type has a history that is one, and stands in the documentation as `specs NAME` describes it; `UPDATE_SNAPSHOTS=1` writes the
-/// page anew.
+/// Each type has a valid example history, and the documentation describes it as `specs NAME` does. `UPDATE_SNAPSHOTS=1` rewrites
+/// the page.
 #[test]
 fn data_types_are_what_their_tables_say() {
     let folder = folder(&[]);
@@ -63,7 +63,7 @@ fn data_types_are_what_their_tables_say() {
     }
 }
 
-/// The examples of `models NAME` are what they are said to be.
+/// The examples of `models NAME` get the verdicts that they claim.
 #[test]
 fn the_examples_of_models_hold() {
     let folder = folder(&[]);
@@ -86,7 +86,7 @@ fn the_examples_of_models_hold() {
     }
 }
 
-/// The subcommands, from the help: their lines are indented by two, what wraps by more.
+/// The subcommands, from the help. Their lines are indented by two spaces, and wrapped lines by more.
 fn commands() -> Vec<String> {
     let help = out(&["--help"]);
     let lines =
@@ -117,7 +117,7 @@ fn completions_know_the_subcommands() {
     assert_eq!(run_in(Path::new("."), &["completions", "tcsh"]).code, 2);
 }
 
-/// What shells offer for the options of `quorum`, the program knows.
+/// The program accepts every value that shells offer for the options of `quorum`.
 #[test]
 fn what_is_offered_for_quorums_is_understood() {
     let script = out(&["completions", "bash"]);

@@ -108,7 +108,7 @@ fn exit_codes_are_those_of_check() {
     assert_eq!(result["reason"], "memory");
 }
 
-/// The lock is free again when the answer comes, or its holder does not know yet that he has it, and by which fence.
+/// The lock is free again when the answer comes, or its holder does not know yet that it holds the lock, or with which fence.
 #[test]
 fn an_attempt_may_have_been_refused_before_its_answer_comes() {
     let event = |kind: &str, process: u32, f: &str, more: &str| {
@@ -329,7 +329,7 @@ const STALE_INDEXED: &str = r#"{"index":0,"type":"invoke","process":0,"f":"write
 {"index":1,"type":"ok","process":0,"f":"write","value":1}
 "#;
 
-/// The log of a writer, behind it that of a reader, who was earlier.
+/// The log of a writer, followed by the log of a reader that ran earlier.
 #[test]
 fn a_clock_that_contradicts_the_stream_is_told() {
     let logs = r#"{"type":"invoke","process":0,"f":"write","value":1,"time":500}

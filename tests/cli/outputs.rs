@@ -1,4 +1,4 @@
-//! `-o`: a file is replaced when the new one is whole, so no input is lost, and a run that fails leaves what was there.
+//! `-o`: a file is replaced only when the new one is complete. So no input is lost, and a failed run leaves the old file.
 
 use crate::support::{CONSISTENT, VIOLATED, folder, run_in};
 use std::fs::{read_dir, read_to_string, write};
@@ -88,7 +88,7 @@ fn results_do_not_take_the_place_of_histories() {
         assert!(ran.code == 2 && ran.err.contains("is an input"), "{args}: {}{}", ran.out, ran.err);
         assert_eq!(read_to_string(folder.path().join("h.jsonl")).unwrap(), VIOLATED, "{args}");
     }
-    // Results in the folder of the histories are no history the next time.
+    // Results in the folder of the histories are not read as a history by the next run.
     for _ in 0..2 {
         let ran = run_in(folder.path(), &["check", "--format", "junit", "-o", "report.xml", "."]);
         assert_eq!(ran.code, 1, "{}", ran.err);
@@ -97,7 +97,7 @@ fn results_do_not_take_the_place_of_histories() {
     }
 }
 
-/// What is no file is written to directly.
+/// A target that is not a file is written to directly.
 #[test]
 #[cfg(unix)]
 fn streams_and_pipes_are_outputs_too() {

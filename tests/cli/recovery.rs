@@ -2,7 +2,7 @@
 
 use crate::support::{folder, objects, run_in};
 
-/// A write that a crash cuts off comes to life behind it; an acknowledged one is lost at the second crash.
+/// A write that a crash cuts off takes effect after the crash. An acknowledged write is lost at the second crash.
 const CRASHES: &str = r#"{"process":"a","f":"write","key":"x","value":1,"outcome":"info","start":1}
 {"event":"crash","time":5}
 {"process":"b","f":"read","key":"x","value":null,"start":6,"end":7}

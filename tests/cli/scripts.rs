@@ -1,4 +1,4 @@
-//! Names and values of many scripts, and such as would break out of a form, through every report.
+//! Sends names and values in many scripts through every report, including some that would break out of a format.
 
 use crate::support::{folder, objects, run_in};
 use serde_json::{Value, json};
@@ -55,7 +55,7 @@ impl Dice {
     }
 }
 
-/// A read of a value that was replaced, all its words thrown.
+/// A read of a value that was replaced. All names and values are random.
 fn history(dice: &mut Dice) -> String {
     let (key, old, other) = (dice.text(), dice.text() + "1", dice.text());
     let op = |process: &str, f: &str, value: &str, start: u32| {
@@ -72,7 +72,7 @@ fn history(dice: &mut Dice) -> String {
     lines.join("\n") + "\n"
 }
 
-/// Nothing acts on a terminal, or on a reader of XML.
+/// No character controls a terminal or an XML parser.
 #[track_caller]
 fn still(text: &str) {
     let acts = |c: char| {
@@ -81,7 +81,7 @@ fn still(text: &str) {
     assert!(!text.contains(acts), "{text:?}");
 }
 
-/// Nor on a reader of a log.
+/// No character controls a log reader either.
 #[track_caller]
 fn calm(text: &str) {
     still(text);
@@ -123,7 +123,7 @@ fn every_text_is_text_in_every_report() {
         let check = |format: &str| run(&["check", "--format", format, "h.jsonl"], 1).out;
         let human = check("human");
         calm(&human);
-        // A row is as wide as it was drawn: all that ends with the picture's last time ends in its last column.
+        // A row is as wide as it was drawn: every bar that ends at the picture's last time ends in its last column.
         let rows: Vec<&str> = human.lines().filter(|line| line.contains('┤') || line.contains('┫')).collect();
         assert!(!rows.is_empty() && rows.iter().all(|row| row.width() <= 100), "round {round}: {human}");
         let results = check("jsonl");

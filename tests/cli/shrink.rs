@@ -4,7 +4,7 @@ use crate::support::{CONSISTENT, UNTIMED, VIOLATED, folder, run_in};
 use serde_json::Value;
 use std::path::Path;
 
-/// The violated history behind a stretch of others.
+/// The violated history after a stretch of other operations.
 fn padded() -> String {
     let mut text = String::new();
     for i in 0..50 {
@@ -53,7 +53,7 @@ fn any_format_and_a_file() {
     }
 }
 
-/// A data type that only the whole tells, or a flag.
+/// A data type that only the whole history or a flag shows.
 #[test]
 fn the_data_type_stays() {
     let history = "spec: mutex\nP1: Acq(L)@[0,9] Rel(L)@[50,60]\nP2: Acq(L)@[20,30]\nP3: Acq(M)@[0,3]\n";
@@ -128,7 +128,7 @@ fn exports() {
     }
 }
 
-/// Graphviz reads it; where there is none, its brackets close and its edges join nodes that it declares.
+/// Graphviz must read it. Without Graphviz, checks that its brackets close and that its edges join declared nodes.
 fn graph(path: &Path) {
     let dot = std::fs::read_to_string(path).unwrap();
     assert!(dot.starts_with("digraph violation {\n") && dot.ends_with("}\n"), "{dot}");

@@ -11,7 +11,7 @@ pub(crate) const VIOLATED: &str = r#"{"process":0,"f":"write","key":"x","value":
 {"process":1,"f":"read","key":"x","value":1,"start":29,"end":41}
 "#;
 
-/// The same with a read of the last.
+/// The same writes, and a read of the last one.
 pub(crate) const CONSISTENT: &str = r#"{"process":0,"f":"write","key":"x","value":1,"start":0,"end":9}
 {"process":0,"f":"write","key":"x","value":2,"start":14,"end":25}
 {"process":1,"f":"read","key":"x","value":2,"start":20,"end":41}
@@ -63,8 +63,8 @@ pub(crate) fn objects(text: &str) -> Vec<Value> {
     text.lines().map(|line| serde_json::from_str(line).expect("a JSON object a line")).collect()
 }
 
-/// A search that takes long: many overlapping insertions of few values into a queue that no monitor knows, for it does not start
-/// empty.
+/// A search that takes long: many overlapping insertions of few values into a queue. No monitor applies, because the queue does
+/// not start empty.
 pub(crate) fn slow() -> String {
     let mut text = String::from("{\"tribunal\":1,\"spec\":\"queue\",\"initial\":[99]}\n");
     text.push_str("{\"process\":\"d0\",\"f\":\"dequeue\",\"value\":99,\"start\":901,\"end\":902}\n");
@@ -112,7 +112,7 @@ fn timeless_line(line: &str) -> String {
     format!("{digits}TIME){}", &line[end.len()..])
 }
 
-/// Holds a text to a file in tests/snapshots.
+/// Compares a text with a file in tests/snapshots.
 #[track_caller]
 pub(crate) fn holds(name: &str, text: &str) {
     let path: PathBuf = [env!("CARGO_MANIFEST_DIR"), "tests", "snapshots", name].iter().collect();

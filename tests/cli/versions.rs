@@ -1,4 +1,4 @@
-//! What a store tells of the order in which it installed values.
+//! The order in which a store reports that it installed values.
 
 use crate::support::{folder, run_in};
 

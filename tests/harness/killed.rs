@@ -1,4 +1,4 @@
-//! A process that is killed leaves a history that can be judged: nothing that had completed is lost.
+//! A process that is killed leaves a history that can be checked. No completed call is lost.
 
 use super::{child, directory};
 use std::collections::HashSet;
@@ -55,7 +55,7 @@ fn nothing_that_completed_is_lost() {
         done.extend(value(&said.next().expect("more").unwrap()));
     }
     running.kill().unwrap();
-    // A line that the pipe has cut is no promise.
+    // A line that the pipe has cut off does not count.
     let rest: Vec<String> = said.map_while(Result::ok).collect();
     done.extend(rest.iter().rev().skip(1).filter_map(|line| value(line)));
     running.wait().unwrap();
@@ -82,7 +82,7 @@ fn nothing_that_completed_is_lost() {
     }
 }
 
-/// The program judges the file as well.
+/// The program checks the file as well.
 #[cfg(feature = "cli")]
 #[test]
 fn the_program_judges_what_a_recorder_streams() {
@@ -103,7 +103,7 @@ fn the_program_judges_what_a_recorder_streams() {
     let (code, out) = run();
     assert_eq!(code, Some(0), "{out}");
     assert!(out.contains("is torn: its writer was cut off"), "{out}");
-    // And convicts it where it is wrong.
+    // And it reports a violation if the file is wrong.
     std::fs::write(&path, std::fs::read_to_string(&path).unwrap().replace("[1,2]", "[7,2]")).unwrap();
     assert_eq!(run().0, Some(1));
 }

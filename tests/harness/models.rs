@@ -1,4 +1,4 @@
-//! Every model judges what was recorded, where it applies; where it does not, the assertion says so.
+//! Every model checks the recorded calls if it applies. If it does not, the assertion says so.
 
 use super::snapshot;
 use std::hash::{BuildHasher, RandomState};
@@ -38,7 +38,7 @@ fn record<const N: usize>(processes: [&[Step]; N]) -> Recorder<Store> {
     recorder
 }
 
-/// A comment that is seen before what it is about.
+/// A comment that is seen before the post that it is about.
 pub(crate) fn comment_first() -> Calls<Store> {
     let recorder = record([
         &[write("post", 1), write("other", 7), write("other", 8)],
@@ -223,7 +223,7 @@ fn random(seed: u64) -> Calls<Store> {
     Calls::new(calls.collect())
 }
 
-/// The engine judges the same history in its own notation.
+/// The engine checks the same history in its own notation.
 #[cfg(feature = "formats")]
 #[test]
 fn calls_are_judged_as_their_file_is() {
@@ -233,7 +233,7 @@ fn calls_are_judged_as_their_file_is() {
     for seed in seed..seed + 60 {
         let calls = random(seed);
         let history = calls.history().unwrap();
-        // Several processes write each key: no regular or safe register is.
+        // Several processes write each key, which regular and safe registers do not allow.
         let several = |model: &Model| matches!(model, Model::Regular | Model::Safe);
         for &model in Model::NAMED.iter().filter(|model| !model.is_synchronised() && !several(model)) {
             let typed = check(&calls, &Store::new(), model, &Limits::default()).unwrap();

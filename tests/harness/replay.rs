@@ -1,4 +1,4 @@
-//! A failure saves its history, says how to judge it again, and does so.
+//! A failure saves its history and says how to check it again, and that works.
 
 use super::messages::stale;
 use super::{child, directory, snapshot};

@@ -1,4 +1,4 @@
-//! Headless Chromium through its debugging pipe: file descriptors 3 and 4, a JSON object and a NUL byte a message.
+//! Drives headless Chromium through its debugging pipe, file descriptors 3 and 4. Each message is a JSON object and a NUL byte.
 
 use serde_json::{Value, json};
 use std::io::{BufRead, BufReader, Write};
@@ -173,13 +173,13 @@ impl Tab<'_> {
         self.evaluate(script);
     }
 
-    /// What a script gives, a text.
+    /// The result of a script, as text.
     pub(crate) fn text(&mut self, script: &str) -> String {
         let value = self.evaluate(script);
         value.as_str().unwrap_or_else(|| panic!("{script} gives {value}")).to_owned()
     }
 
-    /// What a script gives, a whole number.
+    /// The result of a script, as an integer.
     pub(crate) fn number(&mut self, script: &str) -> i64 {
         let value = self.evaluate(script);
         value.as_i64().unwrap_or_else(|| panic!("{script} gives {value}"))
@@ -211,9 +211,10 @@ impl Tab<'_> {
         self.call("Input.insertText", &json!({"text": text}));
     }
 
-    /// Clicks in the middle of the first element that fits, as a mouse does: what lies there gets it.
+    /// Clicks in the middle of the first matching element, as a mouse does. The topmost element there gets the click.
     pub(crate) fn click(&mut self, selector: &str) {
-        // A page that has just been opened or filtered may still be laying itself out: what lies there is asked again.
+        // A page that has just been opened or filtered may still be laying itself out, so the element at that point is queried
+        // again.
         let script = format!(
             "(async () => {{ let hit = null;
             for (let round = 0; round < 100; round += 1) {{
@@ -257,7 +258,7 @@ impl Tab<'_> {
         self.call("Emulation.setEmulatedMedia", &json!({"media": medium, "features": features}));
     }
 
-    /// Makes the window so wide.
+    /// Sets the width of the window.
     pub(crate) fn width(&mut self, width: u32) {
         self.call(
             "Emulation.setDeviceMetricsOverride",

@@ -1,4 +1,4 @@
-//! Input that is no history: a clear error with its place, exit code 2, and the others judged all the same.
+//! Input that is not a history gives a clear error with its place and exit code 2. The other inputs are still checked.
 
 use crate::support::{CONSISTENT, VIOLATED, folder, objects, run_in, tribunal};
 use serde_json::Value;

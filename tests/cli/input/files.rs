@@ -137,7 +137,7 @@ fn maelstrom_s_workloads_are_judged_on_its_own_files() {
     }
 }
 
-/// What operations were asked for, and which keys there are: in every form that can say it.
+/// The levels of operations and the listings of keys survive in every format that can hold them.
 #[test]
 fn levels_and_listings_go_from_form_to_form() {
     let lines = r#"{"process":0,"f":"write","key":"x","value":1,"start":0,"end":9}

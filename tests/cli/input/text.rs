@@ -1,4 +1,4 @@
-//! The text for people, held by files in tests/snapshots; `UPDATE_SNAPSHOTS=1 cargo test` writes them anew.
+//! The text for people, compared with files in tests/snapshots. `UPDATE_SNAPSHOTS=1 cargo test` rewrites them.
 
 use crate::support::{CONSISTENT, UNTIMED, VIOLATED, folder, holds, run_in, tribunal};
 use std::path::Path;

@@ -187,7 +187,8 @@ fn a_long_planted_violation_is_found_and_certified() {
     }
 }
 
-/// Each case of `words.txt` has what must be said, and then its lines. A line that is no object is the next call of one client.
+/// Each case of `words.txt` has the expected text and then its lines. A line that is not an object is the next call of one
+/// client.
 #[test]
 fn words_are_understood_or_asked_about() {
     let mut wrong = Vec::new();
