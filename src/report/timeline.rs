@@ -306,6 +306,8 @@ fn fitting(text: &str, room: usize) -> String {
     match plain_width(text) {
         width if width <= room => text.to_owned(),
         _ if room < 3 || matches!(text, "nothing" | "nobody") => String::new(),
+        // The end of a mark may be another word: `unacked` would read as `nacked`.
+        _ if text.contains(':') && text.is_ascii() => format!("{}..", &text[..room - 2]),
         _ => clip(text, room),
     }
 }

@@ -144,6 +144,7 @@ impl Recording<'_> {
                 let (other, theirs) = (format!("T{}", place + 1), w["value"].as_array()?);
                 claims! { said;
                     "should not see what {other} wrote" => w["outcome"] == "fail" && has(theirs, "w", true),
+                    "should abort, or see the write of {other}" => has(theirs, "w", false) && !puts(r, &read[1]).is_empty(),
                     "missed the last write of {other}" => has(theirs, "w", false),
                 }
                 for new in puts(w, &read[1]).into_iter().map(text).filter(|new| *new != v) {

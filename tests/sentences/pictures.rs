@@ -5,6 +5,7 @@ use super::support::objects;
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 use tribunal::SpecKind;
+use tribunal::checker::spec::named::Returns;
 
 /// Collects what the violations among some results lack.
 #[derive(Default)]
@@ -112,4 +113,94 @@ fn every_model_has_a_lane_and_a_correction() {
     for model in tribunal::Model::NAMED {
         assert!(survey.models.contains(&model.to_string()), "no violation of {model} was tried");
     }
+}
+
+#[test]
+fn own_types_and_timestamps_have_a_lane_and_a_correction() {
+    let folder = tempfile::tempdir().unwrap();
+    let file = folder.path().join("door.rhai");
+    let definition = r#"fn initial() { 0 } fn step(state, result) { if result == state % 2 { state + 1 } }"#;
+    std::fs::write(&file, definition).unwrap();
+    let call = |at: u8, result: u8| {
+        format!(
+            "{}\n",
+            json!({"process": 0, "f": "turn", "result": result, "start": 2 * at, "end": 2 * at + 1})
+        )
+    };
+    let own = format!("--spec {}", file.display());
+    let transaction = |at: u8, step: Value, [start, commit]: [u8; 2]| {
+        let line = json!({"process": at, "f": "txn", "value": [step], "start_ts": start, "commit_ts": commit, "start": 2 * at, "end": 2 * at + 1});
+        format!("{line}\n")
+    };
+    let after_a_write =
+        |step, stamps| transaction(0, json!(["w", "x", 1]), [10, 20]) + &transaction(1, step, stamps);
+    let snapshot = "-m timestamped-snapshot-isolation";
+    for (options, text, expected) in [
+        (&*own, call(0, 0) + &call(1, 1) + &call(2, 1), "expected 0"),
+        (&*own, call(0, 0) + &call(1, 0), "not possible in this state"),
+        (snapshot, after_a_write(json!(["r", "x", null]), [30, 30]), "should find 1"),
+        (snapshot, after_a_write(json!(["r", "x", 1]), [15, 15]), "should not see that write yet"),
+        (snapshot, after_a_write(json!(["w", "x", 2]), [15, 25]), "should abort"),
+        (snapshot, after_a_write(json!(["w", "x", 2]), [35, 25]), "should commit after its start"),
+        ("-m timestamped-serializable", after_a_write(json!(["w", "x", 2]), [20, 20]), "should abort"),
+        ("-m true-timestamps", after_a_write(json!(["w", "x", 2]), [5, 6]), "should have a later timestamp"),
+    ] {
+        let told = &run(&format!("check --format jsonl {options} -"), text)[0];
+        assert!(
+            told["explanation"]["instead"] == expected && told["explanation"]["state"].is_object(),
+            "{expected}: {told}"
+        );
+    }
+}
+
+/// The wrong operation is the planted one. If it only looks, each answer that the correction names makes the history right up to there.
+#[test]
+fn corrections_of_named_types_are_true() {
+    let mut tried = 0;
+    for (spec, seed) in SpecKind::NAMED.iter().flat_map(|spec| (0..12).map(move |seed| (spec, seed))) {
+        let lines = run(
+            &format!("generate --spec {spec} -n 20 -p 3 --seed {seed} --violation thin-air"),
+            String::new(),
+        );
+        let check = |options: &str, lines: &[Value]| {
+            run(
+                &format!("check --threads 1 --format jsonl {options} -"),
+                lines.iter().map(|line| format!("{line}\n")).collect(),
+            )
+            .remove(0)
+        };
+        // A barrier has two operations for each line.
+        if lines.is_empty() || *spec == SpecKind::Barrier {
+            continue;
+        }
+        let told = check("", &lines)["explanation"].take();
+        let at = 1 + told["wrong"][0].as_u64().unwrap() as usize;
+        let wrong = &lines[at];
+        assert!(wrong.to_string().contains("nobody's") || wrong["result"] == -1, "{spec} {seed}: {told}");
+        let call = spec.definition().unwrap().call(wrong["f"].as_str().unwrap()).unwrap();
+        let is_plain = call.looks() && matches!(call.returns, Returns::Value | Returns::Number);
+        let answers = told["instead"].as_str().unwrap().strip_prefix("expected ").filter(|_| is_plain);
+        for answer in
+            answers.into_iter().flat_map(|answers| answers.split(" or ")).filter(|one| !one.contains('…'))
+        {
+            let (mut beginning, end) = (lines.clone(), wrong["end"].as_i64());
+            beginning[at]["result"] = if answer == "nothing" {
+                Value::Null
+            } else {
+                serde_json::from_str(answer).unwrap_or(json!(answer))
+            };
+            beginning.retain(|line| line["start"].as_i64() <= end);
+            for open in beginning.iter_mut().filter(|line| line["end"].as_i64() > end) {
+                open["outcome"] = json!("info");
+                open.as_object_mut().unwrap().retain(|name, _| name != "result" && name != "end");
+            }
+            assert_eq!(
+                check("--without direct-calls", &beginning)["verdict"],
+                "consistent",
+                "{spec} {seed}: {told}"
+            );
+            tried += 1;
+        }
+    }
+    assert!(tried >= 12, "{tried}");
 }

@@ -119,7 +119,7 @@ pub const PROCEDURES: &[Procedure] = &[
     procedure(
         "stronger-model",
         "weaker models of registers, of what satisfies a stronger one",
-        "a stronger model that is quick to judge",
+        "a stronger model that is quick to check",
     ),
     procedure("nearly-linearizable", "the same, where a few reads were stale", "a linearizable rest"),
     procedure(

@@ -4,7 +4,7 @@ use super::tell::Told;
 use super::{Missed, Name};
 use crate::report::notation::{clip, count, micro_did, value, who};
 use tribunal_checker::certificate::{Edge, Why, rules};
-use tribunal_checker::history::{Function, History, KeyId, MicroOp, OpId, Value};
+use tribunal_checker::history::{Function, History, KeyId, MicroOp, OpId, Outcome, Value};
 use tribunal_checker::isolation::{
     Anomaly, Because, Proof, Refuted, Step, Violation, Why as Reason, name_of,
 };
@@ -35,7 +35,10 @@ pub(super) fn tell(history: &History, refuted: &Refuted) -> (Told, Vec<Name>) {
             {
                 let key = violation.key.map(KeyId).filter(|key| key.index() < history.key_count());
                 missed = Some(Missed { read: OpId(*reader), write: OpId(writer), key });
-                instead = Some(format!("missed the last write of {}", told.name(writer)));
+                instead = Some(match violation.anomaly {
+                    Anomaly::LostUpdate => format!("should abort, or see the write of {}", told.name(writer)),
+                    _ => format!("missed the last write of {}", told.name(writer)),
+                });
             }
         }
         Proof::Cycle(steps) => {
@@ -365,7 +368,8 @@ impl Scene<'_> {
         }
         let label = self.name(op.0);
         let more = if steps.len() < all { ", …" } else { "" };
-        let sentence = format!("{label}, by {}, {}{more}", who(self.history, op), steps.join(", "));
+        let aborted = if self.history.outcome(op) == Outcome::Fail { ", and was aborted" } else { "" };
+        let sentence = format!("{label}, by {}, {}{more}{aborted}", who(self.history, op), steps.join(", "));
         Name { op, label, sentence, corrected }
     }
 }

@@ -15,7 +15,8 @@ pub(super) fn tell(history: &History, refutation: &Refutation, smallest: &Smalle
     match refutation {
         Refutation::Promise { violation, operations } => {
             let figure = history.protocol().map(|log| Figure::of(log, &violation.events));
-            Some(Explanation { figure, ..told(clean(&violation.text).into(), operations) })
+            let instead = by_timestamps(&violation.text).filter(|_| figure.is_none());
+            Some(Explanation { figure, instead, ..told(clean(&violation.text).into(), operations) })
         }
         Refutation::Clocked { operations, .. } => {
             Some(by_clocks(history, smallest.part.as_ref().map_or(operations, |part| &part.operations)))
@@ -30,6 +31,21 @@ fn told(summary: String, operations: &[OpId]) -> Explanation {
         (operations[..operations.len().min(1)].to_vec(), operations[..operations.len().min(SHOWN)].to_vec());
     operations.sort_unstable();
     Explanation { text: format!("{summary}."), summary, operations, guilty, ..Explanation::default() }
+}
+
+/// What a transaction should have done by the timestamps of its store. A certificate keeps only the sentence.
+fn by_timestamps(sentence: &str) -> Option<String> {
+    if let Some((_, right)) = sentence.rsplit_once(", but should find ") {
+        return Some(format!("should find {}", clean(right.split(", as the one ").next()?)));
+    }
+    let kinds = [
+        (" committed that only at ", "should not see that write yet"),
+        (" puts it first", "should have a later timestamp"),
+        (", which is less than its start_ts ", "should commit after its start"),
+        (" and ran from timestamp ", "should abort"),
+        (", and both have commit_ts ", "should abort"),
+    ];
+    kinds.iter().find(|kind| sentence.contains(kind.0)).map(|kind| kind.1.into())
 }
 
 fn by_clocks(history: &History, operations: &[OpId]) -> Explanation {

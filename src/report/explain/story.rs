@@ -149,7 +149,8 @@ pub(super) fn tell(
         circle: false,
         complete,
         lane: lane(history, spec, steps, &operations, is_whole),
-        instead: instead::instead(history, spec, steps, &operations, is_whole),
+        instead: instead::instead(history, spec, steps, &operations, is_whole)
+            .or_else(|| custom::expected(history, misfit, &self::changes(steps))),
         walk: Some(walk(history, spec, steps, is_whole)),
         operations,
         ..Explanation::default()

@@ -4,6 +4,7 @@ class Clients {
   static LANE = 24;
   static AXIS = 40;
   static LATENCY = 64;
+  static RATE = 40;
 
   constructor(section, data, table) {
     Object.assign(this, { section, data, table, canvas: section.querySelector("canvas"), boxes: [] });
@@ -146,8 +147,8 @@ class Clients {
   }
 
   draw() {
-    const { canvas, data } = this, { LANE, AXIS, LATENCY } = Clients;
-    const objects = AXIS + (data.timed ? LATENCY : 0), ratio = Math.min(window.devicePixelRatio, 2);
+    const { canvas, data } = this, { LANE, AXIS, LATENCY, RATE } = Clients;
+    const objects = AXIS + (data.timed ? LATENCY + RATE : 0), ratio = Math.min(window.devicePixelRatio, 2);
     this.top = objects + this.objects.length * LANE + 6;
     const width = canvas.parentNode.clientWidth, height = this.top + data.lanes.length * LANE + 4;
     Object.assign(canvas, { width: width * ratio, height: height * ratio });
@@ -161,6 +162,7 @@ class Clients {
     this.fill("paper", 0, 0, width, height);
     this.drawAxis(width, height);
     if (data.timed) this.drawLatency();
+    if (data.timed) this.drawRate();
     this.objects.forEach(({ name, stretches }, lane) => {
       const y = objects + lane * LANE;
       this.write("good", name, 6, y, this.left - 10);
@@ -210,6 +212,24 @@ class Clients {
     for (const [from, to, low, high] of marks) {
       this.fill("ok", this.x(from), AXIS + 3 + (most - high) * tall, to > from ? this.x(to) - this.x(from) : 3, 3 + (high - low) * tall, 0.8);
     }
+  }
+
+  // How many operations began in each stretch. Where the page has only counts, a stretch is a whole number of their cells.
+  drawRate() {
+    const { AXIS, LATENCY, RATE } = Clients, { counts, span } = this.data, end = this.from + this.length;
+    const isCounted = counts && this.gaps.some(([from, to]) => this.sees(from, to));
+    const cell = isCounted ? span / counts[0].length : 1, group = Math.ceil(16 / (cell * this.scale)), each = cell * group;
+    const first = Math.floor(this.from / each), began = new Array(Math.floor(end / each) - first + 1).fill(0);
+    const add = (stretch, count) => { if (stretch - first in began) began[stretch - first] += count; };
+    if (isCounted) counts.forEach((lane) => lane.forEach((count, i) => add(Math.floor(i / group), count)));
+    else this.table.rows.forEach((row) => add(Math.floor(row.from / each), 1));
+    const most = Math.max(1, ...began), floor = AXIS + LATENCY + RATE - 4;
+    this.write("ink", "rate", 6, AXIS + LATENCY, this.left - 10);
+    this.write("faint", `≤ ${most.toLocaleString("en")} in ${this.time(each)}`, 6, AXIS + LATENCY + 16, this.left - 10);
+    began.forEach((count, i) => {
+      const x = this.x((first + i) * each), tall = (RATE - 8) * count / most;
+      if (count) this.fill("ok", x, floor - tall, this.x((first + i + 1) * each) - x - 1, tall, 0.45);
+    });
   }
 
   isCounted(time) {

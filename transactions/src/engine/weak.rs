@@ -202,8 +202,7 @@ impl Weak<'_> {
 
     /// Versions whose transactions had ended before the reader began.
     ///
-    /// Versions that ended before the source ended form a chain of extra nodes, numbered after the other nodes. Only versions
-    /// that overlap the source's end get their own edges, at most one for each session.
+    /// Only versions that ended after the source began get an edge, up to the first one that began after the source had ended.
     fn ended(&self, edges: &mut Vec<Edge>) -> Result<(), Vec<Vec<Edge>>> {
         let scene = self.attempt.scene;
         let (history, sources) = (scene.history, scene.sources);

@@ -120,6 +120,7 @@ fn one(rows: &mut [Told], op: Op, verb: Verb, all: &Answered, known: &BTreeSet<D
         _ => None,
     };
     if coded.is_some() {
+        notes.statuses += u64::from(matches!(rows[at].get(Member::Outcome), Some(Datum::Int(_))));
         rows[at].leave_out(Member::Outcome);
     }
     let error = rows[at].said.iter().find(|said| is_error(&said.name) && said.value != Datum::Null);

@@ -41,6 +41,27 @@ pub(in crate::report::explain) fn reason(
         None => format!("the right answer was {answers}"),
     };
     let rival = (steps.unfit > steps.behind).then(|| steps.order[steps.unfit - 1]);
+    let is_acknowledgement = |&op: &OpId| {
+        ["ack", "delete"].contains(&&*history.values().plain(history.micro(op).value))
+            && history.outcome(op) == Outcome::Ok
+            && precedes(history, model, op, misfit)
+            && history.custom_call(op).map(|call| call.argument) == result
+    };
+    let has_messages = matches!(spec, SpecKind::WorkQueue | SpecKind::MessageGroup);
+    // A message that was sent twice may come again.
+    let is_about_it = |op: &&OpId| history.custom_call(**op).map(|call| call.argument) == result;
+    let sends = || {
+        ops.iter()
+            .filter(|&&op| history.values().plain(history.micro(op).value) == "send")
+            .filter(is_about_it)
+            .count()
+    };
+    if let Some(ack) =
+        ops.iter().copied().filter(|_| has_messages).find(is_acknowledgement).filter(|_| sends() == 1)
+    {
+        let sentence = format!("{}, but {} before that", did(history, misfit), did(history, ack));
+        return Some(Reason { sentence, with: steps.telling.iter().copied().chain([ack]).collect() });
+    }
     let when = match rival {
         Some(rival) => format!("{} too, and after that", did(history, rival)),
         None if model != Model::Sequential && is_only_order(history, ops, misfit) => "by then".into(),

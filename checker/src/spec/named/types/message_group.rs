@@ -7,7 +7,7 @@ use super::prelude::*;
 
 pub(in crate::spec) static DEFINITION: Definition = Definition {
     description: "a queue that delivers its front again and again, until that is deleted",
-    notes: "The key is the group. A delivered message may come again at any time, because its visibility timeout is not judged.\n\
+    notes: "The key is the group. A delivered message may come again at any time, because its visibility timeout is not checked.\n\
             If your queue may answer \"nothing\" while messages are ready, record those calls with \"outcome\":\"fail\".",
     starts_with: "a list, front first",
     initial: list,

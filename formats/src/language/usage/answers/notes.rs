@@ -9,6 +9,8 @@ pub(super) struct Notes {
     pub(super) refused: u64,
     pub(super) ignored: BTreeMap<String, u64>,
     pub(super) lost: u64,
+    /// Outcomes that were given as HTTP status codes.
+    pub(super) statuses: u64,
     /// Texts that appear instead of a value and say that there was none.
     pub(super) nothing: BTreeSet<String>,
 }
@@ -33,6 +35,9 @@ impl Notes {
                 format!("{} have an error in the place of a result: it is not known", times(self.lost))
                     .replace("1 call have", "1 call has"),
             );
+        }
+        if self.statuses > 0 {
+            notes.push("outcomes were read as HTTP status codes: 2xx is ok; 404 and 410 found nothing; 408, 499 and 5xx are unknown; other 4xx were refused".into());
         }
         if !self.nothing.is_empty() {
             let texts: Vec<String> = self.nothing.iter().take(3).map(|text| format!("{text:?}")).collect();

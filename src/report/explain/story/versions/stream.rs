@@ -73,7 +73,7 @@ pub(super) fn words(stream: &Stream, op: usize) -> (String, String) {
         Action::Tail => ("tail", "asked for the tail".into()),
     };
     match tail(stream, op) {
-        Some(tail) => (format!("{label}>{tail}"), format!("{did}; the answer was tail {tail}")),
+        Some(tail) => (format!("{label}, tail {tail}"), format!("{did}; the answer was tail {tail}")),
         None => (label.into(), did),
     }
 }
