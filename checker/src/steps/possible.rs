@@ -4,7 +4,7 @@
 
 use crate::history::{Function, History, OpId, Outcome, Value};
 use crate::spec::{AnyState, Contents, SpecKind};
-use rustc_hash::FxHashSet;
+use rustc_hash::{FxHashMap, FxHashSet};
 
 /// At most this many results are tried.
 const TRIED: usize = 8;
@@ -72,13 +72,17 @@ impl Answers<'_> {
         };
         let (takes, puts): (Vec<OpId>, Vec<OpId>) =
             history.ops().filter(|&op| op != misfit).partition(|&op| takes(history.function(op)));
-        // We do not know what these operations took, so any value may come out next.
-        let is_open =
-            takes.iter().any(|&op| history.outcome(op) != Outcome::Ok) && spec != SpecKind::Register;
-        let taken: FxHashSet<Value> = match spec {
-            SpecKind::Register => FxHashSet::default(),
-            _ => takes.into_iter().filter(|&op| history.outcome(op) == Outcome::Ok).map(value).collect(),
-        };
+        // How often each value is still in, if every put has happened. A read of a register takes nothing out.
+        let mut left = FxHashMap::<Value, i64>::default();
+        puts.iter().for_each(|&op| *left.entry(value(op)).or_default() += 1);
+        // The rules below need to know which put a value is from, and what each operation did.
+        let is_open = spec != SpecKind::Register
+            && (left.len() < puts.len() || history.ops().any(|op| history.outcome(op) != Outcome::Ok));
+        for op in
+            takes.into_iter().filter(|&op| spec != SpecKind::Register && history.outcome(op) == Outcome::Ok)
+        {
+            *left.entry(value(op)).or_default() -= 1;
+        }
         let of_found = || puts.iter().copied().filter(|&op| found.contains(&value(op)));
         // A value that was put in during the take may have come too late to hide the others.
         let certain = || of_found().filter(|&op| history.end(op) < history.start(misfit));
@@ -106,12 +110,7 @@ impl Answers<'_> {
             }
             _ => Box::new(|_| true),
         };
-        puts.iter()
-            .copied()
-            .filter(|&op| is_rival(op))
-            .map(value)
-            .filter(|value| !taken.contains(value))
-            .collect()
+        puts.iter().copied().filter(|&op| is_rival(op)).map(value).filter(|value| left[value] > 0).collect()
     }
 
     /// The sums that a counter may have. Any subset of the overlapping operations may count.

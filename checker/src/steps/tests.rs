@@ -39,6 +39,14 @@ fn a_write_beside_the_read_rules_out_no_value() {
 }
 
 #[test]
+fn a_value_that_was_put_in_twice_may_come_out_twice() {
+    let text = "A: enqueue(q)2@0-1 dequeue(q)2@2-3 dequeue(q)3@6-7\nB: enqueue(q)2@0-9?";
+    let mut possible = told(text, Model::Linearizable, SpecKind::Queue).unwrap().possible.unwrap();
+    possible.sort_unstable();
+    assert_eq!(possible, ["2", "nothing"]);
+}
+
+#[test]
 fn the_first_violation_is_told() {
     // The part that was found shows the second one.
     let history = history("A: W(x)1@0-9 R(x)2@10-20 R(x)3@30-40");
