@@ -7,6 +7,7 @@ Each case has 100,000 calls of 8 clients, about 4 of them at a time. Its wrong h
 
 import json
 import random
+import statistics
 import subprocess
 import sys
 import time
@@ -16,7 +17,7 @@ from itertools import count
 from pathlib import Path
 from typing import Any
 
-CALLS, CLIENTS = 100_000, 8
+CALLS, CLIENTS, RUNS = 100_000, 8, 10
 Calls = Iterator[dict[str, Any]]
 
 
@@ -224,12 +225,15 @@ def main() -> None:
         if not wrong.exists():
             write(case, right, wrong)
         cells = []
-        for file in [right, wrong]:
-            began = time.perf_counter()
-            code = subprocess.run(
-                [program, "check", "-q", "--timeout", "10s", file], capture_output=True, check=False
-            ).returncode
-            cells.append(f"{time.perf_counter() - began:5.2f} s (exit {code})")
+        for file, runs in [(right, RUNS), (wrong, 1)]:
+            times = []
+            for _ in range(runs):
+                began = time.perf_counter()
+                code = subprocess.run(
+                    [program, "check", "-q", "--timeout", "10s", file], capture_output=True, check=False
+                ).returncode
+                times.append(time.perf_counter() - began)
+            cells.append(f"{statistics.median(times):5.2f} s, slowest {max(times):5.2f} s (exit {code})")
         print(f"{case:30}", *cells, flush=True)
 
 
