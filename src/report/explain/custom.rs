@@ -43,7 +43,7 @@ pub(super) fn expected(history: &History, stuck: OpId, before: &[OpId]) -> Optio
         earlier.filter(|&op| history.micro(op).value == name).filter_map(|op| history.custom_result(op));
     let fits = |result: &Datum| {
         states.iter().for_each(|state| {
-            of.timed_step(state, &call, history.call_times(stuck), Some(result), &mut next)
+            of.timed_step(state, &call, history.call_times(stuck), Some(result), &mut next);
         });
         !next.is_empty()
     };

@@ -26,13 +26,16 @@ pub(super) struct Call {
     pub is_lost: bool,
 }
 
+/// A call with its item.
+type Decoded = (u32, Rc<Call>);
+
 /// The calls of a timeline. Each is decoded on demand, because storing all of them takes longer than checking them.
 pub(super) struct Calls<'a, 'h> {
     kind: SpecKind,
     spec: &'a Named,
     line: &'a Timeline,
     decoder: RefCell<&'a mut Decoder<'h>>,
-    recent: RefCell<Vec<Option<(u32, Rc<Call>)>>>,
+    recent: RefCell<Vec<Option<Decoded>>>,
     /// An operation did not fit the type. Then no result counts, and the search reports the error.
     pub is_misfit: Cell<bool>,
 }
