@@ -80,7 +80,8 @@ const examples = [
   },
   {
     group: "A history of each data type",
-    examples: specs.map(({ name, about }) => ({
+    // Protocols have their own group below.
+    examples: specs.filter(({ name }) => name !== "protocol").map(({ name, about }) => ({
       title: `${name}: ${about}`,
       name: `${name}.jsonl`,
       model: name === "multi-register" ? "serializable" : ["lww-register", "mv-register"].includes(name) ? "causal" : "linearizable",
