@@ -17,8 +17,20 @@ pub(crate) fn write(history: &History, out: &mut dyn Write) -> Result<(), WriteE
     }
     header(history, &mut text);
     let (mut events, mut logs) = (history.events(), history.logs());
-    for op in history.ops() {
-        beside(history, &mut events, &mut logs, op.0, &mut text);
+    // The second half of a call that waits has a late id. It must stay beside the first, because lines order calls whose times are equal.
+    let has_halves = history.ops().last().is_some_and(|last| {
+        history.function(last) == Function::Call
+            && history.values().plain(history.micro(last).value) == "leave"
+    });
+    let (mut ops, mut line): (Vec<_>, _) = (history.ops().collect(), 0);
+    if has_halves {
+        ops.sort_by_key(|&op| history.line(op));
+    }
+    for op in ops {
+        if !has_halves || line == 0 || history.line(op) != line {
+            beside(history, &mut events, &mut logs, op.0, &mut text);
+        }
+        line = if has_halves { history.line(op) } else { 0 };
         operation(history, op, &mut text)?;
         if text.len() > 1 << 16 {
             out.write_all(text.as_bytes())?;
@@ -284,5 +296,22 @@ fn value(history: &History, text: &mut String, value: Value) {
     match value.as_small_int() {
         Some(int) => _ = write!(text, "{int}"),
         None => text.push_str(&history.values().display(value)),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::{ReadOptions, read_bytes};
+
+    #[test]
+    fn the_halves_of_a_call_stay_together() {
+        let call = "{\"process\":0,\"f\":\"await\",\"start\":1,\"end\":1}\n";
+        let text = format!("{{\"tribunal\":1,\"spec\":\"barrier\",\"initial\":2}}\n{call}{call}");
+        let history = read_bytes(text.as_bytes(), "-", &ReadOptions::new()).unwrap().remove(0).history;
+        let mut written = Vec::new();
+        super::write(&history.unwrap(), &mut written).unwrap();
+        let written = String::from_utf8(written).unwrap();
+        let leaves: Vec<bool> = written.lines().skip(1).map(|line| line.contains("leave")).collect();
+        assert_eq!(leaves, [false, true, false, true]);
     }
 }
