@@ -325,7 +325,14 @@ fn keep_sources(
 
 /// The lines of a part, each operation with the id that it has in the whole.
 fn numbered(text: &[u8], shrunk: &Shrunk) -> Vec<u8> {
-    let mut ids = shrunk.operations.iter();
+    let (part, mut written): (_, Vec<_>) = (&shrunk.history, shrunk.history.ops().collect());
+    // The two halves of a call that waits are written side by side.
+    if written.last().is_some_and(|&last| {
+        part.custom_call(last).is_some() && part.values().plain(part.micro(last).value) == "leave"
+    }) {
+        written.sort_by_key(|&op| part.line(op));
+    }
+    let mut ids = written.iter().filter_map(|op| shrunk.operations.get(op.index()));
     let mut out = Vec::with_capacity(text.len() + 16 * shrunk.operations.len());
     for line in text.split_inclusive(|&byte| byte == b'\n') {
         match line.strip_prefix(b"{\"process\":").and_then(|rest| Some((rest, ids.next()?))) {
