@@ -50,7 +50,7 @@ pub use history::notation;
 pub use input::{TextStream, decompressed};
 pub use lines::{Ids, Lines};
 pub use names::returns_value;
-pub use native::{Followed, Follower, columns};
+pub use native::{Followed, Follower, columns, native_order};
 pub use read::{is_report, read_bytes, read_counted, read_file, read_path, read_stream};
 pub use recording::Recording;
 pub use value::parse_value;

@@ -24,6 +24,7 @@ pub use follow::{Followed, Follower};
 pub(crate) use pieces::read;
 pub(crate) use row::Cell;
 pub(crate) use rows::Rows;
+pub use writer::native_order;
 pub(crate) use writer::write;
 
 use crate::error::{ErrorKind, FormatError};

@@ -325,13 +325,7 @@ fn keep_sources(
 
 /// The lines of a part, each operation with the id that it has in the whole.
 fn numbered(text: &[u8], shrunk: &Shrunk) -> Vec<u8> {
-    let (part, mut written): (_, Vec<_>) = (&shrunk.history, shrunk.history.ops().collect());
-    // The two halves of a call that waits are written side by side.
-    if written.last().is_some_and(|&last| {
-        part.custom_call(last).is_some() && part.values().plain(part.micro(last).value) == "leave"
-    }) {
-        written.sort_by_key(|&op| part.line(op));
-    }
+    let written = tribunal_formats::native_order(&shrunk.history);
     let mut ids = written.iter().filter_map(|op| shrunk.operations.get(op.index()));
     let mut out = Vec::with_capacity(text.len() + 16 * shrunk.operations.len());
     for line in text.split_inclusive(|&byte| byte == b'\n') {

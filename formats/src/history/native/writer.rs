@@ -17,16 +17,8 @@ pub(crate) fn write(history: &History, out: &mut dyn Write) -> Result<(), WriteE
     }
     header(history, &mut text);
     let (mut events, mut logs) = (history.events(), history.logs());
-    // The second half of a call that waits has a late id. It must stay beside the first, because lines order calls whose times are equal.
-    let has_halves = history.ops().last().is_some_and(|last| {
-        history.function(last) == Function::Call
-            && history.values().plain(history.micro(last).value) == "leave"
-    });
-    let (mut ops, mut line): (Vec<_>, _) = (history.ops().collect(), 0);
-    if has_halves {
-        ops.sort_by_key(|&op| history.line(op));
-    }
-    for op in ops {
+    let (has_halves, mut line) = (has_halves(history), 0);
+    for op in native_order(history) {
         if !has_halves || line == 0 || history.line(op) != line {
             beside(history, &mut events, &mut logs, op.0, &mut text);
         }
@@ -40,6 +32,29 @@ pub(crate) fn write(history: &History, out: &mut dyn Write) -> Result<(), WriteE
     beside(history, &mut events, &mut logs, u32::MAX, &mut text);
     out.write_all(text.as_bytes())?;
     Ok(())
+}
+
+/// The operations in the order in which [`write`](crate::write()) gives them a line in the native format.
+///
+/// That is the order of their ids, with one exception. The second half of a call that waits has a late id. It stays beside the first
+/// half, because lines order calls whose times are equal.
+///
+/// # Complexity
+/// O(n), or O(n log n) with calls that wait.
+#[must_use]
+pub fn native_order(history: &History) -> Vec<OpId> {
+    let mut ops: Vec<OpId> = history.ops().collect();
+    if has_halves(history) {
+        ops.sort_by_key(|&op| history.line(op));
+    }
+    ops
+}
+
+fn has_halves(history: &History) -> bool {
+    history.ops().last().is_some_and(|last| {
+        history.function(last) == Function::Call
+            && history.values().plain(history.micro(last).value) == "leave"
+    })
 }
 
 fn header(history: &History, text: &mut String) {
