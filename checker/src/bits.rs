@@ -5,6 +5,7 @@
 
 use bitvec::prelude::{BitSlice, Lsb0};
 use bitvec::view::BitView;
+use std::ops::{BitAnd, BitOr, Not};
 use word::{Word, of, of_mut};
 
 /// `bitvec` does not accept words that are longer than the machine's words.
@@ -61,32 +62,79 @@ pub(crate) fn remove(words: &mut [u64], member: usize) {
     words[member / 64] = without(words[member / 64], member % 64);
 }
 
-/// Whether a set of numbers below 64 contains `member`.
+/// A set of numbers below 128. Sweeps use it for the slots of the operations in flight.
+pub(crate) type Slots = u128;
+
+/// A set that fits in one integer. `&`, `|` and `!` intersect, join and invert such sets.
+pub(crate) trait Small:
+    Copy + Eq + BitAnd<Output = Self> + BitOr<Output = Self> + Not<Output = Self>
+{
+    const EMPTY: Self;
+
+    /// The set with this member alone.
+    fn only(member: usize) -> Self;
+
+    /// The set of all numbers below `count`.
+    fn below(count: usize) -> Self;
+
+    /// Takes the least member out.
+    fn pop(&mut self) -> Option<usize>;
+}
+
+macro_rules! small {
+    ($($word:ty),*) => {$(
+        impl Small for $word {
+            const EMPTY: Self = 0;
+
+            #[inline]
+            fn only(member: usize) -> Self {
+                1 << member
+            }
+
+            #[inline]
+            fn below(count: usize) -> Self {
+                !Self::MAX.unbounded_shl(count as u32)
+            }
+
+            #[inline]
+            fn pop(&mut self) -> Option<usize> {
+                let least = (*self != 0).then(|| self.trailing_zeros() as usize)?;
+                *self &= *self - 1;
+                Some(least)
+            }
+        }
+    )*};
+}
+small!(u64, u128);
+
+/// Whether a set contains `member`.
 #[inline]
-pub(crate) fn has(set: u64, member: usize) -> bool {
-    set >> member & 1 != 0
+pub(crate) fn has<S: Small>(set: S, member: usize) -> bool {
+    set & S::only(member) != S::EMPTY
 }
 
 /// The set with `member` added.
 #[inline]
-pub(crate) fn with(set: u64, member: usize) -> u64 {
-    set | 1 << member
+pub(crate) fn with<S: Small>(set: S, member: usize) -> S {
+    set | S::only(member)
 }
 
 /// The set with `member` removed.
 #[inline]
-pub(crate) fn without(set: u64, member: usize) -> u64 {
-    set & !(1 << member)
+pub(crate) fn without<S: Small>(set: S, member: usize) -> S {
+    set & !S::only(member)
+}
+
+/// The set with `member` added or removed.
+#[inline]
+pub(crate) fn with_if<S: Small>(set: S, member: usize, is_in: bool) -> S {
+    if is_in { with(set, member) } else { without(set, member) }
 }
 
 /// Its members, ascending.
 #[inline]
-pub(crate) fn members(mut set: u64) -> impl Iterator<Item = usize> {
-    std::iter::from_fn(move || {
-        let first = (set != 0).then(|| set.trailing_zeros() as usize)?;
-        set &= set - 1;
-        Some(first)
-    })
+pub(crate) fn members<S: Small>(mut set: S) -> impl Iterator<Item = usize> {
+    std::iter::from_fn(move || set.pop())
 }
 
 /// Visits the members of a set in ascending order, for callers that do this at every step.
@@ -187,7 +235,9 @@ mod tests {
             [0, 1, 63, 64, 65, 190, 191]
         );
         assert_eq!(bits(&with_shifted(&set, 64, 2)).iter_ones().collect::<Vec<_>>(), [0, 63, 64, 127]);
-        assert_eq!(members(with(without(0b111, 1), 9)).collect::<Vec<_>>(), [0, 2, 9]);
+        assert_eq!(members(with(without(u64::below(3), 1), 9)).collect::<Vec<_>>(), [0, 2, 9]);
+        assert_eq!(members(with_if(!Slots::below(126), 127, false)).collect::<Vec<_>>(), [126]);
+        assert_eq!((Slots::below(128), u64::below(0)), (Slots::MAX, 0));
         let mut apart = Vec::new();
         each_apart(&set, &[1, 1, 0], |member| {
             apart.push(member);

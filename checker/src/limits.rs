@@ -6,7 +6,7 @@ mod saved;
 mod scope;
 
 pub use asked::{Asked, Procedures};
-pub(crate) use asked::{ask_for_answer, is_left_out, is_used, pass, search_by, try_ask};
+pub(crate) use asked::{Premise, applies, ask_for_answer, is_left_out, is_used, search_by, try_ask};
 pub(crate) use guard::in_time;
 pub use guard::{GRACE, watched};
 pub(crate) use saved::Running;

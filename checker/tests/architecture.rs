@@ -132,6 +132,23 @@ fn one_stage_reads_the_features_of_a_recording() {
 }
 
 #[test]
+fn one_module_shifts_the_bits_of_sets() {
+    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("src/engine");
+    let mut found = Vec::new();
+    for file in sources(&root).into_iter().filter(|file| !is_test(&file.to_string_lossy())) {
+        let text = fs::read_to_string(&file).expect("a source");
+        // These are the ways to add, remove, test and list a member by hand.
+        let shifts = |line: &&str| {
+            ["|= 1 <<", "^= 1 <<", "| 1 <<", "!(1 <<", "&= set - 1"].iter().any(|way| line.contains(way))
+                || line.contains(" >> ") && line.contains(" & 1 ") && !line.contains(" >> 1")
+        };
+        let lines = without_tests(&text).lines().filter(shifts);
+        found.extend(lines.map(|line| format!("{}: {}", file.display(), line.trim())));
+    }
+    assert!(found.is_empty(), "use bitvec or checker/src/bits.rs:\n{}", found.join("\n"));
+}
+
+#[test]
 fn no_module_needs_another_in_a_circle() {
     let workspace = Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("the workspace");
     let members = ["arrow", "checker", "corpus", "definitions", "formats", "python", "quorum", "scripts"];

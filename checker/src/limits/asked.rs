@@ -136,8 +136,28 @@ pub(crate) fn is_used(name: &'static str) -> bool {
     is_used
 }
 
+/// A condition under which a procedure is asked. `check --trace` names the first one that does not hold.
+pub(crate) struct Premise<Test> {
+    pub holds: Test,
+    /// What is the case if it does not hold.
+    pub otherwise: &'static str,
+}
+
+/// Whether all premises of a procedure hold. If one does not, the trace says so.
+pub(crate) fn applies<Test>(
+    name: &'static str,
+    premises: &[Premise<Test>],
+    holds: impl Fn(&Test) -> bool,
+) -> bool {
+    premises
+        .iter()
+        .find(|premise| !holds(&premise.holds))
+        .map(|premise| pass(name, premise.otherwise))
+        .is_none()
+}
+
 /// Notes why a procedure is not run.
-pub(crate) fn pass(name: &'static str, why: &'static str) {
+fn pass(name: &'static str, why: &'static str) {
     let Some(procedures) = procedures() else { return };
     let mut passed = procedures.passed.lock().unwrap_or_else(PoisonError::into_inner);
     if passed.iter().all(|passed| passed.0 != name) {

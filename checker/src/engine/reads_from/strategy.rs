@@ -7,7 +7,7 @@
 use super::{assume, by_key, saturation, search, stronger, write_orders};
 use crate::engine::finding::Finding;
 use crate::engine::scope::Scope;
-use crate::limits::{Meter, Stop, pass, search_by, try_ask};
+use crate::limits::{Meter, Stop, applies, search_by, try_ask};
 use crate::model::Model;
 use crate::problem::reads_from::Registers;
 
@@ -35,12 +35,7 @@ const THEN: &[Row] = &[
     Row { name: "assumed-sources", premises: &[REPEATED, LONG, NO_CAS], decide: assume::decide },
 ];
 
-/// A condition. `check --trace` names the first one that does not hold.
-struct Premise {
-    holds: fn(Scope<'_>, &Registers) -> bool,
-    /// The message for when it does not hold.
-    otherwise: &'static str,
-}
+type Premise = crate::limits::Premise<fn(Scope<'_>, &Registers) -> bool>;
 
 const KNOWN: Premise =
     Premise { holds: |_, registers| registers.sources.open.is_empty(), otherwise: "values repeat" };
@@ -93,9 +88,9 @@ fn ask_rows(
     meter: &Meter,
 ) -> Result<Option<Finding>, Stop> {
     for row in table {
-        if let Some(premise) = row.premises.iter().find(|premise| !(premise.holds)(scope, registers)) {
-            pass(row.name, premise.otherwise);
-        } else if let found @ Some(_) = try_ask(row.name, || (row.decide)(scope, registers, meter))? {
+        if applies(row.name, row.premises, |holds| holds(scope, registers))
+            && let found @ Some(_) = try_ask(row.name, || (row.decide)(scope, registers, meter))?
+        {
             return Ok(found);
         }
     }

@@ -19,7 +19,7 @@ use super::chain_search;
 use super::part::{Ask, Part};
 use crate::engine::judgement::CheckError;
 use crate::history::{History, OpId};
-use crate::limits::{Meter, Stop, ask_for_answer, is_left_out, pass, search_by};
+use crate::limits::{Meter, Stop, applies, ask_for_answer, is_left_out, search_by};
 use crate::model::Model;
 use crate::problem::{interval, parts};
 use crate::spec::SpecKind::{
@@ -139,8 +139,7 @@ fn ask_rows(table: &[Row], question: &mut Question<'_, '_>) -> Result<Decided, C
         if row.budget != Budget::Last && is_left_out(row.name) {
             continue;
         }
-        if let Some(premise) = row.premises.iter().find(|premise| !(premise.holds)(question)) {
-            pass(row.name, premise.otherwise);
+        if !applies(row.name, row.premises, |holds| holds(question)) {
             continue;
         }
         let budget = question.steps_for(row.budget);

@@ -2,6 +2,7 @@
 
 use super::super::cells::{Access, Cells};
 use super::super::steps::{Role, Step, scattered};
+use crate::bits::{Small, members, with, with_if};
 use crate::problem::number;
 use crate::sort;
 use rustc_hash::FxHashMap;
@@ -79,13 +80,7 @@ fn amount(access: Access) -> u64 {
 
 /// The set of the cells of these accesses.
 pub(super) fn accounts(accesses: &[(u32, Access)]) -> u64 {
-    accesses.iter().fold(0, |set, access| set | 1 << access.0)
-}
-
-fn members(set: u64) -> impl Iterator<Item = usize> {
-    std::iter::successors(Some(set), |set| Some(set & set.wrapping_sub(1)))
-        .take_while(|&set| set != 0)
-        .map(|set| set.trailing_zeros() as usize)
+    accesses.iter().fold(0, |set, access| with(set, access.0 as usize))
 }
 
 impl<'a> Gaps<'a> {
@@ -141,7 +136,7 @@ impl<'a> Gaps<'a> {
             let mut forced = self.ended_before(read);
             if let Some(before) = steps[read as usize].after.filter(|&before| !is_placed(before)) {
                 let Some(at) = self.open.iter().position(|&step| step == before) else { continue };
-                forced |= 1 << at | self.ended_before(before);
+                forced |= u64::only(at) | self.ended_before(before);
             }
             if forced == 0 && self.hashes[read as usize] == held && count == 0 {
                 return vec![Gap { taken: 0, spare: Vec::new(), transfers: Vec::new(), read }];
@@ -156,8 +151,8 @@ impl<'a> Gaps<'a> {
         self.touching.fill(0);
         self.needs.clear();
         for (at, &step) in self.open.iter().enumerate() {
-            members(self.accounts[step as usize]).for_each(|account| self.touching[account] |= 1 << at);
-            self.needs.push(1 << at | self.ended_before(step));
+            members(self.accounts[step as usize]).for_each(|account| self.touching[account] |= u64::only(at));
+            self.needs.push(u64::only(at) | self.ended_before(step));
         }
         self.spare_at.iter_mut().for_each(Vec::clear);
         self.spare_of.clear();
@@ -174,7 +169,7 @@ impl<'a> Gaps<'a> {
             for &(cell, access) in self.cells.of(read) {
                 let lacks = amount(access).wrapping_sub(state[cell as usize]);
                 self.lacks[cell as usize] = lacks;
-                self.wrong |= u64::from(lacks != 0) << cell;
+                self.wrong = with_if(self.wrong, cell as usize, lacks != 0);
             }
             members(forced).for_each(|at| self.add(self.open[at], 1));
             self.choose(forced, 0, 0, count);
@@ -188,7 +183,7 @@ impl<'a> Gaps<'a> {
     fn ended_before(&self, step: u32) -> u64 {
         let start = self.steps[step as usize].start;
         let count = self.open.iter().take_while(|&&other| self.steps[other as usize].end < start).count();
-        ((1_u128 << count) - 1) as u64
+        u64::below(count)
     }
 
     /// Puts a transfer into the gap once, or takes it out again if `times` is -1.
@@ -199,7 +194,7 @@ impl<'a> Gaps<'a> {
         for &(cell, access) in self.cells.of(step) {
             let lacks = &mut self.lacks[cell as usize];
             *lacks = lacks.wrapping_sub(amount(access).wrapping_mul(times));
-            self.wrong = self.wrong & !(1 << cell) | u64::from(*lacks != 0) << cell;
+            self.wrong = with_if(self.wrong, cell as usize, *lacks != 0);
         }
     }
 
@@ -217,18 +212,18 @@ impl<'a> Gaps<'a> {
                 self.choose(taken | more, banned, left, count);
                 members(more).for_each(|at| self.add(self.open[at], -1));
             }
-            banned |= 1 << at;
+            banned |= u64::only(at);
         }
         if left.count_ones() < 2 * count {
-            self.choose(taken, banned, left | 1 << account, count);
+            self.choose(taken, banned, with(left, account), count);
         }
     }
 
     /// Whether an open transfer could replace one of the gap that does the same and may wait longer.
     fn has_better_twin(&self, taken: u64) -> bool {
-        let is_free = |&at: &usize| self.needs[at] & !taken == 1 << at;
+        let is_free = |&at: &usize| self.needs[at] & !taken == u64::only(at);
         (0..self.open.len()).filter(is_free).any(|at| {
-            let later = members(taken >> at << at).map(|later| self.open[later]);
+            let later = members(taken & !u64::below(at)).map(|later| self.open[later]);
             let hash = self.hashes[self.open[at] as usize];
             later.chain(self.used.iter().copied()).any(|step| self.hashes[step as usize] == hash)
         })

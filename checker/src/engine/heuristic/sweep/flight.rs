@@ -1,5 +1,6 @@
 //! The operations of a register that are in flight, and the ways in which one that returns can take effect.
 
+use crate::bits::{Slots, Small, has, members, with, without};
 use crate::problem::{NONE, Problem, number};
 
 /// What an operation does. Values are numbers.
@@ -24,8 +25,6 @@ impl Does {
     }
 }
 
-/// A set of slots. It is one integer, because the pass does little else than intersect, count and compare such sets.
-type Slots = u128;
 const SLOTS: usize = Slots::BITS as usize;
 
 /// The two moments at which an operation can take effect.
@@ -99,7 +98,7 @@ impl<'a> Flight<'a> {
             does,
             items: [NONE; SLOTS],
             optional: Vec::new(),
-            certain: (1 << problem.width) - 1,
+            certain: Slots::below(problem.width),
             reads: 0,
             differs: 0,
             writes: 0,
@@ -111,7 +110,7 @@ impl<'a> Flight<'a> {
 
     /// Gives a slot to an item, or to [`NONE`].
     fn assign(&mut self, slot: usize, item: u32) {
-        let bit = 1 << slot;
+        let bit = Slots::only(slot);
         for item in [std::mem::replace(&mut self.items[slot], item), item] {
             let (kind, compared, left) = match self.does.get(item as usize) {
                 Some(&Does::Read(value)) => (&mut self.reads, value, NONE),
@@ -142,8 +141,8 @@ impl<'a> Flight<'a> {
         }
         self.assign(slot, item);
         for config in beam {
-            config.waiting = (config.waiting | 1 << slot) & !self.served_by(config.holds[NOW]);
-            config.early &= !(1 << slot);
+            config.waiting = with(config.waiting, slot) & !self.served_by(config.holds[NOW]);
+            config.early = without(config.early, slot);
         }
     }
 
@@ -168,7 +167,7 @@ impl<'a> Flight<'a> {
         trail: &mut Vec<Entry>,
     ) {
         let slot = self.problem.slot[item as usize] as usize;
-        if beam.iter().any(|config| config.waiting >> slot & 1 == 1) {
+        if beam.iter().any(|config| has(config.waiting, slot)) {
             next.clear();
             // The best come first, so the worst are left out if there are too many ways.
             for config in beam.drain(..) {
@@ -218,11 +217,11 @@ impl<'a> Flight<'a> {
 
     /// Adds the ways to go on from a configuration in which the slot has taken effect.
     fn branch(&self, config: Config, slot: usize, is_wide: bool, out: &mut Vec<Config>) {
-        if config.waiting >> slot & 1 == 0 {
+        if !has(config.waiting, slot) {
             return out.push(config);
         }
         for moment in [NOW, HIDDEN] {
-            if config.available(moment) >> slot & 1 == 1 {
+            if has(config.available(moment), slot) {
                 self.serve(config, slot, moment, CHAIN, out);
             }
             // This may be the last chance for a compare-and-set that fits. A narrow beam tries only the most urgent one.
@@ -249,7 +248,7 @@ impl<'a> Flight<'a> {
             self.place(&mut config, slot, moment);
             return out.push(config);
         }
-        config.waiting &= !(1 << slot);
+        config.waiting = without(config.waiting, slot);
         let sources = match does {
             Does::Differs(value) => !self.leaves[value as usize],
             Does::Read(value) | Does::Swap(value, _) | Does::Write(value) => self.leaves[value as usize],
@@ -259,7 +258,7 @@ impl<'a> Flight<'a> {
         let from = out.len();
         // Of operations with the same effect, the one that returns first is tried.
         while let Some(source) = self.soonest(sources) {
-            if self.certain >> source & 1 == 0 && out.len() > from + 1 {
+            if !has(self.certain, source) && out.len() > from + 1 {
                 break;
             }
             self.serve(config, source, moment, chain.saturating_sub(1), out);
@@ -275,7 +274,7 @@ impl<'a> Flight<'a> {
 
     /// Lets a slot take effect, which must be legal, and with it the reads that fit then.
     fn place(&self, config: &mut Config, slot: usize, moment: usize) {
-        config.waiting &= !(1 << slot);
+        config.waiting = without(config.waiting, slot);
         let does = self.does[self.items[slot] as usize];
         let (Does::Write(value) | Does::Swap(_, value)) = does else { return };
         if moment == NOW && matches!(does, Does::Write(_)) {
@@ -297,12 +296,8 @@ impl<'a> Flight<'a> {
         if slots & self.certain != 0 {
             slots &= self.certain;
         }
-        let members = std::iter::from_fn(|| {
-            let slot = slots.trailing_zeros() as usize;
-            slots &= slots.checked_sub(1)?;
-            Some(slot)
-        });
-        members.min_by_key(|&slot| (self.problem.deadline[self.items[slot] as usize], self.items[slot]))
+        members(slots)
+            .min_by_key(|&slot| (self.problem.deadline[self.items[slot] as usize], self.items[slot]))
     }
 
     /// The items that changed the register on the way to a configuration, in their order.

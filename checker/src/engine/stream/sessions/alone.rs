@@ -22,7 +22,7 @@ use super::Step;
 use super::process_order::{OwnRead, ProcessOrder};
 use super::rows::{COVERED, NONE, Row, unmark};
 use super::state::{Client, State};
-use crate::bits::{bits, bits_mut, join};
+use crate::bits::{bits, bits_mut, join, members};
 use rustc_hash::FxHashMap;
 
 impl State {
@@ -104,11 +104,9 @@ impl State {
             return Step::Lost;
         }
         for (at, &word) in before.iter().enumerate() {
-            let mut bits = word;
-            while bits != 0 {
+            for member in members(word) {
                 #[expect(clippy::cast_possible_truncation, reason = "columns have 32 bits")]
-                let column = at as u32 * 64 + bits.trailing_zeros();
-                bits &= bits - 1;
+                let column = (at * 64 + member) as u32;
                 let old = std::mem::replace(&mut own.levels[column as usize], level);
                 if old <= level {
                     own.levels[column as usize] = old;

@@ -163,7 +163,7 @@ impl Deadlines {
         if from >= STATES || to >= STATES || event > self.seen {
             return true;
         }
-        let mut reached = with(0, from as usize);
+        let mut reached = with(0_u64, from as usize);
         loop {
             let before = reached;
             for swap in self.swaps.iter().take_while(|swap| swap.call <= event) {

@@ -10,12 +10,7 @@ use crate::spec::{SpecKind, object_of};
 /// A part of so many operations is searched in no time.
 pub(super) const SHORT: usize = if cfg!(test) { 8 } else { 40 };
 
-/// A condition.
-pub(super) struct Premise {
-    pub holds: fn(&Question<'_, '_>) -> bool,
-    /// What is the case if it does not hold.
-    pub otherwise: &'static str,
-}
+pub(super) type Premise = crate::limits::Premise<fn(&Question<'_, '_>) -> bool>;
 
 pub(super) const CERTAIN: Premise =
     Premise { holds: |asked| !asked.is_in_doubt, otherwise: "a crash has cut off an operation" };

@@ -1,5 +1,6 @@
 //! The configurations of a sweep.
 
+use crate::bits::Slots;
 use hashbrown::HashTable;
 use rustc_hash::FxBuildHasher;
 use std::hash::{BuildHasher, Hash};
@@ -8,7 +9,7 @@ use std::hash::{BuildHasher, Hash};
 pub(super) struct Config<S> {
     pub state: S,
     /// The slots of the placed operations.
-    pub placed: u128,
+    pub placed: Slots,
     /// The operations of unknown outcome that it has used.
     pub used: Vec<u32>,
     pub cost: u32,
@@ -50,13 +51,4 @@ impl<S: Eq + Hash> Configs<S> {
         self.all.clear();
         self.table.clear();
     }
-}
-
-/// The slots in a set.
-pub(super) fn slots(mut set: u128) -> impl Iterator<Item = usize> {
-    std::iter::from_fn(move || {
-        let slot = (set != 0).then(|| set.trailing_zeros() as usize)?;
-        set &= set - 1;
-        Some(slot)
-    })
 }

@@ -20,7 +20,8 @@
 mod depth;
 
 use super::Timeline;
-use super::config::{Config, Configs, slots};
+use super::config::{Config, Configs};
+use crate::bits::{Slots, Small, has, members, with, with_if, without};
 use crate::limits::Meter;
 use hashbrown::HashTable;
 use std::hash::Hash;
@@ -79,8 +80,8 @@ pub(super) struct Sweep<'a> {
     slot_of: Vec<u8>,
     in_slot: [u32; 128],
     /// The occupied slots, and the slots of quiet or harmless operations.
-    flying: u128,
-    quiet: u128,
+    flying: Slots,
+    quiet: Slots,
     /// Placed operations, each with the place of the one before it.
     trail: Vec<(u32, u32)>,
     is_exact: bool,
@@ -133,14 +134,13 @@ impl<'a> Sweep<'a> {
     /// Puts an operation in flight.
     fn occupy(&mut self, world: &impl World, item: u32, slot: usize) {
         (self.slot_of[item as usize], self.in_slot[slot]) = (slot as u8, item);
-        self.flying |= 1 << slot;
-        self.quiet =
-            self.quiet & !(1 << slot) | u128::from(world.is_quiet(item) || world.is_harmless(item)) << slot;
+        self.flying |= Slots::only(slot);
+        self.quiet = with_if(self.quiet, slot, world.is_quiet(item) || world.is_harmless(item));
     }
 
     /// Takes an operation out of flight, and marks it as [`AHEAD`] or [`OVER`].
     fn vacate(&mut self, item: u32, mark: u8) {
-        self.flying &= !(1 << self.slot_of[item as usize]);
+        self.flying = without(self.flying, self.slot_of[item as usize].into());
         self.slot_of[item as usize] = mark;
     }
 
@@ -158,13 +158,13 @@ impl<'a> Sweep<'a> {
                 self.meter.check().ok()?;
             }
             if self.slot_of[item as usize] == AHEAD {
-                let slot = slots(!self.flying).next()?;
+                let slot = members(!self.flying).next()?;
                 self.occupy(world, item, slot);
                 self.credit += effort;
-                frontier.iter_mut().for_each(|config| self.place_quiet(world, config, 1 << slot));
+                frontier.iter_mut().for_each(|config| self.place_quiet(world, config, Slots::only(slot)));
                 continue;
             }
-            let (due, last) = (1 << self.slot_of[item as usize], frontier[0].last);
+            let (due, last) = (Slots::only(self.slot_of[item as usize].into()), frontier[0].last);
             if frontier.iter().any(|config| config.placed & due == 0) {
                 self.serve(world, (rank, due), &mut frontier, &mut seen, &mut served)?;
             }
@@ -190,7 +190,7 @@ impl<'a> Sweep<'a> {
     fn serve<W: World>(
         &mut self,
         world: &W,
-        (rank, due): (u32, u128),
+        (rank, due): (u32, Slots),
         layer: &mut Vec<Config<W::State>>,
         seen: &mut Configs<W::State>,
         served: &mut Vec<Config<W::State>>,
@@ -199,7 +199,7 @@ impl<'a> Sweep<'a> {
             served.extend(layer.extract_if(.., |config| config.placed & due != 0));
             for at in self.admit(layer, seen) {
                 let config = &seen.all[at];
-                let flying = slots(self.relevant(world, config.placed, due));
+                let flying = members(self.relevant(world, config.placed, due));
                 for slot in flying {
                     self.place(world, config, self.in_slot[slot], false, layer)?;
                 }
@@ -236,29 +236,29 @@ impl<'a> Sweep<'a> {
     }
 
     /// The open slots that may have to be placed before the one that is due, with that one.
-    fn relevant(&self, world: &impl World, placed: u128, due: u128) -> u128 {
+    fn relevant(&self, world: &impl World, placed: Slots, due: Slots) -> Slots {
         let (open, part) = (self.flying & !placed, |slot: usize| world.part(self.in_slot[slot]));
-        if slots(open).any(|slot| part(slot).is_none()) {
+        if members(open).any(|slot| part(slot).is_none()) {
             return open;
         }
         let (mut found, mut asked) = (due, 0);
-        while let Some(slot) = slots(found & !asked).next() {
-            asked |= 1 << slot;
+        while let Some(slot) = members(found & !asked).next() {
+            asked |= Slots::only(slot);
             let wishes = &self.wishes[self.in_slot[slot] as usize];
             let is_tied = |&other: &usize| {
                 part(other) == part(slot) || wishes.iter().any(|wish| wish.0 == self.in_slot[other])
             };
-            found = slots(open & !found).filter(is_tied).fold(found, |found, other| found | 1 << other);
+            found = members(open & !found).filter(is_tied).fold(found, with);
         }
         found
     }
 
     /// What it costs to place an operation now.
-    fn cost(&self, placed: u128, item: u32) -> u32 {
+    fn cost(&self, placed: Slots, item: u32) -> u32 {
         let is_broken = |wish: &&(u32, u32)| match self.slot_of[wish.0 as usize] {
             OVER => false,
             AHEAD => true,
-            slot => placed >> slot & 1 == 0,
+            slot => !has(placed, slot.into()),
         };
         self.wishes[item as usize].iter().filter(is_broken).fold(0, |sum, wish| sum.saturating_add(wish.1))
     }
@@ -273,7 +273,10 @@ impl<'a> Sweep<'a> {
         next: &mut Vec<Config<W::State>>,
     ) -> Option<()> {
         let (cost, first) = (self.cost(config.placed, item), next.len());
-        let own = 1_u128.checked_shl(self.slot_of[item as usize].into()).unwrap_or(0);
+        let own = match self.slot_of[item as usize] {
+            AHEAD | OVER => 0,
+            slot => Slots::only(slot.into()),
+        };
         if cost != MUST {
             world.step(&config.state, item, &mut |state| {
                 if own != 0 || state != config.state {
@@ -316,8 +319,8 @@ impl<'a> Sweep<'a> {
     }
 
     /// Places each of these slots that costs nothing and is harmless or leaves the state unchanged.
-    fn place_quiet<W: World>(&mut self, world: &W, config: &mut Config<W::State>, among: u128) {
-        for slot in slots(among & self.quiet & !config.placed) {
+    fn place_quiet<W: World>(&mut self, world: &W, config: &mut Config<W::State>, among: Slots) {
+        for slot in members(among & self.quiet & !config.placed) {
             let (item, mut after) = (self.in_slot[slot], None);
             if self.cost(config.placed, item) == 0 {
                 world.step(&config.state, item, &mut |state| {
@@ -328,7 +331,7 @@ impl<'a> Sweep<'a> {
             }
             if let Some(after) = after {
                 config.state = after;
-                config.placed |= 1 << slot;
+                config.placed |= Slots::only(slot);
                 self.note(config, item);
             }
         }

@@ -21,6 +21,7 @@
 
 use super::super::timeline::Timeline;
 use super::{Does, Found};
+use crate::bits::{Slots, Small, members};
 use crate::limits::{Charged, Meter};
 use rustc_hash::FxHashSet;
 use std::collections::BTreeMap;
@@ -29,14 +30,12 @@ use std::collections::BTreeMap;
 const EACH: usize = 1 << 5;
 const SOME: usize = 1 << 20;
 
-/// A set of operations in flight. Each has a bit, its *slot*, from its call to its return.
-type Slots = u128;
-
 /// An operation. The value 0 stands for "empty", which is less than all values.
 #[derive(Clone, Copy)]
 struct Item {
     value: u32,
     inserts: bool,
+    /// Its place among the operations in flight, from its call to its return.
     slot: u8,
 }
 
@@ -81,11 +80,12 @@ pub(super) fn pair(line: &Timeline, does: &[Does], meter: &Meter) -> Option<Foun
             moves = left;
         }
         let own = search.bit(search.events[search.at]);
-        let first = if moves & own == 0 { 1 << moves.trailing_zeros() } else { own };
+        let slot = members(if moves & own == 0 { moves } else { own }).next()?;
+        let first = Slots::only(slot);
         if moves != first {
             choices.push((search.at, search.waiting, search.order.len(), moves & !first));
         }
-        search.make(search.flying[first.trailing_zeros() as usize]);
+        search.make(search.flying[slot]);
     }
     None
 }
@@ -111,11 +111,10 @@ impl<'a> Search<'a> {
         let (mut taken, mut called): (Slots, u32) = (0, 0);
         for &item in &events {
             if item == called {
-                items[item as usize].slot =
-                    Some(taken.trailing_ones()).filter(|&slot| slot < Slots::BITS)? as u8;
+                items[item as usize].slot = members(!taken).next()? as u8;
                 called += 1;
             }
-            taken ^= 1 << items[item as usize].slot;
+            taken ^= Slots::only(items[item as usize].slot.into());
         }
         Some(Self {
             line,
@@ -132,7 +131,7 @@ impl<'a> Search<'a> {
     }
 
     fn bit(&self, item: u32) -> Slots {
-        1 << self.items[item as usize].slot
+        Slots::only(self.items[item as usize].slot.into())
     }
 
     fn top(&self) -> u32 {
@@ -140,8 +139,7 @@ impl<'a> Search<'a> {
     }
 
     fn waiting(&self) -> impl Iterator<Item = (u32, Item)> {
-        let sets = std::iter::successors(Some(self.waiting), |set| Some(set & set.wrapping_sub(1)));
-        let items = sets.take_while(|&set| set != 0).map(|set| self.flying[set.trailing_zeros() as usize]);
+        let items = members(self.waiting).map(|slot| self.flying[slot]);
         items.map(|item| (item, self.items[item as usize]))
     }
 

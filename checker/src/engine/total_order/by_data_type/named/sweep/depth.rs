@@ -11,8 +11,9 @@
 //! # Complexity
 //! Linear. Most histories take one or two steps for each operation, where breadth first takes a step for each set of operations in flight.
 
-use super::super::config::{Config, slots};
+use super::super::config::Config;
 use super::{AHEAD, OVER, Sweep, World};
+use crate::bits::{Slots, Small, has, members, without};
 use rustc_hash::FxHashSet;
 use std::collections::VecDeque;
 
@@ -29,7 +30,7 @@ struct Choice<S> {
     event: usize,
     config: Config<S>,
     /// The slots that were tried.
-    tried: u128,
+    tried: Slots,
     /// The operations of unknown outcome were tried, too.
     is_spent: bool,
 }
@@ -95,11 +96,11 @@ impl Sweep<'_> {
                 }
             }
             let (event, (rank, item)) = (now.event, cursor.events[now.event]);
-            let due = 1 << self.slot_of[item as usize];
+            let due = Slots::only(self.slot_of[item as usize].into());
             let open =
                 if now.tried == 0 { due } else { self.relevant(world, now.config.placed, due) & !now.tried };
-            if let Some(slot) = slots(open).min_by_key(|&slot| self.line.ret[self.in_slot[slot] as usize]) {
-                now.tried |= 1 << slot;
+            if let Some(slot) = members(open).min_by_key(|&slot| self.line.ret[self.in_slot[slot] as usize]) {
+                now.tried |= Slots::only(slot);
                 self.place(world, &now.config, self.in_slot[slot], false, &mut next)?;
             } else if !std::mem::replace(&mut now.is_spent, true) {
                 self.place_lost(world, &now.config, rank, &mut next)?;
@@ -135,14 +136,14 @@ impl Sweep<'_> {
         while let Some(&(_, item)) = cursor.events.get(cursor.at) {
             cursor.slots[cursor.at] = match self.slot_of[item as usize] {
                 AHEAD => {
-                    let slot = slots(!self.flying).next()?;
+                    let slot = members(!self.flying).next()?;
                     self.occupy(world, item, slot);
-                    self.place_quiet(world, config, 1 << slot);
+                    self.place_quiet(world, config, Slots::only(slot));
                     AHEAD
                 }
-                slot if config.placed >> slot & 1 == 0 => break,
+                slot if !has(config.placed, slot.into()) => break,
                 slot => {
-                    config.placed &= !(1 << slot);
+                    config.placed = without(config.placed, slot.into());
                     self.vacate(item, OVER);
                     slot
                 }
