@@ -48,6 +48,7 @@ pub const PROCEDURES: &[Procedure] = &[
     ),
     procedure("direct-bag", "bags and at-least-once deliveries, value by value", "each value put in once"),
     procedure("direct-ids", "generated ids", "nothing"),
+    procedure("direct-barrier", "barriers, round by round", "all calls tell their index, or none does"),
     procedure(
         "direct-deque",
         "deques, work queues and message groups, by repairing an order",

@@ -129,9 +129,11 @@ const PARTS: usize = 4;
 /// The micro-operations of a call: its name, its key, its argument and its result, each a value of the history's.
 ///
 /// The call works on all of the object, and on one part of it where [`History::with_type`] finds it to have parts.
+#[inline]
 #[must_use]
 pub fn custom_call(whole: KeyId, [name, key, argument, result]: [Value; PARTS]) -> [Micro; PARTS] {
-    [name, key, argument, result].map(|value| Micro::new(Function::Call, whole, value))
+    let micro = |value| Micro::new(Function::Call, whole, value);
+    [micro(name), micro(key), micro(argument), micro(result)]
 }
 
 impl History {
@@ -186,14 +188,14 @@ impl History {
     }
 
     /// Name, key, argument and result of a call.
+    #[inline]
     #[must_use]
     pub(crate) fn call_values(&self, op: OpId) -> Option<[Value; PARTS]> {
         if self.function(op) != Function::Call {
             return None;
         }
-        let mut values = self.micros(op).map(|micro| micro.value);
-        let parts = [values.next()?, values.next()?, values.next()?, values.next()?];
-        Some(parts)
+        let first = *self.columns.first.get(op.index())? as usize;
+        self.columns.micro_value[first..].first_chunk().copied().filter(|_| self.micros(op).len() >= PARTS)
     }
 
     /// The caller, if the data type needs it. Otherwise null.

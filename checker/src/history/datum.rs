@@ -77,6 +77,11 @@ impl Datum {
         encoded
     }
 
+    /// What [`encode`](Self::encode) appends for a text.
+    pub(super) fn encode_text(text: &str, out: &mut Vec<u8>) {
+        bytes(out, b's', text);
+    }
+
     /// Appends a self-delimiting binary form, equal for equal values only: the interner's identity.
     pub(crate) fn encode(&self, out: &mut Vec<u8>) {
         match self {

@@ -127,7 +127,7 @@ impl Values {
 
     /// The handle of a text.
     pub fn text(&mut self, text: &str) -> Value {
-        Value::short_text(text).unwrap_or_else(|| self.intern(&Datum::text(text)))
+        Value::short_text(text).unwrap_or_else(|| self.intern_with(|out| Datum::encode_text(text, out)))
     }
 
     /// The handle of any value.
@@ -220,23 +220,26 @@ impl Values {
     ///
     /// # Panics
     /// If the handle comes from another table.
+    #[inline]
     #[must_use]
     pub fn get(&self, value: Value) -> Option<Datum> {
-        if let Some(int) = value.as_small_int() {
-            return Some(Datum::Int(int));
-        }
-        if let Some(row) = value.interned() {
-            if let (Some((count, mut items)), Some(_)) = (self.list(row), self.beginning(value)) {
-                return Some(Datum::List((0..count).map(|_| Datum::decode(&mut items)).collect()));
-            }
-            return Some(Datum::decode(&mut self.row(row)));
-        }
         match value {
             Value::NULL => Some(Datum::Null),
             Value::FALSE => Some(Datum::Bool(false)),
             Value::TRUE => Some(Datum::Bool(true)),
             Value::ABSENT => None,
-            Value(word) => Some(Datum::text(&short_text(word))),
+            _ => Some(value.as_small_int().map_or_else(|| self.decode(value), Datum::Int)),
+        }
+    }
+
+    /// A text, or the value of a row.
+    fn decode(&self, value: Value) -> Datum {
+        let Some(row) = value.interned() else { return Datum::Text(short_text(value.0).into()) };
+        match (self.beginning(value), self.list(row)) {
+            (Some(_), Some((count, mut items))) => {
+                Datum::List((0..count).map(|_| Datum::decode(&mut items)).collect())
+            }
+            _ => Datum::decode(&mut self.row(row)),
         }
     }
 
@@ -308,9 +311,13 @@ impl Values {
     }
 
     fn intern(&mut self, datum: &Datum) -> Value {
+        self.intern_with(|out| datum.encode(out))
+    }
+
+    fn intern_with(&mut self, encode: impl FnOnce(&mut Vec<u8>)) -> Value {
         let mut scratch = std::mem::take(&mut self.scratch);
         scratch.clear();
-        datum.encode(&mut scratch);
+        encode(&mut scratch);
         let row = self.intern_bytes(&scratch);
         self.scratch = scratch;
         row_value(row)

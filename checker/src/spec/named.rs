@@ -40,14 +40,17 @@ pub(crate) use table::Table;
 
 use super::decode::bad_initial;
 use super::{Decoder, Object, RecordedSpec, SequentialSpec, SpecError, SpecKind};
-use crate::history::{CallTimes, Datum, Function, History, OpId, Value};
+use crate::history::{CallTimes, Datum, Function, History, OpId, Outcome, Value};
 use call::{Effect, Step};
+use rustc_hash::FxHashMap;
 
 /// One object of such a type.
 #[derive(Clone, Debug)]
 pub(crate) struct Named {
     pub(crate) definition: &'static Definition,
     pub(crate) given: Datum,
+    /// What the whole history shows of the object. Steps look it up here, so states need not remember it.
+    pub(crate) known: FxHashMap<Datum, Datum>,
     initial: Table,
 }
 
@@ -61,14 +64,24 @@ impl Named {
         found: &mut dyn FnMut(&Datum, Table),
     ) {
         let call = self.definition.row(op.row);
-        (self.definition.around)(&mut Step { state, given: &self.given, call, op, result, found });
+        (self.definition.around)(&mut Step {
+            state,
+            given: &self.given,
+            known: &self.known,
+            call,
+            op,
+            result,
+            found,
+        });
     }
 
     /// The one part of the object that a call works on; `None`: all of it.
     pub(crate) fn part_of<'a>(&self, op: &'a Invocation) -> Option<&'a Datum> {
-        let mut arguments = self.definition.row(op.row).arguments(&op.argument);
-        let part = arguments.find(|(parameter, _)| parameter.name == self.definition.part);
-        Some(part.map_or(&op.key, |(_, value)| value)).filter(|part| **part != Datum::Null)
+        let part = match self.definition.part {
+            "" => &op.key,
+            name => self.definition.row(op.row).argument(name, &op.argument),
+        };
+        Some(part).filter(|part| **part != Datum::Null)
     }
 
     /// What a call may answer in a state, for people.
@@ -127,7 +140,7 @@ impl RecordedSpec for Named {
         let given = history.values().get(value).unwrap_or(Datum::Null);
         let initial = (definition.initial)(&given)
             .ok_or_else(|| bad_initial(history, kind, value, definition.starts_with))?;
-        Ok(Self { definition, given, initial })
+        Ok(Self { definition, given, known: FxHashMap::default(), initial })
     }
 
     fn decode(decoder: &mut Decoder<'_>, op: OpId) -> Result<(Invocation, Option<Datum>), SpecError> {
@@ -140,29 +153,49 @@ impl RecordedSpec for Named {
         op: OpId,
     ) -> Result<(Invocation, Option<Datum>), SpecError> {
         let (history, definition) = (decoder.history(), kind.definition().ok_or(SpecError::Undefined)?);
-        let Some([name, key, argument, _]) = history.call_values(op) else {
+        let Some(values) = history.call_values(op) else {
             return Err(decoder.unknown_function(op, kind, Self::FUNCTIONS));
         };
+        match definition.row_of(history, values[0]) {
+            Some(row) => Ok(definition.invocation(row, history, op, values)),
+            None => {
+                Err(decoder.bad_value(op, values[0], "a call of the data type that the history was read as"))
+            }
+        }
+    }
+}
+
+impl Definition {
+    /// The place among its calls of the one that has this name.
+    pub(crate) fn row_of(&self, history: &History, name: Value) -> Option<usize> {
+        self.calls().position(|call| history.values().is_text_of(name, call.name))
+    }
+
+    /// An operation with its answer. `values` are its [name, key, argument and result](History::call_values).
+    #[inline]
+    pub(crate) fn invocation(
+        &self,
+        row: usize,
+        history: &History,
+        op: OpId,
+        [_, key, argument, result]: [Value; 4],
+    ) -> (Invocation, Option<Datum>) {
         let datum = |value: Value| history.values().get(value).unwrap_or(Datum::Null);
-        let Some((row, call)) =
-            definition.calls().enumerate().find(|(_, call)| history.values().is_text_of(name, call.name))
-        else {
-            return Err(decoder.bad_value(op, name, "a call of the data type that the history was read as"));
-        };
         let CallTimes { until, end } = history.call_times(op);
         // Fields that do not matter are left out, because a search saves work on equal calls.
         let invocation = Invocation {
             row,
-            process: if definition.asks_process {
+            process: if self.asks_process {
                 datum(history.process_name(history.process(op)))
             } else {
                 Datum::Null
             },
-            key: if definition.is_whole { datum(key) } else { Datum::Null },
+            key: if self.is_whole { datum(key) } else { Datum::Null },
             argument: datum(argument),
             until,
             end,
         };
-        Ok((invocation, history.custom_result(op).map(|result| call.returns.sorted(result))))
+        let result = if history.outcome(op) == Outcome::Ok { history.values().get(result) } else { None };
+        (invocation, result.map(|result| self.row(row).returns.sorted(result)))
     }
 }

@@ -36,6 +36,7 @@ use crate::json::{self, Fault, Scanner, Token};
 use crate::names::{Member, event_type};
 use crate::native::Cell;
 use rustc_hash::FxHashMap;
+use std::borrow::Cow;
 use tribunal_checker::history::{Datum, Function, Outcome};
 
 /// A line, and what it says.
@@ -55,7 +56,7 @@ pub(crate) struct Told {
 /// A member of a line.
 #[derive(Clone, Debug)]
 struct Said {
-    name: Box<str>,
+    name: Cow<'static, str>,
     /// The member that the name stands for. If two names stand for one member, the first is used.
     member: Option<Member>,
     value: Datum,
@@ -113,14 +114,11 @@ impl Told {
         }
     }
 
-    /// The members as JSON, by their names.
-    pub(crate) fn cells(&self) -> Vec<(&str, String, usize)> {
-        let name = |said: &Said| said.member.map_or("", Member::name);
-        let cell = |said| (name(said), said.value.to_string(), said.at);
-        let named = |said: &&Said| said.member.is_some();
-        let cells = self.said.iter().filter(named).map(cell);
+    /// The members with their names and positions. Those that stand for a member of tribunal's come first, under its name.
+    pub(crate) fn cells(&self) -> impl Iterator<Item = (&str, &Datum, usize)> {
+        let named = self.said.iter().filter_map(|said| Some((said.member?.name(), &said.value, said.at)));
         let others = self.said.iter().filter(|said| said.member.is_none());
-        cells.chain(others.map(|said| (&*said.name, said.value.to_string(), said.at))).collect()
+        named.chain(others.map(|said| (&*said.name, &said.value, said.at)))
     }
 }
 
@@ -172,7 +170,7 @@ impl Usage {
                     json::datum(raw).map_err(|fault| Fault { at: fault.at + cell.at, ..fault })?
                 }
             };
-            said.push((cell.name.to_owned(), value, cell.at));
+            said.push((cell.name, value, cell.at));
         }
         self.add_said(line, offset, text, said);
         self.rows.last_mut().expect("it was added").is_text = is_text;
@@ -180,18 +178,30 @@ impl Usage {
     }
 
     /// Adds the members of a line: names, values and positions.
-    pub(crate) fn add_said(&mut self, line: u64, offset: u64, text: &str, said: Vec<(String, Datum, usize)>) {
+    pub(crate) fn add_said(
+        &mut self,
+        line: u64,
+        offset: u64,
+        text: &str,
+        said: Vec<(impl AsRef<str>, Datum, usize)>,
+    ) {
         let mut called = |name: &str| match Member::from_name(name) {
-            Some(member) => Some(member),
-            None => *self.names.entry(name.into()).or_insert_with(|| Member::called(name)),
+            // Most members have tribunal's names, which need no copy.
+            Some(member) if member.name() == name => (Some(member), member.name().into()),
+            own => {
+                let known = own.map(Some).or_else(|| self.names.get(name).copied());
+                let member =
+                    known.unwrap_or_else(|| *self.names.entry(name.into()).or_insert(Member::called(name)));
+                (member, Cow::Owned(name.into()))
+            }
         };
-        let said = said.into_iter().map(|(name, value, at)| Said {
-            member: called(&name),
-            name: name.into(),
-            value,
-            at,
-        });
-        let mut said: Vec<Said> = said.collect();
+        // A result is often added later.
+        let mut all = Vec::with_capacity(said.len() + 1);
+        all.extend(said.into_iter().map(|(name, value, at)| {
+            let (member, name) = called(name.as_ref());
+            Said { name, member, value, at }
+        }));
+        let mut said = all;
         // A member with tribunal's own name has priority over one with another name for it.
         for own in [true, false] {
             for at in 0..said.len() {

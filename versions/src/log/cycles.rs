@@ -22,17 +22,18 @@ struct Graph {
 }
 
 impl Graph {
-    fn new(nodes: usize, mut edges: Vec<(u32, u32)>) -> Self {
-        edges.sort_unstable();
-        edges.dedup();
-        let mut at = vec![0; nodes + 1];
-        for &(from, _) in &edges {
-            at[from as usize + 1] += 1;
+    fn new(nodes: usize, edges: &[&[(u32, u32)]]) -> Self {
+        let edges = || edges.iter().copied().flatten();
+        let mut at = vec![0_u32; nodes + 1];
+        edges().for_each(|&(from, _)| at[from as usize] += 1);
+        (0..nodes).for_each(|node| at[node + 1] += at[node]);
+        let mut to = vec![0; at[nodes] as usize];
+        for &(from, next) in edges() {
+            at[from as usize] -= 1;
+            to[at[from as usize] as usize] = next;
         }
-        for node in 0..nodes {
-            at[node + 1] += at[node];
-        }
-        Self { at, to: edges.into_iter().map(|(_, to)| to).collect() }
+        at.windows(2).for_each(|own| to[own[0] as usize..own[1] as usize].sort_unstable());
+        Self { at, to }
     }
 
     fn after(&self, node: u32) -> &[u32] {
@@ -140,13 +141,12 @@ pub(super) fn find(log: &Log, sender: impl Fn(&Record) -> Option<usize>) -> Opti
         let before = ends.partition_point(|&(end, _)| end < log.operation(op).start);
         order.extend(before.checked_sub(1).map(|last| (moment(last), number(op))));
     }
-    for times in [false, true] {
-        let edges = if times { [&polls[..], &order].concat() } else { polls.clone() };
-        let graph = Graph::new(log.len() + ends.len(), edges);
+    let cycle = |times: bool| {
+        let graph = Graph::new(log.len() + ends.len(), &[&polls, if times { &order } else { &[] }]);
         let component = graph.components();
         // Real-time edges alone form no cycle, so every cycle has a polled record.
         let is_inside = |&&(from, to): &&(u32, u32)| component[from as usize] == component[to as usize];
-        let Some(&(last, first)) = polls.iter().find(is_inside) else { continue };
+        let &(last, first) = polls.iter().find(is_inside)?;
         let operations: Vec<usize> = graph
             .path(first, last, &component)
             .into_iter()
@@ -155,7 +155,8 @@ pub(super) fn find(log: &Log, sender: impl Fn(&Record) -> Option<usize>) -> Opti
             .collect();
         let polled = log.operation(first as usize).polled;
         let record = *polled.iter().find(|record| sender(record) == Some(last as usize))?;
-        return Some(Cycle { operations, record, times });
-    }
-    None
+        Some(Cycle { operations, record, times })
+    };
+    let with_times = cycle(true)?;
+    cycle(false).or(Some(with_times))
 }

@@ -7,21 +7,54 @@ use super::{
     Anomaly, Finding, Group, Log, Operation, Outcome, Partition, Position, Record, Value, commits, cycles,
 };
 use rustc_hash::{FxHashMap, FxHashSet};
+use std::cmp::Ordering;
 use std::collections::BTreeMap;
 
 /// A record without its offset.
 type Item = (Partition, Value);
 
+/// What is known of one record.
+#[derive(Clone, Copy, Default)]
+struct Facts {
+    /// Its place, if it is committed.
+    place: Option<u32>,
+    /// The most significant outcome of its sends, and that operation.
+    send: Option<(Outcome, u32)>,
+    /// How often it may have been sent, and how many places it has.
+    sent: u32,
+    stands: u32,
+    is_polled: bool,
+}
+
 /// The known facts about all records.
+#[derive(Default)]
 struct Known {
-    /// The place of each committed record.
-    places: FxHashMap<Item, usize>,
-    /// For each record, the most significant outcome of its sends, and that operation.
-    sends: FxHashMap<Item, (Outcome, usize)>,
-    /// The records that somebody polled.
-    polled: FxHashSet<Item>,
+    /// The facts are in the order of the log, so that neighbouring operations find theirs in the processor's cache.
+    numbers: FxHashMap<Item, u32>,
+    facts: Vec<Facts>,
     /// The greatest place that was polled of each partition.
-    last: FxHashMap<Partition, usize>,
+    last: FxHashMap<Partition, u32>,
+}
+
+impl Known {
+    fn number(&mut self, record: &Record) -> usize {
+        let number = *self.numbers.entry(item(record)).or_insert(short(self.facts.len())) as usize;
+        self.facts.resize(self.facts.len().max(number + 1), Facts::default());
+        number
+    }
+
+    fn of(&self, item: Item) -> Facts {
+        self.numbers.get(&item).map(|&number| self.facts[number as usize]).unwrap_or_default()
+    }
+
+    /// How a record stands to the last one that was polled of its partition; `None` if it has no place.
+    fn beside_last(&self, partition: Partition, facts: Facts) -> Option<Ordering> {
+        Some(Some(facts.place?).cmp(&self.last.get(&partition).copied()))
+    }
+}
+
+fn short(number: usize) -> u32 {
+    u32::try_from(number).expect("a log has fewer than 2^32 records")
 }
 
 /// Collects findings: the first of each kind, and how many there are.
@@ -53,7 +86,7 @@ pub fn judge(log: &Log) -> Vec<Finding> {
 #[must_use]
 pub fn survey(log: &Log) -> (Vec<Finding>, usize) {
     let mut findings = Findings::default();
-    let known = offsets(log, &mut findings);
+    let (known, mut unseen) = (offsets(log, &mut findings), 0);
     for number in 0..log.len() {
         let operation = log.operation(number);
         reads(&known, number, &operation, &mut findings);
@@ -61,13 +94,12 @@ pub fn survey(log: &Log) -> (Vec<Finding>, usize) {
             continue;
         }
         let is_seen =
-            operation.sent.len() > 1 && operation.sent.iter().any(|sent| known.polled.contains(&item(sent)));
+            operation.sent.len() > 1 && operation.sent.iter().any(|sent| known.of(item(sent)).is_polled);
         for &record in operation.sent {
-            let item = (record.partition, record.value);
-            let place = known.places.get(&item);
-            let passed =
-                place.is_some_and(|place| known.last.get(&record.partition).is_some_and(|last| place < last));
-            if passed && !known.polled.contains(&item) {
+            let facts = known.of(item(&record));
+            let stands = known.beside_last(record.partition, facts);
+            unseen += usize::from(stands == Some(Ordering::Greater));
+            if stands == Some(Ordering::Less) && !facts.is_polled {
                 findings.add(Anomaly::LostWrite, &[number], record, None);
                 if is_seen {
                     findings.add(Anomaly::TornTransaction, &[number], record, None);
@@ -78,29 +110,19 @@ pub fn survey(log: &Log) -> (Vec<Finding>, usize) {
     consumers(log, &known, &mut findings);
     groups(log, &known, &mut findings);
     commits::find(log, &mut |anomaly, operations, record| findings.add(anomaly, operations, record, None));
-    let sender = |record: &Record| known.sends.get(&item(record)).map(|&(_, sender)| sender);
+    let sender = |record: &Record| known.of(item(record)).send.map(|(_, sender)| sender as usize);
     if let Some(cycle) = cycles::find(log, sender) {
         let anomaly = if cycle.times { Anomaly::RealtimeCycle } else { Anomaly::Cycle };
         findings.add(anomaly, &cycle.operations, cycle.record, None);
     }
-    (findings.0.into_values().collect(), behind(log, &known))
+    (findings.0.into_values().collect(), unseen)
 }
 
 /// The number of acknowledged records that come after the last polled record of their partition. It is unknown whether consumers
 /// would have received them.
 #[must_use]
 pub fn unseen(log: &Log) -> usize {
-    behind(log, &offsets(log, &mut Findings::default()))
-}
-
-fn behind(log: &Log, known: &Known) -> usize {
-    let operations =
-        (0..log.len()).map(|number| log.operation(number)).filter(|one| one.outcome == Outcome::Ok);
-    let behind = |record: &&Record| {
-        let place = known.places.get(&item(record));
-        place.is_some_and(|place| known.last.get(&record.partition).is_none_or(|last| place > last))
-    };
-    operations.map(|one| one.sent.iter().filter(behind).count()).sum()
+    survey(log).1
 }
 
 fn item(record: &Record) -> Item {
@@ -109,14 +131,12 @@ fn item(record: &Record) -> Item {
 
 /// Puts the committed records into their order.
 fn offsets(log: &Log, findings: &mut Findings) -> Known {
-    let (mut sends, mut polled) = (FxHashMap::default(), FxHashSet::default());
-    // How often a record was sent, and how many places it has.
-    let mut counts: FxHashMap<Item, (usize, usize)> = FxHashMap::default();
-    // (partition, offset, value, operation).
-    let mut all: Vec<(Partition, i64, Value, usize)> = Vec::new();
+    let mut known = Known::default();
+    // (partition, offset, value, operation, number of the record).
+    let mut all: Vec<(Partition, i64, Value, u32, u32)> =
+        Vec::with_capacity(log.sent.len() + log.polled.len());
     let mut perhaps = Vec::new();
-    sends.reserve(log.sent.len());
-    counts.reserve(log.sent.len());
+    known.numbers.reserve(log.sent.len());
     for number in 0..log.len() {
         let operation = log.operation(number);
         for record in operation.sent {
@@ -125,13 +145,14 @@ fn offsets(log: &Log, findings: &mut Findings) -> Known {
                 Outcome::Info => 1,
                 Outcome::Fail => 0,
             };
-            counts.entry(item(record)).or_default().0 += usize::from(operation.outcome != Outcome::Fail);
-            let send = sends.entry(item(record)).or_insert((operation.outcome, number));
-            if rank(operation.outcome) > rank(send.0) {
-                *send = (operation.outcome, number);
+            let own = known.number(record);
+            let facts = &mut known.facts[own];
+            facts.sent += u32::from(operation.outcome != Outcome::Fail);
+            if facts.send.is_none_or(|send| rank(operation.outcome) > rank(send.0)) {
+                facts.send = Some((operation.outcome, short(number)));
             }
             if let Some(offset) = record.offset {
-                let place = (record.partition, offset, record.value, number);
+                let place = (record.partition, offset, record.value, short(number), short(own));
                 match operation.outcome {
                     Outcome::Ok => all.push(place),
                     Outcome::Info => perhaps.push(place),
@@ -141,47 +162,47 @@ fn offsets(log: &Log, findings: &mut Findings) -> Known {
         }
         // The records that a consumer receives are real, whatever the outcome of its transaction.
         for record in operation.polled {
-            if operation.outcome != Outcome::Fail {
-                polled.insert(item(record));
-            }
+            let own = known.number(record);
+            known.facts[own].is_polled |= operation.outcome != Outcome::Fail;
             if let Some(offset) = record.offset {
-                all.push((record.partition, offset, record.value, number));
+                all.push((record.partition, offset, record.value, short(number), short(own)));
             }
         }
     }
     // A record of unknown outcome is committed if somebody polled it.
-    all.extend(perhaps.into_iter().filter(|&(partition, _, value, _)| polled.contains(&(partition, value))));
+    all.extend(perhaps.into_iter().filter(|place| known.facts[place.4 as usize].is_polled));
     all.sort_unstable();
-    let mut places: FxHashMap<Item, usize> = FxHashMap::default();
-    places.reserve(counts.len());
-    let mut last = FxHashMap::default();
     let mut place = 0;
-    for (i, &(partition, offset, value, number)) in all.iter().enumerate() {
+    for (i, &(partition, offset, value, number, own)) in all.iter().enumerate() {
+        let (number, facts) = (number as usize, &mut known.facts[own as usize]);
         let before = i.checked_sub(1).map(|before| all[before]).filter(|before| before.0 == partition);
         let record = Record { partition, offset: Some(offset), value };
         match before {
             None => place = 0,
             Some(before) if before.1 != offset => place += 1,
             Some(before) if before.2 != value => {
-                findings.add(Anomaly::InconsistentOffsets, &[number, before.3], record, Some(before.2));
+                findings.add(
+                    Anomaly::InconsistentOffsets,
+                    &[number, before.3 as usize],
+                    record,
+                    Some(before.2),
+                );
             }
             Some(_) => {}
         }
-        places.entry((partition, value)).or_insert(place);
+        // If a record was sent several times, it is unknown which copy was meant.
+        facts.place = facts.place.or(Some(place)).filter(|_| facts.sent < 2);
         if before.is_none_or(|before| (before.1, before.2) != (offset, value)) {
-            let (sent, stands) = counts.entry((partition, value)).or_default();
-            *stands += 1;
-            if *stands > (*sent).max(1) {
+            facts.stands += 1;
+            if facts.stands > facts.sent.max(1) {
                 findings.add(Anomaly::Duplicate, &[number], record, None);
             }
         }
-        if polled.contains(&(partition, value)) {
-            last.insert(partition, place);
+        if facts.is_polled {
+            known.last.insert(partition, place);
         }
     }
-    // If a record was sent several times, it is unknown which copy was meant.
-    places.retain(|item, _| counts.get(item).is_none_or(|&(sent, _)| sent < 2));
-    Known { places, sends, polled, last }
+    known
 }
 
 /// Checks the polls and sends within one operation.
@@ -192,10 +213,10 @@ fn reads(known: &Known, number: usize, operation: &Operation<'_>, findings: &mut
     };
     if operation.outcome != Outcome::Fail {
         for &record in operation.polled {
-            match known.sends.get(&item(&record)) {
+            match known.of(item(&record)).send {
                 None => findings.add(Anomaly::UnwrittenRead, &[number], record, None),
-                Some(&(Outcome::Fail, writer)) => {
-                    findings.add(Anomaly::AbortedRead, &[number, writer], record, None);
+                Some((Outcome::Fail, writer)) => {
+                    findings.add(Anomaly::AbortedRead, &[number, writer as usize], record, None);
                 }
                 Some(_) if operation.sent.iter().any(|sent| item(sent) == item(&record)) => {
                     findings.add(Anomaly::PrecommittedRead, &[number], record, None);
@@ -243,10 +264,10 @@ enum Step {
 
 impl Known {
     fn step(&self, partition: Partition, from: Value, to: Value) -> Step {
-        let place = |value| self.places.get(&(partition, value));
+        let place = |value| self.of((partition, value)).place;
         match (place(from), place(to)) {
             (Some(from), Some(to)) if to <= from => Step::Back,
-            (Some(from), Some(to)) if to > &(from + 1) => Step::Over,
+            (Some(from), Some(to)) if to > from + 1 => Step::Over,
             _ => Step::Next,
         }
     }
@@ -323,7 +344,7 @@ fn consumers(log: &Log, known: &Known, findings: &mut Findings) {
 }
 
 /// A record that a group member polled: partition, place, operation and record.
-type Polled = (Partition, usize, usize, Record);
+type Polled = (Partition, u32, usize, Record);
 
 /// Checks each consumer group as a whole. A poll whose answer was lost may have received all records of one gap.
 fn groups(log: &Log, known: &Known, findings: &mut Findings) {
@@ -343,9 +364,8 @@ fn groups(log: &Log, known: &Known, findings: &mut Findings) {
         let (polled, lost) = groups.entry(*group).or_default();
         *lost += usize::from(operation.outcome == Outcome::Info);
         for &record in operation.polled {
-            polled.extend(
-                known.places.get(&item(&record)).map(|&place| (record.partition, place, number, record)),
-            );
+            polled
+                .extend(known.of(item(&record)).place.map(|place| (record.partition, place, number, record)));
         }
     }
     for (mut polled, lost) in groups.into_values() {

@@ -7,6 +7,7 @@ use super::returns::Returns;
 use super::table::Table;
 use super::value::{member, number, same};
 use crate::history::Datum;
+use rustc_hash::FxHashMap;
 use std::ops::Range;
 
 /// What a call may do to the state.
@@ -106,10 +107,11 @@ impl Call {
     }
 
     /// The argument of this name in a `value`; null if there is none.
+    #[inline]
     #[must_use]
     pub fn argument<'a>(&self, name: &str, value: &'a Datum) -> &'a Datum {
-        let mut arguments = self.arguments(value);
-        arguments.find(|(parameter, _)| parameter.name == name).map_or(&Datum::Null, |(_, value)| value)
+        let place = self.parameters.iter().position(|parameter| parameter.name == name);
+        place.and_then(|place| self.values(value).get(place)).unwrap_or(&Datum::Null)
     }
 
     /// Whether it can be called with this `value`.
@@ -128,11 +130,16 @@ impl Call {
         &self,
         argument: &'a Datum,
     ) -> impl Iterator<Item = (&'static Parameter, &'a Datum)> + use<'a> {
-        let values = match argument {
+        self.parameters.iter().zip(self.values(argument).iter().chain(std::iter::repeat(&Datum::Null)))
+    }
+
+    /// The arguments in a `value`, in the order of the parameters.
+    #[inline]
+    fn values<'a>(&self, argument: &'a Datum) -> &'a [Datum] {
+        match argument {
             Datum::List(items) if self.parameters.len() > 1 => items,
             one => std::slice::from_ref(one),
-        };
-        self.parameters.iter().zip(values.iter().chain(std::iter::repeat(&Datum::Null)))
+        }
     }
 
     pub(super) fn changes_nothing(&self, result: &Datum) -> bool {
@@ -213,6 +220,8 @@ pub(super) struct Step<'a> {
     pub(super) state: &'a Table,
     /// The initial value that the history gives the object.
     pub(super) given: &'a Datum,
+    /// What the whole history shows. It may be empty.
+    pub(super) known: &'a FxHashMap<Datum, Datum>,
     pub(super) call: &'a Call,
     pub(super) op: &'a Invocation,
     /// The recorded answer, if it is known.
@@ -222,6 +231,7 @@ pub(super) struct Step<'a> {
 
 impl<'a> Step<'a> {
     /// The argument of this name; null if there is none.
+    #[inline]
     pub(super) fn argument(&self, name: &str) -> &'a Datum {
         self.call.argument(name, &self.op.argument)
     }

@@ -92,8 +92,15 @@ impl Definition {
         self.calls().any(Call::waits)
     }
 
-    pub(crate) fn row(&self, row: usize) -> &'static Call {
-        self.calls().nth(row).expect("an invocation names a call of its type")
+    #[inline]
+    pub(crate) fn row(&self, mut row: usize) -> &'static Call {
+        for group in self.calls {
+            match group.get(row) {
+                Some(call) => return call,
+                None => row -= group.len(),
+            }
+        }
+        unreachable!("an invocation names a call of its type")
     }
 }
 

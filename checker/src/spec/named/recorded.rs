@@ -23,7 +23,8 @@ pub fn record_call(
     argument: Value,
     builder: &mut HistoryBuilder,
 ) -> Result<[Micro; 4], String> {
-    let [key, argument] = [key, argument].map(|value| if value.is_known() { value } else { Value::NULL });
+    let or_null = |value: Value| if value.is_known() { value } else { Value::NULL };
+    let (key, argument) = (or_null(key), or_null(argument));
     if definition.is_whole && call.is_on_all != (key == Value::NULL) {
         return Err(format!("{} \"key\" with {}", if call.is_on_all { "no" } else { "a" }, call.name));
     }

@@ -82,6 +82,7 @@ impl Returns {
     }
 
     /// An answer whose order does not count, as a sorted list.
+    #[inline]
     #[must_use]
     pub fn sorted(self, answer: Datum) -> Datum {
         let mut items = match (self, answer) {

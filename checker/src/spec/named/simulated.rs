@@ -27,7 +27,10 @@ impl Simulated {
     #[must_use]
     pub fn new(definition: &'static Definition, given: Datum) -> Option<Self> {
         let state = (definition.initial)(&given).filter(|_| !definition.is_own)?;
-        Some(Self { spec: Named { definition, given, initial: state.clone() }, state })
+        Some(Self {
+            spec: Named { definition, given, known: Default::default(), initial: state.clone() },
+            state,
+        })
     }
 
     /// Each answer that the call may give, with the object that it leaves. With `result`, only the answers that fit it.

@@ -3,6 +3,7 @@
 use crate::history::Datum;
 
 /// Whether two values count as one. An integer is the same as its digits, because many clients return texts only.
+#[inline]
 pub(crate) fn same(a: &Datum, b: &Datum) -> bool {
     match (a, b) {
         (Datum::Int(_), Datum::Text(_)) | (Datum::Text(_), Datum::Int(_)) => number(a) == number(b),
@@ -20,6 +21,7 @@ pub(crate) fn normal(value: &Datum) -> Datum {
 }
 
 /// The integer that a value is or spells.
+#[inline]
 pub(crate) fn number(value: &Datum) -> Option<i64> {
     match value {
         Datum::Int(number) => Some(*number),

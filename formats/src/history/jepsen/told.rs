@@ -48,8 +48,7 @@ impl Mapper<'_> {
         }
         let mut form = Form::default();
         for row in &retold.rows {
-            let members =
-                row.cells().into_iter().map(|(name, value, _)| format!("{}:{value}", Datum::text(name)));
+            let members = row.cells().map(|(name, value, _)| format!("{}:{value}", Datum::text(name)));
             let text = format!("{{{}}}", members.collect::<Vec<_>>().join(","));
             if let Ok(Step::Event(start, end)) =
                 Events::default().step(text.as_bytes(), true, false, &mut form)

@@ -308,7 +308,7 @@ impl Reader {
 /// A member of a map; null if it has none of that name.
 pub(super) fn member<'a>(of: &'a Datum, name: &str) -> &'a Datum {
     let Datum::Map(pairs) = of else { return &Datum::Null };
-    pairs.binary_search_by(|pair| (*pair.0).cmp(name)).map_or(&Datum::Null, |place| &pairs[place].1)
+    pairs.iter().find(|pair| *pair.0 == *name).map_or(&Datum::Null, |pair| &pair.1)
 }
 
 pub(super) fn list(datum: &Datum) -> &[Datum] {

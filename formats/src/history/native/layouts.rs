@@ -1,17 +1,19 @@
 //! The layouts of lines, so that the next line with the same layout is read quickly.
 
+mod call;
 mod simple;
 
 use super::row::Field;
 use crate::jepsen::Glance;
 use crate::json::Scanner;
 use crate::scan::Known;
+pub(super) use call::{Any, PlainCall};
 pub(super) use simple::Simple;
 use simple::{simple, text};
 use tribunal_checker::history::{Function, HistoryBuilder, Micro, Outcome, Value};
 
-/// This many layouts are kept, because operations of unknown outcome have no end, and some have no value.
-const KEPT: usize = 4;
+/// This many layouts are kept, because operations of unknown outcome have no end, and some have no key, value or result.
+const KEPT: usize = 8;
 
 /// The layouts of the lines so far, the most recently matched first.
 #[derive(Clone, Default, Debug)]
@@ -63,9 +65,18 @@ pub(super) struct Plain<'a> {
     pub(super) outcome: Outcome,
 }
 
+/// The values of a line, as they are read one after the other.
+pub(super) trait Members<'a> {
+    /// What a line says before its first member.
+    const EMPTY: Self;
+
+    /// Reads the value of a member; `None` if it is not plain.
+    fn set(&mut self, field: Field, glance: &mut Glance<'a>) -> Option<()>;
+}
+
 impl Layout {
-    /// The layout of a line; `None` if it has a member that needs the general path.
-    pub(super) fn of(line: &str) -> Option<Self> {
+    /// The layout of a line; `None` if it has a member that needs the general path. Only a named call may have a result.
+    pub(super) fn of(line: &str, is_call: bool) -> Option<Self> {
         use Field::{End, F, Index, Key, Outcome, Process, Start, Time, Type, Value};
         let mut scanner = Scanner::new(line);
         scanner.take(b'{');
@@ -74,7 +85,8 @@ impl Layout {
             let field = Field::from_name(scanner.name().ok()?)?;
             let is_new = parts.iter().all(|&(_, other)| other != field);
             let is_plain =
-                matches!(field, Process | F | Key | Value | Start | End | Outcome | Type | Time | Index);
+                matches!(field, Process | F | Key | Value | Start | End | Outcome | Type | Time | Index)
+                    || is_call && field == Field::Result;
             if !is_new || !is_plain {
                 return None;
             }
@@ -94,19 +106,9 @@ impl Layout {
 
     /// Reads the line at the start of `bytes`, and returns its length including the line end.
     #[inline]
-    fn read<'a>(&self, bytes: &'a [u8]) -> Result<(usize, Plain<'a>), Miss> {
+    fn read<'a, M: Members<'a>>(&self, bytes: &'a [u8]) -> Result<(usize, M), Miss> {
         let mut glance = Glance { bytes, at: 0 };
-        let mut plain = Plain {
-            step: Step::Whole,
-            process: Simple::Small(Value::NULL),
-            function: Function::Sync,
-            key: Simple::Small(Value::NULL),
-            value: Simple::Small(Value::ABSENT),
-            new: None,
-            start: None,
-            end: None,
-            outcome: Outcome::Ok,
-        };
+        let mut plain = M::EMPTY;
         for (known, field) in &self.parts {
             if !known.stands(bytes, glance.at) {
                 return Err(Miss::Layout);
@@ -126,8 +128,19 @@ impl Layout {
     }
 }
 
-impl<'a> Plain<'a> {
-    /// Reads the value of a member; `None` if it is not plain.
+impl<'a> Members<'a> for Plain<'a> {
+    const EMPTY: Self = Self {
+        step: Step::Whole,
+        process: Simple::Small(Value::NULL),
+        function: Function::Sync,
+        key: Simple::Small(Value::NULL),
+        value: Simple::Small(Value::ABSENT),
+        new: None,
+        start: None,
+        end: None,
+        outcome: Outcome::Ok,
+    };
+
     #[inline]
     fn set(&mut self, field: Field, glance: &mut Glance<'a>) -> Option<()> {
         let (bytes, next) = (glance.bytes, *glance.bytes.get(glance.at)?);
@@ -171,7 +184,9 @@ impl<'a> Plain<'a> {
         }
         Some(())
     }
+}
 
+impl Plain<'_> {
     /// Whether the function has the arguments that it takes. A function whose value is its result may have that value.
     #[inline]
     pub(super) fn fits(&self, function: Function) -> bool {
@@ -206,12 +221,12 @@ impl<'a> Plain<'a> {
 
 impl Layouts {
     /// Remembers the layout of a line that took the general path. If this finds no new layouts, it soon stops trying.
-    pub(super) fn learn(&mut self, line: &str) {
+    pub(super) fn learn(&mut self, line: &str, is_call: bool) {
         self.in_vain = self.in_vain.saturating_add(1);
         if self.in_vain > 16 && !self.in_vain.is_power_of_two() {
             return;
         }
-        let Some(layout) = Layout::of(line) else { return };
+        let Some(layout) = Layout::of(line, is_call) else { return };
         // A line at the end of a buffer may have a known layout.
         if !self.known.contains(&layout) {
             self.in_vain = 0;
@@ -221,7 +236,7 @@ impl Layouts {
     }
 
     #[inline]
-    pub(super) fn read<'a>(&mut self, bytes: &'a [u8]) -> Option<(usize, Plain<'a>)> {
+    pub(super) fn read<'a, M: Members<'a>>(&mut self, bytes: &'a [u8]) -> Option<(usize, M)> {
         for at in 0..self.known.len() {
             match self.known[at].read(bytes) {
                 Ok(read) => {

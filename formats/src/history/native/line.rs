@@ -244,8 +244,8 @@ impl<'s> Draft<'s> {
             return Err(row.wrong(Field::Id, expected).help("an operation is recorded once, on one line"));
         }
         self.details(row, op, scratch)?;
-        if scratch.found.beside.is_empty() && row.is_json() && parts.spelled.function != Function::Call {
-            scratch.layouts.learn(row.text);
+        if scratch.found.beside.is_empty() && row.is_json() {
+            scratch.layouts.learn(row.text, parts.spelled.function == Function::Call);
         }
         Ok(())
     }
@@ -264,6 +264,13 @@ impl<'s> Draft<'s> {
         };
         // A call of a user-defined data type may have any name.
         fits && self.error.is_none() && !self.is_custom()
+    }
+
+    /// The built-in type of named calls, if the next of them may take the fast path.
+    #[inline]
+    pub(super) fn takes_plain_calls(&self) -> Option<&'static Definition> {
+        let fits = self.told.is_none() && self.error.is_none() && self.style == Some(Style::Operations);
+        fits.then(|| self.definition())?.filter(|definition| !definition.is_own)
     }
 
     /// Whether its lines are calls and answers.

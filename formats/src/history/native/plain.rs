@@ -13,6 +13,7 @@
 //! A line that could be wrong or needs a closer look is not plain. It takes the general path, which gives the same result for
 //! plain lines.
 
+mod call;
 mod cells;
 mod event;
 
@@ -30,9 +31,12 @@ impl Draft<'_> {
         if tests::LONG_WAY.get() {
             return (0, 0);
         }
+        if let Some(definition) = self.takes_plain_calls() {
+            return self.plain_calls(definition, bytes, first, layouts);
+        }
         let (mut at, mut line) = (0, first);
         if self.takes_plain() {
-            while let Some((length, plain)) = layouts.read(&bytes[at..]) {
+            while let Some((length, plain)) = layouts.read::<Plain<'_>>(&bytes[at..]) {
                 let is_taken = match plain.step {
                     Step::Whole => !self.has_events() && self.push_plain(&plain, line),
                     _ => self.has_events() && self.push_event(&plain, line),

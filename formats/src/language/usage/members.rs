@@ -27,7 +27,7 @@ pub(super) fn settle(rows: &mut [Told], arguments: &[&str], notes: &mut Vec<Stri
     }
     let strange = rows.iter().filter(|row| row.is_operation()).flat_map(|row| &row.said);
     let strange: BTreeSet<Box<str>> =
-        strange.filter(|said| said.member.is_none()).map(|said| said.name.clone()).collect();
+        strange.filter(|said| said.member.is_none()).map(|said| Box::from(&*said.name)).collect();
     let (mut objects, mut lasts) = (Vec::new(), None);
     for name in strange.into_iter().filter(|name| !arguments.contains(&&*super::functions::plain(name))) {
         match word(&name) {

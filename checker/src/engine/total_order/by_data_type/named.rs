@@ -1,11 +1,13 @@
 //! Checks for data types whose calls are identified by name.
 //!
-//! Each type gets a [`sweep`] over the states of its definition. Two kinds get more, because the whole history shows more than
-//! one state. The [`versions`] show when a write of unknown outcome may take effect. The values that leave a [`queue`] show the
-//! order in which they went in.
+//! Each type gets a [`sweep`] over the states of its definition. Some get more, because the whole history shows more than one
+//! state. The [`versions`] show when a write of unknown outcome may take effect. The values that leave a [`queue`] show the order
+//! in which they went in. The calls of [`locks`] seldom leave a choice, and the rounds of a [`barrier`] never do.
 
+mod barrier;
 mod call;
 mod config;
+mod locks;
 mod queue;
 mod sweep;
 mod versions;
@@ -15,8 +17,10 @@ use crate::engine::total_order::answer::Answer;
 use crate::history::{Datum, History, OpId};
 use crate::limits::{Meter, ask_for_answer};
 use crate::spec::named::Table;
+use crate::spec::named::value::number;
 use crate::spec::{Decoder, Named, RecordedSpec, SequentialSpec, SpecKind, object_of};
 use call::Calls;
+use locks::Refusals;
 use rustc_hash::FxHashMap;
 use sweep::{MUST, Sweep, Swept, World};
 use versions::Lost;
@@ -36,17 +40,13 @@ pub(super) fn decide(
     meter: &Meter,
 ) -> Option<Answer> {
     let history = decoder.history();
-    let spec = Named::of_kind(kind, history, object_of(history, kind, *line.op.first()?)?).ok()?;
-    let calls = Calls::new(kind, &spec, line, decoder);
+    let mut spec = Named::of_kind(kind, history, object_of(history, kind, *line.op.first()?)?).ok()?;
+    let calls = Calls::new(history, line);
     let item: FxHashMap<OpId, u32> =
         line.op.iter().copied().zip(0..).take_while(|_| !after.is_empty()).collect();
-    let sweep = || {
-        let mut sweep = Sweep::new(line, meter);
-        for (later, op) in line.op.iter().enumerate() {
-            let earlier = after.get(op).and_then(|earlier| item.get(earlier));
-            sweep.wishes[later].extend(earlier.map(|&earlier| (earlier, MUST)));
-        }
-        sweep
+    let wishes = || {
+        let wish = |op| after.get(op).and_then(|earlier| item.get(earlier)).map(|&earlier| (earlier, MUST));
+        line.op.iter().take(item.len()).map(|op| Vec::from_iter(wish(op))).collect()
     };
     let answer = |swept: Swept| match swept {
         _ if calls.is_misfit.get() => None,
@@ -54,33 +54,49 @@ pub(super) fn decide(
         Swept::Stuck(last, conflict) => Some(stuck(line, last, &conflict)),
         Swept::Open => None,
     };
-    let repaired = || {
-        let mut all = Vec::with_capacity(line.op.len());
-        all.extend(calls.iter());
-        (!calls.is_misfit.get()).then(|| answer(queue::decide(kind, &spec, &all, sweep())))?
+    let found = match kind {
+        SpecKind::Deque | SpecKind::WorkQueue | SpecKind::MessageGroup => {
+            ask_for_answer("direct-deque", || {
+                answer(queue::decide(kind, &spec, &calls, Sweep::new(line, meter, wishes())))
+            })
+        }
+        SpecKind::Barrier => ask_for_answer("direct-barrier", || {
+            answer(barrier::decide(history, line, after, number(&spec.given)?.try_into().ok()?))
+        }),
+        _ => None,
     };
-    if matches!(kind, SpecKind::Deque | SpecKind::WorkQueue | SpecKind::MessageGroup)
-        && let answer @ Some(_) = ask_for_answer("direct-deque", repaired)
-    {
-        return answer;
+    if found.is_some() {
+        return found;
     }
-    let lost = if line.ret.contains(&NONE) { Lost::new(kind, &spec, calls.iter()) } else { Lost::default() };
-    let world =
-        Defined { spec: &spec, calls: &calls, lost, has_leaves: kind == SpecKind::Barrier, history, line };
-    answer(world.decide(sweep()))
+    let (mut lost, first_lost) = (Lost::default(), line.ret.iter().position(|&ret| ret == NONE));
+    if first_lost.is_some() || kind == SpecKind::TaggedRegister {
+        (lost, spec.known) = Lost::new(kind, &spec, line, calls.iter(&spec));
+    }
+    let refusals = (kind == SpecKind::RwLock).then(|| Refusals::new(history, line));
+    let certain_until = first_lost.map_or(NONE, |item| line.call[item]);
+    let world = Defined { kind, spec: &spec, calls: &calls, lost, certain_until, refusals, history, line };
+    answer(world.decide(Sweep::new(line, meter, wishes())))
 }
 
 /// An object that behaves as its definition says.
-struct Defined<'a, 'h> {
+struct Defined<'a> {
+    kind: SpecKind,
     spec: &'a Named,
-    calls: &'a Calls<'a, 'h>,
+    calls: &'a Calls<'a>,
     lost: Lost,
-    has_leaves: bool,
+    /// The rank of the first call of unknown outcome. From there on, any operation may depend on such a call.
+    certain_until: u32,
+    /// For a lock.
+    refusals: Option<Refusals>,
     history: &'a History,
     line: &'a Timeline,
 }
 
-impl Defined<'_, '_> {
+impl Defined<'_> {
+    fn is_early(&self, item: u32) -> bool {
+        self.line.ret[item as usize] < self.certain_until
+    }
+
     fn decide(&self, mut sweep: Sweep<'_>) -> Swept {
         let Timeline { call, ret, .. } = self.line;
         let certain: Vec<u32> =
@@ -108,13 +124,13 @@ impl Defined<'_, '_> {
     }
 }
 
-impl World for Defined<'_, '_> {
+impl World for Defined<'_> {
     type State = Table;
 
     fn step(&self, state: &Table, item: u32, next: &mut dyn FnMut(Table)) {
-        if let Some(call) = self.calls.get(item) {
+        self.calls.with(self.spec, item, |call| {
             self.spec.run(state, &call.op, call.result.as_ref(), &mut |_: &Datum, after| next(after));
-        }
+        });
     }
 
     fn is_quiet(&self, item: u32) -> bool {
@@ -122,12 +138,24 @@ impl World for Defined<'_, '_> {
     }
 
     fn is_harmless(&self, item: u32) -> bool {
-        // A process that leaves a barrier uses up only what it was given itself.
-        self.has_leaves && self.calls.get(item).is_some_and(|call| call.name == "leave")
+        let is_called =
+            |test: fn(&str) -> bool| self.calls.with(self.spec, item, |call| test(call.name)) == Some(true);
+        match &self.refusals {
+            Some(refusals) => {
+                self.is_early(item) && is_called(locks::releases) && !refusals.overlap(self.line, item)
+            }
+            // A process that leaves a barrier uses up only what it was given itself.
+            None => self.kind == SpecKind::Barrier && is_called(|name| name == "leave"),
+        }
     }
 
     fn part(&self, item: u32) -> Option<u64> {
-        self.calls.get(item)?.part.filter(|_| self.lost.is_empty())
+        let part = self.calls.with(self.spec, item, |call| match self.refusals {
+            Some(_) if call.is_quiet || locks::releases(call.name) => None,
+            Some(_) => Some(self.history.process(self.line.op[item as usize]).index() as u64),
+            None => call.part,
+        });
+        part?.filter(|_| self.is_early(item))
     }
 
     fn lost(&self, state: &Table) -> [&[(u32, bool)]; 2] {

@@ -210,11 +210,11 @@ fn around(step: &mut Step<'_>) {
         (step.call.step)(step);
     }
     if until.is_some_and(|until| until <= step.op.end) {
-        let Step { state, given, call, op, result, ref mut found } = *step;
+        let Step { state, given, known, call, op, result, ref mut found } = *step;
         let found = &mut |answer: &Datum, after: Table| {
             found(answer, if after.is_empty() { state.without(&Datum::Null) } else { after });
         };
-        (call.step)(&mut Step { state: &Table::default(), given, call, op, result, found });
+        (call.step)(&mut Step { state: &Table::default(), given, known, call, op, result, found });
     }
 }
 

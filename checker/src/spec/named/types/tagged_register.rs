@@ -1,7 +1,8 @@
 //! Tagged register: a value whose version the system chooses, such as an ETag.
 //!
 //! The state has `[value, tag]` under `NOW`. Under each tag that was ever seen, it has the value of that tag. A write that does
-//! not return its tag leaves null there. The first call that shows the tag fills it in.
+//! not return its tag leaves null there. The first call that shows the tag fills it in. A tag whose value the
+//! check knows from the whole history is not stored.
 
 use super::prelude::*;
 use super::versioned_register::{
@@ -14,7 +15,7 @@ pub(in crate::spec) static DEFINITION: Definition = Definition {
             While no call has shown the tag of the last write, a refusal that names no tag counts as right.",
     starts_with: "nothing, or [value, tag]",
     initial: |given| match items(given) {
-        [value, tag] => tagged(&Table::default(), value, tag),
+        [value, tag] => tagged(&Table::default(), None, value, tag),
         _ => (*given == Datum::Null).then(Table::default),
     },
     picture: |state| match now(state) {
@@ -63,10 +64,10 @@ fn now(state: &Table) -> Option<(&Datum, &Datum)> {
 }
 
 /// The state that holds a value with a tag; `None` if the tag has stood for another value.
-fn tagged(state: &Table, value: &Datum, tag: &Datum) -> Option<Table> {
+fn tagged(state: &Table, step: Option<&Step<'_>>, value: &Datum, tag: &Datum) -> Option<Table> {
     let tag = normal(tag);
     let with_now = |state: &Table| state.with(Datum::Null, pair(value, &tag));
-    match state.get(&tag) {
+    match state.get(&tag).or_else(|| step?.known.get(&tag)) {
         _ if tag == Datum::Null => Some(with_now(state)),
         Some(other) => same(other, value).then(|| with_now(state)),
         None => Some(with_now(&state.with(tag.clone(), value.clone()))),
@@ -74,10 +75,11 @@ fn tagged(state: &Table, value: &Datum, tag: &Datum) -> Option<Table> {
 }
 
 /// The state after a call has shown this as the current tag; `None` if that is impossible. Null shows nothing.
-fn showing(state: &Table, shown: &Datum) -> Option<Table> {
+fn showing(step: &Step<'_>, shown: &Datum) -> Option<Table> {
+    let state = step.state;
     match now(state)? {
         (_, tag) if *shown == Datum::Null || same(tag, shown) => Some(state.clone()),
-        (value, Datum::Null) => tagged(state, value, shown),
+        (value, Datum::Null) => tagged(state, Some(step), value, shown),
         _ => None,
     }
 }
@@ -87,7 +89,7 @@ fn read(step: &mut Step<'_>) {
     let Some(told) = step.result else { return step.finds(&pair(value, tag)) };
     if let [found, shown] = items(told)
         && same(found, value)
-        && let Some(after) = showing(step.state, shown)
+        && let Some(after) = showing(step, shown)
     {
         step.may(told, |_| after);
     }
@@ -96,7 +98,7 @@ fn read(step: &mut Step<'_>) {
 fn write(step: &mut Step<'_>, state: &Table) {
     let tag = step.result.and_then(|told| member(told, "version"));
     let answer = tag.and(step.result).unwrap_or(&Datum::Bool(true));
-    if let Some(after) = tagged(state, step.argument("value"), tag.unwrap_or(&Datum::Null)) {
+    if let Some(after) = tagged(state, Some(step), step.argument("value"), tag.unwrap_or(&Datum::Null)) {
         step.may(answer, |_| after);
     }
 }
@@ -122,7 +124,7 @@ fn on_condition(step: &mut Step<'_>, creates: bool, then: fn(&mut Step<'_>, &Tab
     // 0 is a tag like any other where a call has shown it.
     if !is_refused
         && (!wants_missing || *tag == Datum::Int(0) && same(tag, expected))
-        && let Some(state) = showing(step.state, expected)
+        && let Some(state) = showing(step, expected)
     {
         then(step, &state);
     }
@@ -131,7 +133,7 @@ fn on_condition(step: &mut Step<'_>, creates: bool, then: fn(&mut Step<'_>, &Tab
         Datum::Null => step.finds(&Datum::Bool(false)),
         found if same(found, expected) => {}
         found => {
-            if let Some(after) = showing(step.state, found) {
+            if let Some(after) = showing(step, found) {
                 step.may(&answer(step, false, found), |_| after);
             }
         }

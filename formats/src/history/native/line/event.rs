@@ -71,7 +71,7 @@ impl Draft<'_> {
         }
         self.details(row, op, scratch)?;
         if self.followed.is_none() && row.is_json() {
-            scratch.layouts.learn(row.text);
+            scratch.layouts.learn(row.text, false);
         }
         Ok(())
     }

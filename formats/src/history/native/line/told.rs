@@ -7,8 +7,10 @@ use super::{Draft, Scratch};
 use crate::error::FormatError;
 use crate::format::Format;
 use crate::input::{Line, LineEnd};
+use crate::json::Token;
 use crate::objects::members;
 use crate::usage::{self, Told};
+use std::fmt::Write;
 use tribunal_checker::history::Datum;
 
 impl Draft<'_> {
@@ -61,18 +63,19 @@ impl Draft<'_> {
         if let Some(kind) = retold.kind {
             self.header.get_or_insert_default().spec = Some(kind);
         }
-        let mut scratch = Scratch::default();
-        for row in &retold.rows {
+        let (mut scratch, mut json) = (Scratch::default(), String::new());
+        for row in retold.rows {
             if self.error.is_some() {
                 break;
             }
-            self.take_told(row, &mut scratch);
+            self.take_told(&row, &mut scratch, &mut json);
         }
         self.error = self.error.take().map(|error| usage::nearer(error, retold.near.as_ref()));
         retold.initial_of
     }
 
-    fn take_told(&mut self, told: &Told, scratch: &mut Scratch) {
+    /// `json` is a buffer for the values, one on each line.
+    fn take_told(&mut self, told: &Told, scratch: &mut Scratch, json: &mut String) {
         let (source, number, offset) = (self.source, told.line, told.offset);
         if told.is_text {
             let line = Line { bytes: told.text.as_bytes(), number, offset, end: LineEnd::Newline };
@@ -82,11 +85,16 @@ impl Draft<'_> {
                 Err(fault) => self.reject(*fault.error),
             };
         }
-        let said = told.cells();
-        let cell = |(name, value, at): &(&'_ str, String, usize)| (name.to_string(), value.clone(), *at);
-        let said: Vec<(String, String, usize)> = said.iter().map(cell).collect();
-        let cells: Vec<Cell<'_>> =
-            said.iter().map(|(name, value, at)| Cell { name, value: usage::token(value), at: *at }).collect();
+        json.clear();
+        for (_, value, _) in told.cells().filter(|cell| !matches!(cell.1, Datum::Int(_))) {
+            _ = writeln!(json, "{value}");
+        }
+        let mut texts = json.lines();
+        let cell = |(name, value, at)| match value {
+            &Datum::Int(int) => Cell { name, value: Token::Int(int), at },
+            _ => Cell { name, value: usage::token(texts.next().unwrap_or_default()), at },
+        };
+        let cells: Vec<Cell<'_>> = told.cells().map(cell).collect();
         let row = Row::of(source.name, number, offset, &told.text, &cells, &mut scratch.found);
         self.take(&row, scratch);
     }

@@ -41,6 +41,24 @@ const EVENTS: [&str; 14] = [
     r#"{"type":"ok","process":1,"f":"read","key":"x","value":null}"#,
 ];
 
+/// Calls of an ordered map.
+const CALLS: [&str; 14] = [
+    r#"{"process":0,"f":"set","key":1,"value":"a longer text","start":10,"end":25}"#,
+    r#"{"process":"c2","f":"get","key":"x","result":null,"start":12,"end":14}"#,
+    r#"{"process":1,"f":"cas","key":"x","value":[1,"b"],"result":false,"start":30,"end":41}"#,
+    r#"{"process":2,"f":"cas","key":"x","value":[null, -2],"start":30,"end":41}"#,
+    r#"{"process": 3, "f": "scan", "value": [1, 9], "result": [[1, "é"], [2, 0.5]], "start": 1, "end": 2}"#,
+    r#"{"process":4,"f":"scan","result":{"x":1},"start":1,"end":2}"#,
+    r#"{"process":5,"f":"count","result":7,"start":1,"end":2}"#,
+    r#"{"process":6,"f":"increment","key":1,"result":3,"start":33,"outcome":"info"}"#,
+    r#"{"process":7,"f":"get-and-set","key":1,"value":2,"start":3,"end":4,"outcome":"fail"}"#,
+    r#"{"process":8,"f":"is-empty","value":true,"start":5,"end":6}"#,
+    r#"{"process":9,"f":"count","value":[1,2],"start":5,"end":6}"#,
+    r#"{"process":10,"f":"get","key":null,"result":1,"start":5,"end":6}"#,
+    r#"{"process":11,"f":"count","result":"many","start":5,"end":6}"#,
+    r#"{"process":12,"f":"put","key":1,"value":2,"result":null,"start":5,"end":6}"#,
+];
+
 thread_local! {
     /// No line is plain.
     pub(super) static LONG_WAY: Cell<bool> = const { Cell::new(false) };
@@ -59,14 +77,14 @@ fn read(text: &str, long: bool) -> String {
 fn what_is_plain_is_read_so() {
     let mut layouts = Layouts::default();
     for line in &LINES[..6] {
-        layouts.learn(line);
+        layouts.learn(line, false);
         let bytes = format!("{line}\r\n{line}\n                ");
-        let (length, _) = layouts.read(bytes.as_bytes()).expect(line);
+        let (length, _) = layouts.read::<Plain<'_>>(bytes.as_bytes()).expect(line);
         assert_eq!(length, line.len() + 2);
-        assert!(layouts.read(&bytes.as_bytes()[length..]).is_some());
+        assert!(layouts.read::<Plain<'_>>(&bytes.as_bytes()[length..]).is_some());
     }
-    assert!(LINES[7..8].iter().all(|line| Layout::of(line).is_none()));
-    assert_eq!(EVENTS.iter().filter(|line| Layout::of(line).is_some()).count(), 13);
+    assert!(LINES[7..8].iter().all(|line| Layout::of(line, false).is_none()));
+    assert_eq!(EVENTS.iter().filter(|line| Layout::of(line, false).is_some()).count(), 13);
 }
 
 #[test]
@@ -83,14 +101,28 @@ fn plain_events_are_read_so() {
     assert_eq!(draft.plain(text.as_bytes(), 7, &mut scratch.layouts).1, 18);
 }
 
+#[test]
+fn plain_calls_are_read_so() {
+    let options = ReadOptions { spec: Some("ordered-map".into()), ..ReadOptions::new() };
+    let source = Source::new("a", Format::Native, &options);
+    for line in &CALLS[..9] {
+        let (mut draft, mut scratch) = (Draft::new(source, ""), Scratch::default());
+        let first = Line { bytes: line.as_bytes(), number: 1, offset: 0, end: LineEnd::Newline };
+        let row = scan(&first, &source, &mut scratch).ok().flatten().unwrap();
+        draft.take(&row, &mut scratch);
+        let text = format!("{line}\n{line}\n                    ");
+        assert_eq!(draft.plain(text.as_bytes(), 2, &mut scratch.layouts).1, 2, "{line}");
+    }
+}
+
 proptest! {
     #[test]
     fn the_long_way_says_the_same(
-        events in any::<bool>(),
+        kind in 0..4_usize,
         lines in prop::collection::vec(any::<prop::sample::Index>(), 1..24),
         changes in prop::collection::vec((any::<prop::sample::Index>(), any::<prop::sample::Index>(), 0..23_usize), 0..3),
     ) {
-        let kept: &[&str] = if events { &EVENTS } else { &LINES };
+        let kept: &[&str] = [&EVENTS[..], &LINES, &CALLS[..9], &CALLS][kind];
         let mut lines: Vec<String> = lines.into_iter().map(|line| (*line.get(kept)).to_owned()).collect();
         for (line, at, byte) in changes {
             let at_line = line.index(lines.len());
@@ -98,6 +130,13 @@ proptest! {
             let at = at.index(bytes.len());
             bytes[at] = b"[]{}\"\\:,; 0019-.eEnx\x01az"[byte];
             lines[at_line] = String::from_utf8_lossy(&bytes).into_owned();
+        }
+        if kind > 1 {
+            // Each call has its own process, so that most histories are valid.
+            for (number, line) in lines.iter_mut().enumerate() {
+                *line = line.replacen("process\":", &format!("process\":{}", number + 1), usize::from(number % 8 != 7 && !line.contains("c2") && !line.contains(": ")));
+            }
+            lines.insert(0, r#"{"tribunal":1,"spec":"ordered-map"}"#.into());
         }
         let text = lines.join("\n") + "\n";
         prop_assert_eq!(read(&text, false), read(&text, true));

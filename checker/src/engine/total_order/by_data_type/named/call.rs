@@ -1,14 +1,13 @@
 //! An operation in the form that these checks use.
 
-use super::{NONE, Timeline};
-use crate::history::Datum;
+use super::Timeline;
+use crate::history::{Datum, History, Value};
 use crate::limits;
+use crate::spec::Named;
 use crate::spec::named::Invocation;
-use crate::spec::{Decoder, Named, RecordedSpec, SpecKind};
 use rustc_hash::FxBuildHasher;
 use std::cell::{Cell, RefCell};
 use std::hash::BuildHasher;
-use std::rc::Rc;
 
 /// This many decoded calls are kept.
 const RECENT: usize = 256;
@@ -22,59 +21,69 @@ pub(super) struct Call {
     pub part: Option<u64>,
     /// The call changed nothing.
     pub is_quiet: bool,
-    /// Its outcome is not known.
-    pub is_lost: bool,
 }
 
-/// A call with its item.
-type Decoded = (u32, Rc<Call>);
-
 /// The calls of a timeline. Each is decoded on demand, because storing all of them takes longer than checking them.
-pub(super) struct Calls<'a, 'h> {
-    kind: SpecKind,
-    spec: &'a Named,
+pub(super) struct Calls<'a> {
+    history: &'a History,
     line: &'a Timeline,
-    decoder: RefCell<&'a mut Decoder<'h>>,
-    recent: RefCell<Vec<Option<Decoded>>>,
+    /// The names so far, each with its place among the calls of the type.
+    rows: RefCell<Vec<(Value, usize)>>,
+    /// Calls with their items.
+    recent: RefCell<Vec<Option<(u32, Call)>>>,
     /// An operation did not fit the type. Then no result counts, and the search reports the error.
     pub is_misfit: Cell<bool>,
 }
 
-impl<'a, 'h> Calls<'a, 'h> {
-    pub(super) fn new(
-        kind: SpecKind,
-        spec: &'a Named,
-        line: &'a Timeline,
-        decoder: &'a mut Decoder<'h>,
-    ) -> Self {
-        let recent = RefCell::new(vec![None; RECENT.min(line.op.len())]);
-        Self { kind, spec, line, decoder: RefCell::new(decoder), recent, is_misfit: Cell::new(false) }
+impl<'a> Calls<'a> {
+    pub(super) fn new(history: &'a History, line: &'a Timeline) -> Self {
+        let recent = RefCell::new((0..RECENT.min(line.op.len())).map(|_| None).collect());
+        Self { history, line, rows: RefCell::default(), recent, is_misfit: Cell::new(false) }
     }
 
-    pub(super) fn get(&self, item: u32) -> Option<Rc<Call>> {
+    /// Shows a call to a function, which must not ask for another one.
+    #[inline]
+    pub(super) fn with<T>(&self, spec: &Named, item: u32, look: impl FnOnce(&Call) -> T) -> Option<T> {
         let kept = &mut self.recent.borrow_mut()[item as usize % RECENT];
         if kept.as_ref().is_none_or(|kept| kept.0 != item) {
-            *kept = Some((item, Rc::new(self.decode(item as usize)?)));
+            *kept = Some((item, self.decode(spec, item as usize)?));
         }
-        kept.as_ref().map(|kept| Rc::clone(&kept.1))
+        kept.as_ref().map(|kept| look(&kept.1))
     }
 
     /// All calls in order, up to the first one that does not fit the type.
-    pub(super) fn iter(&self) -> impl Iterator<Item = Call> {
-        (0..self.line.op.len()).inspect(|&item| limits::ask_at(item)).map_while(|item| self.decode(item))
+    pub(super) fn iter(&self, spec: &Named) -> impl Iterator<Item = Call> {
+        (0..self.line.op.len())
+            .inspect(|&item| limits::ask_at(item))
+            .map_while(|item| self.decode(spec, item))
     }
 
-    fn decode(&self, item: usize) -> Option<Call> {
-        let (id, decoder) = (self.line.op[item], &mut **self.decoder.borrow_mut());
-        let (op, result) =
-            Named::decode_as(self.kind, decoder, id).inspect_err(|_| self.is_misfit.set(true)).ok()?;
+    #[inline]
+    pub(super) fn decode(&self, spec: &Named, item: usize) -> Option<Call> {
+        let (history, id, definition) = (self.history, self.line.op[item], spec.definition);
+        let Some((values, row)) =
+            history.call_values(id).and_then(|values| Some((values, self.row(spec, values[0])?)))
+        else {
+            self.is_misfit.set(true);
+            return None;
+        };
+        let (op, result) = definition.invocation(row, history, id, values);
         Some(Call {
-            name: self.spec.definition.row(op.row).name,
-            part: self.spec.part_of(&op).map(|part| FxBuildHasher.hash_one(part)),
+            name: definition.row(row).name,
+            part: spec.part_of(&op).map(|part| FxBuildHasher.hash_one(part)),
             op,
             result,
-            is_quiet: decoder.history().changed_nothing(id),
-            is_lost: self.line.ret[item] == NONE,
+            is_quiet: history.changed_nothing(id),
         })
+    }
+
+    fn row(&self, spec: &Named, name: Value) -> Option<usize> {
+        let mut rows = self.rows.borrow_mut();
+        if let Some(known) = rows.iter().find(|known| known.0 == name) {
+            return Some(known.1);
+        }
+        let row = spec.definition.row_of(self.history, name)?;
+        rows.push((name, row));
+        Some(row)
     }
 }

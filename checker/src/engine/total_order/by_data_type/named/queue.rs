@@ -5,7 +5,7 @@
 //! is exponential in the length of the queue.
 //!
 //! # Algorithm
-//! A [sweep](super::sweep) finds an order in which only the sizes are right. A replay finds where a call shows a value `v` while
+//! A [sweep](super::sweep) finds an order in which only the sizes are sure to be right ([`fifo`] guesses the rest). A replay finds where a call shows a value `v` while
 //! another value `u` is nearer to that end. Each such place gives a clause: `u` and `v` went in the other way round, or `u` was
 //! out by then, or not in yet. Parts that the times forbid are dropped. If one part is left, it must hold. Otherwise one part
 //! becomes a wish (a soft constraint), with a weight that grows while the clause stays false (Morris' breakout method). A few
@@ -13,22 +13,24 @@
 //!
 //! # Why it is correct
 //! Sizes and clauses hold in every legal order. So no legal order exists if a clause is empty, or if a sweep of all operations
-//! gets stuck. An order is accepted only after a replay with the definition of the type. The procedure is not complete: it ends
+//! gets stuck. An order is accepted only after a replay from the start. The procedure is not complete: it ends
 //! when it makes no progress.
 //!
 //! # Complexity
-//! A round is linear. There are at most [`ROUNDS`] of them.
+//! A round is linear at worst; it [replays](replay) only what has changed. There are at most [`ROUNDS`] of them.
 
+mod fifo;
 mod moves;
+mod replay;
 mod shift;
 
 use super::NONE;
-use super::call::Call;
+use super::call::Calls;
 use super::sweep::{MUST, Sweep, Swept, World};
 use crate::spec::{Named, SequentialSpec, SpecKind};
 use moves::Moves;
+use replay::Stretches;
 use rustc_hash::{FxBuildHasher, FxHashSet};
-use std::collections::VecDeque;
 use std::hash::BuildHasher;
 use std::ops::Range;
 
@@ -57,16 +59,19 @@ struct Repair<'a> {
     /// The place of each operation in the order.
     place: Vec<usize>,
     /// The state before each place, and after the last.
-    states: Vec<(i64, i64)>,
+    states: Vec<(i32, i32)>,
     clauses: Vec<Clause>,
     known: FxHashSet<Vec<(u32, u32)>>,
     /// The calls that clear, each with the latest return up to it.
     clears: Vec<(u32, u32)>,
+    stretches: Stretches,
 }
 
-pub(super) fn decide(kind: SpecKind, spec: &Named, calls: &[Call], sweep: Sweep<'_>) -> Swept {
-    let Sweep { line, meter, wishes, .. } = sweep;
-    let Some(all) = Moves::new(kind, spec, calls, line) else { return Swept::Open };
+pub(super) fn decide(kind: SpecKind, spec: &Named, calls: &Calls<'_>, sweep: Sweep<'_>) -> Swept {
+    let Sweep { line, meter, mut wishes, .. } = sweep;
+    let (count, ret) = (line.op.len(), &line.ret);
+    let is_lost = |item: u32| ret[item as usize] == NONE;
+    let Some(all) = Moves::new(kind, spec, calls.iter(spec), line) else { return Swept::Open };
     let is_impossible =
         |pair: &&(u32, u32)| pair.0 == pair.1 || line.ret[pair.1 as usize] < line.call[pair.0 as usize];
     if let Some(&(first, then)) = all
@@ -83,31 +88,30 @@ pub(super) fn decide(kind: SpecKind, spec: &Named, calls: &[Call], sweep: Sweep<
     }
     // A push or a requeue of unknown outcome has happened when its value is seen.
     let mut line = line.clone();
-    for &(first, then) in all.orders.iter().filter(|pair| calls[pair.0 as usize].is_lost) {
+    for &(first, then) in all.orders.iter().filter(|pair| is_lost(pair.0)) {
         let first = first as usize;
         line.ret[first] = line.ret[first].min(line.ret[then as usize]);
     }
     // Assume that the other calls of unknown outcome did not happen.
     let is_left_out: Vec<bool> = line.ret.iter().map(|&ret| ret == NONE).collect();
     let is_exact = !is_left_out.contains(&true);
-    let mut sweep = Sweep::new(&line, meter);
-    for (then, wishes) in wishes.into_iter().enumerate() {
-        sweep.wishes[then].extend(wishes.into_iter().filter(|wish| !calls[wish.0 as usize].is_lost));
-    }
+    wishes.iter_mut().for_each(|wishes| wishes.retain(|wish| !is_lost(wish.0)));
+    wishes.resize(count, Vec::new());
+    let mut sweep = Sweep::new(&line, meter, wishes);
     for &(first, then) in
         all.orders.iter().filter(|pair| line.ret[pair.0 as usize] > line.call[pair.1 as usize])
     {
         sweep.wishes[then as usize].push((first, MUST));
     }
     let (order, mut latest): (Vec<u32>, _) =
-        ((0..calls.len() as u32).filter(|&item| !is_left_out[item as usize]).collect(), 0);
+        ((0..count as u32).filter(|&item| !is_left_out[item as usize]).collect(), 0);
     let clears = order.iter().filter(|&&item| all.moves[item as usize].clears).map(|&item| {
         latest = latest.max(line.ret[item as usize]);
         (item, latest)
     });
-    let (clears, place) = (clears.collect(), vec![0; calls.len()]);
+    let (clears, place) = (clears.collect(), vec![0; count]);
     let mut repair = Repair {
-        states: vec![(all.initial.into(), 0); order.len() + 1],
+        states: vec![(all.initial as i32, 0); order.len() + 1],
         all,
         sweep,
         order,
@@ -115,22 +119,32 @@ pub(super) fn decide(kind: SpecKind, spec: &Named, calls: &[Call], sweep: Sweep<
         clauses: Vec::new(),
         known: FxHashSet::default(),
         clears,
+        stretches: Stretches::default(),
     };
     if let Err(swept) = repair.run() {
         return if is_exact { swept } else { Swept::Open };
     }
-    let replayed = repair.order.iter().try_fold(spec.initial(), |state, &item| {
-        let (call, mut after) = (&calls[item as usize], None);
-        spec.run(&state, &call.op, call.result.as_ref(), &mut |_, state| after = Some(state));
-        after
-    });
-    replayed.map_or(Swept::Open, |_| Swept::Order(repair.order))
+    let fits_definition = || {
+        let step = |state, &item: &u32| {
+            let (call, mut after) = (calls.decode(spec, item as usize)?, None);
+            spec.run(&state, &call.op, call.result.as_ref(), &mut |_, state| after = Some(state));
+            after
+        };
+        repair.order.iter().try_fold(spec.initial(), step).is_some()
+    };
+    // The moves say all that the definition says, unless an outcome is unknown. They are much faster to replay.
+    let fits_moves = !ret.contains(&NONE) && repair.all.allow(&repair.order, kind);
+    debug_assert!(!fits_moves || fits_definition());
+    if fits_moves || fits_definition() { Swept::Order(repair.order) } else { Swept::Open }
 }
 
 impl Repair<'_> {
     fn run(&mut self) -> Result<(), Swept> {
-        let (whole, initial) = (0..self.order.len(), (self.all.initial.into(), 0));
-        match self.sweep.dive(&self.all, initial, &self.order) {
+        let (whole, initial) = (0..self.order.len(), (self.all.initial as i32, 0));
+        self.sweep.hints = fifo::hints(&self.all, self.sweep.line, &self.order);
+        let dived = self.sweep.dive(&self.all, initial, &self.order);
+        self.sweep.hints.clear();
+        match dived {
             Ok(order) => self.adopt(whole.clone(), &order),
             Err(_) => self.reorder(whole.clone())?,
         }
@@ -170,93 +184,11 @@ impl Repair<'_> {
 
     fn adopt(&mut self, places: Range<usize>, order: &[u32]) {
         self.order[places.clone()].copy_from_slice(order);
+        self.stretches.touch(&places);
         for (place, &item) in places.zip(order) {
             self.place[item as usize] = place;
             self.all.step(&{ self.states[place] }, item, &mut |after| self.states[place + 1] = after);
         }
-    }
-
-    /// Adds a clause for each value that is not where a call shows it. Stops at a clause that the times leave empty.
-    fn replay(&mut self) {
-        let mut held: VecDeque<u32> = (0..self.all.initial).collect();
-        let (mut cleared_by, mut passed) = (vec![NONE; self.all.put_by.len()], Vec::new());
-        for &item in &self.order {
-            let of = &self.all.moves[item as usize];
-            match of.puts {
-                Some(value) if of.at_back => held.push_back(value),
-                Some(value) => held.push_front(value),
-                None if of.clears => held.drain(..).for_each(|value| cleared_by[value as usize] = item),
-                None => {}
-            }
-            let from_end = |len: usize| (0..len).map(move |at| if of.at_back { len - 1 - at } else { at });
-            let mut ahead = from_end(held.len()).map(|at| held[at]);
-            passed.clear();
-            for &value in of.values.iter().filter(|_| of.shows) {
-                let (put, clear) = (self.all.put_by[value as usize], cleared_by[value as usize]);
-                let found = if clear != NONE {
-                    vec![self.clause(vec![(clear, put), (item, clear)], [item, put, clear, NONE])]
-                } else {
-                    let at = passed.iter().position(|&other| other == value);
-                    match at {
-                        Some(at) => _ = passed.remove(at),
-                        None => passed.extend(ahead.by_ref().take_while(|&other| other != value)),
-                    }
-                    passed[..at.unwrap_or(passed.len())]
-                        .iter()
-                        .map(|&other| self.in_the_way(item, value, other))
-                        .collect()
-                };
-                for clause in found.into_iter().filter(|clause| self.known.insert(clause.pairs.clone())) {
-                    let is_empty = clause.pairs.is_empty();
-                    self.clauses.push(clause);
-                    if is_empty {
-                        return;
-                    }
-                }
-            }
-            for value in of.values.iter().filter(|_| of.takes) {
-                if let Some(at) = from_end(held.len()).find(|&at| held[at] == *value) {
-                    held.remove(at);
-                }
-            }
-        }
-    }
-
-    /// The clause that `other` is not nearer to the end than `value` when a call shows that.
-    fn in_the_way(&self, item: u32, value: u32, other: u32) -> Clause {
-        let (line, at_back) =
-            (self.sweep.line, |item: u32| self.all.moves.get(item as usize).map(|of| of.at_back));
-        let (own, put, taken) = (
-            self.all.put_by[value as usize],
-            self.all.put_by[other as usize],
-            self.all.taken_by[other as usize],
-        );
-        let mut pairs = vec![(taken, item), (item, put)];
-        if at_back(own) == at_back(put) {
-            pairs.insert(0, if at_back(own) == at_back(item) { (put, own) } else { (own, put) });
-        }
-        let since = line.call.get(put as usize).copied().unwrap_or(0);
-        let clears = &self.clears[self.clears.partition_point(|clear| clear.1 < since)..];
-        for &(clear, _) in
-            clears.iter().take_while(|clear| line.call[clear.0 as usize] < line.ret[item as usize])
-        {
-            pairs.push(if self.place[clear as usize] > self.place[item as usize] {
-                (clear, item)
-            } else {
-                (put, clear)
-            });
-        }
-        self.clause(pairs, [item, own, put, taken])
-    }
-
-    fn clause(&self, mut pairs: Vec<(u32, u32)>, about: [u32; 4]) -> Clause {
-        let line = self.sweep.line;
-        pairs.retain(|&(a, b)| {
-            a != b
-                && [a, b].iter().all(|&item| item != NONE && line.ret[item as usize] != NONE)
-                && line.call[a as usize] < line.ret[b as usize]
-        });
-        Clause { pairs, wished: 0, weight: 0, about }
     }
 
     /// Turns the clauses into wishes. Returns the broken wishes, each with its margin.

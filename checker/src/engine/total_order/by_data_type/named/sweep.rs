@@ -19,8 +19,8 @@
 
 mod depth;
 
-use super::Timeline;
 use super::config::{Config, Configs};
+use super::{NONE, Timeline};
 use crate::bits::{Slots, Small, has, members, with, with_if, without};
 use crate::limits::Meter;
 use hashbrown::HashTable;
@@ -75,13 +75,17 @@ pub(super) enum Swept {
 pub(super) struct Sweep<'a> {
     pub line: &'a Timeline,
     pub meter: &'a Meter,
-    /// For each operation, the operations that should come before it, each with the cost if it does not.
+    /// For each operation, the operations that should come before it, each with the cost if it does not. It may be empty.
     pub wishes: Vec<Vec<(u32, u32)>>,
+    /// For each operation, one that it should follow if it can, or [`NONE`]. Only a [dive](Self::dive) heeds that. It may be empty.
+    pub hints: Vec<u32>,
     slot_of: Vec<u8>,
     in_slot: [u32; 128],
-    /// The occupied slots, and the slots of quiet or harmless operations.
+    parts: [Option<u64>; 128],
+    /// The occupied slots, those of quiet or harmless operations, and those of harmless ones.
     flying: Slots,
     quiet: Slots,
+    harmless: Slots,
     /// Placed operations, each with the place of the one before it.
     trail: Vec<(u32, u32)>,
     is_exact: bool,
@@ -90,16 +94,19 @@ pub(super) struct Sweep<'a> {
 }
 
 impl<'a> Sweep<'a> {
-    pub(super) fn new(line: &'a Timeline, meter: &'a Meter) -> Self {
-        let (wishes, slot_of) = (vec![Vec::new(); line.op.len()], vec![OVER; line.op.len()]);
+    pub(super) fn new(line: &'a Timeline, meter: &'a Meter, wishes: Vec<Vec<(u32, u32)>>) -> Self {
+        let slot_of = vec![OVER; line.op.len()];
         Self {
             line,
             meter,
             wishes,
+            hints: Vec::new(),
             slot_of,
             in_slot: [0; 128],
+            parts: [None; 128],
             flying: 0,
             quiet: 0,
+            harmless: 0,
             trail: vec![(0, 0)],
             is_exact: true,
             credit: 0,
@@ -134,8 +141,9 @@ impl<'a> Sweep<'a> {
     /// Puts an operation in flight.
     fn occupy(&mut self, world: &impl World, item: u32, slot: usize) {
         (self.slot_of[item as usize], self.in_slot[slot]) = (slot as u8, item);
-        self.flying |= Slots::only(slot);
-        self.quiet = with_if(self.quiet, slot, world.is_quiet(item) || world.is_harmless(item));
+        (self.flying, self.parts[slot]) = (with(self.flying, slot), world.part(item));
+        self.harmless = with_if(self.harmless, slot, world.is_harmless(item));
+        self.quiet = with_if(self.quiet, slot, has(self.harmless, slot) || world.is_quiet(item));
     }
 
     /// Takes an operation out of flight, and marks it as [`AHEAD`] or [`OVER`].
@@ -199,7 +207,7 @@ impl<'a> Sweep<'a> {
             served.extend(layer.extract_if(.., |config| config.placed & due != 0));
             for at in self.admit(layer, seen) {
                 let config = &seen.all[at];
-                let flying = members(self.relevant(world, config.placed, due));
+                let flying = members(self.relevant(config.placed, due));
                 for slot in flying {
                     self.place(world, config, self.in_slot[slot], false, layer)?;
                 }
@@ -236,15 +244,15 @@ impl<'a> Sweep<'a> {
     }
 
     /// The open slots that may have to be placed before the one that is due, with that one.
-    fn relevant(&self, world: &impl World, placed: Slots, due: Slots) -> Slots {
-        let (open, part) = (self.flying & !placed, |slot: usize| world.part(self.in_slot[slot]));
+    fn relevant(&self, placed: Slots, due: Slots) -> Slots {
+        let (open, part) = (self.flying & !placed, |slot: usize| self.parts[slot]);
         if members(open).any(|slot| part(slot).is_none()) {
             return open;
         }
         let (mut found, mut asked) = (due, 0);
         while let Some(slot) = members(found & !asked).next() {
             asked |= Slots::only(slot);
-            let wishes = &self.wishes[self.in_slot[slot] as usize];
+            let wishes = self.wishes_of(self.in_slot[slot]);
             let is_tied = |&other: &usize| {
                 part(other) == part(slot) || wishes.iter().any(|wish| wish.0 == self.in_slot[other])
             };
@@ -253,14 +261,28 @@ impl<'a> Sweep<'a> {
         found
     }
 
-    /// What it costs to place an operation now.
-    fn cost(&self, placed: Slots, item: u32) -> u32 {
-        let is_broken = |wish: &&(u32, u32)| match self.slot_of[wish.0 as usize] {
+    fn wishes_of(&self, item: u32) -> &[(u32, u32)] {
+        self.wishes.get(item as usize).map_or(&[], Vec::as_slice)
+    }
+
+    /// Whether an operation of this sweep still has to be placed.
+    fn is_open(&self, placed: Slots, item: u32) -> bool {
+        match self.slot_of[item as usize] {
             OVER => false,
             AHEAD => true,
             slot => !has(placed, slot.into()),
-        };
-        self.wishes[item as usize].iter().filter(is_broken).fold(0, |sum, wish| sum.saturating_add(wish.1))
+        }
+    }
+
+    /// The open operation that an operation should follow.
+    fn hint(&self, placed: Slots, item: u32) -> Option<u32> {
+        self.hints.get(item as usize).copied().filter(|&first| first != NONE && self.is_open(placed, first))
+    }
+
+    /// What it costs to place an operation now.
+    fn cost(&self, placed: Slots, item: u32) -> u32 {
+        let broken = self.wishes_of(item).iter().filter(|wish| self.is_open(placed, wish.0));
+        broken.fold(0, |sum, wish| sum.saturating_add(wish.1))
     }
 
     /// Adds the configurations in which one more operation is placed; `None` if the credit is used up.
@@ -280,7 +302,11 @@ impl<'a> Sweep<'a> {
         if cost != MUST {
             world.step(&config.state, item, &mut |state| {
                 if own != 0 || state != config.state {
-                    let used = config.used.iter().copied().chain(is_remembered.then_some(item)).collect();
+                    let used = if is_remembered {
+                        [&config.used[..], &[item]].concat()
+                    } else {
+                        config.used.clone()
+                    };
                     next.push(Config {
                         state,
                         placed: config.placed | own,
@@ -321,14 +347,16 @@ impl<'a> Sweep<'a> {
     /// Places each of these slots that costs nothing and is harmless or leaves the state unchanged.
     fn place_quiet<W: World>(&mut self, world: &W, config: &mut Config<W::State>, among: Slots) {
         for slot in members(among & self.quiet & !config.placed) {
-            let (item, mut after) = (self.in_slot[slot], None);
-            if self.cost(config.placed, item) == 0 {
-                world.step(&config.state, item, &mut |state| {
-                    if state == config.state || world.is_harmless(item) {
-                        after = Some(state);
-                    }
-                });
+            let item = self.in_slot[slot];
+            if self.cost(config.placed, item) != 0 || self.hint(config.placed, item).is_some() {
+                continue;
             }
+            let (is_harmless, mut after) = (has(self.harmless, slot), None);
+            world.step(&config.state, item, &mut |state| {
+                if is_harmless || state == config.state {
+                    after = Some(state);
+                }
+            });
             if let Some(after) = after {
                 config.state = after;
                 config.placed |= Slots::only(slot);

@@ -1,4 +1,4 @@
-//! Finds the states in which a conditional write of unknown outcome can take effect.
+//! Finds the states in which a conditional write of unknown outcome can take effect, and the values that tags stand for.
 //!
 //! # Problem
 //! Such a write stays possible for ever. Trying each write in each state takes quadratic time, and remembering which ones were
@@ -11,10 +11,13 @@
 //! A tag stands for one value. If any answer shows which, a write that expects the tag has an effect only while the key holds that value.
 //! If that value is written once, the key does not hold it again.
 //!
+//! An answer that shows a tag with its value holds in every order. So the states need not remember such a tag, and they stay small.
+//!
 //! # Complexity
 //! O(n), and O(1) for a state.
 
 use super::call::Call;
+use super::{NONE, Timeline};
 use crate::history::Datum;
 use crate::spec::named::Table;
 use crate::spec::named::value::{items, member, normal, number};
@@ -61,20 +64,45 @@ fn held(state: &Table) -> Option<&Datum> {
 }
 
 impl Lost {
-    pub(super) fn new(kind: SpecKind, spec: &Named, calls: impl Iterator<Item = Call>) -> Self {
+    /// Also returns the tags whose values are known.
+    pub(super) fn new(
+        kind: SpecKind,
+        spec: &Named,
+        line: &Timeline,
+        calls: impl Iterator<Item = Call>,
+    ) -> (Self, FxHashMap<Datum, Datum>) {
         let mut lost = Self { is_tagged: kind == SpecKind::TaggedRegister, ..Self::default() };
         let (mut value_of, mut writes) = (FxHashMap::default(), FxHashMap::<Datum, u32>::default());
         let (mut deletes, mut unknown) = (false, Vec::new());
-        if lost.is_tagged {
+        let counts_writes = lost.is_tagged && line.ret.contains(&NONE);
+        // The first return of a call that names a tag before any call shows its value.
+        let mut named = FxHashMap::<Datum, u32>::default();
+        let mut late = Vec::new();
+        value_of.reserve(if lost.is_tagged { line.op.len() / 4 } else { 0 });
+        if counts_writes {
             writes.extend(held(&spec.initial()).map(|value| (normal(value), 1)));
         }
-        for (item, call) in (0..).zip(calls) {
+        for (item, call) in (0_u32..).zip(calls) {
+            let ret = line.ret[item as usize];
             deletes |= call.name.starts_with("delete") && !call.is_quiet;
-            if lost.is_tagged {
+            if counts_writes {
                 written(&call).into_iter().for_each(|value| *writes.entry(normal(value)).or_default() += 1);
-                value_of.extend(shown(&call).map(|(tag, value)| (normal(tag), normal(value))));
             }
-            unknown.extend(call.is_lost.then_some((item, call)));
+            if lost.is_tagged {
+                let found = call.result.as_ref().and_then(|result| member(result, "found"));
+                if let Some(tag) = expected(&call).filter(|_| !call.is_quiet).or(found).map(normal)
+                    && !value_of.contains_key(&tag)
+                {
+                    named.entry(tag).and_modify(|first| *first = ret.min(*first)).or_insert(ret);
+                }
+                if let Some((tag, value)) = shown(&call).map(|(tag, value)| (normal(tag), value)) {
+                    if named.remove(&tag).is_some_and(|first| first < line.call[item as usize]) {
+                        late.push(tag.clone());
+                    }
+                    value_of.entry(tag).or_insert_with(|| normal(value));
+                }
+            }
+            unknown.extend((ret == NONE).then_some((item, call)));
         }
         // These fit other states, too.
         value_of.retain(|tag, _| {
@@ -96,11 +124,9 @@ impl Lost {
                 None => lost.anywhere.push((item, true)),
             }
         }
-        lost
-    }
-
-    pub(super) fn is_empty(&self) -> bool {
-        self.anywhere.is_empty() && self.needing.is_empty()
+        // If such a value is wrong, the report should blame the call that shows it, and not the earlier one.
+        late.iter().for_each(|tag| _ = value_of.remove(tag));
+        (lost, value_of)
     }
 
     /// The calls that may have an effect in a state.

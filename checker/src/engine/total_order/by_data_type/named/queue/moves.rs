@@ -7,32 +7,38 @@ use crate::history::Datum;
 use crate::spec::named::value::{items, normal, number};
 use crate::spec::{Named, SequentialSpec, SpecKind, places};
 use rustc_hash::FxHashMap;
-use std::ops::RangeInclusive;
+use std::collections::VecDeque;
 
-const ANY: RangeInclusive<i64> = 0..=i64::MAX;
+/// The least and the greatest size.
+type Sizes = (i32, i32);
+
+const ANY: Sizes = (0, i32::MAX);
 
 /// What a call does.
-#[derive(Clone)]
+#[derive(Clone, Copy)]
 pub(super) struct Move {
     /// It works at the back.
     pub at_back: bool,
-    pub puts: Option<u32>,
-    /// The values that it names, the one at its end first.
-    pub values: Vec<u32>,
+    /// The value that it puts in, or [`NONE`].
+    pub puts: u32,
+    /// Where its values begin in [`Moves::named`], and how many there are.
+    values: (u32, u32),
     /// The call shows that the values are at its end.
     pub shows: bool,
     /// The call removes the values.
     pub takes: bool,
     pub clears: bool,
     /// The sizes at which it is legal.
-    sizes: RangeInclusive<i64>,
+    sizes: Sizes,
     /// How it changes the number of messages that were given back. While there are any, no new one is delivered.
-    gives_back: i64,
+    gives_back: i8,
 }
 
 /// All calls.
 pub(super) struct Moves {
     pub moves: Vec<Move>,
+    /// The values that the calls name. For each call, the one at its end comes first.
+    named: Vec<u32>,
     /// The number of initial values. They have the lowest numbers.
     pub initial: u32,
     /// For each value the call that puts it in and the one that takes it out, or [`NONE`].
@@ -44,52 +50,127 @@ pub(super) struct Moves {
     pub is_exact: bool,
 }
 
+/// Numbers values in the order in which they appear.
+#[derive(Default)]
+struct Numbers {
+    of: FxHashMap<Datum, u32>,
+    /// The numbers of the values that calls name.
+    named: Vec<u32>,
+}
+
+impl Numbers {
+    fn number(&mut self, value: &Datum) -> u32 {
+        let next = self.of.len() as u32;
+        *self.of.entry(normal(value)).or_insert(next)
+    }
+
+    fn name(&mut self, values: &[Datum]) -> (u32, u32) {
+        for value in values {
+            let number = self.number(value);
+            self.named.push(number);
+        }
+        ((self.named.len() - values.len()) as u32, values.len() as u32)
+    }
+}
+
 impl Moves {
-    /// `None` if a value is put in twice.
-    pub(super) fn new(kind: SpecKind, spec: &Named, calls: &[Call], line: &Timeline) -> Option<Self> {
-        let initial = spec.initial();
-        let puts = |call: &Call| {
-            matches!(call.name, "push-back" | "push-front" | "send")
-                && call.result != Some(Datum::Bool(false))
-        };
-        let put =
-            (0..).zip(calls).filter(|(_, call)| puts(call)).map(|(item, call)| (item, &call.op.argument));
-        let (put_by, values): (Vec<u32>, Vec<&Datum>) =
-            initial.iter().map(|(_, value)| (NONE, value)).chain(put).unzip();
-        let numbers: FxHashMap<Datum, u32> = values.into_iter().map(normal).zip(0..).collect();
-        (numbers.len() == put_by.len() && !numbers.contains_key(&Datum::Null)).then_some(())?;
-        let id = |value: &Datum| numbers.get(&normal(value)).copied().unwrap_or(NONE);
+    /// `None` if a value is put in twice, or if a call does not fit the type.
+    pub(super) fn new(
+        kind: SpecKind,
+        spec: &Named,
+        calls: impl Iterator<Item = Call>,
+        line: &Timeline,
+    ) -> Option<Self> {
+        let (initial, mut numbers) = (spec.initial(), Numbers::default());
+        numbers.of.reserve(line.op.len() / 2);
+        initial.iter().for_each(|(_, value)| _ = numbers.number(value));
+        (numbers.of.len() == initial.len() && !numbers.of.contains_key(&Datum::Null)).then_some(())?;
         let capacity = places(&spec.given).map(|places| places.0);
-        let moves: Vec<_> = calls.iter().map(|call| Move::new(call, kind, capacity, &id)).collect();
-        let is_exact = moves.iter().zip(calls).all(|(of, call)| of.is_some() || call.is_lost);
-        let moves = moves.into_iter().map(|of| of.unwrap_or(Move::IDLE)).collect();
-        let mut all = Self {
-            moves,
-            initial: initial.len() as u32,
-            taken_by: vec![NONE; put_by.len()],
-            put_by,
-            is_exact,
-            orders: Vec::new(),
-        };
-        let mut uses: Vec<(u32, u32)> = (0..)
-            .zip(&all.moves)
-            .flat_map(|(item, of)| of.values.iter().map(move |&value| (value, item)))
-            .collect();
+        let (mut moves, mut is_exact) = (Vec::with_capacity(line.op.len()), true);
+        for (call, &ret) in calls.zip(&line.ret) {
+            let fits = call
+                .result
+                .as_ref()
+                .is_none_or(|result| spec.definition.row(call.op.row).returns.fits(result));
+            let of = Move::new(&call, kind, capacity, &mut numbers).filter(|_| fits);
+            is_exact &= of.is_some() || ret == NONE;
+            moves.push(of.unwrap_or(Move::IDLE));
+        }
+        let (initial, mut put_by) = (initial.len() as u32, vec![NONE; numbers.of.len()]);
+        for (item, of) in (0..).zip(&moves).filter(|(_, of)| of.puts != NONE) {
+            (of.puts >= initial && std::mem::replace(&mut put_by[of.puts as usize], item) == NONE)
+                .then_some(())?;
+        }
+        (moves.len() == line.op.len() && i32::try_from(numbers.named.len() + put_by.len()).is_ok())
+            .then_some(())?;
+        let (taken_by, named) = (vec![NONE; put_by.len()], numbers.named);
+        let mut all = Self { moves, named, initial, taken_by, put_by, is_exact, orders: Vec::new() };
+        let mut uses = Vec::with_capacity(all.named.len());
+        for (item, of) in (0_u32..).zip(&all.moves) {
+            uses.extend(all.values(of).iter().map(|&value| (value, item)));
+        }
         uses.sort_unstable();
+        let mut lists = (Vec::new(), Vec::new());
         for uses in uses.chunk_by(|a, b| a.0 == b.0) {
-            all.is_exact &=
-                all.follow(uses[0].0, uses.iter().map(|one| one.1).collect(), kind, line).is_some();
+            all.is_exact &= all.follow(uses, kind, line, &mut lists).is_some();
         }
         Some(all)
     }
 
-    /// Orders the calls that name one value; `None` if that order is open.
-    fn follow(&mut self, value: u32, uses: Vec<u32>, kind: SpecKind, line: &Timeline) -> Option<()> {
-        let is_named_twice = uses.windows(2).find(|two| two[0] == two[1]).map(|two| two[0]);
-        let (mut seen, settled): (Vec<u32>, Vec<u32>) =
-            uses.into_iter().partition(|&item| self.moves[item as usize].shows);
+    /// The values that a call names, the one at its end first.
+    pub(super) fn values(&self, of: &Move) -> &[u32] {
+        &self.named[of.values.0 as usize..][..of.values.1 as usize]
+    }
+
+    /// Whether each call finds its sizes and values in this order. The order must keep the times and [`orders`](Self::orders).
+    pub(super) fn allow(&self, order: &[u32], kind: SpecKind) -> bool {
+        let mut held: VecDeque<u32> = (0..self.initial).collect();
+        // Of a message group, this many of the first values were delivered.
+        let (mut state, mut delivered) = ((self.initial as i32, 0), 0);
+        order.iter().all(|&item| {
+            let (of, mut is_legal) = (&self.moves[item as usize], false);
+            self.step(&{ state }, item, &mut |after| (state, is_legal) = (after, true));
+            let (values, length) = (self.values(of), held.len());
+            if of.shows {
+                let at = |place| held[if of.at_back { length - 1 - place } else { place }];
+                is_legal &= values.len() <= length && (0..values.len()).map(at).eq(values.iter().copied());
+                delivered = values.len().max(delivered);
+                is_legal &= kind != SpecKind::MessageGroup || delivered > 0 || length == 0;
+            }
+            match (of.puts, of.at_back) {
+                (NONE, _) if of.clears => held.clear(),
+                (NONE, _) if !of.takes || !is_legal => {}
+                (NONE, _) if !of.shows => {
+                    let place = held.iter().take(delivered).position(|value| values == [*value]);
+                    is_legal = place.and_then(|place| held.remove(place)).is_some();
+                    delivered = delivered.saturating_sub(1);
+                }
+                (NONE, true) => held.truncate(length - values.len()),
+                (NONE, false) => _ = held.drain(..values.len()),
+                (value, true) => held.push_back(value),
+                (value, false) => held.push_front(value),
+            }
+            is_legal
+        })
+    }
+
+    /// Orders the calls that name one value; `None` if that order is open. The last argument is scratch.
+    fn follow(
+        &mut self,
+        uses: &[(u32, u32)],
+        kind: SpecKind,
+        line: &Timeline,
+        (seen, settled): &mut (Vec<u32>, Vec<u32>),
+    ) -> Option<()> {
+        let (value, is_named_twice) =
+            (uses[0].0, uses.windows(2).find(|two| two[0] == two[1]).map(|two| two[0].1));
+        seen.clear();
+        settled.clear();
+        for &(_, item) in uses {
+            if self.moves[item as usize].shows { seen.push(item) } else { settled.push(item) }
+        }
         seen.sort_by_key(|&item| line.ret[item as usize]);
-        if value == NONE || is_named_twice.is_some() {
+        if value >= self.initial && self.put_by[value as usize] == NONE || is_named_twice.is_some() {
             let wrong = is_named_twice.or(seen.first().copied())?;
             self.orders.push((wrong, wrong));
             return Some(());
@@ -101,16 +182,16 @@ impl Moves {
         (settled.iter().enumerate().all(follows) && (kind == SpecKind::WorkQueue || settled.len() < 2))
             .then_some(())?;
         if kind == SpecKind::WorkQueue {
-            for (at, again) in seen.split_off(1).into_iter().enumerate() {
+            for (at, again) in seen.drain(1..).enumerate() {
                 let requeue = settled.get(at).filter(|&&item| self.moves[item as usize].gives_back == 1);
                 self.orders.push((requeue.copied().unwrap_or(again), again));
                 self.moves[again as usize] = Move { gives_back: -1, ..Move::IDLE };
             }
         }
         let put = self.put_by[value as usize];
-        let taken = seen.iter().chain(&settled).copied().find(|&item| self.moves[item as usize].takes);
+        let taken = seen.iter().chain(&*settled).copied().find(|&item| self.moves[item as usize].takes);
         self.taken_by[value as usize] = taken.unwrap_or(NONE);
-        for item in seen {
+        for &item in &*seen {
             self.orders.extend((put != NONE).then_some((put, item)));
             if let Some(taken) = taken.filter(|&taken| taken != item) {
                 self.orders.push((item, if self.moves[item as usize].takes { item } else { taken }));
@@ -123,8 +204,8 @@ impl Moves {
 impl Move {
     const IDLE: Self = Self {
         at_back: false,
-        puts: None,
-        values: Vec::new(),
+        puts: NONE,
+        values: (0, 0),
         shows: false,
         takes: false,
         clears: false,
@@ -132,35 +213,39 @@ impl Move {
         gives_back: 0,
     };
 
-    fn new(call: &Call, kind: SpecKind, capacity: Option<i64>, id: &dyn Fn(&Datum) -> u32) -> Option<Self> {
+    fn new(call: &Call, kind: SpecKind, capacity: Option<i64>, numbers: &mut Numbers) -> Option<Self> {
         let (argument, is_group) = (&call.op.argument, kind == SpecKind::MessageGroup);
         let idle = Self { at_back: call.name.ends_with("back") || call.name == "send", ..Self::IDLE };
-        let exactly = |size: Option<i64>| size.map_or(ANY, |size| size..=size);
+        // No history is long enough for a size that does not fit.
+        let fit = |size: i64| size.clamp(-1, i32::MAX.into()) as i32;
+        let exactly = |size: Option<i64>| size.map_or(ANY, |size| (fit(size), fit(size)));
         let told = call.result.as_ref().and_then(number);
-        let found = |values: &[Datum], is_all: bool| Self {
-            values: values.iter().map(id).collect(),
+        let mut found = |values: &[Datum], is_all: bool| Self {
+            values: numbers.name(values),
             shows: true,
             takes: !is_group && !call.is_quiet,
             // A message group may deliver fewer messages than it has. The replay checks when that is allowed.
             sizes: exactly((is_all && !is_group).then_some(values.len() as i64)),
-            ..idle.clone()
+            ..idle
         };
         Some(match (call.name, &call.result) {
             ("push-back" | "push-front", Some(Datum::Bool(false))) => {
                 Self { sizes: exactly(capacity), ..idle }
             }
             ("push-back" | "push-front" | "send", _) => {
-                let (least, most) = exactly(told.map(|size| size.saturating_sub(1))).into_inner();
+                let (least, most) = exactly(told.map(|size| size.saturating_sub(1)));
                 Self {
-                    puts: Some(id(argument)),
-                    sizes: least..=capacity.map_or(most, |capacity| most.min(capacity - 1)),
+                    puts: numbers.number(argument),
+                    sizes: (least, capacity.map_or(most, |capacity| most.min(fit(capacity - 1)))),
                     ..idle
                 }
             }
-            ("clear", _) => Self { clears: true, sizes: exactly(told), ..idle },
+            ("clear", result) if *result != Some(Datum::Bool(false)) => {
+                Self { clears: true, sizes: exactly(told), ..idle }
+            }
             ("size", _) => Self { sizes: exactly(told), ..idle },
             ("is-empty", Some(Datum::Bool(is_empty))) => {
-                Self { sizes: if *is_empty { 0..=0 } else { 1..=i64::MAX }, ..idle }
+                Self { sizes: if *is_empty { (0, 0) } else { (1, i32::MAX) }, ..idle }
             }
             ("ack" | "requeue" | "nack" | "delete", None | Some(Datum::Bool(true))) => {
                 let parts = Some(items(argument))
@@ -169,7 +254,7 @@ impl Move {
                 let gives_back =
                     matches!(call.name, "requeue" | "nack") && parts.get(1) != Some(&Datum::Bool(false));
                 Self {
-                    values: vec![id(parts.first()?)],
+                    values: numbers.name(parts.get(..1)?),
                     takes: is_group,
                     gives_back: gives_back.into(),
                     ..idle
@@ -191,19 +276,21 @@ impl Move {
 
 impl World for Moves {
     /// The size, and how many of those messages were given back.
-    type State = (i64, i64);
+    type State = (i32, i32);
 
-    fn step(&self, &(size, back): &(i64, i64), item: u32, next: &mut dyn FnMut((i64, i64))) {
+    #[inline]
+    fn step(&self, &(size, back): &(i32, i32), item: u32, next: &mut dyn FnMut((i32, i32))) {
         let of = &self.moves[item as usize];
-        let more = i64::from(of.puts.is_some()) - if of.takes { of.values.len() as i64 } else { 0 };
-        if (of.sizes == ANY || of.sizes.contains(&size)) && !(of.takes && back > 0) {
-            next((if of.clears { 0 } else { size + more + of.gives_back }, back + of.gives_back));
+        let more = i32::from(of.puts != NONE) - if of.takes { of.values.1 as i32 } else { 0 };
+        let gives_back = i32::from(of.gives_back);
+        if (of.sizes == ANY || (of.sizes.0..=of.sizes.1).contains(&size)) && !(of.takes && back > 0) {
+            next((if of.clears { 0 } else { size + more + gives_back }, back + gives_back));
         }
     }
 
     fn is_quiet(&self, item: u32) -> bool {
         let of = &self.moves[item as usize];
-        of.puts.is_none() && !of.takes && !of.clears && of.gives_back == 0
+        of.puts == NONE && !of.takes && !of.clears && of.gives_back == 0
     }
 
     fn part(&self, item: u32) -> Option<u64> {

@@ -97,8 +97,11 @@ impl Sweep<'_> {
             }
             let (event, (rank, item)) = (now.event, cursor.events[now.event]);
             let due = Slots::only(self.slot_of[item as usize].into());
-            let open =
-                if now.tried == 0 { due } else { self.relevant(world, now.config.placed, due) & !now.tried };
+            let open = if now.tried == 0 {
+                self.first(now.config.placed, item)
+            } else {
+                self.relevant(now.config.placed, due) & !now.tried
+            };
             if let Some(slot) = members(open).min_by_key(|&slot| self.line.ret[self.in_slot[slot] as usize]) {
                 now.tried |= Slots::only(slot);
                 self.place(world, &now.config, self.in_slot[slot], false, &mut next)?;
@@ -124,6 +127,18 @@ impl Sweep<'_> {
                 }
             }
         }
+    }
+
+    /// The slot to try first when an operation returns: its own, unless it should follow another operation in flight.
+    fn first(&self, placed: Slots, item: u32) -> Slots {
+        let before = |&item: &u32| {
+            let wished =
+                self.wishes_of(item).iter().map(|wish| wish.0).filter(|&first| self.is_open(placed, first));
+            wished.chain(self.hint(placed, item)).find(|&first| self.slot_of[first as usize] != AHEAD)
+        };
+        // Hints may lead in a circle.
+        let first = std::iter::successors(Some(item), before).take(self.in_slot.len()).last().unwrap_or(item);
+        Slots::only(self.slot_of[first as usize].into())
     }
 
     /// Passes the events up to the first return of an operation that is not placed.
