@@ -90,6 +90,7 @@ PROCEDURES = [
     ("direct-lock", "linearizable", f"{CROWD} semaphore"),
     ("direct-bag", "linearizable", f"{CROWD} bag"),
     ("direct-ids", "linearizable", f"{CROWD} growing-ids"),
+    ("direct-barrier", "linearizable", "named barrier"),
     ("direct-deque", "linearizable", "named deque.long-queue"),
     ("direct-calls", "linearizable", "named versioned-register.maybe"),
     ("direct-queue", "linearizable", f"{CROWD} queue"),

@@ -48,7 +48,8 @@ pub(crate) struct Smallest {
 /// A violation of a store, a log or a stream as data. A certificate has only its sentence.
 pub(crate) enum Numbered {
     Store(store::Violation),
-    Log(log::Finding),
+    /// The most serious anomaly, and the others.
+    Log(log::Finding, Vec<log::Anomaly>),
     Stream(stream::Violation),
 }
 
@@ -64,7 +65,8 @@ impl Numbered {
         {
             return Some(Self::Stream(found));
         }
-        log::judge(history.log()?).into_iter().next().map(Self::Log)
+        let mut findings = log::judge(history.log()?).into_iter();
+        Some(Self::Log(findings.next()?, findings.map(|other| other.anomaly).collect()))
     }
 }
 

@@ -139,6 +139,66 @@ fn named_types_get_the_verdict_of_the_complete_search() {
     );
 }
 
+/// Rounds of a barrier, in which a few calls come too early or too late, give up, are lost, or tell a wrong index.
+fn rounds(random: &mut Random) -> String {
+    let (parties, has_indexes, tick) = (2 + random.below(3), random.below(2) == 0, 1 + 7 * random.below(2));
+    let mut text = format!("{}\n", json!({ "tribunal": 1, "spec": "barrier", "initial": parties }));
+    let mut free = vec![0; 2 * parties as usize];
+    for at in 0..5 * parties {
+        let (moment, process) = (40 + 20 * (at / parties), (at % (2 * parties)) as usize);
+        let moment = moment + if random.below(12) == 0 { random.below(40) - 20 } else { 0 };
+        let start = free[process].max(moment - random.below(25));
+        let end = start.max(moment + random.below(25));
+        free[process] = end;
+        let mut line = json!({ "process": process, "f": "await", "start": start / tick, "end": end / tick });
+        match random.below(25) {
+            0 => line["result"] = json!(false),
+            1 | 2 => {
+                line = json!({ "process": 100 + at, "f": "await", "start": start / tick, "outcome": "info" })
+            }
+            3 if has_indexes => line["result"] = json!(random.below(parties + 1)),
+            _ if has_indexes => line["result"] = json!(at % parties),
+            _ => {}
+        }
+        text += &format!("{line}\n");
+    }
+    text
+}
+
+#[test]
+fn rounds_of_barriers_get_the_verdict_of_the_complete_search() {
+    let (differences, verdicts) = (Differences::default(), Mutex::new(BTreeSet::new()));
+    (0..cases(300)).into_par_iter().for_each(|seed| {
+        let text = rounds(&mut Random(seed << 8));
+        let (expected, _) = judged(&text, "linearizable", &["ties", "direct-calls"]);
+        let (said, _) = judged(&text, "linearizable", &[]);
+        if said != expected && expected != "unknown" {
+            differences.add(format!("{said}, not {expected}"), &text);
+        }
+        verdicts.lock().unwrap().insert(said);
+    });
+    differences.tell(|_, text| text.to_owned());
+    assert!(verdicts.into_inner().unwrap().iter().eq(["consistent", "violated"]));
+}
+
+/// A sweep would keep each set of the parties that wait.
+#[test]
+fn a_barrier_of_many_parties_needs_no_search() {
+    for (missing, verdict) in [(-1, "consistent"), (700, "violated")] {
+        let line = |at: i64| {
+            let (round, process) = (100 * (at / 200), at % 200);
+            format!(
+                "{}\n",
+                json!({ "process": process, "f": "await", "start": round + process % 40, "end": round + 50 + process % 37 })
+            )
+        };
+        let text = format!("{}\n", json!({ "tribunal": 1, "spec": "barrier", "initial": 200 }))
+            + &(0..1_000).filter(|&at| at != missing).map(line).collect::<String>();
+        let (said, asked) = judged(&text, "linearizable", &[]);
+        assert!(said == verdict && !asked.contains("search"), "{said} by {asked:?}");
+    }
+}
+
 /// A search keeps both orders of each two pushes that overlap, and tries each write of unknown outcome again and again.
 #[test]
 fn long_queues_and_lost_writes_need_no_search() {
@@ -185,7 +245,7 @@ fn each_procedure_can_be_left_out() {
         (if is_coarse { coarse(&text) } else { text }, *model)
     };
     let seen = Mutex::new(BTreeSet::new());
-    let named = ["deque", "latch"].map(|spec| (longer(&mut Random(1), spec), "linearizable"));
+    let named = ["deque", "latch", "barrier"].map(|spec| (longer(&mut Random(1), spec), "linearizable"));
     LONG.par_iter().map(generated).chain(named).for_each(|(text, model)| {
         let (verdict, asked) = judged(&text, model, &[]);
         assert!(["consistent", "violated"].contains(&verdict.as_str()), "{model} {verdict}\n{text}");

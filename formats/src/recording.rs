@@ -105,7 +105,7 @@ impl<'a> Source<'a> {
         })?;
         if definition.is_some_and(|of| of.is_own && of.waits()) && !history.is_timed() && !history.is_empty()
         {
-            let expected = "\"start\" and \"end\", because a call of this data type waits for others";
+            let expected = "\"start\" and \"end\", because an operation of this data type waits for others";
             return Err(
                 FormatError::new(self.name, 0, 0, "operations without times", expected).kind(ErrorKind::Call)
             );

@@ -28,7 +28,7 @@ pub fn write(history: &History, format: Format, out: &mut dyn Write) -> Result<(
         Format::Notation | Format::JepsenEdn if history.has(Function::Call) => {
             Err(WriteError::Inexpressible {
                 format: format.name(),
-                why: "the calls of its data type are written as jsonl only".into(),
+                why: "the operations of its data type are written as jsonl only".into(),
             })
         }
         Format::Notation => notation::write(history, out),

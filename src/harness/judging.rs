@@ -104,9 +104,9 @@ impl Trial {
             true => settle_calls(spec, calls, &calls.versions, self.sparse_versions),
             false => None,
         };
-        let settled = settled.transpose().map_err(|clash| Failure::Violated {
-            message: format!("the history is not linearizable: {}\n", clash.text),
-        })?;
+        let settled = settled
+            .transpose()
+            .map_err(|clash| Failure::Violated { message: message::clash(calls, &clash) })?;
         let judged = settled.as_deref().unwrap_or(calls);
         let (verdict, registers) = match model.is_one_view() && !may_lose(calls, model) && !by_history {
             true => (check_calls(spec, judged, model, &self.limits).map_err(Failure::Malformed)?, None),

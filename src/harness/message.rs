@@ -8,6 +8,7 @@ use crate::report::{Explanation, Look, draw as draw_history};
 use crate::text::width;
 use crate::{Call, History, Model, OpId, Outcome, SequentialSpec, Unknown};
 use std::fmt::{Debug, Write as _};
+use tribunal_checker::engine::VersionClash;
 
 /// The longest text of an operation or a result in a sentence or picture, and in the list.
 const SHORT: usize = 32;
@@ -55,9 +56,18 @@ pub(super) fn violation<S: SequentialSpec>(
         None => format!("the history is not {model}\n"),
     };
     message.push('\n');
-    picture(&mut message, calls, core);
-    list(&mut message, calls, &core.shown, (core.stuck.as_slice(), Some("does not fit")));
-    reason(&mut message, calls, spec, core);
+    let left = |at| {
+        let place = core.held.iter().position(|held| held.0 == at)?;
+        Some((place, text(&core.held[place].1, SHORT)))
+    };
+    let why = core
+        .stuck
+        .zip(core.state.as_ref())
+        .and_then(|(at, state)| spec.explain(state, &calls[at].op, calls[at].ret.as_ref()));
+    let remark = why.as_deref().filter(|why| width(why) <= 2 * SHORT).unwrap_or("does not fit");
+    picture(&mut message, calls, &core.shown, ("state", &left), (core.stuck, remark));
+    list(&mut message, calls, &core.shown, (core.stuck.as_slice(), Some(remark)));
+    reason(&mut message, core, why);
     let (shown, all) = (core.shown.len(), calls.len());
     if shown < all {
         _ = writeln!(message, "  {}", others_do_not_matter(all - shown));
@@ -93,6 +103,27 @@ pub(super) fn explained<S: SequentialSpec>(
     message
 }
 
+/// Explains two operations whose versions contradict each other. The lane has their versions, because no state is to blame.
+pub(super) fn clash<S: SequentialSpec>(calls: &Calls<S>, clash: &VersionClash) -> String {
+    let [first, second] = clash.calls;
+    let version = |at: usize| calls.version(at).unwrap_or_default();
+    let instead = match (version(first), version(second)) {
+        (a, b) if a == b && calls[first].end >= calls[second].start => {
+            "should have a version of its own".into()
+        }
+        (a, b) if a >= b => format!("should come after version {a}"),
+        (a, _) => format!("skipped a version after {a}"),
+    };
+    let mut message = format!("the history is not linearizable: {}\n\n", clash.text);
+    let left = |at: usize| {
+        Some((usize::from(calls[at].start > calls[first + second - at].start), version(at).to_string()))
+    };
+    picture(&mut message, calls, &clash.calls, ("version", &left), (Some(second), &instead));
+    list(&mut message, calls, &clash.calls, (&[second], Some(&instead)));
+    around(&mut message, calls, &clash.calls);
+    message
+}
+
 fn others_do_not_matter(others: usize) -> String {
     match others {
         1 => "The other operation does not matter for this.".into(),
@@ -104,13 +135,13 @@ fn others_do_not_matter(others: usize) -> String {
 pub(super) fn unknown(calls: usize, model: Model, unknown: &Unknown) -> String {
     let (reason, progress) = (unknown.reason, &unknown.progress);
     let mut message = format!(
-        "nobody knows whether the history is {model}: the check ended by {reason}\n\n  {calls} calls"
+        "nobody knows whether the history is {model}: the check ended by {reason}\n\n  {calls} operations"
     );
     if !progress.is_empty() {
         _ = write!(message, "; {progress}");
     }
     message.push_str(
-        "\n  Give it more (`Trial::limits`), record fewer overlapping calls, or write each value once; \
+        "\n  Give it more (`Trial::limits`), record fewer overlapping operations, or write each value once; \
          `Trial::allow_unknown` lets it pass.\n",
     );
     message
@@ -123,7 +154,7 @@ pub(super) fn vacuous(model: Model, census: &Census, lacking: &[String]) -> Stri
     let Census { operations, ok, failed, unknown, keys, overlapping, .. } = census;
     _ = write!(
         message,
-        "\n  {operations} calls: {ok} ok, {failed} failed, {unknown} unknown; {keys} keys; {overlapping} \
+        "\n  {operations} operations: {ok} ok, {failed} failed, {unknown} unknown; {keys} keys; {overlapping} \
          overlapping pairs\n  Make the test do more, or ask for less with `Trial::require`.\n"
     );
     message
@@ -134,7 +165,6 @@ fn list<S: SequentialSpec>(
     message: &mut String,
     calls: &Calls<S>,
     shown: &[usize],
-
     (guilty, instead): (&[usize], Option<&str>),
 ) {
     let mut listed: Vec<usize> = shown.to_vec();
@@ -167,26 +197,31 @@ fn paragraph(message: &mut String, text: &str) {
     _ = writeln!(message, "{line}");
 }
 
-/// A picture, if one fits.
-fn picture<S: SequentialSpec>(message: &mut String, calls: &Calls<S>, core: &Core<S>) {
+/// The name of a lane, and for an operation its place in that lane with what it left there.
+type Lane<'a> = (&'a str, &'a dyn Fn(usize) -> Option<(usize, String)>);
+
+/// A picture, if one fits. The last argument is the wrong operation with its remark.
+fn picture<S: SequentialSpec>(
+    message: &mut String,
+    calls: &Calls<S>,
+    shown: &[usize],
+    (title, left): Lane<'_>,
+    (wrong, remark): (Option<usize>, &str),
+) {
     let bars = |label: &dyn Fn(usize) -> String| -> Vec<Bar> {
         let bar = |&at: &usize| Bar {
             process: calls[at].process,
             start: calls[at].start,
             end: (calls[at].outcome == Outcome::Ok).then_some(calls[at].end),
             label: label(at),
-            left: core
-                .held
-                .iter()
-                .position(|held| held.0 == at)
-                .map(|place| (place, text(&core.held[place].1, SHORT))),
-            guilty: (core.stuck == Some(at)).then_some(" does not fit"),
+            left: left(at),
+            guilty: (wrong == Some(at)).then(|| format!(" {remark}")),
         };
-        core.shown.iter().take(LISTED).map(bar).collect()
+        shown.iter().take(LISTED).map(bar).collect()
     };
     let full = bars(&|at| format!(" {} ", call_text(&calls[at], SHORT)));
     let short = || bars(&|at| format!("#{at}"));
-    if let Some(lines) = draw(&full).or_else(|| draw(&short())) {
+    if let Some(lines) = draw(title, &full).or_else(|| draw(title, &short())) {
         for line in lines {
             _ = writeln!(message, "{}", format!("    {line}").trim_end());
         }
@@ -194,18 +229,15 @@ fn picture<S: SequentialSpec>(message: &mut String, calls: &Calls<S>, core: &Cor
     }
 }
 
-/// Explains why the stuck call cannot be placed.
-fn reason<S: SequentialSpec>(message: &mut String, calls: &Calls<S>, spec: &S, core: &Core<S>) {
-    let Some(stuck) = core.stuck else { return };
-    let call = &calls[stuck];
+/// Explains why the stuck call cannot be placed. `why` is what the specification says.
+fn reason<S: SequentialSpec>(message: &mut String, core: &Core<S>, why: Option<String>) {
     let order: Vec<String> = core.longest.iter().map(|at| format!("#{at}")).collect();
     let order = match order.len() {
         0 => "At first".to_owned(),
         1..=LISTED => format!("After {}", order.join(", ")),
-        n => format!("After {} … ({n} calls) … {}", order[0], order[n - 1]),
+        n => format!("After {} … ({n} operations) … {}", order[0], order[n - 1]),
     };
-    let Some(state) = &core.state else { return };
-    let why = spec.explain(state, &call.op, call.ret.as_ref());
+    let Some(state) = core.state.as_ref().filter(|_| core.stuck.is_some()) else { return };
     let why = why.unwrap_or_else(|| format!("the state is {}", text(state, LONG)));
     _ = writeln!(message, "  {order}, {why}. No other order explains all results.");
 }

@@ -301,7 +301,7 @@ impl<S: SequentialSpec> fmt::Debug for Client<S> {
 }
 
 /// A call that has begun.
-#[must_use = "a call that is dropped is recorded as of unknown outcome; say `ok`, `fail` or `unknown`"]
+#[must_use = "an operation that is dropped is recorded as of unknown outcome; say `ok`, `fail` or `unknown`"]
 pub struct Pending<'c, S: SequentialSpec> {
     client: &'c mut Client<S>,
     level: OperationLevel,

@@ -247,7 +247,7 @@ impl<S: SavedSpec> Reader<S> {
             "invoke" => {
                 let op = line::op::<S>(line)?;
                 if self.open.insert(process, self.calls.len()).is_some() {
-                    return Err(format!("process {process} has a call in flight already"));
+                    return Err(format!("process {process} has an operation in flight already"));
                 }
                 let call = Call { process, op, ret: None, outcome: Outcome::Info, start: time, end: time };
                 self.calls.push((call, None));
@@ -260,7 +260,7 @@ impl<S: SavedSpec> Reader<S> {
         };
         let Some((call, version)) = self.open.remove(&process).and_then(|call| self.calls.get_mut(call))
         else {
-            return Err(format!("process {process} has no call in flight"));
+            return Err(format!("process {process} has no operation in flight"));
         };
         if outcome == Outcome::Ok {
             call.ret = Some(line::ret::<S>(line, &call.op, self.versions)?);

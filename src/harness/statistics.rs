@@ -105,7 +105,7 @@ impl Require {
         if (census.ok as f64) < self.ok_share * census.operations as f64 {
             let (ok, of) = (census.ok, census.operations);
             lacking.push(format!(
-                "{ok} of {of} calls took effect, less than a share of {}; {} failed, the outcome of {} is unknown",
+                "{ok} of {of} operations took effect, less than a share of {}; {} failed, the outcome of {} is unknown",
                 self.ok_share, census.failed, census.unknown
             ));
         }
@@ -114,9 +114,12 @@ impl Require {
         }
         if census.operations > 0 && census.overlapping < self.overlapping {
             lacking.push(match census.overlapping {
-                0 => "no two calls on the same object overlap: nothing was concurrent".into(),
+                0 => "no two operations on the same object overlap: nothing was concurrent".into(),
                 n => {
-                    format!("{n} pairs of calls on the same object overlap, fewer than {}", self.overlapping)
+                    format!(
+                        "{n} pairs of operations on the same object overlap, fewer than {}",
+                        self.overlapping
+                    )
                 }
             });
         }

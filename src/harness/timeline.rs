@@ -16,11 +16,11 @@ pub(super) struct Bar {
     /// If the call is part of the order: its position in that order, and the state after it as text.
     pub(super) left: Option<(usize, String)>,
     /// The remark on the call, if the call is impossible.
-    pub(super) guilty: Option<&'static str>,
+    pub(super) guilty: Option<String>,
 }
 
-/// The lines of the picture; none if it would be too wide.
-pub(super) fn draw(bars: &[Bar]) -> Option<Vec<String>> {
+/// The lines of the picture; none if it would be too wide. `title` is the name of the lane.
+pub(super) fn draw(title: &str, bars: &[Bar]) -> Option<Vec<String>> {
     let mut instants: Vec<i64> = bars.iter().flat_map(|bar| [Some(bar.start), bar.end]).flatten().collect();
     instants.sort_unstable();
     instants.dedup();
@@ -32,7 +32,7 @@ pub(super) fn draw(bars: &[Bar]) -> Option<Vec<String>> {
     let mut states: Vec<_> =
         bars.iter().filter_map(|bar| Some((bar.left.as_ref()?, columns[&bar.start]))).collect();
     states.sort_unstable();
-    let title = if states.is_empty() { "" } else { "state" };
+    let title = if states.is_empty() { "" } else { title };
     let names = bars.iter().map(|bar| width(&name(bar.process))).max()?.max(title.len());
     if right + names > WIDTH {
         return None;
@@ -70,7 +70,7 @@ pub(super) fn draw(bars: &[Bar]) -> Option<Vec<String>> {
             line.push_str(&bar.label);
             line.extend(std::iter::repeat_n(fill, room - room / 2));
             line.push(close);
-            if let Some(remark) = bar.guilty {
+            if let Some(remark) = &bar.guilty {
                 line.push_str("  ◀");
                 line.push_str(remark);
             }
@@ -141,18 +141,21 @@ mod tests {
             end,
             label: label.into(),
             left: None,
-            guilty: guilty.then_some(" does not fit"),
+            guilty: guilty.then(|| " does not fit".into()),
         }
     }
 
     #[test]
     fn bars_keep_the_order_of_their_instants() {
-        let picture = draw(&[
-            bar(0, 0, Some(10), "W1", false),
-            bar(1, 5, None, "W3", false),
-            bar(0, 20, Some(30), "W2", false),
-            bar(12, 40, Some(50), "R1", true),
-        ]);
+        let picture = draw(
+            "state",
+            &[
+                bar(0, 0, Some(10), "W1", false),
+                bar(1, 5, None, "W3", false),
+                bar(0, 20, Some(30), "W2", false),
+                bar(12, 40, Some(50), "R1", true),
+            ],
+        );
         assert_eq!(
             picture.unwrap().join("\n"),
             "P0   ├─W1─┤ ├─W2─┤\nP1    ├───────W3───────?\nP12               ┣━R1━┫  ◀ does not fit"
@@ -161,13 +164,13 @@ mod tests {
 
     #[test]
     fn an_instant_without_length_is_drawn_too() {
-        let picture = draw(&[bar(0, 3, Some(3), "R", false), bar(0, 3, Some(3), "S", false)]);
+        let picture = draw("state", &[bar(0, 3, Some(3), "R", false), bar(0, 3, Some(3), "S", false)]);
         assert_eq!(picture.map(|lines| lines.len()), Some(2));
     }
 
     #[test]
     fn what_is_too_wide_is_not_drawn() {
-        assert_eq!(draw(&[bar(0, 0, Some(1), &"x".repeat(200), false)]), None);
-        assert_eq!(draw(&[]), None);
+        assert_eq!(draw("state", &[bar(0, 0, Some(1), &"x".repeat(200), false)]), None);
+        assert_eq!(draw("state", &[]), None);
     }
 }

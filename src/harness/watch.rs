@@ -275,7 +275,7 @@ impl<S: SequentialSpec> Reader<S> {
                             self.end = Some(Seen::Violated { call: monitor.text(call), end: time });
                         }
                         Step::TooMany => {
-                            let reason = "too many calls of unknown outcome, or too many at a time";
+                            let reason = "too many operations of unknown outcome, or too many at a time";
                             self.end = Some(Seen::Unknown { reason });
                         }
                     }

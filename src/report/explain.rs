@@ -96,7 +96,7 @@ fn explained(
         return story::versions::add(history, smallest.numbered.as_ref(), told);
     }
     if let Refutation::Transactions(refuted) = refutation {
-        let (told, names) = isolation::tell(history, refuted);
+        let (told, names) = isolation::tell(history, model, refuted);
         let shown = nearest(&told.named, told.guilty.first().copied());
         let told = Explanation { names, ..made(told, shown, false, &|op| op) };
         return story::transactions::add(history, &refuted.0, told);
@@ -193,7 +193,7 @@ impl Part<'_> {
                     None => self.by_orders(stuck.filter(|&op| self.history.function(op) != Function::Write)),
                 }
             }
-            Refutation::Transactions(refuted) => isolation::tell(self.history, refuted).0,
+            Refutation::Transactions(refuted) => isolation::tell(self.history, self.model, refuted).0,
             _ => self.by_orders(None),
         }
     }

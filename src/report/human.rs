@@ -189,14 +189,12 @@ pub(super) fn facts(record: &Record) -> String {
     if record.spec.as_deref() == Some("protocol") {
         return format!("({}; {})", count(record.operations, "event"), time(record.elapsed_ms));
     }
-    let mut facts = format!(
-        "({spec}{}, {}, {}; ",
-        count(record.operations, "operation"),
-        count(record.processes, "process"),
-        count(record.keys, "key")
-    );
+    // A history of locks has no keys.
+    let keys = if record.keys > 0 { format!(", {}", count(record.keys, "key")) } else { String::new() };
+    let (operations, processes) = (count(record.operations, "operation"), count(record.processes, "process"));
+    let mut facts = format!("({spec}{operations}, {processes}{keys}; ");
     if let Some(method) = &record.method {
-        facts.push_str(method);
+        facts.push_str(told(method));
         facts.push_str(", ");
     }
     facts.push_str(&time(record.elapsed_ms));

@@ -96,11 +96,9 @@ pub(crate) fn draw(history: &History, explanation: &Explanation, look: &Look) ->
             lines.insert(0, format!("{INDENT}{:name_width$}  {}", "", look.paint(Role::Faint, &crashes)));
         }
         if history.is_timed() {
-            lines.push(format!(
-                "{INDENT}{:name_width$}  {}",
-                "",
-                look.paint(Role::Faint, &axis(history, &layout))
-            ));
+            let name = if name_width < "time".len() { "" } else { "time" };
+            let axis = format!("{name:name_width$}  {}", axis(history, &layout));
+            lines.push(format!("{INDENT}{}", look.paint(Role::Faint, &axis)));
         }
         if matches!(labels, Labels::Numbers) && explanation.names.is_empty() {
             lines.extend(list(history, shown, look));

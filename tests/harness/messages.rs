@@ -72,6 +72,18 @@ fn a_value_popped_twice() {
 }
 
 #[test]
+fn versions_that_contradict_each_other() {
+    let told = |versions: [i64; 2]| {
+        let recorder = Recorder::<Stack>::new(|| 0);
+        for (value, version) in (1..).zip(versions) {
+            recorder.client().invoke(Op::Push(value)).ok_at(None, version);
+        }
+        failure(&Trial::new(), &recorder.finish(), &stack()).to_string()
+    };
+    snapshot("versions.txt", &[[7, 7], [8, 7], [7, 9]].map(told).join("\n"));
+}
+
+#[test]
 fn a_limit() {
     // Many concurrent pushes and no room to try their orders.
     let recorder = Recorder::<Stack>::new(|| 0);

@@ -71,7 +71,7 @@ fn what_is_asked_for_counts() {
     assert_eq!((passed.census.operations, passed.census.ok, passed.census.failed), (3, 2, 1));
     assert_eq!((passed.census.keys, passed.census.overlapping, passed.census.telling), (1, 1, Some(1)));
     lacks(&calls, Require::default().operations(4), "3 operations, fewer than 4");
-    lacks(&calls, Require::default().ok_share(0.9), "2 of 3 calls took effect");
+    lacks(&calls, Require::default().ok_share(0.9), "2 of 3 operations took effect");
     lacks(&calls, Require::default().keys(2), "1 keys, fewer than 2");
     lacks(&calls, Require::default().overlapping(2), "1 pairs");
     lacks(&calls, Require::default().telling(2), "1 results");

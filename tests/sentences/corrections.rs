@@ -53,11 +53,6 @@ impl Recording<'_> {
 
     /// The kind of the correction, if it is true.
     pub(crate) fn correction(&self) -> Option<&'static str> {
-        if self.sentence.starts_with("No commit order explains")
-            && self.result["explanation"]["instead"].is_null()
-        {
-            return Some("no single read is to blame");
-        }
         let (r, said) = (self.wrong()?, self.result["explanation"]["instead"].as_str()?);
         if is(r, "txn") {
             return self.of_transaction(r, said);

@@ -45,10 +45,10 @@ pub(crate) fn place(history: &History, range: Range) -> String {
     }
 }
 
-/// `client 7's put of /a = "1"`.
+/// `P7's put of /a = "1"`.
 pub(crate) fn operation(history: &History, number: usize) -> String {
     let operation = history.operation(number);
-    format!("client {}'s {}", operation.client, request(history, &operation))
+    format!("P{}'s {}", operation.client, request(history, &operation))
 }
 
 /// The request in words.

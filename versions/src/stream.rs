@@ -23,7 +23,7 @@
 //! let Verdict::Violated(violation) = judge(&stream, &Default::default()) else { panic!("the tail went back") };
 //! assert_eq!(
 //!     violation.sentence(&stream),
-//!     "client 2's look at the tail answered 0, though client 1's append up to 1 was over before it began"
+//!     "P2's check of the tail answered tail 0, but P1's append of 1 record answered tail 1 before that began"
 //! );
 //! ```
 

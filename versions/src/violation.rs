@@ -195,7 +195,7 @@ impl Violation {
             || "a watcher".into(),
             |number| {
                 format!(
-                    "client {}'s watch of {}",
+                    "P{}'s watch of {}",
                     history.watch(number).client,
                     place(history, history.watch(number).range)
                 )
@@ -227,16 +227,13 @@ impl Violation {
                 format!("nobody can have made revision {revision}{changed}{told}")
             }
             Fault::RealTime => format!(
-                "{} had revision {revision} and was over before {} began, but the revisions put them in the other order",
+                "{} answered revision {revision} and ended before {} began, but the revisions put them in the other order",
                 one(0),
                 one(1)
             ),
             Fault::Answer(mismatch) => {
-                let made = match self.operations.get(1) {
-                    Some(_) => format!(", after {}", one(1)),
-                    None => String::new(),
-                };
-                format!("{}, at revision {revision}, {}{made}", one(0), differs(history, mismatch))
+                let made = self.operations.get(1).map_or_else(String::new, |_| format!(", after {}", one(1)));
+                format!("{} {}{made}", one(0), differs(history, mismatch, revision))
             }
             Fault::Changes => {
                 format!(
@@ -246,11 +243,14 @@ impl Violation {
                 )
             }
             Fault::NoChange => {
-                format!("{} can have changed nothing, but revision {revision} is its own", one(0))
+                format!("{} made revision {revision}, but it cannot have changed anything", one(0))
             }
             Fault::Event => match self.told(history) {
                 Some(told) => {
-                    format!("{watcher} was told of {told} at revision {revision}, which {} made", one(0))
+                    format!(
+                        "{watcher} was told of {told} at revision {revision}, but that revision was {}",
+                        one(0)
+                    )
                 }
                 None => {
                     format!("{watcher} was not told of {key} at revision {revision}, which {} made", one(0))
@@ -258,7 +258,7 @@ impl Violation {
             },
             Fault::EarlyEvent => {
                 format!(
-                    "{watcher} had been told of revision {revision} before {} began, which cannot follow it",
+                    "{watcher} was told of revision {revision} before {} began, but the revisions put that operation first",
                     one(0)
                 )
             }
@@ -286,47 +286,47 @@ impl Violation {
     }
 }
 
-/// The clause that follows the operation.
-fn differs(history: &History, mismatch: &Mismatch) -> String {
-    let held = |entry: &Option<Entry>| match entry {
-        None => "the store did not have it".to_owned(),
-        Some(entry) => format!(
-            "the store held {} of revision {}{}",
-            value(history, entry.value),
-            entry.modified,
-            if entry.version > 0 { format!(", version {}", entry.version) } else { String::new() }
-        ),
-    };
-    match mismatch {
-        Mismatch::Entry { told, held: was } => format!(
-            "returned {} = {} of revision {}{}, but {}",
-            text(history.key(told.key)),
-            value(history, told.value),
-            told.modified,
-            if told.version > 0 { format!(", version {}", told.version) } else { String::new() },
-            held(was)
-        ),
-        Mismatch::LeftOut { held: Some(entry) } => {
-            format!("leaves {} out, but {}", text(history.key(entry.key)), held(&Some(*entry)))
-        }
-        Mismatch::LeftOut { held: None } => "leaves a key out".into(),
-        Mismatch::Order { key } => format!("has {} out of its order or range", text(history.key(*key))),
-        Mismatch::Count { range, told, held } => {
-            format!("counts {told} in {}, where there were {held}", place(history, *range))
-        }
-        Mismatch::Condition { key, modified, holds } => {
-            let came = if *holds { "failed" } else { "succeeded" };
-            let key = text(history.key(*key));
-            match modified {
-                0 => format!("{came}, but {key} was not there"),
-                _ => format!("{came}, but {key} was last changed at revision {modified}"),
+/// The clause that follows the operation. It names revisions and versions of entries only where the values do not differ.
+fn differs(history: &History, mismatch: &Mismatch, revision: Revision) -> String {
+    let (name, but) = (|key: Key| text(history.key(key)), format!("but at revision {revision}"));
+    match *mismatch {
+        Mismatch::Entry { told, held } => {
+            let (key, got) = (name(told.key), value(history, told.value));
+            match held {
+                None => format!("returned {key} = {got}, {but} the store did not have {key}"),
+                Some(held) if held.value != told.value => {
+                    format!("returned {key} = {got}, {but} the store held {}", value(history, held.value))
+                }
+                Some(held) if held.modified != told.modified => format!(
+                    "returned {key} = {got} as last changed at revision {}, {but} its last change was revision {}",
+                    told.modified, held.modified
+                ),
+                Some(held) => {
+                    format!(
+                        "returned {key} = {got} with version {}, {but} its version was {}",
+                        told.version, held.version
+                    )
+                }
             }
         }
-        Mismatch::Deleted { key, told: 0 } => {
-            format!("deleted nothing, but {} was there", text(history.key(*key)))
+        Mismatch::LeftOut { held: Some(entry) } => {
+            format!("left {} out, {but} the store held {}", name(entry.key), value(history, entry.value))
         }
+        Mismatch::LeftOut { held: None } => format!("left a key out at revision {revision}"),
+        Mismatch::Order { key } => format!("has {} out of its order or range", name(key)),
+        Mismatch::Count { range, told, held } => {
+            format!("counts {told} in {}, {but} there were {held}", place(history, range))
+        }
+        Mismatch::Condition { key, modified, holds } => {
+            let came = if holds { "failed" } else { "succeeded" };
+            match modified {
+                0 => format!("{came}, {but} the store did not have {}", name(key)),
+                _ => format!("{came}, {but} the last change of {} was revision {modified}", name(key)),
+            }
+        }
+        Mismatch::Deleted { key, told: 0 } => format!("deleted nothing, {but} the store had {}", name(key)),
         Mismatch::Deleted { key, told } => {
-            format!("tells that it deleted {told} keys by the name {}", text(history.key(*key)))
+            format!("says that it deleted {told} keys by the name {}", name(key))
         }
         Mismatch::Shape => "has an answer of another shape than its request".into(),
     }

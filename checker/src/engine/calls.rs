@@ -113,7 +113,7 @@ pub enum CallError {
     #[error(transparent)]
     Check(#[from] CheckError),
     /// More calls than operation ids.
-    #[error("{calls} calls are too many: a history holds at most 2^31")]
+    #[error("{calls} operations are too many: a history holds at most 2^31")]
     TooLong {
         /// How many there are.
         calls: usize,

@@ -98,12 +98,12 @@ fn told(history: &History, spec: SpecKind, missing: &[Missing], lost: bool) -> O
     let of_kind = || missing.iter().filter(move |missing| missing.lost == lost);
     // Places in a list of events have no unit.
     let clock = if history.has_clock() { crate::history::Clock::Integers } else { history.clock() };
-    let unit = if clock == crate::history::Clock::Dates { "" } else { " (in the history's clock)" };
+    let unit = if clock == crate::history::Clock::Dates { "" } else { " time units" };
     let (count, mut named) = (of_kind().count(), Vec::new());
     for missing in of_kind().take(NAMED) {
         let element: String =
             history.values().plain(history.micro(missing.change).value).chars().take(24).collect();
-        named.push(format!("{element} for {}", clock.duration(missing.time)));
+        named.push(format!("{element}, for {}{unit}", clock.duration(missing.time)));
     }
     if count > NAMED {
         named.push(format!("and {} more", count - NAMED));
@@ -115,7 +115,7 @@ fn told(history: &History, spec: SpecKind, missing: &[Missing], lost: bool) -> O
     };
     let noun = if spec == SpecKind::Set { "element" } else { "value" };
     let (s, were) = if count == 1 { ("", "was") } else { ("s", "were") };
-    (count > 0).then(|| format!("{count} {noun}{s} {were} {what}: {}{unit}", named.join(", ")))
+    (count > 0).then(|| format!("{count} {noun}{s} {were} {what}: {}", named.join("; ")))
 }
 
 /// The operations on each key that count, in the order of the input.

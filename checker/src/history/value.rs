@@ -2,13 +2,13 @@
 
 mod lists;
 mod pool;
+mod text;
 
 use super::datum::Datum;
 use super::ids::KeyId;
 use hashbrown::HashTable;
 use lists::{BEGINNING, Beginning, Lists, Reading, integer};
 use rustc_hash::FxHasher;
-use std::borrow::Cow;
 use std::hash::{Hash, Hasher};
 
 /// A handle of a JSON value: two values of one history are equal iff their handles are.
@@ -258,22 +258,6 @@ impl Values {
     /// True for a map.
     pub(crate) fn is_map(&self, value: Value) -> bool {
         value.interned().is_some_and(|row| self.row(row).first() == Some(&b'm'))
-    }
-
-    /// The value as JSON; `?` for [`Value::ABSENT`].
-    #[must_use]
-    pub fn display(&self, value: Value) -> String {
-        self.get(value).map_or_else(|| "?".into(), |datum| datum.to_string())
-    }
-
-    /// The value as a person writes it: a text without its quotes, anything else as JSON.
-    #[must_use]
-    pub fn plain(&self, value: Value) -> Cow<'static, str> {
-        match self.get(value) {
-            Some(Datum::Text(text)) => String::from(text).into(),
-            Some(datum) => datum.to_string().into(),
-            None => "?".into(),
-        }
     }
 
     /// The number of rows.

@@ -66,7 +66,7 @@ pub(crate) fn settled(history: &History) -> Option<Result<History, Refutation>> 
             }
             Clash::RealTime(late, early) => {
                 let text = format!(
-                    "{} was over before {} began, but has version {}, which comes after version {}",
+                    "{} ended before {} began, but has version {}, which comes after version {}",
                     name(late),
                     name(early),
                     version(late),

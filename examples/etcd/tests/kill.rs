@@ -147,5 +147,5 @@ fn a_cache_that_nobody_empties_is_convicted() {
         panic!("stale reads passed")
     };
     let sentence = violation.sentence(&history);
-    assert!(sentence.contains("was over before") && sentence.contains("revision"), "{sentence}");
+    assert!(sentence.contains("ended before") && sentence.contains("revision"), "{sentence}");
 }

@@ -85,7 +85,7 @@ class Columns(NamedTuple):
             return list(dict.fromkeys([*self.by, *([key] if key else [])]))
         if not self.by:
             what = (
-                "a transaction, or a call of a type of your own, may be about several objects"
+                "a transaction, or an operation of a type of your own, may be about several objects"
                 if is_local
                 else f"{model} is about all objects together"
             )

@@ -208,7 +208,7 @@ class Call:
 
     def __enter__(self) -> Call:
         if self._process != -1:
-            raise RuntimeError("a call happens once: record the next one with another")
+            raise RuntimeError("an operation happens once: record the next one with another")
         self._process = self._client._begin(self)
         recorder = self._recorder
         if recorder._stream is not None:

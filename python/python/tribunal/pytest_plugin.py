@@ -38,7 +38,7 @@ def pytest_configure(config: pytest.Config) -> None:
     config.addinivalue_line(
         "markers",
         "tribunal(model='linearizable', overlapping=True, …): how the fixture `recorder` checks: the options of tribunal.check; "
-        "`fails` are exceptions by which a call certainly had no effect",
+        "`fails` are exceptions by which an operation certainly had no effect",
     )
 
 
@@ -87,7 +87,7 @@ def _judge(item: pytest.Item, recorder: Recorder) -> Optional[str]:
     except TribunalError as error:
         return f"what was recorded cannot be checked: {error}\n\n{_again(item, recorder, options)}"
     if result and must_overlap and not overlaps(history):
-        text = "no two calls overlapped: nothing was concurrent, so the test proves too little (overlapping=False lets it pass)"
+        text = "no two operations overlapped: nothing was concurrent, so the test proves too little (overlapping=False lets it pass)"
     elif result:
         return None
     else:

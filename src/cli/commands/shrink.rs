@@ -214,6 +214,9 @@ impl Session<'_> {
                     violates(part, model, spec, &options.check) == Some(true)
                 });
                 self.tell(&name, &history, &shrunk, explanation)?;
+                if history.is_picture() {
+                    return Ok(());
+                }
                 watchdog.meter().aside(|| self.print(&name, &history, spec, &shrunk, output))
             }
         }
@@ -228,7 +231,9 @@ impl Session<'_> {
         mut explanation: Explanation,
     ) -> Result<(), Failure> {
         let mut message = self.found(history, shrunk);
-        if !shrunk.minimal {
+        if history.is_picture() {
+            message.push_str("; no part is written, because it would have other offsets or revisions");
+        } else if !shrunk.minimal {
             message.push_str("; a limit was reached, so there may be a smaller part");
         }
         self.say(name, &message);

@@ -8,12 +8,13 @@ use tribunal_checker::history::{Function, History, KeyId, MicroOp, OpId, Outcome
 use tribunal_checker::isolation::{
     Anomaly, Because, Proof, Refuted, Step, Violation, Why as Reason, name_of,
 };
+use tribunal_checker::model::Model;
 
 /// Steps of a transaction that are written out.
 const STEPS: usize = 5;
 
-/// A violation in words, and what its transactions are called.
-pub(super) fn tell(history: &History, refuted: &Refuted) -> (Told, Vec<Name>) {
+/// A violation of a model in words, and what its transactions are called.
+pub(super) fn tell(history: &History, model: Model, refuted: &Refuted) -> (Told, Vec<Name>) {
     let violation = &*refuted.0;
     let misses = misses(violation);
     let mut named = refuted.operations();
@@ -34,7 +35,12 @@ pub(super) fn tell(history: &History, refuted: &Refuted) -> (Told, Vec<Name>) {
                 (violation.anomaly, with.first())
             {
                 let key = violation.key.map(KeyId).filter(|key| key.index() < history.key_count());
-                missed = Some(Missed { read: OpId(*reader), write: OpId(writer), key });
+                // The read of a lost update is right in itself, so no lane says what it should have seen.
+                missed = (violation.anomaly != Anomaly::LostUpdate).then_some(Missed {
+                    read: OpId(*reader),
+                    write: OpId(writer),
+                    key,
+                });
                 instead = Some(match violation.anomaly {
                     Anomaly::LostUpdate => format!("should abort, or see the write of {}", told.name(writer)),
                     _ => format!("missed the last write of {}", told.name(writer)),
@@ -58,10 +64,10 @@ pub(super) fn tell(history: &History, refuted: &Refuted) -> (Told, Vec<Name>) {
         Proof::Core { .. } => {}
     }
     let level = violation.level;
-    text.push_str(&format!(
-        " The weakest level that this breaks is {level}. The anomaly is called {}.",
-        violation.anomaly
-    ));
+    if model != Model::Isolation(level) {
+        text.push_str(&format!(" The weakest level that this breaks is {level}."));
+    }
+    text.push_str(&format!(" The anomaly is called {}.", violation.anomaly));
     let circle = matches!(violation.proof, Proof::Cycle(_));
     let names = order.iter().map(|&op| told.named(op)).collect();
     (Told { summary, text, named, guilty, orders, circle, instead, missed }, names)

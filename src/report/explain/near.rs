@@ -5,7 +5,7 @@
 mod first;
 
 use super::Explanation;
-use crate::report::notation::{value, words};
+use crate::report::notation::{value, who, words};
 use tribunal_checker::history::{Datum, Function, History, MicroOp, OpId, Outcome};
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecKind;
@@ -70,10 +70,11 @@ fn of_value(history: &History, reader: OpId, found: MicroOp) -> Option<String> {
     let in_time = |op: OpId| !history.is_timed() || history.start(op) <= history.end(reader);
     if let Some((op, _)) = puts().find(|(op, micro)| same(micro) && micro.key() == Some(key) && in_time(*op))
     {
+        let is_transaction = history.function(op) == Function::Txn;
+        let what =
+            if is_transaction { format!("{}'s transaction", who(history, op)) } else { words(history, op) };
         return Some(format!(
-            "{} is recorded as failed, so it is taken to have changed nothing; if it timed out, it may have taken effect, and its \
-             outcome is `info`",
-            words(history, op)
+            "{what} is recorded as failed; if it only timed out, record its outcome as `info`"
         ));
     }
     let datum = history.values().get(found.value)?;

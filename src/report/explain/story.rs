@@ -292,11 +292,11 @@ fn title(history: &History, spec: SpecKind, steps: &Steps, is_whole: bool) -> St
     match spec {
         SpecKind::Ids => "ids given".to_owned(),
         SpecKind::GrowingIds => "last id".to_owned(),
-        SpecKind::MultiRegister | SpecKind::Bank if !is_whole => "state after these".to_owned(),
+        SpecKind::MultiRegister | SpecKind::Bank if !is_whole => "state, as shown".to_owned(),
         SpecKind::MultiRegister | SpecKind::Bank | SpecKind::Echo => "state".to_owned(),
         SpecKind::Mutex | SpecKind::ReentrantMutex => format!("{own} held by"),
         _ if is_whole => format!("{own} holds"),
-        _ => format!("{own} after these"),
+        _ => format!("{own}, as shown"),
     }
 }
 

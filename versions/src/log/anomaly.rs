@@ -98,6 +98,38 @@ pub struct Finding {
 }
 
 impl Finding {
+    /// Where records were skipped: the first of them, if an operation that succeeded shows it. O(n).
+    #[must_use]
+    pub fn skipped(&self, log: &Log) -> Option<Value> {
+        let skips =
+            matches!(self.anomaly, Anomaly::PollSkip | Anomaly::InternalPollSkip | Anomaly::GroupSkip);
+        let records = |outcomes: &'static [Outcome]| {
+            let operations = (0..log.len()).map(|number| log.operation(number));
+            let records = operations
+                .filter(|one| outcomes.contains(&one.outcome))
+                .flat_map(|one| one.sent.iter().chain(one.polled));
+            records.filter(|record| record.partition == self.partition && record.offset.is_some())
+        };
+        let place = |value| {
+            records(&[Outcome::Ok, Outcome::Info])
+                .filter(|record| record.value == value)
+                .map(|record| record.offset)
+                .min()
+        };
+        let (from, to) = (place(self.before.filter(|_| skips)?)?, place(self.value)?);
+        let between = records(&[Outcome::Ok]).filter(|record| from < record.offset && record.offset < to);
+        between.min_by_key(|record| record.offset).map(|record| record.value)
+    }
+
+    /// Whether the first operation ended before the last one began.
+    fn is_early(&self, log: &Log) -> bool {
+        let (Some(&first), Some(&last)) = (self.operations.first(), self.operations.last()) else {
+            return false;
+        };
+        let first = log.operation(first);
+        first.start < first.end && first.end < log.operation(last).start
+    }
+
     /// One sentence, without its full stop.
     #[must_use]
     pub fn sentence(&self, log: &Log) -> String {
@@ -116,7 +148,7 @@ impl Finding {
                         (false, false) => "transaction",
                     };
                     let failed = if operation.outcome == Outcome::Fail { " failed" } else { "" };
-                    format!("client {}'s{failed} {what}", operation.process)
+                    format!("P{}'s{failed} {what}", operation.process)
                 },
             )
         };
@@ -129,8 +161,12 @@ impl Finding {
         let before = self.before.map_or_else(|| "another record".into(), |value| log.value(value));
         let what = match self.anomaly {
             Anomaly::LostWrite => {
+                // A send without an answer counts if somebody saw another part of its transaction.
+                let is_answered = |&number: &usize| log.operation(number).end > log.operation(number).start;
+                let done =
+                    if self.operations.iter().all(is_answered) { "was acknowledged" } else { "took effect" };
                 format!(
-                    "{} of {record} was acknowledged, and nobody polled it, though later ones were polled",
+                    "{} of {record} {done}, but nobody polled it, though later records were polled",
                     who(0)
                 )
             }
@@ -164,15 +200,15 @@ impl Finding {
             Anomaly::AbortedRead => format!("{} got {record}, which {} sent", who(0), who(1)),
             Anomaly::UnwrittenRead => format!("{} got {record}, which nobody sent", who(0)),
             Anomaly::Cycle | Anomaly::RealtimeCycle => {
-                let last = who(self.operations.len().saturating_sub(1));
-                let between = match self.operations.len() {
-                    0..=2 => who(0),
-                    3 => format!("{}, and that {}", who(1), who(0)),
-                    more => format!("{} others, the first of them {}", more - 2, who(0)),
-                };
-                let how =
-                    if self.anomaly == Anomaly::Cycle { "polled what was sent by" } else { "came after" };
-                format!("{} got {record}, which {last} sent, and that {how} {between}", who(0))
+                let (count, last) = (self.operations.len(), who(self.operations.len().saturating_sub(1)));
+                if self.is_early(log) {
+                    format!("{} got {record} before {last} of it began", who(0))
+                } else {
+                    format!(
+                        "{} got {record} from {last}, which can only come after it: {count} operations depend on one another in a circle",
+                        who(0)
+                    )
+                }
             }
             Anomaly::PrecommittedRead => format!("{} got {record}, which it sent itself", who(0)),
             Anomaly::InternalNonmonotonicPoll | Anomaly::NonmonotonicPoll => {
@@ -180,8 +216,10 @@ impl Finding {
             }
             Anomaly::InternalPollSkip | Anomaly::PollSkip => {
                 format!(
-                    "{} got {record} right after {before}, so it skipped the records between them",
-                    who(0)
+                    "{} got {record} right after {before}, so it skipped {}",
+                    who(0),
+                    self.skipped(log)
+                        .map_or_else(|| "the records between them".into(), |value| log.value(value))
                 )
             }
             Anomaly::GroupSkip => {

@@ -181,11 +181,17 @@ fn offsets(log: &Log, findings: &mut Findings) -> Known {
             None => place = 0,
             Some(before) if before.1 != offset => place += 1,
             Some(before) if before.2 != value => {
+                // If a poll contradicts a send, people look for the fault in the poll.
+                let mut two = [(number, value), (before.3 as usize, before.2)];
+                two.sort_by_key(|&(number, value)| {
+                    log.operation(number).sent.contains(&Record { value, ..record })
+                });
+                let [(wrong, value), (other, theirs)] = two;
                 findings.add(
                     Anomaly::InconsistentOffsets,
-                    &[number, before.3 as usize],
-                    record,
-                    Some(before.2),
+                    &[wrong, other],
+                    Record { value, ..record },
+                    Some(theirs),
                 );
             }
             Some(_) => {}
@@ -198,7 +204,12 @@ fn offsets(log: &Log, findings: &mut Findings) -> Known {
                 findings.add(Anomaly::Duplicate, &[number], record, None);
             }
         }
-        if facts.is_polled {
+        // A poll of the first copy of a record says nothing about a later copy.
+        let is_polled_here = || {
+            let operation = log.operation(number);
+            operation.outcome != Outcome::Fail && operation.polled.contains(&record)
+        };
+        if facts.is_polled && (facts.stands == 1 || is_polled_here()) {
             known.last.insert(partition, place);
         }
     }

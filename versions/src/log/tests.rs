@@ -98,3 +98,9 @@ fn anomalies_have_their_names() {
         }
     }
 }
+
+#[test]
+fn a_poll_of_the_first_copy_of_a_record_passes_nothing() {
+    assert_eq!(found("0 s1@0;0 s2@1;0 s1@2;1 p1@0"), [""; 0]);
+    assert_eq!(found("0 s1@0;0 s2@1;0 s1@2;1 p1@2"), ["lost-write"]);
+}

@@ -65,7 +65,7 @@ impl Named<'_> {
                 .or_else(|| self.differs(number, &watch))
                 .or_else(|| self.early(&watch, named));
             if let Some(clash) = clash {
-                return Some(format!("client {}'s watch: {clash}", watch.client));
+                return Some(format!("P{}'s watch: {clash}", watch.client));
             }
         }
         None
@@ -174,7 +174,7 @@ impl Named<'_> {
                     .and_then(|there| certain.presence(before, event.key, there))
                     .or_else(|| certain.entry(before, event.previous.as_ref()?, false));
                 if let Some(clash) = clash {
-                    return Some(format!("client {}'s watch: {clash}", watch.client));
+                    return Some(format!("P{}'s watch: {clash}", watch.client));
                 }
             }
         }

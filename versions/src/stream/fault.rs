@@ -60,7 +60,7 @@ impl Violation {
         };
         let answered = |place: usize| match self.operations.get(place).map(|&op| stream.operation(op).outcome)
         {
-            Some(Outcome::Done(tail)) => format!(" answered {tail}"),
+            Some(Outcome::Done(tail)) => format!(" answered tail {tail}"),
             _ => " was answered".into(),
         };
         let token = |token: Option<Token>| token.map_or_else(|| "none".into(), |token| stream.token(token));
@@ -68,35 +68,41 @@ impl Violation {
         match self.fault {
             Fault::Tail => match self.operations.first().map(|&op| stream.operation(op).action) {
                 Some(Action::Read(_, records)) => {
-                    format!("{} got {} records, and{}", one(0), records.len(), answered(0))
+                    format!("{} got {}, but{}", one(0), count(records.len()), answered(0))
                 }
                 _ => format!("{}{}, which its own records contradict", one(0), answered(0)),
             },
-            Fault::Overlap => format!("{} and {} both have the record at {place}", one(0), one(1)),
+            Fault::Overlap => format!("{} and {} both got place {place}", one(0), one(1)),
             Fault::Inside => {
-                format!("{}{}, inside {}, which adds all its records or none", one(1), answered(1), one(0))
+                format!(
+                    "{}{}, in the middle of {}, which adds all its records or none",
+                    one(1),
+                    answered(1),
+                    one(0)
+                )
             }
             Fault::RealTime => {
-                format!("{}{}, though {} was over before it began", one(0), answered(0), one(1))
+                format!("{}{}, but {}{} before that began", one(0), answered(0), one(1), answered(1))
             }
             Fault::Expected { tail } => {
-                format!("{} succeeded, though it asked for the tail at {place} and it was at {tail}", one(0))
+                format!("{} expected tail {place} and succeeded, but the tail was {tail}", one(0))
             }
             Fault::Fence { held } => {
                 let asked = match self.operations.first().map(|&op| stream.operation(op).action) {
                     Some(Action::Append(append)) => append.fence,
                     _ => None,
                 };
-                let since =
-                    if self.operations.len() > 1 { format!(" after {}", one(1)) } else { String::new() };
-                format!(
-                    "{} succeeded with the fencing token {}, though the stream had {}{since}",
-                    one(0),
-                    token(asked),
-                    token(held)
-                )
+                let but = match self.operations.get(1).map(|&op| stream.operation(op).client) {
+                    Some(client) => format!("P{client} had set the token to {}", token(held)),
+                    None => format!("the token of the stream was {}", token(held)),
+                };
+                format!("{} succeeded with the fencing token {}, but {but}", one(0), token(asked))
             }
-            Fault::Record => format!("{} got another record at {place} than {} put there", one(0), one(1)),
+            Fault::Record => {
+                let other = self.operations.get(1).map(|&op| stream.operation(op).action);
+                let did = if matches!(other, Some(Action::Read(..))) { "got" } else { "put" };
+                format!("{} got another record at place {place} than {} {did} there", one(0), one(1))
+            }
             Fault::Digest => {
                 format!("{} up to {place} has other records than were appended, by its digest", one(0))
             }
@@ -113,12 +119,15 @@ impl Violation {
 }
 
 fn name(operation: &Operation<'_>) -> String {
-    let what = match (operation.action, operation.outcome) {
-        (Action::Append(_), Outcome::Done(tail)) => format!("append up to {tail}"),
-        (Action::Append(append), _) => format!("append of {} records", append.records.len()),
-        (Action::Read(0, _) | Action::Digest(_), _) => "read".into(),
-        (Action::Read(from, _), _) => format!("read from {from}"),
-        (Action::Tail, _) => "look at the tail".into(),
+    let what = match operation.action {
+        Action::Append(append) => format!("append of {}", count(append.records.len())),
+        Action::Read(0, _) | Action::Digest(_) => "read".into(),
+        Action::Read(from, _) => format!("read from place {from}"),
+        Action::Tail => "check of the tail".into(),
     };
-    format!("client {}'s {what}", operation.client)
+    format!("P{}'s {what}", operation.client)
+}
+
+fn count(records: usize) -> String {
+    if records == 1 { "1 record".into() } else { format!("{records} records") }
 }

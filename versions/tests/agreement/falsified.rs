@@ -90,31 +90,23 @@ const CASES: &[Case] = &[
     (
         "the revision of a write",
         |draft| draft.asked[1].reply = Reply::Txn(2, false, vec![Done::default()], Vec::new()),
-        ["client 0's put of ab", "revision 2", "a"],
+        ["P0's put of ab", "revision 2", "a"],
     ),
-    ("the revision of a read", |draft| *listing(draft, 2).0 = 7, ["client 0's read of a", "revision 7", "a"]),
+    ("the revision of a read", |draft| *listing(draft, 2).0 = 7, ["P0's read of a", "revision 7", "a"]),
     (
         "a value",
         |draft| listing(draft, 4).1[1].value = listing(draft, 4).1[0].value,
-        ["client 0's read", "revision 4", "ab"],
+        ["P0's read", "revision 4", "ab"],
     ),
-    (
-        "when a key was changed",
-        |draft| listing(draft, 8).1[0].modified = 2,
-        ["client 0's read", "revision 6", "a"],
-    ),
-    (
-        "how often a key was put",
-        |draft| listing(draft, 8).1[0].version = 1,
-        ["client 0's read", "revision 6", "a"],
-    ),
-    ("a count", |draft| *listing(draft, 4).2 = 4, ["client 0's read", "revision 4", "a to c"]),
+    ("when a key was changed", |draft| listing(draft, 8).1[0].modified = 2, ["P0's read", "revision 6", "a"]),
+    ("how often a key was put", |draft| listing(draft, 8).1[0].version = 1, ["P0's read", "revision 6", "a"]),
+    ("a count", |draft| *listing(draft, 4).2 = 4, ["P0's read", "revision 4", "a to c"]),
     (
         "a key left out",
         |draft| {
             listing(draft, 4).1.remove(0);
         },
-        ["client 0's read", "revision 4", "a"],
+        ["P0's read", "revision 4", "a"],
     ),
     (
         "a key too many",
@@ -122,21 +114,21 @@ const CASES: &[Case] = &[
             let entry = listing(draft, 4).1[1];
             listing(draft, 8).1.insert(1, entry);
         },
-        ["client 0's read", "revision 6", "ab"],
+        ["P0's read", "revision 6", "ab"],
     ),
     (
         "an older revision",
         |draft| {
             listing(draft, 7).1.pop();
         },
-        ["client 0's read", "revision 3", "ab"],
+        ["P0's read", "revision 3", "ab"],
     ),
     (
         "a delete",
         |draft| {
             draft.asked[5].reply = Reply::Txn(4, false, vec![Done::default()], Vec::new());
         },
-        ["client 0's read of a to c", "revision 6", "reach 5"],
+        ["P0's read of a to c", "revision 6", "reach 5"],
     ),
     (
         "a condition",
@@ -146,31 +138,27 @@ const CASES: &[Case] = &[
                 *revision = 4;
             }
         },
-        ["client 0's put of a", "revision 6", "a"],
+        ["P0's put of a", "revision 6", "a"],
     ),
     (
         "an event's value",
         |draft| event(draft, 0).value = event(draft, 1).value,
-        ["client 0's watch", "revision 2", "a"],
+        ["P0's watch", "revision 2", "a"],
     ),
-    ("an event's revision", |draft| event(draft, 2).revision = 3, ["client 0's watch", "revision 3", "b"]),
-    (
-        "an event's key",
-        |draft| event(draft, 1).key = event(draft, 0).key,
-        ["client 0's watch", "revision 3", "a"],
-    ),
+    ("an event's revision", |draft| event(draft, 2).revision = 3, ["P0's watch", "revision 3", "b"]),
+    ("an event's key", |draft| event(draft, 1).key = event(draft, 0).key, ["P0's watch", "revision 3", "a"]),
     (
         "an event's previous value",
         |draft| {
             event(draft, 4).previous =
                 event(draft, 3).previous.map(|entry| Entry { key: entry.key, ..entry });
         },
-        ["client 0's watch", "revision 6", "a"],
+        ["P0's watch", "revision 6", "a"],
     ),
     (
         "an event left out",
         |draft| drop(draft.watched[0].messages.remove(1)),
-        ["client 0's watch", "revision 3", "ab"],
+        ["P0's watch", "revision 3", "ab"],
     ),
     (
         "an event twice",
@@ -178,7 +166,7 @@ const CASES: &[Case] = &[
             let again = draft.watched[0].messages[1].clone();
             draft.watched[0].messages.insert(2, again);
         },
-        ["client 0's watch", "revision 3", "ab"],
+        ["P0's watch", "revision 3", "ab"],
     ),
 ];
 

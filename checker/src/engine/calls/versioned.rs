@@ -116,15 +116,19 @@ pub fn settle_calls<S: SequentialSpec>(
             let (Clash::SameVersion(a, b) | Clash::RealTime(a, b) | Clash::Skipped(a, b, _)) = clash;
             let name = |op: OpId| {
                 let Call { process, op: call, .. } = &calls[op.index()];
-                format!("{call:?} of process {process} (version {})", version(op.index()).unwrap_or(0))
+                format!("P{process}'s {call:?} (version {})", version(op.index()).unwrap_or(0))
             };
             let text = match clash {
                 Clash::SameVersion(..) => format!("{} and {} both made that version", name(a), name(b)),
                 Clash::RealTime(..) => {
-                    format!("{} was over before {} began, and comes after it", name(a), name(b))
+                    format!(
+                        "{} ended before {} began, but the versions put them in the other order",
+                        name(a),
+                        name(b)
+                    )
                 }
                 Clash::Skipped(_, _, skipped) => format!(
-                    "nobody can have made version {skipped}, between {} and {}: no call of unknown outcome is left that \
+                    "nobody can have made version {skipped}, between {} and {}: no operation of unknown outcome is left that \
                      began in time",
                     name(a),
                     name(b)

@@ -10,7 +10,7 @@
 //! ```text
 //!     P0  ├─W(x)1─┤ ├─R(y)7─┤ ├─W(x)2─┤        R(y)7 waits for a write, and W(x)2 behind it,
 //!     P1  ├─R(x)1─┤               ├─R(x)2─┤    and R(x)2 for W(x)2
-//!                                              judged: W(x)1, R(x)1
+//!                                             checked: W(x)1, R(x)1
 //! ```
 //!
 //! # Correctness

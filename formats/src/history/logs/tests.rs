@@ -54,7 +54,7 @@ fn anomalies_are_told_by_name() {
         (
             JEPSEN,
             "{:process 1, :type :ok, :f :poll, :value [[:poll {5 [[4 2]]}]]}",
-            "lost-write: client 0's send of record 1 at offset 3 of partition 5",
+            "lost-write: P0's send of record 1 at offset 3 of partition 5",
         ),
         (
             JEPSEN,
@@ -81,17 +81,17 @@ fn anomalies_are_told_by_name() {
         (
             STREAM,
             r#"{"process":1,"f":"read","key":"journal","value":["a","d"],"tail":2,"start":6,"end":9}"#,
-            "client 1's read got another record at 1 than client 0's append up to 2 put there",
+            "P1's read got another record at place 1 than P0's append of 2 records put there",
         ),
         (
             STREAM,
             r#"{"process":1,"f":"tail","key":"journal","tail":0,"start":6,"end":9}"#,
-            "look at the tail answered 0",
+            "check of the tail answered tail 0",
         ),
         (
             STREAM,
             r#"{"process":1,"f":"append","key":"journal","value":["x"],"fence":"two","tail":3,"start":6,"end":9}"#,
-            "with the fencing token two, though the stream had one",
+            "with the fencing token two, but P0 had set the token to one",
         ),
         (S2, "", ""),
     ] {

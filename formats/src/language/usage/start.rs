@@ -63,7 +63,7 @@ pub(super) fn complete(rows: &mut Vec<Told>, notes: &mut Vec<String>) -> bool {
     }
     missing.append(rows);
     *rows = missing;
-    let calls = if count == 1 { "1 call".into() } else { format!("{count} calls") };
+    let calls = if count == 1 { "1 operation".into() } else { format!("{count} operations") };
     notes.push(format!("{calls} began before the first line: only the answers are there"));
     true
 }

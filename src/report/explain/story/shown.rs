@@ -78,7 +78,7 @@ pub(super) fn lane(
             let mut states = states.iter().map(|held| written(history, spec, held)).chain(["…".into()]);
             let held = [i64::MIN].into_iter().chain(times).zip(&mut states).collect();
             let noun = if matches!(spec, SpecKind::Ids | SpecKind::GrowingIds) { "ids" } else { noun(spec) };
-            Some((format!("{} after these", own.unwrap_or_else(|| noun.into())), held))
+            Some((format!("{}, as shown", own.unwrap_or_else(|| noun.into())), held))
         }
     }
 }
@@ -133,7 +133,7 @@ fn of_key(history: &History, effects: &[(i64, OpId)], wrong: OpId, key: KeyId, n
     let has_others = history.ops().any(|op| is_other(op) && writes(history, op, key).next().is_some());
     let first = Some(history.initial(key)).filter(|first| first.is_known()).unwrap_or(Value::NULL);
     held.insert(0, (i64::MIN, if has_others { "…".into() } else { found(history, first) }));
-    (format!("{name} after these"), held)
+    (format!("{name}, as shown"), held)
 }
 
 /// Whether values go into the object and come out again one by one.

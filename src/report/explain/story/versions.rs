@@ -31,7 +31,16 @@ pub(in crate::report::explain) fn add(
         (Some(Numbered::Store(found)), Some(of), ..) => {
             tell(history, told, store::scene(history, of, found), &|op| Some(store::words(history, of, op)))
         }
-        (Some(Numbered::Log(found)), _, Some(of), _) => {
+        (Some(Numbered::Log(found, others)), _, Some(of), _) => {
+            // One fault often shows as several anomalies. Their sentences would hide the one that the picture shows.
+            let others: Vec<&str> = others.iter().map(|other| other.name()).collect();
+            let also = if others.is_empty() {
+                String::new()
+            } else {
+                format!("; also found: {}", others.join(", "))
+            };
+            let summary = found.sentence(of) + &also;
+            let told = Explanation { text: format!("{summary}."), summary, ..told };
             tell(history, told, log::scene(history, of, found), &|op| log::words(history, of, op))
         }
         (Some(Numbered::Stream(found)), .., Some(of)) => {
@@ -110,5 +119,5 @@ fn of_clash(history: &History, clash: Clash) -> Option<Scene> {
     let version = |op: usize| history.version(OpId::from_index(op)).filter(|_| shown.contains(&op));
     let held = greatest(history, &shown, &version);
     shown.dedup();
-    Some(Scene { shown, instead: Some(instead), name: "version after these".into(), held })
+    Some(Scene { shown, instead: Some(instead), name: "version, as shown".into(), held })
 }

@@ -35,7 +35,14 @@ pub(in crate::report::explain) fn add(
             ) || history.function(**op) == Function::Enqueue && spec != SpecKind::BoundedQueue;
             history.outcome(**op) == Outcome::Ok && !is_plain
         };
-        told.guilty.extend(order.iter().rfind(answers));
+        // Among transactions that is the last one whose reads go against the picture.
+        let has_correction = |op: &&OpId| {
+            let blamed = Explanation { guilty: vec![**op], ..told.clone() };
+            history.function(**op) == Function::Txn && expected::of(history, model, spec, &blamed).is_some()
+        };
+        let wrong =
+            order.iter().filter(answers).rfind(has_correction).or_else(|| order.iter().rfind(answers));
+        told.guilty.extend(wrong);
     }
     let wrong = order.iter().rfind(|op| told.guilty.contains(op)).filter(|_| told.lane.is_none());
     if let Some((name, held)) = wrong.and_then(|&wrong| lane(history, (model, spec), &told, &order, wrong)) {

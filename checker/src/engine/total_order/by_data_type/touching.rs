@@ -14,7 +14,7 @@
 //! ```text
 //! P  add(1) ├──┤                 by the clock all three may have the moment at which P's first one ends, and so a view may be
 //! P            ├──┤ read = 1     Q's add, P's read, P's add;
-//! Q  add(1)  ├───┤               mended at that moment: P's add, P's read, Q's add
+//! Q  add(1)  ├───┤               repaired at that moment: P's add, P's read, Q's add
 //! ```
 //!
 //! # Why it is correct

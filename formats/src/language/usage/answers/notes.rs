@@ -17,7 +17,8 @@ pub(super) struct Notes {
 
 impl Notes {
     pub(super) fn tell(self, notes: &mut Vec<String>) {
-        let times = |count: u64| if count == 1 { "1 call".into() } else { format!("{count} calls") };
+        let times =
+            |count: u64| if count == 1 { "1 operation".into() } else { format!("{count} operations") };
         if self.before > 0 {
             notes.push(format!(
                 "{} answered what was there, which counts as read at that moment",
@@ -27,13 +28,13 @@ impl Notes {
         if self.refused > 0 {
             notes.push(
                 format!("{} were refused and had no effect", times(self.refused))
-                    .replace("1 call were", "1 call was"),
+                    .replace("1 operation were", "1 operation was"),
             );
         }
         if self.lost > 0 {
             notes.push(
                 format!("{} have an error in the place of a result: it is not known", times(self.lost))
-                    .replace("1 call have", "1 call has"),
+                    .replace("1 operation have", "1 operation has"),
             );
         }
         if self.statuses > 0 {

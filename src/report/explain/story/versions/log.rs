@@ -49,12 +49,7 @@ pub(super) fn scene(history: &History, log: &Log, finding: &Finding) -> Scene {
     let told = || sent().chain(polled()).filter(|one| one.1.offset.is_some());
     let place = |value: Value| told().find(|one| one.1.value == value).and_then(|one| one.1.offset);
     let skips = matches!(anomaly, Anomaly::PollSkip | Anomaly::InternalPollSkip | Anomaly::GroupSkip);
-    let skipped = before.filter(|_| skips).and_then(|before| {
-        let (from, to) = (place(before), offset.or_else(|| place(value)));
-        let is_known = |one: &(usize, Record)| log.operation(one.0).outcome == Outcome::Ok;
-        let between = told().filter(is_known).filter(|one| from < one.1.offset && one.1.offset < to);
-        between.min_by_key(|one| one.1.offset).map(|one| one.1.value)
-    });
+    let skipped = finding.skipped(log);
     let mut values: Vec<Value> = [Some(value), before, skipped].into_iter().flatten().collect();
     match anomaly {
         Anomaly::LostWrite | Anomaly::TornTransaction => {
