@@ -43,8 +43,14 @@ pub(crate) fn clip(text: &str, longest: usize) -> String {
         return clean.into_owned();
     }
     let keep = longest.saturating_sub(2).max(1);
-    let (head, tail) = (keep - keep / 2, keep / 2);
-    [&letters[..head], &[".."], &letters[letters.len() - tail..]].concat().concat()
+    let (head, tail) = (keep - keep / 2, letters.len() - keep / 2);
+    // A piece of a number in a list would look like another number.
+    let is_digit =
+        |at: usize| letters.get(at).is_some_and(|letter| letter.starts_with(|c: char| c.is_ascii_digit()));
+    let is_between = |&at: &usize| !(is_digit(at - 1) && is_digit(at));
+    let head = (1..=head).rfind(is_between).filter(|_| text.contains([',', ' '])).unwrap_or(head);
+    let tail = (tail..letters.len()).find(is_between).filter(|_| text.contains([',', ' '])).unwrap_or(tail);
+    [&letters[..head], &[".."], &letters[tail..]].concat().concat()
 }
 
 /// Like [`clip`], for a name or a value of a history inside other text. The text around it keeps its order, whatever the script.
@@ -109,6 +115,10 @@ mod tests {
     #[test]
     fn long_texts_lose_their_middle_between_letters() {
         assert_eq!(clip("short", 8), "short");
+        assert_eq!(
+            (clip("[67,68,69,70,82,80]", 12), clip("1234567890123", 8)),
+            ("[67,..,80]".into(), "123..123".into())
+        );
         assert_eq!(clip("x 1 0 y x 1 1 y", 8), "x 1..1 y");
         assert_eq!(clip("👩\u{200d}👧👩\u{200d}👧👩\u{200d}👧👩\u{200d}👧", 3), "👩\u{200d}👧..");
         assert_eq!(clip("👩\u{200d}👧e\u{301}", 2), "👩\u{200d}👧e\u{301}");

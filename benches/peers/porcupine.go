@@ -1,4 +1,4 @@
-// Judges a history in tribunal's format by porcupine: says consistent, violated or unknown.
+// Checks a history in tribunal's format by porcupine: says consistent, violated or unknown.
 package main
 
 import (

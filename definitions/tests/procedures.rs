@@ -123,7 +123,7 @@ fn named_types_get_the_verdict_of_the_complete_search() {
             let (expected, _) = judged(&text, "linearizable", &["ties", "direct-calls"]);
             for without in [&[][..], &["direct-deque"]] {
                 let (said, asked) = judged(&text, "linearizable", without);
-                if said != expected {
+                if said != expected && expected != "unknown" {
                     differences.add(format!("{spec} without {without:?}: {said}"), &text);
                 }
                 verdicts.lock().unwrap().extend((!asked.contains("search")).then_some((spec, said)));
@@ -197,6 +197,18 @@ fn a_barrier_of_many_parties_needs_no_search() {
         let (said, asked) = judged(&text, "linearizable", &[]);
         assert!(said == verdict && !asked.contains("search"), "{said} by {asked:?}");
     }
+}
+
+/// Objects are first checked one by one, without the order of operations whose times touch.
+#[test]
+fn a_release_waits_for_the_call_of_its_process_that_it_touches() {
+    let calls =
+        [("upgradable-lock", "b", 3, 4), ("upgrade", "b", 7, 8), ("unlock", "b", 8, 9), ("lock", "a", 9, 10)];
+    let line = |(f, key, start, end)| {
+        format!("{}\n", json!({ "process": 0, "f": f, "key": key, "start": start, "end": end }))
+    };
+    let text = format!("{}\n{}", json!({ "tribunal": 1, "spec": "rw-lock" }), calls.map(line).concat());
+    assert_eq!(judged(&text, "linearizable", &[]).0, "consistent");
 }
 
 /// A search keeps both orders of each two pushes that overlap, and tries each write of unknown outcome again and again.

@@ -77,7 +77,7 @@ impl Tally {
         if exit == Exit::Empty {
             warn(match self.too_few {
                 true => "a history has fewer operations than --require-ops",
-                false => "nothing was checked: no operation has a result that could have been wrong",
+                false => "nothing was checked: no operation has a result to check",
             });
         }
         exit

@@ -271,8 +271,12 @@ fn walk(history: &History, explanation: &Explanation, look: &Look) -> String {
     }
     for &op in &explanation.guilty {
         let instead = explanation.instead.as_deref().unwrap_or("does not fit");
-        let line = format!("  {:>5}  {}  {instead}\n", look.pick("✗", "!"), told(op));
-        text.push_str(&look.paint(Role::Guilty, &line));
+        let mut sign = look.pick("✗", "!");
+        for line in wrap(&format!("{} ({instead})", told(op)), look.width.saturating_sub(9).max(12)) {
+            text.push_str(
+                &look.paint(Role::Guilty, &format!("  {:>5}  {line}\n", std::mem::take(&mut sign))),
+            );
+        }
     }
     text + "\n"
 }

@@ -18,7 +18,7 @@ fn ids_stand_beside_the_lines() {
     let edn =
         stale(r#"{:process N, :f :F, :debug {:id 9}, :value V, :start N0, :end N5, :request-id "e N"}"#);
     for (text, marks) in [
-        (stale(JSON), "[at 05:00:00.3, request_id r-3]"),
+        (stale(JSON), "[at 05:00:00.300, request_id r-3]"),
         (table, "[TraceId t;3]"),
         (edn, "[request-id e 3]"),
     ] {

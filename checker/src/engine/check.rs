@@ -1,4 +1,4 @@
-//! The entry point of the engine: it takes a history, a model and options, and returns a judgement.
+//! The entry point of the engine: it takes a history, a model and options, and returns a verdict.
 
 use super::judgement::{CheckError, Judgement, Options};
 use crate::evidence::Witness;

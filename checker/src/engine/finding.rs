@@ -7,7 +7,7 @@ use crate::history::OpId;
 /// The maximum total number of entries in the views of a witness. Longer views are omitted.
 pub(crate) const MOST_ENTRIES: usize = 1 << 22;
 
-/// An answer with its evidence, before it becomes a judgement.
+/// An answer with its evidence, before it becomes the result of a check.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(crate) struct Finding {
     /// The evidence: of consistency, or of violation.

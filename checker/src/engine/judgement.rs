@@ -71,7 +71,7 @@ impl Judgement {
         Self { verdict, missing, notes, ..*self }
     }
 
-    /// A judgement with a verdict and no further details.
+    /// A result with a verdict and no further details.
     pub(super) fn new(model: Model, spec: SpecKind, verdict: Verdict, method: &'static str) -> Self {
         Self {
             model,

@@ -39,7 +39,7 @@ pub struct Entry {
     pub answer: Answer,
     /// The model from whose verdict this one follows, if this model was not checked itself.
     pub because: Option<Model>,
-    /// The judgement with its evidence, if the model was checked.
+    /// The result with its evidence, if the model was checked.
     pub judgement: Option<Judgement>,
     /// How long that took.
     pub elapsed: Duration,

@@ -100,10 +100,12 @@ impl std::fmt::Display for GenerateError {
                     }
                     _ => (Violation::of(*spec), "type"),
                 };
-                let known = known.iter().map(|one| one.name()).collect::<Vec<_>>().join(", ");
+                let others = known.iter().filter(|one| *one != violation);
+                let (known, spec) =
+                    (others.map(|one| one.name()).collect::<Vec<_>>().join(", "), spec.with_article());
                 write!(
                     f,
-                    "{violation} does not violate {model} of a {spec} (violations of that {of}: {known})"
+                    "{violation} does not violate {model} of {spec} (other violations of that {of}: {known})"
                 )
             }
             Self::NeedsUnique { violation } => {

@@ -162,21 +162,34 @@
     }
   })();
 
-  // The names of the rows stay in sight when a picture scrolls.
+  // The names of the rows stay in sight when a picture scrolls, and so does the state at its left edge.
   for (const view of document.querySelectorAll(".figure")) {
     view.addEventListener("scroll", () => {
       for (const name of view.querySelectorAll("svg text.name")) {
         name.ownerSVGElement.append(name);
         name.style.translate = `${view.scrollLeft / name.ownerSVGElement.getScreenCTM().a}px`;
       }
+      const states = [...view.querySelectorAll("svg .held g")].map((state) => [state.querySelector("rect").getBBox(), state.querySelector("text")]);
+      for (const [box, text] of states) {
+        const hidden = view.scrollLeft / text.ownerSVGElement.getScreenCTM().a + states[0][0].x - box.x;
+        text.style.translate = `${Math.max(0, Math.min(hidden, box.width - text.getComputedTextLength() - 12))}px`;
+      }
     });
   }
 
   // What does not fit is seen first, also where the picture is wider than the window.
-  for (const op of document.querySelectorAll(".timeline .guilty")) {
-    const view = op.closest(".scroll");
-    if (view) view.scrollLeft += Math.max(0, op.getBoundingClientRect().right - view.getBoundingClientRect().right + 16);
-  }
+  let width = 0;
+  const showWrong = () => {
+    // Phones also resize the window when their address bar hides, and the reader may have scrolled.
+    if (width === innerWidth) return;
+    width = innerWidth;
+    for (const op of document.querySelectorAll(".timeline .guilty")) {
+      const view = op.closest(".scroll");
+      if (view) view.scrollLeft += Math.max(0, op.getBoundingClientRect().right - view.getBoundingClientRect().right + 16);
+    }
+  };
+  showWrong();
+  window.addEventListener("resize", showWrong);
 
   document.addEventListener("click", (event) => {
     const op = event.target.closest("[data-op]");

@@ -216,7 +216,10 @@ fn reports_say_what_a_call_should_have_found() {
         (example(SpecKind::VersionedRegister, 2), "too, and after that the key held y at version 1"),
         (example(SpecKind::Deque, 1), "pop-back() → 7 too, and after that the right answer was nothing"),
         (example(SpecKind::OrderedMap, 1), "the right answer was 1 or 2"),
-        (example(SpecKind::RwLock, 1), "the lock was held by P1:read"),
+        (
+            example(SpecKind::RwLock, 1),
+            "succeeded, but in the order that comes closest the lock was held by P1 for reading",
+        ),
         (example(SpecKind::Barrier, 1), "too few parties had arrived"),
     ] {
         let report = run(&["check"], history).out;

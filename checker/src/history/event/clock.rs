@@ -36,7 +36,10 @@ impl Clock {
                 let (year, month, day) = date(days);
                 let (minutes, seconds) = (moment / (60 * SECOND), moment % (60 * SECOND));
                 let (hours, minutes) = (minutes / 60, minutes % 60);
-                let seconds = fraction(seconds, SECOND);
+                // Logs write milliseconds, microseconds or nanoseconds, and people search for that text.
+                let mut seconds = fraction(seconds, SECOND);
+                let digits = seconds.split_once('.').map_or(0, |(_, digits)| digits.len());
+                seconds += &"0".repeat(digits.next_multiple_of(3) - digits);
                 let zero = if seconds.find('.').unwrap_or(seconds.len()) < 2 { "0" } else { "" };
                 format!("{year:04}-{month:02}-{day:02} {hours:02}:{minutes:02}:{zero}{seconds}")
             }

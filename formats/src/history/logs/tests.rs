@@ -99,9 +99,7 @@ fn anomalies_are_told_by_name() {
         assert!(found.contains(what) && found.is_empty() == what.is_empty(), "{line}: {found}");
     }
     assert!(told(&S2.replace("4005005278388174431", "7")).contains("by its digest"));
-    assert!(
-        told(&S2.replace("\"match_seq_num\":0", "\"match_seq_num\":4")).contains("asked for the tail at 4")
-    );
+    assert!(told(&S2.replace("\"match_seq_num\":0", "\"match_seq_num\":4")).contains("expected tail 4"));
     assert_eq!(read(S2)[0].format, Format::Log);
 }
 

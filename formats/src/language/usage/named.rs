@@ -25,12 +25,13 @@ pub(super) use types::{claim_members, near, own_types};
 
 use super::{Op, Told, functions};
 use crate::header::Header;
+use crate::names::Member;
 use heard::Heard;
 use rustc_hash::FxHashMap;
 use std::collections::{BTreeMap, BTreeSet};
 use tribunal_checker::history::Datum;
 use tribunal_checker::spec::SpecKind;
-use tribunal_checker::spec::named::Call;
+use tribunal_checker::spec::named::{Call, Returns};
 use types::Type;
 
 /// A line number, what was found there, and what was expected.
@@ -64,7 +65,19 @@ pub(super) fn settle(
         .filter_map(|&kind| Type::built_in(kind))
         .filter(|kind| is_asked || kind.knows(&words));
     let mut kinds: Vec<Type<'_>> = if own.is_empty() { built_in.collect() } else { own.to_vec() };
+    // The plain types have no place for the lengths that Redis' pushes answer, or for Java's `replace(key, old, new)`.
+    let says_more = |op: &Op| {
+        let is = |name: &str| rows[op.call].function().is_some_and(|own| own.eq_ignore_ascii_case(name));
+        match op.answer.and_then(|at| rows[at].get(Member::Result)) {
+            Some(Datum::Int(_)) => is("lpush") || is("rpush"),
+            Some(Datum::Bool(_)) => {
+                is("replace") && matches!(rows[op.call].get(Member::Value), Some(Datum::List(_)))
+            }
+            _ => false,
+        }
+    };
     let is_new = is_asked
+        || spec.is_none() && ops.iter().any(says_more)
         || !own.is_empty()
         || !functions::have_a_type(&words, spec) && !ops.iter().any(|op| heard::has_steps(&rows[op.call]));
     let may_be_versioned = kinds.iter().any(Type::has_versions)
@@ -87,6 +100,9 @@ pub(super) fn settle(
         None => return Ok(None),
     }
     let (kind, calls) = choose(&kinds, &heard, &words)?;
+    if matches!(SpecKind::named(kind.name), Some(SpecKind::MessageGroup | SpecKind::WorkQueue)) {
+        same_keys(&heard)?;
+    }
     let mut renamed = BTreeSet::new();
     for ((heard, call), op) in heard.iter().zip(calls).zip(&ops) {
         let (argument, result) = fit::arguments(kind.definition, call.0, heard)?;
@@ -106,6 +122,18 @@ pub(super) fn settle(
         notes.push(format!("functions were read as those of {kind}: {}", renamed.join(", ")));
     }
     Ok(Some(kind.name.into()))
+}
+
+/// Clients name the queue or the group when they send, but often not when they receive. Those would be two queues here.
+fn same_keys(heard: &[Heard<'_>]) -> Result<(), Wrong> {
+    match (heard.iter().find(|op| op.key.is_some()), heard.iter().find(|op| op.key.is_none())) {
+        (Some(with), Some(without)) => Err((
+            without.line,
+            format!("{} without a key", without.word),
+            format!("its queue or group in \"key\", as on line {}", with.line),
+        )),
+        _ => Ok(()),
+    }
 }
 
 /// A call, and whether all its recorded answers are null because it returns nothing.
@@ -178,7 +206,12 @@ fn read_as(kind: Type<'_>, heard: &[Heard<'_>], words: &BTreeSet<String>) -> Res
             group.iter().try_for_each(|&at| fits(&heard[at])).map(|()| reading)
         };
         let is_void = group.iter().all(|&at| matches!(heard[at].result, None | Some(Datum::Null)));
+        // Any answer fits a call that returns a value, so a call that says yes or no is more likely.
+        let is_yes_or_no = group.iter().all(|&at| matches!(heard[at].result, None | Some(Datum::Bool(_))));
+        let is_likely = |call: &&Call| is_yes_or_no && !is_void && call.returns == Returns::Done;
         let mut tried = calls()
+            .filter(is_likely)
+            .chain(calls().filter(|call| !is_likely(call)))
             .map(|call| (call, false))
             .chain(calls().filter(|_| is_void).map(|call| (call, true)))
             .map(fits);

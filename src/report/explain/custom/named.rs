@@ -40,6 +40,10 @@ pub(in crate::report::explain) fn reason(
         None if answers.is_empty() => format!("that cannot be done with {held}"),
         None => format!("the right answer was {answers}"),
     };
+    // Calls that answer true by default are written without that answer.
+    let call = spec.definition()?.call(&history.values().plain(history.micro(misfit).value))?;
+    let is_silent = call.returns.is_true_by_default() && result == Some(Datum::Bool(true));
+    let succeeded = if is_silent { " and succeeded" } else { "" };
     let rival = (steps.unfit > steps.behind).then(|| steps.order[steps.unfit - 1]);
     let is_acknowledgement = |&op: &OpId| {
         ["ack", "delete"].contains(&&*history.values().plain(history.micro(op).value))
@@ -59,7 +63,11 @@ pub(in crate::report::explain) fn reason(
     if let Some(ack) =
         ops.iter().copied().filter(|_| has_messages).find(is_acknowledgement).filter(|_| sends() == 1)
     {
-        let sentence = format!("{}, but {} before that", did(history, misfit), did(history, ack));
+        let sentence = format!(
+            "{}, but {} before that, so it must not be delivered again",
+            did(history, misfit),
+            did(history, ack)
+        );
         return Some(Reason { sentence, with: steps.telling.iter().copied().chain([ack]).collect() });
     }
     let when = match rival {
@@ -73,7 +81,7 @@ pub(in crate::report::explain) fn reason(
     let beside =
         (steps.unfit..last).filter(|&step| steps.changes(step)).take(FEW).map(|step| steps.order[step]);
     let with = steps.telling.iter().copied().chain(witness).chain(rival).chain(beside).collect();
-    Some(Reason { sentence: format!("{}, but {when} {why}", did(history, misfit)), with })
+    Some(Reason { sentence: format!("{}{succeeded}, but {when} {why}", did(history, misfit)), with })
 }
 
 /// Like `reason`, but without steps: for a call that finds one value in a queue with distinct values.

@@ -133,6 +133,12 @@ fn of_call(history: &History, spec: SpecKind, steps: &Steps) -> Option<String> {
         (SpecKind::Barrier | SpecKind::Latch | SpecKind::RwLock, []) if !name.contains("unlock") => {
             "should wait".into()
         }
+        (SpecKind::Latch | SpecKind::RwLock, [no])
+            if no == "refused" && !name.contains("unlock") && !name.contains("downgrade") =>
+        {
+            "should wait or fail".into()
+        }
+        (_, [no]) if no == "refused" => "should be refused".into(),
         (_, []) => "should fail".into(),
         _ => format!("expected {}{more}", answers.join(" or ")),
     })

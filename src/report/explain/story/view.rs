@@ -112,7 +112,18 @@ pub(super) fn with_lane(
     let after = |op: OpId| {
         drawn.iter().rfind(|held| held.0 <= end(op)).map_or_else(String::new, |held| held.1.clone())
     };
-    let steps = order.iter().filter(|op| !told.guilty.contains(op)).map(|&op| (op, after(op))).collect();
+    // The walk ends with the wrong operation.
+    let until =
+        told.guilty.iter().filter(|op| spans.contains_key(op)).map(|&op| end(op)).max().unwrap_or(i64::MAX);
+    let walked: Vec<OpId> =
+        order.iter().copied().filter(|op| !told.guilty.contains(op) && spans[op].0 <= until).collect();
+    // The lane goes by time. So where several steps end at once, it says only what the last of them left.
+    let is_last = |at: usize| walked[at + 1..].iter().all(|&later| end(later) != end(walked[at]));
+    let steps = walked
+        .iter()
+        .enumerate()
+        .map(|(at, &op)| (op, if is_last(at) { after(op) } else { String::new() }))
+        .collect();
     told.walk.get_or_insert(Walk { name: name.clone(), earlier: 0, steps });
     told.lane = Some(Lane { name, held: drawn });
     told

@@ -20,7 +20,7 @@ use crate::spec::named::Table;
 use crate::spec::named::value::number;
 use crate::spec::{Decoder, Named, RecordedSpec, SequentialSpec, SpecKind, object_of};
 use call::Calls;
-use locks::Refusals;
+use locks::Crowded;
 use rustc_hash::FxHashMap;
 use sweep::{MUST, Sweep, Swept, World};
 use versions::Lost;
@@ -72,9 +72,9 @@ pub(super) fn decide(
     if first_lost.is_some() || kind == SpecKind::TaggedRegister {
         (lost, spec.known) = Lost::new(kind, &spec, line, calls.iter(&spec));
     }
-    let refusals = (kind == SpecKind::RwLock).then(|| Refusals::new(history, line));
+    let crowded = (kind == SpecKind::RwLock).then(|| Crowded::new(history, line));
     let certain_until = first_lost.map_or(NONE, |item| line.call[item]);
-    let world = Defined { kind, spec: &spec, calls: &calls, lost, certain_until, refusals, history, line };
+    let world = Defined { kind, spec: &spec, calls: &calls, lost, certain_until, crowded, history, line };
     answer(world.decide(Sweep::new(line, meter, wishes())))
 }
 
@@ -87,7 +87,7 @@ struct Defined<'a> {
     /// The rank of the first call of unknown outcome. From there on, any operation may depend on such a call.
     certain_until: u32,
     /// For a lock.
-    refusals: Option<Refusals>,
+    crowded: Option<Crowded>,
     history: &'a History,
     line: &'a Timeline,
 }
@@ -140,17 +140,15 @@ impl World for Defined<'_> {
     fn is_harmless(&self, item: u32) -> bool {
         let is_called =
             |test: fn(&str) -> bool| self.calls.with(self.spec, item, |call| test(call.name)) == Some(true);
-        match &self.refusals {
-            Some(refusals) => {
-                self.is_early(item) && is_called(locks::releases) && !refusals.overlap(self.line, item)
-            }
+        match &self.crowded {
+            Some(crowded) => self.is_early(item) && is_called(locks::releases) && !crowded.has(item),
             // A process that leaves a barrier uses up only what it was given itself.
             None => self.kind == SpecKind::Barrier && is_called(|name| name == "leave"),
         }
     }
 
     fn part(&self, item: u32) -> Option<u64> {
-        let part = self.calls.with(self.spec, item, |call| match self.refusals {
+        let part = self.calls.with(self.spec, item, |call| match self.crowded {
             Some(_) if call.is_quiet || locks::releases(call.name) => None,
             Some(_) => Some(self.history.process(self.line.op[item as usize]).index() as u64),
             None => call.part,

@@ -12,7 +12,10 @@ pub(in crate::spec) static DEFINITION: Definition = Definition {
     },
     explain: |wrong| match wrong.held {
         "nothing" => Some("the lock was free".into()),
-        held => Some(format!("the lock was held by {held}")),
+        held => {
+            let held = held.replace(":read", " for reading").replace(":write", " for writing").replace(":upgradable", " as upgradable");
+            Some(format!("the lock was held by {held}"))
+        }
     },
     asks_process: true,
     calls: &[&[

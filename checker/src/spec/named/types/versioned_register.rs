@@ -64,18 +64,18 @@ pub(super) const WRITE: Call = Call::new("write", Changes, Returns::Version, |_|
 pub(super) const WRITE_IF: Call = Call::new("write-if", Tries, Returns::Conditional, |_| {})
     .with(&[VALUE, EXPECTED])
     .means("writes if the version is the expected one; {\"found\": null}: the key was missing")
-    .also("write put set update replace cas checkandset putif conditionalput putitem updateitem putobject");
+    .also("write put set update replace cas checkandset putif conditionalput putitem updateitem putobject patch");
 pub(super) const CREATE: Call = Call::new("create", Tries, Returns::Conditional, |_| {})
     .with(&[VALUE])
     .means("writes where the key is missing")
     .also("insert putifabsent");
 pub(super) const DELETE: Call = Call::new("delete", Tries, Returns::YesOrNo, |_| {})
     .means("removes the key, and tells whether it was there")
-    .also("del remove");
+    .also("del remove deleteitem");
 pub(super) const DELETE_IF: Call = Call::new("delete-if", Tries, Returns::Conditional, |_| {})
     .with(&[EXPECTED])
     .means("removes the key if the version is the expected one")
-    .also("delete del remove");
+    .also("delete del remove deleteitem");
 
 const VALUE: Parameter = Parameter::VALUE.or_null();
 const EXPECTED: Parameter = Parameter::new("expected", "expectedversion ifversion ifmatch").or_null();

@@ -94,7 +94,15 @@ impl Draft<'_> {
             let call = row.string(Field::F).ok().flatten().and_then(|name| definition.call(&name));
             call.is_some_and(|call| call.looks() && !call.parameters.is_empty())
         };
+        // Java's `replace(key, old, new)` has the name of a call that returns a value.
+        let may_be_cas = || {
+            let is_pair = matches!(row.get(Field::Value), Token::Raw(raw) if raw.starts_with('['));
+            is_pair
+                && matches!(row.get(Field::Result), Token::Bool(_))
+                && row.get(Field::F) == Token::Text("replace")
+        };
         found.beside.iter().any(is_open)
+            || may_be_cas()
             || row.has(Field::Value)
                 && !row.has(Field::Result)
                 && !row.has(Field::Type)

@@ -88,6 +88,6 @@ impl Draft<'_> {
 fn unclaimed(versions: usize) -> Option<String> {
     let lines = if versions == 1 { "1 line has".into() } else { format!("{versions} lines have") };
     (versions > 0).then(|| {
-        format!("{lines} a `version`, which is evidence only where the header says so: {{\"tribunal\":1,\"versions\":true}}")
+        format!("{lines} a `version`, which is evidence only where the header says so: {{\"tribunal\":1,\"versions\":true}}; if writes name the version that they expect, use --spec versioned-register")
     })
 }

@@ -31,6 +31,7 @@ impl Draft<'_> {
         let (call, is_answered) = (definition.call(name)?, plain.outcome == Outcome::Ok);
         // Without a result, the value may be the answer.
         let is_unclear = value.is_some() && result.is_none() && (call.parameters.is_empty() || call.looks());
+        let is_unclear = is_unclear || *name == "replace" && matches!(value, Some(Any::Nested(_)));
         (!is_unclear && plain.step == Step::Whole && self.is_placed(plain)).then_some(())?;
         let builder = self.builder();
         let process = plain.process.intern(builder);

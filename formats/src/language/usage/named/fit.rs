@@ -26,11 +26,21 @@ pub(super) fn arguments<'a>(
     if op.has_until && !call.expires {
         return Err(wrong("\"until\"".into()));
     }
+    // Redis stores no lists in lists or sets, so these are several values at once.
+    if matches!((op.word, &op.value), ("lpush" | "rpush" | "sadd", Some(Datum::List(_))))
+        && !definition.is_own
+    {
+        return Err((
+            op.line,
+            format!("{} of several values", op.word),
+            "one value in each operation".into(),
+        ));
+    }
     let (mut given, mut result) = (vec![None; call.parameters.len()], op.result.as_ref());
     for (name, value) in op.members.iter().chain(&op.answer_members) {
         match place(call, name) {
             Some(at) if given[at].is_none() => given[at] = Some(value),
-            _ if *value == Datum::Null => {}
+            _ if *value == Datum::Null || *name == "multiple" && *value == Datum::Bool(false) => {}
             // An answer in a member that is named after its content.
             None if result.is_none()
                 && matches!(

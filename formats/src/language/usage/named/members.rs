@@ -56,7 +56,7 @@ pub(super) fn place(call: &Call, name: &str) -> Option<usize> {
 
 /// Options that no call has. They change what a call means, so they are errors and not remarks.
 const OPTIONS: &[&str] =
-    &["reverse", "descending", "inclusive", "nx", "xx", "keepttl", "ifnonematch", "priority"];
+    &["reverse", "descending", "inclusive", "nx", "xx", "keepttl", "ifnonematch", "priority", "multiple"];
 
 /// All names of the arguments of a type.
 pub(super) fn arguments(definition: &Definition) -> impl Iterator<Item = &'static str> + use<> {

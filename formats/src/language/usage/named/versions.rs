@@ -11,7 +11,7 @@ use super::errors::{blames_version, error, error_blames_version, word};
 use super::heard::Heard;
 use super::members::{EITHER, EXPECTED, TAGS, TOLD, is_version, named};
 use crate::names::Member;
-use rustc_hash::FxHashSet;
+use rustc_hash::{FxHashMap, FxHashSet};
 use tribunal_checker::history::{Datum, Outcome};
 use tribunal_checker::spec::SpecKind;
 
@@ -130,7 +130,16 @@ pub(super) fn settle(
                     || same == 0 && (starts_at_zero || repeats_a_read(all))
             }
             // Files that tribunal wrote have a header, and keep their meaning.
-            false => !has_header && (names_both || next > same || same == 0 && starts_at_zero && other > 0),
+            false if has_header => false,
+            false => {
+                // A store that fails to count still starts at 0, and says that the key is missing before that.
+                let misses_key = all.iter().any(|op| reads(op) && op.tells == Some(Tells::Nothing));
+                let is_counted = next > 0 || same == 0 && (other > 0 || misses_key);
+                names_both
+                    || next > same
+                    || starts_at_zero && is_counted
+                    || has(&["resourceversion"]) && replaces_a_read(all)
+            }
         };
         if is_expected {
             notes.push("the version of a write was read as the one that it expected".into());
@@ -152,7 +161,7 @@ pub(super) fn settle(
     // One jump is more likely a fault than a way to count.
     let is_tagged = used.iter().any(|name| TAGS.iter().any(|tag| name.contains(tag)))
         || all.iter().any(|op| op.members.iter().chain(&op.answer_members).any(is_text))
-        || other > 2 * next + 2;
+        || other > if next == 0 { 1 } else { 2 * next + 2 };
     for op in all {
         let expects = is_expected && !reads(op) && op.word != "create";
         for (name, value) in std::mem::take(&mut op.members) {
@@ -176,6 +185,20 @@ fn repeats_a_read(all: &[Heard<'_>]) -> bool {
     let read: FxHashSet<_> = all.iter().filter_map(|op| Some((&op.key, shown(op)?.1))).collect();
     let mut done = all.iter().filter(|op| !reads(op) && op.outcome == Outcome::Ok && !is_refused(op));
     done.any(|op| find(&op.members, EITHER).is_some_and(|version| read.contains(&(&op.key, version))))
+}
+
+/// Whether a write that was done names a version that a read showed with another value.
+fn replaces_a_read(all: &[Heard<'_>]) -> bool {
+    let read: FxHashMap<_, _> = all
+        .iter()
+        .rev()
+        .filter_map(|op| shown(op).map(|(value, version)| ((&op.key, version), value)))
+        .collect();
+    let mut done = all.iter().filter(|op| !reads(op) && op.outcome == Outcome::Ok && !is_refused(op));
+    done.any(|op| {
+        let old = find(&op.members, EITHER).and_then(|version| read.get(&(&op.key, version)));
+        old.is_some_and(|&old| Some(old) != op.value.as_ref())
+    })
 }
 
 /// How many reads show a value with the version that a write of it names, with the next one, and not with the one that is named.

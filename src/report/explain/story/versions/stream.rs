@@ -1,7 +1,8 @@
 //! Streams: the lane has the tail, or the fencing token where that is what went wrong.
 
 use super::{Scene, greatest, moment};
-use crate::report::notation::{count, object};
+use crate::report::explain::story::LONGEST;
+use crate::report::notation::{count, embed, object};
 use tribunal_checker::history::{History, OpId};
 use tribunal_versions::stream::{Action, Append, Fault, Outcome, Stream, Violation};
 
@@ -82,6 +83,10 @@ pub(super) fn words(stream: &Stream, op: usize) -> (String, String) {
             did.extend(expects.map(|tail| format!(" if the tail is {tail}")));
             did.extend(fence.map(|token| format!(" with token {}", stream.token(token))));
             did.extend(sets.map(|token| format!(" and set the token to {}", stream.token(token))));
+            let label = sets.map(|token| format!("set {}", stream.token(token)));
+            if let Some(label) = label.or(fence.map(|token| format!("append with {}", stream.token(token)))) {
+                return (embed(&label, LONGEST), answered(did, tail(stream, op)));
+            }
             ("append", did)
         }
         Action::Read(from, records) => {
@@ -90,8 +95,10 @@ pub(super) fn words(stream: &Stream, op: usize) -> (String, String) {
         Action::Digest(_) => ("read", "read all records".into()),
         Action::Tail => ("tail", "asked for the tail".into()),
     };
-    match tail(stream, op) {
-        Some(tail) => (format!("{label}, tail {tail}"), format!("{did}; the answer was tail {tail}")),
-        None => (label.into(), did),
-    }
+    let tail = tail(stream, op);
+    (tail.map_or_else(|| label.into(), |tail| format!("{label}, tail {tail}")), answered(did, tail))
+}
+
+fn answered(did: String, tail: Option<i64>) -> String {
+    did + &tail.map_or_else(String::new, |tail| format!("; the answer was tail {tail}"))
 }

@@ -2,32 +2,46 @@
 //!
 //! # Why it is correct
 //! A call that gives a hold back depends only on the earlier calls of its own process, and it blocks only refusals. So it can
-//! come at once, unless it overlaps a refusal. Two processes that both take a hold can do so in either order. So such a call can
+//! come at once, unless it overlaps a refusal or a call of its process. Two processes that both take a hold can do so in either order. So such a call can
 //! wait until it returns, while no refusal and no release is open.
 //!
 //! # Complexity
-//! O(log n) for a call.
+//! O(n log n).
 
 use super::Timeline;
 use crate::history::History;
+use bitvec::vec::BitVec;
+use rustc_hash::FxHashMap;
 
-/// The rank at which each refusal was called, and the latest return of a refusal up to it.
-pub(super) struct Refusals(Vec<(u32, u32)>);
+/// The operations that overlap a refusal, or another operation of their own process.
+pub(super) struct Crowded(BitVec);
 
-impl Refusals {
+impl Crowded {
     pub(super) fn new(history: &History, line: &Timeline) -> Self {
         let refusals = (0..line.op.len()).filter(|&item| history.changed_nothing(line.op[item]));
+        // The rank at which each refusal was called, and the latest return of a refusal up to it.
         let until = |latest: &mut u32, item: usize| {
             *latest = line.ret[item].max(*latest);
             Some((line.call[item], *latest))
         };
-        Self(refusals.scan(0, until).collect())
+        let refusals: Vec<(u32, u32)> = refusals.scan(0, until).collect();
+        let (mut crowded, mut last) = (BitVec::repeat(false, line.op.len()), FxHashMap::default());
+        for (item, &op) in line.op.iter().enumerate() {
+            let called = refusals.partition_point(|refusal| refusal.0 < line.ret[item]);
+            crowded.set(item, refusals[..called].last().is_some_and(|refusal| refusal.1 > line.call[item]));
+            // Times that touch do not always come with their order.
+            let own: &mut usize = last.entry(history.process(op)).or_insert(item);
+            if *own != item && line.ret[*own] > line.call[item] {
+                crowded.set(*own, true);
+                crowded.set(item, true);
+            }
+            *own = std::cmp::max_by_key(*own, item, |&item| line.ret[item]);
+        }
+        Self(crowded)
     }
 
-    /// Whether a refusal overlaps an operation.
-    pub(super) fn overlap(&self, line: &Timeline, item: u32) -> bool {
-        let called = self.0.partition_point(|refusal| refusal.0 < line.ret[item as usize]);
-        self.0[..called].last().is_some_and(|refusal| refusal.1 > line.call[item as usize])
+    pub(super) fn has(&self, item: u32) -> bool {
+        self.0[item as usize]
     }
 }
 
