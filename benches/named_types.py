@@ -7,6 +7,7 @@ Each case has 100,000 operations of 8 clients, about 4 of them at a time. Its wr
 
 import json
 import random
+import re
 import statistics
 import subprocess
 import sys
@@ -17,7 +18,7 @@ from itertools import count
 from pathlib import Path
 from typing import Any
 
-CALLS, CLIENTS, RUNS = 100_000, 8, 10
+CALLS, CLIENTS, RUNS = 100_000, 8, 30
 Calls = Iterator[dict[str, Any]]
 
 
@@ -217,24 +218,29 @@ def write(case: str, right: Path, wrong: Path) -> None:
     wrong.write_text("".join(json.dumps(one, separators=(",", ":")) + "\n" for one in [header, *calls]))
 
 
+def measure(program: str, file: Path) -> tuple[float, float, int]:
+    """The seconds of the check alone and of the whole process, and the exit code."""
+    began = time.perf_counter()
+    ran = subprocess.run([program, "check", "--timeout", "10s", file], capture_output=True, check=False, text=True)
+    whole = time.perf_counter() - began
+    told = re.search(r"([\d.]+)\s+(m?s)\)", ran.stdout)
+    return (float(told[1]) / (1000 if told[2] == "ms" else 1) if told else whole), whole, ran.returncode
+
+
 def main() -> None:
-    """Prints the times of each case."""
+    """Prints a row for each case."""
     program, folder, *cases = sys.argv[1:]
     for case in cases or CASES:
         right, wrong = (Path(folder) / f"{case}.{name}.jsonl" for name in ["right", "wrong"])
         if not wrong.exists():
             write(case, right, wrong)
         cells = []
-        for file, runs in [(right, RUNS), (wrong, 1)]:
-            times = []
-            for _ in range(runs):
-                began = time.perf_counter()
-                code = subprocess.run(
-                    [program, "check", "-q", "--timeout", "10s", file], capture_output=True, check=False
-                ).returncode
-                times.append(time.perf_counter() - began)
-            cells.append(f"{statistics.median(times):5.2f} s, slowest {max(times):5.2f} s (exit {code})")
-        print(f"{case:30}", *cells, flush=True)
+        for file, expected in [(right, 0), (wrong, 1)]:
+            checks, wholes, codes = zip(*(measure(program, file) for _ in range(RUNS)), strict=True)
+            if set(codes) != {expected}:
+                sys.exit(f"{file}: exit codes {set(codes)}")
+            cells += [f"{statistics.median(times):.2f} ({max(times):.2f})" for times in [checks, wholes]]
+        print("|", " | ".join([f"`{case}`", *cells]), "|", flush=True)
 
 
 if __name__ == "__main__":

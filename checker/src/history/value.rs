@@ -298,6 +298,7 @@ impl Values {
         self.intern_with(|out| datum.encode(out))
     }
 
+    #[inline(never)]
     fn intern_with(&mut self, encode: impl FnOnce(&mut Vec<u8>)) -> Value {
         let mut scratch = std::mem::take(&mut self.scratch);
         scratch.clear();

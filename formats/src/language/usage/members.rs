@@ -5,6 +5,7 @@ mod words;
 use super::Told;
 use crate::clock::Typed;
 use crate::names::{Member, Verb};
+use rustc_hash::FxHashSet;
 use std::collections::{BTreeMap, BTreeSet};
 use tribunal_checker::history::{Datum, Function};
 use words::{Word, word};
@@ -26,8 +27,9 @@ pub(super) fn settle(rows: &mut [Told], arguments: &[&str], notes: &mut Vec<Stri
         });
     }
     let strange = rows.iter().filter(|row| row.is_operation()).flat_map(|row| &row.said);
-    let strange: BTreeSet<Box<str>> =
-        strange.filter(|said| said.member.is_none()).map(|said| Box::from(&*said.name)).collect();
+    let strange: FxHashSet<&str> =
+        strange.filter(|said| said.member.is_none()).map(|said| &*said.name).collect();
+    let strange: BTreeSet<Box<str>> = strange.into_iter().map(Box::from).collect();
     let (mut objects, mut lasts) = (Vec::new(), None);
     for name in strange.into_iter().filter(|name| !arguments.contains(&&*super::functions::plain(name))) {
         match word(&name) {
