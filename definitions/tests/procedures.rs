@@ -154,7 +154,7 @@ fn rounds(random: &mut Random) -> String {
         match random.below(25) {
             0 => line["result"] = json!(false),
             1 | 2 => {
-                line = json!({ "process": 100 + at, "f": "await", "start": start / tick, "outcome": "info" })
+                line = json!({ "process": 100 + at, "f": "await", "start": start / tick, "outcome": "info" });
             }
             3 if has_indexes => line["result"] = json!(random.below(parties + 1)),
             _ if has_indexes => line["result"] = json!(at % parties),

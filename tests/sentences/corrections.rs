@@ -131,6 +131,10 @@ impl Recording<'_> {
             };
             claims! { said;
                 "nobody wrote {v} there" => !self.was_put(&read[1], &v),
+                "should not see {key} = {v} yet" =>
+                    self.ops.iter().filter(|op| *op != r && puts(op, &read[1]).contains(&&read[2])).all(|op| number(&r["end"]) < number(&op["start"])),
+                "should not see {v} here" =>
+                    self.shown.iter().all(|op| number(&op["start"]) >= number(&r["start"]) || puts(op, &read[1]).is_empty()),
                 "should not see its own later write" => has(&steps[at..], "w", true),
                 "should agree with its own earlier step" => has(&steps[..at], "w", false) || has(&steps[..at], "r", false),
                 "should read the same value again" => has(&steps[..at], "r", false),

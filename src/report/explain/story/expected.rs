@@ -8,6 +8,7 @@ use crate::report::explain::{Explanation, spans};
 use crate::report::notation::{embed, found, value, who, words};
 use std::collections::{HashMap, HashSet};
 use tribunal_checker::history::{Datum, Function, History, MicroOp, OpId, Outcome, Value};
+use tribunal_checker::isolation::Strength;
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::{SpecKind, object_of};
 use tribunal_checker::steps::{after_each, allowed};
@@ -55,7 +56,7 @@ pub(super) fn of(history: &History, model: Model, spec: SpecKind, told: &Explana
     match (function, spec) {
         // In protocols, timestamps decide what is right, not the order of the picture.
         _ if matches!(model, Model::Protocol(_)) => None,
-        (Function::Txn, _) => scene.of_transaction(),
+        (Function::Txn, _) => scene.of_transaction(model),
         (Function::Read, SpecKind::Bank) => Some(format!("should add up to {}", total(history)?)),
         (Function::Read, SpecKind::Counter) => other_value().or_else(|| scene.rival()).or_else(wrong_here),
         (Function::Read, SpecKind::AppendList | SpecKind::Set | SpecKind::MvRegister) => {
@@ -122,7 +123,7 @@ impl Scene<'_> {
         (!right.is_empty()).then(|| format!("expected {}", right.join(" or ")))
     }
 
-    fn of_transaction(&self) -> Option<String> {
+    fn of_transaction(&self, model: Model) -> Option<String> {
         let history = self.history;
         let (mut reads, mut last) = (Vec::new(), HashMap::new());
         for step in history.micros(self.wrong).filter(|step| step.value.is_known()) {
@@ -137,9 +138,9 @@ impl Scene<'_> {
                 _ => {}
             }
         }
-        let missed = |read: MicroOp| {
+        let missed = |read: MicroOp, before: &[OpId]| {
             let key = read.key()?;
-            let last = self.before.iter().flat_map(|&op| writes(history, op, key)).last()?;
+            let last = before.iter().flat_map(|&op| writes(history, op, key)).last()?;
             let name = value(history, history.key_name(key), LONGEST);
             match last.function {
                 Function::Write if last.value != read.value => {
@@ -148,7 +149,42 @@ impl Scene<'_> {
                 _ => None,
             }
         };
-        reads.iter().find_map(|&read| self.unwritten(read)).or_else(|| reads.into_iter().find_map(missed))
+        let by_time = model.is_in_real_time()
+            || matches!(model, Model::Isolation(level) if level.strength() == Strength::RealTime);
+        // A value that only later transactions write.
+        let too_early = |read: MicroOp| {
+            let (key, wrong) = (read.key()?, self.wrong);
+            let is_later = |op: OpId| by_time && history.end(wrong) < history.start(op);
+            let puts_it =
+                |&op: &OpId| op != wrong && writes(history, op, key).any(|put| put.value == read.value);
+            let mut sources = history.ops().filter(puts_it).peekable();
+            (history.initial(key) != read.value && sources.peek().is_some() && sources.all(is_later)).then(
+                || {
+                    format!(
+                        "should not see {} = {} yet",
+                        value(history, history.key_name(key), LONGEST),
+                        found(history, read.value)
+                    )
+                },
+            )
+        };
+        let impossible = reads.iter().find_map(|&read| self.unwritten(read).or_else(|| too_early(read)));
+        // If the transactions ran one by one in the order of their starts, some read would differ, or there would be no violation.
+        let mut earlier: Vec<OpId> = self
+            .before
+            .iter()
+            .copied()
+            .filter(|&op| (history.start(op), op) < (history.start(self.wrong), self.wrong))
+            .collect();
+        earlier.sort_by_key(|&op| (history.start(op), op));
+        let unmade = |read: MicroOp| {
+            let key = read.key().filter(|&key| history.initial(key) != read.value)?;
+            let is_made = earlier.iter().any(|&op| writes(history, op, key).next().is_some());
+            (!is_made).then(|| format!("should not see {} here", found(history, read.value)))
+        };
+        impossible
+            .or_else(|| reads.iter().find_map(|&read| missed(read, &self.before)))
+            .or_else(|| reads.iter().find_map(|&read| missed(read, &earlier).or_else(|| unmade(read))))
     }
 
     /// A read of a list, a set, or several values.
