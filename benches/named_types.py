@@ -221,7 +221,9 @@ def write(case: str, right: Path, wrong: Path) -> None:
 def measure(program: str, file: Path) -> tuple[float, float, int]:
     """The seconds of the check alone and of the whole process, and the exit code."""
     began = time.perf_counter()
-    ran = subprocess.run([program, "check", "--timeout", "10s", file], capture_output=True, check=False, text=True)
+    ran = subprocess.run(
+        [program, "check", "--timeout", "10s", file], capture_output=True, check=False, text=True
+    )
     whole = time.perf_counter() - began
     told = re.search(r"([\d.]+)\s+(m?s)\)", ran.stdout)
     return (float(told[1]) / (1000 if told[2] == "ms" else 1) if told else whole), whole, ran.returncode

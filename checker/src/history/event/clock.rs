@@ -89,7 +89,7 @@ impl History {
     /// let mut builder = HistoryBuilder::new();
     /// builder.set_clock(Clock::Dates);
     /// let history = builder.finish()?;
-    /// assert_eq!(history.time(1_797_742_800_100_000_000), "2026-12-20 05:00:00.1");
+    /// assert_eq!(history.time(1_797_742_800_100_000_000), "2026-12-20 05:00:00.100");
     /// assert_eq!(history.time_after(1_797_742_800_100_000_000, 1_797_742_801_000_000_000), "+0.9 s");
     /// # Ok::<(), tribunal_checker::history::HistoryError>(())
     /// ```
