@@ -2,7 +2,8 @@
 
 Usage: python3 benches/named_types.py PROGRAM FOLDER [CASE...]
 
-Each case has 100,000 operations of 8 clients, about 4 of them at a time. Its wrong history has one impossible answer near the end.
+Each case has 100,000 operations of 8 clients, about 4 of them at a time.
+Its wrong history has one impossible answer near the end.
 """
 
 import json

@@ -87,7 +87,10 @@ def _judge(item: pytest.Item, recorder: Recorder) -> Optional[str]:
     except TribunalError as error:
         return f"what was recorded cannot be checked: {error}\n\n{_again(item, recorder, options)}"
     if result and must_overlap and not overlaps(history):
-        text = "no two operations overlapped: nothing was concurrent, so the test proves too little (overlapping=False lets it pass)"
+        text = (
+            "no two operations overlapped: nothing was concurrent, so the test proves too little "
+            "(overlapping=False lets it pass)"
+        )
     elif result:
         return None
     else:
