@@ -105,7 +105,7 @@ def test_what_cannot_be_taken_apart_is_refused():
     with pytest.raises(tribunal.UsageError, match="linearizable"):
         tribunal.dask.check(frame(RUNS), "linearisble", by="run")
     steps = RUNS.assign(f="txn", value='[["w","x",1]]')
-    with pytest.raises(tribunal.UsageError, match="a transaction, or a call"):
+    with pytest.raises(tribunal.UsageError, match="a transaction, or an operation"):
         tribunal.dask.check(frame(steps))
     assert tribunal.dask.check(frame(RUNS), "causal", by="run").apart == ["run"]
 
