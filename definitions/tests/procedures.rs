@@ -123,7 +123,7 @@ fn named_types_get_the_verdict_of_the_complete_search() {
             let (expected, _) = judged(&text, "linearizable", &["ties", "direct-calls"]);
             for without in [&[][..], &["direct-deque"]] {
                 let (said, asked) = judged(&text, "linearizable", without);
-                if said != expected && expected != "unknown" {
+                if said != expected {
                     differences.add(format!("{spec} without {without:?}: {said}"), &text);
                 }
                 verdicts.lock().unwrap().extend((!asked.contains("search")).then_some((spec, said)));
