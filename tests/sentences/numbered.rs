@@ -44,6 +44,13 @@ struct Told<'a> {
     instead: &'a str,
 }
 
+impl Told<'_> {
+    /// The first number in the correction, or 0, as a word and as a number.
+    fn number(&self) -> (&str, i64) {
+        self.instead.split(' ').find_map(|word| Some((word, word.parse().ok()?))).unwrap_or(("0", 0))
+    }
+}
+
 /// Names the kind of a text, if it is true of the recorded lines.
 type Kind = fn(&[Value], &Told<'_>) -> Option<&'static str>;
 

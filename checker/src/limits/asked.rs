@@ -149,11 +149,9 @@ pub(crate) fn applies<Test>(
     premises: &[Premise<Test>],
     holds: impl Fn(&Test) -> bool,
 ) -> bool {
-    premises
-        .iter()
-        .find(|premise| !holds(&premise.holds))
-        .map(|premise| pass(name, premise.otherwise))
-        .is_none()
+    let Some(broken) = premises.iter().find(|premise| !holds(&premise.holds)) else { return true };
+    pass(name, broken.otherwise);
+    false
 }
 
 /// Notes why a procedure is not run.

@@ -45,8 +45,7 @@ fn correction(ops: &[Value], told: &Told<'_>) -> Option<&'static str> {
                 == held
         }
     };
-    let word = told.instead.split(' ').find(|word| word.parse::<i64>().is_ok()).unwrap_or("0");
-    let n: i64 = word.parse().unwrap();
+    let (word, n) = told.number();
     let (last, got) = (puts().find(|op| revision(op) == revision(r)), &r["Output"]["Range"]["KVs"][0]);
     let held = last.and_then(put).unwrap_or_default();
     let claims = [

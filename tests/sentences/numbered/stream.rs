@@ -49,8 +49,7 @@ fn correction(ops: &[Value], told: &Told<'_>) -> Option<&'static str> {
                 == held
         }
     };
-    let word = told.instead.split(' ').find(|word| word.parse::<i64>().is_ok()).unwrap_or("0");
-    let n: i64 = word.parse().unwrap();
+    let (word, n) = told.number();
     let was_there = ops.iter().any(|op| tail(op) == n && number(&op["end"]) < number(&r["start"]));
     let owners =
         ops.iter().filter(|op| op["f"] == "append" && (tail(op) - length(op)..tail(op)).contains(&n)).count();

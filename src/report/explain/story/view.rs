@@ -37,8 +37,8 @@ pub(in crate::report::explain) fn add(
         };
         // Among transactions that is the last one whose reads go against the picture.
         let has_correction = |op: &&OpId| {
-            let blamed = Explanation { guilty: vec![**op], ..told.clone() };
-            history.function(**op) == Function::Txn && expected::of(history, model, spec, &blamed).is_some()
+            let blamed = || Explanation { guilty: vec![**op], ..told.clone() };
+            history.function(**op) == Function::Txn && expected::of(history, model, spec, &blamed()).is_some()
         };
         let wrong =
             order.iter().filter(answers).rfind(has_correction).or_else(|| order.iter().rfind(answers));

@@ -47,24 +47,20 @@ pub(super) fn scene(history: &History, stream: &Stream, found: &Violation) -> Sc
         (Fault::Fence { held: Some(token) }, &[wrong, setter]) => {
             let since = moment(history, setter).min(stream.operation(wrong).end);
             // The append that set the token which the wrong one still uses.
-            let earlier = (0..stream.len()).rfind(|&op| match (stream.operation(op).action, action) {
-                (Action::Append(one), Some(Action::Append(wrong))) => {
-                    one.sets.is_some()
-                        && one.sets == wrong.fence
-                        && tail(stream, op).is_some()
-                        && moment(history, op) < since
-                }
-                _ => false,
-            });
-            let old = |op| match stream.operation(op).action {
-                Action::Append(append) => Some((moment(history, op), stream.token(append.sets?))),
-                _ => None,
-            };
-            shown.extend(earlier);
-            (
-                format!("token of {name}"),
-                earlier.and_then(old).into_iter().chain([(since, stream.token(token))]).collect(),
-            )
+            let earlier =
+                (0..stream.len()).rev().find_map(|op| match (stream.operation(op).action, action) {
+                    (Action::Append(one), Some(Action::Append(wrong)))
+                        if one.sets == wrong.fence
+                            && tail(stream, op).is_some()
+                            && moment(history, op) < since =>
+                    {
+                        Some((op, (moment(history, op), stream.token(one.sets?))))
+                    }
+                    _ => None,
+                });
+            let (setter, old) = earlier.unzip();
+            shown.extend(setter);
+            (format!("token of {name}"), old.into_iter().chain([(since, stream.token(token))]).collect())
         }
         _ => {
             let right = |op: usize| tail(stream, op).filter(|_| Some(&op) != shown.first());

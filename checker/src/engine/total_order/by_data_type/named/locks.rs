@@ -2,8 +2,8 @@
 //!
 //! # Why it is correct
 //! A call that gives a hold back depends only on the earlier calls of its own process, and it blocks only refusals. So it can
-//! come at once, unless it overlaps a refusal or a call of its process. Two processes that both take a hold can do so in either order. So such a call can
-//! wait until it returns, while no refusal and no release is open.
+//! come at once, unless it overlaps a refusal or a call of its process. Two processes that both take a hold can do so in either
+//! order. So such a call can wait until it returns, while no refusal and no release is open.
 //!
 //! # Complexity
 //! O(n log n).

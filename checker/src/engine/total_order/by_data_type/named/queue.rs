@@ -5,7 +5,8 @@
 //! is exponential in the length of the queue.
 //!
 //! # Algorithm
-//! A [sweep](super::sweep) finds an order in which only the sizes are sure to be right ([`fifo`] guesses the rest). A replay finds where a call shows a value `v` while
+//! A [sweep](super::sweep) finds an order in which only the sizes are sure to be right ([`fifo`] guesses the rest).
+//! A replay finds where a call shows a value `v` while
 //! another value `u` is nearer to that end. Each such place gives a clause: `u` and `v` went in the other way round, or `u` was
 //! out by then, or not in yet. Parts that the times forbid are dropped. If one part is left, it must hold. Otherwise one part
 //! becomes a wish (a soft constraint), with a weight that grows while the clause stays false (Morris' breakout method). A few
