@@ -36,7 +36,7 @@ func search(t *testing.T) *bytes.Reader {
 func TestCheckFailsWithAReport(t *testing.T) {
 	needProgram(t)
 	report, files := failure(t, strings.NewReader(write+stale), "--model=linearizable,sequential")
-	for _, part := range []string{"linearizable: VIOLATED", "sequential: consistent", "W(x)1", "P1 read nothing from x"} {
+	for _, part := range []string{"linearizable: VIOLATED", "sequential: consistent", "─write 1─", "P1 read nothing from x"} {
 		if !strings.Contains(report, part) {
 			t.Errorf("the report lacks %q:\n%s", part, report)
 		}

@@ -59,7 +59,7 @@ fn the_picture_is_the_programs() {
         drawn == std::fs::read_to_string(kept).unwrap(),
         "docs/images/stale-cache.svg is of another version"
     );
-    assert!(drawn.starts_with("<svg ") && drawn.contains("R(x)40") && drawn.len() < 40_000, "{drawn}");
+    assert!(drawn.starts_with("<svg ") && drawn.contains(">read 40<") && drawn.len() < 40_000, "{drawn}");
     assert!(!drawn.contains("<script") && !drawn.contains("href"), "it fetches and runs nothing");
 }
 

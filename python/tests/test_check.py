@@ -30,7 +30,7 @@ def test_a_violation_is_told_to_all():
         "register",
         4,
     )
-    assert "R(x)1" in result.text
+    assert "━read 1━" in result.text
     assert result.summary in str(result.explanation)
     assert 3 in result.explanation.operations
     assert result.to_dict()["certificate"] == result.certificate

@@ -85,15 +85,15 @@ pub(super) fn explained<S: SequentialSpec>(
 ) -> String {
     let index = |ops: &[OpId]| -> Vec<usize> { ops.iter().map(|op| op.index()).collect() };
     let (shown, guilty) = (index(&explanation.operations), index(&explanation.guilty));
-    let mut message = format!("the history is not {model}: {}\n\n", explanation.summary);
+    let (headline, more) = explanation.headline();
+    let mut message = format!("the history is not {model}: {headline}\n\n");
     let look = Look { color: false, unicode: true, width: WIDTH };
     draw_history(history, explanation, &look).iter().for_each(|line| _ = writeln!(message, "{line}"));
     message.push('\n');
     let instead = explanation.instead.as_deref();
     list(&mut message, calls, &shown, (&guilty, instead));
-    let more = explanation.text.strip_prefix(&explanation.summary).unwrap_or(&explanation.text);
-    if !more.trim_matches(['.', ' ']).is_empty() {
-        paragraph(&mut message, more.trim_start_matches(['.', ' ']));
+    if !more.is_empty() {
+        paragraph(&mut message, more);
     }
     let others = calls.len() - shown.len();
     if explanation.complete && others > 0 {

@@ -2,7 +2,7 @@
 
 use super::human;
 use super::look::Look;
-use super::record::{Kind, Record};
+use super::record::{Kind, Record, Shown};
 use super::{NOTHING, Outcome, VACUOUS};
 use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
@@ -84,9 +84,9 @@ impl Case {
             .into(),
             message: message(record),
             bound: record.bound(),
-            details: String::new(),
+            details: record.picture().unwrap_or_default(),
             notes: record.notes.clone(),
-            line: record.error.as_ref().and_then(|error| error.line),
+            line: record.error.as_ref().map_or_else(|| record.explanation.as_ref()?.line, |error| error.line),
             column: record.error.as_ref().and_then(|error| error.column),
             seconds: record.elapsed_ms.max(0.0) / 1e3,
             facts,
@@ -95,14 +95,16 @@ impl Case {
 
     /// The case of an outcome of this run: with the picture, and the line to look at.
     pub(crate) fn of_outcome(outcome: &Outcome, history: Option<&History>, unknown_passes: bool) -> Self {
-        let mut case = Self::of(&Record::of(outcome), unknown_passes);
-        if let (Some(explanation), Some(history)) = (&outcome.explanation, history) {
-            case.details = human::violation(outcome, history, &LOOK);
-            let place = explanation.guilty.first().or_else(|| explanation.operations.last());
-            case.line = place.map(|&op| history.line(op)).filter(|&line| line > 0);
-        }
-        case
+        Self::of(&Record { explanation: shown(outcome, history), ..Record::of(outcome) }, unknown_passes)
     }
+}
+
+/// The picture of a violation, and the line to look at.
+pub(super) fn shown(outcome: &Outcome, history: Option<&History>) -> Option<Shown> {
+    let (explanation, history) = outcome.explanation.as_ref().zip(history)?;
+    let place = explanation.guilty.first().or_else(|| explanation.operations.last());
+    let line = place.map(|&op| history.line(op)).filter(|&line| line > 0);
+    Some(Shown { line, picture: human::violation(outcome, history, &LOOK) })
 }
 
 /// What is wrong, in one line.

@@ -25,7 +25,7 @@ mod set;
 mod story;
 mod tell;
 
-pub(crate) use explanation::{Explanation, Lane, Missed, Name, Walk, in_time, spans};
+pub(crate) use explanation::{Explanation, Lane, Missed, Name, Walk, in_time, label, spans};
 #[cfg(feature = "verdict")]
 pub(crate) use {
     explanation::{correction, said},

@@ -78,13 +78,17 @@ impl Section {
         Self { details, profile, clients, ..Self::of_cases(cases) }
     }
 
-    /// The section for results without their history, so no operations are shown. There must be a case.
+    /// The section for results without their history, so pictures are text. There must be a case.
     pub(super) fn of_cases(cases: Vec<Case>) -> Self {
+        let pictures =
+            cases.iter().map(|case| case.details.trim_matches('\n')).filter(|text| !text.is_empty());
+        let details =
+            html! { @for picture in pictures { pre .scroll .mono tabindex="0" { (picture) } } }.into_string();
         Self {
             name: cases[0].history.clone(),
             cases,
             profile: None,
-            details: String::new(),
+            details,
             clients: String::new(),
             order: 0,
         }

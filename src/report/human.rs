@@ -42,12 +42,16 @@ pub(super) fn outcomes(outcomes: &[&Outcome], history: Option<&History>, look: &
     text
 }
 
-/// The results of one history, from the results of another run: without pictures.
+/// The results of one history, from the results of another run.
 pub(super) fn records(records: &[&Record], look: &Look) -> String {
     let mut text = String::new();
     for &record in records {
         text.push_str(&verdict(record, look));
-        if let (Kind::Violated, Some(summary)) = (record.verdict, &record.summary) {
+        let fits =
+            |picture: &&str| look.unicode && picture.lines().all(|line| plain_width(line) <= look.width);
+        if let Some(picture) = record.picture().as_deref().filter(fits) {
+            text.push_str(picture);
+        } else if let (Kind::Violated, Some(summary)) = (record.verdict, &record.summary) {
             let summary = paragraph(&format!("{summary}."), "  ", look, Role::Plain);
             text.push_str(&format!("\n{summary}\n"));
         }
@@ -217,13 +221,15 @@ pub(super) fn violation(outcome: &Outcome, history: &History, look: &Look) -> St
     picture(history, explanation, look)
 }
 
-/// An explanation for people: a paragraph, a picture, where to look.
+/// An explanation for people: a sentence, a picture, where to look, and further sentences.
 pub(crate) fn picture(history: &History, explanation: &Explanation, look: &Look) -> String {
     let mut text = String::from("\n");
-    text.push_str(&paragraph(&explanation.text, "  ", look, Role::Plain));
+    let (headline, more) = explanation.headline();
+    let more = if more.is_empty() { String::new() } else { paragraph(more, "  ", look, Role::Plain) + "\n" };
+    text.push_str(&paragraph(&format!("{headline}."), "  ", look, Role::Plain));
     text.push('\n');
     if let Some(events) = &explanation.figure {
-        return text + &figure::draw(events, look) + "\n";
+        return text + &figure::draw(events, look) + "\n" + &more;
     }
     // A violation in the events that watchers received may involve no operation.
     if !explanation.operations.is_empty() {
@@ -244,8 +250,7 @@ pub(crate) fn picture(history: &History, explanation: &Explanation, look: &Look)
         };
         text.push_str(&paragraph(&rest, "  ", look, Role::Faint));
     }
-    text.push('\n');
-    text
+    text + "\n" + &more
 }
 
 /// The order of operations up to the one that does not fit, each with what the object held after it.

@@ -3,7 +3,7 @@
 pub(super) mod whole;
 
 use super::record::Carried;
-use super::record::Record;
+use super::record::{Record, Shown};
 use super::{Answer, Explanation, Outcome};
 use serde::Serialize;
 use serde_json::value::RawValue;
@@ -38,6 +38,8 @@ pub(super) struct ExplanationObject<'a> {
     /// The ids in the recording, by operation.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     ids: BTreeMap<u32, BTreeMap<String, String>>,
+    #[serde(flatten)]
+    shown: Option<Shown>,
 }
 
 /// The lane of the picture.
@@ -80,6 +82,7 @@ impl<'a> ExplanationObject<'a> {
                 .iter()
                 .filter_map(|op| Some((op.0, explanation.ids.get(op)?.iter().cloned().collect())))
                 .collect(),
+            shown: None,
         }
     }
 }
@@ -99,7 +102,10 @@ fn why(why: &Why) -> &'static str {
 pub(super) fn object(outcome: &Outcome, history: Option<&History>, certificates: Carried) -> String {
     let object = Object {
         record: Record::of(outcome),
-        explanation: outcome.explanation.as_ref().map(ExplanationObject::new),
+        explanation: outcome.explanation.as_ref().map(|told| ExplanationObject {
+            shown: super::case::shown(outcome, history),
+            ..ExplanationObject::new(told)
+        }),
         certificate: history.and_then(|history| evidence(outcome, history, certificates)),
     };
     serde_json::to_string(&object).expect("strings and numbers are JSON")

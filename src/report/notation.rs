@@ -1,9 +1,11 @@
 //! Operations in the notation of textbooks (`W(x)1`) and in words (`P0's write of 1 to x`).
 
 mod did;
+mod label;
 
 pub(crate) use crate::text::{clip, embed};
 pub(crate) use did::{did, micro_did};
+pub(crate) use label::{label, transaction};
 use tribunal_checker::history::{Datum, Function, History, OpId, OperationLevel, Outcome, ProcessId, Value};
 
 /// The longest value that is written out.

@@ -5,7 +5,6 @@ use super::{Answer, NOTHING, Outcome, VACUOUS};
 use serde::{Deserialize, Serialize};
 use tribunal_checker::certificate::Staleness;
 use tribunal_checker::engine::{Labelling, Missing};
-use tribunal_checker::history::Clock;
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecKind;
 
@@ -70,6 +69,20 @@ pub(crate) struct Record {
     pub(crate) notes: Vec<String>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) error: Option<Fault>,
+    /// Only in a result that was read.
+    #[serde(default, skip_serializing)]
+    pub(crate) explanation: Option<Shown>,
+}
+
+/// What a report needs of a violation whose history is no longer at hand.
+#[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize, Debug)]
+pub(crate) struct Shown {
+    /// The line of the operation that does not fit.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) line: Option<u64>,
+    /// The explanation as a terminal shows it.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub(crate) picture: String,
 }
 
 /// This many missing elements are listed one by one.
@@ -152,6 +165,12 @@ impl Record {
         self
     }
 
+    /// The picture of a result that was read. A file may hold anything, so it is cleaned.
+    pub(crate) fn picture(&self) -> Option<String> {
+        let shown = self.explanation.as_ref().filter(|shown| !shown.picture.is_empty())?;
+        Some(shown.picture.split('\n').map(crate::text::clean).collect::<Vec<_>>().join("\n"))
+    }
+
     /// The verdict, and whether it is vacuous.
     pub(crate) fn verdict(&self) -> (Kind, bool) {
         (self.verdict, self.vacuous)
@@ -198,7 +217,7 @@ impl Record {
                 _ => None,
             },
             delta_text: match outcome.staleness {
-                Some(Staleness::Time(delta)) if outcome.clock != Clock::Integers => {
+                Some(Staleness::Time(delta)) if !outcome.clock.is_integers() => {
                     i64::try_from(delta).ok().map(|delta| outcome.clock.duration(delta))
                 }
                 _ => None,
@@ -213,6 +232,7 @@ impl Record {
             },
             notes: outcome.notes.clone(),
             error,
+            explanation: None,
         }
         .without_pretence()
     }

@@ -1,8 +1,8 @@
 //! Draws operations in the terminal. Time runs to the right and is to scale. Each process is a row, and each interval is a bar.
 //!
 //! ```text
-//! P0  ├──W(x)1──┤   ├──W(x)2──┤
-//! P1                              ┣━━R(x)1━━┫  ◀ does not fit
+//! P0  ├─write 1─┤   ├─write 2─┤
+//! P1                              ┣━read 1━━┫  ◀ should be 2
 //!     0         9   14        25  29        41
 //! ```
 //!
@@ -19,14 +19,14 @@ pub(super) mod figure;
 mod layout;
 
 use super::crashes;
-use super::explain::{Explanation, Lane, spans};
+use super::explain::{Explanation, Lane, label, spans};
 use super::look::{Look, Role, plain_width, wrap};
 use super::notation::{clip, process, short};
 use arrows::{Arrow, weave};
 use canvas::Row;
 use layout::{Bar, Layout, lay_out};
 use tribunal_checker::certificate::{Edge, Why};
-use tribunal_checker::history::{History, OpId, ProcessId};
+use tribunal_checker::history::{Clock, History, OpId, ProcessId};
 
 /// What stands in front of every line.
 const INDENT: &str = "    ";
@@ -34,18 +34,13 @@ const INDENT: &str = "    ";
 /// How labels are written, from roomy to tight.
 #[derive(Clone, Copy)]
 enum Labels {
+    /// In words, with values of at most so many characters.
+    Words(usize),
     /// Values of at most `longest` characters, and `around` columns of bar around the label.
     Notation { longest: usize, around: usize },
     /// The operation's number; what it does is listed below.
     Numbers,
 }
-
-const LABELS: [Labels; 4] = [
-    Labels::Notation { longest: 24, around: 2 },
-    Labels::Notation { longest: 12, around: 2 },
-    Labels::Notation { longest: 6, around: 0 },
-    Labels::Numbers,
-];
 
 /// The most columns that a hint gets.
 const HINT: usize = 32;
@@ -69,12 +64,18 @@ pub(crate) fn draw(history: &History, explanation: &Explanation, look: &Look) ->
     let room = if available >= 60 { available - hint } else { available };
     let spans = spans(history, shown);
     // Rather than labels without words, the hint gets a line of its own.
-    let [roomy, medium, tight, numbers] = LABELS;
-    for (labels, room) in
-        [(roomy, room), (medium, room), (medium, available), (tight, available), (numbers, room)]
-    {
+    let (words, medium) = (Labels::Words(24), Labels::Notation { longest: 12, around: 2 });
+    for (labels, room) in [
+        (words, room),
+        (words, available),
+        (Labels::Words(12), available),
+        (medium, room),
+        (medium, available),
+        (Labels::Notation { longest: 6, around: 0 }, available),
+        (Labels::Numbers, room),
+    ] {
         let bars: Vec<Bar> =
-            shown.iter().map(|&op| bar(history, explanation, op, spans[&op], labels)).collect();
+            shown.iter().map(|&op| bar(history, explanation, op, spans[&op], labels, look)).collect();
         let Some(layout) = lay_out(&bars, room) else { continue };
         let mut picture =
             Picture { rows: Vec::new(), names: Vec::new(), owners: Vec::new(), places: Vec::new() };
@@ -96,7 +97,8 @@ pub(crate) fn draw(history: &History, explanation: &Explanation, look: &Look) ->
             lines.insert(0, format!("{INDENT}{:name_width$}  {}", "", look.paint(Role::Faint, &crashes)));
         }
         if history.is_timed() {
-            let name = if name_width < "time".len() { "" } else { "time" };
+            let name = if history.clock() == Clock::Columns { "column" } else { "time" };
+            let name = if name_width < name.len() { "" } else { name };
             let axis = format!("{name:name_width$}  {}", axis(history, &layout));
             lines.push(format!("{INDENT}{}", look.paint(Role::Faint, &axis)));
         }
@@ -261,9 +263,14 @@ fn bar(
     op: OpId,
     (start, end): (i64, Option<i64>),
     labels: Labels,
+    look: &Look,
 ) -> Bar {
     let name = explanation.names.iter().find(|name| name.op == op);
     let (label, around) = match labels {
+        Labels::Words(longest) => {
+            let words = label(history, &explanation.operations, &explanation.names, op, longest);
+            (words.replace('→', look.pick("→", "->")), 2)
+        }
         _ if name.is_some() => (name.map_or_else(String::new, |name| name.label.clone()), 2),
         Labels::Notation { longest, around } => (short(history, op, longest), around),
         Labels::Numbers => (format!("#{op}"), 0),
@@ -304,8 +311,10 @@ fn fitting(text: &str, room: usize) -> String {
     match plain_width(text) {
         width if width <= room => text.to_owned(),
         _ if room < 3 || matches!(text, "nothing" | "nobody") => String::new(),
-        // The end of a mark may be another word: `unacked` would read as `nacked`.
-        _ if text.contains(':') && text.is_ascii() => format!("{}..", &text[..room - 2]),
+        // A part of a mark may be another word: `unacked` would read as `nacked`.
+        _ if text.contains('(') && text.is_ascii() => {
+            format!("{}..", &text[..text[..room - 1].rfind([' ', '(']).unwrap_or(0)])
+        }
         _ => clip(text, room),
     }
 }

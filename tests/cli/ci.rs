@@ -123,7 +123,7 @@ fn github_has_an_annotation_for_each_fault() {
     assert_eq!(commands.len(), 8, "{out}");
     let bad = "::error file=bad.jsonl,line=3,title=bad.jsonl%3A linearizable%3A violated::  P1";
     assert!(commands[0].starts_with(bad), "{out}");
-    assert!(commands[0].contains("%0A") && commands[0].contains("R(x)1"), "it has the picture: {out}");
+    assert!(commands[0].contains("%0A") && commands[0].contains("━read 1━"), "it has the picture: {out}");
     assert!(out.contains("::error file=junk.jsonl,line=1,col=18,title="), "{out}");
     assert!(!out.contains("\n::set-env") && !out.contains('\r') && !out.contains('\u{1b}'), "{out}");
     let lenient = run(folder.path(), "github", &["--unknown", "warn"]);

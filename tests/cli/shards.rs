@@ -128,8 +128,12 @@ fn merged_results_have_every_form() {
         "{human}"
     );
     assert_eq!(serde_json::from_str::<Vec<serde_json::Value>>(&merge("json")).unwrap().len(), 3);
+    assert!(
+        human.contains("━read 1━") && merge("html").contains("━read 1━"),
+        "results carry their pictures: {human}"
+    );
     assert_eq!(merge("junit").matches("<testcase ").count(), 3);
-    assert!(merge("github").starts_with("::error file=bad.jsonl,title=bad.jsonl%3A linearizable"));
+    assert!(merge("github").starts_with("::error file=bad.jsonl,line=3,title=bad.jsonl%3A linearizable"));
 }
 
 #[test]

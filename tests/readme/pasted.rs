@@ -1,7 +1,7 @@
 //! Snippets and commands of the README and the manual run as they are pasted, in a folder with the files that they name.
 //!
-//! Rust snippets are doctests. Python snippets run in `python/tests/test_docs.py` and `tests/languages.rs`. Commands that build, install or
-//! measure are left to `.ci/run` and the benchmarks.
+//! Rust snippets are doctests. Python snippets run in `python/tests/test_docs.py` and `tests/languages.rs`. Commands that build or install run in
+//! `.ci/run` and `python/test`.
 
 use super::support::{CONSISTENT, VIOLATED, folder, timeless};
 use std::path::Path;

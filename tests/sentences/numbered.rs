@@ -98,7 +98,6 @@ fn hold(system: &System, kinds: [usize; 2]) {
             continue;
         }
         let (explanation, headline) = (&result["explanation"], result["summary"].as_str().unwrap());
-        let headline = headline.split("; also found: ").next().unwrap();
         let told = || {
             let held = explanation["state"]["held"].as_array()?.iter();
             let lane = held

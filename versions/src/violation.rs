@@ -233,7 +233,15 @@ impl Violation {
             ),
             Fault::Answer(mismatch) => {
                 let made = self.operations.get(1).map_or_else(String::new, |_| format!(", after {}", one(1)));
-                format!("{} {}{made}", one(0), differs(history, mismatch, revision))
+                let (who, what) = (one(0), differs(history, mismatch, revision));
+                // A read of one key has named it already.
+                let is_named = who.ends_with(&format!("'s read of {key}"));
+                let what = if is_named {
+                    what.replacen(&format!("returned {key} = "), "returned ", 1)
+                } else {
+                    what
+                };
+                format!("{who} {what}{made}")
             }
             Fault::Changes => {
                 format!(

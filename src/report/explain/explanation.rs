@@ -54,7 +54,7 @@ pub(crate) struct Walk {
 impl Explanation {
     /// The time of day and the ids of an operation. Like its line, they help to find it in the log.
     pub(crate) fn marks(&self, history: &History, op: OpId) -> String {
-        let is_written = history.is_timed() && history.clock() != tribunal_checker::history::Clock::Integers;
+        let is_written = history.is_timed() && !history.clock().is_integers();
         let time = is_written.then(|| history.time(history.start(op)));
         let time = time.map(|time| format!("at {}", time.rsplit(' ').next().unwrap_or_default()));
         let ids = self.ids.get(&op).into_iter().flatten();
@@ -68,12 +68,36 @@ impl Explanation {
     }
 }
 
+impl Explanation {
+    /// The first sentence, without its full stop, and the other sentences. Reports put the picture between them.
+    pub(crate) fn headline(&self) -> (&str, &str) {
+        match self.text.strip_prefix(&self.summary).and_then(|rest| rest.strip_prefix('.')) {
+            Some(rest) => (&self.summary, rest.trim()),
+            None => (self.text.trim_end_matches('.'), ""),
+        }
+    }
+}
+
+/// An operation's label in words, among the `shown` ones. It names its object only if they have several.
+pub(crate) fn label(history: &History, shown: &[OpId], names: &[Name], op: OpId, longest: usize) -> String {
+    use crate::report::notation;
+    match names.iter().find(|name| name.op == op) {
+        Some(name) => name.long_label.as_ref().unwrap_or(&name.label).clone(),
+        None => {
+            let object = |op: OpId| history.micros(op).next().map(|micro| (micro.key(), micro.lock()));
+            notation::label(history, op, longest, shown.iter().any(|&other| object(other) != object(op)))
+        }
+    }
+}
+
 /// What an operation is called in an explanation.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(crate) struct Name {
     pub(crate) op: OpId,
     /// `T1`.
     pub(crate) label: String,
+    /// The label where there is room for more: `T1: read 5, write 6`.
+    pub(crate) long_label: Option<String>,
     /// What it did.
     pub(crate) sentence: String,
     /// The sentence already says what the operation should have found instead.

@@ -1,17 +1,16 @@
 //! Violations of isolation levels: who saw what, and who missed what. Transactions are called T1, T2, … in the order of their starts.
 
+mod names;
+
 use super::tell::Told;
 use super::{Missed, Name};
-use crate::report::notation::{clip, count, micro_did, value, who};
+use crate::report::notation::{clip, count, micro_did, value};
 use tribunal_checker::certificate::{Edge, Why, rules};
-use tribunal_checker::history::{Function, History, KeyId, MicroOp, OpId, Outcome, Value};
+use tribunal_checker::history::{Function, History, KeyId, MicroOp, OpId, Value};
 use tribunal_checker::isolation::{
     Anomaly, Because, Proof, Refuted, Step, Violation, Why as Reason, name_of,
 };
 use tribunal_checker::model::Model;
-
-/// Steps of a transaction that are written out.
-const STEPS: usize = 5;
 
 /// A violation of a model in words, and what its transactions are called.
 pub(super) fn tell(history: &History, model: Model, refuted: &Refuted) -> (Told, Vec<Name>) {
@@ -334,49 +333,6 @@ impl Scene<'_> {
                 format!("{to} replaced what {from} wrote to {on}{because}")
             }
         }
-    }
-
-    /// The name of a transaction, and its steps that matter.
-    fn named(&self, op: OpId) -> Name {
-        let keys: Vec<u32> = match &self.violation.proof {
-            Proof::Cycle(steps) => steps.iter().filter_map(|step| step.key).collect(),
-            _ => self.violation.key.into_iter().collect(),
-        };
-        let all = self.history.micros(op).len();
-        let matters = |micro: &MicroOp| {
-            all <= STEPS || micro.key().is_some_and(|key| keys.is_empty() || keys.contains(&key.0))
-        };
-        let mut missed = self
-            .last_miss()
-            .into_iter()
-            .chain(self.misses)
-            .find(|step| step.from == op.0 && step.key.is_some());
-        let mut steps = Vec::new();
-        let mut corrected = false;
-        for micro in self.history.micros(op).filter(matters) {
-            let did = micro_did(self.history, micro);
-            let is_wrong = |step: &&Step| {
-                micro.function == Function::Read
-                    && micro.key().map(|key| key.0) == step.key
-                    && !self.writes(OpId(step.to), &micro)
-            };
-            steps.push(match missed.take_if(|step| is_wrong(&&**step)) {
-                Some(step) if self.last_miss().is_some_and(|last| last.from != op.0) => {
-                    format!("{did} (missed {})", self.name(step.to))
-                }
-                Some(step) => {
-                    corrected = true;
-                    let newer = self.newer(step);
-                    format!("{did} ({})", newer.find("should").map_or(&*newer, |at| &newer[at..]))
-                }
-                None => did,
-            });
-        }
-        let label = self.name(op.0);
-        let more = if steps.len() < all { ", …" } else { "" };
-        let aborted = if self.history.outcome(op) == Outcome::Fail { ", and was aborted" } else { "" };
-        let sentence = format!("{label}, by {}, {}{more}{aborted}", who(self.history, op), steps.join(", "));
-        Name { op, label, sentence, corrected }
     }
 }
 

@@ -30,7 +30,10 @@ pub(super) fn add(
     };
     if let Some(near) = near().or_else(begins_with) {
         explanation.text = format!("{} {near}.", explanation.text.trim_end());
-        explanation.summary = format!("{}; {near}", explanation.summary);
+        // Transactions abort all the time, so a wrong record is not the first thing to suspect.
+        if explanation.names.is_empty() || !near.ends_with("`info`") {
+            explanation.summary = format!("{}; {near}", explanation.summary);
+        }
     }
     explanation
 }

@@ -49,18 +49,28 @@ fn element(ops: &Object<'_>, element: Value, was_in: bool) -> Option<Reason> {
         });
         return Some(Reason { sentence, with: changes });
     }
+    let real: Vec<OpId> = changes.iter().copied().filter(|&op| history.answer(op) != Some(false)).collect();
+    // An operation that changed the set came after the only change in the other direction.
+    let undoes = |op: OpId| {
+        let opposite = if was_in { Function::Remove } else { Function::Add };
+        real.len() == 1
+            && initial != was_in
+            && history.function(op) == opposite
+            && history.answer(op) == Some(true)
+    };
     let shows = |&op: &OpId| {
         happened(history, op)
             && ops.before(op, ops.stuck)
             && left(history, op, element) == Some(!was_in)
-            && unchanged(Some(op))
+            && (unchanged(Some(op)) || undoes(op))
     };
     let witness = ops.others.iter().copied().filter(shows).max_by_key(|&op| (history.start(op), op.0))?;
     sentence.push_str(&format!(" after {}", did(history, witness)));
     let opposite = ops.certain(if was_in { Function::Remove } else { Function::Add });
     let cause =
         opposite.into_iter().rfind(|&op| ops.value(op) == element && history.answer(op) != Some(false));
-    Some(Reason { sentence, with: std::iter::once(witness).chain(cause).collect() })
+    let undone = real.iter().copied().filter(|_| undoes(witness));
+    Some(Reason { sentence, with: std::iter::once(witness).chain(cause).chain(undone).collect() })
 }
 
 /// Whether an operation found an element in the set.

@@ -257,7 +257,7 @@ fn name(history: &History, spec: SpecKind, op: OpId) -> Option<String> {
 /// What an object holds, with the values as every report shows them.
 pub(crate) fn written(history: &History, spec: SpecKind, contents: &Contents) -> String {
     let is_lock = matches!(spec, SpecKind::Mutex | SpecKind::ReentrantMutex);
-    if is_lock && contents.items.is_empty() {
+    if (is_lock || spec == SpecKind::RwLock) && contents.items.is_empty() {
         return "nobody".into();
     }
     let is_process = |item: &str| {
@@ -279,7 +279,7 @@ fn noun(spec: SpecKind) -> &'static str {
         SpecKind::Bag => "bag",
         SpecKind::AtLeastOnce | SpecKind::Deque | SpecKind::WorkQueue | SpecKind::MessageGroup => "queue",
         SpecKind::Counter => "counter",
-        SpecKind::Mutex | SpecKind::ReentrantMutex => "lock",
+        SpecKind::Mutex | SpecKind::ReentrantMutex | SpecKind::RwLock => "lock",
         SpecKind::Semaphore => "semaphore",
         SpecKind::Register | SpecKind::LwwRegister | SpecKind::MvRegister => "register",
         _ => "object",
@@ -294,7 +294,7 @@ fn title(history: &History, spec: SpecKind, steps: &Steps, is_whole: bool) -> St
         SpecKind::GrowingIds => "last id".to_owned(),
         SpecKind::MultiRegister | SpecKind::Bank if !is_whole => "state, as shown".to_owned(),
         SpecKind::MultiRegister | SpecKind::Bank | SpecKind::Echo => "state".to_owned(),
-        SpecKind::Mutex | SpecKind::ReentrantMutex => format!("{own} held by"),
+        SpecKind::Mutex | SpecKind::ReentrantMutex | SpecKind::RwLock => format!("{own} held by"),
         _ if is_whole => format!("{own} holds"),
         _ => format!("{own}, as shown"),
     }

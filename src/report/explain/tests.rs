@@ -78,7 +78,9 @@ fn the_paragraph_and_the_picture_are_about_the_operations_that_matter() {
             for &op in &explanation.operations {
                 let label = short(history, op, 6);
                 let number = format!("#{op} ");
-                let whole = [short(history, op, 24), short(history, op, 12), label];
+                let words =
+                    |longest| super::label(history, &explanation.operations, &explanation.names, op, longest);
+                let whole = [words(24), words(12), short(history, op, 12), label];
                 assert!(
                     whole.iter().any(|label| picture.contains(label.as_str())),
                     "{number}{whole:?}:\n{picture}"

@@ -46,11 +46,9 @@ impl Arrow {
 
 /// What a violation is made of.
 pub(super) fn cause(told: &Explanation, history: &History) -> Cause {
-    let Explanation { text, operations, guilty, orders, complete, lane, instead, names, .. } = told.clone();
-    let (sentence, more) = match text.strip_prefix(&told.summary).and_then(|rest| rest.strip_prefix('.')) {
-        Some(rest) => (told.summary.clone(), rest.trim().to_owned()),
-        None => (text.trim_end_matches('.').to_owned(), String::new()),
-    };
+    let Explanation { operations, guilty, orders, complete, lane, instead, names, .. } = told.clone();
+    let (sentence, more) = told.headline();
+    let (sentence, more) = (sentence.to_owned(), more.to_owned());
     let marks = operations.iter().map(|&op| (op, told.marks(history, op))).collect();
     // The lane of states explains it better than arrows.
     let mut orders = orders;

@@ -5,9 +5,9 @@ use super::cause::Cause;
 use super::palette::{BAD, BAD_SOFT, FAINT, GOOD_SOFT, INFO, INK, LETTERS, LINE, OP, OP_LINE, PANEL, PAPER};
 use super::place::{Bar, place};
 use crate::report::crashes;
-use crate::report::explain::{Lane, spans};
+use crate::report::explain::{Lane, label, spans};
 use crate::report::look::plain_width;
-use crate::report::notation::{clip, process, short, words};
+use crate::report::notation::{clip, process, words};
 use maud::{Markup, PreEscaped, html};
 use tribunal_checker::history::{History, OpId, Outcome, ProcessId};
 
@@ -38,10 +38,7 @@ pub(super) fn draw(history: &History, cause: &Cause) -> Markup {
 /// The picture alone; with a style, as a document of its own.
 pub(super) fn picture(history: &History, cause: &Cause, style: Option<&str>) -> Markup {
     let ops = &cause.operations;
-    let label = |&op: &OpId| match cause.names.iter().find(|name| name.op == op) {
-        Some(name) => name.label.clone(),
-        None => clip(&short(history, op, LONGEST), 60),
-    };
+    let label = |&op: &OpId| clip(&label(history, ops, &cause.names, op, LONGEST), 60);
     let labels: Vec<String> = ops.iter().map(label).collect();
     let spans = spans(history, ops);
     let bar = |(op, label): (&OpId, &String)| Bar {

@@ -74,13 +74,13 @@ fn told(history: &History, op: OpId) -> String {
         Function::Sync => format!("synchronised{}", beside("on")),
         Function::Ack => format!("acknowledged {first}"),
         Function::Echo => format!("sent {first} and got {returned}"),
-        Function::Transfer => moved(history, op).unwrap_or_else(|| format!("moved {first}")),
+        Function::Transfer => moved(history, op, "moved").unwrap_or_else(|| format!("moved {first}")),
         other => format!("{other} {first}"),
     }
 }
 
 /// What was moved between two accounts.
-fn moved(history: &History, op: OpId) -> Option<String> {
+pub(super) fn moved(history: &History, op: OpId, verb: &str) -> Option<String> {
     let Datum::Map(pairs) = history.values().get(history.micro(op).value)? else { return None };
     let of = |name: &str| {
         pairs
@@ -88,7 +88,7 @@ fn moved(history: &History, op: OpId) -> Option<String> {
             .find(|pair| &*pair.0 == name)
             .map(|(_, datum)| embed(datum.to_string().trim_matches('"'), LONGEST))
     };
-    Some(format!("moved {} from {} to {}", of("amount")?, of("from")?, of("to")?))
+    Some(format!("{verb} {} from {} to {}", of("amount")?, of("from")?, of("to")?))
 }
 
 /// A step of a transaction.

@@ -94,6 +94,11 @@ fn headline(ops: &[Value], told: &Told<'_>) -> Option<&'static str> {
     });
     ops.iter().find_map(|w| {
         let (at, other) = record(w);
+        let is_lost = w["f"] == "send" && w["type"].is_null() && !any(&|op, _, value| op["f"] == "poll" && value == other);
+        headlines! { told;
+            "lost-write: P0's send of record \"{other}\" at offset {at} of partition p was acknowledged, but nobody polled it, though later records were polled" =>
+                is_lost && r["f"] == "poll" && at < offset,
+        }
         headlines! { told; "inconsistent-offsets: {me} has {it}, but others got \"{other}\" at that offset" => at == offset && other != v, }
         let (from, before) = record(previous?);
         headlines! { told;

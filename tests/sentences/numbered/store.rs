@@ -108,8 +108,8 @@ fn headline(ops: &[Value], told: &Told<'_>) -> Option<&'static str> {
             "nobody can have made revision {gap}*" => gap > 0,
             "{other} answered revision {theirs} and ended before {me} began, but the revisions put them in the other order" =>
                 is_earlier && at - i64::from(put(r).is_some()) < theirs,
-            "{me} returned k = {value}, but at revision {at} the store held \"{held}\", after {other}" => is_maker && *value != held,
-            "{me} returned k = {value} with version {version}, but at revision {at} its version was {real}, after {other}" => is_maker && version != real,
+            "{me} returned {value}, but at revision {at} the store held \"{held}\", after {other}" => is_maker && *value != held,
+            "{me} returned {value} with version {version}, but at revision {at} its version was {real}, after {other}" => is_maker && version != real,
             "{me} left k out, but at revision {at} the store held \"{held}\", after {other}" => is_maker && got.is_null(),
             "{me} counts 0 in k, but at revision {at} there were 1*" => is_maker && got.is_null(),
         }

@@ -13,12 +13,20 @@ pub enum Clock {
     Fractions(i64),
     /// As dates; the history counts nanoseconds since 1970.
     Dates,
+    /// Not at all: an operation's time is its column in a figure.
+    Columns,
 }
 
 /// Nanoseconds in a second.
 const SECOND: i64 = 1_000_000_000;
 
 impl Clock {
+    /// Whether times are shown as the integers that the history has.
+    #[must_use]
+    pub fn is_integers(self) -> bool {
+        matches!(self, Self::Integers | Self::Columns)
+    }
+
     /// A length of time for people: `27.174 ms` if the times were dates, else in the unit in which they were written.
     #[must_use]
     pub fn duration(self, length: i64) -> String {
@@ -29,7 +37,7 @@ impl Clock {
 
     fn text(self, time: i64) -> String {
         match self {
-            Self::Integers => time.to_string(),
+            Self::Integers | Self::Columns => time.to_string(),
             Self::Fractions(unit) => fraction(time, unit),
             Self::Dates => {
                 let (days, moment) = (time.div_euclid(86_400 * SECOND), time.rem_euclid(86_400 * SECOND));
@@ -48,7 +56,7 @@ impl Clock {
 
     fn gap(self, gap: i64) -> String {
         match self {
-            Self::Integers => format!("+{gap}"),
+            Self::Integers | Self::Columns => format!("+{gap}"),
             Self::Fractions(unit) => format!("+{}", fraction(gap, unit)),
             Self::Dates => format!("+{} s", fraction(gap, SECOND)),
         }

@@ -101,6 +101,9 @@ impl Figure {
 
     fn build(mut self, source: &Source<'_>) -> Result<History, FormatError> {
         let clock = Clock { untimed: self.untimed, tabbed: self.tabbed };
+        if !self.untimed && self.rows.iter().flat_map(|row| &row.items).all(|item| item.interval.is_none()) {
+            self.builder.set_clock(tribunal_checker::history::Clock::Columns);
+        }
         let mut replicas = Replicas::new(&self.rows);
         for row in &self.rows {
             let is_replica = replicas.is_replica(row);

@@ -41,7 +41,7 @@ pub(super) fn of(history: &History, model: Model, spec: SpecKind, told: &Explana
     let in_lane = || {
         told.lane
             .as_ref()
-            .filter(|lane| !lane.name.starts_with(WRITTEN))
+            .filter(|lane| !WRITTEN.iter().any(|start| lane.name.starts_with(start)))
             .and_then(|lane| at_start(&lane.held))
             .filter(|held| !held.contains('…'))
     };

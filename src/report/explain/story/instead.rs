@@ -4,7 +4,7 @@ use super::shown::changes;
 use super::{FEW, LONGEST, written};
 use crate::report::notation::{embed, found, who};
 use tribunal_checker::history::{Datum, Function, History, OpId, Outcome, Value};
-use tribunal_checker::spec::SpecKind;
+use tribunal_checker::spec::{Contents, SpecKind};
 use tribunal_checker::steps::Steps;
 
 /// What the misfit should have found.
@@ -64,6 +64,9 @@ pub(super) fn instead(
         return of_call(history, spec, steps);
     }
     let holders = steps.holds(steps.behind);
+    if (spec, function) == (SpecKind::Bank, Function::Read) && is_whole && !steps.moments.is_empty() {
+        return balances(history, mine, &holders);
+    }
     // If the lock changed hands meanwhile, the last holder is the one that left no room.
     let holder =
         [steps.holds(steps.order.len()), holders.clone()].into_iter().find(|held| !held.items.is_empty());
@@ -93,17 +96,28 @@ pub(super) fn instead(
                 && holders.items.len() <= FEW
                 && matches!(
                     spec,
-                    SpecKind::Register
-                        | SpecKind::Counter
-                        | SpecKind::Bank
-                        | SpecKind::Set
-                        | SpecKind::AppendList
+                    SpecKind::Register | SpecKind::Counter | SpecKind::Set | SpecKind::AppendList
                 ) =>
         {
             format!("expected {}", written(history, spec, &holders))
         }
         _ => return opposite(history, misfit).map(String::from),
     })
+}
+
+/// The accounts in which a read differs from what the bank held.
+fn balances(history: &History, read: Value, held: &Contents) -> Option<String> {
+    let Datum::Map(read) = history.values().get(read)? else { return None };
+    let differs = |&(account, amount): &(&str, &str)| {
+        read.iter().all(|one| &*one.0 != account || one.1.to_string() != amount)
+    };
+    let wrong = held.items.iter().filter_map(|item| item.rsplit_once('=')).filter(differs);
+    let mut wrong: Vec<String> =
+        wrong.map(|(account, amount)| format!("{amount} in account {}", embed(account, LONGEST))).collect();
+    if wrong.len() > 3 {
+        wrong.splice(2.., ["…".into()]);
+    }
+    (!wrong.is_empty()).then(|| format!("expected {}", wrong.join(", ")))
 }
 
 /// The other answer of an operation that has only two.

@@ -8,8 +8,8 @@ use tribunal_checker::history::{Datum, Function, History, KeyId, MicroOp, OpId, 
 use tribunal_checker::spec::{Contents, SpecKind, object_of};
 use tribunal_checker::steps::after_each;
 
-/// The start of the name of a lane that is a list of values, not a state.
-pub(super) const WRITTEN: &str = "written to";
+/// The start of the name of a lane that is a list of values, not a state: for operations, and for transactions.
+pub(super) const WRITTEN: [&str; 2] = ["written to", "committed to"];
 
 /// The name of a lane, and each state with its start time.
 type Drawn = (String, Vec<(i64, String)>);
@@ -127,13 +127,35 @@ fn of_key(history: &History, effects: &[(i64, OpId)], wrong: OpId, key: KeyId, n
         last.extend(all.peek().map(|_| "…".into()));
         last.reverse();
         let text = if last.is_empty() { "nothing".into() } else { last.join(" ") };
-        return (format!("{WRITTEN} {name}"), vec![(i64::MIN, text)]);
+        let written =
+            WRITTEN[usize::from(history.function(wrong) == Function::Txn && all_answered(history, key))];
+        return (format!("{written} {name}"), vec![(i64::MIN, text)]);
     }
     let is_other = |op: OpId| began(&op) && effects.iter().all(|effect| effect.1 != op);
-    let has_others = history.ops().any(|op| is_other(op) && writes(history, op, key).next().is_some());
+    let others: Vec<OpId> =
+        history.ops().filter(|&op| is_other(op) && writes(history, op, key).next().is_some()).collect();
     let first = Some(history.initial(key)).filter(|first| first.is_known()).unwrap_or(Value::NULL);
-    held.insert(0, (i64::MIN, if has_others { "…".into() } else { found(history, first) }));
-    (format!("{name}, as shown"), held)
+    // The other writes tell the first value if one of them came after all the rest, and before the picture.
+    let begin = effects.iter().map(|effect| effect.1).chain([wrong]).map(|op| history.start(op)).min();
+    let last = others.iter().max_by_key(|&&op| history.start(op)).filter(|&&last| {
+        let is_before =
+            |&op: &OpId| history.outcome(op) == Outcome::Ok && history.end(op) < history.start(last);
+        history.is_timed()
+            && history.outcome(last) == Outcome::Ok
+            && Some(history.end(last)) < begin
+            && others.iter().all(|op| *op == last || is_before(op))
+    });
+    let last =
+        last.and_then(|&op| writes(history, op, key).last()).filter(|last| last.function == Function::Write);
+    let first = last.map(|last| last.value).or(others.is_empty().then_some(first));
+    held.insert(0, (i64::MIN, first.map_or_else(|| "…".into(), |first| found(history, first))));
+    let is_whole = first.is_some() && history.is_timed() && added.is_empty() && all_answered(history, key);
+    (if is_whole { format!("last write to {name}") } else { format!("{name}, as shown") }, held)
+}
+
+/// Whether every write of a key that did not fail has an answer.
+fn all_answered(history: &History, key: KeyId) -> bool {
+    history.ops().all(|op| history.outcome(op) == Outcome::Ok || writes(history, op, key).next().is_none())
 }
 
 /// Whether values go into the object and come out again one by one.

@@ -34,13 +34,13 @@ pub(in crate::report::explain) fn add(
         (Some(Numbered::Log(found, others)), _, Some(of), _) => {
             // One fault often shows as several anomalies. Their sentences would hide the one that the picture shows.
             let others: Vec<&str> = others.iter().map(|other| other.name()).collect();
+            let summary = found.sentence(of);
             let also = if others.is_empty() {
                 String::new()
             } else {
-                format!("; also found: {}", others.join(", "))
+                format!(" Also found: {}.", others.join(", "))
             };
-            let summary = found.sentence(of) + &also;
-            let told = Explanation { text: format!("{summary}."), summary, ..told };
+            let told = Explanation { text: format!("{summary}.{also}"), summary, ..told };
             tell(history, told, log::scene(history, of, found), &|op| log::words(history, of, op))
         }
         (Some(Numbered::Stream(found)), .., Some(of)) => {
@@ -73,7 +73,8 @@ fn tell(
             Outcome::Fail => " (failed)",
             Outcome::Info => " (no answer)",
         };
-        Some(Name { op, label, sentence: format!("{} {did}{outcome}", who(history, op)), corrected: false })
+        let sentence = format!("{} {did}{outcome}", who(history, op));
+        Some(Name { op, label, long_label: None, sentence, corrected: false })
     };
     told.names = told.operations.iter().filter_map(named).collect();
     with_lane(history, told, name, held)

@@ -90,7 +90,7 @@ fn picture(state: &Table) -> Vec<String> {
             .iter()
             .map(|(who, _)| who)
             .filter(is_so)
-            .map(|who| format!("{}:{name}", client(who)))
+            .map(|who| format!("{}({name})", client(who)))
             .collect::<Vec<_>>()
     };
     [show(true, "waits"), show(false, "may-leave")].concat()

@@ -7,13 +7,13 @@ pub(in crate::spec) static DEFINITION: Definition = Definition {
     notes: "A holder may take the lock again, and gives each hold back by itself. False is right only where a hold was in the way.\n\
             If your lock also refuses for other reasons, such as a waiting writer, record those calls with \"outcome\":\"fail\".",
     picture: |state| {
-        let show = |(who, mode)| format!("{}:{}", client(who), ["read", "upgradable", "write"][mode as usize]);
+        let show = |(who, mode)| format!("{}({})", client(who), ["read", "upgradable", "write"][mode as usize]);
         holds(state).map(show).collect()
     },
     explain: |wrong| match wrong.held {
         "nothing" => Some("the lock was free".into()),
         held => {
-            let held = held.replace(":read", " for reading").replace(":write", " for writing").replace(":upgradable", " as upgradable");
+            let held = held.replace("(read)", " for reading").replace("(write)", " for writing").replace("(upgradable)", " as upgradable");
             Some(format!("the lock was held by {held}"))
         }
     },

@@ -14,7 +14,7 @@ pub(in crate::spec) static DEFINITION: Definition = Definition {
     shown_by: Some(&["requeue", "nack", "reject", "basicnack", "basicreject", "basicack"]),
     picture: |state| {
         let marked =
-            |mark, name| marked(state, mark).map(move |message| format!("{}:{name}", plain(message)));
+            |mark, name| marked(state, mark).map(move |message| format!("{}({name})", plain(message)));
         let new = state.range(0..length(state)).map(|(_, message)| plain(message));
         marked(BACK, "requeued").chain(new).chain(marked(OUT, "unacked")).collect()
     },

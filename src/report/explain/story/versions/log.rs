@@ -51,6 +51,7 @@ pub(super) fn scene(history: &History, log: &Log, finding: &Finding) -> Scene {
     let skips = matches!(anomaly, Anomaly::PollSkip | Anomaly::InternalPollSkip | Anomaly::GroupSkip);
     let skipped = finding.skipped(log);
     let mut values: Vec<Value> = [Some(value), before, skipped].into_iter().flatten().collect();
+    let mut went_past = false;
     match anomaly {
         Anomaly::LostWrite | Anomaly::TornTransaction => {
             // The poll that passed it.
@@ -58,6 +59,21 @@ pub(super) fn scene(history: &History, log: &Log, finding: &Finding) -> Scene {
             let passed = polled().filter(|one| one.1.offset > lost).min_by_key(|one| one.1.offset);
             shown.extend(passed.map(|one| one.0));
             values.extend(passed.map(|one| one.1.value));
+            // A consumer that had got the records before it is where people look for the fault.
+            let process = |op: usize| history.process(OpId::from_index(op));
+            if let Some((poll, _)) = passed.filter(|_| anomaly == Anomaly::LostWrite)
+                && let Some((earlier, record)) = polled()
+                    .filter(|one| {
+                        process(one.0) == process(poll) && moment(history, one.0) <= moment(history, poll)
+                    })
+                    .filter(|one| one.1.offset.is_some() && one.1.offset < lost)
+                    .max_by_key(|one| one.1.offset)
+            {
+                shown.insert(0, poll);
+                shown.push(earlier);
+                values.push(record.value);
+                went_past = true;
+            }
         }
         Anomaly::Duplicate => {
             shown.extend(told().find(|one| one.1.value == value && one.1.offset != offset).map(|one| one.0));
@@ -68,6 +84,7 @@ pub(super) fn scene(history: &History, log: &Log, finding: &Finding) -> Scene {
     shown.truncate(SHOWN);
     let (this, before) = (text(log, value), before.map(|before| text(log, before)));
     let instead = match anomaly {
+        _ if went_past => Some(format!("should get {this} first")),
         Anomaly::LostWrite | Anomaly::TornTransaction => Some(format!("{this} should have been polled")),
         Anomaly::InconsistentOffsets => before.map(|before| format!("others got {before} there")),
         Anomaly::Duplicate => Some(format!("{this} should be in the log once")),

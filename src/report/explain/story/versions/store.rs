@@ -184,7 +184,7 @@ pub(super) fn words(history: &History, store: &Store, op: usize) -> (String, Str
                 }
                 _ => {}
             }
-            (embed(&notation::short(history, id, 12), LONGEST), did)
+            (embed(&notation::label(history, id, 12, true), 2 * LONGEST), did)
         }
     };
     (label, revision(store, op).map_or_else(|| did.clone(), |at| format!("{did}; revision {at}")))

@@ -1,0 +1,68 @@
+//! The line and the label of each transaction.
+
+use super::Scene;
+use crate::report::explain::Name;
+use crate::report::notation::{micro_did, transaction, who};
+use tribunal_checker::history::{Function, MicroOp, OpId, Outcome};
+use tribunal_checker::isolation::{Proof, Step};
+
+/// Steps of a transaction that are written out.
+const STEPS: usize = 5;
+
+/// The longest label that has steps.
+const LABEL: usize = 56;
+
+impl Scene<'_> {
+    /// The name of a transaction, and its steps that matter.
+    pub(super) fn named(&self, op: OpId) -> Name {
+        let keys: Vec<u32> = match &self.violation.proof {
+            Proof::Cycle(steps) => steps.iter().filter_map(|step| step.key).collect(),
+            _ => self.violation.key.into_iter().collect(),
+        };
+        let all = self.history.micros(op).len();
+        let matters = |micro: &MicroOp| {
+            all <= STEPS || micro.key().is_some_and(|key| keys.is_empty() || keys.contains(&key.0))
+        };
+        let mut missed = self
+            .last_miss()
+            .into_iter()
+            .chain(self.misses)
+            .find(|step| step.from == op.0 && step.key.is_some());
+        let mut steps = Vec::new();
+        let mut corrected = false;
+        for micro in self.history.micros(op).filter(matters) {
+            let did = micro_did(self.history, micro);
+            let is_wrong = |step: &&Step| {
+                micro.function == Function::Read
+                    && micro.key().map(|key| key.0) == step.key
+                    && !self.writes(OpId(step.to), &micro)
+            };
+            steps.push(match missed.take_if(|step| is_wrong(&&**step)) {
+                Some(step) if self.last_miss().is_some_and(|last| last.from != op.0) => {
+                    format!("{did} (missed {})", self.name(step.to))
+                }
+                Some(step) => {
+                    corrected = true;
+                    let newer = self.newer(step);
+                    format!("{did} ({})", newer.find("should").map_or(&*newer, |at| &newer[at..]))
+                }
+                None => did,
+            });
+        }
+        let label = self.name(op.0);
+        let more = if steps.len() < all { ", …" } else { "" };
+        let aborted = if self.history.outcome(op) == Outcome::Fail { ", and was aborted" } else { "" };
+        let sentence = format!("{label}, by {}, {}{more}{aborted}", who(self.history, op), steps.join(", "));
+        let shown: Vec<MicroOp> = self.history.micros(op).filter(matters).take(STEPS).collect();
+        let more = if shown.len() < all { ", …" } else { "" };
+        let aborted = if aborted.is_empty() { "" } else { " (aborted)" };
+        let long_label = format!("{label}: {}{more}{aborted}", transaction(self.history, &shown, 12));
+        Name {
+            op,
+            label,
+            long_label: Some(long_label).filter(|long| long.len() <= LABEL),
+            sentence,
+            corrected,
+        }
+    }
+}
