@@ -5,18 +5,20 @@
 //! counts as a transaction of one step. A cas reads and writes.
 
 mod bridge;
+pub(crate) mod counted;
 mod evidence;
 mod levels;
 mod prepared;
 mod stamped;
 
-pub(crate) use bridge::{Bridge, Look, counts_fit, has_counts, has_cursors, has_looks};
+pub(crate) use bridge::{Bridge, Choice, Look, Rows, bits, counts_fit, has_counts, has_cursors, has_looks};
 pub(crate) use evidence::{explains, refutes};
 pub(crate) use levels::{has_lists, has_transactions, level_of, meant_by};
 pub(crate) use prepared::Prepared;
 pub(crate) use stamped::{Committed, Stamped};
 
 pub use bridge::{NotTransactions, has_key, name_of};
+pub use counted::counts_by_answers;
 pub use evidence::{Refuted, Witnessed};
 pub use tribunal_transactions::anomaly::Anomaly;
 pub use tribunal_transactions::certificate::{Because, Proof, ReadFrom, Step, Violation, Why, Witness};

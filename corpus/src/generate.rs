@@ -29,12 +29,14 @@ mod crashes;
 mod draft;
 mod error;
 mod object;
+mod own;
 mod plans;
 mod plant;
 mod random;
 mod violation;
 
 pub use error::GenerateError;
+pub use own::generate_own;
 pub use violation::Violation;
 
 use object::Replicas;

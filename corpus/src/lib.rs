@@ -6,5 +6,7 @@
 pub mod generate;
 pub mod litmus;
 
-pub use generate::{Generate, GenerateError, Generated, Values, Violation, generate, generate_losing};
+pub use generate::{
+    Generate, GenerateError, Generated, Values, Violation, generate, generate_losing, generate_own,
+};
 pub use litmus::{Litmus, LitmusError, litmus};

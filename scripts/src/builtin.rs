@@ -6,9 +6,16 @@ use tribunal_checker::spec::SpecKind;
 use tribunal_checker::spec::named::{Definition, Parameter};
 
 /// Types with named calls. Their files have the steps. The calls and examples come from the built-in type.
-static NAMED: LazyLock<[(SpecKind, String); 5]> = LazyLock::new(|| {
+static NAMED: LazyLock<[(SpecKind, String); 12]> = LazyLock::new(|| {
     [
         (SpecKind::VersionedRegister, include_str!("builtin/versioned-register.rhai")),
+        (SpecKind::TaggedRegister, include_str!("builtin/tagged-register.rhai")),
+        (SpecKind::Deque, include_str!("builtin/deque.rhai")),
+        (SpecKind::WorkQueue, include_str!("builtin/work-queue.rhai")),
+        (SpecKind::MessageGroup, include_str!("builtin/message-group.rhai")),
+        (SpecKind::OrderedMap, include_str!("builtin/ordered-map.rhai")),
+        (SpecKind::OrderedSet, include_str!("builtin/ordered-set.rhai")),
+        (SpecKind::RwLock, include_str!("builtin/rw-lock.rhai")),
         (SpecKind::Map, include_str!("builtin/map.rhai")),
         (SpecKind::Hash, include_str!("builtin/hash.rhai")),
         (SpecKind::Barrier, include_str!("builtin/barrier.rhai")),
@@ -35,6 +42,9 @@ pub fn source(kind: SpecKind) -> Option<&'static str> {
     })
 }
 
+/// Words whose meaning depends on the other words of a history.
+const AMBIGUOUS: [&str; 5] = ["push", "pop", "peek", "take", "get"];
+
 /// The functions `calls` and `examples` of a built-in type.
 fn declaration(definition: &Definition) -> String {
     let mut text = "\nfn calls() {\n    [\n".to_owned();
@@ -46,7 +56,20 @@ fn declaration(definition: &Definition) -> String {
             call.effect_word(),
             call.answer_word()
         )];
-        members.extend((!call.also.is_empty()).then(|| format!("also: {:?}", call.also)));
+        let meant = |word: &str, other: &str| definition.meant(word, &|has| has == other);
+        let shared = AMBIGUOUS.into_iter().filter(|word| meant(word, "") == Some(call.name));
+        let also = call.also.split_whitespace().chain(shared).collect::<Vec<_>>().join(" ");
+        members.extend((!also.is_empty()).then(|| format!("also: {also:?}")));
+        let beside = |word: &str| {
+            let words = definition.calls().flat_map(|other| other.also.split_whitespace());
+            let decides =
+                |other: &&str| meant(word, other) == Some(call.name) && meant(word, "") != Some(call.name);
+            let others = words.filter(decides).collect::<Vec<_>>().join(" ");
+            (!others.is_empty()).then(|| format!("{word}: {others:?}"))
+        };
+        let beside: Vec<String> = AMBIGUOUS.into_iter().filter_map(beside).collect();
+        members.extend((!beside.is_empty()).then(|| format!("beside: #{{ {} }}", beside.join(", "))));
+        members.extend((definition.is_whole && call.is_on_all).then(|| "keyless: true".to_owned()));
         let takes: Vec<String> = call.parameters.iter().map(parameter).collect();
         members.extend((!takes.is_empty()).then(|| format!("takes: [{}]", takes.join(", "))));
         members.extend(call.expires.then(|| "expires: true".to_owned()));
@@ -68,6 +91,11 @@ fn declaration(definition: &Definition) -> String {
 fn parameter(parameter: &Parameter) -> String {
     let mut more =
         if parameter.also.is_empty() { String::new() } else { format!(", also: {:?}", parameter.also) };
+    match parameter.kind_word() {
+        Some(kind) => _ = write!(more, ", kind: {kind:?}"),
+        None if parameter.among.is_empty() => {}
+        None => _ = write!(more, ", kind: {:?}", parameter.among),
+    }
     if parameter.is_optional {
         more += ", optional: true";
     } else if parameter.takes(&tribunal_checker::history::Datum::Null) {

@@ -3,7 +3,7 @@
 use crate::data::{AnyOf, Unknown, datum, dynamic};
 use crate::endless;
 use crate::script::{Argument, Program, Script, located};
-use crate::unknown::in_every_way;
+use crate::unknown::{assumed, in_every_way};
 use rhai::{Dynamic, EvalAltResult, ImmutableString, Scope};
 use std::fmt;
 use std::sync::{Arc, OnceLock};
@@ -215,6 +215,19 @@ impl CustomType for Instance {
             Ok(states) => next.extend(states),
             Err(text) => self.fail(text, Some(call), result),
         }
+    }
+
+    /// The values that `step` compares an unknown result with.
+    fn answers(&self, state: &Datum, call: &CustomCall) -> Vec<Datum> {
+        let asked =
+            Asked { state: Some(state), call: Some(call), times: Some(CallTimes::NONE), ..Asked::default() };
+        let answer = || {
+            self.ask("step", &self.program.step, &asked)
+                .ok()
+                .filter(|after| !after.is_unit())
+                .and_then(|_| assumed())
+        };
+        in_every_way(|| Ok(answer())).unwrap_or_default().into_iter().flatten().collect()
     }
 
     fn observes(&self, call: &CustomCall) -> bool {

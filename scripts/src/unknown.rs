@@ -98,6 +98,11 @@ pub(crate) fn in_every_way<T>(mut run: impl FnMut() -> Result<T, String>) -> Res
     }
 }
 
+/// The value that the result equals in this run, if a comparison has settled that.
+pub(crate) fn assumed() -> Option<Datum> {
+    WAY.with_borrow(|way| way.is.clone())
+}
+
 /// Adds comparisons with unknown results to the language.
 pub(crate) fn register(engine: &mut Engine) {
     engine.register_type_with_name::<Unknown>("unknown result");

@@ -308,16 +308,6 @@ impl TypedValueParser for Offered {
     }
 }
 
-/// Data types by name.
-pub(super) fn spec_parser() -> impl TypedValueParser<Value = SpecKind> {
-    let names = SpecKind::ALL
-        .iter()
-        .chain(SpecKind::NAMED)
-        .map(|spec| spec.name())
-        .chain(["cas-register", "protocol"]);
-    PossibleValuesParser::new(names).map(|name| SpecKind::from_name(&name).expect("only names of specs pass"))
-}
-
 /// History formats by name.
 pub(super) fn format_parser(offered: fn(Format) -> bool) -> impl TypedValueParser<Value = Format> {
     PossibleValuesParser::new(

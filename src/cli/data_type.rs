@@ -54,10 +54,18 @@ impl DataType {
 
     /// Attaches the meaning of the calls to the history.
     pub(super) fn give(&self, history: History) -> History {
+        match self.instance() {
+            Some(of) => history.with_type(of),
+            None => history,
+        }
+    }
+
+    /// The meaning of the calls for one history, if a file defines it.
+    pub(super) fn instance(&self) -> Option<std::sync::Arc<dyn tribunal_checker::history::CustomType>> {
         match self {
-            Self::BuiltIn(_) => history,
+            Self::BuiltIn(_) => None,
             #[cfg(feature = "scripts")]
-            Self::Defined { script, .. } => history.with_type(script.for_history()),
+            Self::Defined { script, .. } => Some(script.for_history()),
         }
     }
 }

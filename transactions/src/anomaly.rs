@@ -44,6 +44,8 @@ anomalies! {
     FutureRead = "future read", ReadUncommitted, "a transaction read what it wrote itself only later";
     /// An element of a list was read twice.
     Duplicate = "duplicate element", ReadUncommitted, "an element that was appended once was read twice";
+    /// A count of rows that nothing visible to its transaction gives. Which levels it refutes depends on the history.
+    WrongCount = "wrong count", ReadUncommitted, "a count of rows fits nothing that its transaction may have seen";
     /// A cycle of versions.
     DirtyWrite = "G0 (dirty write)", ReadUncommitted, "writes of several transactions are interleaved";
     /// A value of an aborted transaction was read.

@@ -3,7 +3,7 @@
 use super::judgement::{CheckError, Judgement, Options};
 use crate::evidence::Witness;
 use crate::history::{Function, History, OpId, Outcome};
-use crate::isolation::{counts_fit, has_lists, level_of};
+use crate::isolation::{has_lists, level_of};
 use crate::limits::{self, Limits, Meter, SavedSearches, Stop, ask_for_answer};
 use crate::model::{Guarantees, Model, clocks};
 use crate::problem::crashes::{Timeless, after_crashes};
@@ -288,10 +288,7 @@ pub fn applies(history: &History, model: Model, options: &Options) -> Result<Spe
         true => Model::Linearizable,
         false => model,
     };
-    if let Some(level) = levels::isolation(history, left) {
-        if !counts_fit(history, level) {
-            return Err(CheckError::Counts { model });
-        }
+    if levels::isolation(history, left).is_some() {
         return super::isolation::applies(history, left, options);
     }
     let spec = judged_as(options.spec.map_or_else(|| infer(history), Ok)?, model == Model::Eventual);

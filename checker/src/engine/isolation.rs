@@ -1,11 +1,15 @@
 //! Checks a history against an isolation level.
 
+mod counts;
+mod run;
+
 use super::judgement::{CheckError, Judgement, Options};
 use super::{heuristic, total_order};
 use crate::evidence::{Refutation, Witness};
 use crate::history::{Function, History, Mixer, OpId, Outcome};
 use crate::isolation::{
-    Isolation, Level, Prepared, Refuted, Strength, Witnessed, has_cursors, has_lists, has_transactions,
+    Bridge, Isolation, Level, Prepared, Proof, Refuted, Strength, Witnessed, counts_fit, has_counts,
+    has_cursors, has_lists, has_transactions,
 };
 use crate::limits::{Meter, Running, SavedSearches, Stop, ask_for_answer, search_by};
 use crate::model::Model;
@@ -47,6 +51,15 @@ pub(super) fn judge(
     saved: Option<&Arc<SavedSearches>>,
 ) -> Result<Judgement, CheckError> {
     let meter = Meter::start(&options.limits);
+    let by_rows = |work| {
+        let has_answer = |found: &Result<(Bridge, Found), _>| !matches!(found, Ok((_, Found::Unknown(_))));
+        search_by("search-of-transactions", has_answer, || counts::judge(history, level, &meter, work))
+    };
+    let is_counted = has_counts(history);
+    if is_counted && (!counts_fit(history, level) || Prepared::of(history).is_err()) {
+        let (bridge, found) = by_rows(options.limits.timeout.is_none().then_some(GUESSES))?;
+        return Ok(judgement(history, model, spec, &bridge, found, &meter));
+    }
     let ready = Prepared::of(history)?;
     let (bridge, trial) = (&ready.bridge, ready.trial());
     let stop = || meter.check().is_err();
@@ -84,6 +97,26 @@ pub(super) fn judge(
         let limits = Limits { work: is_endless.then_some(GUESSES), stop: Some(&stop), memory };
         found = search_by("search-of-transactions", has_answer, || trial.judge(level, limits));
     }
+    // A counter does not tell which count is wrong.
+    let is_vague = matches!(&found, Found::Violated(one) if matches!(one.proof, Proof::Core { .. }));
+    if is_counted
+        && is_vague
+        && let Ok((bridge, found @ Found::Violated(_))) = by_rows(Some(GUESSES / 16))
+    {
+        return Ok(judgement(history, model, spec, &bridge, found, &meter));
+    }
+    Ok(judgement(history, model, spec, bridge, found, &meter))
+}
+
+/// The judgement of what was found, in the ids of the history.
+fn judgement(
+    history: &History,
+    model: Model,
+    spec: SpecKind,
+    bridge: &Bridge,
+    found: Found,
+    meter: &Meter,
+) -> Judgement {
     let verdict = match found {
         Found::Consistent(witness) => {
             Verdict::Consistent(Witness::Transactions(Witnessed::new(&bridge.ops, witness)))
@@ -100,6 +133,9 @@ pub(super) fn judge(
             let progress = match ended {
                 Ended::Work if bridge.transactions.has_counters() => {
                     "many transactions may have made the sums that were read; with --timeout the search goes on until then".into()
+                }
+                Ended::Work if has_counts(history) => {
+                    "many rows may have made the counts; with --timeout the search goes on until then".into()
                 }
                 Ended::Sums | Ended::Beginning => ended.to_string(),
                 _ => format!("{} transactions", bridge.ops.len()),
@@ -128,7 +164,7 @@ pub(super) fn judge(
             "{open} cas of unknown outcome were taken as writes: what they expected is not looked at"
         ));
     }
-    Ok(judgement)
+    judgement
 }
 
 /// The result of a short search in real time: one order of the transactions, or some transactions that fit into no order.

@@ -156,7 +156,7 @@ pub enum CheckError {
     /// The history lacks what a promise is about, or is the log of a protocol and the model is not about that.
     #[error("{0}")]
     Protocol(String),
-    /// Transactions count rows, and the level cannot check that.
+    /// No check returns this: every level checks counts of rows. It stays for programs that name it.
     #[error(
         "{model} cannot check these counts of rows; ask for serializable, or record timestamps for timestamped-snapshot-isolation, or record the rows with \"rp\""
     )]

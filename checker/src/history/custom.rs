@@ -69,6 +69,12 @@ pub trait CustomType: Debug + Send + Sync {
         self.step(state, call, result, next);
     }
 
+    /// Answers that the call may give in `state`, for a generator. It tests each with `step`, so wrong ones do no harm.
+    fn answers(&self, state: &Datum, call: &CustomCall) -> Vec<Datum> {
+        let _ = (state, call);
+        Vec::new()
+    }
+
     /// Whether the call leaves every state as it is, wherever it is legal. Answering `false` costs time only.
     fn observes(&self, call: &CustomCall) -> bool;
 

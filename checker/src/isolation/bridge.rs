@@ -9,9 +9,11 @@ mod kinds;
 mod lists;
 mod looks;
 mod recorded;
+mod rows;
 
 pub(crate) use counts::{counts_fit, has_counts};
 pub(crate) use looks::{Look, counted, has_cursors, has_looks, looked_at};
+pub(crate) use rows::{Choice, Rows, bits};
 
 use crate::history::{Datum, Function, History, KeyId, MicroOp, OpId, Outcome, Value};
 use keys::{Keys, State};
@@ -72,10 +74,22 @@ pub(crate) struct Bridge {
     pub ops: Vec<OpId>,
     /// Notes for the reader of the report.
     pub notes: Vec<String>,
+    /// For each count of [`Rows`]: the position of its first read in its transaction.
+    pub counts: Vec<u32>,
 }
 
 impl Bridge {
+    /// Counts of rows become reads of counters.
     pub(crate) fn new(history: &History) -> Result<Self, NotTransactions> {
+        Self::build(history, None)
+    }
+
+    /// Counts of rows become the chosen reads of cells.
+    pub(crate) fn choosing(history: &History, rows: &Rows, choice: &Choice) -> Result<Self, NotTransactions> {
+        Self::build(history, Some((rows, choice)))
+    }
+
+    fn build(history: &History, chosen: Option<(&Rows, &Choice)>) -> Result<Self, NotTransactions> {
         let keys = Keys::new(history);
         if let Some(key) = keys.unfit {
             let name = name_of(history, key.0);
@@ -85,14 +99,22 @@ impl Bridge {
         }
         let mut builder = Builder::new();
         keys.begin(&mut builder);
-        let counts = counts::changes(history, &keys, &mut builder).map_err(|row| {
-            let advice = "read a row before you change it, or record \"start_ts\" and \"commit_ts\"";
-            NotTransactions::Other(format!(
-                "rows are counted, but it is not known how the writes to {} change the count; {advice}",
-                name_of(history, row.0)
-            ))
-        })?;
-        let unread = if counts.is_empty() { Default::default() } else { counts::unread(history, &keys) };
+        let mut cells =
+            chosen.map(|(rows, choice)| rows::Cells::begin(rows, choice, keys.len(), &mut builder));
+        let (counts, unread) = match chosen {
+            Some(_) => (counts::Changes::default(), counts::themselves(history)),
+            None => {
+                let counts = counts::changes(history, &keys, &mut builder).map_err(|row| {
+                    NotTransactions::Other(format!(
+                        "it is not known how the writes to {} change a count",
+                        name_of(history, row.0)
+                    ))
+                })?;
+                let unread =
+                    if counts.is_empty() { Default::default() } else { counts::unread(history, &keys) };
+                (counts, unread)
+            }
+        };
         let mut ops = Vec::with_capacity(history.len());
         // Each process's operations in its order, in the places that the input gives them.
         let mut next = vec![0; history.process_count()];
@@ -129,6 +151,7 @@ impl Bridge {
                 if micro.key().is_none_or(|key| unread.get(key.index()).is_none_or(|unread| !*unread)) {
                     steps.push(&mut builder, op, micro)?;
                 }
+                cells.iter_mut().for_each(|cells| cells.push(&mut builder, op, step));
                 if !counts.is_empty() {
                     counts
                         .get(&(op, step))
@@ -141,7 +164,7 @@ impl Bridge {
         recorded::orders(history, &steps.keys, &ops, &mut builder)?;
         let notes = steps.notes();
         let transactions = builder.finish().map_err(|error| tell(history, &ops, &error))?;
-        Ok(Self { transactions, ops, notes })
+        Ok(Self { transactions, ops, notes, counts: cells.map_or_else(Vec::new, |cells| cells.positions) })
     }
 
     /// Describes an error with the names of the recorded history.

@@ -1,10 +1,12 @@
 //! Evidence about transactions, in the ids of the recorded operations.
 
-use super::bridge::Bridge;
+use super::bridge::{Bridge, NotTransactions, Rows, counts_fit, has_counts};
+use super::counted;
 use crate::history::{History, OpId};
 use rustc_hash::FxHashMap;
+use tribunal_transactions::anomaly::Anomaly;
 use tribunal_transactions::certificate::{Names, ReadFrom, Violation, Witness};
-use tribunal_transactions::level::Level;
+use tribunal_transactions::level::{Isolation, Level};
 use tribunal_transactions::verify::{Fault, violation, witness};
 
 /// The commit order of transactions, and which of them each read returned. Numbers are operation ids.
@@ -75,26 +77,66 @@ fn rename_witness(witness: &mut Witness, name: &dyn Fn(u32) -> Option<u32>) -> b
 
 /// Checks that a witness shows that the history satisfies the level. The error says what is wrong.
 pub(crate) fn explains(history: &History, level: Level, witnessed: &Witnessed) -> Result<(), Fault> {
-    let bridge = Bridge::new(history).map_err(|error| Fault::Refuted(error.to_string()))?;
-    let places = places(&bridge);
-    let mut own = witnessed.0.clone();
-    if !rename_witness(&mut own, &|op| places.get(&op).copied()) {
-        return Err(Fault::Refuted("it names an operation that is no transaction of the history".into()));
+    let own = |bridge: &Bridge| {
+        let (places, mut own) = (places(bridge), witnessed.0.clone());
+        rename_witness(&mut own, &|op| places.get(&op).copied()).then_some(own).ok_or_else(stranger)
+    };
+    let by_counters = |level| {
+        let bridge = Bridge::new(history).map_err(unfit)?;
+        witness(&bridge.transactions, level, &own(&bridge)?)
+    };
+    if !has_counts(history) {
+        return by_counters(level);
     }
-    witness(&bridge.transactions, level, &own)
+    let strong = [Isolation::Snapshot, Isolation::Serializable].map(|one| Level::new(one, level.strength()));
+    let mut fitting =
+        [level].into_iter().chain(strong).filter(|&one| one.implies(level) && counts_fit(history, one));
+    if fitting.any(|level| by_counters(level).is_ok()) {
+        return Ok(());
+    }
+    let rows = Rows::of(history).map_err(unfit)?;
+    let bridge = Bridge::choosing(history, &rows, &rows.choice(None)).map_err(unfit)?;
+    counted::explains(history, &rows, level, &own(&bridge)?)
 }
 
 /// Checks that a violation refutes the level. The error says what is wrong.
 pub(crate) fn refutes(history: &History, level: Level, refuted: &Refuted) -> Result<(), Fault> {
-    let bridge = Bridge::new(history).map_err(|error| Fault::Refuted(error.to_string()))?;
-    let places = places(&bridge);
-    if !super::bridge::counts_fit(history, level) {
-        return Err(Fault::Unverified("this level cannot check counts of rows".into()));
-    }
-    let Some(own) = rename(&refuted.0, &|op| places.get(&op).copied()) else {
-        return Err(Fault::Refuted("it names an operation that is no transaction of the history".into()));
+    let by = |bridge: Result<Bridge, NotTransactions>, level| {
+        let bridge = bridge.map_err(unfit)?;
+        let places = places(&bridge);
+        violation(
+            &bridge.transactions,
+            level,
+            &rename(&refuted.0, &|op| places.get(&op).copied()).ok_or_else(stranger)?,
+        )
     };
-    violation(&bridge.transactions, level, &own)
+    if !has_counts(history) {
+        return by(Bridge::new(history), level);
+    }
+    if refuted.0.anomaly == Anomaly::WrongCount {
+        let (named, weakest) = (refuted.operations(), refuted.0.level);
+        let level = if level.implies(weakest) { weakest } else { level };
+        return match counted::has_choice(history, level, &|op| named.contains(&op)).map_err(unfit)? {
+            Some(false) => Ok(()),
+            Some(true) => Err(Fault::Refuted("some rows explain the counts that it names".into())),
+            None => Err(Fault::Unverified("the rows and transactions are too many to be enumerated".into())),
+        };
+    }
+    let rows = Rows::of(history).map_err(unfit)?;
+    let without_counts = by(Bridge::choosing(history, &rows, &rows.choice(None)), level);
+    match Bridge::new(history) {
+        Ok(bridge) if without_counts.is_err() && counts_fit(history, level) => by(Ok(bridge), level),
+        _ => without_counts,
+    }
+}
+
+#[expect(clippy::needless_pass_by_value, reason = "it is given to `map_err`")]
+fn unfit(error: NotTransactions) -> Fault {
+    Fault::Refuted(error.to_string())
+}
+
+fn stranger() -> Fault {
+    Fault::Refuted("it names an operation that is no transaction of the history".into())
 }
 
 fn places(bridge: &Bridge) -> FxHashMap<u32, u32> {

@@ -76,12 +76,8 @@ impl Named {
     }
 
     /// The one part of the object that a call works on; `None`: all of it.
-    pub(crate) fn part_of<'a>(&self, op: &'a Invocation) -> Option<&'a Datum> {
-        let part = match self.definition.part {
-            "" => &op.key,
-            name => self.definition.row(op.row).argument(name, &op.argument),
-        };
-        Some(part).filter(|part| **part != Datum::Null)
+    pub(crate) fn part_of<'a>(&self, op: &'a Invocation) -> Option<std::borrow::Cow<'a, Datum>> {
+        Some((self.definition.part)(self.definition.row(op.row), op)).filter(|part| **part != Datum::Null)
     }
 
     /// What a call may answer in a state, for people.

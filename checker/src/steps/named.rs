@@ -11,7 +11,7 @@ pub(super) fn focus(spec: &AnySpec, wrong: &AnyOp, states: &mut [AnyState]) {
     let Some(part) = spec.part_of(op) else { return };
     for state in states {
         if let AnyState::Named(table) = state {
-            *table = table.get(part).map(|value| (part.clone(), value.clone())).into_iter().collect();
+            *table = table.get(&part).map(|value| ((*part).clone(), value.clone())).into_iter().collect();
         }
     }
 }

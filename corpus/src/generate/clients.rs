@@ -23,9 +23,19 @@ pub(super) fn simulate(options: &Generate, random: &mut Random) -> Draft {
 /// Like `simulate`, but the objects crash `crashes` times, and each time go back to their state of a few operations before. Also
 /// returns the times of the crashes. Clients do not notice.
 pub(super) fn simulate_losing(options: &Generate, crashes: u32, random: &mut Random) -> (Draft, Vec<i64>) {
+    simulate_on(object::of(options), options, crashes, random)
+}
+
+/// Like `simulate_losing`, for any objects.
+pub(super) fn simulate_on(
+    object: Box<dyn Object>,
+    options: &Generate,
+    crashes: u32,
+    random: &mut Random,
+) -> (Draft, Vec<i64>) {
     let mut simulation = Simulation {
         options,
-        object: object::of(options),
+        object,
         plans: Plans::new(options, random),
         draft: Draft::default(),
         clock: 0,

@@ -6,7 +6,7 @@ use tribunal_checker::history::{
     Datum, Function, History, HistoryBuilder, KeyId, LockId, Micro, Operation, Outcome, ProcessId, Value,
 };
 use tribunal_checker::model::Model;
-use tribunal_checker::spec::named::{Call, Definition, record_answer, record_call, split_waits};
+use tribunal_checker::spec::named::{Call, Definition, Simulated, record_answer, record_call, split_waits};
 use tribunal_checker::spec::{Scope, SpecKind};
 
 /// Represents `null` in rows. The other values are plain integers.
@@ -124,6 +124,10 @@ pub(super) struct Draft {
     /// For types with named calls: the call of each row, and the initial value of the objects.
     pub(super) calls: Vec<Called>,
     pub(super) initial: Option<Datum>,
+    /// Their definition, and an object before any call.
+    pub(super) named: Option<(&'static Definition, Simulated)>,
+    /// Some call has no answer.
+    pub(super) is_stuck: bool,
 }
 
 impl Draft {
@@ -149,14 +153,12 @@ impl Draft {
 
     /// Makes the history.
     pub(super) fn finish(self, options: &Generate) -> Result<History, GenerateError> {
-        let mut writer = Writer::new(options, &self);
+        let (mut writer, definition) =
+            (Writer::new(options, &self), self.named.as_ref().map(|named| named.0));
         for (at, row) in self.rows.iter().enumerate() {
-            writer.push(row, options.spec.definition().zip(self.calls.get(at)), options)?;
+            writer.push(row, definition.zip(self.calls.get(at)), options)?;
         }
-        options
-            .spec
-            .definition()
-            .map_or(Ok(()), |definition| split_waits(definition, &mut writer.builder))?;
+        definition.map_or(Ok(()), |definition| split_waits(definition, &mut writer.builder))?;
         Ok(writer.builder.finish()?)
     }
 }

@@ -70,6 +70,8 @@ pub enum GenerateError {
         /// The violation.
         violation: Violation,
     },
+    /// Why a user's data type has no generated histories.
+    Own(&'static str),
     /// The history is too long.
     History(HistoryError),
 }
@@ -78,6 +80,7 @@ impl std::fmt::Display for GenerateError {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self {
             Self::NotAShare { name, share } => write!(f, "{name} is {share}, but a share is between 0 and 1"),
+            Self::Own(why) => write!(f, "no history of this data type can be generated: {why}"),
             Self::OutOfRange { name, number, least, most } => {
                 write!(f, "{name} is {number}, expected {least} to {most}")
             }

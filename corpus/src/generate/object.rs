@@ -9,7 +9,7 @@ mod ids;
 mod list;
 mod lock;
 mod multi;
-mod named;
+pub(super) mod named;
 mod register;
 mod replicas;
 mod set;

@@ -52,7 +52,7 @@ pub(super) fn plant(
     let mut site = Site { draft, options, real_time: speaks_of_times(options), from };
     let planted = match (violation, options.spec) {
         _ if violation.anomaly().is_some() => anomaly::plant(&mut site, violation),
-        (Violation::ThinAir, spec) if spec.definition().is_some() => named::thin_air(&mut site),
+        (Violation::ThinAir, _) if site.draft.named.is_some() => named::thin_air(&mut site),
         (Violation::ThinAir, SpecKind::MultiRegister) => transaction::thin_air(&mut site),
         (Violation::StaleRead, SpecKind::MultiRegister) => transaction::stale_read(&mut site),
         (Violation::StaleInitial, SpecKind::MultiRegister) => transaction::stale_initial(&mut site),

@@ -160,7 +160,8 @@ impl Violation {
     }
 
     fn is_of(self, spec: SpecKind) -> bool {
-        self.facts().specs.contains(&spec) || self == Self::ThinAir && spec.definition().is_some()
+        self.facts().specs.contains(&spec)
+            || self == Self::ThinAir && (spec.definition().is_some() || spec == SpecKind::Custom)
     }
 
     /// Rejects options for a history in which it would not be a violation.

@@ -1,6 +1,6 @@
 //! Counts, scans through an index, and range deletes while others write: against all serial orders.
 
-use crate::{config, verdict};
+use crate::{Model, Options, Verdict, check, config, read, verdict};
 use proptest::prelude::*;
 use serde_json::{Map, Value, json};
 
@@ -59,10 +59,7 @@ proptest! {
             text += &format!("{}\n", json!({"process":process,"f":"txn","value":steps,"outcome":if fault == 7 { "info" } else { "ok" }}));
             all.push((fault != 7, steps));
         }
-        match verdict(&text, "serializable") {
-            Ok(holds) => prop_assert_eq!(holds, has_order(&first, &all), "{}", text),
-            Err(error) => prop_assert!(error.contains("read a row before you change it"), "{}", error),
-        }
+        prop_assert_eq!(verdict(&text, "serializable"), Ok(has_order(&first, &all)), "{}", text);
     }
 }
 
@@ -85,6 +82,99 @@ fn an_index_agrees_with_its_table_and_a_count_with_the_inserts() {
     for (count, holds) in [(0, true), (1, false), (2, true)] {
         let text = text(&format!(r#"["count",["=",1],{count}]"#)).replace(r#""a",2"#, r#""c",2"#);
         assert_eq!(verdict(&text, "snapshot-isolation"), Ok(holds), "{count}");
-        assert!(verdict(&text, "read-committed").unwrap_err().contains("cannot check these counts"));
+        assert_eq!(verdict(&text, "read-committed"), Ok(true), "each row is read by itself");
+    }
+}
+
+/// A transaction: its members, and its steps.
+type Transaction = (Value, Vec<Value>);
+
+fn lines(all: &[Transaction]) -> String {
+    let line = |(members, steps): &Transaction| {
+        let mut line = members.clone();
+        line["value"] = json!(steps);
+        format!("{line}\n")
+    };
+    "{\"tribunal\":1,\"initial_of\":{\"a\":9}}\n".to_owned() + &all.iter().map(line).collect::<String>()
+}
+
+/// Whether the level holds for some scans in the place of the counts.
+fn has_scans(all: &[Transaction], level: &str) -> bool {
+    let steps = || all.iter().enumerate().flat_map(|(at, one)| (0..).zip(&one.1).map(move |step| (at, step)));
+    let Some((at, (place, count))) = steps().find(|(_, step)| step.1[0] == "count") else {
+        let (history, model) = (read(&lines(all)).unwrap(), Model::from_name(level).unwrap());
+        return matches!(
+            check(&history, model, &Options::default()).unwrap().verdict,
+            Verdict::Consistent(_)
+        );
+    };
+    let mut scans = vec![Table::new()];
+    for key in ["a", "b", "c"] {
+        let written = steps().map(|one| one.1.1).filter(|step| step[0] == "w" && step[1] == key);
+        let values = written.map(|step| step[2].clone()).chain((key == "a").then(|| json!(9)));
+        let without = scans.clone();
+        for value in values.filter(|value| value.as_i64() > Some(1)) {
+            scans.extend(
+                without
+                    .iter()
+                    .cloned()
+                    .map(|scan| scan.into_iter().chain([(key.into(), value.clone())]).collect()),
+            );
+        }
+    }
+    scans.retain(|scan| scan.len() == count[2]);
+    scans.into_iter().any(|scan| {
+        let mut all = all.to_vec();
+        all[at].1[place] = json!(["rp", [">", 1], scan]);
+        has_scans(&all, level)
+    })
+}
+
+const LEVELS: &str = "read-uncommitted read-committed strong-read-committed monotonic-atomic-view read-atomic strong-session-read-atomic \
+    strong-read-atomic transactional-causal parallel-snapshot-isolation prefix-consistency snapshot-isolation \
+    strong-session-snapshot-isolation strong-snapshot-isolation repeatable-read serializable strict-serializable";
+
+proptest! {
+    #![proptest_config(config())]
+
+    #[test]
+    fn a_count_is_a_scan_whose_rows_were_not_recorded(
+        plans in prop::collection::vec((prop::collection::vec((0..8_u8, 0..3_usize), 1..4), 0..12_usize, 0..3_u8, 1..25_i64), 2..6),
+        level in prop::sample::select(LEVELS.split_whitespace().collect::<Vec<_>>()),
+    ) {
+        let (mut tables, mut all) = (vec![Table::from_iter([("a".into(), json!(9))])], Vec::new());
+        let (mut fresh, mut counts, mut free) = (10, 0, [0; 3]);
+        for (at, (plan, fault, process, length)) in plans.into_iter().enumerate() {
+            let (mut table, mut steps) = (tables[at].clone(), Vec::new());
+            let mut own = tables[if fault < 4 { at.saturating_sub(fault) } else { at }].clone();
+            for (kind, key) in plan {
+                let key = ["a", "b", "c"][key];
+                fresh += 1;
+                let mut step = match kind {
+                    0..3 if counts < 2 && fault < 10 => json!(["count", [">", 1], 0]),
+                    3 => json!(["r", key, 0]),
+                    4 => json!(["w", key, -fresh]),
+                    _ => json!(["w", key, fresh]),
+                };
+                step[2] = run(&mut own, &step);
+                run(&mut table, &step);
+                if step[0] == "count" {
+                    counts += 1;
+                    step[2] = json!(step[2].as_u64().unwrap() + u64::from(fault == 4));
+                }
+                steps.push(step);
+            }
+            let start = free[usize::from(process)].max(10 * at as i64);
+            free[usize::from(process)] = start + length + 1;
+            let (process, outcome) = match fault {
+                10 => (10 + at, "info"),
+                11 => (process.into(), "fail"),
+                _ => (process.into(), "ok"),
+            };
+            all.push((json!({"process":process,"f":"txn","outcome":outcome,"start":start,"end":start + length}), steps));
+            tables.push(table);
+        }
+        prop_assume!(all.iter().any(|one| one.0["outcome"] == "ok"));
+        prop_assert_eq!(verdict(&lines(&all), level), Ok(has_scans(&all, level)), "{}\n{}", level, lines(&all));
     }
 }

@@ -1,8 +1,9 @@
 //! `tribunal generate`: histories to try checkers on.
 
 use super::Failure;
-use crate::cli::args::{OutputArgs, format_parser, model_parser, spec_parser};
+use crate::cli::args::{OutputArgs, format_parser, model_parser};
 use crate::cli::console::{Console, Output};
+use crate::cli::data_type::{DataType, DataTypeParser};
 use crate::cli::exit::Exit;
 use crate::cli::progress::Lines;
 use crate::report::count;
@@ -11,15 +12,16 @@ use clap::builder::{PossibleValuesParser, TypedValueParser};
 use tribunal_checker::history::NEVER;
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecKind;
-use tribunal_corpus::{Generate, Generated, Values, Violation, generate, generate_losing};
+use tribunal_corpus::{Generate, Generated, Values, Violation, generate, generate_losing, generate_own};
 use tribunal_formats::{Format, write};
 
 // The arguments of `generate`. Shares are between 0 and 1.
 #[derive(Args, Debug)]
 pub(in crate::cli) struct GenerateArgs {
-    /// Data type [default: register; multi-register, which is transactions, for isolation levels]
-    #[arg(long, value_name = "SPEC", value_parser = spec_parser())]
-    spec: Option<SpecKind>,
+    /// Data type, or a file that defines one and declares its calls [default: register; multi-register, which is transactions, for
+    /// isolation levels]
+    #[arg(long, value_name = "SPEC", value_parser = DataTypeParser)]
+    spec: Option<DataType>,
 
     /// The model that the history satisfies by construction
     #[arg(short, long, value_name = "MODEL", default_value = "linearizable", value_parser = model_parser())]
@@ -114,7 +116,19 @@ pub(super) fn run(args: &GenerateArgs, console: &mut Console<'_>) -> Result<Exit
     let progress = console.progress_of_steps(&args.output);
     let making = progress.step(format_args!("making {}", count(args.operations, "operation")), None, None);
     let loses = args.model == Model::BufferedDurableLinearizable;
-    let generated = if loses { generate_losing(&args.options(), crashes) } else { generate(&args.options()) };
+    let own = args.spec.as_ref().and_then(|spec| Some((spec.declared(), spec.instance()?)));
+    let loses = loses && own.is_none();
+    let generated = match own {
+        Some((Some(declared), of)) => generate_own(&args.options(), declared, of),
+        Some(_) => {
+            let advice = "add `fn calls() { [#{ name: \"…\" }] }`";
+            return Err(Failure::Usage(format!(
+                "the definition does not say which calls there are; {advice}"
+            )));
+        }
+        None if loses => generate_losing(&args.options(), crashes),
+        None => generate(&args.options()),
+    };
     let mut generated = generated.map_err(|error| Failure::Usage(error.to_string()))?;
     if crashes > 0 && !loses {
         let times = crash_times(&generated, crashes);
@@ -149,7 +163,7 @@ pub(super) fn run(args: &GenerateArgs, console: &mut Console<'_>) -> Result<Exit
 impl GenerateArgs {
     fn options(&self) -> Generate {
         Generate {
-            spec: self.spec.unwrap_or(match self.model {
+            spec: self.spec.as_ref().map(DataType::kind).unwrap_or(match self.model {
                 Model::Isolation(_) => SpecKind::MultiRegister,
                 _ => SpecKind::Register,
             }),

@@ -234,6 +234,12 @@ impl Scene<'_> {
         };
         let found = self.cell_where(reader, key, false, &is_wrong);
         match (anomaly, with) {
+            (Anomaly::WrongCount, _) => {
+                let Proof::Read { position, .. } = self.violation.proof else { return self.plain() };
+                let count = history.micros(OpId(reader)).nth(position as usize);
+                let did = count.map_or_else(|| "counted".into(), |count| micro_did(history, count));
+                format!("{me} {did}, but no rows that it may have seen give that number")
+            }
             // It came with a scan or a whole set.
             (Anomaly::ThinAir, _)
                 if !history.micros(OpId(reader)).any(|micro| micro.key().map(|key| key.0) == key) =>

@@ -136,6 +136,8 @@ fn a_twin_in_rhai_gives_the_examples_of_a_built_in_type_their_verdicts() {
         twins += i32::from(source.code == 0);
         for example in kind.definition().unwrap().examples.iter().filter(|_| source.code == 0) {
             let (option, texts) = in_every_format(example);
+            let names_type = option.as_ref().is_some_and(|option| option.starts_with("--spec"));
+            let option = option.filter(|_| !names_type);
             for (at, text) in texts.iter().enumerate() {
                 let folder = folder(&[
                     ("twin.rhai", &source.out),
@@ -143,7 +145,7 @@ fn a_twin_in_rhai_gives_the_examples_of_a_built_in_type_their_verdicts() {
                     ("history", text),
                 ]);
                 // The converted text names the built-in type.
-                let is_found = at != 1;
+                let is_found = at != 1 && !(at == 0 && names_type);
                 let ways = [
                     ("check --spec twin.rhai", true),
                     ("check", is_found),
@@ -164,7 +166,39 @@ fn a_twin_in_rhai_gives_the_examples_of_a_built_in_type_their_verdicts() {
             }
         }
     }
-    assert!(wrong.is_empty() && twins >= 5, "{}", wrong.join("\n"));
+    assert!(wrong.is_empty() && twins as usize == SpecKind::NAMED.len(), "{}", wrong.join("\n"));
+}
+
+/// The built-in type checks what its twin has made, so the definition is not its own judge.
+#[test]
+fn histories_are_generated_from_a_definition() {
+    for kind in SpecKind::NAMED.iter().map(|kind| kind.name()) {
+        let folder = folder(&[("twin.rhai", &run_in(folder(&[]).path(), &["specs", "--source", kind]).out)]);
+        for (more, code) in [("-k 2 --info 0.05", 0), ("--violation thin-air", 1)] {
+            let command = format!("generate --spec twin.rhai -n 60 -p 3 -o made.jsonl {more}");
+            let made = run_in(folder.path(), &command.split(' ').collect::<Vec<_>>());
+            assert_eq!(made.code, 0, "{kind}: {}", made.err);
+            for spec in ["twin.rhai", kind] {
+                // These twins have a default, and the built-in types have none.
+                let initial = [("barrier", "--initial=2"), ("latch", "--initial=1")]
+                    .into_iter()
+                    .filter(|one| one.0 == spec);
+                let args: Vec<&str> = ["check", "--spec", spec, "made.jsonl"]
+                    .into_iter()
+                    .chain(initial.map(|one| one.1))
+                    .collect();
+                let ran = run_in(folder.path(), &args);
+                assert_eq!(ran.code, code, "{kind} {more} as {spec}: {}{}", ran.out, ran.err);
+            }
+        }
+    }
+    let step = "fn initial() { 0 }\nfn step(state) { if state < 3 { state + 1 } }\n";
+    let stuck = format!("{step}fn calls() {{ [#{{ name: \"tick\", answers: \"nothing\" }}] }}");
+    let folder = folder(&[("mute.rhai", step), ("stuck.rhai", &stuck)]);
+    for (file, said) in [("mute.rhai", "which calls there are"), ("stuck.rhai", "accepts no call")] {
+        let ran = run_in(folder.path(), &["generate", "--spec", file]);
+        assert!(ran.code == 2 && ran.err.contains(said), "{}", ran.err);
+    }
 }
 
 #[test]

@@ -155,6 +155,12 @@ impl Builder {
         history.session.len() as u32 - 1
     }
 
+    /// The position that the next operation gets in its transaction.
+    #[must_use]
+    pub fn position(&self) -> u32 {
+        self.history.len().checked_sub(1).map_or(0, |last| self.history.range(last as u32).len() as u32)
+    }
+
     /// The transaction reads a register.
     pub fn read(&mut self, key: u32, value: u64) {
         self.push(Action::Read, key, value);

@@ -1,6 +1,6 @@
 //! `select count(*)`: the number of matching rows is a counter, and each write adds its change to it.
 //!
-//! This requires knowing whether the row matched before the write. Without lost updates, that is known if the transaction had
+//! This is the quick way; [`rows`](super::rows) has the general one. It requires knowing whether the row matched before the write. Without lost updates, that is known if the transaction had
 //! read the row, or if all possible values of the row agree, or if every other writer had read a later value than the first one.
 
 use super::keys::Keys;
@@ -29,6 +29,11 @@ fn all_keys(history: &History) -> impl Iterator<Item = KeyId> + use<> {
 /// Whether some transaction counts rows.
 pub(crate) fn has_counts(history: &History) -> bool {
     all_keys(history).any(|key| counted(history, key).is_some())
+}
+
+/// For each key: whether it is a count.
+pub(super) fn themselves(history: &History) -> BitVec {
+    all_keys(history).map(|key| counted(history, key).is_some()).collect()
 }
 
 /// Whether the counter has the same meaning as the count at this level. Under snapshot isolation, two writers of a counter must

@@ -60,6 +60,8 @@ pub(super) struct Keys<'a> {
     unrecorded: bool,
     /// For each key whether it is written or appended to.
     written: Vec<bool>,
+    /// The initial values by the names of their keys, if they were given as one map.
+    by_name: FxHashMap<Box<str>, Value>,
 }
 
 impl<'a> Keys<'a> {
@@ -89,7 +91,9 @@ impl<'a> Keys<'a> {
             unfit: None,
             unrecorded,
             written,
+            by_name: FxHashMap::default(),
         };
+        keys.by_name = keys.found(history.default_initial());
         if keys.kinds.contains(&Kind::Set) {
             keys.find_elements();
         }
@@ -241,7 +245,11 @@ impl<'a> Keys<'a> {
     pub(super) fn initial(&self, key: KeyId) -> Value {
         let own = self.history.initial_values().find(|&(of, _)| of == key);
         let default = self.history.default_initial();
-        own.map_or(if self.history.values().is_map(default) { Value::NULL } else { default }, |own| own.1)
+        let by_name = || self.by_name.get(&*self.history.values().plain(self.history.key_name(key))).copied();
+        match own {
+            None if self.history.values().is_map(default) => by_name().unwrap_or(Value::NULL),
+            own => own.map_or(default, |own| own.1),
+        }
     }
 
     /// Gives the builder the initial values of the keys.
@@ -327,6 +335,11 @@ impl<'a> Keys<'a> {
             (name, value)
         };
         found.into_iter().map(entry).collect()
+    }
+
+    /// The number of keys, with the extra ones.
+    pub(super) fn len(&self) -> u32 {
+        (self.history.key_count() + self.names.len()) as u32
     }
 
     /// Whether there is an extra key of that number.

@@ -164,6 +164,8 @@ pub struct Parameter {
     pub what: &'static str,
     /// It may be left out.
     pub is_optional: bool,
+    /// The only texts that it may be; empty if there is no such list.
+    pub among: &'static [&'static str],
     fits: fn(&Datum) -> bool,
 }
 
@@ -173,7 +175,14 @@ impl Parameter {
         Self::new("value", "new newvalue item element member data body messagebody");
 
     pub(super) const fn new(name: &'static str, also: &'static str) -> Self {
-        Self { name, also, what: "not null", is_optional: false, fits: |value| *value != Datum::Null }
+        Self {
+            name,
+            also,
+            what: "not null",
+            is_optional: false,
+            among: &[],
+            fits: |value| *value != Datum::Null,
+        }
     }
 
     pub(super) const fn must_be(self, what: &'static str, fits: fn(&Datum) -> bool) -> Self {
@@ -188,6 +197,10 @@ impl Parameter {
         self.must_be("a number from 0 on", |value| matches!(value, Datum::Int(0..)))
     }
 
+    pub(super) const fn among(self, what: &'static str, among: &'static [&'static str]) -> Self {
+        Self { among, ..self.must_be(what, |_| false) }
+    }
+
     pub(super) const fn optional(self) -> Self {
         Self { is_optional: true, ..self }
     }
@@ -195,7 +208,9 @@ impl Parameter {
     /// Whether it may be this value. Null stands for one that is left out.
     #[must_use]
     pub fn takes(&self, value: &Datum) -> bool {
-        self.is_optional && *value == Datum::Null || (self.fits)(value)
+        self.is_optional && *value == Datum::Null
+            || (self.fits)(value)
+            || matches!(value, Datum::Text(text) if self.among.contains(&&**text))
     }
 }
 

@@ -5,7 +5,7 @@
 use super::call::{Call, Effect, Parameter};
 use super::definition::Definition;
 use super::returns::Returns;
-use super::value::{items, member};
+use super::value::{items, member, plain};
 use crate::history::Datum;
 use std::collections::BTreeMap;
 use std::sync::{Mutex, PoisonError};
@@ -30,6 +30,22 @@ const ANSWERS: [(&str, Returns); 12] = [
     ("versioned", Returns::Versioned),
     ("version", Returns::Version),
     ("conditional", Returns::Conditional),
+];
+
+/// What an argument must be, in words and as tests: without null, and with it.
+type Kind = (&'static str, [fn(&Datum) -> bool; 2]);
+
+macro_rules! kind {
+    ($what:literal, $fits:pat) => {
+        ($what, [|value| matches!(value, $fits), |value| matches!(value, $fits | Datum::Null)])
+    };
+}
+
+const KINDS: [(&str, Kind); 4] = [
+    ("count", kind!("a number from 0 on", Datum::Int(0..))),
+    ("integer", kind!("an integer", Datum::Int(_))),
+    ("text", kind!("a text", Datum::Text(_))),
+    ("yes-or-no", kind!("true or false", Datum::Bool(_))),
 ];
 
 /// Definitions live as long as the process, as the built-in ones do. So each is made once, however often its file is loaded.
@@ -100,6 +116,17 @@ impl Call {
     }
 }
 
+impl Parameter {
+    /// The word with which a declaration names what it must be, if there is one.
+    #[must_use]
+    pub fn kind_word(&self) -> Option<&'static str> {
+        let samples =
+            [Datum::Int(-1), Datum::Int(1), Datum::text("a"), Datum::Bool(true), Datum::List(Vec::new())];
+        let is_alike = |kind: &&(&str, Kind)| samples.iter().all(|one| kind.1.1[0](one) == self.takes(one));
+        KINDS.iter().find(is_alike).map(|kind| kind.0)
+    }
+}
+
 fn call(told: &Datum) -> Result<Call, String> {
     let name = named(
         told,
@@ -142,9 +169,23 @@ fn parameter(told: &Datum) -> Result<Parameter, String> {
     if let Datum::Text(_) = told {
         return parameter(&Datum::Map(vec![("name".into(), told.clone())]));
     }
-    let name = named(told, &["name", "also", "optional", "nullable"])?;
+    let name = named(told, &["name", "also", "optional", "nullable", "kind"])?;
     let parameter = Parameter::new(name, also(told, name)?);
-    let parameter = if flag(told, "nullable")? { parameter.or_null() } else { parameter };
+    let parameter = match (member(told, "kind"), flag(told, "nullable")?) {
+        (None, false) => parameter,
+        (None, true) => parameter.or_null(),
+        (Some(Datum::List(all)), false)
+            if !all.is_empty() && all.iter().all(|one| matches!(one, Datum::Text(_))) =>
+        {
+            let among: Vec<&str> = all.iter().map(|one| &*plain(one).leak()).collect();
+            parameter.among(among.join(" or ").leak(), among.leak())
+        }
+        (Some(Datum::List(_)), _) => return Err("a list in `kind` has texts, and is not `nullable`".into()),
+        (Some(_), is_nullable) => {
+            let (what, fits) = one_of(told, "kind", &KINDS)?;
+            parameter.must_be(what, fits[usize::from(is_nullable)])
+        }
+    };
     Ok(if flag(told, "optional")? { parameter.optional() } else { parameter })
 }
 

@@ -1,9 +1,10 @@
 //! What the file of a data type says.
 
-use super::call::{Call, Step};
+use super::call::{Call, Invocation, Step};
 use super::table::Table;
 use super::value::plain;
 use crate::history::Datum;
+use std::borrow::Cow;
 
 /// The call that a word stands for, given which other words a history has.
 type Dialect = fn(&str, &dyn Fn(&str) -> bool) -> Option<&'static str>;
@@ -37,8 +38,8 @@ pub struct Definition {
     pub(crate) picture: fn(&Table) -> Vec<String>,
     /// It matters which process calls.
     pub(super) asks_process: bool,
-    /// The argument that names a part of the object, such as a field. Calls on different parts, or on different keys, must commute.
-    pub(super) part: &'static str,
+    /// The part of the object that a call works on, such as a field; null for all of it. Calls on different parts must commute.
+    pub(super) part: for<'a> fn(&Call, &'a Invocation) -> Cow<'a, Datum>,
     /// Runs a call. An object that may change by itself runs it in each state that it may have gone to.
     pub(super) around: fn(&mut Step<'_>),
     /// Whether a call that changes nothing may still, with this answer, decide something that the state had left open.
@@ -61,7 +62,7 @@ impl Definition {
         initial: |given| (*given == Datum::Null).then(Table::default),
         picture: |state| state.iter().map(|(_, value)| plain(value)).collect(),
         asks_process: false,
-        part: "",
+        part: |_, op| Cow::Borrowed(&op.key),
         around: |step| (step.call.step)(step),
         learns: |_| false,
     };

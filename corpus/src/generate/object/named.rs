@@ -19,6 +19,9 @@ const FEW: usize = 8;
 /// How often a client tries another call, and other arguments for it.
 const TRIES: usize = 6;
 
+/// How many other calls may replace one that has no answer.
+const DRAWS: usize = 1_000;
+
 /// The initial value of a type that needs one. With two parties, a call that waits frees at most one other.
 const NEEDED: i64 = 2;
 
@@ -28,10 +31,13 @@ struct Waiter {
     event: Event,
 }
 
-pub(super) struct Named {
+pub(in crate::generate) struct Named {
     definition: &'static Definition,
     options: Generate,
     initial: Datum,
+    first: Simulated,
+    /// No call had an answer in some state. Only a user's type can be so.
+    is_stuck: bool,
     objects: Vec<Simulated>,
     kept: Option<Vec<Simulated>>,
     /// For each object the values that were passed or answered last.
@@ -47,15 +53,25 @@ pub(super) struct Named {
 
 impl Named {
     pub(super) fn new(options: &Generate, definition: &'static Definition) -> Self {
-        let begun = |given: Datum| Some((Simulated::new(definition, given.clone())?, given));
-        let (object, initial) = begun(Datum::Null)
-            .or_else(|| begun(Datum::Int(NEEDED)))
-            .expect("a type begins with nothing or a number");
+        Self::begun_by(options, definition, &|given| Simulated::new(definition, given.clone()))
+            .expect("a built-in type begins with nothing or a number")
+    }
+
+    /// `None` if the type begins neither with nothing nor with a number.
+    pub(in crate::generate) fn begun_by(
+        options: &Generate,
+        definition: &'static Definition,
+        begin: &dyn Fn(&Datum) -> Option<Simulated>,
+    ) -> Option<Self> {
+        let (object, initial) =
+            [Datum::Null, Datum::Int(NEEDED)].into_iter().find_map(|given| Some((begin(&given)?, given)))?;
         let count = if definition.is_whole { 1 } else { options.keys };
-        Self {
+        Some(Self {
             definition,
             options: options.clone(),
             initial,
+            first: object.clone(),
+            is_stuck: false,
             objects: vec![object; count],
             kept: None,
             recent: vec![VecDeque::new(); count],
@@ -64,7 +80,7 @@ impl Named {
             waiting: Vec::new(),
             fresh: Fresh::new(options.values),
             random: Random::new(!options.seed),
-        }
+        })
     }
 
     /// Some key of a type whose keys are one object.
@@ -79,7 +95,8 @@ impl Named {
         let (recent, words) = (&self.recent[object], parameter.what.split([' ', ',']).collect::<Vec<_>>());
         let draw = |random: &mut Random| match random.index(8) {
             0..4 if parameter.is_optional => Datum::Null,
-            0 => Datum::Null,
+            // A writer cannot tell that a user's type needs a null spelled out.
+            0 if !self.definition.is_own => Datum::Null,
             _ if is_free && self.definition.is_whole && parameter.is_optional && random.chance(0.5) => {
                 self.inner_key(random)
             }
@@ -116,7 +133,7 @@ impl Named {
     fn draw(&mut self, looks: bool, object: usize, process: u32, random: &mut Random) -> Called {
         let definition = self.definition;
         let is_half = |call: &Call| definition.waits() && ["arrive", "leave"].contains(&call.name);
-        let looks = looks && definition.calls().any(Call::looks);
+        let looks = definition.calls().any(Call::looks) && (looks || definition.calls().all(Call::looks));
         let calls: Vec<&Call> =
             definition.calls().filter(|call| call.looks() == looks && !is_half(call)).collect();
         let (new, mut tries) = (self.fresh.next(random), 0);
@@ -196,7 +213,7 @@ impl Named {
             &mut self.objects[row.object as usize],
         );
         object
-            .call(call, row.process.into(), &Datum::Null, &Datum::Null, None)
+            .call(call, row.process.into(), &Datum::Null, &Datum::Null, Some(&Datum::Bool(true)))
             .pop()
             .map(|(_, after)| *object = after)
             .is_some()
@@ -251,10 +268,14 @@ impl Object for Named {
             return self.arrive(row, event);
         }
         // A call may have no answer at all, such as an increment of a text. Then another call replaces it.
-        while !self.run(op, object, row.process) {
+        for _ in 0..DRAWS {
+            if self.is_stuck || !self.calls[op].call.waits() && self.run(op, object, row.process) {
+                return Effect::Done;
+            }
             let mut random = Random::new(self.random.bits());
             self.calls[op] = self.draw(false, object, row.process, &mut random);
         }
+        self.is_stuck = true;
         Effect::Done
     }
 
@@ -272,6 +293,7 @@ impl Object for Named {
     fn hand_over(self: Box<Self>, draft: &mut Draft) {
         // A call that is still waiting at the end has no answer.
         draft.rows.iter_mut().filter(|row| row.end == NEVER).for_each(|row| row.outcome = Outcome::Info);
+        (draft.named, draft.is_stuck) = (Some((self.definition, self.first)), self.is_stuck);
         (draft.calls, draft.initial) =
             (self.calls, Some(self.initial).filter(|initial| *initial != Datum::Null));
     }

@@ -7,11 +7,10 @@
 use super::Site;
 use crate::generate::draft::Called;
 use tribunal_checker::history::{Datum, Outcome};
-use tribunal_checker::spec::named::{Returns, Simulated};
+use tribunal_checker::spec::named::Returns;
 
 pub(super) fn thin_air(site: &mut Site<'_>) -> Option<Vec<usize>> {
-    let (definition, nobodys) = (site.options.spec.definition()?, Datum::text("nobody's"));
-    let untouched = Simulated::new(definition, site.draft.initial.clone().unwrap_or(Datum::Null))?;
+    let ((definition, untouched), nobodys) = (site.draft.named.clone()?, Datum::text("nobody's"));
     let in_place = |called: &Called| {
         let result = match called.call.returns {
             Returns::Value => nobodys.clone(),

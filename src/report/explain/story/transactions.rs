@@ -1,8 +1,10 @@
 //! Anomalies of transactions in which no read missed a write: which transaction is shown as the wrong one, on which key, and why.
 
-use crate::report::explain::Explanation;
-use tribunal_checker::history::{History, KeyId, OpId};
-use tribunal_checker::isolation::{Anomaly, Proof, Violation};
+use super::view::with_lane;
+use crate::report::explain::{Explanation, spans};
+use crate::report::notation::found;
+use tribunal_checker::history::{Function, History, KeyId, OpId};
+use tribunal_checker::isolation::{Anomaly, Proof, Violation, counts_by_answers};
 
 /// Fills in what the explanation lacks.
 pub(in crate::report::explain) fn add(
@@ -10,6 +12,9 @@ pub(in crate::report::explain) fn add(
     violation: &Violation,
     mut told: Explanation,
 ) -> Explanation {
+    if violation.anomaly == Anomaly::WrongCount {
+        return of_count(history, violation, told);
+    }
     let name = |op: u32| told.names.iter().find(|name| name.op == OpId(op)).map(|name| name.label.clone());
     let (mut key, mut instead) = (violation.key, None);
     match &violation.proof {
@@ -39,4 +44,33 @@ pub(in crate::report::explain) fn add(
     told.key = key.map(KeyId).filter(|key| key.index() < history.key_count());
     told.instead = told.instead.or(instead);
     told
+}
+
+/// The lane has the number of rows after each answered commit.
+fn of_count(history: &History, violation: &Violation, mut told: Explanation) -> Explanation {
+    let (Proof::Read { reader, position, .. }, Some(key)) = (&violation.proof, violation.key) else {
+        return told;
+    };
+    let (wrong, spans) = (OpId(*reader), spans(history, &told.operations));
+    let Some(count) = history.micros(wrong).nth(*position as usize) else { return told };
+    let sums = counts_by_answers(history, KeyId(key));
+    let end = |op: OpId| if history.is_timed() { Some(history.end(op)) } else { spans.get(&op)?.1 };
+    let until = spans.values().map(|span| span.1.unwrap_or(span.0)).max();
+    let held = sums.iter().map(|&(op, sum)| Some((op.map_or(Some(i64::MIN), end)?, sum.to_string())));
+    // Without times, only the shown operations have a place.
+    let mut held = held
+        .collect::<Option<Vec<_>>>()
+        .filter(|held| held.is_sorted_by_key(|one| one.0))
+        .unwrap_or_default();
+    held.retain(|one| Some(one.0) <= until);
+    let has_written =
+        history.micros(wrong).take(*position as usize).any(|step| step.function == Function::Write);
+    let found = found(history, count.value);
+    let before = held.iter().rfind(|one| one.0 < history.start(wrong));
+    told.instead =
+        Some(match before.filter(|one| one.1 != found && !has_written && violation.level.needs_times()) {
+            Some((_, sum)) => format!("expected {sum}"),
+            None => format!("cannot count {found} here"),
+        });
+    with_lane(history, told, "rows committed".into(), held)
 }

@@ -70,7 +70,7 @@ pub(super) fn decide(
     }
     let (mut lost, first_lost) = (Lost::default(), line.ret.iter().position(|&ret| ret == NONE));
     if first_lost.is_some() || kind == SpecKind::TaggedRegister {
-        (lost, spec.known) = Lost::new(kind, &spec, line, calls.iter(&spec));
+        (lost, spec.known) = Lost::new(kind, &spec, line, calls.telling(&spec));
     }
     let crowded = (kind == SpecKind::RwLock).then(|| Crowded::new(history, line));
     let certain_until = first_lost.map_or(NONE, |item| line.call[item]);

@@ -6,9 +6,17 @@ use super::{map, ordered_map};
 pub(in crate::spec) static DEFINITION: Definition = Definition {
     description: "keys that have fields, as Redis' hashes",
     starts_with: ordered_map::STARTS_WITH,
-    initial: ordered_map::initial,
+    initial: |given| {
+        Some(
+            ordered_map::initial(given)?
+                .iter()
+                .map(|(field, value)| (normal(field), value.clone()))
+                .collect(),
+        )
+    },
     picture: ordered_map::picture,
-    part: "field",
+    part: |call, op| std::borrow::Cow::Owned(normal(call.argument("field", &op.argument))),
+    around,
     calls: &[&[
         Call::new("hget", Looks, Returns::Value, map::get)
             .with(&[FIELD])
@@ -65,6 +73,21 @@ pub(in crate::spec) static DEFINITION: Definition = Definition {
 
 const FIELD: Parameter = Parameter::new("field", "")
     .must_be("a text or a number", |field| !matches!(field, Datum::Null | Datum::List(_) | Datum::Map(_)));
+
+/// Redis returns the field 2 as "2", and clients pass that on. So both name one field.
+fn around(step: &mut Step<'_>) {
+    let field = step.argument("field");
+    let Some(number) = number(field).filter(|_| matches!(field, Datum::Text(_))) else {
+        return (step.call.step)(step);
+    };
+    let Step { state, given, known, call, op, result, ref mut found } = *step;
+    let op = &mut op.clone();
+    match &mut op.argument {
+        Datum::List(arguments) => arguments[0] = Datum::Int(number),
+        field => *field = Datum::Int(number),
+    }
+    (call.step)(&mut Step { state, given, known, call, op, result, found });
+}
 
 fn set(step: &mut Step<'_>) {
     let (field, value) = (step.argument("field"), step.argument("value"));

@@ -12,7 +12,7 @@ pub(in crate::spec) static DEFINITION: Definition = Definition {
         matches!(given, Datum::Null | Datum::List(_)).then(|| elements.collect())
     },
     picture: |state| state.iter().map(|(element, _)| plain(element)).collect(),
-    part: "value",
+    part: |call, op| std::borrow::Cow::Borrowed(call.argument("value", &op.argument)),
     calls: &[
         &[
             Call::new("add", Tries, Returns::YesOrNo, add)

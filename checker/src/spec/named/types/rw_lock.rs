@@ -58,7 +58,7 @@ const UPGRADABLE: i64 = 1;
 const WRITE: i64 = 2;
 
 const MODE: &[Parameter] = &[Parameter::new("mode", "lockmode")
-    .must_be("shared, upgradable or exclusive", |name| mode(name).is_some())
+    .among("shared, upgradable or exclusive", &["shared", "read", "upgradable", "exclusive", "write"])
     .optional()];
 
 fn mode(name: &Datum) -> Option<i64> {

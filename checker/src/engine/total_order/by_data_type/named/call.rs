@@ -1,6 +1,6 @@
 //! An operation in the form that these checks use.
 
-use super::Timeline;
+use super::{NONE, Timeline};
 use crate::history::{Datum, History, Value};
 use crate::limits;
 use crate::spec::Named;
@@ -56,6 +56,22 @@ impl<'a> Calls<'a> {
         (0..self.line.op.len())
             .inspect(|&item| limits::ask_at(item))
             .map_while(|item| self.decode(spec, item))
+    }
+
+    /// Like `iter`, with the items. It leaves out a call that changed nothing if it only repeats a recent answer.
+    pub(super) fn telling(&self, spec: &Named) -> impl Iterator<Item = (u32, Call)> {
+        let mut recent = [Value::ABSENT; 4];
+        let is_new = move |&item: &usize| {
+            let op = self.line.op[item];
+            let is_quiet = self.line.ret[item] != NONE && self.history.changed_nothing(op);
+            let Some([.., result]) = self.history.call_values(op).filter(|_| is_quiet) else { return true };
+            let is_new = !recent.contains(&result);
+            recent.rotate_right(usize::from(is_new));
+            recent[0] = if is_new { result } else { recent[0] };
+            is_new
+        };
+        let items = (0..self.line.op.len()).inspect(|&item| limits::ask_at(item)).filter(is_new);
+        items.map_while(|item| Some((item as u32, self.decode(spec, item)?)))
     }
 
     #[inline]

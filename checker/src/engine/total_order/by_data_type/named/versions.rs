@@ -69,7 +69,7 @@ impl Lost {
         kind: SpecKind,
         spec: &Named,
         line: &Timeline,
-        calls: impl Iterator<Item = Call>,
+        calls: impl Iterator<Item = (u32, Call)>,
     ) -> (Self, FxHashMap<Datum, Datum>) {
         let mut lost = Self { is_tagged: kind == SpecKind::TaggedRegister, ..Self::default() };
         let (mut value_of, mut writes) = (FxHashMap::default(), FxHashMap::<Datum, u32>::default());
@@ -78,11 +78,11 @@ impl Lost {
         // The first return of a call that names a tag before any call shows its value.
         let mut named = FxHashMap::<Datum, u32>::default();
         let mut late = Vec::new();
-        value_of.reserve(if lost.is_tagged { line.op.len() / 4 } else { 0 });
+        value_of.reserve(if lost.is_tagged { line.op.len() / 3 } else { 0 });
         if counts_writes {
             writes.extend(held(&spec.initial()).map(|value| (normal(value), 1)));
         }
-        for (item, call) in (0_u32..).zip(calls) {
+        for (item, call) in calls {
             let ret = line.ret[item as usize];
             deletes |= call.name.starts_with("delete") && !call.is_quiet;
             if counts_writes {

@@ -1,0 +1,186 @@
+//! Counts of rows at any level, also where rows are overwritten unread.
+//!
+//! Problem: which rows did each count see?
+//!
+//! Algorithm: first run the transactions as a store would ([`run`]). If that fails, choose the rows one by one, and ask the engine
+//! of the levels after each step. Only the *active* counts are searched together. Each other count gets one try beside them, and
+//! becomes active if it fails.
+//!
+//! Correctness: a read that is left out only takes constraints away. So a violated choice has no consistent extension, and active
+//! counts that have no choice refute the history. The set of active counts grows in each round, so the search ends.
+//!
+//! Complexity: O(counts · rows) for most histories of real stores. The worst case is exponential in the rows that are open.
+
+use super::run;
+use crate::history::{History, OpId};
+use crate::isolation::{Anomaly, Bridge, Choice, Level, NotTransactions, Proof, Rows, Violation, counted};
+use crate::limits::Meter;
+use std::cmp::Reverse;
+use tribunal_transactions::engine::{Limits, Stop, Trial, Verdict};
+
+/// The number of writers that a violation names beside the counts.
+const NAMED: usize = 4;
+/// A check of one choice costs about this many steps of the levels' engine for each operation.
+const COST: u64 = 16;
+
+/// Returns the history without its counts, which numbers the transactions, and the verdict. `work` limits the whole search.
+pub(super) fn judge(
+    history: &History,
+    level: Level,
+    meter: &Meter,
+    work: Option<u64>,
+) -> Result<(Bridge, Verdict), NotTransactions> {
+    let rows = Rows::of(history)?;
+    let plain = Bridge::choosing(history, &rows, &rows.choice(None))?;
+    let trial = Trial::new(&plain.transactions).map_err(|error| plain.tell(history, &error))?;
+    let whole = Bridge::choosing(history, &rows, &rows.choice(Some(false)))?;
+    let stuck = match run::find(&whole, &rows, level) {
+        Ok(witness) if counted::explains(history, &rows, level, &witness).is_ok() => {
+            return Ok((plain, Verdict::Consistent(witness)));
+        }
+        found => found.err().flatten().map(|transaction| whole.ops[transaction as usize]),
+    };
+    drop(whole);
+    let stop = || meter.check().is_err();
+    let limits = Limits { work, stop: Some(&stop), memory: None };
+    let verdict = match trial.judge(level, limits) {
+        Verdict::Consistent(_) => {
+            let mut search = Search { history, rows: &rows, level, limits, choice: rows.choice(None) };
+            match search.all(stuck) {
+                Ok(Ok(verdict)) => verdict,
+                Ok(Err(active)) => Verdict::Violated(Box::new(search.wrong(&plain.ops, &active))),
+                Err(stop) => Verdict::Unknown(stop),
+            }
+        }
+        verdict => verdict,
+    };
+    Ok((plain, verdict))
+}
+
+struct Search<'a> {
+    history: &'a History,
+    rows: &'a Rows,
+    level: Level,
+    /// What is left of them.
+    limits: Limits<'a>,
+    choice: Choice,
+}
+
+impl Search<'_> {
+    /// The verdict of a choice for all counts, or the counts that have none together. The count that came last is the first one.
+    fn all(&mut self, stuck: Option<OpId>) -> Result<Result<Verdict, Vec<usize>>, Stop> {
+        let counts = &self.rows.counts;
+        if let Some(impossible) = (0..counts.len()).find(|&count| !self.may_add_up(count)) {
+            return Ok(Err(vec![impossible]));
+        }
+        let mut active: Vec<usize> = (0..counts.len()).filter(|&at| Some(counts[at].op) == stuck).collect();
+        'round: loop {
+            self.choice = self.rows.choice(None);
+            // A count that fails alone is the best evidence.
+            if active.len() > 1 && !self.extend(&active[..1])? {
+                return Ok(Err(active[..1].to_vec()));
+            }
+            self.choice = self.rows.choice(None);
+            if !self.extend(&active)? {
+                return Ok(Err(active));
+            }
+            for count in 0..counts.len() {
+                if !active.contains(&count) && !self.extend(&[count])? {
+                    active.insert(0, count);
+                    continue 'round;
+                }
+            }
+            return self.verdict().map(Ok);
+        }
+    }
+
+    /// Chooses the rows of these counts, and keeps the other choices. Returns false if that cannot be done.
+    fn extend(&mut self, counts: &[usize]) -> Result<bool, Stop> {
+        let Some(&first) = counts.first() else { return Ok(true) };
+        // Most rows have only one value that the level allows. Without this step, they would be tried again and again.
+        for row in 0..self.choice[first].len() {
+            let mut forced = None;
+            for value in [true, false] {
+                self.choice[first][row] = Some(value);
+                if forced.is_none() && !self.holds()? {
+                    forced = Some(!value);
+                }
+            }
+            self.choice[first][row] = forced;
+        }
+        if !self.may_add_up(first) || !self.holds()? {
+            return Ok(false);
+        }
+        let reads =
+            counts.iter().flat_map(|&count| (0..self.choice[count].len()).map(move |row| (count, row)));
+        let reads: Vec<_> = reads.filter(|&(count, row)| self.choice[count][row].is_none()).collect();
+        let mut at = 0;
+        while let Some(&(count, row)) = reads.get(at) {
+            let chosen = &mut self.choice[count][row];
+            *chosen = chosen.map_or(Some(true), |value| value.then_some(false));
+            if chosen.is_none() {
+                let Some(before) = at.checked_sub(1) else { return Ok(false) };
+                at = before;
+            } else if self.may_add_up(count) && self.holds()? {
+                at += 1;
+            }
+        }
+        Ok(true)
+    }
+
+    fn may_add_up(&self, count: usize) -> bool {
+        let with = |value| self.choice[count].iter().filter(|&&chosen| chosen == value).count() as i64;
+        (with(Some(true))..=with(Some(true)) + with(None)).contains(&self.rows.counts[count].wanted)
+    }
+
+    fn holds(&mut self) -> Result<bool, Stop> {
+        Ok(matches!(self.verdict()?, Verdict::Consistent(_)))
+    }
+
+    /// The verdict of the history with the reads that are chosen so far.
+    fn verdict(&mut self) -> Result<Verdict, Stop> {
+        if self.limits.stop.is_some_and(|stop| stop()) {
+            return Err(Stop::Interrupted);
+        }
+        let bridge = Bridge::choosing(self.history, self.rows, &self.choice).map_err(|_| Stop::Work)?;
+        let all = &bridge.transactions;
+        let size = all
+            .transactions()
+            .map(|one| all.ops(one).len())
+            .chain(self.choice.iter().map(|row| row.len() / 64));
+        if let Some(work) = &mut self.limits.work {
+            *work = work.checked_sub(COST * (size.sum::<usize>() as u64 + 64)).ok_or(Stop::Work)?;
+        }
+        match Trial::new(all).map_err(|_| Stop::Work)?.judge(self.level, self.limits) {
+            Verdict::Unknown(stop) => Err(stop),
+            verdict => Ok(verdict),
+        }
+    }
+
+    /// The violation of counts that have no choice together. It also names the last transactions that changed the first count.
+    fn wrong(&self, ops: &[OpId], active: &[usize]) -> Violation {
+        let (history, count) = (self.history, &self.rows.counts[active[0]]);
+        let mut by_end = ops.to_vec();
+        by_end.retain(|&op| history.outcome(op) != crate::history::Outcome::Fail);
+        by_end.sort_by_key(|&op| history.end(op));
+        let mut writers: Vec<OpId> =
+            self.rows.sums(history, count.key, &by_end).iter().filter_map(|sum| sum.0).collect();
+        writers.retain(|&op| op != count.op);
+        writers.sort_by_key(|&op| {
+            let is_later = history.is_timed() && history.start(op) > history.end(count.op);
+            (is_later, is_later.then(|| history.start(op)), Reverse((history.start(op), op)))
+        });
+        // Those that began later matter only if there are no others.
+        let is_earlier = |op: &OpId| !history.is_timed() || history.start(*op) <= history.end(count.op);
+        if writers.iter().any(is_earlier) {
+            writers.retain(is_earlier);
+        }
+        let others = active.iter().map(|&other| self.rows.counts[other].op).filter(|&op| op != count.op);
+        let number = |op: OpId| ops.iter().position(|&other| other == op).unwrap_or(0) as u32;
+        let mut with: Vec<u32> = others.chain(writers.into_iter().take(NAMED)).map(number).collect();
+        with.sort_unstable();
+        with.dedup();
+        let proof = Proof::Read { reader: number(count.op), position: count.step as u32, with };
+        Violation { anomaly: Anomaly::WrongCount, level: self.level, key: Some(count.key.0), proof }
+    }
+}

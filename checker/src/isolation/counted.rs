@@ -1,0 +1,106 @@
+//! Evidence about histories that count rows, where a count is a scan whose rows were not recorded.
+//!
+//! A witness has a source for each read of a cell, so it tells which rows each count saw. A wrong count is checked by trying all
+//! choices of rows.
+
+use super::bridge::{Bridge, Choice, NotTransactions, Rows, bits};
+use crate::history::{History, KeyId, OpId, Outcome};
+use rustc_hash::FxHashMap;
+use tribunal_transactions::certificate::Witness;
+use tribunal_transactions::level::{Isolation, Level};
+use tribunal_transactions::naive;
+use tribunal_transactions::verify::{Fault, witness};
+
+/// The most reads of cells for which all choices are tried.
+const ENUMERATED: usize = 16;
+
+fn unfit(error: &NotTransactions) -> Fault {
+    Fault::Refuted(error.to_string())
+}
+
+/// Checks a witness whose transactions are numbered as in a [`Bridge`].
+pub(crate) fn explains(history: &History, rows: &Rows, level: Level, own: &Witness) -> Result<(), Fault> {
+    let bridge = Bridge::choosing(history, rows, &rows.choice(Some(false))).map_err(|error| unfit(&error))?;
+    let (transactions, mut choice) = (&bridge.transactions, rows.choice(None));
+    let numbers: FxHashMap<OpId, u32> = bridge.ops.iter().copied().zip(0..).collect();
+    let sources: FxHashMap<_, _> =
+        own.reads_from.iter().map(|read| ((read.reader, read.position), read.source)).collect();
+    for ((count, chosen), &first) in rows.counts.iter().zip(&mut choice).zip(&bridge.counts) {
+        let reader = numbers[&count.op];
+        for (at, chosen) in (0..).zip(chosen.iter_mut()) {
+            let key = transactions.ops(reader)[(first + at) as usize].key;
+            let value = sources.get(&(reader, first + at)).and_then(|&source| match source {
+                None => Some(transactions.initial(key)),
+                Some(source) if source as usize >= transactions.len() => None,
+                Some(source) => {
+                    transactions.ops(source).iter().rfind(|op| op.key == key && op.writes())?.value()
+                }
+            });
+            // Read uncommitted names no sources, and any rows will do.
+            let is_free = level.isolation() == Isolation::ReadUncommitted;
+            *chosen = Some(if is_free { i64::from(at) < count.wanted } else { value == Some(bits(true)) });
+        }
+        if sum(chosen) != count.wanted {
+            return Err(Fault::Refuted(format!(
+                "the rows that operation {} saw do not give its count",
+                count.op
+            )));
+        }
+    }
+    witness(
+        &Bridge::choosing(history, rows, &choice).map_err(|error| unfit(&error))?.transactions,
+        level,
+        own,
+    )
+}
+
+fn sum(chosen: &[Option<bool>]) -> i64 {
+    chosen.iter().filter(|one| **one == Some(true)).count() as i64
+}
+
+/// Whether some choice of rows for the counts of the `asked` operations satisfies the level, by enumeration. `None` if there is
+/// too much to enumerate.
+pub(crate) fn has_choice(
+    history: &History,
+    level: Level,
+    asked: &dyn Fn(OpId) -> bool,
+) -> Result<Option<bool>, NotTransactions> {
+    let rows = Rows::of(history)?;
+    let counts = || rows.counts.iter().enumerate().filter(|one| asked(one.1.op));
+    if counts().any(|(_, count)| !(0..=count.open.len() as i64).contains(&count.wanted)) {
+        return Ok(Some(false));
+    }
+    let reads: Vec<_> =
+        counts().flat_map(|(at, count)| (0..count.open.len()).map(move |read| (at, read))).collect();
+    if reads.len() > ENUMERATED || history.len() > naive::MOST {
+        return Ok(None);
+    }
+    let mut choice: Choice = rows.choice(None);
+    loop {
+        reads.iter().for_each(|&(at, read)| _ = choice[at][read].get_or_insert(false));
+        if counts().all(|(at, count)| sum(&choice[at]) == count.wanted)
+            && !naive::satisfied(&Bridge::choosing(history, &rows, &choice)?.transactions, &[level])
+                .is_empty()
+        {
+            return Ok(Some(true));
+        }
+        // The next choice, as in counting in binary.
+        let Some(next) = reads.iter().position(|&(at, read)| choice[at][read] == Some(false)) else {
+            return Ok(Some(false));
+        };
+        reads[..=next]
+            .iter()
+            .enumerate()
+            .for_each(|(place, &(at, read))| choice[at][read] = Some(place == next));
+    }
+}
+
+/// What a key counts if the committed transactions take effect in the order of their answers: first the count at the start, then
+/// each transaction that changes it, with the new count. Empty if the key counts nothing. O(counts · rows).
+#[must_use]
+pub fn counts_by_answers(history: &History, key: KeyId) -> Vec<(Option<OpId>, i64)> {
+    let mut order: Vec<OpId> = history.ops().filter(|&op| history.outcome(op) == Outcome::Ok).collect();
+    order.sort_by_key(|&op| history.end(op));
+    let rows = Rows::of(history).ok().filter(|rows| rows.counts.iter().any(|count| count.key == key));
+    rows.map_or_else(Vec::new, |rows| rows.sums(history, key, &order))
+}
