@@ -34,8 +34,8 @@ const INDENT: &str = "    ";
 /// How labels are written, from roomy to tight.
 #[derive(Clone, Copy)]
 enum Labels {
-    /// In words, with values of at most so many characters.
-    Words(usize),
+    /// In words. Tight ones have shorter values, and no space to spare.
+    Words { is_tight: bool },
     /// Values of at most `longest` characters, and `around` columns of bar around the label.
     Notation { longest: usize, around: usize },
     /// The operation's number; what it does is listed below.
@@ -64,11 +64,11 @@ pub(crate) fn draw(history: &History, explanation: &Explanation, look: &Look) ->
     let room = if available >= 60 { available - hint } else { available };
     let spans = spans(history, shown);
     // Rather than labels without words, the hint gets a line of its own.
-    let (words, medium) = (Labels::Words(24), Labels::Notation { longest: 12, around: 2 });
+    let (words, medium) = (Labels::Words { is_tight: false }, Labels::Notation { longest: 12, around: 2 });
     for (labels, room) in [
         (words, room),
         (words, available),
-        (Labels::Words(12), available),
+        (Labels::Words { is_tight: true }, available),
         (medium, room),
         (medium, available),
         (Labels::Notation { longest: 6, around: 0 }, available),
@@ -267,9 +267,16 @@ fn bar(
 ) -> Bar {
     let name = explanation.names.iter().find(|name| name.op == op);
     let (label, around) = match labels {
-        Labels::Words(longest) => {
-            let words = label(history, &explanation.operations, &explanation.names, op, longest);
-            (words.replace('→', look.pick("→", "->")), 2)
+        Labels::Words { is_tight } => {
+            let words = label(
+                history,
+                &explanation.operations,
+                &explanation.names,
+                op,
+                if is_tight { 12 } else { 24 },
+            );
+            let words = words.replace('→', look.pick("→", "->"));
+            if is_tight { (words.replace(" = ", "="), 0) } else { (words, 2) }
         }
         _ if name.is_some() => (name.map_or_else(String::new, |name| name.label.clone()), 2),
         Labels::Notation { longest, around } => (short(history, op, longest), around),

@@ -178,3 +178,31 @@ proptest! {
         prop_assert_eq!(verdict(&lines(&all), level), Ok(has_scans(&all, level)), "{}\n{}", level, lines(&all));
     }
 }
+
+/// Overlapping transactions overwrite and delete 20 rows unread. `wrong` is added to one late count.
+fn long_history(wrong: i64) -> String {
+    let (mut table, mut text, mut random) = (Table::new(), String::new(), 1_u64);
+    for at in 0..600_i64 {
+        random = random.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1);
+        let (key, value) = (format!("k{}", (random >> 40) % 20), json!((random >> 60 > 6).then_some(at + 2)));
+        let count = big(&table).len() as i64 + if at == 500 { wrong } else { 0 };
+        table.insert(key.clone(), value.clone());
+        let (steps, start) =
+            (json!([["count", [">", 1], count], ["w", key, value]]), 10 * at - (random >> 59) as i64);
+        text += &format!(
+            "{}\n",
+            json!({"process":at % 8,"f":"txn","value":steps,"start":start + 40,"end":10 * at + 60})
+        );
+    }
+    text
+}
+
+#[test]
+fn a_long_history_of_blind_writes_gets_a_verdict() {
+    for level in ["read-committed", "snapshot-isolation", "strict-serializable"] {
+        assert_eq!(verdict(&long_history(0), level), Ok(true), "{level}");
+    }
+    for level in ["strong-snapshot-isolation", "strict-serializable"] {
+        assert_eq!(verdict(&long_history(6), level), Ok(false), "{level}");
+    }
+}

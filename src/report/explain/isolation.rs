@@ -63,7 +63,7 @@ pub(super) fn tell(history: &History, model: Model, refuted: &Refuted) -> (Told,
         Proof::Core { .. } => {}
     }
     let level = violation.level;
-    if model != Model::Isolation(level) {
+    if model != Model::Isolation(level) && violation.anomaly != Anomaly::WrongCount {
         text.push_str(&format!(" The weakest level that this breaks is {level}."));
     }
     text.push_str(&format!(" The anomaly is called {}.", violation.anomaly));

@@ -122,7 +122,12 @@ fn is_from_nowhere(history: &History, reader: OpId) -> bool {
         let is_put = |micro: MicroOp| {
             !takes(micro.function) && micro.value == found.value && micro.key() == found.key()
         };
+        // The name of a scan or a count is an object.
+        let is_look = found
+            .key()
+            .is_some_and(|key| matches!(history.values().get(history.key_name(key)), Some(Datum::Map(_))));
         found.function == Function::Read
+            && !is_look
             && found.value.is_known()
             && !history.ops().filter(|&op| op != reader).any(|op| history.micros(op).any(is_put))
     })

@@ -248,7 +248,8 @@ fn name(history: &History, spec: SpecKind, op: OpId) -> Option<String> {
         }
         SpecKind::Semaphore => format!("{} had", own.unwrap_or_else(|| "the semaphore".into())),
         SpecKind::Counter => format!("{} was", own.unwrap_or_else(|| "the counter".into())),
-        SpecKind::MultiRegister | SpecKind::Bank => return None,
+        SpecKind::Bank => "the accounts held".into(),
+        SpecKind::MultiRegister => return None,
         SpecKind::Echo | SpecKind::Ids | SpecKind::GrowingIds => return None,
         _ => format!("{} held", own.unwrap_or_else(|| format!("the {}", noun(spec)))),
     })

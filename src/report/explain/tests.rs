@@ -80,7 +80,7 @@ fn the_paragraph_and_the_picture_are_about_the_operations_that_matter() {
                 let number = format!("#{op} ");
                 let words =
                     |longest| super::label(history, &explanation.operations, &explanation.names, op, longest);
-                let whole = [words(24), words(12), short(history, op, 12), label];
+                let whole = [words(24), words(12).replace(" = ", "="), short(history, op, 12), label];
                 assert!(
                     whole.iter().any(|label| picture.contains(label.as_str())),
                     "{number}{whole:?}:\n{picture}"

@@ -98,7 +98,7 @@ pub(crate) fn micro_did(history: &History, micro: MicroOp) -> String {
         && let [(how, rows)] = &look[..]
         && ["scan", "count"].contains(&&**how)
     {
-        let rows = if *rows == Datum::Null {
+        let rows = if matches!(rows, Datum::Null | Datum::Bool(true)) {
             "all rows".into()
         } else {
             format!("the rows {}", embed(&rows.to_string(), LONGEST))

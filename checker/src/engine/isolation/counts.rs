@@ -13,8 +13,11 @@
 
 use super::run;
 use crate::history::{History, OpId};
-use crate::isolation::{Anomaly, Bridge, Choice, Level, NotTransactions, Proof, Rows, Violation, counted};
+use crate::isolation::{
+    Anomaly, Bridge, Choice, Isolation, Level, NotTransactions, Proof, Rows, Strength, Violation, counted,
+};
 use crate::limits::Meter;
+use rustc_hash::FxHashMap;
 use std::cmp::Reverse;
 use tribunal_transactions::engine::{Limits, Stop, Trial, Verdict};
 
@@ -43,16 +46,27 @@ pub(super) fn judge(
     drop(whole);
     let stop = || meter.check().is_err();
     let limits = Limits { work, stop: Some(&stop), memory: None };
-    let verdict = match trial.judge(level, limits) {
-        Verdict::Consistent(_) => {
-            let mut search = Search { history, rows: &rows, level, limits, choice: rows.choice(None) };
-            match search.all(stuck) {
-                Ok(Ok(verdict)) => verdict,
-                Ok(Err(active)) => Verdict::Violated(Box::new(search.wrong(&plain.ops, &active))),
-                Err(stop) => Verdict::Unknown(stop),
-            }
-        }
-        verdict => verdict,
+    let mut search = Search {
+        history,
+        rows: &rows,
+        level,
+        limits,
+        choice: rows.choice(None),
+        forced: FxHashMap::default(),
+    };
+    let active: Vec<usize> = (0..rows.counts.len()).filter(|&at| Some(rows.counts[at].op) == stuck).collect();
+    active.iter().for_each(|&count| search.force(count));
+    let found = match (0..rows.counts.len()).find(|&count| !search.may_add_up(count)) {
+        Some(impossible) => Ok(Err(vec![impossible])),
+        None => match trial.judge(level, limits) {
+            Verdict::Consistent(_) => search.all(active),
+            verdict => Ok(Ok(verdict)),
+        },
+    };
+    let verdict = match found {
+        Ok(Ok(verdict)) => verdict,
+        Ok(Err(active)) => Verdict::Violated(Box::new(search.wrong(&plain.ops, &active))),
+        Err(stop) => Verdict::Unknown(stop),
     };
     Ok((plain, verdict))
 }
@@ -64,16 +78,17 @@ struct Search<'a> {
     /// What is left of them.
     limits: Limits<'a>,
     choice: Choice,
+    /// For some counts: the rows that real time settles. Their reads add no constraint, so the search leaves them out.
+    forced: FxHashMap<usize, Vec<Option<bool>>>,
 }
 
 impl Search<'_> {
     /// The verdict of a choice for all counts, or the counts that have none together. The count that came last is the first one.
-    fn all(&mut self, stuck: Option<OpId>) -> Result<Result<Verdict, Vec<usize>>, Stop> {
-        let counts = &self.rows.counts;
-        if let Some(impossible) = (0..counts.len()).find(|&count| !self.may_add_up(count)) {
-            return Ok(Err(vec![impossible]));
-        }
-        let mut active: Vec<usize> = (0..counts.len()).filter(|&at| Some(counts[at].op) == stuck).collect();
+    fn all(&mut self, mut active: Vec<usize>) -> Result<Result<Verdict, Vec<usize>>, Stop> {
+        // Counts that contradict each other are mostly near each other.
+        let (mut others, center) =
+            (Vec::from_iter(0..self.rows.counts.len()), active.first().copied().unwrap_or(0));
+        others.sort_by_key(|count| count.abs_diff(center));
         'round: loop {
             self.choice = self.rows.choice(None);
             // A count that fails alone is the best evidence.
@@ -84,11 +99,17 @@ impl Search<'_> {
             if !self.extend(&active)? {
                 return Ok(Err(active));
             }
-            for count in 0..counts.len() {
+            for &count in &others {
                 if !active.contains(&count) && !self.extend(&[count])? {
                     active.insert(0, count);
                     continue 'round;
                 }
+            }
+            for (&count, forced) in &self.forced {
+                self.choice[count]
+                    .iter_mut()
+                    .zip(forced)
+                    .for_each(|(chosen, forced)| *chosen = chosen.or(*forced));
             }
             return self.verdict().map(Ok);
         }
@@ -97,8 +118,9 @@ impl Search<'_> {
     /// Chooses the rows of these counts, and keeps the other choices. Returns false if that cannot be done.
     fn extend(&mut self, counts: &[usize]) -> Result<bool, Stop> {
         let Some(&first) = counts.first() else { return Ok(true) };
+        counts.iter().for_each(|&count| self.force(count));
         // Most rows have only one value that the level allows. Without this step, they would be tried again and again.
-        for row in 0..self.choice[first].len() {
+        for row in self.open(first).collect::<Vec<_>>() {
             let mut forced = None;
             for value in [true, false] {
                 self.choice[first][row] = Some(value);
@@ -111,9 +133,8 @@ impl Search<'_> {
         if !self.may_add_up(first) || !self.holds()? {
             return Ok(false);
         }
-        let reads =
-            counts.iter().flat_map(|&count| (0..self.choice[count].len()).map(move |row| (count, row)));
-        let reads: Vec<_> = reads.filter(|&(count, row)| self.choice[count][row].is_none()).collect();
+        let reads: Vec<_> =
+            counts.iter().flat_map(|&count| self.open(count).map(move |row| (count, row))).collect();
         let mut at = 0;
         while let Some(&(count, row)) = reads.get(at) {
             let chosen = &mut self.choice[count][row];
@@ -128,9 +149,30 @@ impl Search<'_> {
         Ok(true)
     }
 
+    fn force(&mut self, count: usize) {
+        let Self { history, rows, level, .. } = *self;
+        // Repeatable read lets a count miss any row.
+        if history.is_timed()
+            && level.implies(Level::new(Isolation::ReadAtomic, Strength::RealTime))
+            && level.isolation() != Isolation::RepeatableRead
+        {
+            self.forced.entry(count).or_insert_with(|| rows.by_time(history, &rows.counts[count]));
+        }
+    }
+
+    /// For each row of a count: whether it matched, if that is settled.
+    fn values(&self, count: usize) -> impl Iterator<Item = Option<bool>> {
+        let forced = self.forced.get(&count);
+        self.choice[count].iter().enumerate().map(move |(row, chosen)| chosen.or_else(|| forced?[row]))
+    }
+
+    fn open(&self, count: usize) -> impl Iterator<Item = usize> {
+        self.values(count).enumerate().filter(|row| row.1.is_none()).map(|row| row.0)
+    }
+
     fn may_add_up(&self, count: usize) -> bool {
-        let with = |value| self.choice[count].iter().filter(|&&chosen| chosen == value).count() as i64;
-        (with(Some(true))..=with(Some(true)) + with(None)).contains(&self.rows.counts[count].wanted)
+        let least = self.values(count).filter(|&value| value == Some(true)).count() as i64;
+        (least..=least + self.open(count).count() as i64).contains(&self.rows.counts[count].wanted)
     }
 
     fn holds(&mut self) -> Result<bool, Stop> {

@@ -9,12 +9,17 @@
 
 use crate::isolation::{Bridge, Isolation, Level, ReadFrom, Rows, Strength, Witness, bits};
 use crate::limits::ask_at;
+use bitvec::{bitvec, vec::BitVec};
 use rustc_hash::{FxBuildHasher, FxHashMap, FxHashSet};
 use std::hash::{BuildHasher, Hash};
 use std::ops::Range;
 use tribunal_transactions::history::{Action, History, NEVER, Outcome};
 
 const STATES: usize = 256;
+/// The search gives up after this many states that get no further.
+const PATIENCE: usize = 1 << 17;
+/// Where real time does not count, a transaction that only reads may see a store that is older by this many average transactions.
+const AGES: [i64; 3] = [0, 8, 128];
 /// Without times, a transaction may come before this many others that precede it in the input.
 const NEAR: i64 = 12;
 
@@ -49,7 +54,11 @@ struct Run<'a> {
     history: &'a History,
     /// The store: serializable, snapshot isolation, prefix consistency or read committed.
     store: Isolation,
+    keeps_sessions: bool,
     looks: Vec<Vec<Look>>,
+    spans: Vec<(i64, i64)>,
+    /// The other keys do not tell states apart.
+    is_read: BitVec,
     by_start: Vec<u32>,
     /// For each key its value and its writer.
     cells: Vec<(u64, Option<u32>)>,
@@ -61,12 +70,25 @@ struct Run<'a> {
 
 /// A witness for a bridge that reads every cell. The error is the transaction that the longest order could not serve.
 pub(super) fn find(bridge: &Bridge, rows: &Rows, level: Level) -> Result<Witness, Option<u32>> {
-    let mut run = Run::new(bridge, rows, level).ok_or(None)?;
+    let ages = if level.needs_times() { &AGES[..1] } else { &AGES[..] };
+    let mut found = Err(None);
+    for &age in ages {
+        found = found.or_else(|_| search(Run::new(bridge, rows, level, age).ok_or(None)?));
+    }
+    found
+}
+
+fn search(mut run: Run<'_>) -> Result<Witness, Option<u32>> {
     let mut stack = vec![run.settled(Frame::default())];
     let (mut seen, mut stuck) = (FxHashSet::default(), (0, None));
+    let mut progress = (0, 0);
     for step in 0..STATES * run.history.len() + (1 << 14) {
         ask_at(step);
         let Some(frame) = stack.last_mut() else { break };
+        progress = progress.max((frame.committed, if frame.committed > progress.0 { step } else { 0 }));
+        if step > progress.1 + PATIENCE {
+            break;
+        }
         run.back_to(frame);
         let Some(first) = frame.open.iter().find(|open| run.is_certain(open.transaction)) else {
             return Ok(run.again(&stack));
@@ -96,7 +118,7 @@ fn mix(of: impl Hash) -> u64 {
 
 impl<'a> Run<'a> {
     /// `None` if the history has lists or counters.
-    fn new(bridge: &'a Bridge, rows: &Rows, level: Level) -> Option<Self> {
+    fn new(bridge: &'a Bridge, rows: &Rows, level: Level, age: i64) -> Option<Self> {
         let history = &bridge.transactions;
         let counts: FxHashMap<_, _> = rows
             .counts
@@ -126,13 +148,21 @@ impl<'a> Run<'a> {
         let store = weaker.into_iter().find(|&store| Level::new(store, Strength::RealTime).implies(level));
         let mut by_start: Vec<u32> =
             history.transactions().filter(|&one| history.outcome(one) != Outcome::Aborted).collect();
-        by_start.sort_by_key(|&one| span(history, one).0);
+        let (keeps_sessions, mut is_read) =
+            (level.strength() != Strength::Free, bitvec![0; history.keys() as usize]);
+        let spans = spans(history, age, keeps_sessions);
+        by_start.sort_by_key(|&one| spans[one as usize].0);
+        let reads = history.transactions().flat_map(|one| history.ops(one)).filter(|op| !op.writes());
+        reads.for_each(|op| is_read.set(op.key as usize, true));
         let cells = (0..history.keys()).map(|key| (history.initial(key), None)).collect();
         let store = store.unwrap_or(Isolation::Serializable);
         Some(Self {
             history,
             store,
+            keeps_sessions,
             looks,
+            spans,
+            is_read,
             by_start,
             cells,
             undo: Vec::new(),
@@ -149,7 +179,7 @@ impl<'a> Run<'a> {
     fn waits(&self, frame: &Frame, one: u32) -> bool {
         let session = |one| self.history.session(one);
         let is_before = |other: u32| other < one && session(other) == session(one) && self.is_certain(other);
-        frame.open.iter().any(|open| is_before(open.transaction))
+        self.keeps_sessions && frame.open.iter().any(|open| is_before(open.transaction))
     }
 
     fn is_ready(&self, frame: &Frame, open: Open) -> bool {
@@ -167,8 +197,8 @@ impl<'a> Run<'a> {
     fn settled(&mut self, mut frame: Frame) -> Frame {
         loop {
             while let Some(&transaction) = self.by_start.get(frame.begun) {
-                let (start, end) = span(self.history, transaction);
-                let end_of = |open: &Open| span(self.history, open.transaction).1;
+                let (start, end) = self.spans[transaction as usize];
+                let end_of = |open: &Open| self.spans[open.transaction as usize].1;
                 if frame.open.first().is_some_and(|first| end_of(first) < start) {
                     break;
                 }
@@ -220,7 +250,9 @@ impl<'a> Run<'a> {
         for op in writes(writer) {
             let new = (op.value().unwrap_or_default(), Some(writer));
             let old = std::mem::replace(&mut self.cells[op.key as usize], new);
-            frame.hash ^= mix((op.key, old.0)) ^ mix((op.key, new.0));
+            if self.is_read[op.key as usize] {
+                frame.hash ^= mix((op.key, old.0)) ^ mix((op.key, new.0));
+            }
             self.undo.push((op.key, old));
         }
         for open in frame.open.iter_mut().filter(|open| open.done > 0) {
@@ -253,12 +285,28 @@ impl<'a> Run<'a> {
     }
 }
 
-/// The start and the end of a transaction.
-fn span(history: &History, one: u32) -> (i64, i64) {
-    match (history.is_timed(), history.outcome(one)) {
+/// The start and the end of each transaction. Those that only read start earlier by `age` average lengths.
+fn spans(history: &History, age: i64, keeps_sessions: bool) -> Vec<(i64, i64)> {
+    let span = |one: u32| match (history.is_timed(), history.outcome(one)) {
         (true, _) => (history.start(one), history.end(one)),
-        (_, outcome) => {
-            (i64::from(one) - NEAR, if outcome == Outcome::Committed { one.into() } else { NEVER })
+        (_, Outcome::Committed) => (i64::from(one) - NEAR, one.into()),
+        _ => (i64::from(one) - NEAR, NEVER),
+    };
+    let lengths = history
+        .transactions()
+        .map(span)
+        .filter(|span| span.1 != NEVER)
+        .map(|span| span.1.saturating_sub(span.0));
+    let earlier =
+        (1 + lengths.fold(0, i64::saturating_add) / history.len().max(1) as i64).saturating_mul(age);
+    let mut latest = vec![i64::MIN; history.sessions() as usize];
+    let widened = |one: u32| {
+        let ((mut start, end), latest) = (span(one), &mut latest[history.session(one) as usize]);
+        if !history.ops(one).iter().any(|op| op.writes()) {
+            start = start.saturating_sub(earlier).max(if keeps_sessions { *latest } else { i64::MIN });
         }
-    }
+        *latest = start.max(*latest);
+        (start, end)
+    };
+    history.transactions().map(widened).collect()
 }

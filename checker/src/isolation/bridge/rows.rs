@@ -143,6 +143,35 @@ impl Rows {
         self.counts.iter().map(|count| vec![of; count.open.len()]).collect()
     }
 
+    /// The open cells of a count that real time settles, if a transaction sees all that had ended before it began. A write may be
+    /// seen unless it began too late, or another one came after it and before the count. O(n).
+    pub(crate) fn by_time(&self, history: &History, count: &Count) -> Vec<Option<bool>> {
+        let others = || {
+            let counts = |&op: &OpId| op != count.op && history.outcome(op) != Outcome::Fail;
+            history.ops().filter(counts).filter(|&op| history.start(op) <= history.end(count.op)).flat_map(
+                |op| {
+                    let writes =
+                        (0..history.micros(op).len()).filter_map(move |step| self.writes.get(&(op, step)));
+                    writes.flatten().map(move |&(at, matches)| (op, at as usize, matches))
+                },
+            )
+        };
+        let ends_before = |op: OpId, time| history.outcome(op) == Outcome::Ok && Some(history.end(op)) < time;
+        let mut latest = vec![None; self.cells.len()];
+        for (op, at, _) in others().filter(|write| ends_before(write.0, Some(history.start(count.op)))) {
+            latest[at] = latest[at].max(Some(history.start(op)));
+        }
+        // For each cell: whether it may be false, and whether it may be true.
+        let first = |(cell, latest): (&Cell, &Option<i64>)| {
+            [!cell.first, cell.first].map(|is| is && latest.is_none())
+        };
+        let mut may_be: Vec<[bool; 2]> = self.cells.iter().zip(&latest).map(first).collect();
+        for (_, at, matches) in others().filter(|write| !ends_before(write.0, latest[write.1])) {
+            may_be[at][usize::from(matches)] = true;
+        }
+        count.open.iter().map(|&at| may_be[at as usize]).map(|[no, yes]| (no != yes).then_some(yes)).collect()
+    }
+
     /// Each transaction that changes what a key counts, with the count after it. The first item is the count at the start.
     pub(crate) fn sums(&self, history: &History, key: KeyId, order: &[OpId]) -> Vec<(Option<OpId>, i64)> {
         let mut cells: Vec<bool> = self.cells.iter().map(|cell| cell.first).collect();

@@ -186,7 +186,7 @@ pub(super) fn values(history: &History, spec: SpecKind, shown: &[OpId]) -> Vec<S
 pub(super) fn only(contents: Contents, values: &[String], counts: bool) -> Contents {
     let is_shown = |item: &str| {
         let is_it = |value: &String| {
-            item.strip_prefix(value).is_some_and(|rest| rest.is_empty() || rest.starts_with(['×', ':']))
+            item.strip_prefix(value).is_some_and(|rest| rest.is_empty() || rest.starts_with(['×', '(']))
         };
         item == "\"\"" || values.iter().any(is_it)
     };

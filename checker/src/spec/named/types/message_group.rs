@@ -14,8 +14,9 @@ pub(in crate::spec) static DEFINITION: Definition = Definition {
     // A queue that promises no order has the same call names.
     shown_by: Some(&[]),
     picture: |state| {
-        let show =
-            |(place, (_, message))| plain(message) + if place < delivered(state) { ":delivered" } else { "" };
+        let show = |(place, (_, message))| {
+            plain(message) + if place < delivered(state) { "(delivered)" } else { "" }
+        };
         state.range(0..length(state)).enumerate().map(show).collect()
     },
     calls: &[&[
