@@ -156,9 +156,17 @@ fn shrunk(
         return Shrunk { operations, pending: Vec::new(), history: part, judgement: None, minimal: false };
     }
     if crate::isolation::has_counts(history) {
-        // A count may need any write.
-        let (operations, history) = (history.ops().collect(), history.clone());
-        return Shrunk { operations, pending: Vec::new(), history, judgement: None, minimal: false };
+        // A count may need any write, so only transactions that write nothing can be left out.
+        let named = match refutation {
+            Refutation::Transactions(refuted) => refuted.witnesses(),
+            other => other.named(),
+        };
+        let named: rustc_hash::FxHashSet<OpId> = named.into_iter().collect();
+        let stays =
+            |op: &OpId| named.contains(op) || history.micros(*op).any(|step| !step.function.returns_value());
+        let operations: Vec<OpId> = history.ops().filter(stays).collect();
+        let part = history.subset(&operations, &[]);
+        return Shrunk { operations, pending: Vec::new(), history: part, judgement: None, minimal: false };
     }
     if levels::isolation(history, model).is_some() {
         return transactions::shrink(history, model, spec, refutation, options);

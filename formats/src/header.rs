@@ -1,7 +1,7 @@
 //! What a header says about the whole history, applied when its operations are known.
 
 use crate::json;
-use tribunal_checker::history::{Datum, Function, HistoryBuilder, OpId, Value};
+use tribunal_checker::history::{Datum, Function, HistoryBuilder, KeyId, OpId, Value};
 
 /// The header of a native or notation history.
 #[derive(Clone, Default, Debug)]
@@ -28,6 +28,7 @@ impl Header {
         }
         if let Some(initial) = self.initial {
             builder.set_initial(initial);
+            add_rows(builder, initial);
         }
         for (name, value) in &self.initial_of {
             let mut key = named(builder, name);
@@ -38,7 +39,7 @@ impl Header {
                     .iter()
                     .any(|&function| builder.has(function))
             {
-                key = Some(builder.key_text(name));
+                key = Some(new_key(builder, name));
             }
             if let Some(key) = key {
                 builder.set_initial_of(key, *value);
@@ -58,9 +59,30 @@ impl Header {
     }
 }
 
+/// A scan or a count also sees the rows of an initial object that no step names.
+fn add_rows(builder: &mut HistoryBuilder, initial: Value) {
+    let is_look = |key: usize| {
+        matches!(builder.values().get(builder.key_name(KeyId::from_index(key))),
+            Some(Datum::Map(look)) if matches!(&look[..], [(how, _)] if ["scan", "count"].contains(&&**how)))
+    };
+    if let Some(Datum::Map(rows)) = builder.values().get(initial).filter(|_| builder.has(Function::Txn))
+        && (0..builder.key_count()).any(is_look)
+    {
+        rows.iter().for_each(|(name, _)| _ = named(builder, name).unwrap_or_else(|| new_key(builder, name)));
+    }
+}
+
+/// A key that no operation names. `["t",1]` is a row of a table.
+fn new_key(builder: &mut HistoryBuilder, name: &str) -> KeyId {
+    let row =
+        json::datum(name).ok().filter(|row| matches!(row, Datum::List(_)) && builder.has(Function::Txn));
+    let name = builder.datum(&row.unwrap_or_else(|| Datum::text(name)));
+    builder.key(name)
+}
+
 /// The key of that name. A header can only write texts: the key is the text, or else the JSON value (a number, say)
 /// that the text spells.
-fn named(builder: &HistoryBuilder, name: &str) -> Option<tribunal_checker::history::KeyId> {
+fn named(builder: &HistoryBuilder, name: &str) -> Option<KeyId> {
     let find = |datum: &Datum| builder.values().find(datum).and_then(|value| builder.find_key(value));
     find(&Datum::text(name)).or_else(|| find(&json::datum(name).ok()?))
 }

@@ -21,7 +21,11 @@ static NAMED: LazyLock<[(SpecKind, String); 12]> = LazyLock::new(|| {
         (SpecKind::Barrier, include_str!("builtin/barrier.rhai")),
         (SpecKind::Latch, include_str!("builtin/latch.rhai")),
     ]
-    .map(|(kind, steps)| (kind, steps.to_owned() + &kind.definition().map(declaration).unwrap_or_default()))
+    .map(|(kind, steps)| {
+        let normal =
+            if steps.contains("normal(") { concat!("\n", include_str!("builtin/normal.rhai")) } else { "" };
+        (kind, [steps, normal, &kind.definition().map(declaration).unwrap_or_default()].concat())
+    })
 });
 
 /// The definition of a built-in data type, or `None` for types that work on several objects at once. The definition of a mutex

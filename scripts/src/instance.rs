@@ -8,7 +8,7 @@ use rhai::{Dynamic, EvalAltResult, ImmutableString, Scope};
 use std::fmt;
 use std::sync::{Arc, OnceLock};
 use tribunal_checker::history::{CallTimes, CustomCall, CustomFault, CustomType, Datum, NEVER};
-use tribunal_checker::spec::named::Call;
+use tribunal_checker::spec::named::{Call, Returns};
 
 /// The definition, and its first error.
 pub(crate) struct Instance {
@@ -159,6 +159,14 @@ impl Instance {
                 Ok(())
             })
         })?;
+        let returns = asked.call.and_then(|call| self.declared(call)).map(|call| call.returns);
+        let may_be =
+            |case: &&Datum| returns.is_none_or(|returns| returns != Returns::Nothing && returns.fits(case));
+        for case in self.program.cases.iter().filter(|_| asked.result.is_none()).filter(may_be) {
+            // The case may belong to another `switch`, and make no sense as a result.
+            let more = self.after(&Asked { result: Some(case), ..*asked }, state).unwrap_or_default();
+            found.extend(more.into_iter().filter(|after| !found.contains(after)).collect::<Vec<_>>());
+        }
         Ok(found)
     }
 }
@@ -225,9 +233,10 @@ impl CustomType for Instance {
             self.ask("step", &self.program.step, &asked)
                 .ok()
                 .filter(|after| !after.is_unit())
-                .and_then(|_| assumed())
+                .map(|_| assumed())
+                .unwrap_or_default()
         };
-        in_every_way(|| Ok(answer())).unwrap_or_default().into_iter().flatten().collect()
+        [in_every_way(|| Ok(answer())).unwrap_or_default().concat(), self.program.cases.clone()].concat()
     }
 
     fn observes(&self, call: &CustomCall) -> bool {

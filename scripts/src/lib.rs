@@ -26,6 +26,7 @@
 
 mod about;
 mod builtin;
+mod cases;
 mod data;
 mod endless;
 mod engine;

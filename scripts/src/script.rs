@@ -69,6 +69,8 @@ impl fmt::Debug for Script {
 pub(crate) struct Program {
     pub(crate) name: String,
     pub(crate) engine: Engine,
+    /// The values that a `switch` may ask an unknown result for.
+    pub(crate) cases: Vec<tribunal_checker::history::Datum>,
     pub(crate) tree: AST,
     pub(crate) source: Box<str>,
     pub(crate) declared: Option<&'static Definition>,
@@ -171,6 +173,7 @@ impl Script {
             partition: arguments("partition", &call)?,
             explain: arguments("explain", &answered)?,
             picture: arguments("picture", &[Argument::STATE])?,
+            cases: crate::cases::cases(&engine, source),
             declared,
             name: name.into(),
             engine,

@@ -25,6 +25,8 @@ struct Way {
     taken: usize,
     is: Option<Datum>,
     is_not: Vec<Datum>,
+    /// The values that it was found to be less or greater than.
+    bounds: Vec<Datum>,
 }
 
 thread_local! {
@@ -61,7 +63,10 @@ impl Way {
     fn compares(&mut self, value: Dynamic, fits: fn(Ordering) -> bool) -> bool {
         match (&self.is, datum(value)) {
             (Some(is), Ok(value)) => fits(is.cmp(&value)),
-            _ => self.turn(),
+            (_, value) => {
+                self.bounds.extend(value);
+                self.turn()
+            }
         }
     }
 
@@ -98,9 +103,16 @@ pub(crate) fn in_every_way<T>(mut run: impl FnMut() -> Result<T, String>) -> Res
     }
 }
 
-/// The value that the result equals in this run, if a comparison has settled that.
-pub(crate) fn assumed() -> Option<Datum> {
-    WAY.with_borrow(|way| way.is.clone())
+/// Values that the result may have in this run: the one that it equals, or else numbers near those that it was compared with.
+pub(crate) fn assumed() -> Vec<Datum> {
+    let near = |value: &Datum| match *value {
+        Datum::Int(number) => [1, 0, -1].map(|step| Datum::Int(number.saturating_add(step))).to_vec(),
+        _ => Vec::new(),
+    };
+    WAY.with_borrow(|way| match &way.is {
+        Some(is) => vec![is.clone()],
+        None => way.bounds.iter().chain(&way.is_not).flat_map(near).collect(),
+    })
 }
 
 /// Adds comparisons with unknown results to the language.

@@ -173,3 +173,17 @@ fn the_manual_s_example_sells_each_seat_once() {
     assert!(!is_consistent(&(sold + &buy(0, 1, "yours", 6)), definition));
     assert!(!is_consistent(&buy(0, 1, "sold out", 0), definition), "seats are left");
 }
+
+#[test]
+fn an_unknown_result_takes_each_case_of_a_switch() {
+    let lines = r#"{"process":1,"f":"buy","value":1,"outcome":"info","start":0}
+{"process":2,"f":"buy","value":1,"result":"taken","start":2,"end":3}"#;
+    for case in ["\"yours\"", "7 | 8", "1..5 if value > 0", "[1, 2]"] {
+        let step = format!(
+            "switch result {{ \"taken\" => if state > 0 {{ state }}, {case} => if state == 0 {{ 1 }} }}"
+        );
+        let definition = format!("fn initial() {{ 0 }}\nfn step(state, value, result) {{ {step} }}");
+        assert!(is_consistent(lines, &definition), "{case}");
+        assert!(!is_consistent(lines.lines().nth(1).unwrap(), &definition), "{case}");
+    }
+}

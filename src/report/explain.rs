@@ -74,7 +74,10 @@ pub(crate) fn explain(
         return story::view::add(history, model, spec, explanation);
     }
     let explanation = explained(history, model, spec, refutation, smallest);
-    near::add(history, model, spec, story::view::add(history, model, spec, explanation))
+    near::alike::add(
+        history,
+        near::add(history, model, spec, story::view::add(history, model, spec, explanation)),
+    )
 }
 
 fn explained(
@@ -96,6 +99,8 @@ fn explained(
         return story::versions::add(history, smallest.numbered.as_ref(), told);
     }
     if let Refutation::Transactions(refuted) = refutation {
+        let torn = isolation::torn(history, refuted);
+        let refuted = torn.as_ref().unwrap_or(refuted);
         let (told, names) = isolation::tell(history, model, refuted);
         let shown = nearest(&told.named, told.guilty.first().copied());
         let told = Explanation { names, ..made(told, shown, false, &|op| op) };

@@ -47,10 +47,8 @@ pub(super) fn records(records: &[&Record], look: &Look) -> String {
     let mut text = String::new();
     for &record in records {
         text.push_str(&verdict(record, look));
-        let fits =
-            |picture: &&str| look.unicode && picture.lines().all(|line| plain_width(line) <= look.width);
-        if let Some(picture) = record.picture().as_deref().filter(fits) {
-            text.push_str(picture);
+        if let Some(picture) = record.picture() {
+            text.push_str(&stored(&picture, look));
         } else if let (Kind::Violated, Some(summary)) = (record.verdict, &record.summary) {
             let summary = paragraph(&format!("{summary}."), "  ", look, Role::Plain);
             text.push_str(&format!("\n{summary}\n"));
@@ -58,6 +56,20 @@ pub(super) fn records(records: &[&Record], look: &Look) -> String {
     }
     text.push_str(&told_once(records.iter().flat_map(|record| record.notes.iter().cloned()), look));
     text
+}
+
+/// A picture that another run drew. Its drawing is left out if it is too wide for this terminal.
+fn stored(picture: &str, look: &Look) -> String {
+    let is_drawing = |part: &&str| part.starts_with("    ");
+    let drawing = picture.split("\n\n").filter(is_drawing).flat_map(str::lines);
+    let widest = drawing.map(plain_width).max().unwrap_or(0);
+    if widest <= look.width {
+        // One sign for one, so that the columns stay.
+        return look.spell(&picture.replace('→', look.pick("→", ">")).replace('…', look.pick("…", "~")));
+    }
+    let words: Vec<&str> = picture.split("\n\n").filter(|part| !is_drawing(part)).collect();
+    look.spell(&words.join("\n\n"))
+        + &paragraph(&format!("the picture needs {widest} columns"), "  ", look, Role::Faint)
 }
 
 /// Further notes for the reader, each only once.
@@ -259,23 +271,31 @@ fn walk(history: &History, explanation: &Explanation, look: &Look) -> String {
         let told = "there are no further steps to show, because the operations above contradict each other";
         return paragraph(told, "  ", look, Role::Faint) + "\n";
     };
-    let told = |op: OpId| format!("{}  {}", place(history, op), explanation.did(history, op));
+    let told = |op: OpId| look.spell(&format!("{}  {}", place(history, op), explanation.did(history, op)));
     let width = steps.iter().map(|step| plain_width(&told(step.0))).max().unwrap_or(0).min(look.width / 2);
-    let mut text = format!("  step by step: each operation, and the row \"{name}\" after it\n");
+    let mut text = paragraph(
+        &format!("step by step: each operation, and the row \"{name}\" after it"),
+        "  ",
+        look,
+        Role::Plain,
+    );
     if *earlier > 0 {
-        text.push_str(&look.paint(Role::Faint, &format!("  … {} before\n", count(*earlier, "step"))));
+        text.push_str(
+            &look.paint(Role::Faint, &look.spell(&format!("  … {} before\n", count(*earlier, "step")))),
+        );
     }
     for (number, (op, held)) in (earlier + 1..).zip(steps) {
-        let did = clip(&told(*op), width.max(12));
-        let room = look.width.saturating_sub(width + 16);
-        let padding = " ".repeat(width.saturating_sub(plain_width(&did)));
-        text.push_str(&format!(
-            "  {number:>5}  {did}{padding}  {}\n",
-            look.paint(Role::Name, &clip(if held.is_empty() { "-" } else { held }, room.max(8)))
-        ));
+        let (mut lines, room) = (wrap(&told(*op), width.max(12)), look.width.saturating_sub(width + 16));
+        let (last, mut number) = (lines.pop().unwrap_or_default(), number.to_string());
+        for line in lines {
+            text.push_str(&format!("  {:>5}  {line}\n", std::mem::take(&mut number)));
+        }
+        let padding = " ".repeat(width.saturating_sub(plain_width(&last)));
+        let held = clip(&look.spell(if held.is_empty() { "-" } else { held }), room.max(8));
+        text.push_str(&format!("  {number:>5}  {last}{padding}  {}\n", look.paint(Role::Name, &held)));
     }
     for &op in &explanation.guilty {
-        let instead = explanation.instead.as_deref().unwrap_or("does not fit");
+        let instead = look.spell(explanation.instead.as_deref().unwrap_or("does not fit"));
         let mut sign = look.pick("✗", "!");
         for line in wrap(&format!("{} ({instead})", told(op)), look.width.saturating_sub(9).max(12)) {
             text.push_str(
@@ -301,7 +321,7 @@ fn operations(history: &History, explanation: &Explanation, look: &Look) -> Stri
         let marks = if marks.is_empty() { marks } else { format!(" [{marks}]") };
         let fact = format!("{}{instead}{marks}", explanation.did(history, op));
         let mut front = format!("{place:width$} {sign} ");
-        for line in wrap(&fact, look.width.saturating_sub(width + 5).max(12)) {
+        for line in wrap(&look.spell(&fact), look.width.saturating_sub(width + 5).max(12)) {
             text.push_str(&format!("  {}\n", look.paint(role, &format!("{front}{line}"))));
             front = " ".repeat(width + 3);
         }
@@ -320,7 +340,10 @@ fn place(history: &History, op: OpId) -> String {
 /// Wraps text into lines that fit, each starting with `indent`.
 pub(super) fn paragraph(text: &str, indent: &str, look: &Look, role: Role) -> String {
     let width = look.width.saturating_sub(plain_width(indent)).max(20);
-    wrap(text, width).iter().map(|line| format!("{indent}{}\n", look.paint(role, line))).collect()
+    wrap(&look.spell(text), width)
+        .iter()
+        .map(|line| format!("{indent}{}\n", look.paint(role, line)))
+        .collect()
 }
 
 #[cfg(test)]

@@ -66,6 +66,17 @@ impl Look {
         }
     }
 
+    /// A text with our own signs and strokes in ASCII, where others may not be used.
+    pub(crate) fn spell(&self, text: &str) -> String {
+        if self.unicode {
+            return text.to_owned();
+        }
+        let (strokes, ascii) = ("─━│├┤┣┫╌╎╳┼╰╯╭╮▲▼▸▶◀●✗", "-=|||||.:X+++++^v>><o!");
+        let spell =
+            |c: char| strokes.chars().zip(ascii.chars()).find(|pair| pair.0 == c).map_or(c, |pair| pair.1);
+        text.chars().map(spell).collect::<String>().replace('→', "->").replace('…', "...").replace('×', "x")
+    }
+
     /// One of two texts: the first where box-drawing characters may be used.
     pub(crate) fn pick<T>(&self, unicode: T, ascii: T) -> T {
         if self.unicode { unicode } else { ascii }

@@ -191,14 +191,19 @@ impl Picture {
         let arrow = |(number, edge): (usize, &Edge)| {
             let (&(_, from_row, from), &(_, to_row, to)) = (place(edge.from)?, place(edge.to)?);
             // Neighbours leave and enter on different sides of the middle.
-            let (out, into) = if number % 2 == 0 { (1, -1) } else { (-1, 1) };
+            let is_mutual = explanation
+                .orders
+                .iter()
+                .any(|other| (other.to, other.from) == (edge.from, edge.to) && hidden(&other));
+            let side = if number % 2 == 0 { 1 } else { -1 };
+            let (out, into) = if is_mutual { (2 * side, 2 * side) } else { (side, -side) };
             let role = if matches!(edge.why, Why::Derived { .. }) { Role::Guilty } else { Role::Faint };
             let ends = [(from_row, from, out), (to_row, to, into)];
             let [from, to] = ends.map(|(row, bar, side)| (row, middle(bar).saturating_add_signed(side)));
             (edge.from != edge.to).then_some(Arrow { from, to, role })
         };
-        let hidden = explanation.orders.iter().filter(hidden);
-        let mut arrows: Vec<Arrow> = hidden.enumerate().filter_map(arrow).collect();
+        let mut arrows: Vec<Arrow> =
+            explanation.orders.iter().filter(hidden).enumerate().filter_map(arrow).collect();
         arrows.truncate(ARROWS);
         arrows
     }
@@ -228,13 +233,18 @@ impl Picture {
                 format!("{INDENT}{}{padding}  {text}", look.paint(Role::Name, name)).trim_end().to_owned(),
             );
             if let Some(&(_, _, (from, to))) = below.filter(|place| Some(place.1) == number) {
-                let (words, sign) =
-                    (explanation.instead.as_deref().unwrap_or("does not fit"), look.pick("▲", "^"));
-                let (middle, length) = (usize::midpoint(from, to), plain_width(words) + 1);
+                let (words, sign) = (
+                    look.spell(explanation.instead.as_deref().unwrap_or("does not fit")),
+                    look.pick("▲", "^"),
+                );
+                let (middle, length) = (usize::midpoint(from, to), plain_width(&words) + 1);
                 let (column, text) = match middle.checked_sub(length) {
                     _ if middle + length < available => (middle, format!("{sign} {words}")),
                     Some(column) => (column, format!("{words} {sign}")),
-                    None => continue,
+                    // No room beside the operation. The list below has all of it.
+                    None => {
+                        (0, format!("{} {}", look.pick("✗", "!"), clip(&words, available.saturating_sub(2))))
+                    }
                 };
                 lines.push(format!(
                     "{INDENT}{}{}",
@@ -251,7 +261,7 @@ impl Picture {
 fn hint(explanation: &Explanation, look: &Look) -> String {
     let sign = look.pick("  ◀", "  <-");
     match (explanation.guilty.len(), &explanation.instead) {
-        (1, Some(instead)) => format!("{sign} {instead}"),
+        (1, Some(instead)) => format!("{sign} {}", look.spell(instead)),
         (1, None) => format!("{sign} does not fit"),
         _ => look.pick("  ◀", "  <- !").to_owned(),
     }
@@ -275,13 +285,13 @@ fn bar(
                 op,
                 if is_tight { 12 } else { 24 },
             );
-            let words = words.replace('→', look.pick("→", "->"));
             if is_tight { (words.replace(" = ", "="), 0) } else { (words, 2) }
         }
         _ if name.is_some() => (name.map_or_else(String::new, |name| name.label.clone()), 2),
         Labels::Notation { longest, around } => (short(history, op, longest), around),
         Labels::Numbers => (format!("#{op}"), 0),
     };
+    let label = look.spell(&label);
     Bar { op, start, end, width: plain_width(&label) + around, label }
 }
 
@@ -308,7 +318,7 @@ fn held(lane: &Lane, layout: &Layout, available: usize, look: &Look) -> String {
         let mark = if place == 0 { "" } else { look.pick("│", "|") };
         let room = (ends - begins).saturating_sub(mark.chars().count() + 1);
         line.push_str(mark);
-        line.push_str(&fitting(&text.replace('…', look.pick("…", "...")), room));
+        line.push_str(&fitting(&look.spell(text), room));
     }
     line.trim_end_matches([' ', '│', '|']).to_owned()
 }
@@ -356,7 +366,7 @@ fn list(history: &History, shown: &[OpId], look: &Look) -> Vec<String> {
     for &op in shown {
         let who = process(history, history.process(op));
         let text = format!("#{op} {who} {}", short(history, op, 12));
-        for line in wrap(&text, look.width.saturating_sub(INDENT.len() + 2)) {
+        for line in wrap(&look.spell(&text), look.width.saturating_sub(INDENT.len() + 2)) {
             let indent = if line.starts_with('#') { INDENT.to_owned() } else { format!("{INDENT}  ") };
             lines.push(format!("{indent}{}", look.paint(Role::Faint, &line)));
         }

@@ -213,6 +213,12 @@ impl<'a> Recording<'a> {
         let differs = w["key"] == r["key"] && put(w).is_some_and(|new| new != got(r));
         let between = |op: &Op| op != r && op != w && !self.before(op, w) && !self.before(r, op);
         let undone = |f: &str| self.count(r, |op| is(op, f) && got(op) == got(r) && between(op)) > 0;
+        // `w` changed the set, so it came after the only change in the other direction.
+        let undoes = |f: &str| {
+            w["ok"] == true
+                && !is(w, "contains")
+                && self.count(r, |op| is(op, f) && got(op) == got(r) && op["ok"] != false) == 1
+        };
         let place =
             |value: &Op| got(r).as_array().and_then(|items| items.iter().position(|item| item == value));
         let holds = |a: &Op, b: &Op| {
@@ -250,7 +256,7 @@ impl<'a> Recording<'a> {
             "{did}, but {new} was on top of it" => first && inside() && self.count(r, |op| is_source(op) && self.before(op, w)) == puts,
             "{did}, but the greatest comes out first: {new} was in the queue" => first && inside() && greater,
             "{me} read * from the counter, but {other}'s read of {new} came before, and nothing was subtracted" => first && greater,
-            "{me} found {v} in the set after {fact}" => first && !undone("add"),
+            "{me} found {v} in the set after {fact}" => first && (!undone("add") || undoes("add")),
             "{me} did not find {v} in the set after {fact}" => first && !undone("remove"),
             "{did}, without {new}, after {fact}" => first && place(got(w)).is_none(),
             "{did}, with * in front of {new}, but {fact} before *" => self.count(r, |op| self.before(w, op) && place(got(op)).is_some_and(|at| Some(at) < place(got(w)))) > 0,

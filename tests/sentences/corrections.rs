@@ -113,6 +113,7 @@ impl Recording<'_> {
                 "{other} also took {v}" => is_twin,
                 "{new} should come out first" => put(w).is_some() && new != v && number(&w["end"]) < number(&r["start"]),
                 "held by *{other}*" => is(w, "acquire") && is(r, "acquire"),
+                "{other} held it too" => is(w, "acquire") && is(r, "acquire") && self.result["summary"].as_str()?.starts_with(&format!("{other} and ")),
                 "should have {new}" => put(w).is_some() && place(&new).is_none(),
                 "should not have {new}" => is(w, "remove") && place(&new).is_some(),
                 "should have {new} before *" => self.shown.iter().any(is_in_front),

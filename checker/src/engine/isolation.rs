@@ -9,7 +9,7 @@ use crate::evidence::{Refutation, Witness};
 use crate::history::{Function, History, Mixer, OpId, Outcome};
 use crate::isolation::{
     Bridge, Isolation, Level, Prepared, Proof, Refuted, Strength, Witnessed, counts_fit, has_counts,
-    has_cursors, has_lists, has_transactions,
+    has_cursors, has_lists, has_transactions, is_count,
 };
 use crate::limits::{Meter, Running, SavedSearches, Stop, ask_for_answer, search_by};
 use crate::model::Model;
@@ -98,7 +98,7 @@ pub(super) fn judge(
         found = search_by("search-of-transactions", has_answer, || trial.judge(level, limits));
     }
     // A counter does not tell which count is wrong.
-    let is_vague = matches!(&found, Found::Violated(one) if matches!(one.proof, Proof::Core { .. }));
+    let is_vague = matches!(&found, Found::Violated(one) if matches!(one.proof, Proof::Core { .. }) || one.key.is_some_and(|key| is_count(history, key)));
     if is_counted
         && is_vague
         && let Ok((bridge, found @ Found::Violated(_))) = by_rows(Some(GUESSES / 16))

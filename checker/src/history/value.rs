@@ -256,7 +256,8 @@ impl Values {
     }
 
     /// True for a map.
-    pub(crate) fn is_map(&self, value: Value) -> bool {
+    #[must_use]
+    pub fn is_map(&self, value: Value) -> bool {
         value.interned().is_some_and(|row| self.row(row).first() == Some(&b'm'))
     }
 

@@ -11,7 +11,8 @@ mod looks;
 mod recorded;
 mod rows;
 
-pub(crate) use counts::{counts_fit, has_counts};
+pub use counts::has_counts;
+pub(crate) use counts::{counts_fit, is_count};
 pub(crate) use looks::{Look, counted, has_cursors, has_looks, looked_at};
 pub(crate) use rows::{Choice, Rows, bits};
 
@@ -238,6 +239,15 @@ impl Steps<'_> {
             _ if !value.is_known() => {}
             (Kind::Table, _) if value == Value::NULL => {}
             (Kind::Table, _) => self.rows(builder, op, key, value)?,
+            (Kind::Counter, _)
+                if value == Value::NULL && history.outcome(op) == Outcome::Ok && is_count(history, key.0) =>
+            {
+                return Err(NotTransactions::NoNumber {
+                    key: name_of(history, key.0),
+                    value: "null".into(),
+                    op,
+                });
+            }
             (Kind::Counter, _) => builder.read(key.0, self.number(op, key, value)?.cast_unsigned()),
             (Kind::List, _) if value == Value::NULL => self.lists.read_nothing(builder, key),
             (Kind::List, _) if history.values().is_list(value) => {

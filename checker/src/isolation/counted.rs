@@ -65,7 +65,7 @@ pub(crate) fn has_choice(
     level: Level,
     asked: &dyn Fn(OpId) -> bool,
 ) -> Result<Option<bool>, NotTransactions> {
-    let rows = Rows::of(history)?;
+    let rows = Rows::at(history, level)?;
     let counts = || rows.counts.iter().enumerate().filter(|one| asked(one.1.op));
     if counts().any(|(_, count)| !(0..=count.open.len() as i64).contains(&count.wanted)) {
         return Ok(Some(false));

@@ -94,7 +94,7 @@ pub(crate) fn explains(history: &History, level: Level, witnessed: &Witnessed) -
     if fitting.any(|level| by_counters(level).is_ok()) {
         return Ok(());
     }
-    let rows = Rows::of(history).map_err(unfit)?;
+    let rows = Rows::at(history, level).map_err(unfit)?;
     let bridge = Bridge::choosing(history, &rows, &rows.choice(None)).map_err(unfit)?;
     counted::explains(history, &rows, level, &own(&bridge)?)
 }
@@ -114,15 +114,14 @@ pub(crate) fn refutes(history: &History, level: Level, refuted: &Refuted) -> Res
         return by(Bridge::new(history), level);
     }
     if refuted.0.anomaly == Anomaly::WrongCount {
-        let (named, weakest) = (refuted.operations(), refuted.0.level);
-        let level = if level.implies(weakest) { weakest } else { level };
+        let named = refuted.operations();
         return match counted::has_choice(history, level, &|op| named.contains(&op)).map_err(unfit)? {
             Some(false) => Ok(()),
             Some(true) => Err(Fault::Refuted("some rows explain the counts that it names".into())),
             None => Err(Fault::Unverified("the rows and transactions are too many to be enumerated".into())),
         };
     }
-    let rows = Rows::of(history).map_err(unfit)?;
+    let rows = Rows::at(history, level).map_err(unfit)?;
     let without_counts = by(Bridge::choosing(history, &rows, &rows.choice(None)), level);
     match Bridge::new(history) {
         Ok(bridge) if without_counts.is_err() && counts_fit(history, level) => by(Ok(bridge), level),

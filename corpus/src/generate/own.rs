@@ -42,7 +42,7 @@ pub fn generate_own(
     let mut draft = clients::simulate_on(Box::new(objects), &options, 0, &mut random).0;
     if draft.is_stuck {
         return Err(GenerateError::Own(
-            "in some state, `step` accepts no call with small numbers as arguments",
+            "in some state, `step` accepts no call that was tried; arguments are small numbers, and answers are what `step` compares `result` with",
         ));
     }
     if options.model == Model::Sequential {

@@ -15,6 +15,7 @@
 mod figure;
 mod item;
 mod line;
+mod names;
 mod replica;
 mod row;
 mod writer;
@@ -90,7 +91,8 @@ pub(crate) fn are_lines<'a>(lines: impl Iterator<Item = &'a str>) -> bool {
             // `P1: W(x a` has a typo.
             Err(_) => {
                 let name = text.split_once(':').and_then(|(_, items)| items.split_once('('));
-                if name.is_some_and(|(name, _)| item::NAMES.iter().any(|(_, known, _)| *known == name.trim()))
+                if name
+                    .is_some_and(|(name, _)| names::NAMES.iter().any(|(_, known, _)| *known == name.trim()))
                 {
                     return true;
                 }

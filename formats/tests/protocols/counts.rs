@@ -160,7 +160,7 @@ proptest! {
                 run(&mut table, &step);
                 if step[0] == "count" {
                     counts += 1;
-                    step[2] = json!(step[2].as_u64().unwrap() + u64::from(fault == 4));
+                    step[2] = json!((step[2].as_u64().unwrap() + u64::from(fault == 4)).saturating_sub(u64::from(fault == 5)));
                 }
                 steps.push(step);
             }
@@ -204,5 +204,24 @@ fn a_long_history_of_blind_writes_gets_a_verdict() {
     }
     for level in ["strong-snapshot-isolation", "strict-serializable"] {
         assert_eq!(verdict(&long_history(6), level), Ok(false), "{level}");
+    }
+}
+
+#[test]
+fn rows_that_only_the_header_names_are_counted_and_scanned() {
+    for (header, rows, all) in [
+        (r#""initial":{"a":1,"b":2}"#, "null", r#"{"a":1,"b":2}"#),
+        (r#""initial_of":{"[\"t\",1]":4,"[\"t\",2]":5}"#, "\"t\"", r#"{"1":4,"2":5}"#),
+    ] {
+        for (how, found, holds) in
+            [("count", "2", true), ("count", "1", false), ("rp", all, true), ("rp", "{}", false)]
+        {
+            let text = format!(
+                "{{\"tribunal\":1,{header}}}\n{{\"process\":0,\"f\":\"txn\",\"value\":[[\"{how}\",{rows},{found}]]}}"
+            );
+            for level in ["read-committed", "serializable"] {
+                assert_eq!(verdict(&text, level), Ok(holds), "{level}: {text}");
+            }
+        }
     }
 }

@@ -3,12 +3,14 @@
 fn initial(given) {
     switch type_of(given) {
         "i64" => #{ capacity: given, values: [] },
-        "map" => #{ capacity: given.capacity, values: given.values ?? [] },
-        _ => #{ capacity: (), values: given ?? [] },
+        "map" => #{ capacity: given.capacity, values: normal(given.values ?? []) },
+        _ => #{ capacity: (), values: normal(given ?? []) },
     }
 }
 
 fn step(state, f, value, limit, result) {
+    let value = normal(value);
+    let result = if is_known(result) { normal(result) } else { result };
     let values = state.values;
     let size = values.len();
     let count = if limit != () && limit < size { limit } else { size };

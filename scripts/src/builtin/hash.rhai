@@ -1,7 +1,8 @@
 // A key that has fields, as in Redis. The state has the value of each field. Fields are texts here.
 
 fn initial(given) {
-    let state = given ?? #{};
+    let state = if type_of(given) == "map" { given } else { #{} };
+    if type_of(given) == "array" { for entry in given { state[`${entry[0]}`] = entry[1]; } }
     for name in state.keys() { state[name] = normal(state[name]); }
     state
 }
@@ -23,18 +24,17 @@ fn step(state, f, field, value, result) {
         "hgetall" => {
             if !is_known(told) { return state; }
             for entry in told { if state[`${entry[0]}`] != normal(entry[1]) { return; } }
-            if told.map(|entry| `${entry[0]}`) == state.keys() { state }
+            if names(told.map(|entry| entry[0])) == state.keys() { state }
         }
-        "hkeys" => if told == state.keys() { state },
+        "hkeys" => if (if is_known(told) { names(told) } else { told }) == state.keys() { state },
         "hlen" => if told == state.len() { state },
         "del" => if told == (state.len() > 0) { #{} },
     }
 }
 
-// An integer and its digits are the same value, because many clients return texts only.
-fn normal(value) {
-    if type_of(value) == "string" {
-        try { if `${parse_int(value)}` == value { return parse_int(value); } } catch { }
-    }
-    value
+// The values as sorted texts.
+fn names(values) {
+    let names = values.map(|value| `${value}`);
+    names.sort();
+    names
 }

@@ -55,11 +55,3 @@ fn only_if(can, result, state, after) {
 }
 
 fn picture(state) { `${state.held ?? "nothing"}` }
-
-// An integer and its digits are the same value, because many clients return texts only.
-fn normal(value) {
-    if type_of(value) == "string" {
-        try { if `${parse_int(value)}` == value { return parse_int(value); } } catch { }
-    }
-    value
-}

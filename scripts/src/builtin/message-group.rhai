@@ -1,8 +1,10 @@
 // A queue that delivers its front again and again, until that is deleted. The first `delivered` messages may be deleted.
 
-fn initial(given) { #{ messages: given ?? [], delivered: 0 } }
+fn initial(given) { #{ messages: normal(given ?? []), delivered: 0 } }
 
 fn step(state, f, value, limit, result) {
+    let value = normal(value);
+    let result = if is_known(result) { normal(result) } else { result };
     let size = state.messages.len();
     let may_find_nothing = size == 0 || state.delivered > 0;
     switch f {

@@ -2,7 +2,10 @@
 
 fn initial(given) {
     let state = [];
-    if type_of(given) == "map" { given = given.keys().map(|key| [key, given[key]]); }
+    if type_of(given) == "map" {
+        for key in given.keys() { state = stored(state, key, given[key]); }
+        return state;
+    }
     for entry in given ?? [] { state = stored(state, entry[0], entry[1]); }
     state
 }
@@ -28,12 +31,8 @@ fn step(state, f, key, value, old, from, to, limit, prefix, result) {
             let sum = (held ?? 0) + (value ?? 1) * if f == "increment" { 1 } else { -1 };
             if result == sum { stored(state, key, sum) }
         },
-        "scan" => if is_known(result) {
-            if result.map(|entry| [entry[0], normal(entry[1])]) == listed { state }
-        } else if result == listed {
-            state
-        },
-        "keys" => if result == listed.map(|entry| entry[0]) { state },
+        "scan" => if is_same(result, listed) { state },
+        "keys" => if is_same(result, listed.map(|entry| entry[0])) { state },
         "count" => if result == inside.len() { state },
         "is-empty" => if result == state.is_empty() { state },
         "delete-range" => if result == true || result == inside.len() { state.filter(|entry| !(entry in inside)) },
@@ -51,14 +50,6 @@ fn only_if(can, result, state, after) {
     if result == can { if can { after } else { state } }
 }
 
-// An integer and its digits are the same value, because many clients return texts only.
-fn normal(value) {
-    if type_of(value) == "string" {
-        try { if `${parse_int(value)}` == value { return parse_int(value); } } catch { }
-    }
-    value
-}
-
 // Numbers come before texts.
 fn is_before(a, b) { if type_of(a) == type_of(b) { a < b } else { type_of(b) == "string" } }
 
@@ -66,4 +57,11 @@ fn is_inside(key, from, to, prefix) {
     (from == () || !is_before(key, from))
         && (to == () || is_before(key, to))
         && (prefix == () || type_of(key) == "string" && key.starts_with(prefix))
+}
+
+// An answer may have numbers as texts, which are sorted in another way.
+fn is_same(result, items) {
+    if !is_known(result) { return result == items; }
+    let told = normal(result);
+    told.len() == items.len() && items.all(|item| normal(item) in told)
 }

@@ -1,8 +1,10 @@
 // A queue whose messages are `waiting`, `out` with a consumer, or given `back`. Those that were given back come first, in any order.
 
-fn initial(given) { #{ waiting: given ?? [], back: [], out: [] } }
+fn initial(given) { #{ waiting: normal(given ?? []), back: [], out: [] } }
 
 fn step(state, f, value, requeue, result) {
+    let value = normal(value);
+    let result = if is_known(result) { normal(result) } else { result };
     switch f {
         "send" => { state.waiting.push(value); state }
         "size" => if result == state.waiting.len() + state.back.len() { state },

@@ -233,6 +233,8 @@ impl Session<'_> {
         let mut message = self.found(history, shrunk);
         if history.is_picture() {
             message.push_str("; no part is written, because it would have other offsets or revisions");
+        } else if tribunal_checker::isolation::has_counts(history) {
+            message.push_str("; all writes stay, because a count may depend on any of them");
         } else if !shrunk.minimal {
             message.push_str("; a limit was reached, so there may be a smaller part");
         }

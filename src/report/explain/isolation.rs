@@ -8,7 +8,7 @@ use crate::report::notation::{clip, count, micro_did, value};
 use tribunal_checker::certificate::{Edge, Why, rules};
 use tribunal_checker::history::{Function, History, KeyId, MicroOp, OpId, Value};
 use tribunal_checker::isolation::{
-    Anomaly, Because, Proof, Refuted, Step, Violation, Why as Reason, name_of,
+    Anomaly, Because, Isolation, Proof, Refuted, Step, Violation, Why as Reason, name_of,
 };
 use tribunal_checker::model::Model;
 
@@ -70,6 +70,29 @@ pub(super) fn tell(history: &History, model: Model, refuted: &Refuted) -> (Told,
     let circle = matches!(violation.proof, Proof::Cycle(_));
     let names = order.iter().map(|&op| told.named(op)).collect();
     (Told { summary, text, named, guilty, orders, circle, instead, missed }, names)
+}
+
+/// A cycle of two versions that one transaction both read, as the simpler anomaly that it is.
+pub(super) fn torn(history: &History, refuted: &Refuted) -> Option<Refuted> {
+    let violation = &*refuted.0;
+    let is_torn = |miss: &Step| {
+        let steps = history.micros(OpId(miss.from)).filter(|step| step.key().map(|key| key.0) == miss.key);
+        let mut reads =
+            steps.take_while(|step| step.function == Function::Read).filter(|read| read.value.is_known());
+        reads.next().is_some_and(|first| reads.any(|read| read.value != first.value))
+    };
+    let miss = misses(violation)
+        .into_iter()
+        .find(is_torn)
+        .filter(|_| violation.level.isolation() == Isolation::ReadAtomic)?;
+    let with = violation.transactions().into_iter().filter(|&other| other != miss.from).collect();
+    let proof = Proof::Read { reader: miss.from, position: 0, with };
+    Some(Refuted(Box::new(Violation {
+        anomaly: Anomaly::NonRepeatableRead,
+        key: miss.key,
+        proof,
+        ..*violation
+    })))
 }
 
 /// The reads that close a cycle: each from the reader to the writer that it missed. The reader need not be in the cycle.
@@ -194,7 +217,17 @@ impl Scene<'_> {
                         self.wrote(step)
                     )
                 };
-                self.of_two(steps).or_else(|| self.last_miss().map(missed)).unwrap_or_else(|| self.plain())
+                let too_early = || {
+                    let read = steps
+                        .iter()
+                        .filter(|step| step.why == Reason::Reads)
+                        .min_by_key(|step| self.history.start(OpId(step.to)))?;
+                    Some(format!("{}, which can only come after {}", self.clause(read), self.name(read.to)))
+                };
+                self.of_two(steps)
+                    .or_else(|| self.last_miss().map(missed))
+                    .or_else(too_early)
+                    .unwrap_or_else(|| self.plain())
             }
             _ if self.order.len() == 1 => "No commit order explains what T1 read".into(),
             _ => {
@@ -254,6 +287,12 @@ impl Scene<'_> {
                 format!("{me} read {found}, which {} replaced before it ended", self.name(*writer))
             }
             (Anomaly::FutureRead, _) => format!("{me} read {found}, which it wrote only later"),
+            (Anomaly::IncompatibleOrder, [other, ..]) => {
+                let (name, theirs) = (self.name(*other), self.cell(*other, key, false));
+                format!(
+                    "{me} read {found}, but {name} read {theirs}: neither list is the beginning of the other"
+                )
+            }
             (Anomaly::LostUpdate, [other, ..]) => format!(
                 "{} and {me} both read {found} and then wrote there: one of the writes is lost",
                 self.name(*other)

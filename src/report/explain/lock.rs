@@ -4,10 +4,11 @@
 //! released something that it did not hold, or that nobody had acquired.
 
 use super::Reason;
-use super::object::Object;
+use super::object::{Object, precedes};
 use crate::report::notation::{object, who};
 use tribunal_checker::history::{Datum, Function, History, OpId, Outcome};
 use tribunal_checker::model::Model;
+use tribunal_checker::spec::SpecKind;
 
 /// Why `stuck`, an acquire or release of a mutex, does not fit.
 pub(super) fn of_mutex(history: &History, model: Model, stuck: OpId) -> Option<Reason> {
@@ -49,6 +50,22 @@ pub(super) fn of_mutex(history: &History, model: Model, stuck: OpId) -> Option<R
     };
     let end = end.filter(|_| !ops.before(holder, stuck));
     Some(Reason { sentence, with: [Some(holder), release, end].into_iter().flatten().collect() })
+}
+
+/// Whether a reason says that two holds overlap, and neither began before the other.
+pub(super) fn is_overlap(
+    history: &History,
+    model: Model,
+    spec: SpecKind,
+    stuck: OpId,
+    reason: &Reason,
+) -> bool {
+    let is_hold = |op: OpId| history.function(op) == Function::Acquire && history.answer(op) != Some(false);
+    let is_rival = |&other: &OpId| is_hold(other) && !precedes(history, model, other, stuck);
+    matches!(spec, SpecKind::Mutex | SpecKind::ReentrantMutex)
+        && is_hold(stuck)
+        && !history.returned(stuck).is_known()
+        && reason.with.first().is_some_and(is_rival)
 }
 
 /// The release that ends a hold, whatever is known of its outcome.

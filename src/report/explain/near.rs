@@ -2,6 +2,7 @@
 //! recorded as failed, a write to another key, the initial value of the key. In these cases the recording is usually wrong, not
 //! the store.
 
+pub(super) mod alike;
 mod first;
 
 use super::Explanation;
@@ -24,10 +25,7 @@ pub(super) fn add(
     );
     let near = || near_miss(history, &explanation.guilty).filter(|_| single);
     let from_nowhere = explanation.guilty.iter().any(|&guilty| is_from_nowhere(history, guilty));
-    let begins_with = || {
-        let (options, when) = first::advice(history, model, spec).filter(|_| from_nowhere)?;
-        Some(format!("{options} makes the history right, if {when}"))
-    };
+    let begins_with = || first::advice(history, model, spec).filter(|_| from_nowhere);
     if let Some(near) = near().or_else(begins_with) {
         explanation.text = format!("{} {near}.", explanation.text.trim_end());
         // Transactions abort all the time, so a wrong record is not the first thing to suspect.
@@ -52,7 +50,7 @@ fn takes(function: Function) -> bool {
 
 fn of_value(history: &History, reader: OpId, found: MicroOp) -> Option<String> {
     let key = found.key()?;
-    if history.initial(key) == found.value {
+    if history.initial(key) == found.value || history.values().is_map(history.key_name(key)) {
         return None;
     }
     let puts = || {

@@ -12,7 +12,7 @@ pub(super) mod view;
 
 use super::object::is_only_order;
 use super::{Explanation, Lane, Missed, Part, Reason, SHOWN, Walk, cases, custom, spans};
-use crate::report::notation::{did, embed, found, object};
+use crate::report::notation::{did, embed, found, object, who};
 use tribunal_checker::certificate::Edge;
 use tribunal_checker::history::{Function, History, OpId, Outcome, Value};
 use tribunal_checker::model::Model;
@@ -59,6 +59,23 @@ pub(super) fn tell(
         .map(|reason| reason.with.clone())
         .filter(|with| with.len() <= FEW)
         .unwrap_or_default();
+    // Two holds that overlap are the fault together. An order that ends at one of them does not show that.
+    if let Some(Reason { sentence, with }) =
+        reason.as_ref().filter(|reason| super::lock::is_overlap(history, model, spec, misfit, reason))
+    {
+        let mut operations = [&with[..], &[misfit]].concat();
+        operations.sort_unstable();
+        let (summary, text) = (sentence.clone(), format!("{sentence}."));
+        let instead = Some(format!("{} held it too", who(history, with[0])));
+        return Explanation {
+            summary,
+            text,
+            operations,
+            guilty: vec![misfit],
+            instead,
+            ..Explanation::default()
+        };
+    }
     let is_simple = reason.is_some();
     let in_time = history.is_timed() && model != Model::Sequential;
     let is_due = |op: &&OpId| {
@@ -109,7 +126,7 @@ pub(super) fn tell(
         operations.extend(changes);
     }
     // Show the arrival of every value that the correction names.
-    for possible in steps.possible.iter().flatten().take(2).filter(|_| spec != SpecKind::Counter) {
+    for possible in steps.possible.iter().flatten().take(FEW).filter(|_| spec != SpecKind::Counter) {
         let puts = |op: &&OpId| {
             history.micros(**op).any(|micro| {
                 !micro.function.returns_value() && history.values().plain(micro.value) == **possible

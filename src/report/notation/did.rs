@@ -28,6 +28,10 @@ fn told(history: &History, op: OpId) -> String {
     match function {
         Function::Read if first.is_empty() => format!("read{}", beside("from")),
         Function::Read if is_nothing => format!("read nothing{}", beside("from")),
+        // All accounts of a bank, or all keys: any of them may be the wrong one.
+        Function::Read if history.values().is_map(history.micro(op).value) => {
+            format!("read {}{}", value(history, history.micro(op).value, 3 * LONGEST), beside("from"))
+        }
         Function::Read => format!("read {first}{}", beside("from")),
         Function::Write => format!("wrote {first}{}", beside("to")),
         Function::Cas => {

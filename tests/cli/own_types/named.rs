@@ -169,11 +169,15 @@ fn a_twin_in_rhai_gives_the_examples_of_a_built_in_type_their_verdicts() {
     assert!(wrong.is_empty() && twins as usize == SpecKind::NAMED.len(), "{}", wrong.join("\n"));
 }
 
-/// The built-in type checks what its twin has made, so the definition is not its own judge.
+/// A built-in type and its twin check what the other one has made, so no definition is its own judge.
 #[test]
 fn histories_are_generated_from_a_definition() {
     for kind in SpecKind::NAMED.iter().map(|kind| kind.name()) {
         let folder = folder(&[("twin.rhai", &run_in(folder(&[]).path(), &["specs", "--source", kind]).out)]);
+        let built_in =
+            run_in(folder.path(), &["generate", "--spec", kind, "-n", "40", "-p", "3", "-o", "made.jsonl"]);
+        let ran = run_in(folder.path(), &["check", "--spec", "twin.rhai", "made.jsonl"]);
+        assert_eq!((built_in.code, ran.code), (0, 0), "{kind}: {}{}", ran.out, ran.err);
         for (more, code) in [("-k 2 --info 0.05", 0), ("--violation thin-air", 1)] {
             let command = format!("generate --spec twin.rhai -n 60 -p 3 -o made.jsonl {more}");
             let made = run_in(folder.path(), &command.split(' ').collect::<Vec<_>>());

@@ -33,7 +33,7 @@ pub(super) fn judge(
     meter: &Meter,
     work: Option<u64>,
 ) -> Result<(Bridge, Verdict), NotTransactions> {
-    let rows = Rows::of(history)?;
+    let rows = Rows::at(history, level)?;
     let plain = Bridge::choosing(history, &rows, &rows.choice(None))?;
     let trial = Trial::new(&plain.transactions).map_err(|error| plain.tell(history, &error))?;
     let whole = Bridge::choosing(history, &rows, &rows.choice(Some(false)))?;

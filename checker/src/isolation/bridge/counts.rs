@@ -27,8 +27,14 @@ fn all_keys(history: &History) -> impl Iterator<Item = KeyId> + use<> {
 }
 
 /// Whether some transaction counts rows.
-pub(crate) fn has_counts(history: &History) -> bool {
+#[must_use]
+pub fn has_counts(history: &History) -> bool {
     all_keys(history).any(|key| counted(history, key).is_some())
+}
+
+/// Whether a key of the evidence is a count.
+pub(crate) fn is_count(history: &History, key: u32) -> bool {
+    (key as usize) < history.key_count() && counted(history, KeyId(key)).is_some()
 }
 
 /// For each key: whether it is a count.

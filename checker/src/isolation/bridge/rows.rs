@@ -10,6 +10,7 @@ use super::{NotTransactions, name_of, number};
 use crate::history::{Function, History, KeyId, OpId, Outcome, Value};
 use rustc_hash::FxHashMap;
 use tribunal_transactions::history::Builder;
+use tribunal_transactions::level::{Isolation, Level};
 
 /// The most reads of cells that all counts together may need.
 const READS: usize = 1 << 25;
@@ -64,11 +65,13 @@ impl Rows {
                 own.extend(rows.writes.get(&(op, step)).into_iter().flatten().copied());
                 let key = micro.key().filter(|_| micro.value.is_known());
                 let Some((key, cells)) = key.and_then(|key| Some((key, cells.get(&key)?))) else { continue };
-                let mut wanted = number(history, micro.value).ok_or_else(|| NotTransactions::NoNumber {
-                    key: name_of(history, key.0),
-                    value: history.values().display(micro.value),
-                    op,
-                })?;
+                let mut wanted = number(history, micro.value)
+                    .filter(|_| micro.value != Value::NULL)
+                    .ok_or_else(|| NotTransactions::NoNumber {
+                        key: name_of(history, key.0),
+                        value: history.values().display(micro.value),
+                        op,
+                    })?;
                 let mut open = Vec::new();
                 for at in cells.clone() {
                     let Cell { first, changers, .. } = rows.cells[at as usize];
@@ -87,6 +90,17 @@ impl Rows {
                 rows.places.insert((op, step), rows.counts.len());
                 rows.counts.push(Count { op, step, key, open, wanted });
             }
+        }
+        Ok(rows)
+    }
+
+    /// Like [`of`](Self::of), for one level. Repeatable read does not check what a count missed, so it may miss a row that is
+    /// certainly there.
+    pub(crate) fn at(history: &History, level: Level) -> Result<Self, NotTransactions> {
+        let mut rows = Self::of(history)?;
+        for count in rows.counts.iter_mut().filter(|_| level.isolation() == Isolation::RepeatableRead) {
+            let found = history.micros(count.op).nth(count.step).and_then(|step| number(history, step.value));
+            count.wanted = count.wanted.max(found.unwrap_or(0).min(0));
         }
         Ok(rows)
     }

@@ -3,38 +3,9 @@
 
 use super::Wrong;
 use super::name;
+use super::names::NAMES;
 use crate::json::{self, Scanner};
 use tribunal_checker::history::{Datum, Function};
-
-/// The names of operations: function, name, shared mode.
-pub(super) const NAMES: &[(Function, &str, bool)] = &[
-    (Function::Read, "R", false),
-    (Function::Write, "W", false),
-    (Function::Cas, "CAS", false),
-    (Function::Inc, "Inc", false),
-    (Function::Append, "App", false),
-    (Function::Put, "Put", false),
-    (Function::Add, "Add", false),
-    (Function::Remove, "Rem", false),
-    (Function::Contains, "Has", false),
-    (Function::Enqueue, "Enq", false),
-    (Function::Dequeue, "Deq", false),
-    (Function::Push, "Push", false),
-    (Function::Pop, "Pop", false),
-    (Function::Insert, "Ins", false),
-    (Function::Poll, "Poll", false),
-    (Function::Acquire, "Acq", false),
-    (Function::Acquire, "AcqS", true),
-    (Function::Release, "Rel", false),
-    (Function::Release, "RelS", true),
-    (Function::Sync, "Sync", false),
-    (Function::Sync, "Flush", false),
-    (Function::Expire, "Exp", false),
-    (Function::Generate, "Gen", false),
-    (Function::Ack, "Ack", false),
-    (Function::Transfer, "Move", false),
-    (Function::Echo, "Echo", false),
-];
 
 /// An item on a line, and its position.
 #[derive(Clone, PartialEq, Debug)]
@@ -190,6 +161,9 @@ impl<'a> Cursor<'a> {
             |c: char| c.is_whitespace() || matches!(c, '?' | '@') || nested && c == '}' || stops.contains(c);
         let text = &rest[..rest.find(ends).unwrap_or(rest.len())];
         self.at += text.len();
+        // People write `W(x)1, R(x)=1;`.
+        let text = text.strip_suffix([',', ';']).unwrap_or(text);
+        let text = text.strip_prefix('=').filter(|value| !value.is_empty()).unwrap_or(text);
         Ok((!text.is_empty()).then(|| plain(text)))
     }
 

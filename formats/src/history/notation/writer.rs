@@ -3,8 +3,9 @@
 //! If every operation is an instant and the columns have room, the instants become columns again, so that a figure keeps its
 //! shape. Otherwise each operation gets its interval.
 
-use super::item::{NAMES, plain};
+use super::item::plain;
 use super::name;
+use super::names::NAMES;
 use crate::error::WriteError;
 use std::fmt::Write as _;
 use std::io::Write;
@@ -272,7 +273,9 @@ fn value(history: &History, of: Value) -> Result<String, WriteError> {
         Datum::Text(text)
             if !text.is_empty()
                 && !text.contains(|c: char| {
-                    c.is_whitespace() || c.is_control() || matches!(c, '?' | '@' | '"' | '>' | ',' | '=')
+                    c.is_whitespace()
+                        || c.is_control()
+                        || matches!(c, '?' | '@' | '"' | '>' | ',' | ';' | '=')
                 })
                 && matches!(plain(text), Datum::Text(_)) =>
         {

@@ -9,7 +9,7 @@ use tribunal_checker::isolation::{Proof, Step};
 /// Steps of a transaction that are written out.
 const STEPS: usize = 5;
 
-/// The longest label that has steps.
+/// A longer label loses steps.
 const LABEL: usize = 56;
 
 impl Scene<'_> {
@@ -53,16 +53,18 @@ impl Scene<'_> {
         let more = if steps.len() < all { ", …" } else { "" };
         let aborted = if self.history.outcome(op) == Outcome::Fail { ", and was aborted" } else { "" };
         let sentence = format!("{label}, by {}, {}{more}{aborted}", who(self.history, op), steps.join(", "));
-        let shown: Vec<MicroOp> = self.history.micros(op).filter(matters).take(STEPS).collect();
-        let more = if shown.len() < all { ", …" } else { "" };
         let aborted = if aborted.is_empty() { "" } else { " (aborted)" };
-        let long_label = format!("{label}: {}{more}{aborted}", transaction(self.history, &shown, 12));
-        Name {
-            op,
-            label,
-            long_label: Some(long_label).filter(|long| long.len() <= LABEL),
-            sentence,
-            corrected,
-        }
+        let mut shown: Vec<MicroOp> = self.history.micros(op).filter(matters).take(STEPS).collect();
+        // Steps on other keys are the first to go.
+        let long_label = loop {
+            let more = if shown.len() < all { ", …" } else { "" };
+            let long = format!("{label}: {}{more}{aborted}", transaction(self.history, &shown, 12));
+            if long.len() <= LABEL || shown.len() < 2 {
+                break Some(long);
+            }
+            let other = shown.iter().rposition(|step| step.key().is_none_or(|key| !keys.contains(&key.0)));
+            shown.remove(other.unwrap_or(shown.len() - 1));
+        };
+        Name { op, label, long_label, sentence, corrected }
     }
 }

@@ -1,8 +1,8 @@
-//! Suggests initial values when reads returned values that nobody wrote, but only if they make the history consistent.
+//! Suggests initial values when reads returned values that nobody wrote.
 
 use std::collections::{BTreeMap, BTreeSet};
 use tribunal_checker::engine::{Options, check};
-use tribunal_checker::history::{Datum, Function, History, KeyId, OpId, Outcome};
+use tribunal_checker::history::{Datum, Function, History, KeyId, OpId, Outcome, Value};
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecKind;
 use tribunal_checker::verdict::Verdict;
@@ -10,9 +10,9 @@ use tribunal_checker::verdict::Verdict;
 /// Longer histories are not checked again: their recordings begin with what they are about.
 const MOST: usize = 4096;
 
-/// The options that make the history consistent, as a user types them, and the assumption that they make.
-pub(super) fn advice(history: &History, model: Model, spec: SpecKind) -> Option<(String, &'static str)> {
-    const HELD: &str = "the keys held that at first";
+/// A sentence with the options that make the history consistent, as a user types them, and the assumption that they make.
+pub(super) fn advice(history: &History, model: Model, spec: SpecKind) -> Option<String> {
+    const HELD: &str = "makes the history right, if the keys held that at first";
     if history.len() > MOST || history.initial_values().next().is_some() {
         return None;
     }
@@ -28,19 +28,26 @@ pub(super) fn advice(history: &History, model: Model, spec: SpecKind) -> Option<
     if let (1, Some(&value)) = (values.len(), values.first())
         && right(&history.clone().with_initial(value))
     {
-        return Some((format!("--initial '{value}'"), HELD));
+        return Some(format!("--initial '{value}' {HELD}"));
+    }
+    // Textbooks let every variable start at 0.
+    if values.iter().eq([&&Datum::Int(0)])
+        && history.default_initial() == Value::NULL
+        && matches!(spec, SpecKind::Register | SpecKind::MultiRegister)
+    {
+        return Some("--initial 0 says that the keys held 0 at first".into());
     }
     if named.is_empty() || !right(&history.clone().with_initial_of(named.clone())) {
         // An excerpt of a log may lack the write. But a sum is never written, so this would excuse every wrong sum.
         return (!matches!(spec, SpecKind::Counter | SpecKind::Bank) && right(&history.clone().as_excerpt()))
-            .then(|| ("--excerpt".into(), "it is a part of a longer one"));
+            .then(|| "--excerpt makes the history right, if it is a part of a longer one".into());
     }
     let key = |key: &Datum| match key {
         Datum::Text(text) => text.clone(),
         other => other.to_string().into(),
     };
     let object = Datum::map(named.iter().map(|(name, value)| (key(name), value.clone())).collect());
-    Some((format!("--initial-of '{object}'"), HELD))
+    Some(format!("--initial-of '{object}' {HELD}"))
 }
 
 /// For each key, the value of its first read if nobody had written it by then. For a list, the elements that nobody appended.

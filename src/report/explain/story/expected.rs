@@ -70,6 +70,9 @@ pub(super) fn of(history: &History, model: Model, spec: SpecKind, told: &Explana
             .or_else(wrong_here),
         (Function::Dequeue | Function::Pop | Function::Poll, _) => scene.of_take(mine),
         (Function::Enqueue, _) if spec != SpecKind::BoundedQueue => None,
+        (_, SpecKind::Barrier) if matches!(history.custom_result(wrong), Some(Datum::Int(..0))) => {
+            Some("an index is 0 or more".into())
+        }
         (Function::Generate, SpecKind::GrowingIds) => Some("should be greater".into()),
         (Function::Acquire, _) if history.answer(wrong) != Some(false) => {
             Some(match at_start(&holders(history, &effects, wrong)) {
@@ -133,7 +136,8 @@ impl Scene<'_> {
                     if own.value != step.value
                         && matches!(own.function, Function::Read | Function::Write) =>
                 {
-                    return Some("should agree with its own earlier step".into());
+                    let unwritten = reads.iter().chain([&step]).find_map(|&read| self.unwritten(read));
+                    return unwritten.or_else(|| Some("should agree with its own earlier step".into()));
                 }
                 _ => {}
             }

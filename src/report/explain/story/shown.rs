@@ -9,7 +9,7 @@ use tribunal_checker::spec::{Contents, SpecKind, object_of};
 use tribunal_checker::steps::after_each;
 
 /// The start of the name of a lane that is a list of values, not a state: for operations, and for transactions.
-pub(super) const WRITTEN: [&str; 2] = ["written to", "committed to"];
+pub(super) const WRITTEN: [&str; 2] = ["written to", "earlier commits to"];
 
 /// The name of a lane, and each state with its start time.
 type Drawn = (String, Vec<(i64, String)>);

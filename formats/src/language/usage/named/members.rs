@@ -44,7 +44,8 @@ pub(super) fn named(name: &str) -> Option<&'static str> {
 /// Whether a member of this name is a version.
 #[cold]
 pub(crate) fn is_version(name: &str) -> bool {
-    named(name).is_some()
+    // "No version may be there" is a condition on the version, too.
+    named(name).is_some() || plain(name) == "ifnonematch"
 }
 
 /// Which argument of a call a member of this name is.

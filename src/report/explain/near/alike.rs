@@ -1,0 +1,38 @@
+//! Values that differ, but look alike in a report: long ones that lose their middle, or `1` and `"1"`.
+
+use crate::report::explain::Explanation;
+use crate::report::notation::{did, embed, found, who};
+use tribunal_checker::history::{Datum, History, OpId, Value};
+
+/// Characters that are shown on each side of the first difference.
+const AROUND: usize = 40;
+
+/// Adds a sentence with the two values in full, if the wrong operation has one that looks like another shown one.
+pub(in crate::report::explain) fn add(history: &History, mut told: Explanation) -> Explanation {
+    let values = |ops: &[OpId]| -> Vec<(OpId, Value)> {
+        let of = |&op: &OpId| history.micros(op).take(64).map(move |micro| (op, micro.value));
+        // Only those that the reader can see.
+        ops.iter()
+            .flat_map(of)
+            .filter(|one| one.1.is_known() && did(history, one.0).contains(&found(history, one.1)))
+            .collect()
+    };
+    let others = values(&told.operations);
+    let twin = |own: &(OpId, Value)| {
+        let text = found(history, own.1);
+        Some([*own, *others.iter().find(|other| other.1 != own.1 && found(history, other.1) == text)?])
+    };
+    let Some(pair) = values(&told.guilty).iter().find_map(twin) else { return told };
+    let texts = pair.map(|(_, value)| history.values().get(value).unwrap_or(Datum::Null).to_string());
+    let skipped =
+        texts[0].chars().zip(texts[1].chars()).take_while(|(a, b)| a == b).count().saturating_sub(AROUND);
+    let [own, other] = texts.map(|text| {
+        let part: String = text.chars().skip(skipped).take(2 * AROUND).collect();
+        let [before, after] =
+            [skipped > 0, !text.ends_with(&part)].map(|is_cut| if is_cut { ".." } else { "" });
+        format!("{before}{}{after}", embed(&part, usize::MAX))
+    });
+    let [me, it] = pair.map(|(op, _)| who(history, op));
+    told.text += &format!(" Two values only look alike here: {me} has {own}, and {it} has {other}.");
+    told
+}
