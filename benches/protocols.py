@@ -1,6 +1,7 @@
 """Times the program on long logs of protocols, reading included: `python3 benches/protocols.py TRIBUNAL [RUNS]`."""
 
 import json
+import random
 import statistics
 import subprocess
 import sys
@@ -77,6 +78,17 @@ def counts() -> Lines:
         yield line(process=n % 10, f="txn", value=[step], start=n, end=n + 5)
 
 
+def overwrites() -> Lines:
+    """Count 20 rows, and then write or delete one without reading it."""
+    rows: set[int] = set()
+    draw = random.Random(1)
+    for n in range(100_000):
+        key, stays = draw.randrange(20), draw.random() < 0.5
+        steps = [["count", None, len(rows)], ["w", key, n] if stays else ["d", key]]
+        rows = rows | {key} if stays else rows - {key}
+        yield line(process=n % 10, f="txn", value=steps, start=n, end=n + 5)
+
+
 def exactly_once() -> Lines:
     """Copy each record to another partition, and commit its offset."""
     yield line(tribunal=1, spec="log")
@@ -99,6 +111,7 @@ CASES: list[tuple[str, Callable[[], Lines], list[str]]] = [
         ["timestamped-snapshot-isolation", "timestamped-strict-serializable"],
     ),
     ("100,000 inserts and counts", counts, ["strict-serializable"]),
+    ("100,000 counts and overwrites", overwrites, ["strict-serializable", "snapshot-isolation"]),
     ("100,000 sends and transactions with offsets", exactly_once, ["linearizable"]),
 ]
 

@@ -48,3 +48,5 @@ mod support;
 mod text;
 #[path = "cli/versions.rs"]
 mod versions;
+#[path = "cli/wording.rs"]
+mod wording;

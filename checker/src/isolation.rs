@@ -11,13 +11,13 @@ mod levels;
 mod prepared;
 mod stamped;
 
-pub(crate) use bridge::{Bridge, Choice, Look, Rows, bits, counts_fit, has_cursors, has_looks, is_count};
+pub(crate) use bridge::{Bridge, Choice, Look, Rows, bits, counts_fit, has_cursors, has_looks};
 pub(crate) use evidence::{explains, refutes};
 pub(crate) use levels::{has_lists, has_transactions, level_of, meant_by};
 pub(crate) use prepared::Prepared;
 pub(crate) use stamped::{Committed, Stamped};
 
-pub use bridge::{NotTransactions, has_counts, has_key, name_of};
+pub use bridge::{NotTransactions, has_counts, has_key, is_count, name_of};
 pub use counted::counts_by_answers;
 pub use evidence::{Refuted, Witnessed};
 pub use tribunal_transactions::anomaly::Anomaly;

@@ -11,8 +11,8 @@ mod looks;
 mod recorded;
 mod rows;
 
-pub use counts::has_counts;
-pub(crate) use counts::{counts_fit, is_count};
+pub(crate) use counts::counts_fit;
+pub use counts::{has_counts, is_count};
 pub(crate) use looks::{Look, counted, has_cursors, has_looks, looked_at};
 pub(crate) use rows::{Choice, Rows, bits};
 

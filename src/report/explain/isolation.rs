@@ -1,6 +1,9 @@
 //! Violations of isolation levels: who saw what, and who missed what. Transactions are called T1, T2, … in the order of their starts.
 
 mod names;
+mod torn;
+
+pub(super) use torn::torn;
 
 use super::tell::Told;
 use super::{Missed, Name};
@@ -8,7 +11,7 @@ use crate::report::notation::{clip, count, micro_did, value};
 use tribunal_checker::certificate::{Edge, Why, rules};
 use tribunal_checker::history::{Function, History, KeyId, MicroOp, OpId, Value};
 use tribunal_checker::isolation::{
-    Anomaly, Because, Isolation, Proof, Refuted, Step, Violation, Why as Reason, name_of,
+    Anomaly, Because, Proof, Refuted, Step, Violation, Why as Reason, is_count, name_of,
 };
 use tribunal_checker::model::Model;
 
@@ -70,29 +73,6 @@ pub(super) fn tell(history: &History, model: Model, refuted: &Refuted) -> (Told,
     let circle = matches!(violation.proof, Proof::Cycle(_));
     let names = order.iter().map(|&op| told.named(op)).collect();
     (Told { summary, text, named, guilty, orders, circle, instead, missed }, names)
-}
-
-/// A cycle of two versions that one transaction both read, as the simpler anomaly that it is.
-pub(super) fn torn(history: &History, refuted: &Refuted) -> Option<Refuted> {
-    let violation = &*refuted.0;
-    let is_torn = |miss: &Step| {
-        let steps = history.micros(OpId(miss.from)).filter(|step| step.key().map(|key| key.0) == miss.key);
-        let mut reads =
-            steps.take_while(|step| step.function == Function::Read).filter(|read| read.value.is_known());
-        reads.next().is_some_and(|first| reads.any(|read| read.value != first.value))
-    };
-    let miss = misses(violation)
-        .into_iter()
-        .find(is_torn)
-        .filter(|_| violation.level.isolation() == Isolation::ReadAtomic)?;
-    let with = violation.transactions().into_iter().filter(|&other| other != miss.from).collect();
-    let proof = Proof::Read { reader: miss.from, position: 0, with };
-    Some(Refuted(Box::new(Violation {
-        anomaly: Anomaly::NonRepeatableRead,
-        key: miss.key,
-        proof,
-        ..*violation
-    })))
 }
 
 /// The reads that close a cycle: each from the reader to the writer that it missed. The reader need not be in the cycle.
@@ -221,7 +201,7 @@ impl Scene<'_> {
                     let read = steps
                         .iter()
                         .filter(|step| step.why == Reason::Reads)
-                        .min_by_key(|step| self.history.start(OpId(step.to)))?;
+                        .max_by_key(|step| (self.history.start(OpId(step.to)), step.to))?;
                     Some(format!("{}, which can only come after {}", self.clause(read), self.name(read.to)))
                 };
                 self.of_two(steps)
@@ -271,7 +251,19 @@ impl Scene<'_> {
                 let Proof::Read { position, .. } = self.violation.proof else { return self.plain() };
                 let count = history.micros(OpId(reader)).nth(position as usize);
                 let did = count.map_or_else(|| "counted".into(), |count| micro_did(history, count));
-                format!("{me} {did}, but no rows that it may have seen give that number")
+                let counts = |other: &&u32| {
+                    history
+                        .micros(OpId(**other))
+                        .any(|step| step.key().is_some_and(|key| is_count(history, key.0)))
+                };
+                let others: Vec<String> = with.iter().filter(counts).map(|&other| self.name(other)).collect();
+                match key {
+                    Some(_) => format!("{me} {did}, but no rows that it may have seen give that number"),
+                    None => format!(
+                        "{me} {did}, but no order explains that together with what {} counted",
+                        others.join(" and ")
+                    ),
+                }
             }
             // It came with a scan or a whole set.
             (Anomaly::ThinAir, _)

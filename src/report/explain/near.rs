@@ -27,9 +27,13 @@ pub(super) fn add(
     let from_nowhere = explanation.guilty.iter().any(|&guilty| is_from_nowhere(history, guilty));
     let begins_with = || first::advice(history, model, spec).filter(|_| from_nowhere);
     if let Some(near) = near().or_else(begins_with) {
-        explanation.text = format!("{} {near}.", explanation.text.trim_end());
         // Transactions abort all the time, so a wrong record is not the first thing to suspect.
-        if explanation.names.is_empty() || !near.ends_with("`info`") {
+        let is_likely = explanation.names.is_empty() || !near.ends_with("`info`");
+        explanation.text = match explanation.headline() {
+            (headline, more) if is_likely && !more.is_empty() => format!("{headline}; {near}. {more}"),
+            _ => format!("{} {near}.", explanation.text.trim_end()),
+        };
+        if is_likely {
             explanation.summary = format!("{}; {near}", explanation.summary);
         }
     }

@@ -222,7 +222,9 @@ impl Search<'_> {
         let mut with: Vec<u32> = others.chain(writers.into_iter().take(NAMED)).map(number).collect();
         with.sort_unstable();
         with.dedup();
+        // Counts that are wrong only together are about no single key.
+        let key = active.iter().all(|&other| self.rows.counts[other].op == count.op).then_some(count.key.0);
         let proof = Proof::Read { reader: number(count.op), position: count.step as u32, with };
-        Violation { anomaly: Anomaly::WrongCount, level: self.level, key: Some(count.key.0), proof }
+        Violation { anomaly: Anomaly::WrongCount, level: self.level, key, proof }
     }
 }

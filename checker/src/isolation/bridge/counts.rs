@@ -33,7 +33,8 @@ pub fn has_counts(history: &History) -> bool {
 }
 
 /// Whether a key of the evidence is a count.
-pub(crate) fn is_count(history: &History, key: u32) -> bool {
+#[must_use]
+pub fn is_count(history: &History, key: u32) -> bool {
     (key as usize) < history.key_count() && counted(history, KeyId(key)).is_some()
 }
 

@@ -1,6 +1,6 @@
 //! An object that a generator can call: the definition tells what each call may answer.
 
-use super::value::items;
+use super::value::{items, number};
 use super::{Call, Definition, Invocation, Named, Returns, Table};
 use crate::history::{CustomCall, CustomType, Datum, NEVER};
 use std::collections::BTreeMap;
@@ -162,7 +162,8 @@ impl Own {
         // The definition does not compare the result, but looks into it, or takes any.
         let plain =
             [Datum::Bool(true), Datum::Bool(false), Datum::Null, Datum::Int(0), Datum::List(Vec::new())];
-        let guesses = items(state).iter().chain([state, &call.argument]).cloned().chain(plain);
+        let next = number(state).map(|number| Datum::Int(number.saturating_add(1)));
+        let guesses = items(state).iter().chain([state, &call.argument]).cloned().chain(next).chain(plain);
         guesses.map(outcomes).find(|found| !found.is_empty()).unwrap_or_default()
     }
 }

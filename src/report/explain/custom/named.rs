@@ -8,7 +8,7 @@ use std::collections::HashMap;
 use tribunal_checker::history::{Datum, History, OpId, Outcome};
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecKind;
-use tribunal_checker::spec::named::Misfit;
+use tribunal_checker::spec::named::{Misfit, Returns};
 use tribunal_checker::steps::Steps;
 
 /// The most results that are listed, and the most changes that overlap the call.
@@ -43,7 +43,7 @@ pub(in crate::report::explain) fn reason(
     // Calls that answer true by default are written without that answer.
     let call = spec.definition()?.call(&history.values().plain(history.micro(misfit).value))?;
     let is_silent = call.returns.is_true_by_default() && result == Some(Datum::Bool(true));
-    let succeeded = if is_silent { " and succeeded" } else { "" };
+    let succeeded = if is_silent && call.returns != Returns::Conditional { " and succeeded" } else { "" };
     let rival = (steps.unfit > steps.behind).then(|| steps.order[steps.unfit - 1]);
     let is_acknowledgement = |&op: &OpId| {
         ["ack", "delete"].contains(&&*history.values().plain(history.micro(op).value))

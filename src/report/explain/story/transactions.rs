@@ -48,12 +48,10 @@ pub(in crate::report::explain) fn add(
 
 /// The lane has the number of rows after each answered commit.
 fn of_count(history: &History, violation: &Violation, mut told: Explanation) -> Explanation {
-    let (Proof::Read { reader, position, .. }, Some(key)) = (&violation.proof, violation.key) else {
-        return told;
-    };
+    let Proof::Read { reader, position, .. } = &violation.proof else { return told };
     let (wrong, spans) = (OpId(*reader), spans(history, &told.operations));
     let Some(count) = history.micros(wrong).nth(*position as usize) else { return told };
-    let sums = counts_by_answers(history, KeyId(key));
+    let sums = count.key().map_or_else(Vec::new, |key| counts_by_answers(history, key));
     let end = |op: OpId| if history.is_timed() { Some(history.end(op)) } else { spans.get(&op)?.1 };
     let until = spans.values().map(|span| span.1.unwrap_or(span.0)).max();
     let held = sums.iter().map(|&(op, sum)| Some((op.map_or(Some(i64::MIN), end)?, sum.to_string())));
