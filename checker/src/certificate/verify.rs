@@ -153,7 +153,7 @@ fn verified(
         let orders = Orders::new(&settled);
         return Case { history: &settled, model, spec, orders, options }.verify(certificate);
     }
-    if model == Model::Linearizable && history.has_versions() {
+    if model == Model::Linearizable && history.has_versions() && !crate::isolation::has_lists(history) {
         return with_versions(history, spec, certificate, options);
     }
     let level = match certificate {

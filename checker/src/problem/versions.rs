@@ -7,6 +7,7 @@ use super::leases::end_by_themselves;
 use super::transitions::counted::Count;
 use crate::evidence::Refutation;
 use crate::history::{Clash, Function, History, MicroOp, OpId, Value};
+use crate::isolation::has_lists;
 use crate::model::Model;
 
 /// Whether a model looks at versions, or at expiring values that were written again. Then an order must agree with more than the
@@ -18,9 +19,10 @@ pub(crate) fn are_judged(history: &History, model: Model) -> bool {
             && history.has_refreshed_values()
 }
 
-/// Whether a model looks at the versions of a history.
+/// Whether a model looks at the versions of a history. Transactions that do more than read and write registers are checked as an
+/// isolation level, which has its own rule for versions.
 pub(crate) fn count(history: &History, model: Model) -> bool {
-    model == Model::Linearizable && history.has_versions()
+    model == Model::Linearizable && history.has_versions() && !has_lists(history)
 }
 
 /// The things that the versions of a history may count. The history does not say which it is.

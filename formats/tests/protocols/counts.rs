@@ -225,3 +225,22 @@ fn rows_that_only_the_header_names_are_counted_and_scanned() {
         }
     }
 }
+
+#[test]
+fn versions_order_the_writes_that_a_count_sees() {
+    let writes = r#"{"tribunal":1,"versions":true}
+{"process":0,"f":"txn","value":[["w","a",1]],"version":1,"start":0,"end":5}
+{"process":1,"f":"txn","value":[["d","a"]],"version":2,"start":0,"end":5}"#;
+    for (step, holds) in [
+        (r#""count",null,0"#, true),
+        (r#""count",null,1"#, false),
+        (r#""rp",null,{}"#, true),
+        (r#""rp",null,{"a":1}"#, false),
+    ] {
+        let text =
+            format!("{writes}\n{{\"process\":2,\"f\":\"txn\",\"value\":[[{step}]],\"start\":10,\"end\":15}}");
+        for model in ["linearizable", "durable-linearizable", "strict-serializable"] {
+            assert_eq!(verdict(&text, model), Ok(holds), "{model}: {step}");
+        }
+    }
+}
