@@ -207,6 +207,13 @@ impl<'a> Recording<'a> {
         let (it, both) =
             if me == other { ("it", me.clone()) } else { (&*other, format!("{other} and {me} both")) };
         let (new, twice) = (text(put(w).unwrap_or(got(w))), if me == other { " twice" } else { "" });
+        let own = did.replacen(&format!("{me} "), "", 1);
+        let is_reason = |op: &&Op| {
+            who(op) == me
+                && is(op, "read")
+                && self.before(op, r)
+                && self.sentence.starts_with(&format!("{}, so ", self::did(op)))
+        };
         let is_source = |op: &Op| put(op) == Some(got(r));
         let puts = self.count(r, is_source);
         let (first, twins) = (self.before(w, r), w["f"] == r["f"] && got(w) == got(r) && is_ok(w));
@@ -243,6 +250,7 @@ impl<'a> Recording<'a> {
             "{saw} after {it} had read {new}, which is newer" => first && self.count(r, |op| put(op) == Some(got(w))) == 1,
             "{did}, but should have seen the newer {new}" => differs && puts > 0,
             "{did}, but should have seen that {fact}" => differs,
+            "*, so it should have seen that {fact}, but it {own}" => differs && self.shown.iter().any(is_reason),
             "{did}, but should have seen that {fact}, even with a delay of 3" => differs && number(&w["start"]) + 3 < number(&r["start"]),
             "*{me} saw the writes of {v} and {new} in * orders" => differs && puts > 0 && is(r, "read"),
             "{both} replaced {v}{twice}, but it was there only once" => twins && puts + usize::from(got(r).is_null()) == 1,

@@ -147,6 +147,19 @@ pub(super) fn cycle(history: &History, edges: &[Edge], lemmas: &[Edge]) -> Told 
     path.dedup();
     let is_one_path =
         all.iter().filter_map(missed).count() == 1 && path.len() == named.len() && path.len() <= TOLD;
+    // The client's own earlier read is why it had to know of the write.
+    let summary = match path[..] {
+        [write, .., known, read]
+            if is_one_path
+                && (write, read) == (miss.write, miss.read)
+                && history.function(known) == Function::Read
+                && history.process(known) == history.process(read) =>
+        {
+            let it = saw.replacen(&who(history, read), "it", 1);
+            format!("{}, so it should have seen that {}, but {it}", did(history, known), did(history, write))
+        }
+        _ => summary,
+    };
     let text = match is_one_path {
         true => format!("{summary}. Each step led to the next: {}.", chain(history, &path)),
         false => format!("{summary}.{}", by_process(history, &named)),
