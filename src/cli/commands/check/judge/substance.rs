@@ -112,5 +112,5 @@ fn without_results(history: &History) -> Option<String> {
     });
     let reads = count(reads.count(), "operation");
     (!reads.starts_with("0 "))
-        .then(|| format!("{reads} returned a value that was not recorded: it belongs in \"value\""))
+        .then(|| format!("{reads} gave no result to check: a result belongs in \"value\", and in an excerpt its write must be there too"))
 }
