@@ -19,12 +19,16 @@ static RESERVE: AtomicPtr<u8> = AtomicPtr::new(null_mut());
 
 const RESERVED: Layout = Layout::new::<[u8; 32 << 20]>();
 
-/// How long each allocation waits while the brake is on. It holds no lock much longer, and lets nothing grow much.
+/// How long a thread waits while the brake is on. It holds no lock much longer, and lets nothing grow much.
 const PAUSE: Duration = Duration::from_millis(20);
+/// It waits once for this many bytes. A wait for each allocation would keep work with many small ones from ever ending.
+const GROWTH: usize = 32 << 10;
 
 thread_local! {
     /// This thread reports results or watches the others, so it never waits for memory.
     static TELLS: Cell<bool> = const { Cell::new(false) };
+    /// The bytes that this thread has gained under the brake since it last waited.
+    static GROWN: Cell<usize> = const { Cell::new(0) };
 }
 
 /// Runs the program with the arguments and the streams of the process, and then exits.
@@ -80,12 +84,21 @@ pub struct Allocator;
 
 impl Allocator {
     #[inline]
-    fn get(ask: impl Fn() -> *mut u8) -> *mut u8 {
+    fn get(bytes: usize, ask: impl Fn() -> *mut u8) -> *mut u8 {
         if BRAKE.load(Ordering::Relaxed) && works() {
-            sleep(PAUSE);
+            Self::slow_down(bytes);
         }
         let found = ask();
         if found.is_null() { Self::wait(&ask) } else { found }
+    }
+
+    #[cold]
+    fn slow_down(bytes: usize) {
+        GROWN.set(GROWN.get().saturating_add(bytes));
+        if GROWN.get() >= GROWTH {
+            GROWN.set(0);
+            sleep(PAUSE);
+        }
     }
 
     #[cold]
@@ -115,20 +128,23 @@ impl Allocator {
 unsafe impl GlobalAlloc for Allocator {
     unsafe fn alloc(&self, layout: Layout) -> *mut u8 {
         // SAFETY: as the caller promises.
-        Self::get(|| unsafe { System.alloc(layout) })
+        Self::get(layout.size(), || unsafe { System.alloc(layout) })
     }
 
     unsafe fn alloc_zeroed(&self, layout: Layout) -> *mut u8 {
         // SAFETY: as the caller promises.
-        Self::get(|| unsafe { System.alloc_zeroed(layout) })
+        Self::get(layout.size(), || unsafe { System.alloc_zeroed(layout) })
     }
 
     unsafe fn realloc(&self, old: *mut u8, layout: Layout, size: usize) -> *mut u8 {
         // SAFETY: as the caller promises; where this fails, the old block stays as it is.
-        Self::get(|| unsafe { System.realloc(old, layout, size) })
+        Self::get(size.saturating_sub(layout.size()), || unsafe { System.realloc(old, layout, size) })
     }
 
     unsafe fn dealloc(&self, old: *mut u8, layout: Layout) {
+        if BRAKE.load(Ordering::Relaxed) {
+            GROWN.set(GROWN.get().saturating_sub(layout.size()));
+        }
         // SAFETY: as the caller promises.
         unsafe { System.dealloc(old, layout) }
     }
