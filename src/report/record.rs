@@ -168,7 +168,7 @@ impl Record {
     /// The picture of a result that was read. A file may hold anything, so it is cleaned.
     pub(crate) fn picture(&self) -> Option<String> {
         let shown = self.explanation.as_ref().filter(|shown| !shown.picture.is_empty())?;
-        Some(shown.picture.split('\n').map(crate::text::clean).collect::<Vec<_>>().join("\n"))
+        Some(crate::text::clean_lines(&shown.picture).into_owned())
     }
 
     /// The verdict, and whether it is vacuous.

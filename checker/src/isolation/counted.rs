@@ -14,13 +14,14 @@ use tribunal_transactions::verify::{Fault, witness};
 /// The most reads of cells for which all choices are tried.
 const ENUMERATED: usize = 16;
 
-fn unfit(error: &NotTransactions) -> Fault {
+#[expect(clippy::needless_pass_by_value, reason = "it is given to `map_err`")]
+pub(super) fn unfit(error: NotTransactions) -> Fault {
     Fault::Refuted(error.to_string())
 }
 
 /// Checks a witness whose transactions are numbered as in a [`Bridge`].
 pub(crate) fn explains(history: &History, rows: &Rows, level: Level, own: &Witness) -> Result<(), Fault> {
-    let bridge = Bridge::choosing(history, rows, &rows.choice(Some(false))).map_err(|error| unfit(&error))?;
+    let bridge = Bridge::choosing(history, rows, &rows.choice(Some(false))).map_err(unfit)?;
     let (transactions, mut choice) = (&bridge.transactions, rows.choice(None));
     let numbers: FxHashMap<OpId, u32> = bridge.ops.iter().copied().zip(0..).collect();
     let sources: FxHashMap<_, _> =
@@ -47,11 +48,7 @@ pub(crate) fn explains(history: &History, rows: &Rows, level: Level, own: &Witne
             )));
         }
     }
-    witness(
-        &Bridge::choosing(history, rows, &choice).map_err(|error| unfit(&error))?.transactions,
-        level,
-        own,
-    )
+    witness(&Bridge::choosing(history, rows, &choice).map_err(unfit)?.transactions, level, own)
 }
 
 fn sum(chosen: &[Option<bool>]) -> i64 {

@@ -1,7 +1,7 @@
 //! Evidence about transactions, in the ids of the recorded operations.
 
 use super::bridge::{Bridge, NotTransactions, Rows, counts_fit, has_counts};
-use super::counted;
+use super::counted::{self, unfit};
 use crate::history::{History, OpId};
 use rustc_hash::FxHashMap;
 use tribunal_transactions::anomaly::Anomaly;
@@ -127,11 +127,6 @@ pub(crate) fn refutes(history: &History, level: Level, refuted: &Refuted) -> Res
         Ok(bridge) if without_counts.is_err() && counts_fit(history, level) => by(Ok(bridge), level),
         _ => without_counts,
     }
-}
-
-#[expect(clippy::needless_pass_by_value, reason = "it is given to `map_err`")]
-fn unfit(error: NotTransactions) -> Fault {
-    Fault::Refuted(error.to_string())
 }
 
 fn stranger() -> Fault {

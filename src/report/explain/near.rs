@@ -125,9 +125,7 @@ fn is_from_nowhere(history: &History, reader: OpId) -> bool {
             !takes(micro.function) && micro.value == found.value && micro.key() == found.key()
         };
         // The name of a scan or a count is an object.
-        let is_look = found
-            .key()
-            .is_some_and(|key| matches!(history.values().get(history.key_name(key)), Some(Datum::Map(_))));
+        let is_look = found.key().is_some_and(|key| history.values().is_map(history.key_name(key)));
         found.function == Function::Read
             && !is_look
             && found.value.is_known()

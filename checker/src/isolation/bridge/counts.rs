@@ -22,7 +22,7 @@ struct Writer {
 /// For a step of a transaction: the counters that it changes, and by how much.
 pub(super) type Changes = FxHashMap<(OpId, usize), Vec<(KeyId, i64)>>;
 
-fn all_keys(history: &History) -> impl Iterator<Item = KeyId> + use<> {
+pub(super) fn all_keys(history: &History) -> impl Iterator<Item = KeyId> + use<> {
     (0..history.key_count() as u32).map(KeyId)
 }
 

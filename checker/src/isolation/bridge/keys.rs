@@ -256,11 +256,11 @@ impl<'a> Keys<'a> {
     pub(super) fn begin(&self, builder: &mut Builder) {
         let history = self.history;
         let default = history.default_initial();
-        let by_name = self.found(default);
+        let by_name = &self.by_name;
         builder.initial(if by_name.is_empty() { default.bits() } else { Value::NULL.bits() });
-        for (name, value) in by_name {
+        for (name, &value) in by_name {
             for key in (0..history.key_count() as u32).map(KeyId) {
-                if *history.values().plain(history.key_name(key)) == *name {
+                if *history.values().plain(history.key_name(key)) == **name {
                     self.set_initial(builder, key, value);
                 }
             }

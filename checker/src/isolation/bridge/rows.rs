@@ -3,6 +3,7 @@
 //! "The row matches" is a register, called a cell here. Whoever writes the row writes the cell too. A count reads each cell, and
 //! `true` must come out as often as the count says. A history satisfies a level if it does so for some [`Choice`] of these reads.
 
+use super::counts::all_keys;
 use super::keys::Keys;
 use super::kinds::Kind;
 use super::looks::counted;
@@ -111,15 +112,14 @@ impl Rows {
         history: &History,
         keys: &Keys<'_>,
     ) -> Result<FxHashMap<KeyId, std::ops::Range<u32>>, NotTransactions> {
-        let all = || (0..history.key_count() as u32).map(KeyId);
-        let looks: Vec<_> = all().filter_map(|key| Some((key, counted(history, key)?))).collect();
+        let looks: Vec<_> = all_keys(history).filter_map(|key| Some((key, counted(history, key)?))).collect();
         let is_row = |&key: &KeyId| {
             keys.kind(key) != Kind::Table && !keys.meant(key).1 && counted(history, key).is_none()
         };
         let (mut ranges, mut of_row) = (FxHashMap::default(), vec![Vec::new(); history.key_count()]);
         for (count, look) in &looks {
             let name = |key| Some((look.row(&history.values().get(history.key_name(key))?)?, key));
-            let mut named: Vec<_> = all().filter(is_row).filter_map(name).collect();
+            let mut named: Vec<_> = all_keys(history).filter(is_row).filter_map(name).collect();
             named.sort_unstable();
             let begin = self.cells.len() as u32;
             for (name, row) in named {

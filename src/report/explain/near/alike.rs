@@ -10,12 +10,18 @@ const AROUND: usize = 40;
 /// Adds a sentence with the two values in full, if the wrong operation has one that looks like another shown one.
 pub(in crate::report::explain) fn add(history: &History, mut told: Explanation) -> Explanation {
     let values = |ops: &[OpId]| -> Vec<(OpId, Value)> {
-        let of = |&op: &OpId| history.micros(op).take(64).map(move |micro| (op, micro.value));
-        // Only those that the reader can see.
-        ops.iter()
-            .flat_map(of)
-            .filter(|one| one.1.is_known() && did(history, one.0).contains(&found(history, one.1)))
-            .collect()
+        let of = |&op: &OpId| {
+            // Only those that the reader can see.
+            let line = did(history, op);
+            let is_shown = move |value: &Value| value.is_known() && line.contains(&found(history, *value));
+            history
+                .micros(op)
+                .take(64)
+                .map(|micro| micro.value)
+                .filter(is_shown)
+                .map(move |value| (op, value))
+        };
+        ops.iter().flat_map(of).collect()
     };
     let others = values(&told.operations);
     let twin = |own: &(OpId, Value)| {
