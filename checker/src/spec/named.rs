@@ -80,6 +80,13 @@ impl Named {
         Some((self.definition.part)(self.definition.row(op.row), op)).filter(|part| **part != Datum::Null)
     }
 
+    /// The state that this answer shows, if it shows all of it.
+    pub(crate) fn shown(&self, op: &Invocation, result: &Datum) -> Option<Table> {
+        let call = self.definition.row(op.row);
+        (call.looks() && (self.definition.shows_all)(call, result))
+            .then(|| (self.definition.initial)(result))?
+    }
+
     /// What a call may answer in a state, for people.
     pub(crate) fn answers(&self, state: &Table, op: &Invocation) -> Vec<String> {
         let (returns, mut answers) = (self.definition.row(op.row).returns, Vec::new());

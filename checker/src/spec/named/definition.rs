@@ -44,6 +44,9 @@ pub struct Definition {
     pub(super) around: fn(&mut Step<'_>),
     /// Whether a call that changes nothing may still, with this answer, decide something that the state had left open.
     pub(super) learns: fn(&Datum) -> bool,
+    /// Whether the answer of a call that looks is the whole state, written as an initial value. An object that begins with that
+    /// value must allow all that the real one allows from there on.
+    pub(super) shows_all: fn(&Call, &Datum) -> bool,
 }
 
 impl Definition {
@@ -65,6 +68,7 @@ impl Definition {
         part: |_, op| Cow::Borrowed(&op.key),
         around: |step| (step.call.step)(step),
         learns: |_| false,
+        shows_all: |_, _| false,
     };
 
     /// Its calls. If a word stands for several, readers take the first that fits the arguments and answers.

@@ -84,6 +84,27 @@ pub(crate) struct Timeline {
 }
 
 impl Timeline {
+    /// The calls and returns of items that have all returned, in order. Each is its rank and its item.
+    pub(crate) fn events_of(&self, items: &[u32]) -> Vec<(u32, u32)> {
+        let all =
+            || items.iter().flat_map(|&item| [&self.call, &self.ret].map(|of| (of[item as usize], item)));
+        if items.len() < self.op.len() / 8 {
+            let mut events: Vec<_> = all().collect();
+            events.sort_unstable();
+            return events;
+        }
+        // Where most ranks are used, counting them is several times faster than comparing them.
+        let mut first = vec![0_u32; self.end as usize + 1];
+        all().for_each(|(rank, _)| first[rank as usize + 1] += 1);
+        (1..first.len()).for_each(|rank| first[rank] += first[rank - 1]);
+        let mut events = vec![(0, 0); 2 * items.len()];
+        for event @ (rank, _) in all() {
+            events[first[rank as usize] as usize] = event;
+            first[rank as usize] += 1;
+        }
+        events
+    }
+
     /// Ranks the events of some operations; `None` if there are too many for 32 bits.
     pub(crate) fn new(history: &History, model: Model, ops: &[OpId]) -> Option<Self> {
         if ops.len() > (u32::MAX / 2 - 2) as usize {

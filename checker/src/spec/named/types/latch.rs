@@ -10,6 +10,7 @@ pub(in crate::spec) static DEFINITION: Definition = Definition {
     },
     picture: |state| vec![format!("count {}", state.count(COUNT))],
     explain: |wrong| Some(format!("the latch had {}", wrong.held)),
+    shows_all: |call, _| call.name == "count",
     calls: &[&[
         Call::new("count-down", Changes, Returns::Nothing, |step| add(step, -1))
             .with(AMOUNT)

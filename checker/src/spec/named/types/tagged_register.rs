@@ -6,7 +6,7 @@
 
 use super::prelude::*;
 use super::versioned_register::{
-    CREATE, DELETE, DELETE_IF, READ, WRITE, WRITE_IF, answer, deleted, read_nothing,
+    CREATE, DELETE, DELETE_IF, READ, WRITE, WRITE_IF, answer, deleted, has_version, read_nothing,
 };
 
 pub(in crate::spec) static DEFINITION: Definition = Definition {
@@ -28,6 +28,7 @@ pub(in crate::spec) static DEFINITION: Definition = Definition {
         Some(_) if wrong.answers == "ok" => Some("that version had stood for another value".into()),
         _ => Some(format!("the key held {}", wrong.held)),
     },
+    shows_all: has_version,
     calls: &[&[
         Call { step: read, ..READ },
         Call { step: |step| write(step, step.state), ..WRITE },

@@ -14,6 +14,7 @@ pub(in crate::spec) static DEFINITION: Definition = Definition {
         state.iter().flat_map(|(version, value)| [plain(value), format!("at version {version}")]).collect()
     },
     explain: |wrong| Some(format!("the key held {}", wrong.held)),
+    shows_all: has_version,
     calls: &[&[
         Call { step: read, ..READ },
         Call { step: write, ..WRITE },
@@ -102,6 +103,11 @@ pub(super) fn read_nothing(step: &mut Step<'_>) {
         _ => false,
     };
     step.finds(step.result.filter(is_empty).unwrap_or(&Datum::Null));
+}
+
+/// Whether a read tells a version. Version 0 does not count, because a missing key may have it.
+pub(super) fn has_version(_: &Call, answer: &Datum) -> bool {
+    matches!(items(answer), [_, version] if *version != Datum::Null && number(version) != Some(0))
 }
 
 fn version<'a>(step: &Step<'a>) -> &'a Datum {

@@ -126,12 +126,7 @@ impl<'a> Sweep<'a> {
         items.iter().for_each(|&item| self.slot_of[item as usize] = AHEAD);
         (self.flying, self.quiet, self.is_exact, self.credit) = (0, 0, true, SLACK * effort);
         self.trail.truncate(1);
-        let mut events = Vec::with_capacity(2 * items.len());
-        for ranks in [&self.line.call, &self.line.ret] {
-            events.extend(items.iter().map(|&item| (ranks[item as usize], item)));
-        }
-        events.sort();
-        events
+        self.line.events_of(items)
     }
 
     fn end(&mut self, items: &[u32]) {

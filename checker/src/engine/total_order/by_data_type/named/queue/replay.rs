@@ -16,7 +16,7 @@ pub(super) struct Stretches {
     /// The length of each. It grows with the queue, so that the copies of the queue take linear memory.
     length: usize,
     /// The values at the start of each stretch, and whether the stretch has changed.
-    all: Vec<(VecDeque<u32>, bool)>,
+    all: Vec<(Vec<u32>, bool)>,
 }
 
 impl Stretches {
@@ -37,18 +37,20 @@ impl Repair<'_> {
         if stretches.all.is_empty() || !self.clears.is_empty() {
             let longest = self.states.iter().map(|state| state.0.unsigned_abs() as usize).max().unwrap_or(0);
             stretches.length = SHORT.max(if self.clears.is_empty() { longest / 8 } else { self.order.len() });
-            stretches.all = vec![(VecDeque::new(), true); self.order.len().div_ceil(stretches.length)];
+            stretches.all = vec![(Vec::new(), true); self.order.len().div_ceil(stretches.length)];
         }
         let mut held: VecDeque<u32> = (0..self.all.initial).collect();
         let mut cleared_by = vec![NONE; if self.clears.is_empty() { 0 } else { self.all.put_by.len() }];
         let mut is_held = true;
         for (from, (start, is_changed)) in (0..).step_by(stretches.length).zip(&mut stretches.all) {
-            let begins_anew = is_held && held != *start;
+            let begins_anew = is_held && held.make_contiguous() != start;
             is_held = begins_anew || std::mem::take(is_changed);
             if begins_anew {
-                (*start, *is_changed) = (held.clone(), false);
+                held.make_contiguous().clone_into(start);
+                *is_changed = false;
             } else if is_held {
-                held.clone_from(start);
+                held.clear();
+                held.extend(start.iter());
             }
             let places = from..self.order.len().min(from + stretches.length);
             if is_held && self.replay_stretch(places, &mut held, &mut cleared_by).is_none() {
