@@ -73,7 +73,7 @@ pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -
 
 /// The members of an object.
 pub(crate) fn members(text: &str) -> Result<Vec<Cell<'_>>, Fault> {
-    let mut cells = Vec::new();
+    let mut cells = Vec::with_capacity(12);
     scan(text, &mut cells).map(|()| cells)
 }
 

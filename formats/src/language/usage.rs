@@ -19,6 +19,7 @@ mod doubt;
 mod functions;
 mod members;
 mod named;
+mod said;
 mod start;
 mod workloads;
 
@@ -36,7 +37,7 @@ use crate::json::{self, Fault, Scanner, Token};
 use crate::names::{Member, event_type};
 use crate::native::Cell;
 use rustc_hash::FxHashMap;
-use std::borrow::Cow;
+use said::{Layouts, Said};
 use tribunal_checker::history::{Datum, Function, Outcome};
 
 /// A line, and what it says.
@@ -51,16 +52,6 @@ pub(crate) struct Told {
     pub(crate) is_text: bool,
     /// The name of its function, such as `getset`, says that it returns the previous value.
     gives_back: bool,
-}
-
-/// A member of a line.
-#[derive(Clone, Debug)]
-struct Said {
-    name: Cow<'static, str>,
-    /// The member that the name stands for. If two names stand for one member, the first is used.
-    member: Option<Member>,
-    value: Datum,
-    at: usize,
 }
 
 impl Told {
@@ -81,7 +72,7 @@ impl Told {
             Some(said) => said.value = value,
             None => {
                 let at = self.said.first().map_or(0, |said| said.at);
-                self.said.push(Said { name: member.name().into(), member: Some(member), value, at });
+                self.said.push(Said::new(member, value, at));
             }
         }
     }
@@ -133,7 +124,7 @@ struct Op {
 #[derive(Default, Debug)]
 pub(crate) struct Usage {
     rows: Vec<Told>,
-    names: FxHashMap<Box<str>, Option<Member>>,
+    layouts: Layouts,
 }
 
 /// The result of the interpretation.
@@ -158,11 +149,12 @@ impl Usage {
         cells: &[Cell<'_>],
         is_text: bool,
     ) -> Result<(), Fault> {
-        let mut said = Vec::with_capacity(cells.len());
-        for cell in cells {
-            let value = match cell.value {
-                Token::Absent => continue,
-                Token::Null => Datum::Null,
+        let cells = cells.iter().filter(|cell| !matches!(cell.value, Token::Absent));
+        let mut said = self.layouts.members(cells.clone().map(|cell| cell.name));
+        for (said, cell) in said.iter_mut().zip(cells) {
+            said.at = cell.at;
+            said.value = match cell.value {
+                Token::Absent | Token::Null => Datum::Null,
                 Token::Bool(bool) => Datum::Bool(bool),
                 Token::Int(int) => Datum::Int(int),
                 Token::Text(text) => Datum::text(text),
@@ -170,10 +162,8 @@ impl Usage {
                     json::datum(raw).map_err(|fault| Fault { at: fault.at + cell.at, ..fault })?
                 }
             };
-            said.push((cell.name, value, cell.at));
         }
-        self.add_said(line, offset, text, said);
-        self.rows.last_mut().expect("it was added").is_text = is_text;
+        self.rows.push(Told { line, offset, text: text.into(), said, is_text, gives_back: false });
         Ok(())
     }
 
@@ -183,36 +173,11 @@ impl Usage {
         line: u64,
         offset: u64,
         text: &str,
-        said: Vec<(impl AsRef<str>, Datum, usize)>,
+        members: Vec<(String, Datum, usize)>,
     ) {
-        let mut called = |name: &str| match Member::from_name(name) {
-            // Most members have tribunal's names, which need no copy.
-            Some(member) if member.name() == name => (Some(member), member.name().into()),
-            own => {
-                let known = own.map(Some).or_else(|| self.names.get(name).copied());
-                let member =
-                    known.unwrap_or_else(|| *self.names.entry(name.into()).or_insert(Member::called(name)));
-                (member, Cow::Owned(name.into()))
-            }
-        };
-        // A result is often added later.
-        let mut all = Vec::with_capacity(said.len() + 1);
-        all.extend(said.into_iter().map(|(name, value, at)| {
-            let (member, name) = called(name.as_ref());
-            Said { name, member, value, at }
-        }));
-        let mut said = all;
-        // A member with tribunal's own name has priority over one with another name for it.
-        for own in [true, false] {
-            for at in 0..said.len() {
-                let (member, name) = (said[at].member, &said[at].name);
-                let is_own = member.is_some_and(|member| *member.name() == **name);
-                let rival = |other: &Said| other.member == member && (own || *other.name != **name);
-                if member.is_some() && is_own == own && said[..at].iter().any(rival) {
-                    let first = said.iter().position(|other| other.member == member).unwrap_or(at);
-                    said[if own { first } else { at }].member = None;
-                }
-            }
+        let mut said = self.layouts.members(members.iter().map(|member| &*member.0));
+        for (said, (_, value, at)) in said.iter_mut().zip(members) {
+            (said.value, said.at) = (value, at);
         }
         self.rows.push(Told { line, offset, text: text.into(), said, is_text: false, gives_back: false });
     }

@@ -301,10 +301,9 @@ fn hold(rows: &mut [Told], op: Op, verb: Verb, answered: Reply, all: &Answered, 
 
 /// Whether a remark says what went wrong.
 pub(crate) fn is_error(name: &str) -> bool {
-    matches!(
-        &*name.to_lowercase(),
-        "error" | "err" | "exception" | "reason" | "cause" | "errormessage" | "error_message"
-    )
+    ["error", "err", "exception", "reason", "cause", "errormessage", "error_message"]
+        .iter()
+        .any(|error| name.eq_ignore_ascii_case(error))
 }
 
 /// Some clients answer with texts although numbers were written. If all answers are like that, they are read as numbers.
@@ -355,7 +354,7 @@ fn unanswered(rows: &[Told], ops: &[Op]) -> Result<(), (u64, String, String)> {
             let name = call.function().unwrap_or_default();
             return Err((
                 answer.line,
-                format!("`\"{}\":false` on a {name}", said.name),
+                format!("`\"{}\":false` on a {name}", &*said.name),
                 format!(
                     "no such member: is it the answer? Then call it \"ok\" (a {name} that was refused); a remark is called \"note\""
                 ),

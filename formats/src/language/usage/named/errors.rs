@@ -2,7 +2,8 @@
 
 use super::super::answers::words::{Tells, status, tells};
 use super::super::functions::plain;
-use tribunal_checker::history::Datum;
+use crate::names;
+use tribunal_checker::history::{Datum, Outcome};
 
 /// Errors that say that a version did not fit.
 const BAD_VERSION: &[&str] =
@@ -69,4 +70,28 @@ pub(super) fn blames_version(said: &Datum) -> bool {
 pub(super) fn error_blames_version(said: &Datum) -> bool {
     *said == Datum::Int(CODES[0].0)
         || matches!(said, Datum::Text(text) if text.len() > 8 && mentions(text, BAD_VERSION))
+}
+
+/// What the status, the error or the code of an answer says.
+#[derive(Clone, Copy)]
+pub(super) struct Status {
+    pub(super) code: Option<i64>,
+    /// It is a word for this outcome.
+    pub(super) named: Option<Outcome>,
+    pub(super) tells: Option<Tells>,
+    pub(super) blames_version: bool,
+}
+
+impl Status {
+    /// `None` if it stands for no error.
+    pub(super) fn of(said: &Datum) -> Option<Self> {
+        let (code, named) = match said {
+            Datum::Null | Datum::Bool(_) | Datum::Int(0) => return None,
+            Datum::Text(text) if matches!(&**text, "" | "nil" | "<nil>" | "None") => return None,
+            Datum::Text(text) => (text.parse().ok(), names::outcome(text)),
+            Datum::Int(code) => (Some(*code), None),
+            _ => (None, None),
+        };
+        Some(Self { code, named, tells: error(said, code), blames_version: error_blames_version(said) })
+    }
 }

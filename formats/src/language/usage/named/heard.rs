@@ -4,9 +4,9 @@ use super::super::answers::words::Tells;
 use super::super::answers::{is_error, outcome, yes_or_no};
 use super::super::functions::plain;
 use super::super::{Op, Said, Told};
-use super::errors::{blames_version, error, error_blames_version};
+use super::errors::{Status, blames_version};
 use super::members::{known, place};
-use crate::names::{self, Member};
+use crate::names::Member;
 use rustc_hash::{FxHashMap, FxHashSet};
 use std::collections::BTreeSet;
 use tribunal_checker::history::{Datum, Outcome};
@@ -85,7 +85,7 @@ pub(super) fn all<'a>(
         ops.iter().all(|op| op.answer != Some(op.call) && rows[op.call].some(Member::Key).is_none())
             && values().all(|value| matches!(value, Datum::List(two) if two.len() == 2))
             && values().any(|value| matches!(value, Datum::List(two) if two[1] == Datum::Null));
-    let mut all = Vec::with_capacity(ops.len());
+    let (mut all, mut statuses) = (Vec::with_capacity(ops.len()), FxHashMap::default());
     for op in ops {
         let (call, is_one_line) = (&rows[op.call], op.answer == Some(op.call));
         let spelled = call.function().unwrap_or_default();
@@ -139,12 +139,15 @@ pub(super) fn all<'a>(
                     (name, value) => (name, value.clone()),
                 };
                 if !heard.members.contains(&member) {
-                    [&mut heard.members, &mut heard.answer_members][side].push(member);
+                    let members = if side == 0 { &mut heard.members } else { &mut heard.answer_members };
+                    // Most lines have one such member, and memory is most of the cost of a long history.
+                    members.reserve_exact(1);
+                    members.push(member);
                 }
             }
         }
         if let Some(answer) = op.answer {
-            heard.hear_answer(&rows[answer], &codes);
+            heard.hear_answer(&rows[answer], &codes, &mut statuses);
         }
         all.push(heard);
     }
@@ -202,7 +205,13 @@ fn mark_strange(all: &mut [Heard<'_>], types: &[&Definition]) {
 }
 
 impl Heard<'_> {
-    fn hear_answer(&mut self, row: &Told, codes: &[&Datum]) {
+    /// `statuses` are those that were understood so far. A long history repeats a few of them.
+    fn hear_answer<'r>(
+        &mut self,
+        row: &'r Told,
+        codes: &[&'r Datum],
+        statuses: &mut FxHashMap<&'r Datum, Option<Status>>,
+    ) {
         self.outcome = row.event().flatten().unwrap_or(Outcome::Ok);
         self.result = row.get(Member::Result).cloned();
         self.ok = row.get(Member::Ok).and_then(yes_or_no);
@@ -217,15 +226,13 @@ impl Heard<'_> {
         {
             let said =
                 if let Datum::List(words) = said { words.first().unwrap_or(&Datum::Null) } else { said };
-            self.blames_version |= error_blames_version(said);
-            let (code, named) = match said {
-                Datum::Null | Datum::Bool(_) | Datum::Int(0) => continue,
-                Datum::Text(text) if matches!(&**text, "" | "nil" | "<nil>" | "None") => continue,
-                Datum::Text(text) => (text.parse().ok(), names::outcome(text)),
-                Datum::Int(code) => (Some(*code), None),
-                _ => (None, None),
+            let Some(Status { code, named, tells, blames_version }) =
+                *statuses.entry(said).or_insert_with(|| Status::of(said))
+            else {
+                continue;
             };
-            match (named, error(said, code)) {
+            self.blames_version |= blames_version;
+            match (named, tells) {
                 (Some(Outcome::Ok), _) | (_, Some(Tells::Done)) => {}
                 (Some(Outcome::Fail), _) => self.outcome = Outcome::Fail,
                 // Too many requests, or no right to ask: that says nothing about the object.

@@ -50,9 +50,10 @@ pub(crate) fn is_version(name: &str) -> bool {
 
 /// Which argument of a call a member of this name is.
 pub(super) fn place(call: &Call, name: &str) -> Option<usize> {
-    call.parameters
-        .iter()
-        .position(|of| of.name == name || of.also.split_whitespace().any(|also| also == name))
+    call.parameters.iter().position(|of| {
+        of.name == name
+            || of.also.len() >= name.len() && of.also.split_ascii_whitespace().any(|also| also == name)
+    })
 }
 
 /// Options that no call has. They change what a call means, so they are errors and not remarks.

@@ -1,0 +1,94 @@
+//! The members of a line, and which of tribunal's members their names stand for.
+
+use crate::names::Member;
+use rustc_hash::FxHashMap;
+use std::ops::Deref;
+use std::sync::Arc;
+use tribunal_checker::history::Datum;
+
+/// This many layouts are kept.
+const RECENT: usize = 16;
+
+/// A member of a line.
+#[derive(Clone, Debug)]
+pub(super) struct Said {
+    pub(super) name: Name,
+    /// The member that the name stands for. If two names stand for one member, the first is used.
+    pub(super) member: Option<Member>,
+    pub(super) value: Datum,
+    pub(super) at: usize,
+}
+
+impl Said {
+    /// A member under tribunal's name.
+    pub(super) fn new(member: Member, value: Datum, at: usize) -> Self {
+        Self { name: Name::Ours(member), member: Some(member), value, at }
+    }
+}
+
+/// The name of a member. A copy allocates nothing.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub(super) enum Name {
+    Ours(Member),
+    Other(Arc<str>),
+}
+
+impl Deref for Name {
+    type Target = str;
+
+    fn deref(&self) -> &str {
+        match self {
+            Self::Ours(member) => member.name(),
+            Self::Other(name) => name,
+        }
+    }
+}
+
+/// The lists of names that recent lines had. Most histories have only a few.
+#[derive(Default, Debug)]
+pub(super) struct Layouts {
+    recent: Vec<Vec<Said>>,
+    others: FxHashMap<Arc<str>, Option<Member>>,
+}
+
+impl Layouts {
+    /// The members of these names, without values.
+    pub(super) fn members<'a>(&mut self, names: impl Iterator<Item = &'a str> + Clone) -> Vec<Said> {
+        let fits = |layout: &Vec<Said>| layout.iter().map(|said| &*said.name).eq(names.clone());
+        let at = self.recent.iter().rposition(fits).unwrap_or_else(|| {
+            let layout = self.layout(names);
+            self.recent.drain(..usize::from(self.recent.len() == RECENT));
+            self.recent.push(layout);
+            self.recent.len() - 1
+        });
+        // A result is often added later.
+        let mut members = Vec::with_capacity(self.recent[at].len() + 1);
+        members.extend_from_slice(&self.recent[at]);
+        members
+    }
+
+    fn layout<'a>(&mut self, names: impl Iterator<Item = &'a str>) -> Vec<Said> {
+        let said = |name: &str| match Member::from_name(name) {
+            Some(member) => Said::new(member, Datum::Null, 0),
+            None => {
+                let known = self.others.get_key_value(name).map(|(name, member)| (name.clone(), *member));
+                let (name, member) = known.unwrap_or_else(|| (name.into(), Member::called(name)));
+                self.others.insert(name.clone(), member);
+                Said { name: Name::Other(name), member, value: Datum::Null, at: 0 }
+            }
+        };
+        let mut said: Vec<Said> = names.map(said).collect();
+        // A member with tribunal's own name has priority over one with another name for it.
+        for own in [true, false] {
+            for at in 0..said.len() {
+                let (member, name) = (said[at].member, &said[at].name);
+                let rival = |other: &Said| other.member == member && (own || other.name != *name);
+                if member.is_some() && matches!(name, Name::Ours(_)) == own && said[..at].iter().any(rival) {
+                    let first = said.iter().position(|other| other.member == member).unwrap_or(at);
+                    said[if own { first } else { at }].member = None;
+                }
+            }
+        }
+        said
+    }
+}
