@@ -65,6 +65,8 @@ const EARLY: i64 = 36;
 const LONG: i64 = 200;
 /// This many of the latest optional steps are remembered.
 const SPARE: usize = 128;
+/// The most work that is done without asking whether to go on.
+pub(super) const UNREPORTED: u64 = 1 << 17;
 
 /// A prefix of an order.
 #[derive(Clone, Default)]
@@ -205,6 +207,7 @@ impl<'a> Search<'a> {
                 }
                 let spare = node.spare.iter().rev().take(9 + width.isqrt());
                 for &step in node.heads.iter().chain(spare) {
+                    self.report(effort, level, bytes)?;
                     if let Some(distance) = self.extend(node, step, &mut child, false) {
                         let Tally { cost, ranks, slopes, .. } = child.tally;
                         let early = (ranks - slopes * now) >> 10;
@@ -219,6 +222,7 @@ impl<'a> Search<'a> {
                     is_cut = true;
                     break;
                 }
+                self.report(effort, level, bytes)?;
                 let trail = self.trail.len();
                 self.extend(&beam[parent as usize], step, &mut child, true)?;
                 if self.seen.insert(child.hash()) {
@@ -241,6 +245,17 @@ impl<'a> Search<'a> {
                 (level, is_cut) = (back * STRIDE, back > 0);
             }
         }
+    }
+
+    /// Reports much work at once. Where thousands of steps are open, a single node takes longer than a limit or another thread
+    /// should wait.
+    #[inline]
+    fn report(&mut self, effort: &mut Effort<'_>, level: usize, bytes: usize) -> Option<()> {
+        if self.work < UNREPORTED {
+            return Some(());
+        }
+        effort.work += std::mem::take(&mut self.work);
+        effort.go_on(self.steps.len() - level, bytes)
     }
 
     /// Builds `child` from a node and a step, if that is legal. Returns the distance to the nearest sum that waits to be read.
