@@ -294,18 +294,26 @@ fn component(
     sort::by(&mut open, |a, b| (a.len(), a[0]).cmp(&(b.len(), b[0])));
     let mut budget = first;
     loop {
-        let mut left = Vec::new();
-        for ops in open {
-            let object = Part { ops: &ops, ..*part };
-            let found = strategy::interleave(&object, Ask::Within(budget))?;
-            match told(&object, decoder, number, found)? {
-                violated @ Answer::Conflict(_) => return Ok(violated),
-                Answer::Open(Stop::Budget, _) => left.push(ops),
-                unknown @ Answer::Open(..) => return Ok(unknown),
-                Answer::Order(_) => {}
+        // The first object that is violated, or that a limit ends, has the answer.
+        let answered = Arc::new(AtomicUsize::new(usize::MAX));
+        let is_open = |meter: &mut Meter, at: usize| {
+            meter.begin_part(at);
+            let object = Part { ops: &open[at], meter, ..*part };
+            match strategy::interleave(&object, Ask::Within(budget)) {
+                Ok(Answer::Order(_)) => Ok(false),
+                Ok(Answer::Open(Stop::Budget, _)) => Ok(true),
+                found => {
+                    answered.fetch_min(at, Ordering::Relaxed);
+                    Err((at, found))
+                }
             }
+        };
+        match sync::try_map_with(open.len(), || part.meter.of_parts(&answered), is_open) {
+            Ok(stay) => {
+                open = open.into_iter().zip(stay).filter_map(|(ops, stays)| stays.then_some(ops)).collect()
+            }
+            Err((at, found)) => return told(&Part { ops: &open[at], ..*part }, decoder, number, found?),
         }
-        open = left;
         let ask = if open.is_empty() && most == u64::MAX { Ask::Verdict } else { Ask::Within(budget) };
         let found = strategy::interleave(part, ask)?;
         match told(part, decoder, number, found)? {
