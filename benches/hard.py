@@ -74,6 +74,9 @@ CASES = [
     ("transactions-strict", STRICT, f"-n 5000 -p 20 -k 10 --values 5 --info 0.02 -m {STRICT}"),
     ("transactions-skewed", "serializable", "-n 1000 -p 10 -k 10 --values 5 -m serializable"),
     ("predicates", "serializable", "predicates 1000 10"),
+    ("queue-10", "linearizable", "-n 100000 -p 10 --values 10 --spec queue"),
+    ("queue-40", "linearizable", "-n 100000 -p 40 --values 5 --spec queue"),
+    ("queue-20-unknown", "linearizable", "-n 100000 -p 20 --values 5 --spec queue --info 0.02"),
     ("priority-queue", "linearizable", "-n 100000 -p 10 --values 5 --spec priority-queue"),
     ("priority-queue-40", "linearizable", "-n 100000 -p 40 --values 5 --spec priority-queue"),
 ]

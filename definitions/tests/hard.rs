@@ -51,6 +51,7 @@ fn holds(name: &str, history: &History, model: &str, procedure: &str) -> bool {
 fn few_values_and_many_clients() {
     let cases = [
         ("-n 3000 -p 40 --values 5 --cas 0.3 --mismatches --info 0.1", "linearizable", "sweep"),
+        ("-n 70000 -p 20 --values 5 --cas 0.1 --info 0.02", "linearizable", "sweep"),
         ("-n 20000 -p 15 --values 5 --violation stale-read", "linearizable", "sweep"),
         ("-n 300 -p 15 -k 4 --values 5 --cas 0.2 --untimed", "sequential", "local-search"),
         ("-n 300 -p 15 --spec queue --values 5 --info 0.02 --untimed", "sequential", "local-search"),
@@ -60,6 +61,7 @@ fn few_values_and_many_clients() {
         ("-n 500 -p 23 --spec append-list --values 5 --info 0.05 --untimed", "sequential", "local-search"),
         ("-n 300 -p 15 --spec priority-queue --untimed", "sequential", "local-search"),
         ("-n 5000 -p 10 --spec priority-queue --values 5", "linearizable", "pairing"),
+        ("-n 3000 -p 40 --spec queue --values 5 --info 0.05", "linearizable", "pairing"),
         (
             "-n 300 -p 10 --spec queue -m sequential --violation swapped-removals",
             "sequential",

@@ -3,7 +3,7 @@
 //!
 //! | procedure | finds | of |
 //! | --- | --- | --- |
-//! | [`sweep()`] | an order in real time, or where to look for a violation | one register |
+//! | [`Sweep`] | an order in real time, or where to look for a violation | one register |
 //! | [`local`] search | an order | [`registers`], [`transactions`] on them, sets; queues, stacks and priority queues ([`containers`]); [`lists`] |
 //! | [`beam`] search | an order | accounts ([`sums`], [`cells`]), [`lists`] |
 //! | [`forced`] orders | that there is no sequential order | containers, sets, lists |
@@ -30,8 +30,9 @@ mod transactions;
 mod widening;
 
 pub(super) use advice::advice;
-pub(super) use sweep::sweep;
+pub(super) use sweep::Sweep;
 pub(super) use transactions::order_of_transactions;
+pub(super) use widening::Widening;
 
 use crate::history::{History, OpId, Outcome};
 use crate::limits::Meter;

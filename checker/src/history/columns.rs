@@ -245,15 +245,20 @@ impl History {
         self.micros(op).next().expect("only a txn may be empty")
     }
 
+    /// Whether it is known that each operation ends before the next one of its process begins, and that no lease or crash ends one.
+    pub(crate) fn is_apart(&self) -> bool {
+        self.apart && self.lease_of.is_empty() && self.latest.is_empty()
+    }
+
     /// The columns, if they describe the history completely.
     pub(crate) fn singles(&self) -> Option<Singles<'_>> {
         let columns = &self.columns;
         let besides =
             [self.returned_of.len(), self.until_of.len(), self.level_of.len(), self.version_of.len()];
         let is_plain = columns.first.is_empty()
-            && self.apart
+            && self.is_apart()
             && besides == [0; 4]
-            && (self.deletes.len(), self.lease_of.len(), self.latest.len()) == (0, 0, 0)
+            && self.deletes.is_empty()
             && !self.is_picture()
             && self.custom.is_none();
         is_plain.then_some(Singles {

@@ -32,6 +32,7 @@ use crate::sort;
 use crate::spec::{SpecKind, kept};
 use removal::Removal;
 use rustc_hash::FxHashSet;
+use std::cmp::Reverse;
 use std::ops::Range;
 
 /// How many operations and steps of searches all attempts together may take.
@@ -231,7 +232,8 @@ impl Shrinking<'_, '_> {
     ) -> Option<Vec<OpId>> {
         let history = self.violation.history;
         let mut by_time = last.to_vec();
-        sort::by(&mut by_time, |&a, &b| (history.end(b), a).cmp(&(history.end(a), b)));
+        by_time.sort_unstable();
+        sort::by_key(&mut by_time, |op| Reverse(history.end(op)));
         by_time.retain(|&op| history.end(op) != crate::history::NEVER);
         let stuck = self.violation.stuck.filter(|op| operations.contains(op));
         let writes: Vec<OpId> =

@@ -114,6 +114,14 @@ pub(crate) fn merge(views: &[Vec<OpId>], start: impl Fn(OpId) -> i64) -> Vec<OpI
 
 /// Pairs of one process's operations that touch: (later, earlier).
 fn touching(history: &History, model: Model, kept: &dyn Fn(OpId) -> bool) -> FxHashMap<OpId, OpId> {
+    if history.is_apart() {
+        debug_assert!(find_touching(history, model, kept).is_empty());
+        return FxHashMap::default();
+    }
+    find_touching(history, model, kept)
+}
+
+fn find_touching(history: &History, model: Model, kept: &dyn Fn(OpId) -> bool) -> FxHashMap<OpId, OpId> {
     let mut after = FxHashMap::default();
     for process in 0..history.process_count() {
         let mut last: Option<OpId> = None;

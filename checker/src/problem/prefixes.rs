@@ -1,7 +1,9 @@
 //! Prefixes of a problem: the operations called up to an event.
 
-use super::{NONE, Problem};
-use crate::history::OpId;
+use super::{NONE, Problem, interval};
+use crate::history::{History, OpId};
+use crate::model::Model;
+use crate::sort;
 
 /// The operations in a prefix of the history, and those among them whose results are cut off.
 pub(crate) type Prefix = (Vec<OpId>, Vec<OpId>);
@@ -20,6 +22,18 @@ pub(crate) fn prefixes(problem: &Problem, event: u32) -> Vec<Prefix> {
         until = last;
     }
     prefixes
+}
+
+/// The prefix of some operations up to the return of one of them. It needs no [`Problem`].
+pub(crate) fn up_to_return(history: &History, model: Model, ops: &[OpId], last: OpId) -> Prefix {
+    let (times, until) =
+        (|op: OpId| interval(history, model, op), interval(history, model, last).1.unwrap_or(i64::MAX));
+    let mut called: Vec<OpId> = ops.iter().copied().filter(|&op| times(op).0 <= until).collect();
+    if !called.is_sorted_by_key(|&op| times(op).0) {
+        sort::by_key(&mut called, |op| times(op).0);
+    }
+    let cut = called.iter().copied().filter(|&op| times(op).1 > Some(until)).collect();
+    (called, cut)
 }
 
 /// The prefix up to an event, and the last return of what is in flight there.

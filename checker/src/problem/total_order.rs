@@ -152,7 +152,7 @@ impl Problem {
 /// How many items that start at the same moment program order puts before each item; items with none are left out.
 fn touching_depth(items: &[Item]) -> FxHashMap<u32, u32> {
     let mut depth = FxHashMap::default();
-    for first in 0..number(items.len()) {
+    for first in (0..number(items.len())).filter(|&item| items[item as usize].after.is_some()) {
         let (mut item, mut chain) = (first, vec![first]);
         while let Some(before) = items[item as usize].after {
             if items[before as usize].start != items[first as usize].start || depth.contains_key(&item) {

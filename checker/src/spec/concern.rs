@@ -22,11 +22,15 @@ pub enum Concern {
 pub fn concerns(kind: SpecKind, function: Function) -> Concern {
     if kind.functions().contains(&function) {
         Concern::Judged
-    } else if function.is_sync() || kind.scope() == Scope::Lock {
+    } else if may_be_ignored(kind, function) {
         Concern::Ignored
     } else {
         Concern::Unknown
     }
+}
+
+fn may_be_ignored(kind: SpecKind, function: Function) -> bool {
+    function.is_sync() || kind.scope() == Scope::Lock
 }
 
 /// Whether the model eventual has rules of its own for a data type. It checks registers as the other weak models do.
@@ -45,7 +49,9 @@ pub(crate) fn judged_as(kind: SpecKind, by_eventual: bool) -> SpecKind {
 /// unknown, so it gives no information. An operation that does not fit is kept, so that decoding it reports the error.
 #[must_use]
 pub fn kept(history: &History, kind: SpecKind, op: OpId) -> bool {
-    concerns(kind, history.function(op)) != Concern::Ignored
+    let function = history.function(op);
+    // The first test is much faster, and nearly always enough.
+    (!may_be_ignored(kind, function) || concerns(kind, function) == Concern::Judged)
         && match history.outcome(op) {
             Outcome::Ok => true,
             Outcome::Fail => false,

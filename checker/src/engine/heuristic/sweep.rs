@@ -1,167 +1,163 @@
-//! Linearizability of a register whose values repeat: one pass over calls and returns that keeps only the few best configurations.
+//! Linearizability of a register whose values repeat. A long history is cut into stretches, and each gets a [`pass`] of its own.
 //!
 //! # Algorithm
-//! A read takes effect as soon as the register holds its value. Everything else waits until it returns, or until an operation that returns
-//! needs what it writes. It then takes effect now, or *hidden*: directly before the last write, if it had been called by then.
+//! The stretches overlap. At the edges of one, operations are *loose*: they may find any value, because what they read may lie
+//! outside. A pass soon forgets how it began, so in the overlap two passes mostly make the same choices. Their orders are joined
+//! at a *seam*: a place where both have placed the same operations, and hold the same value.
 //!
 //! ```text
-//! W(1)     ├──┤
-//! R(1)                 ├──┤
-//! W(2)  ├────────┤               hidden before W(1), so that 1 can still be read
+//! stretch 1   ━━━━━━━━━━━━━━━━━━━━━━━━━┿──┄┄        ┄ loose
+//! stretch 2                        ┄┄──┿━━━━━━━━━━━━━━━━━━━━━━━
 //! ```
 //!
-//! A configuration is good if few reads and many writes are waiting. When no configuration is left, the pass goes back a little
-//! and keeps more of them ([`Widening`]). If that does not help, there is probably a violation, and the pass reports the place to
-//! the caller.
+//! The threads share the stretches. Their lengths are fixed, so the result does not depend on the threads. If a pass or a seam
+//! fails, two stretches become one. If that happens too often, one pass goes over everything.
 //!
 //! # Correctness
-//! The pass gives only the order of the writes. [`view`] replays it against the calls and returns, and finds the places of the reads itself.
+//! Each order is legal from its first seam to its second, because no loose operation stands there and the values at the seams are
+//! equal. At a seam, the earlier order has every operation that the later one has before it, so none is lost, and none comes twice.
+//! An operation that precedes one before the seam begins earlier. So it is in the earlier order, and also before the seam.
 //!
 //! # Complexity
-//! O(n · w log w) for width w, after the events are sorted. The width is mostly [`NARROW`].
+//! That of a pass. Beside the result, memory is needed only for the stretches in progress.
 
 mod flight;
+mod pass;
 
-use super::steps::Effort;
-use super::widening::Widening;
-use crate::history::{OpId, Value};
+use crate::history::{History, OpId};
 use crate::limits::Meter;
-use crate::problem::{NONE, Problem, number};
-use crate::spec::{Decoder, RecordedSpec, Register, RegisterOp, RegisterRet, SpecKind, object_of};
-use flight::{Config, Does, Flight};
+use crate::model::Model;
+use crate::problem::{Problem, interval};
+use crate::sort;
+use crate::spec::Decoder;
+use crate::sync;
 use rustc_hash::FxHashMap;
+use std::borrow::Cow;
+use std::ops::Range;
 
-const NARROW: usize = 2;
-/// A dead end is reported once the beam has this width.
-const SUSPICIOUS: usize = 256;
-/// The number of events between two places to go back to, and the number of configurations kept there.
-const STRIDE: usize = 64;
-const SAVED: usize = 2;
+/// The operations of a stretch without its overlaps.
+const STRETCH: usize = if cfg!(test) { 64 } else { 1 << 15 };
+/// A stretch has this many more on each side. The outer half of those at its beginning are loose.
+const OVERLAP: usize = if cfg!(test) { 24 } else { 1 << 9 };
 
-/// A legal order of a register's operations, if a beam of at most this width finds one. `refutes` is called for returns that the
-/// beam does not get past. If it finds something, that is returned as the error.
-pub(crate) fn sweep<E>(
-    problem: &Problem,
-    decoder: &mut Decoder<'_>,
-    (widest, meter): (usize, &Meter),
-    mut refutes: impl FnMut(u32) -> Option<E>,
-) -> Option<Result<Vec<OpId>, E>> {
-    let (does, values) = decode(problem, decoder)?;
-    let events = untied(problem);
-    let mut flight = Flight::new(problem, &does, values)?;
-    let mut effort = Effort::new(widest as u64 * (events.len() as u64 + 1024), meter);
-    let (mut beam, mut next, mut trail) = (vec![Config::FIRST], Vec::new(), Vec::new());
-    let mut saved: Vec<([Config; SAVED], usize)> = Vec::new();
-    let (mut widening, mut at, mut reported) = (Widening::new(NARROW, STRIDE), 0, 0);
-    while let Some(&event) = events.get(at) {
-        if at == saved.len() * STRIDE {
-            saved.push((std::array::from_fn(|rank| beam[rank % beam.len()]), trail.len()));
-            effort.go_on(events.len() - at, size_of_val(&*saved) + size_of_val(&*trail) + 32 * does.len())?;
+/// At most this many stretches become one.
+const JOINED: usize = 4;
+
+/// The operations of one register.
+pub(crate) struct Sweep<'a, E> {
+    pub history: &'a History,
+    pub model: Model,
+    pub ops: &'a [OpId],
+    /// The calls and returns of some of them.
+    pub problem: &'a (dyn Fn(&[OpId]) -> Option<Problem> + Sync),
+    /// It is asked about operations whose return a pass does not get past.
+    pub refutes: &'a (dyn Fn(OpId) -> Option<E> + Sync),
+    /// The most configurations that a pass may keep.
+    pub widest: usize,
+    pub meter: &'a Meter,
+}
+
+impl<E: Send> Sweep<'_, E> {
+    /// A legal order, or what `refutes` has found.
+    pub(crate) fn run(&self) -> Option<Result<Vec<OpId>, E>> {
+        let in_stretches = (self.ops.len() >= 2 * STRETCH).then(|| self.in_stretches().transpose());
+        in_stretches.flatten().or_else(|| self.pass(self.ops, &|_| false))
+    }
+
+    fn pass(&self, ops: &[OpId], is_loose: &dyn Fn(OpId) -> bool) -> Option<Result<Vec<OpId>, E>> {
+        let decoder = &mut Decoder::new(self.history);
+        pass::pass(&(self.problem)(ops)?, decoder, (self.widest, self.meter), is_loose, self.refutes)
+    }
+
+    fn times(&self, op: OpId) -> (i64, Option<i64>) {
+        interval(self.history, self.model, op)
+    }
+
+    /// The joined orders of the stretches; `None` if too many passes or seams fail.
+    pub(super) fn in_stretches(&self) -> Result<Option<Vec<OpId>>, E> {
+        let mut ops = Cow::Borrowed(self.ops);
+        if !ops.is_sorted_by_key(|&op| self.times(op).0) {
+            sort::by_key(ops.to_mut(), |op| self.times(op).0);
         }
-        let item = event >> 1;
-        if event & 1 == 0 {
-            flight.call(item, &mut beam);
-        } else {
-            effort.work += beam.len() as u64;
-            flight.finish(item, &mut beam, &mut next, widening.width(at), &mut trail);
-        }
-        at += 1;
-        if beam.is_empty() {
-            let width = widening.width(at);
-            if width >= SUSPICIOUS.min(widest) && at > reported {
-                reported = at;
-                if let Some(refutation) = refutes(problem.deadline[item as usize]) {
-                    return Some(Err(refutation));
+        let count = ops.len() / STRETCH;
+        let border = |number: usize| (number as u64 * ops.len() as u64 / count as u64) as usize;
+        let stretch = |first: usize, last: usize| self.stretch(&ops, border(first)..border(last + 1));
+        // Each with the number of its first stretch, and the places of its seam in the order before it and in its own.
+        let mut joined: Vec<(Stretch, usize, (usize, usize))> = Vec::new();
+        for (last, mut later) in
+            sync::try_map(count, |number| stretch(number, number))?.into_iter().enumerate()
+        {
+            let mut first = last;
+            loop {
+                let seam = later.as_ref().and_then(|later| match joined.last() {
+                    Some((earlier, _, (_, from))) => self.seam(earlier, later).filter(|seam| *from <= seam.0),
+                    None => Some((0, 0)),
+                });
+                if let Some((later, seam)) = later.zip(seam) {
+                    joined.push((later, first, seam));
+                    break;
                 }
-            }
-            (width < widest).then_some(())?;
-            let back = widening.fail(at - 1) / STRIDE;
-            events[back * STRIDE..at].iter().rev().for_each(|event| flight.undo(event >> 1, event & 1 == 1));
-            saved.truncate(back + 1);
-            beam.extend(saved[back].0);
-            trail.truncate(saved[back].1);
-            at = back * STRIDE;
-        }
-    }
-    let writes = flight.writes(&beam[0], &trail);
-    drop((trail, saved));
-    view(problem, &events, &does, &writes).map(Ok)
-}
-
-/// What each item does, and the number of values. The initial value has the number 0, and 1 is never held.
-fn decode(problem: &Problem, decoder: &mut Decoder<'_>) -> Option<(Vec<Does>, usize)> {
-    let history = decoder.history();
-    let initial = object_of(history, SpecKind::Register, *problem.op.first()?)?.initial(history);
-    let mut numbers = FxHashMap::from_iter([(initial, 0)]);
-    let mut of = |value: Value| {
-        let next = number(numbers.len() + 1);
-        *numbers.entry(value).or_insert(next)
-    };
-    let mut does = Vec::with_capacity(problem.op.len());
-    for &op in &problem.op {
-        does.push(match Register::decode(decoder, op).ok()? {
-            (RegisterOp::Read, None) => Does::Differs(1),
-            (RegisterOp::Read, Some(RegisterRet::Value(value))) => Does::Read(of(value)),
-            (RegisterOp::Write(value), None | Some(RegisterRet::Written)) => Does::Write(of(value)),
-            (RegisterOp::Cas(old, new), None | Some(RegisterRet::Swapped(true))) => {
-                Does::Swap(of(old), of(new))
-            }
-            (RegisterOp::Cas(old, _), Some(RegisterRet::Swapped(false))) => Does::Differs(of(old)),
-            _ => return None,
-        });
-    }
-    Some((does, numbers.len() + 1))
-}
-
-/// The events, with each call after the return of its process's previous operation, even if their times are equal. That may lose
-/// orders, but adds none.
-fn untied(problem: &Problem) -> std::borrow::Cow<'_, [u32]> {
-    if problem.after.is_empty() {
-        return (&problem.events).into();
-    }
-    let place = |at: u32| {
-        let (item, is_return) = problem.event(at as usize);
-        let before = problem.after.get(&item).filter(|_| !is_return);
-        before.map_or((at, 0), |&before| (at.max(problem.deadline[before as usize]), 1))
-    };
-    let order = crate::sort::sorted(0..number(problem.events.len()), place);
-    order.into_iter().map(|at| problem.events[at as usize]).collect()
-}
-
-/// The whole order, if these writes in this order are legal and serve all reads in time. Each write takes effect as late as it can.
-fn view(problem: &Problem, events: &[u32], does: &[Does], writes: &[u32]) -> Option<Vec<OpId>> {
-    #[derive(Clone, Copy, PartialEq)]
-    enum Is {
-        Ahead,
-        Called,
-        Placed,
-    }
-    let (mut is, mut view) = (vec![Is::Ahead; does.len()], Vec::with_capacity(does.len()));
-    let (mut holds, mut reads, mut writes) = (0, Vec::new(), writes.iter());
-    for &event in events {
-        let item = (event >> 1) as usize;
-        if event & 1 == 0 {
-            is[item] = Is::Called;
-            if matches!(does[item], Does::Read(_) | Does::Differs(_)) && problem.deadline[item] != NONE {
-                if does[item].after(holds).is_some() {
-                    is[item] = Is::Placed;
-                    view.push(problem.op[item]);
-                } else {
-                    reads.push(item);
+                match joined.pop() {
+                    Some((_, earlier, _)) if last - earlier < JOINED => first = earlier,
+                    _ => return Ok(None),
                 }
-            }
-            continue;
-        }
-        while is[item] != Is::Placed {
-            let write = *writes.next()? as usize;
-            holds = does[write].after(holds).filter(|_| is[write] == Is::Called)?;
-            for placed in
-                [write].into_iter().chain(reads.extract_if(.., |read| does[*read].after(holds).is_some()))
-            {
-                is[placed] = Is::Placed;
-                view.push(problem.op[placed]);
+                later = stretch(first, last)?;
             }
         }
+        let mut order = Vec::with_capacity(ops.len());
+        for (at, (stretch, _, (_, from))) in joined.iter().enumerate() {
+            let until = joined.get(at + 1).map_or(stretch.order.len(), |(.., seam)| seam.0);
+            order.extend(&stretch.order[*from..until]);
+        }
+        Ok(Some(order))
     }
-    Some(view)
+
+    /// The order of the operations at these places, and of those that overlap with the neighbours. `ops` are sorted by start.
+    fn stretch(&self, ops: &[OpId], own: Range<usize>) -> Result<Option<Stretch>, E> {
+        let start = |place: usize| ops.get(place).map(|&op| self.times(op).0);
+        let places = own.start.saturating_sub(OVERLAP)..ops.len().min(own.end + OVERLAP);
+        let (from, until) = (start(places.start + OVERLAP / 2).filter(|_| own.start > 0), start(places.end));
+        let is_early = |op| Some(self.times(op).0) < from;
+        let is_late = |op| self.times(op).1.zip(until).is_some_and(|(end, until)| end >= until);
+        let order = self.pass(&ops[places], &|op| is_early(op) || is_late(op)).transpose()?;
+        Ok(order.map(|order| {
+            let first = order.iter().rposition(|&op| is_early(op)).map_or(0, |last| last + 1);
+            let exact = first..order.iter().position(|&op| is_late(op)).unwrap_or(order.len());
+            let last_shared = start(own.start + OVERLAP);
+            let shared =
+                order.iter().copied().zip(0..).filter(|one| Some(self.times(one.0).0) <= last_shared);
+            Stretch { shared: shared.collect(), order, exact }
+        }))
+    }
+
+    /// The number of operations that each of two orders has before their seam.
+    fn seam(&self, earlier: &Stretch, later: &Stretch) -> Option<(usize, usize)> {
+        let is_certain = |op: &OpId| self.times(*op).1.is_some();
+        let held = |order: &[OpId]| order.iter().rev().find_map(|&op| self.history.effect(op).left);
+        let first = earlier.order.iter().position(|op| later.shared.contains_key(op))?;
+        let last_own = earlier.order.iter().rposition(|op| is_certain(op) && !later.shared.contains_key(op));
+        // The later order up to `next` has all that the earlier one has so far, and `more` other operations that must happen.
+        let (mut next, mut more) = (0, 0);
+        (first..earlier.exact.end).find_map(|at| {
+            let op = &earlier.order[at];
+            if let Some(&place) = later.shared.get(op) {
+                more += later.order.iter().take(place + 1).skip(next).filter(|op| is_certain(op)).count();
+                (next, more) = (next.max(place + 1), more - usize::from(is_certain(op)));
+            }
+            let is_seam = more == 0 && Some(at) >= last_own && next >= later.exact.start && {
+                let value = held(&later.order[..next]);
+                value.is_some() && value == held(&earlier.order[..=at])
+            };
+            is_seam.then_some((at + 1, next))
+        })
+    }
+}
+
+/// The order of a stretch.
+struct Stretch {
+    order: Vec<OpId>,
+    /// No loose operation stands at these places.
+    exact: Range<usize>,
+    /// The places of the operations that the stretch before it may have, too.
+    shared: FxHashMap<OpId, usize>,
 }

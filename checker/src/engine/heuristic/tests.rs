@@ -1,10 +1,10 @@
 //! Each procedure alone on short random histories, against the enumerator and the verifier.
 
-use super::beam::World;
+use super::beam::{self, World};
 use super::cells::{Access, Cells};
 use super::lists::{ListStep, Lists};
-use super::steps::{Effort, Role, Step, is_allowed};
-use super::{Operations, order_of_transactions, sums, sweep};
+use super::steps::{Effort, Role, Step, is_allowed, scattered};
+use super::{Operations, Sweep, order_of_transactions, sums};
 use crate::certificate::verify::{Verification, VerifyOptions, verify};
 use crate::evidence::{Certificate, Witness};
 use crate::history::{History, OpId};
@@ -13,7 +13,7 @@ use crate::model::Model;
 use crate::naive::{NaiveOptions, NaiveVerdict, judge};
 use crate::problem::parts::split;
 use crate::problem::{Item, Problem, interval};
-use crate::spec::{Decoder, SpecKind, kept};
+use crate::spec::{SpecKind, kept};
 use crate::testing::{cases, history, of_kind};
 use proptest::strategy::{Strategy, ValueTree};
 use proptest::test_runner::TestRunner;
@@ -125,6 +125,24 @@ fn gaps_are_found_beside_a_cell_that_is_no_account() {
     assert_eq!(order, [1, 4, 0, 3]);
 }
 
+/// A search that another thread has overtaken, or that a limit ends, must notice that soon.
+#[test]
+fn a_beam_asks_whether_to_go_on_also_where_all_steps_are_open() {
+    let mut cells = Cells { initial: vec![Some(0)], ..Cells::default() };
+    let mut steps = Vec::new();
+    for at in 1..=3_000 {
+        let (access, role) =
+            if at % 2 == 0 { (Access::Add(at), Role::Changes) } else { (Access::Read(at), Role::Observes) };
+        cells.accesses.push((0, access));
+        cells.ends.push(cells.accesses.len());
+        steps.push(Step::new(role, None, 0, 1));
+    }
+    let meter = Meter::unlimited();
+    let mut effort = Effort::new(PATIENCE, &meter);
+    assert_eq!(beam::search(&steps, &cells, &mut effort), None);
+    assert!(effort.work < 2 * beam::UNREPORTED, "{}", effort.work);
+}
+
 /// Up to five transactions on two registers. Each reads a snapshot of any age, so many have no serial order.
 fn with_snapshots(runner: &mut TestRunner) -> Transactions {
     let one =
@@ -186,12 +204,55 @@ fn a_sweep_hides_writes_and_chains_swaps() {
         ("P: R(x)1@1-2\nQ: W(x)1@3-4", None),
     ] {
         let history = history(text);
-        let item = |op| {
-            let (start, end) = interval(&history, Model::Linearizable, op);
-            Item { op, action: 0, start, end, after: None }
-        };
-        let problem = Problem::new(&history.ops().map(item).collect::<Vec<_>>());
-        let found = sweep(&problem, &mut Decoder::new(&history), (8, &Meter::unlimited()), |_| None::<()>);
+        let found = swept(&history, |sweep| sweep.run());
         assert_eq!(found, expected.map(|order| Ok(order.into_iter().map(OpId).collect())), "{text}");
     }
+}
+
+fn swept<T>(history: &History, run: impl Fn(&Sweep<'_, ()>) -> T) -> T {
+    let (model, ops) = (Model::Linearizable, &history.ops().collect::<Vec<_>>());
+    let item = |&op: &OpId| {
+        let (start, end) = interval(history, model, op);
+        Item { op, action: 0, start, end, after: None }
+    };
+    let problem = &|ops: &[OpId]| Some(Problem::new(&ops.iter().map(item).collect::<Vec<_>>()));
+    run(&Sweep { history, model, ops, problem, refutes: &|_| None, widest: 8, meter: &Meter::unlimited() })
+}
+
+/// A register of three values with writes, reads and swaps. Some operations are long, or have an unknown outcome. In some histories, a
+/// read is wrong.
+fn long_register(seed: u32) -> History {
+    let mut numbers = (seed << 16..).map(|at| scattered(at) >> 20);
+    let mut draw = |bound: u64| numbers.next().unwrap() % bound;
+    let (mut held, wrong, mut lines) = (1, draw(600), vec!["I: W(x)1@0-1".to_owned()]);
+    for at in 0..300 {
+        let (reach, new, moment) = (if draw(150) == 0 { 400 } else { 30 }, 1 + draw(3), 1_000 + 10 * at);
+        let (does, is_lost) = match draw(4) {
+            _ if at == wrong => (format!("R(x){new}"), false),
+            0 => (format!("C(x){}>{new}", std::mem::replace(&mut held, new)), draw(20) == 0),
+            1 => (
+                format!("W(x){}", {
+                    held = new;
+                    new
+                }),
+                draw(20) == 0,
+            ),
+            _ => (format!("R(x){held}"), false),
+        };
+        let mark = if is_lost { "?" } else { "" };
+        lines.push(format!("P{at}: {does}@{}-{}{mark}", moment - draw(reach), moment + draw(reach)));
+    }
+    history(&lines.join("\n"))
+}
+
+#[test]
+fn orders_of_stretches_are_joined_to_a_legal_order() {
+    let mut joined = 0;
+    for history in (0..cases(300)).map(long_register) {
+        if let Ok(Some(order)) = swept(&history, |sweep| sweep.in_stretches()) {
+            assert_verified(&history, Model::Linearizable, SpecKind::Register, order);
+            joined += 1;
+        }
+    }
+    assert!(joined > cases(300) / 4, "{joined}");
 }

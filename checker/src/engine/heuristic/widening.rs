@@ -3,7 +3,7 @@
 /// A beam is narrow while all goes well. A dead end comes from a hard place just before it, or from a mistake long ago. So the tries at one
 /// place take turns: one is very wide and short, and the next spends the same work on a longer way. Each pair costs four times the last.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Widening {
+pub(crate) struct Widening {
     narrow: usize,
     stride: usize,
     furthest: usize,
@@ -13,18 +13,18 @@ pub(super) struct Widening {
 
 impl Widening {
     /// A beam of `narrow` orders, which goes back by `stride` positions at first.
-    pub(super) fn new(narrow: usize, stride: usize) -> Self {
+    pub(crate) fn new(narrow: usize, stride: usize) -> Self {
         Self { narrow, stride, furthest: 0, failures: 0, doublings: 0 }
     }
 
     /// The width at a position. After the furthest dead end it shrinks again.
     #[inline]
-    pub(super) fn width(&self, at: usize) -> usize {
+    pub(crate) fn width(&self, at: usize) -> usize {
         self.narrow << self.doublings.saturating_sub(self.beyond(at))
     }
 
     /// Notes a dead end, and returns the position to go back to. The caller must give up at some width.
-    pub(super) fn fail(&mut self, at: usize) -> usize {
+    pub(crate) fn fail(&mut self, at: usize) -> usize {
         self.failures = self.failures.saturating_sub(self.beyond(at)) + 1;
         self.furthest = self.furthest.max(at);
         let (pair, is_short) = (self.failures.div_ceil(2), self.failures % 2 == 1);

@@ -188,7 +188,9 @@ fn answered(history: &History, shown: &[OpId], key: KeyId) -> Vec<(i64, String)>
         let counts = history.outcome(op) == Outcome::Ok
             && history.answer(op) != Some(false)
             && history.end(op) <= until;
-        Some((op, history.micros(op).filter(changes).last().filter(|_| counts)?))
+        // Earlier changes show only in a sum.
+        let shows = |micro: &MicroOp| history.end(op) >= from || micro.function == Function::Inc;
+        Some((op, history.micros(op).filter(changes).last().filter(|micro| counts && shows(micro))?))
     };
     let mut changes: Vec<(OpId, MicroOp)> = history.ops().filter_map(change).collect();
     changes.sort_by_key(|change| history.end(change.0));

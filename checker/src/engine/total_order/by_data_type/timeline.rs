@@ -86,8 +86,8 @@ pub(crate) struct Timeline {
 impl Timeline {
     /// The calls and returns of items that have all returned, in order. Each is its rank and its item.
     pub(crate) fn events_of(&self, items: &[u32]) -> Vec<(u32, u32)> {
-        let all =
-            || items.iter().flat_map(|&item| [&self.call, &self.ret].map(|of| (of[item as usize], item)));
+        let calls = || items.iter().map(|&item| (self.call[item as usize], item));
+        let all = || calls().chain(items.iter().map(|&item| (self.ret[item as usize], item)));
         if items.len() < self.op.len() / 8 {
             let mut events: Vec<_> = all().collect();
             events.sort_unstable();
@@ -98,10 +98,10 @@ impl Timeline {
         all().for_each(|(rank, _)| first[rank as usize + 1] += 1);
         (1..first.len()).for_each(|rank| first[rank] += first[rank - 1]);
         let mut events = vec![(0, 0); 2 * items.len()];
-        for event @ (rank, _) in all() {
+        all().for_each(|event @ (rank, _)| {
             events[first[rank as usize] as usize] = event;
             first[rank as usize] += 1;
-        }
+        });
         events
     }
 

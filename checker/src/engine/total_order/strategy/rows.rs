@@ -2,7 +2,7 @@
 
 use super::premises::SHORT;
 use super::question::{FEW, Question, Violates, WORK};
-use crate::engine::heuristic::{self, Operations};
+use crate::engine::heuristic::{Operations, Sweep};
 use crate::engine::judgement::CheckError;
 use crate::engine::total_order::answer::{Answer, Clue, DeadEnd};
 use crate::engine::total_order::compiled::Compiled;
@@ -14,8 +14,7 @@ use crate::history::{History, OpId};
 use crate::limits::{Meter, Stop};
 use crate::minimise::total_order::{Violation, refute, refute_suffix, with_longest};
 use crate::model::Model;
-use crate::problem::Problem;
-use crate::problem::prefixes::{prefix, prefixes};
+use crate::problem::prefixes::{Prefix, prefix, prefixes, up_to_return};
 use crate::spec::{Decoder, kept};
 use std::cell::Cell;
 
@@ -70,15 +69,16 @@ pub(super) fn greedy(asked: &mut Question<'_, '_>, _: u64) -> Passes {
 
 pub(super) fn sweep(asked: &mut Question<'_, '_>, _: u64) -> Passes {
     let (part, ask, violates) = (asked.part, asked.ask, asked.violates);
-    let Part { history, kind, ops, after, meter, .. } = *part;
-    let problem = part.problem(&mut |_| Ok(0))?;
-    let widest = if ask == Ask::Existence { 0 } else { (ops.len() / 16).min(1 << 10) };
-    let refutes = |event| {
+    let Part { history, kind, model, ops, after, meter } = *part;
+    let widest = if ask == Ask::Existence { 0 } else { (ops.len() / 16).min(1 << 14) };
+    let problem = &|ops: &[OpId]| Part { ops, ..*part }.problem(&mut |_| Ok(0)).ok();
+    let refutes = &|stuck| {
         (ask.wants_evidence() && ops.len() > LONG).then_some(())?;
-        total_order::thin_air::find(history, kind, ops)
-            .or_else(|| refute_before(part, &problem, event, u64::MAX, violates))
+        total_order::thin_air::find(history, kind, ops).or_else(|| {
+            refute_before(part, up_to_return(history, model, ops, stuck), stuck, u64::MAX, violates)
+        })
     };
-    Ok(heuristic::sweep(&problem, asked.decoder, (widest, meter), refutes).and_then(|found| match found {
+    Ok(Sweep { history, model, ops, problem, refutes, widest, meter }.run().and_then(|found| match found {
         Ok(view) => (after.is_empty() || keeps_order(&view, after)).then_some(Answer::Order(view)),
         Err(refutation) => Some(Answer::Conflict(Clue::Shown(refutation))),
     }))
@@ -140,7 +140,9 @@ pub(super) fn search(asked: &mut Question<'_, '_>, budget: u64) -> Passes {
     }
     let (compiled, refutation) = (asked.compiled()?, Cell::new(None));
     let refute_early = |event: u32, effort: u64| {
-        let found = refute_before(part, &compiled.problem, event, effort, violates);
+        let problem = &compiled.problem;
+        let stuck = problem.op[problem.event(event as usize).0 as usize];
+        let found = refute_before(part, prefix(problem, event).0, stuck, effort, violates);
         let is_right = found.is_some();
         refutation.set(found);
         is_right
@@ -172,17 +174,16 @@ fn search_a_little(part: &Part<'_>, compiled: &Compiled, ask: Ask) -> (Answer, u
     }
 }
 
-/// A violation among the last operations before a return, if so many steps find one.
+/// A violation among the last operations of a prefix that ends with the return of `stuck`, if so many steps find one.
 fn refute_before(
     part: &Part<'_>,
-    problem: &Problem,
-    event: u32,
+    prefix: Prefix,
+    stuck: OpId,
     effort: u64,
     violates: Violates,
 ) -> Option<Refutation> {
     let Part { history, kind, model, ops, meter, .. } = *part;
-    let (prefixes, stuck) =
-        (vec![prefix(problem, event).0], Some(problem.op[problem.event(event as usize).0 as usize]));
+    let (prefixes, stuck) = (vec![prefix], Some(stuck));
     let violates = &|part: &History, meter: &Meter| violates(part, kind, model, meter);
     refute_suffix(
         Violation { history, kind, model, ops, prefixes, stuck, longest: Vec::new(), violates, meter },

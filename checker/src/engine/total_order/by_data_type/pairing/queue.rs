@@ -36,25 +36,24 @@
 //!
 //! # Complexity
 //! For n operations, at most k of a kind at a time: O(n 4^k) states at worst, a few for each dequeue where values differ.
+//! A first pass keeps only the most likely ones ([`frontier`]), and takes O(n k).
 //!
 //! # Reference
 //! Lee, Mathur: linearizability monitoring in bounded concurrency, PLDI 2026 (its bound for queues is quadratic in n).
 
+mod frontier;
+
 use super::super::timeline::{NONE, Timeline};
 use super::side::{Side, Taken};
 use super::{Does, Found};
-use crate::engine::total_order::interval_search::trail::{START, Trail};
 use crate::engine::total_order::interval_search::usage::UsageTable;
-use crate::limits::{Charged, Meter, Stop};
-
-/// This many states are examined for each dequeue, in addition to [`SOME`].
-const EACH: usize = 1 << 11;
-const SOME: usize = 1 << 16;
+use crate::limits::Meter;
 
 /// Which dequeue took which enqueue. `None` if finding out takes too much work.
 pub(super) fn pair(line: &Timeline, does: &[Does], meter: &Meter) -> Option<Found> {
     let queue = Queue::new(line, does)?;
-    Search { queue: &queue, usage: UsageTable::new(), sources: Vec::new() }.run(meter).ok()
+    let mut search = Search { queue: &queue, usage: UsageTable::new(), sources: Vec::new() };
+    search.run(true, meter).or_else(|_| search.run(false, meter)).ok()
 }
 
 /// The operations of a queue, by what is known of them.
@@ -144,40 +143,6 @@ struct Search<'a> {
 }
 
 impl Search<'_> {
-    fn run(&mut self, meter: &Meter) -> Result<Found, Stop> {
-        let queue = self.queue;
-        let steps = (queue.dequeues.len() + queue.empty.len()) as usize;
-        let (mut trail, mut frontier) = (Trail::default(), vec![(State::default(), START)]);
-        let (mut next, mut found) = (Vec::new(), Vec::new());
-        let mut left = EACH.saturating_mul(steps).saturating_add(SOME);
-        let mut charged = Charged::new(meter);
-        let sides = [&queue.enqueues, &queue.dequeues, &queue.empty].map(Side::bytes);
-        for step in 0..steps {
-            next.clear();
-            for &(state, reached) in &frontier {
-                found.clear();
-                self.successors(&state, &mut found);
-                next.extend(found.iter().map(|&(state, step)| (state, reached, step)));
-            }
-            self.prune(&mut next);
-            if next.is_empty() {
-                return Ok(Found::Stuck(self.stuck(&frontier)));
-            }
-            frontier.clear();
-            frontier.extend(next.iter().map(|&(state, before, step)| (state, trail.push(before, step))));
-            if trail.is_overgrown() {
-                trail.collect(frontier.iter_mut().map(|(_, reached)| reached));
-            }
-            left = left.checked_sub(next.len()).ok_or(Stop::Budget)?;
-            if step.is_multiple_of(64) {
-                meter.check()?;
-                let states = (next.capacity() + frontier.capacity()) * size_of::<(State, u32, Step)>();
-                charged.now(sides.iter().sum::<usize>() + states + trail.bytes() + self.usage.bytes())?;
-            }
-        }
-        Ok(Found::Pairs(self.pairs(&trail.steps(frontier[0].1))))
-    }
-
     /// The first return of the completed dequeues that are left.
     fn bound(&self, state: &State) -> u32 {
         let Queue { dequeues, empty, .. } = self.queue;
@@ -318,33 +283,6 @@ impl Search<'_> {
             Step::FindNothing { dequeue, .. } => next.empty = empty.take(next.empty, dequeue),
         }
         next
-    }
-
-    /// Leaves out states that can do no more than another one.
-    fn prune(&self, next: &mut Vec<(State, u32, Step)>) {
-        next.sort_unstable_by_key(|&(state, before, _)| (state, before));
-        next.dedup_by_key(|(state, ..)| *state);
-        if self.queue.lost.is_empty() && self.queue.pending.is_empty() {
-            return;
-        }
-        let enqueues = &self.queue.enqueues;
-        // States with the same dequeues are adjacent, the ones with fewer enqueues first.
-        let (mut begin, mut kept, mut group) = (0, 0, None);
-        for at in 0..next.len() {
-            let state = next[at].0;
-            if group.replace((state.dequeues, state.empty)) != group {
-                begin = kept;
-            }
-            let is_better = |(other, ..): &(State, u32, Step)| {
-                enqueues.is_within(other.enqueues, state.enqueues)
-                    && self.usage.at_most(other.pending, state.pending)
-            };
-            if !next[begin..kept].iter().any(is_better) {
-                next[kept] = next[at];
-                kept += 1;
-            }
-        }
-        next.truncate(kept);
     }
 
     /// The enqueues that were taken, and their dequeues, by item.

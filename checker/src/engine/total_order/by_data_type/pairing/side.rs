@@ -12,6 +12,7 @@
 
 use super::super::timeline::{NONE, Timeline};
 use crate::bits::{has, members, with, without};
+use crate::sort;
 
 /// The most operations of one kind that may be in flight at a time.
 const SLOTS: usize = 64;
@@ -49,6 +50,8 @@ pub(super) struct Side {
     /// For each operation and slot, the last one up to it that had the slot, or [`NONE`].
     holders: Vec<u32>,
     width: usize,
+    /// The sums of the first ranks. The rank of an operation is its place in the order of the middles of the intervals.
+    ranks: Vec<i64>,
 }
 
 impl Side {
@@ -83,7 +86,11 @@ impl Side {
             holders.extend_from_slice(&held);
         }
         let (item, value) = items.iter().copied().unzip();
-        Some(Self { item, call, ret, value, earliest, returns, slot, holders, width })
+        let mut ranks = vec![0; items.len() + 1];
+        let by_middle = sort::sorted(0..items.len(), |at| call[at].midpoint(ret[at]));
+        (0..).zip(by_middle).for_each(|(rank, at)| ranks[at + 1] = rank);
+        (1..ranks.len()).for_each(|at| ranks[at] += ranks[at - 1]);
+        Some(Self { item, call, ret, value, earliest, returns, slot, holders, width, ranks })
     }
 
     pub(super) fn len(&self) -> u32 {
@@ -92,7 +99,7 @@ impl Side {
 
     /// About how many bytes it takes.
     pub(super) fn bytes(&self) -> usize {
-        (7 + self.width) * self.item.len() * size_of::<u32>()
+        (9 + self.width) * self.item.len() * size_of::<u32>()
     }
 
     /// Whether an operation was taken or passed over.
@@ -145,6 +152,15 @@ impl Side {
     #[inline]
     pub(super) fn last_call(&self, taken: Taken) -> u32 {
         taken.next.checked_sub(1).map_or(0, |last| self.call[last as usize])
+    }
+
+    /// By how many places the ranks of the operations that were taken exceed the least ones.
+    #[inline]
+    pub(super) fn disorder(&self, taken: Taken) -> i64 {
+        let left: i64 =
+            self.left(taken).map(|at| self.ranks[at as usize + 1] - self.ranks[at as usize]).sum();
+        let count = i64::from(taken.count());
+        self.ranks[taken.next as usize] - left - count * (count - 1) / 2
     }
 
     /// Takes one more operation.

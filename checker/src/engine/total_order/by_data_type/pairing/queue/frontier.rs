@@ -1,0 +1,124 @@
+//! Which states the search keeps after each dequeue.
+//!
+//! With many clients and few values, thousands of states are possible, and nearly all of them lead to an order. So a first pass is a
+//! beam search. It keeps the few states that have taken their operations most nearly in the order of time, and have used the fewest
+//! operations of unknown outcome. At a dead end it goes back a little, and keeps more ([`Widening`]). Only a pass that has kept
+//! all states can show that there is no order.
+
+use super::{Found, Search, Side, State, Step};
+use crate::engine::heuristic::Widening;
+use crate::engine::total_order::interval_search::trail::{START, Trail};
+use crate::limits::{self, Charged, Meter, Stop};
+use crate::sort;
+
+/// A pass may keep this many states for each dequeue, and this many more.
+const COMPLETE: (usize, usize) = (1 << 11, 1 << 16);
+const BEAM: (usize, usize) = (1 << 6, 1 << 19);
+/// The least and the greatest width of the beam, and the dequeues between two places to go back to.
+const NARROW: usize = if cfg!(test) { 1 } else { 8 };
+const WIDEST: usize = NARROW << 8;
+const STRIDE: usize = if cfg!(test) { 2 } else { 32 };
+/// The use of an operation of unknown outcome costs as much as an operation that is this many places out of order.
+const UNKNOWN: i64 = 64;
+
+/// A state, the end of the way to the state before it in the trail, and the step from there.
+type Successor = (State, u32, Step);
+
+impl Search<'_> {
+    /// Serves all dequeues. A beam that has left states out and finds no order ends with [`Stop::Budget`].
+    pub(super) fn run(&mut self, is_beam: bool, meter: &Meter) -> Result<Found, Stop> {
+        let queue = self.queue;
+        let steps = (queue.dequeues.len() + queue.empty.len()) as usize;
+        let (mut trail, mut frontier) = (Trail::default(), vec![(State::default(), START)]);
+        let (mut next, mut found) = (Vec::new(), Vec::new());
+        let (mut widening, mut saved) = (Widening::new(NARROW, STRIDE), Vec::<Vec<(State, u32)>>::new());
+        let (mut step, mut is_exact) = (0, true);
+        let (each, some) = if is_beam { BEAM } else { COMPLETE };
+        let mut left = each.saturating_mul(steps).saturating_add(some);
+        let (mut charged, mut unasked) = (Charged::new(meter), 0);
+        let sides: usize = [&queue.enqueues, &queue.dequeues, &queue.empty].map(Side::bytes).iter().sum();
+        while step < steps {
+            if is_beam && step == saved.len() * STRIDE {
+                saved.push(frontier.iter().copied().take(NARROW).collect());
+            }
+            next.clear();
+            for &(state, reached) in &frontier {
+                found.clear();
+                self.successors(&state, &mut found);
+                next.extend(found.iter().map(|&(state, step)| (state, reached, step)));
+            }
+            self.prune(&mut next);
+            let width = widening.width(step);
+            if next.is_empty() {
+                if is_exact {
+                    return Ok(Found::Stuck(self.stuck(&frontier)));
+                }
+                (width < WIDEST).then_some(()).ok_or(Stop::Budget)?;
+                let back = widening.fail(step) / STRIDE;
+                saved.truncate(back + 1);
+                frontier.clone_from(&saved[back]);
+                step = back * STRIDE;
+                continue;
+            }
+            if is_beam && next.len() > NARROW {
+                sort::by_key(&mut next, |(state, ..)| self.cost(&state));
+                next.truncate(width);
+                is_exact = false;
+            }
+            frontier.clear();
+            frontier.extend(next.iter().map(|&(state, before, step)| (state, trail.push(before, step))));
+            if trail.is_overgrown() {
+                trail.collect(
+                    frontier.iter_mut().chain(saved.iter_mut().flatten()).map(|(_, reached)| reached),
+                );
+            }
+            left = left.checked_sub(next.len()).ok_or(Stop::Budget)?;
+            (step, unasked) = (step + 1, unasked + next.len());
+            if unasked > 256 {
+                unasked = 0;
+                meter.check()?;
+                let states = next.capacity() + frontier.capacity() + NARROW * saved.len();
+                charged.now(sides + states * size_of::<Successor>() + trail.bytes() + self.usage.bytes())?;
+            }
+        }
+        Ok(Found::Pairs(self.pairs(&trail.steps(frontier[0].1))))
+    }
+
+    /// How unlikely a state is.
+    fn cost(&self, state: &State) -> i64 {
+        let queue = self.queue;
+        let pending = state.dequeues.count() + state.lost - state.enqueues.count();
+        queue.enqueues.disorder(state.enqueues)
+            + queue.dequeues.disorder(state.dequeues)
+            + queue.empty.disorder(state.empty)
+            + UNKNOWN * i64::from(state.lost + pending)
+    }
+
+    /// Leaves out states that can do no more than another one.
+    fn prune(&self, next: &mut Vec<Successor>) {
+        next.sort_unstable_by_key(|&(state, before, _)| (state, before));
+        next.dedup_by_key(|(state, ..)| *state);
+        if self.queue.lost.is_empty() && self.queue.pending.is_empty() {
+            return;
+        }
+        let enqueues = &self.queue.enqueues;
+        // States with the same dequeues are adjacent, the ones with fewer enqueues first.
+        let (mut begin, mut kept, mut group) = (0, 0, None);
+        for at in 0..next.len() {
+            limits::ask_at(at);
+            let state = next[at].0;
+            if group.replace((state.dequeues, state.empty)) != group {
+                begin = kept;
+            }
+            let is_better = |(other, ..): &Successor| {
+                enqueues.is_within(other.enqueues, state.enqueues)
+                    && self.usage.at_most(other.pending, state.pending)
+            };
+            if !next[begin..kept].iter().any(is_better) {
+                next[kept] = next[at];
+                kept += 1;
+            }
+        }
+        next.truncate(kept);
+    }
+}
