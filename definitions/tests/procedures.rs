@@ -211,6 +211,28 @@ fn a_release_waits_for_the_call_of_its_process_that_it_touches() {
     assert_eq!(judged(&text, "linearizable", &[]).0, "consistent");
 }
 
+/// A read that shows the tag 0 lets a later write expect it. The writes at the end make the search for an order give up, and the check
+/// then begins again at one of the reads before them.
+#[test]
+fn a_read_beside_the_one_at_which_a_refutation_begins_still_shows_its_tag() {
+    let call = |process: i64, (start, end): (i64, i64), f: &str, value: Value, result: Value| json!({ "process": process, "f": f, "value": value, "result": result, "start": start, "end": end });
+    let write = |process, times, value: i64| call(process, times, "write", value.into(), true.into());
+    let read = |process, times, result| call(process, times, "read", Value::Null, result);
+    let mut lines = vec![json!({ "tribunal": 1, "spec": "tagged-register" })];
+    lines.extend((0..80).map(|at| write(1, (2 * at, 2 * at + 1), at)));
+    lines.extend([
+        read(2, (160, 170), json!([79, "a"])),
+        write(1, (161, 162), 80),
+        read(1, (163, 164), json!([80, 0])),
+        call(1, (171, 172), "write-if", json!([81, 0]), true.into()),
+    ]);
+    lines.extend((90..96).map(|at| write(1, (2 * at, 2 * at + 1), at)));
+    lines.extend((200..210).map(|at| write(at, (at, at + 100), at)));
+    lines.push(read(1, (400, 401), json!([200, "b"])));
+    let text: String = lines.iter().map(|line| format!("{line}\n")).collect();
+    assert_eq!(judged(&text, "linearizable", &[]).0, "consistent");
+}
+
 /// A search keeps both orders of each two pushes that overlap, and tries each write of unknown outcome again and again.
 #[test]
 fn long_queues_and_lost_writes_need_no_search() {

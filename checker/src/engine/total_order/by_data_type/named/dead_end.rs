@@ -54,7 +54,7 @@ pub(super) fn refute(
     for (first, state) in BACK.into_iter().filter_map(shown) {
         let after = After { world, until: ret[first] };
         let items = kept(&|item| {
-            ret[item as usize] > call[first] && !(after.may_be_done(item) && world.is_quiet(item))
+            ret[item as usize] > call[first] && !(after.may_be_done(item) && world.observes(item))
         });
         if let Some(stuck) = in_time(sweep.run(&after, state, &items, EFFORT)) {
             return Some(stuck);
@@ -110,7 +110,7 @@ impl World for After<'_> {
     }
 
     fn is_quiet(&self, item: u32) -> bool {
-        self.world.is_quiet(item)
+        self.world.is_quiet(item) && !self.may_be_done(item)
     }
 
     fn part(&self, _: u32) -> Option<u64> {

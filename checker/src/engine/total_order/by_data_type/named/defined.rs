@@ -7,7 +7,7 @@ use super::sweep::World;
 use super::versions::Lost;
 use crate::history::{Datum, History};
 use crate::spec::named::Table;
-use crate::spec::{Named, SpecKind};
+use crate::spec::{Named, SequentialSpec, SpecKind};
 
 /// Configurations that a sweep may make for each operation. If it needs more, the complete search is likely to be faster.
 pub(super) const EFFORT: u64 = 40;
@@ -30,6 +30,12 @@ impl Defined<'_> {
     /// The state that the answer of an operation shows, if it shows all of it.
     pub(super) fn shown_by(&self, item: u32) -> Option<Table> {
         self.calls.with(self.spec, item, |call| self.spec.shown(&call.op, call.result.as_ref()?))?
+    }
+
+    /// Whether an operation leaves every state as it is. A quiet one may still settle what the state has left open.
+    pub(super) fn observes(&self, item: u32) -> bool {
+        self.calls.with(self.spec, item, |call| self.spec.observes(&call.op, call.result.as_ref()))
+            == Some(true)
     }
 
     fn is_early(&self, item: u32) -> bool {
