@@ -5,8 +5,10 @@
 
 use super::bridge::{Bridge, Choice, NotTransactions, Rows, bits};
 use crate::history::{History, KeyId, OpId, Outcome};
+use crate::sort;
 use rustc_hash::FxHashMap;
-use tribunal_transactions::certificate::Witness;
+use std::borrow::Cow;
+use tribunal_transactions::certificate::{ReadFrom, Witness};
 use tribunal_transactions::level::{Isolation, Level};
 use tribunal_transactions::naive;
 use tribunal_transactions::verify::{Fault, witness};
@@ -24,13 +26,19 @@ pub(crate) fn explains(history: &History, rows: &Rows, level: Level, own: &Witne
     let bridge = Bridge::choosing(history, rows, &rows.choice(Some(false))).map_err(unfit)?;
     let (transactions, mut choice) = (&bridge.transactions, rows.choice(None));
     let numbers: FxHashMap<OpId, u32> = bridge.ops.iter().copied().zip(0..).collect();
-    let sources: FxHashMap<_, _> =
-        own.reads_from.iter().map(|read| ((read.reader, read.position), read.source)).collect();
+    let mut sources = Cow::Borrowed(&own.reads_from[..]);
+    let place = |read: &ReadFrom| (read.reader, read.position);
+    if !sources.is_sorted_by_key(place) {
+        sort::by_key(sources.to_mut(), |read| place(&read));
+    }
     for ((count, chosen), &first) in rows.counts.iter().zip(&mut choice).zip(&bridge.counts) {
         let reader = numbers[&count.op];
+        let mut reads =
+            sources[sources.partition_point(|read| place(read) < (reader, first))..].iter().peekable();
         for (at, chosen) in (0..).zip(chosen.iter_mut()) {
             let key = transactions.ops(reader)[(first + at) as usize].key;
-            let value = sources.get(&(reader, first + at)).and_then(|&source| match source {
+            let read = reads.next_if(|read| place(read) == (reader, first + at));
+            let value = read.and_then(|read| match read.source {
                 None => Some(transactions.initial(key)),
                 Some(source) if source as usize >= transactions.len() => None,
                 Some(source) => {
