@@ -66,7 +66,7 @@ pub const PROCEDURES: &[Procedure] = &[
     procedure(
         "pairing",
         "queues and stacks whose values repeat or whose removals lost their results, and priority queues whose values repeat",
-        "few clients at a time",
+        "few clients at a time, except for consistent queues",
     ),
     procedure(
         "greedy",

@@ -34,12 +34,14 @@ use crate::sync;
 use rustc_hash::FxHashMap;
 use std::borrow::Cow;
 use std::ops::Range;
+use std::sync::atomic::{AtomicUsize, Ordering};
 
 /// The operations of a stretch without its overlaps.
 const STRETCH: usize = if cfg!(test) { 64 } else { 1 << 15 };
-/// A stretch has this many more on each side. The outer half of those at its beginning are loose.
+/// A stretch has at least this many more on each side. The outer half of those at its beginning are loose.
 const OVERLAP: usize = if cfg!(test) { 24 } else { 1 << 9 };
-
+/// The overlap for each operation that is in flight.
+const FOR_EACH: usize = if cfg!(test) { 8 } else { 20 };
 /// At most this many stretches become one.
 const JOINED: usize = 4;
 
@@ -73,7 +75,7 @@ impl<E: Send> Sweep<'_, E> {
         interval(self.history, self.model, op)
     }
 
-    /// The joined orders of the stretches; `None` if too many passes or seams fail.
+    /// The joined orders of two or more stretches; `None` if too many passes or seams fail.
     pub(super) fn in_stretches(&self) -> Result<Option<Vec<OpId>>, E> {
         let mut ops = Cow::Borrowed(self.ops);
         if !ops.is_sorted_by_key(|&op| self.times(op).0) {
@@ -81,12 +83,21 @@ impl<E: Send> Sweep<'_, E> {
         }
         let count = ops.len() / STRETCH;
         let border = |number: usize| (number as u64 * ops.len() as u64 / count as u64) as usize;
-        let stretch = |first: usize, last: usize| self.stretch(&ops, border(first)..border(last + 1));
+        // Where more operations are in flight, the longest ones pass more others.
+        let (earlier, moment) = (&ops[..STRETCH], self.times(ops[STRETCH]).0);
+        let flying = earlier.iter().filter(|&&op| self.times(op).1 >= Some(moment)).count();
+        let overlap = (FOR_EACH * flying).clamp(OVERLAP, STRETCH / 2);
+        let stretch =
+            |first: usize, last: usize| self.stretch(&ops, border(first)..border(last + 1), overlap);
         // Each with the number of its first stretch, and the places of its seam in the order before it and in its own.
         let mut joined: Vec<(Stretch, usize, (usize, usize))> = Vec::new();
-        for (last, mut later) in
-            sync::try_map(count, |number| stretch(number, number))?.into_iter().enumerate()
-        {
+        let mut ahead = Vec::new();
+        for last in 0..count {
+            if ahead.is_empty() {
+                ahead = up_to_a_failure(last..count, |number| stretch(number, number));
+                ahead.reverse();
+            }
+            let mut later = ahead.pop().unwrap_or(Ok(None))?;
             let mut first = last;
             loop {
                 let seam = later.as_ref().and_then(|later| match joined.last() {
@@ -102,6 +113,9 @@ impl<E: Send> Sweep<'_, E> {
                     _ => return Ok(None),
                 }
                 later = stretch(first, last)?;
+                if later.is_none() {
+                    return Ok(None);
+                }
             }
         }
         let mut order = Vec::with_capacity(ops.len());
@@ -113,17 +127,17 @@ impl<E: Send> Sweep<'_, E> {
     }
 
     /// The order of the operations at these places, and of those that overlap with the neighbours. `ops` are sorted by start.
-    fn stretch(&self, ops: &[OpId], own: Range<usize>) -> Result<Option<Stretch>, E> {
+    fn stretch(&self, ops: &[OpId], own: Range<usize>, overlap: usize) -> Result<Option<Stretch>, E> {
         let start = |place: usize| ops.get(place).map(|&op| self.times(op).0);
-        let places = own.start.saturating_sub(OVERLAP)..ops.len().min(own.end + OVERLAP);
-        let (from, until) = (start(places.start + OVERLAP / 2).filter(|_| own.start > 0), start(places.end));
+        let places = own.start.saturating_sub(overlap)..ops.len().min(own.end + overlap);
+        let (from, until) = (start(places.start + overlap / 2).filter(|_| own.start > 0), start(places.end));
         let is_early = |op| Some(self.times(op).0) < from;
         let is_late = |op| self.times(op).1.zip(until).is_some_and(|(end, until)| end >= until);
         let order = self.pass(&ops[places], &|op| is_early(op) || is_late(op)).transpose()?;
         Ok(order.map(|order| {
             let first = order.iter().rposition(|&op| is_early(op)).map_or(0, |last| last + 1);
             let exact = first..order.iter().position(|&op| is_late(op)).unwrap_or(order.len());
-            let last_shared = start(own.start + OVERLAP);
+            let last_shared = start(own.start + overlap);
             let shared =
                 order.iter().copied().zip(0..).filter(|one| Some(self.times(one.0).0) <= last_shared);
             Stretch { shared: shared.collect(), order, exact }
@@ -151,6 +165,23 @@ impl<E: Send> Sweep<'_, E> {
             is_seam.then_some((at + 1, next))
         })
     }
+}
+
+/// The results of some stretches, up to the first one that has no order. A failure is slow, and may end all the work.
+fn up_to_a_failure<E: Send>(
+    numbers: Range<usize>,
+    stretch: impl Fn(usize) -> Result<Option<Stretch>, E> + Sync,
+) -> Vec<Result<Option<Stretch>, E>> {
+    let failed = AtomicUsize::new(numbers.len());
+    let mut results = sync::map_numbers(numbers.len(), |at| {
+        let result = if at < failed.load(Ordering::Relaxed) { stretch(numbers.start + at) } else { Ok(None) };
+        if !matches!(result, Ok(Some(_))) {
+            failed.fetch_min(at, Ordering::Relaxed);
+        }
+        result
+    });
+    results.truncate(failed.into_inner() + 1);
+    results
 }
 
 /// The order of a stretch.

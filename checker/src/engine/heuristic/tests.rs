@@ -227,19 +227,14 @@ fn long_register(seed: u32) -> History {
     let (mut held, wrong, mut lines) = (1, draw(600), vec!["I: W(x)1@0-1".to_owned()]);
     for at in 0..300 {
         let (reach, new, moment) = (if draw(150) == 0 { 400 } else { 30 }, 1 + draw(3), 1_000 + 10 * at);
-        let (does, is_lost) = match draw(4) {
+        let (does, is_change) = match draw(4) {
             _ if at == wrong => (format!("R(x){new}"), false),
-            0 => (format!("C(x){}>{new}", std::mem::replace(&mut held, new)), draw(20) == 0),
-            1 => (
-                format!("W(x){}", {
-                    held = new;
-                    new
-                }),
-                draw(20) == 0,
-            ),
+            0 => (format!("C(x){held}>{new}"), true),
+            1 => (format!("W(x){new}"), true),
             _ => (format!("R(x){held}"), false),
         };
-        let mark = if is_lost { "?" } else { "" };
+        held = if is_change { new } else { held };
+        let mark = if is_change && draw(20) == 0 { "?" } else { "" };
         lines.push(format!("P{at}: {does}@{}-{}{mark}", moment - draw(reach), moment + draw(reach)));
     }
     history(&lines.join("\n"))
