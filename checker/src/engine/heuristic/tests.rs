@@ -204,19 +204,22 @@ fn a_sweep_hides_writes_and_chains_swaps() {
         ("P: R(x)1@1-2\nQ: W(x)1@3-4", None),
     ] {
         let history = history(text);
-        let found = swept(&history, |sweep| sweep.run());
+        let found = swept(&history, false);
         assert_eq!(found, expected.map(|order| Ok(order.into_iter().map(OpId).collect())), "{text}");
     }
 }
 
-fn swept<T>(history: &History, run: impl Fn(&Sweep<'_, ()>) -> T) -> T {
+/// The result of a sweep, or only of its stretches.
+fn swept(history: &History, only_stretches: bool) -> Option<Result<Vec<OpId>, ()>> {
     let (model, ops) = (Model::Linearizable, &history.ops().collect::<Vec<_>>());
     let item = |&op: &OpId| {
         let (start, end) = interval(history, model, op);
         Item { op, action: 0, start, end, after: None }
     };
     let problem = &|ops: &[OpId]| Some(Problem::new(&ops.iter().map(item).collect::<Vec<_>>()));
-    run(&Sweep { history, model, ops, problem, refutes: &|_| None, widest: 8, meter: &Meter::unlimited() })
+    let sweep =
+        Sweep { history, model, ops, problem, refutes: &|_| None, widest: 8, meter: &Meter::unlimited() };
+    if only_stretches { sweep.in_stretches().transpose() } else { sweep.run() }
 }
 
 /// A register of three values with writes, reads and swaps. Some operations are long, or have an unknown outcome. In some histories, a
@@ -244,7 +247,7 @@ fn long_register(seed: u32) -> History {
 fn orders_of_stretches_are_joined_to_a_legal_order() {
     let mut joined = 0;
     for history in (0..cases(300)).map(long_register) {
-        if let Ok(Some(order)) = swept(&history, |sweep| sweep.in_stretches()) {
+        if let Some(Ok(order)) = swept(&history, true) {
             assert_verified(&history, Model::Linearizable, SpecKind::Register, order);
             joined += 1;
         }

@@ -310,7 +310,7 @@ fn component(
         };
         match sync::try_map_with(open.len(), || part.meter.of_parts(&answered), is_open) {
             Ok(stay) => {
-                open = open.into_iter().zip(stay).filter_map(|(ops, stays)| stays.then_some(ops)).collect()
+                open = open.into_iter().zip(stay).filter_map(|(ops, stays)| stays.then_some(ops)).collect();
             }
             Err((at, found)) => return told(&Part { ops: &open[at], ..*part }, decoder, number, found?),
         }
