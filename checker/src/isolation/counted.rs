@@ -5,7 +5,6 @@
 
 use super::bridge::{Bridge, Choice, NotTransactions, Rows, bits};
 use crate::history::{History, KeyId, OpId, Outcome};
-use crate::sort;
 use rustc_hash::FxHashMap;
 use std::borrow::Cow;
 use tribunal_transactions::certificate::{ReadFrom, Witness};
@@ -29,7 +28,7 @@ pub(crate) fn explains(history: &History, rows: &Rows, level: Level, own: &Witne
     let mut sources = Cow::Borrowed(&own.reads_from[..]);
     let place = |read: &ReadFrom| (read.reader, read.position);
     if !sources.is_sorted_by_key(place) {
-        sort::by_key(sources.to_mut(), |read| place(&read));
+        sources.to_mut().sort_by_key(place);
     }
     for ((count, chosen), &first) in rows.counts.iter().zip(&mut choice).zip(&bridge.counts) {
         let reader = numbers[&count.op];
