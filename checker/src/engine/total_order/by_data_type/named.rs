@@ -1,9 +1,9 @@
 //! Checks for data types whose calls are identified by name.
 //!
 //! Each type gets a [`sweep`] over the states of its definition, and a look at the [`dead_end`] if it finds no order.
-//! Some get more, because the whole history shows more than one
-//! state. The [`versions`] show when a write of unknown outcome may take effect. The values that leave a [`queue`] show the order
-//! in which they went in. The calls of [`locks`] seldom leave a choice, and the rounds of a [`barrier`] never do.
+//! Some get more, because the whole history shows more than one state. The [`versions`] show when a write of unknown outcome may
+//! take effect. The values that leave a [`queue`] show the order in which they went in. The calls of [`locks`] seldom leave a
+//! choice, and the rounds of a [`barrier`] never do.
 
 mod barrier;
 mod call;
