@@ -1,4 +1,4 @@
-//! The gain from more threads: over keys, over windows of one key, and inside a key that has no windows.
+//! The gain from more threads: over files, over keys, and over the stretches of one key.
 //!
 //! Each history is checked in turn with one thread and with several, and the fastest run of each counts. Other programs on the
 //! machine slow both down, but seldom all the time.
@@ -12,14 +12,11 @@ use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecKind::Register;
-use tribunal_corpus::{Generate, Values, Violation};
+use tribunal_corpus::{Generate, Values};
 use tribunal_formats::{Format, write};
 
 /// How often both are tried.
-const ROUNDS: usize = 3;
-
-/// How often whole commands are tried. Each takes only a moment.
-const COMMANDS: usize = 30;
+const ROUNDS: usize = 30;
 
 /// Runs the benchmark.
 pub(crate) fn run(arguments: &Arguments) {
@@ -65,7 +62,7 @@ fn commands(threads: usize, arguments: &Arguments) {
             write(&make(options), Format::Native, &mut BufWriter::new(file)).expect("room for it");
         }
         let mut took = [(1, Duration::MAX), (threads, Duration::MAX)];
-        for _ in 0..COMMANDS {
+        for _ in 0..ROUNDS {
             for (threads, least) in &mut took {
                 let mut command = Command::new(env!("CARGO_BIN_EXE_tribunal"));
                 command.args(["check", "--quiet", "--threads", &threads.to_string()]).arg(folder.path());
@@ -81,26 +78,13 @@ fn commands(threads: usize, arguments: &Arguments) {
     }
 }
 
-fn histories() -> [(&'static str, Generate); 7] {
-    let few = |processes, operations, values| Generate {
-        processes,
-        operations,
-        values: Values::Few(values),
-        seed: 7,
-        ..Generate::new(Register)
-    };
-    let cas = Generate { cas: 0.5, ..few(60, 2_500, 20) };
-    let violation = Some(Violation::StaleInitial);
+fn histories() -> [(&'static str, Generate); 4] {
+    let long = Generate { operations: 1_000_000, seed: 7, ..Generate::new(Register) };
+    let few = |processes| Generate { processes, values: Values::Few(20), ..long.clone() };
     [
-        (
-            "1,000 keys, unique values, 1,000,000",
-            Generate { keys: 1_000, operations: 1_000_000, ..Generate::new(Register) },
-        ),
-        ("32 keys, 20 values, 960 clients, 32,000", Generate { keys: 32, ..few(960, 32_000, 20) }),
-        ("one key, 20 values, calm moments, 30,000", Generate { busy: 0.6, ..few(40, 30_000, 20) }),
-        ("one key, 20 values, 60 clients, 1,500", few(60, 1_500, 20)),
-        ("one key, 30 values, 64 clients, 1,500", Generate { seed: 3, ..few(64, 1_500, 30) }),
-        ("one key, 20 values, 60 clients, 1,500, violated", Generate { violation, ..few(60, 1_500, 20) }),
-        ("one key, 20 values, 60 clients, cas, 2,500", cas),
+        ("1,000 keys, unique values, 1,000,000", Generate { keys: 1_000, ..long.clone() }),
+        ("32 keys, 20 values, 960 clients, 1,000,000", Generate { keys: 32, ..few(960) }),
+        ("one key, 20 values, calm moments, 1,000,000", Generate { busy: 0.6, ..few(40) }),
+        ("one key, 20 values, 60 clients, 1,000,000", few(60)),
     ]
 }

@@ -20,7 +20,7 @@ pub(crate) use plain::{Mutex, RwLock};
 
 use crate::limits::Here;
 pub(crate) use grown::Grown;
-pub(crate) use share::{find_first, map_numbers, try_map, try_map_with};
+pub(crate) use share::{filter, filter_map, find_first, map_numbers, try_map, try_map_with};
 pub(crate) use team::Team;
 
 /// True while interleavings are explored.

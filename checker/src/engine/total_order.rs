@@ -188,16 +188,11 @@ fn witness(history: &History, model: Model, scope: Scope, mut views: Vec<Vec<OpI
         let first = keys.next().flatten();
         first.filter(|_| keys.all(|key| key == first))
     };
-    // There may be as many views as operations.
-    let stretches: Vec<&[Vec<OpId>]> = views.chunks(1 << 10).collect();
-    let keys = |stretch: &&[Vec<OpId>]| -> Option<Vec<_>> {
-        let of =
-            |view: &Vec<OpId>| key(*view.first()?).filter(|&of| view.iter().all(|&op| key(op) == Some(of)));
-        stretch.iter().map(of).collect()
-    };
-    let keys = if scope == Scope::Key { sync::map(&stretches, keys) } else { vec![None] };
-    if let Some(keys) = keys.into_iter().collect::<Option<Vec<_>>>() {
-        let views = views.into_iter().zip(keys.into_iter().flatten());
+    let of = |view: &Vec<OpId>| key(*view.first()?).filter(|&of| view.iter().all(|&op| key(op) == Some(of)));
+    if scope == Scope::Key
+        && let Ok(keys) = sync::try_map(views.len(), |at| of(&views[at]).ok_or(()))
+    {
+        let views = views.into_iter().zip(keys);
         let views = views.map(|(order, key)| View { process: None, key: Some(key), order });
         return Witness::Views(views.collect());
     }

@@ -49,7 +49,8 @@ pub(crate) fn split(history: &History, model: Model, kept: &(dyn Fn(OpId) -> boo
             (None, None) => 0,
         })
     };
-    let ops: Vec<OpId> = history.ops().filter(|&op| kept(op)).collect();
+    let ops: Vec<OpId> =
+        sync::filter_map(history.len(), |at| Some(OpId::from_index(at)).filter(|&op| kept(op)));
     // If all operations are kept, there is no need to ask again.
     let all: &(dyn Fn(OpId) -> bool + Sync) = &|_| true;
     let kept = if ops.len() == history.len() { all } else { kept };
@@ -57,31 +58,32 @@ pub(crate) fn split(history: &History, model: Model, kept: &(dyn Fn(OpId) -> boo
         let begin = if ops.is_empty() { vec![0] } else { vec![0, number(ops.len())] };
         return Parts { ops, begin, after: touching(history, model, kept) };
     }
-    let join = || {
-        for &op in &ops {
-            let mut of_op = objects(op);
-            if let Some(first) = of_op.next() {
-                of_op.for_each(|other| joined.join(first, other));
-            }
-        }
-    };
-    let (after, ()) = sync::join(|| touching(history, model, kept), join);
     let object = |op: OpId| objects(op).next().unwrap_or(0);
+    let join = || {
+        for op in sync::filter(&ops, |op| objects(op).len() > 1) {
+            objects(op).for_each(|other| joined.join(object(op), other));
+        }
+        sync::filter_map(ops.len(), |at| Some(object(ops[at])))
+    };
+    let (after, mut parts) = sync::join(|| touching(history, model, kept), join);
     for (&op, &before) in &after {
         joined.join(object(op), object(before));
     }
     let mut part_of = vec![u32::MAX; joined.len()];
     let mut begin = vec![0_u32];
-    let part = |&op: &OpId| {
-        let part = &mut part_of[joined.root(object(op)) as usize];
-        if *part == u32::MAX {
-            *part = number(begin.len() - 1);
-            begin.push(0);
+    // Each operation's object becomes its part.
+    for own in &mut parts {
+        if part_of[*own as usize] == u32::MAX {
+            let root = joined.root(*own) as usize;
+            if part_of[root] == u32::MAX {
+                part_of[root] = number(begin.len() - 1);
+                begin.push(0);
+            }
+            part_of[*own as usize] = part_of[root];
         }
-        begin[*part as usize + 1] += 1;
-        *part
-    };
-    let parts: Vec<u32> = ops.iter().map(part).collect();
+        *own = part_of[*own as usize];
+        begin[*own as usize + 1] += 1;
+    }
     for part in 1..begin.len() {
         begin[part] += begin[part - 1];
     }

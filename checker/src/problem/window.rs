@@ -7,17 +7,23 @@ use crate::model::Model;
 ///
 /// An operation that a crash ended also has an end: if it took effect, it did so by then. [`History::is_doubtful`] says whether
 /// an operation is of this kind.
-#[inline]
+#[inline(always)]
 pub(crate) fn interval(history: &History, model: Model, op: OpId) -> (i64, Option<i64>) {
     let start = match model {
         Model::DeltaAtomic(Some(delta)) => moved(history, model, op, delta),
         _ => history.start(op),
     };
     match history.outcome(op) {
-        Outcome::Info => (start, history.latest(op)),
+        Outcome::Info => (start, latest(history, op)),
         _ if model == Model::Strict => (start, Some(start)),
         _ => (start, Some(history.end(op))),
     }
+}
+
+/// This lookup stays out of line, so that the rest is short enough for loops over all operations.
+#[inline(never)]
+fn latest(history: &History, op: OpId) -> Option<i64> {
+    history.latest(op)
 }
 
 #[cold]

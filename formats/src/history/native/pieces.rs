@@ -46,8 +46,8 @@ const UNREAD: usize = 512 << 10;
 /// A file has this many parts per thread, unless they would be too small. So no thread is without a part for long.
 const SHARES: usize = 8;
 
-/// Parts in flight for each thread.
-const AHEAD: usize = 2;
+/// Parts in flight for each thread. With fewer, a thread often waits for a slower one.
+const AHEAD: usize = 4;
 
 /// After this many parts in a row were read line by line, all further parts are too.
 const PATIENCE: u32 = 32;

@@ -25,6 +25,7 @@ mod forward;
 use super::super::timeline::NONE;
 use crate::history::{Function, History, KeyId, NEVER, Outcome, Singles, Value};
 use crate::limits::Meter;
+use crate::sync;
 use crate::sync::Team;
 use forward::{Forward, Ordered};
 use std::ops::Range;
@@ -87,10 +88,11 @@ pub(crate) fn accepts(history: &History, meter: &Meter) -> bool {
     if !has_room || (0..ops.len()).all(|op| ops.outcome(op) == Outcome::Fail) {
         return false;
     }
-    let mut widest = 0;
-    for value in ops.value {
-        widest = value.as_small_int().map_or(0, i64::cast_unsigned).max(widest);
-    }
+    let blocks: Vec<&[Value]> = ops.value.chunks(MANY).collect();
+    let widest = |block: &&[Value]| {
+        block.iter().fold(0, |widest, value| value.as_small_int().map_or(0, i64::cast_unsigned).max(widest))
+    };
+    let widest = sync::map(&blocks, widest).into_iter().max().unwrap_or(0);
     let shared = vec![0; initial.len()];
     let judged =
         if widest < most { gather(&ops, &initial, &shared, widest + 1) } else { Err(Unsaid::Shared) };
@@ -132,7 +134,7 @@ fn gather(ops: &Singles<'_>, initial: &[Value], from: &[u64], places: u64) -> Re
         &|member| {
             let first = places.min(member * width);
             let stretch = stretch(ops, initial, from, first..places.min(first + width));
-            check(stretch.as_ref().is_ok_and(|stretch| !stretch.is_shared));
+            check(stretch.is_ok());
             _ = stretches[member].set(stretch);
         },
         &|member| {
@@ -154,9 +156,10 @@ fn gather(ops: &Singles<'_>, initial: &[Value], from: &[u64], places: u64) -> Re
             }
         },
     ]);
-    let stretches = stretches.into_iter().map(|stretch| stretch.into_inner().unwrap_or(Err(Unsaid::Unusual)));
-    let stretches = stretches.collect::<Result<Vec<_>, _>>()?;
-    if stretches.iter().any(|stretch| stretch.is_shared) { Err(Unsaid::Shared) } else { Ok(go_on()) }
+    for stretch in stretches {
+        stretch.into_inner().unwrap_or(Err(Unsaid::Unusual))?;
+    }
+    Ok(go_on())
 }
 
 /// For each key the last call of a read that returned the initial value.
@@ -173,8 +176,6 @@ struct Stretch {
     zones: Vec<Zone>,
     /// For each key, the last call of a read that returned the initial value, if that value has its place here.
     untouched: Vec<i64>,
-    /// Two keys have a place in common.
-    is_shared: bool,
 }
 
 impl Stretch {
@@ -213,7 +214,6 @@ fn stretch(
 ) -> Result<Stretch, Unsaid> {
     let mut zones = vec![EMPTY; places.len()];
     let mut untouched = vec![i64::MIN; initial.len()];
-    let mut is_shared = false;
     for (op, (&key, &value)) in ops.key.iter().zip(ops.value).enumerate() {
         let number = value.as_small_int().map_or(NOWHERE, i64::cast_unsigned);
         let place = from[key as usize].saturating_add(number);
@@ -237,7 +237,10 @@ fn stretch(
         let Some(zone) = zones.get_mut(at as usize) else { return Err(Unsaid::Unusual) };
         let (start, end) = (ops.start[op], ops.end(op));
         // Reads and writes alternate almost at random, so this code does not branch on the kind.
-        is_shared |= zone.key != NONE && zone.key != key;
+        let is_shared = (zone.key != NONE) & (zone.key != key);
+        if is_shared | (writes & (zone.writes > 0)) {
+            return Err(if is_shared { Unsaid::Shared } else { Unsaid::Unusual });
+        }
         *zone = Zone {
             key,
             writes: zone.writes + u32::from(writes),
@@ -246,7 +249,7 @@ fn stretch(
             last: start.max(zone.last),
         };
     }
-    Ok(Stretch { zones, untouched, is_shared })
+    Ok(Stretch { zones, untouched })
 }
 
 #[cfg(test)]
