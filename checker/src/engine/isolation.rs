@@ -2,22 +2,23 @@
 
 mod counts;
 mod run;
+mod strategy;
 
 use super::judgement::{CheckError, Judgement, Options};
-use super::{heuristic, total_order};
 use crate::evidence::{Refutation, Witness};
 use crate::history::{Function, History, Mixer, OpId, Outcome};
 use crate::isolation::{
-    Bridge, Isolation, Level, Prepared, Proof, Refuted, Strength, Witnessed, counts_fit, has_counts,
-    has_cursors, has_lists, has_transactions, is_count,
+    Bridge, Isolation, Level, Prepared, Proof, Refuted, Witnessed, counts_fit, has_counts, has_cursors,
+    is_count,
 };
-use crate::limits::{Meter, Running, SavedSearches, Stop, ask_for_answer, search_by};
+use crate::limits::{Meter, Running, SavedSearches, Stop, search_by};
 use crate::model::Model;
 use crate::spec::{SpecError, SpecKind, infer};
 use crate::verdict::{Unknown, Verdict};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
-use tribunal_transactions::engine::{Limits, Memory, Stop as Ended, Verdict as Found};
+use strategy::{GUESSES, Question};
+use tribunal_transactions::engine::{Memory, Stop as Ended, Verdict as Found};
 
 /// The data type as which a level checks a history: transactions of registers and lists.
 pub(super) fn applies(history: &History, model: Model, options: &Options) -> Result<SpecKind, CheckError> {
@@ -61,42 +62,12 @@ pub(super) fn judge(
         return Ok(judgement(history, model, spec, &bridge, found, &meter));
     }
     let ready = Prepared::of(history)?;
-    let (bridge, trial) = (&ready.bridge, ready.trial());
-    let stop = || meter.check().is_err();
+    let bridge = &ready.bridge;
     let running = saved.map(|searches| (Running::begin(searches, name(history, model, spec)), &**searches));
-    let search = Search { running, meter: &meter, held: AtomicUsize::new(0) };
-    let memory = Some(&search as &dyn Memory);
-    let has_answer = |found: &Found| !matches!(found, Found::Unknown(_));
-    let mut found = Found::Unknown(Ended::Work);
-    if trial.is_ambiguous() || bridge.transactions.has_counters() {
-        // In tests this would decide small histories before any other procedure runs.
-        let most = if cfg!(test) { 0 } else { 64 * history.len() as u64 + (1 << 16) };
-        let limits = Limits { work: Some(most), stop: Some(&stop), memory: None };
-        found = search_by("search-of-transactions", has_answer, || trial.judge(level, limits));
-        if matches!(found, Found::Unknown(_))
-            && let Some(order) = heuristic::order_of_transactions(&bridge.transactions, level, &meter)
-            && let Some(witness) = trial.witness_of(level, order)
-        {
-            found = Found::Consistent(witness);
-        }
-        let strict = Level::new(Isolation::Serializable, Strength::RealTime);
-        if found == Found::Unknown(Ended::Work)
-            && trial.is_ambiguous() && history.is_timed() && !has_lists(history)
-            && let Some(transactions) =
-                ask_for_answer("transactions-in-time", || trial.suppose(|| in_time(history, &bridge.ops, &meter)))
-            && level.implies(strict)
-            // Their answers count for one view alone.
-            && ![Function::Cas, Function::Keys].iter().any(|&function| history.has(function))
-        {
-            found = Found::Violated(trial.violated_by(strict, transactions));
-        }
-    }
-    if found == Found::Unknown(Ended::Work) {
-        // A timeout from the user is respected. Without one, guessing the parts of sums could take years.
-        let is_endless = bridge.transactions.has_counters() && options.limits.timeout.is_none();
-        let limits = Limits { work: is_endless.then_some(GUESSES), stop: Some(&stop), memory };
-        found = search_by("search-of-transactions", has_answer, || trial.judge(level, limits));
-    }
+    let memory = &Search { running, meter: &meter, held: AtomicUsize::new(0) };
+    let (trial, has_timeout) = (&ready.trial(), options.limits.timeout.is_some());
+    let found =
+        strategy::decide(&Question { history, bridge, trial, level, has_timeout, memory, meter: &meter });
     // A counter does not tell which count is wrong.
     let is_vague = matches!(&found, Found::Violated(one) if matches!(one.proof, Proof::Core { .. }) || one.key.is_some_and(|key| is_count(history, key)));
     if is_counted
@@ -166,19 +137,6 @@ fn judgement(
     }
     judgement
 }
-
-/// The result of a short search in real time: one order of the transactions, or some transactions that fit into no order.
-fn in_time(history: &History, transactions: &[OpId], meter: &Meter) -> Option<Result<Vec<u32>, Vec<u32>>> {
-    let kind = if has_transactions(history) { SpecKind::MultiRegister } else { SpecKind::Register };
-    let numbers = |ops: Vec<OpId>| {
-        let number = |op: OpId| transactions.binary_search(&op).ok().map(|at| at as u32);
-        ops.into_iter().filter_map(number).collect()
-    };
-    Some(total_order::in_time(history, kind, meter)?.map(numbers).map_err(numbers))
-}
-
-/// The step budget for finding the parts of sums, if no timeout is given.
-const GUESSES: u64 = 1 << 30;
 
 /// A search for an order of transactions. Its work is counted, and what it learns may be kept.
 struct Search<'a> {

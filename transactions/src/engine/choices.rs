@@ -122,7 +122,10 @@ impl<'a> Choices<'a> {
 
     /// Finds the next assignment that satisfies all clauses. Returns false if there is none.
     pub(super) fn next(&mut self) -> Result<bool, Stop> {
+        let before = self.solver.num_propagations();
         let found = self.solver.solve_limited(&[]);
+        // Each solution assigns all variables, even if it takes no new clause.
+        self.budget.spend(self.solver.num_propagations() - before);
         self.budget.check()?;
         self.solved = true;
         if found == lbool::UNDEF { Err(Stop::Work) } else { Ok(found == lbool::TRUE) }

@@ -12,7 +12,7 @@ use super::attempts::{Task, find_for_any, search_sums};
 use super::cells::{Access, Cells};
 use super::meaning::Meaning;
 use super::steps::{Effort, Role, Step};
-use crate::limits::{Meter, ask_for_answer};
+use crate::limits::Meter;
 use crate::problem::number;
 use rustc_hash::FxHashSet;
 use tribunal_transactions::history::{Action, History, Outcome};
@@ -23,17 +23,15 @@ use tribunal_transactions::level::{Isolation, Level};
 pub(crate) fn order_of_transactions(history: &History, level: Level, meter: &Meter) -> Option<Vec<u32>> {
     let mut tasks = vec![task(history, Isolation::Serializable)?];
     let has_sums = matches!(&tasks[0].meaning, Meaning::Cells(cells) if cells.has_sums());
-    let (task, order) = ask_for_answer(if has_sums { "beam-search" } else { "local-search" }, || {
-        if let Task { steps, meaning: Meaning::Cells(cells), .. } = &mut tasks[0] {
-            guess_first_balances(history, steps, cells, meter);
-        }
-        let weakest = [Isolation::PrefixConsistency, Isolation::Snapshot]
-            .into_iter()
-            .find(|&isolation| !has_sums && Level::new(isolation, level.strength()).implies(level));
-        let split = weakest.and_then(|isolation| task(history, isolation));
-        tasks.extend(split.filter(|split| split.steps.len() > tasks[0].steps.len()));
-        find_for_any(&tasks, level.strength(), u64::MAX, meter)
-    })?;
+    if let Task { steps, meaning: Meaning::Cells(cells), .. } = &mut tasks[0] {
+        guess_first_balances(history, steps, cells, meter);
+    }
+    let weakest = [Isolation::PrefixConsistency, Isolation::Snapshot]
+        .into_iter()
+        .find(|&isolation| !has_sums && Level::new(isolation, level.strength()).implies(level));
+    let split = weakest.and_then(|isolation| task(history, isolation));
+    tasks.extend(split.filter(|split| split.steps.len() > tasks[0].steps.len()));
+    let (task, order) = find_for_any(&tasks, level.strength(), u64::MAX, meter)?;
     Some(order.into_iter().map(|step| tasks[task].lines[step as usize]).collect())
 }
 

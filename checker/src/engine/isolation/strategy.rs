@@ -1,0 +1,124 @@
+//! Which procedure decides an isolation level, within which budget, and why in this order: a table, and the loop that asks its rows.
+
+use crate::engine::{heuristic, total_order};
+use crate::history::{Function, History, OpId};
+use crate::isolation::{Bridge, Isolation, Level, Strength, has_lists, has_transactions};
+use crate::limits::{Meter, applies, is_left_out, search_by};
+use crate::spec::SpecKind;
+use tribunal_transactions::engine::{Limits, Memory, Stop, Trial, Verdict};
+
+/// The step budget for finding the parts of sums, if no timeout is given.
+pub(super) const GUESSES: u64 = 1 << 30;
+
+/// The complete search. It has two rows, and cannot be left out.
+const SEARCH: &str = "search-of-transactions";
+
+/// Transactions, and the level that they must satisfy.
+pub(super) struct Question<'a> {
+    pub history: &'a History,
+    pub bridge: &'a Bridge,
+    pub trial: &'a Trial<'a>,
+    pub level: Level,
+    pub has_timeout: bool,
+    /// Where the last search keeps what it learns.
+    pub memory: &'a dyn Memory,
+    pub meter: &'a Meter,
+}
+
+/// A procedure, and when it is asked.
+struct Row {
+    /// Its name in [`PROCEDURES`](crate::engine::PROCEDURES).
+    name: &'static str,
+    premises: &'static [Premise],
+    /// [`Stop::Work`] says that the procedure gave up. Each function has its own budget.
+    decide: fn(&Question<'_>) -> Verdict,
+}
+
+#[rustfmt::skip]
+const TABLE: &[Row] = &[
+    // A short turn decides most histories, and finds most violations.
+    Row { name: SEARCH,                 premises: &[OPEN],                               decide: short_turn },
+    // Most hard histories are consistent, and an incomplete search finds their order much sooner.
+    Row { name: "local-search",         premises: &[NO_SUMS, REPEATED],                  decide: guess },
+    Row { name: "beam-search",          premises: &[SUMS],                               decide: guess },
+    // Real time leaves few choices, and its order satisfies every level.
+    Row { name: "transactions-in-time", premises: &[REPEATED, TIMED, NO_LISTS, GAVE_UP], decide: in_time },
+    Row { name: SEARCH,                 premises: &[GAVE_UP],                            decide: last_turn },
+];
+
+/// A premise sees the question, and why there is no answer so far.
+type Premise = crate::limits::Premise<fn(&Question<'_>, Stop) -> bool>;
+
+const OPEN: Premise = Premise {
+    holds: |asked, _| asked.trial.is_ambiguous() || asked.has_sums(),
+    otherwise: "each read names its write",
+};
+const REPEATED: Premise =
+    Premise { holds: |asked, _| asked.trial.is_ambiguous(), otherwise: "each read names its write" };
+const SUMS: Premise = Premise { holds: |asked, _| asked.has_sums(), otherwise: "there are no counters" };
+const NO_SUMS: Premise = Premise { holds: |asked, _| !asked.has_sums(), otherwise: "there are counters" };
+const TIMED: Premise =
+    Premise { holds: |asked, _| asked.history.is_timed(), otherwise: "there are no times" };
+const NO_LISTS: Premise =
+    Premise { holds: |asked, _| !has_lists(asked.history), otherwise: "there are lists" };
+const GAVE_UP: Premise =
+    Premise { holds: |_, stop| stop == Stop::Work, otherwise: "more steps would not help" };
+
+/// Asks one row after the other, until one has an answer.
+pub(super) fn decide(asked: &Question<'_>) -> Verdict {
+    let (mut stop, has_answer) = (Stop::Work, |found: &Verdict| !matches!(found, Verdict::Unknown(_)));
+    for row in TABLE.iter().filter(|row| row.name == SEARCH || !is_left_out(row.name)) {
+        if applies(row.name, row.premises, |holds| holds(asked, stop)) {
+            match search_by(row.name, has_answer, || (row.decide)(asked)) {
+                Verdict::Unknown(Stop::Work) => {}
+                Verdict::Unknown(other) => stop = other,
+                answer => return answer,
+            }
+        }
+    }
+    Verdict::Unknown(stop)
+}
+
+impl Question<'_> {
+    fn has_sums(&self) -> bool {
+        self.bridge.transactions.has_counters()
+    }
+
+    fn search(&self, work: Option<u64>, memory: Option<&dyn Memory>) -> Verdict {
+        let meter = self.meter;
+        self.trial.judge(self.level, Limits { work, stop: Some(&|| meter.check().is_err()), memory })
+    }
+}
+
+fn short_turn(asked: &Question<'_>) -> Verdict {
+    // In tests this would decide small histories before any other procedure runs.
+    asked.search(Some(if cfg!(test) { 0 } else { 64 * asked.history.len() as u64 + (1 << 16) }), None)
+}
+
+/// A timeout from the user is respected. Without one, guessing the parts of sums could take years.
+fn last_turn(asked: &Question<'_>) -> Verdict {
+    asked.search((asked.has_sums() && !asked.has_timeout).then_some(GUESSES), Some(asked.memory))
+}
+
+fn guess(asked: &Question<'_>) -> Verdict {
+    let order = heuristic::order_of_transactions(&asked.bridge.transactions, asked.level, asked.meter);
+    let witness = order.and_then(|order| asked.trial.witness_of(asked.level, order));
+    witness.map_or(Verdict::Unknown(Stop::Work), Verdict::Consistent)
+}
+
+/// A short search in real time. If it finds an order, the trial keeps it, and the last row makes a witness of it at once.
+fn in_time(asked: &Question<'_>) -> Verdict {
+    let Question { history, bridge, trial, level, meter, .. } = *asked;
+    let kind = if has_transactions(history) { SpecKind::MultiRegister } else { SpecKind::Register };
+    let number = |op: OpId| bridge.ops.binary_search(&op).ok().map(|at| at as u32);
+    let numbers = |ops: Vec<OpId>| ops.into_iter().filter_map(number).collect();
+    let strict = Level::new(Isolation::Serializable, Strength::RealTime);
+    // The answers of these functions count for one view alone.
+    let is_same = || ![Function::Cas, Function::Keys].iter().any(|&function| history.has(function));
+    match trial.suppose(|| Some(total_order::in_time(history, kind, meter)?.map(numbers).map_err(numbers))) {
+        Some(misfits) if level.implies(strict) && is_same() => {
+            Verdict::Violated(trial.violated_by(strict, misfits))
+        }
+        _ => Verdict::Unknown(Stop::Work),
+    }
+}
