@@ -1,4 +1,4 @@
-//! Lists and strings with append, replace and whole reads, where most pieces are different.
+//! Lists and strings with append, replace and whole reads.
 //!
 //! # Problem
 //! Appends, puts and reads of one list or string that starts empty. A piece is the argument of an append or put. In a string no
@@ -9,8 +9,8 @@
 //! The object is treated as a register whose values are the contents. A `put` writes a value. An append whose result was read is
 //! a compare-and-set from the content without the piece to the content with it; the read shows both. An append that no read saw
 //! is a write that is not read. [`Contents`] finds out which operation read which value. Then blocks and zones decide, as they do
-//! for a [register](super::register). If a piece was appended more than once, all ways to match the appends to the positions
-//! where they were seen are tried, if there are few ([`WAYS`]).
+//! for a [register](super::register). If a piece was appended more than once, [`schedule`] matches the appends to the places
+//! where they were seen. If there are puts, all ways to do that are tried, if there are few ([`WAYS`]).
 //!
 //! ```text
 //! append(a)       ├──┤                      as a register: a write of [a]
@@ -32,12 +32,13 @@
 //! Time: O(n log n) for each way, plus the length of the distinct reads times log n. Memory: the longest read of each block.
 
 mod contents;
+mod schedule;
 mod ways;
 
 use super::register::{Cluster, Clusters, involved, view};
 use super::stuck;
 use super::timeline::{NONE, Timeline};
-use crate::engine::total_order::answer::Answer;
+use crate::engine::total_order::answer::{Answer, Clue};
 use crate::history::{Function, OpId, Value};
 use crate::spec::{
     AppendList, AppendListOp, Decoder, Element, Object, Piece, RecordedSpec, Sequence, object_of,
@@ -181,10 +182,24 @@ fn judge<P: Pieces>(
         reads.push((item, seen));
     }
     let mut ways = match Ways::new(&contents, classes, WAYS) {
-        Ok(ways) => ways?,
+        Ok(ways) => ways,
         Err(conflict) => return Some(refused(line, &conflict)),
     };
-    let mut conflicts = Vec::new();
+    if let ([block], []) = (&contents.blocks[..], &changes.puts[..])
+        && classes.iter().any(|class| class.appends.len() > 1)
+    {
+        let seen_at = schedule::earliest_deadline_first(line, changes, (classes, &block.pieces), &reads)?;
+        match one_way(line, changes, &contents, &[seen_at], &reads, &free) {
+            Ok(view) => return Some(Answer::Order(view)),
+            // Any operation may have been the reason for a choice. If there are few ways, their conflicts name fewer.
+            Err(conflict) if ways.is_none() => {
+                let (stuck, all) = (line.op[last(line, &conflict) as usize], || line.op.clone());
+                return Some(Answer::Conflict(Clue::Conflicting { stuck, conflict: all(), within: all() }));
+            }
+            Err(_) => {}
+        }
+    }
+    let (ways, mut conflicts) = (ways.as_mut()?, Vec::new());
     while let Some(append) = ways.next() {
         match one_way(line, changes, &contents, &append, &reads, &free) {
             Ok(view) => return Some(Answer::Order(view)),
@@ -239,7 +254,11 @@ fn one_way<P: Pieces>(
 
 /// The violation that these items show.
 fn refused(line: &Timeline, conflict: &[u32]) -> Answer {
+    stuck(line, last(line, conflict), conflict)
+}
+
+/// The item that returns last.
+fn last(line: &Timeline, items: &[u32]) -> u32 {
     let returns = |item: &&u32| (!line.is_pending(**item)).then(|| line.ret[**item as usize]);
-    let last = conflict.iter().max_by_key(returns).copied().unwrap_or(0);
-    stuck(line, last, conflict)
+    items.iter().max_by_key(returns).copied().unwrap_or(0)
 }
