@@ -9,7 +9,7 @@
 //! | `registers` | operations from which a violation follows | the same for the other models |
 //! | `whole` | any refutation | the smallest part of a history, for people |
 //!
-//! All of them remove as much as possible by [`delta`] debugging. They differ in what may be removed together. The cores of
+//! All of them remove as much as possible by one loop, [`delta`] debugging. They differ in what may be removed together. The cores of
 //! certificates follow the same rules as the verifier. For people, `rules` covers more data types and can remove more.
 
 mod blocks;

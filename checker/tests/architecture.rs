@@ -33,7 +33,7 @@ const ALLOWED: &[(&str, &[&str])] = &[
     ("verdict", &["evidence", "limits"]),
     ("model", &["history", "isolation", "model"]),
     // Shrinks what others have checked. The checks are passed in.
-    ("minimise", &["history", "spec", "evidence", "model", "limits", "problem", "sort", "minimise"]),
+    ("minimise", &["history", "spec", "evidence", "model", "limits", "problem", "sort", "sync", "minimise"]),
     (
         "engine",
         &[

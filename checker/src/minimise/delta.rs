@@ -17,6 +17,7 @@
 //! # Complexity
 //! In most cases O(m log n) attempts if m of n items are needed. O(n²) at worst.
 
+use crate::history::OpId;
 use std::ops::Range;
 
 /// Something violated that consists of items, some of which may not be needed.
@@ -54,6 +55,53 @@ pub fn minimise(violated: &mut dyn Violated) {
         }
         chunk = if changed { chunk.min(violated.size().max(1)) } else { chunk }.div_ceil(2);
     }
+}
+
+/// The result of an attempt to leave something out.
+pub(crate) enum Attempt<P> {
+    /// This smaller part is still violated.
+    Violated(P),
+    /// The rest is not known to be violated.
+    Needed,
+    /// No more attempts are to be made.
+    Over,
+}
+
+/// Minimises a part of a history. `without` leaves a range of its operations out, and those that must go with them. The others keep
+/// their order.
+pub(crate) fn smallest<P: AsRef<[OpId]>>(
+    part: P,
+    without: &mut dyn FnMut(&P, Range<usize>) -> Attempt<P>,
+) -> P {
+    struct Leaving<'a, P> {
+        part: P,
+        without: &'a mut dyn FnMut(&P, Range<usize>) -> Attempt<P>,
+        is_over: bool,
+    }
+    impl<P: AsRef<[OpId]>> Violated for Leaving<'_, P> {
+        fn size(&self) -> usize {
+            self.part.as_ref().len()
+        }
+
+        fn leave_out(&mut self, range: Range<usize>) -> Option<usize> {
+            let attempt = (self.without)(&self.part, range.clone());
+            self.is_over = matches!(attempt, Attempt::Over);
+            let Attempt::Violated(smaller) = attempt else { return None };
+            // Operations before the range may be gone as well.
+            let mut left = smaller.as_ref().iter().peekable();
+            let untried =
+                self.part.as_ref()[..range.start].iter().filter(|op| left.next_if_eq(op).is_some()).count();
+            self.part = smaller;
+            Some(untried)
+        }
+
+        fn is_over(&self) -> bool {
+            self.is_over
+        }
+    }
+    let mut leaving = Leaving { part, without, is_over: false };
+    minimise(&mut leaving);
+    leaving.part
 }
 
 /// Tries each item once, starting with the last. Leaves it out if `can_go` allows it and the rest is `violated`. This suits few

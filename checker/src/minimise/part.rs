@@ -22,6 +22,12 @@ pub(crate) struct Part {
     pub(crate) pending: FxHashSet<OpId>,
 }
 
+impl AsRef<[OpId]> for Part {
+    fn as_ref(&self) -> &[OpId] {
+        &self.ops
+    }
+}
+
 impl Part {
     /// These operations, except the ones that give no information once their results are cut off.
     pub(crate) fn new(case: Case<'_>, mut ops: Vec<OpId>, pending: &FxHashSet<OpId>) -> Self {

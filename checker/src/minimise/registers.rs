@@ -10,13 +10,12 @@
 //!
 //! Complexity: one verdict on a small history for each operation that is tried.
 
-use super::delta::{self, Violated};
+use super::delta::{self, Attempt};
 use crate::evidence::{ENUMERABLE, Refutation};
 use crate::history::{Function, History, KeyId, MicroOp, OpId, Value};
 use crate::limits::Stop;
 use crate::model::Model;
 use rustc_hash::{FxHashMap, FxHashSet};
-use std::ops::Range;
 
 /// A core with more operations than this is not made smaller.
 const SHRINKABLE: usize = 400;
@@ -43,46 +42,19 @@ pub(crate) fn core(
     if operations.len() > SHRINKABLE || !violates(&set)? {
         return Ok(Refutation::core(operations, true));
     }
-    let mut leaving = Leaving { operations, closure, violates, is_over: false };
-    delta::minimise(&mut leaving);
-    let exhausted = leaving.operations.len() > ENUMERABLE;
-    Ok(Refutation::core(leaving.operations, exhausted))
-}
-
-/// A core under construction.
-struct Leaving<'a> {
-    /// Sorted by id, so readers mostly come after the writes that they read from.
-    operations: Vec<OpId>,
-    closure: Closure<'a>,
-    violates: Oracle<'a>,
-    /// A limit was reached. The current operations are already a core.
-    is_over: bool,
-}
-
-impl Violated for Leaving<'_> {
-    fn size(&self) -> usize {
-        self.operations.len()
-    }
-
-    fn leave_out(&mut self, range: Range<usize>) -> Option<usize> {
-        let begin = range.start;
-        let mut left = self.operations.clone();
-        left.drain(range);
+    // The operations are sorted by id, so readers mostly come after the writes that they read from.
+    let operations = delta::smallest(operations, &mut |operations, range| {
+        let left = [&operations[..range.start], &operations[range.end..]].concat();
         let set: FxHashSet<OpId> = left.iter().copied().collect();
-        if left.is_empty() || !self.closure.is_closed(&set) {
-            return None;
+        match (!left.is_empty() && closure.is_closed(&set)).then(|| violates(&set)) {
+            Some(Ok(true)) => Attempt::Violated(left),
+            // A limit was reached. The current operations are already a core.
+            Some(Err(_)) => Attempt::Over,
+            _ => Attempt::Needed,
         }
-        let violated = (self.violates)(&set);
-        self.is_over = violated.is_err();
-        violated.unwrap_or(false).then(|| {
-            self.operations = left;
-            begin
-        })
-    }
-
-    fn is_over(&self) -> bool {
-        self.is_over
-    }
+    });
+    let exhausted = operations.len() > ENUMERABLE;
+    Ok(Refutation::core(operations, exhausted))
 }
 
 /// What each operation needs in a core.

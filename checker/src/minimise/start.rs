@@ -5,6 +5,7 @@ use super::rules;
 use crate::evidence::Refutation;
 use crate::history::{Function, History, MicroOp, OpId, Outcome};
 use crate::spec::SpecKind;
+use crate::sync;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 /// The smallest violated part that the certificate leads to, or the whole history if necessary.
@@ -91,8 +92,12 @@ fn with_sources(case: Case<'_>, core: &Part) -> Part {
         return part;
     }
     // A write needs nothing, but a cas would need the write that it read.
-    let writes = |op: &OpId| history.function(*op) == Function::Write && history.outcome(*op) == Outcome::Ok;
-    for op in history.ops().filter(writes) {
+    let writes = |op: &OpId| {
+        history.function(*op) == Function::Write
+            && lacking.keys().any(|cell| cell.1 == history.micro(*op).value)
+            && history.outcome(*op) == Outcome::Ok
+    };
+    for op in sync::filter_map(history.len(), |at| Some(OpId::from_index(at)).filter(writes)) {
         let Some((until, best)) = written(op).and_then(|cell| lacking.get_mut(&cell)) else { continue };
         let early = history.start(op) <= *until;
         let place = (early, if early { history.end(op) } else { history.start(op).saturating_neg() });

@@ -21,7 +21,7 @@ mod removal;
 mod sources;
 
 use super::blocks::is_container;
-use super::delta::{self, Violated};
+use super::delta::{self, Attempt};
 use crate::evidence::{ENUMERABLE, Refutation};
 use crate::history::{Function, History, OpId};
 use crate::limits::Meter;
@@ -33,7 +33,6 @@ use crate::spec::{SpecKind, kept};
 use removal::Removal;
 use rustc_hash::FxHashSet;
 use std::cmp::Reverse;
-use std::ops::Range;
 
 /// How many operations and steps of searches all attempts together may take.
 const EFFORT: u64 = 1_000_000;
@@ -41,9 +40,11 @@ const EFFORT: u64 = 1_000_000;
 const LONG: usize = 1_000;
 /// The effort allowed for showing that the last few operations are violated by themselves.
 const RECENT: u64 = EFFORT / 8;
+/// The last operations go back this many writes. That effort is not enough for many more.
+const WRITES: usize = 1 << 13;
 
 /// Whether a history is violated, and the steps that it took to say so.
-pub(crate) type Attempt<'a> = &'a (dyn Fn(&History, &Meter) -> (Option<bool>, u64) + 'a);
+pub(crate) type Oracle<'a> = &'a (dyn Fn(&History, &Meter) -> (Option<bool>, u64) + 'a);
 
 /// A violated part: what is known when its search ends.
 pub(crate) struct Violation<'a> {
@@ -58,7 +59,7 @@ pub(crate) struct Violation<'a> {
     pub longest: Vec<OpId>,
     /// Whether some operations violate the model by themselves (`None` = not decided within its budget), and the steps
     /// that it took.
-    pub violates: Attempt<'a>,
+    pub violates: Oracle<'a>,
     pub meter: &'a Meter,
 }
 
@@ -116,7 +117,9 @@ fn recent(violation: &Violation<'_>, mut effort: u64) -> Option<Prefix> {
         return None;
     }
     let (ops, pending) = violation.prefixes.first()?;
-    let (ops, removal) = told_by(violation, ops, pending);
+    let (ops, horizon) = sources::recent(violation.history, violation.model, ops, WRITES);
+    let (ops, removal) = told_by(violation, &ops, pending);
+    let removal = removal.since(horizon);
     let last = Shrinking { violation, effort: &mut effort }.last_ones(&removal, (&ops, &ops), pending)?;
     effort = EFFORT;
     Some(Shrinking { violation, effort: &mut effort }.shrink(&removal, last, pending))
@@ -215,9 +218,15 @@ impl Shrinking<'_, '_> {
 
     /// Leaves out what can be left out of `rest`, which violates the model.
     fn shrink(&mut self, removal: &Removal<'_>, rest: Vec<OpId>, pending: &[OpId]) -> Prefix {
-        let mut leaving = Leaving { shrinking: self, removal, rest, pending };
-        delta::minimise(&mut leaving);
-        let rest = leaving.rest;
+        let rest = delta::smallest(rest, &mut |rest, range| {
+            // Even if nothing can be left out, the attempt costs a pass over the rest.
+            *self.effort = self.effort.saturating_sub(rest.len() as u64 / 4);
+            match removal.without(rest, &rest[range], self.effort) {
+                Some(left) if self.still_violates(&left, &cut(pending, &left)) => Attempt::Violated(left),
+                _ if *self.effort == 0 => Attempt::Over,
+                _ => Attempt::Needed,
+            }
+        });
         let pending = cut(pending, &rest);
         (rest, pending)
     }
@@ -252,37 +261,6 @@ impl Shrinking<'_, '_> {
             }
         }
         None
-    }
-}
-
-/// A core under construction: operations that violate the model by themselves.
-struct Leaving<'a, 'b, 'c> {
-    shrinking: &'a mut Shrinking<'b, 'c>,
-    removal: &'a Removal<'a>,
-    rest: Vec<OpId>,
-    pending: &'a [OpId],
-}
-
-impl Violated for Leaving<'_, '_, '_> {
-    fn size(&self) -> usize {
-        self.rest.len()
-    }
-
-    fn leave_out(&mut self, range: Range<usize>) -> Option<usize> {
-        let Self { shrinking, removal, rest, pending } = self;
-        // Even if nothing can be left out, the attempt costs a pass over the rest.
-        *shrinking.effort = shrinking.effort.saturating_sub(rest.len() as u64 / 4);
-        let begin = range.start;
-        let left = removal.without(rest, &rest[range], shrinking.effort)?;
-        if !shrinking.still_violates(&left, &cut(pending, &left)) {
-            return None;
-        }
-        *rest = left;
-        Some(begin.min(rest.len()))
-    }
-
-    fn is_over(&self) -> bool {
-        *self.shrinking.effort == 0
     }
 }
 

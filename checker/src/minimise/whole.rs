@@ -22,7 +22,7 @@
 //! One verdict on a part for each attempt; O(m log m) attempts for m operations in most cases, O(m²) at worst, bounded by
 //! [`ShrinkOptions::effort`].
 
-use super::delta::{self, Violated};
+use super::delta::{self, Attempt};
 use super::part::{Case, Part};
 use super::{rules, start};
 use crate::evidence::Refutation;
@@ -72,9 +72,10 @@ impl<'a> Run<'a> {
     pub(crate) fn smallest(mut self, refutation: &Refutation) -> Smallest {
         let part = start::find(self.case, refutation, &mut |part| self.violates(part));
         let part = self.beginning(part);
-        let mut leaving = Leaving { run: &mut self, part };
-        delta::minimise(&mut leaving);
-        let part = leaving.part;
+        let part = delta::smallest(part, &mut |part, range| match self.effort {
+            0 => Attempt::Over,
+            _ => self.without(part, range).map_or(Attempt::Needed, Attempt::Violated),
+        });
         Smallest {
             history: part.history(self.case),
             pending: part.cut(),
@@ -148,28 +149,5 @@ impl<'a> Run<'a> {
             .filter(|left: &Vec<OpId>| !left.is_empty())
             .map(|left| Part::new(case, left, &part.pending))
             .find(|smaller| self.violates(smaller))
-    }
-}
-
-/// A part from which operations are left out, together with the operations that need them.
-struct Leaving<'a, 'b> {
-    run: &'a mut Run<'b>,
-    part: Part,
-}
-
-impl Violated for Leaving<'_, '_> {
-    fn size(&self) -> usize {
-        self.part.ops.len()
-    }
-
-    fn leave_out(&mut self, range: Range<usize>) -> Option<usize> {
-        let first = self.part.ops[range.start];
-        self.part = self.run.without(&self.part, range)?;
-        // Operations before the range may be gone as well.
-        Some(self.part.ops.partition_point(|op| *op < first))
-    }
-
-    fn is_over(&self) -> bool {
-        self.run.effort == 0
     }
 }

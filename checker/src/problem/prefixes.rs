@@ -4,6 +4,7 @@ use super::{NONE, Problem, interval};
 use crate::history::{History, OpId};
 use crate::model::Model;
 use crate::sort;
+use crate::sync;
 
 /// The operations in a prefix of the history, and those among them whose results are cut off.
 pub(crate) type Prefix = (Vec<OpId>, Vec<OpId>);
@@ -28,11 +29,11 @@ pub(crate) fn prefixes(problem: &Problem, event: u32) -> Vec<Prefix> {
 pub(crate) fn up_to_return(history: &History, model: Model, ops: &[OpId], last: OpId) -> Prefix {
     let (times, until) =
         (|op: OpId| interval(history, model, op), interval(history, model, last).1.unwrap_or(i64::MAX));
-    let mut called: Vec<OpId> = ops.iter().copied().filter(|&op| times(op).0 <= until).collect();
+    let mut called = sync::filter(ops, |op| times(op).0 <= until);
     if !called.is_sorted_by_key(|&op| times(op).0) {
         sort::by_key(&mut called, |op| times(op).0);
     }
-    let cut = called.iter().copied().filter(|&op| times(op).1 > Some(until)).collect();
+    let cut = sync::filter(&called, |op| times(op).1 > Some(until));
     (called, cut)
 }
 

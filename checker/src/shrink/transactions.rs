@@ -17,12 +17,11 @@ use crate::engine::{Options, check};
 use crate::evidence::Refutation;
 use crate::history::{Datum, Function, History, KeyId, MicroOp, OpId, Outcome, Value};
 use crate::limits::Meter;
-use crate::minimise::delta::{Violated, minimise};
+use crate::minimise::delta::{self, Attempt};
 use crate::model::Model;
 use crate::spec::SpecKind;
 use crate::verdict::Verdict;
 use rustc_hash::FxHashMap;
-use std::ops::Range;
 
 /// How many times the part may grow through the transactions whose results were cut off.
 const GROWTH: usize = 8;
@@ -58,12 +57,17 @@ pub(super) fn shrink(
         other => other.named(),
     };
     let over = || meter.check().is_err();
-    let mut shrinking =
-        Shrinking { needs: &needs, violated: &violated, over: &over, effort: options.effort, counts: named };
-    shrinking.grow();
-    minimise(&mut shrinking);
+    let mut shrinking = Shrinking { needs: &needs, violated: &violated, over: &over, effort: options.effort };
+    let counts = delta::smallest(shrinking.grown(named), &mut |counts, range| {
+        let rest = [&counts[..range.start], &counts[range.end..]].concat();
+        match shrinking.is_over() {
+            true => Attempt::Over,
+            false if !rest.is_empty() && shrinking.violates(&rest) => Attempt::Violated(rest),
+            false => Attempt::Needed,
+        }
+    });
     let minimal = !shrinking.is_over();
-    let (operations, pending) = needs.part(&shrinking.counts);
+    let (operations, pending) = needs.part(&counts);
     let part = history.subset(&operations, &pending);
     let judgement = judge(&part);
     Shrunk { operations, pending, history: part, judgement, minimal }
@@ -74,8 +78,6 @@ struct Shrinking<'a> {
     violated: &'a dyn Fn(&History) -> bool,
     over: &'a dyn Fn() -> bool,
     effort: u64,
-    /// The transactions whose reads count, ascending.
-    counts: Vec<OpId>,
 }
 
 impl Shrinking<'_> {
@@ -85,37 +87,19 @@ impl Shrinking<'_> {
         (self.violated)(&self.needs.history.subset(&ops, &cut))
     }
 
-    /// Lets more reads count until the part violates the level.
-    fn grow(&mut self) {
+    /// Lets the reads of more transactions count, until the part violates the level. Returns these transactions, ascending.
+    fn grown(&mut self, mut counts: Vec<OpId>) -> Vec<OpId> {
         for _ in 0..GROWTH {
-            let counts = std::mem::take(&mut self.counts);
             if self.violates(&counts) {
-                self.counts = counts;
-                return;
+                return counts;
             }
-            self.counts = self.needs.part(&counts).0;
-            if self.counts == counts || self.is_over() {
+            let more = self.needs.part(&counts).0;
+            if more == counts || self.is_over() {
                 break;
             }
+            counts = more;
         }
-        self.counts = self.needs.history.ops().collect();
-    }
-}
-
-impl Violated for Shrinking<'_> {
-    fn size(&self) -> usize {
-        self.counts.len()
-    }
-
-    fn leave_out(&mut self, range: Range<usize>) -> Option<usize> {
-        let mut rest = self.counts.clone();
-        let begin = range.start;
-        rest.drain(range);
-        let violated = !rest.is_empty() && self.violates(&rest);
-        violated.then(|| {
-            self.counts = rest;
-            begin
-        })
+        self.needs.history.ops().collect()
     }
 
     fn is_over(&self) -> bool {

@@ -60,6 +60,12 @@ impl<'a> Removal<'a> {
         Self { history, kind, lost, sources: Sources::new(history, model, registers, pending), blocks }
     }
 
+    /// The same rules, where the operations that ended before a moment are missing.
+    pub(crate) fn since(mut self, horizon: i64) -> Self {
+        self.sources.horizon = horizon;
+        self
+    }
+
     /// What remains of `operations` after leaving out `gone` and all that must go with them. `None` if they cannot be left out,
     /// if nothing would remain, or if it takes more steps than `effort` has left.
     pub(crate) fn without(&self, operations: &[OpId], gone: &[OpId], effort: &mut u64) -> Option<Vec<OpId>> {

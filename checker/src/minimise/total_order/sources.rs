@@ -21,6 +21,9 @@
 //! In any view of the whole history, the overruling operation lies between the write and the read, and the value was written
 //! again after it. The overruling operation is in the core, so the core stays inconsistent if the write is added back.
 //!
+//! In a long history only the [`recent`] operations are looked at. An operation that may have read from an earlier write is then
+//! left out of the core.
+//!
 //! # Complexity
 //! Preparation takes O(m log m) for m operations. The writes of a value are examined backwards, from the last one that is early
 //! enough, until all earlier ones are overruled.
@@ -29,16 +32,33 @@ use crate::history::{History, KeyId, OpId, Outcome, Value};
 use crate::model::Model;
 use crate::problem::interval;
 use crate::sort;
+use crate::sync;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 /// A register and a value.
 pub(crate) type Cell = (KeyId, Value);
 
+/// Of some operations in the order of their calls, those since the last `count` completed writes. Also returns a horizon: all others
+/// ended before it.
+pub(super) fn recent(history: &History, model: Model, ops: &[OpId], count: usize) -> (Vec<OpId>, i64) {
+    let writes = |op: &&OpId| history.outcome(**op) == Outcome::Ok && write(history, **op).is_some();
+    let first = ops.iter().rev().filter(writes).nth(count).filter(|_| rules_out(model));
+    let horizon = first.map_or(i64::MIN, |&first| interval(history, model, first).0);
+    (sync::filter(ops, |op| interval(history, model, op).1.is_none_or(|end| end >= horizon)), horizon)
+}
+
+/// Whether the real time of a model can rule out writes as sources of a read.
+fn rules_out(model: Model) -> bool {
+    matches!(model, Model::Linearizable | Model::Strict)
+}
+
 /// The writes of a part, by what they write.
 pub(crate) struct Sources<'a> {
     history: &'a History,
-    /// The model, if its real time can rule out writes as sources of a read.
+    /// The model, if it [rules out](rules_out) writes.
     model: Option<Model>,
+    /// Writes that ended before this moment may be missing.
+    pub horizon: i64,
     writers: FxHashMap<Cell, Writers>,
     /// All writes to the key of each mismatched cas.
     of_key: FxHashMap<KeyId, Writers>,
@@ -66,11 +86,12 @@ impl Writers {
 impl<'a> Sources<'a> {
     /// The writes among `operations`.
     pub(crate) fn new(history: &'a History, model: Model, operations: &[OpId], pending: &[OpId]) -> Self {
-        let model = Some(model).filter(|model| matches!(model, Model::Linearizable | Model::Strict));
+        let model = Some(model).filter(|&model| rules_out(model));
         let pending = pending.iter().copied().collect();
         let exact = operations.iter().filter(|&&op| mismatched(history, op));
         let of_key = exact.filter_map(|&op| Some((history.micro(op).key()?, Writers::default()))).collect();
-        let mut sources = Self { history, model, writers: FxHashMap::default(), of_key, pending };
+        let mut sources =
+            Self { history, model, horizon: i64::MIN, writers: FxHashMap::default(), of_key, pending };
         for &op in operations {
             if let Some(cell) = write(history, op) {
                 let (start, end) = sources.span(op);
@@ -108,7 +129,8 @@ impl<'a> Sources<'a> {
             let overruling = Overruling::new(self, &members);
             let inside: FxHashSet<OpId> = members.iter().copied().collect();
             let before = members.len();
-            members.retain(|&op| self.of(op, &overruling).all(|source| inside.contains(&source)));
+            let is_inside = |source: OpId| inside.contains(&source);
+            members.retain(|&op| self.of(op, &overruling).is_some_and(|mut sources| sources.all(is_inside)));
             if members.len() == before {
                 return Some(members);
             }
@@ -116,7 +138,7 @@ impl<'a> Sources<'a> {
     }
 
     /// The seeds with all that they may have read from or, if mismatched, found; `None` if that takes more steps than
-    /// `effort` has left.
+    /// `effort` has left, or goes beyond the horizon.
     pub(crate) fn closure(
         &self,
         seeds: impl Iterator<Item = OpId>,
@@ -129,7 +151,7 @@ impl<'a> Sources<'a> {
             let overruling = Overruling::new(self, &members);
             let before = members.len();
             for index in 0..before {
-                for source in self.of(members[index], &overruling) {
+                for source in self.of(members[index], &overruling)? {
                     if inside.insert(source) {
                         members.push(source);
                     }
@@ -141,16 +163,16 @@ impl<'a> Sources<'a> {
         }
     }
 
-    /// The writes that the operation may have read from or, if it is mismatched, found.
-    fn of(&self, op: OpId, overruling: &Overruling) -> impl Iterator<Item = OpId> {
+    /// The writes that the operation may have read from or, if it is mismatched, found. `None` if some may lie beyond the horizon.
+    fn of(&self, op: OpId, overruling: &Overruling) -> Option<impl Iterator<Item = OpId>> {
         let (start, end) = self.span(op);
         let (since, writers) = if mismatched(self.history, op) {
             let key = self.history.micro(op).key();
-            let since = key.map_or(i64::MIN, |key| overruling.written_since(key, start));
+            let since = key.map_or(i64::MAX, |key| overruling.written_since(key, start));
             (since, key.and_then(|key| self.of_key.get(&key)))
         } else {
             let cell = read(self.history, op);
-            let since = cell.map_or(i64::MIN, |cell| overruling.since(cell, start));
+            let since = cell.map_or(i64::MAX, |cell| overruling.since(cell, start));
             (since, cell.and_then(|cell| self.writers.get(&cell)))
         };
         let early = move |list: &[(i64, i64, OpId)]| list.partition_point(|write| write.0 <= end);
@@ -159,7 +181,7 @@ impl<'a> Sources<'a> {
             let ended = rows.take_while(move |(_, latest)| **latest >= since).map(|(write, _)| write);
             ended.filter(move |write| write.1 >= since).chain(&open[..early(open)])
         });
-        back.filter(move |write| write.2 != op).map(|write| write.2)
+        (since >= self.horizon).then(|| back.filter(move |write| write.2 != op).map(|write| write.2))
     }
 }
 
@@ -254,4 +276,37 @@ pub(super) fn write(history: &History, op: OpId) -> Option<Cell> {
 /// Whether it is a cas that answered "mismatch".
 pub(super) fn mismatched(history: &History, op: OpId) -> bool {
     history.effect(op).mismatched
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::spec::SpecKind;
+    use crate::testing::{cases, of_kind};
+    use proptest::strategy::{Strategy, ValueTree};
+    use proptest::test_runner::TestRunner;
+
+    #[test]
+    fn what_has_its_sources_among_recent_operations_has_them_all() {
+        let (mut runner, histories) =
+            (TestRunner::deterministic(), of_kind(SpecKind::Register, 16, Some(true)));
+        let (model, mut cut_off) = (Model::Linearizable, 0);
+        for _ in 0..cases(1000) {
+            let history = histories.new_tree(&mut runner).unwrap().current();
+            let all = sort::sorted(history.ops(), |op| history.start(op));
+            let (ops, horizon) = recent(&history, model, &all, 1);
+            let (mut near, whole) =
+                (Sources::new(&history, model, &ops, &[]), Sources::new(&history, model, &all, &[]));
+            let supported =
+                |sources: &Sources<'_>, ops: &[OpId]| sources.supported(ops.to_vec(), &mut { u64::MAX });
+            let careless = supported(&near, &ops).unwrap();
+            cut_off += u32::from(supported(&whole, &careless) != Some(careless));
+            near.horizon = horizon;
+            let closures = ops.iter().filter_map(|&op| near.closure([op].into_iter(), &mut { u64::MAX }));
+            for part in closures.map(Vec::from_iter).chain(supported(&near, &ops)) {
+                assert_eq!(supported(&whole, &part), Some(part), "{history:#?}");
+            }
+        }
+        assert!(cut_off > 0, "the horizon never mattered");
+    }
 }
