@@ -32,6 +32,7 @@ STALE = "--violation stale-read"
 # `coarse` divides the times by 8, so that most operations start when the last one of their process ends.
 FEW = "shuffled -n 1000 -p 23 --values 5"
 ONCE = "shuffled -n 1000 -p 10"
+LOST = "-n 100000 -p 20 --values 5 --info 0.02"
 STRICT = "strict-serializable"
 
 # Name, model, and the options of `generate` or a simulated store.
@@ -79,6 +80,10 @@ CASES = [
     ("queue-20-unknown", "linearizable", "-n 100000 -p 20 --values 5 --spec queue --info 0.02"),
     ("priority-queue", "linearizable", "-n 100000 -p 10 --values 5 --spec priority-queue"),
     ("priority-queue-40", "linearizable", "-n 100000 -p 40 --values 5 --spec priority-queue"),
+    ("priority-queue-unknown", "linearizable", f"{LOST} --spec priority-queue"),
+    ("bag-unknown", "linearizable", f"{LOST} --spec bag"),
+    ("list-unknown", "linearizable", f"{LOST} --spec append-list"),
+    ("stack-unknown", "linearizable", "-n 300 -p 20 --values 5 --info 0.02 --spec stack"),
 ]
 
 CROWD = "-n 50000 -p 30 --spec"

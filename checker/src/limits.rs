@@ -12,7 +12,7 @@ pub use guard::{GRACE, watched};
 pub(crate) use saved::Running;
 pub use saved::SavedSearches;
 pub use scope::apart;
-pub(crate) use scope::{Here, ask, ask_at, ask_for, within};
+pub(crate) use scope::{Here, ask, ask_at, ask_for, briefly, is_brief, within};
 
 use std::fmt;
 use std::sync::Arc;
@@ -109,6 +109,8 @@ pub struct Meter {
     part: Option<(Arc<AtomicUsize>, usize)>,
     /// Where long searches save their state.
     saved: Option<Arc<SavedSearches>>,
+    /// The work that procedures have [reported](Self::spend), and how much they may do.
+    work: (AtomicU64, u64),
 }
 
 impl Meter {
@@ -122,19 +124,40 @@ impl Meter {
             done: Arc::default(),
             part: None,
             saved: None,
+            work: (AtomicU64::new(0), u64::MAX),
         }
     }
 
     /// The same limits for one thread that works on [parts](Self::begin_part). `answered` is the lowest part that has the answer.
     pub(crate) fn of_parts(&self, answered: &Arc<AtomicUsize>) -> Self {
+        Self { part: Some((Arc::clone(answered), 0)), ..self.with_work(u64::MAX) }
+    }
+
+    /// The same limits for a procedure that may do only so much work. A unit is about one look at a state.
+    pub(crate) fn with_work(&self, most: u64) -> Self {
         Self {
             watch: self.watch.clone(),
             memory: self.memory,
             spent: Arc::clone(&self.spent),
             done: Arc::clone(&self.done),
-            part: Some((Arc::clone(answered), 0)),
+            part: self.part.clone(),
             saved: self.saved.clone(),
+            work: (AtomicU64::new(0), most),
         }
+    }
+
+    /// Like [`check`](Self::check), after this much more work.
+    ///
+    /// # Errors
+    /// Also [`Stop::Budget`], if the work is used up.
+    pub(crate) fn spend(&self, work: usize) -> Result<(), Stop> {
+        self.work.0.fetch_add(work as u64, Ordering::Relaxed);
+        if self.worked() > self.work.1 { Err(Stop::Budget) } else { self.check() }
+    }
+
+    /// The work that was [spent](Self::spend).
+    pub(crate) fn worked(&self) -> u64 {
+        self.work.0.load(Ordering::Relaxed)
     }
 
     /// Continues with the part of that number. It is also interrupted once a part with a lower number has the answer.

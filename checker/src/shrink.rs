@@ -5,7 +5,7 @@
 mod one_key;
 mod transactions;
 
-use crate::engine::{Judgement, Options, check, violates};
+use crate::engine::{Judgement, Options, check, violates_if};
 use crate::evidence::{OneStep, Refutation};
 use crate::history::{History, OpId};
 use crate::limits::{self, Limits, Meter};
@@ -16,6 +16,9 @@ use crate::problem::levels;
 use crate::spec::SpecKind;
 use crate::verdict::Verdict;
 use std::borrow::Cow;
+
+/// After this many parts have reached a limit, the others get only a few steps. Each such part takes as long as the limit allows.
+const MISSES: u32 = 2;
 
 /// How far to go.
 #[derive(Clone, Debug)]
@@ -116,7 +119,9 @@ pub fn shrink(
     let own = (history.clone(), refutation.clone(), options.clone());
     let work = move || {
         let (history, refutation, options) = &own;
-        limits::within(&options.check.limits, || shrunk(history, model, spec, refutation, options))
+        limits::within(&options.check.limits, || {
+            limits::briefly(|| shrunk(history, model, spec, refutation, options))
+        })
     };
     // If the limit was reached first, the smallest known part is the whole history.
     limits::in_time(limits, work).and_then(|done| done).unwrap_or_else(|_| Shrunk {
@@ -201,7 +206,8 @@ fn shrunk(
         limits: rest_of(&options.check.limits, &meter),
         ..options.check.clone()
     };
-    let mut oracle = |part: &History| violates(part, model, spec, &left());
+    let mut misses = MISSES;
+    let mut oracle = |part: &History| violates_if(part, (model, spec), &left(), &mut misses);
     let over = || meter.check().is_err();
     // If operations may come before their calls, operations must not be left out because of time order.
     let by_levels = levels::count(history, model);

@@ -17,6 +17,7 @@
 
 mod course;
 mod named;
+mod order;
 mod part;
 mod possible;
 
@@ -26,9 +27,11 @@ pub use part::{after_each, allowed};
 use crate::engine::{Options, answer, check};
 use crate::evidence::{Refutation, Witness};
 use crate::history::{History, OpId, Outcome, Value};
+use crate::limits::briefly;
 use crate::model::Model;
-use crate::spec::{AnyOp, AnySpec, AnyState, Contents, Decoder, Object, SpecKind, kept, object_of};
+use crate::spec::{AnyState, Contents, Decoder, Object, SpecKind, kept, object_of};
 use crate::verdict::Verdict;
+use order::{moments, replay, telling};
 use possible::Answers;
 
 /// No steps are reported if the object has more operations than this.
@@ -37,8 +40,6 @@ const MOST: usize = 100_000;
 const LONG: usize = 2_000;
 /// The most attempts to find the misfit, because an earlier operation may also fit nowhere.
 const ROUNDS: usize = 4;
-/// Bytes that the states may take together.
-const ROOM: usize = 1 << 28;
 
 /// The steps up to a violation. Ids are those of the whole history.
 #[derive(Debug)]
@@ -114,8 +115,17 @@ pub fn steps(
     if !matches!(model, Model::Strict | Model::Linearizable | Model::Sequential) || history.is_picture() {
         return None;
     }
-    let options = Options { spec: Some(spec), ..options.clone() };
-    let mut misfit = first_wrong(history, part, model, &options)?;
+    briefly(|| up_to_misfit(history, model, spec, part, &Options { spec: Some(spec), ..options.clone() }))
+}
+
+fn up_to_misfit(
+    history: &History,
+    model: Model,
+    spec: SpecKind,
+    part: &[OpId],
+    options: &Options,
+) -> Option<Steps> {
+    let mut misfit = first_wrong(history, part, model, options)?;
     let mut before = None;
     for _ in 0..ROUNDS {
         let mut scene = Scene::new(history, model, spec, misfit, part)?;
@@ -125,15 +135,15 @@ pub fn steps(
             scene.pending = scene.ops.iter().copied().filter(overlaps).collect();
         }
         let others = scene.without_misfit();
-        match check(&others, model, &options).ok()?.verdict {
-            Verdict::Consistent(witness) => return scene.steps(model, &options, order_of(witness)?),
+        match check(&others, model, options).ok()?.verdict {
+            Verdict::Consistent(witness) => return scene.steps(model, options, order_of(witness)?),
             Verdict::Violated(refutation) => {
                 // Find the first of many violations. The part that a refutation names does not show it, but the prefixes do.
                 let others = match model {
                     Model::Sequential => earlier(&refutation).iter().map(|op| scene.other(*op)).collect(),
                     _ => scene.ops,
                 };
-                misfit = first_wrong(history, &others, model, &options)?;
+                misfit = first_wrong(history, &others, model, options)?;
             }
             Verdict::Unknown(_) => return None,
         }
@@ -214,7 +224,8 @@ impl<'a> Scene<'a> {
         }
         let end = |op: OpId| if model == Model::Strict { whole.start(op) } else { whole.end(op) };
         let until = end(misfit);
-        scene.ops = whole.ops().filter(of_object).filter(|&op| whole.start(op) <= until).collect();
+        let ops = whole.ops().filter(|&op| whole.start(op) <= until).filter(of_object);
+        scene.ops = ops.take(if is_container(spec) { usize::MAX } else { MOST + 1 }).collect();
         scene.project(part);
         if scene.ops.len() > MOST {
             return None;
@@ -226,11 +237,7 @@ impl<'a> Scene<'a> {
 
     /// If there are many operations, keeps only those on the values of `part`. Other values in a container do not matter.
     fn project(&mut self, part: &[OpId]) {
-        let is_container = matches!(
-            self.spec,
-            SpecKind::Queue | SpecKind::Stack | SpecKind::PriorityQueue | SpecKind::Set | SpecKind::Bag
-        );
-        if !is_container || self.ops.len() <= LONG {
+        if !is_container(self.spec) || self.ops.len() <= LONG {
             return;
         }
         let values =
@@ -320,68 +327,11 @@ impl<'a> Scene<'a> {
     }
 }
 
-/// What the object holds before the first action, and after each.
-fn replay(machine: &AnySpec, actions: &[AnyOp]) -> Option<Vec<AnyState>> {
-    // An action may leave several states. These are the ones still to be tried.
-    let mut ways = vec![vec![machine.initial()]];
-    let (mut tried, mut bytes) = (0, 0);
-    while ways.len() <= actions.len() {
-        tried += 1;
-        let state = ways.last()?.last()?;
-        let mut next = Vec::new();
-        machine.step(state, &actions[ways.len() - 1], &mut next);
-        bytes += machine.state_bytes(state);
-        if tried > 4 * actions.len() + LONG || bytes > ROOM {
-            return None;
-        }
-        if !next.is_empty() {
-            ways.push(next);
-            continue;
-        }
-        while let Some(way) = ways.last_mut() {
-            way.pop();
-            if !way.is_empty() {
-                break;
-            }
-            ways.pop();
-        }
-    }
-    ways.into_iter().map(|mut way| way.pop()).collect()
-}
-
-/// The operations that made the wrong result right, made it wrong again, and changed the object last.
-fn telling(
-    order: &[OpId],
-    states: &[AnyState],
-    behind: usize,
-    fits: &dyn Fn(&AnyState) -> bool,
-) -> Vec<OpId> {
-    let mut places = Vec::new();
-    if let Some(right) = (0..behind).rev().find(|&at| fits(&states[at])) {
-        places.push(right);
-        let wrong_before = (0..right).rev().find(|&at| !fits(&states[at]));
-        places.extend(wrong_before);
-    }
-    places.extend((0..behind).rev().find(|&at| states[at] != states[at + 1]));
-    places.sort_unstable();
-    places.dedup();
-    places.into_iter().map(|at| order[at]).collect()
-}
-
-/// Instants at which the operations took effect, in their order.
-fn moments(history: &History, order: &[OpId], until: i64) -> Vec<i64> {
-    let mut latest = vec![until; order.len()];
-    let mut last = until;
-    for (place, &op) in order.iter().enumerate().rev() {
-        last = last.min(history.end(op));
-        latest[place] = last;
-    }
-    let mut first = i64::MIN;
-    let moment = |(&op, latest): (&OpId, i64)| {
-        first = first.max(history.start(op));
-        i64::midpoint(first, latest.max(first))
-    };
-    order.iter().zip(latest).map(moment).collect()
+fn is_container(spec: SpecKind) -> bool {
+    matches!(
+        spec,
+        SpecKind::Queue | SpecKind::Stack | SpecKind::PriorityQueue | SpecKind::Set | SpecKind::Bag
+    )
 }
 
 #[cfg(test)]

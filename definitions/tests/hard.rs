@@ -52,7 +52,7 @@ fn few_values_and_many_clients() {
     let cases = [
         ("-n 3000 -p 40 --values 5 --cas 0.3 --mismatches --info 0.1", "linearizable", "sweep"),
         ("-n 70000 -p 20 --values 5 --cas 0.1 --info 0.02", "linearizable", "sweep"),
-        ("-n 20000 -p 15 --values 5 --violation stale-read", "linearizable", "sweep"),
+        ("-n 70000 -p 15 --values 5 --violation stale-read", "linearizable", "sweep"),
         ("-n 300 -p 15 -k 4 --values 5 --cas 0.2 --untimed", "sequential", "local-search"),
         ("-n 300 -p 15 --spec queue --values 5 --info 0.02 --untimed", "sequential", "local-search"),
         ("-n 300 -p 10 --spec stack --untimed", "sequential", "local-search"),
@@ -62,6 +62,10 @@ fn few_values_and_many_clients() {
         ("-n 300 -p 15 --spec priority-queue --untimed", "sequential", "local-search"),
         ("-n 5000 -p 10 --spec priority-queue --values 5", "linearizable", "pairing"),
         ("-n 3000 -p 40 --spec queue --values 5 --info 0.05", "linearizable", "pairing"),
+        ("-n 3000 -p 30 --spec priority-queue --values 5 --info 0.02", "linearizable", "pairing"),
+        ("-n 10000 -p 10 --spec bag --values 10 --info 0.02", "linearizable", "pairing"),
+        ("-n 2000 -p 30 --spec append-list --values 5 --info 0.02", "linearizable", "direct-list"),
+        ("-n 300 -p 30 --spec stack --values 5 --info 0.02", "linearizable", "local-search"),
         (
             "-n 300 -p 10 --spec queue -m sequential --violation swapped-removals",
             "sequential",
@@ -134,28 +138,75 @@ fn the_order_that_is_found_does_not_depend_on_the_threads() {
     assert_eq!(verdicts[0], verdicts[1]);
 }
 
-/// Polls of a priority queue exchange their results, which mostly makes a violation.
+/// Two removals or appends exchange their values, which often makes a violation.
 #[test]
-fn priority_queues_get_the_verdict_of_the_complete_search() {
-    let verdicts = (0..60_usize).into_par_iter().map(|seed| {
-        let mut lines = generated(&format!("-n 300 -p 8 --spec priority-queue --values 3 --seed {seed}"));
-        let polls: Vec<usize> = (0..lines.len()).filter(|&at| lines[at]["f"] == "poll").collect();
-        let (a, b) = (polls[seed], polls[seed + 1 + seed % 9]);
-        (lines[a]["value"], lines[b]["value"]) = (lines[b]["value"].clone(), lines[a]["value"].clone());
-        let [(found, is_paired), (expected, _)] =
-            [vec![], vec!["direct-priority-queue".into()]].map(|without| {
-                let procedures = Procedures::without(without);
-                let checked =
-                    procedures.during(|| check(&history(&lines), Model::Linearizable, &Options::default()));
-                let is_paired =
-                    procedures.asked().iter().any(|asked| asked.name == "pairing" && asked.answers > 0);
-                (matches!(checked.unwrap().verdict, Verdict::Consistent(_)), is_paired)
+fn repeated_values_get_the_verdict_of_the_complete_search() {
+    // The options, the function, the procedure that is left out, and the one that is tested.
+    let kinds = [
+        ("priority-queue -n 300 -p 8", "poll", "direct-priority-queue", "pairing"),
+        ("priority-queue -n 200 -p 5 --info 0.02", "poll", "direct-priority-queue", "pairing"),
+        ("bag -n 200 -p 5 --info 0.02", "dequeue", "direct-bag", "pairing"),
+        ("queue -n 160 -p 4 --info 0.02", "dequeue", "direct-queue", "pairing"),
+        ("append-list -n 200 -p 4 --info 0.02", "append", "direct-list", "direct-list"),
+    ];
+    for (options, function, direct, tested) in kinds {
+        let verdict = |seed: usize| {
+            let mut lines = generated(&format!("--spec {options} --values 3 --seed {seed}"));
+            let has_value = |at: &usize| lines[*at]["f"] == function && lines[*at].get("value").is_some();
+            let places: Vec<usize> = (0..lines.len()).filter(has_value).collect();
+            let (a, b) = (places[seed % 50], places[seed % 50 + 1 + seed % 9]);
+            (lines[a]["value"], lines[b]["value"]) = (lines[b]["value"].clone(), lines[a]["value"].clone());
+            let (history, mut limited) = (history(&lines), Options::default());
+            limited.limits.memory = Some(1 << 24);
+            let [with, without] = [vec![], vec![direct.into(), "ties".into()]].map(Procedures::without);
+            let [found, expected] = [&with, &without].map(|procedures| {
+                procedures.during(|| check(&history, Model::Linearizable, &limited)).unwrap()
             });
-        assert_eq!(found, expected, "{seed}");
-        is_paired.then_some(found)
+            let holds = match (found.verdict, expected.verdict) {
+                (Verdict::Consistent(witness), Verdict::Consistent(_) | Verdict::Unknown(_)) => {
+                    let certificate = Certificate::Witness(witness);
+                    let verified =
+                        verify(&history, found.model, found.spec, &certificate, &VerifyOptions::default());
+                    assert_eq!(verified, Ok(Verification::Verified), "{options} {seed}");
+                    true
+                }
+                (Verdict::Violated(_), Verdict::Violated(_)) => false,
+                (_, Verdict::Unknown(_)) => return None,
+                differing => panic!("{options} {seed}: {differing:?}"),
+            };
+            Some((holds, with.asked().iter().any(|asked| asked.name == tested && asked.answers > 0)))
+        };
+        let seeds = 0..tribunal_definitions::differences::cases(40) as usize;
+        let verdicts: Vec<_> = seeds.into_par_iter().filter_map(verdict).collect();
+        assert!(
+            verdicts.contains(&(true, true)) && verdicts.iter().any(|one| !one.0),
+            "{options}: {verdicts:?}"
+        );
+    }
+}
+
+/// Many values are inside, but each of them is also taken around that time.
+#[test]
+fn a_wrong_empty_answer_is_found_by_counting_and_explained() {
+    ["queue", "stack", "priority-queue", "bag"].par_iter().for_each(|spec| {
+        let mut lines = generated(&format!("-n 3000 -p 40 --values 5 --spec {spec}"));
+        let is_put = |line: &Value| ["enqueue", "push", "insert"].iter().any(|put| line["f"] == *put);
+        let mut inside = 0;
+        let depths = (1..lines.len()).map(|at| {
+            inside += if is_put(&lines[at]) { 1 } else { -i32::from(!lines[at]["value"].is_null()) };
+            (!is_put(&lines[at]), inside, at)
+        });
+        let (_, _, deepest) = depths.max().unwrap();
+        lines[deepest]["value"] = Value::Null;
+        let text: String = lines.iter().map(|line| format!("{line}\n")).collect();
+        let (mut report, args) = (Vec::new(), ["tribunal", "check", "--memory", "256MB", "-"]);
+        let code = tribunal::cli::run(args, std::io::Cursor::new(text), &mut report, &mut Vec::new());
+        let report = String::from_utf8(report).unwrap();
+        assert!(
+            code == 1 && report.contains("empty, but") && report.contains("was in it"),
+            "{spec}: {report}"
+        );
     });
-    let verdicts: Vec<_> = verdicts.collect();
-    assert!(verdicts.contains(&Some(true)) && verdicts.contains(&Some(false)), "{verdicts:?}");
 }
 
 #[test]

@@ -1,7 +1,6 @@
 //! The engine's procedures by name, for users who want to know how an answer was found, or what it costs without one of them.
 //!
-//! The tables in `total_order/strategy.rs` and `reads_from/strategy.rs` say when each one runs. `isolation.rs` does so for
-//! transactions.
+//! The tables in `strategy.rs` of `total_order/`, `reads_from/` and `isolation/` say when each one runs.
 
 /// A procedure that answers some questions, and leaves the others to later procedures.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -57,7 +56,11 @@ pub const PROCEDURES: &[Procedure] = &[
     procedure("direct-calls", "types whose calls go by name, in one pass", "few states at a time"),
     procedure("direct-queue", "queues, by four forbidden patterns", "each value put in once"),
     procedure("direct-stack", "stacks, from the bottom up", "each value put in once"),
-    procedure("direct-list", "lists that grow, as registers of their contents", "pieces that differ"),
+    procedure(
+        "direct-list",
+        "lists that grow, as registers of their contents",
+        "pieces that differ, or no puts",
+    ),
     procedure(
         "direct-priority-queue",
         "priority queues, from the greatest value down",
@@ -65,8 +68,8 @@ pub const PROCEDURES: &[Procedure] = &[
     ),
     procedure(
         "pairing",
-        "queues and stacks whose values repeat or whose removals lost their results, and priority queues whose values repeat",
-        "few clients at a time, except for consistent queues",
+        "queues, stacks, priority queues and bags whose values repeat, or whose removals lost their results",
+        "few clients at a time in stacks and in violated histories",
     ),
     procedure(
         "greedy",

@@ -23,6 +23,17 @@ use crate::verdict::Verdict;
 /// That of a verdict. No certificate is made.
 #[must_use]
 pub fn violates(history: &History, model: Model, spec: SpecKind, options: &Options) -> Option<bool> {
+    violates_if(history, (model, spec), options, &mut { u32::MAX })
+}
+
+/// Like [`violates`]. `misses` is the number of whole checks that may still end without a verdict. After them, only the budget in
+/// steps is tried.
+pub(crate) fn violates_if(
+    history: &History,
+    (model, spec): (Model, SpecKind),
+    options: &Options,
+    misses: &mut u32,
+) -> Option<bool> {
     let is_plain =
         !history.has_vector_clocks() && history.protocol().is_none() && !matches!(model, Model::Protocol(_));
     if is_plain && model.needs_times() && !history.is_timed() && !history.is_empty() {
@@ -30,7 +41,7 @@ pub fn violates(history: &History, model: Model, spec: SpecKind, options: &Optio
     }
     if model.is_recovery() && !model.may_lose(history) {
         let (history, _) = after_crashes(history, model, spec).ok()?;
-        return violates(&history, Model::Linearizable, spec, options);
+        return violates_if(&history, (Model::Linearizable, spec), options, misses);
     }
     let meter = Meter::start(&options.limits);
     let quick = || match model {
@@ -56,11 +67,14 @@ pub fn violates(history: &History, model: Model, spec: SpecKind, options: &Optio
     if let Some(violated) = on_threads(&options.limits, quick) {
         return Some(violated);
     }
-    meter.check().ok()?;
+    meter.check().ok().filter(|()| *misses > 0)?;
     let options = Options { spec: Some(spec), ..options.clone() };
     match check(history, model, &options).ok()?.verdict {
         Verdict::Violated(_) => Some(true),
         Verdict::Consistent(_) => Some(false),
-        Verdict::Unknown(_) => None,
+        Verdict::Unknown(_) => {
+            *misses -= 1;
+            None
+        }
     }
 }

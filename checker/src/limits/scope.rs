@@ -18,7 +18,7 @@ use std::time::{Duration, Instant};
 const LATER: Duration = Duration::from_millis(250);
 
 thread_local! {
-    static HERE: RefCell<Here> = const { RefCell::new(Here { scope: None, procedures: None }) };
+    static HERE: RefCell<Here> = const { RefCell::new(Here { scope: None, procedures: None, is_brief: false }) };
 }
 
 #[derive(Debug)]
@@ -47,6 +47,7 @@ impl Scope {
 pub(crate) struct Here {
     scope: Option<Arc<Scope>>,
     procedures: Option<Arc<Procedures>>,
+    is_brief: bool,
 }
 
 /// Restores the previous context of a thread.
@@ -94,6 +95,18 @@ pub(crate) fn within<T>(limits: &Limits, work: impl FnOnce() -> T) -> Result<T, 
         Ok(ended) => ended.0,
         Err(panic) => resume_unwind(panic),
     })
+}
+
+/// Runs checks that only explain a verdict. There are many of them, and none is essential, so the procedures of the data types get
+/// little work.
+pub(crate) fn briefly<T>(work: impl FnOnce() -> T) -> T {
+    let _entered = Here { is_brief: true, ..Here::new() }.enter();
+    work()
+}
+
+/// Whether this thread works [`briefly`].
+pub(crate) fn is_brief() -> bool {
+    HERE.with_borrow(|here| here.is_brief)
 }
 
 /// Runs work that is unrelated to this thread's current work, so that the limits of one do not stop the other. This is needed

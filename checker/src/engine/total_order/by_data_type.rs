@@ -128,7 +128,8 @@ fn by(decoder: &mut Decoder<'_>, kind: SpecKind, line: &Timeline, meter: &Meter)
         SpecKind::Bag | SpecKind::AtLeastOnce => {
             let leased = line.op.iter().any(|&op| is_given(decoder.history(), op));
             // The value that an expired delivery gives back may resolve any conflict, so a search finds the evidence.
-            bag::decide(decoder, kind, line).filter(|found| !leased || matches!(found, Answer::Order(_)))
+            bag::decide(decoder, kind, line, meter)
+                .filter(|found| !leased || matches!(found, Answer::Order(_)))
         }
         SpecKind::Ids | SpecKind::GrowingIds => identifiers::decide(decoder, kind, line),
         SpecKind::Queue => queue::decide(decoder, line, meter),

@@ -30,7 +30,7 @@ use crate::spec::{Decoder, SpecKind, kept};
 use crate::sync;
 use premises::{
     CERTAIN, EVIDENCE, FIXED_ORDER, LONG, NO_TIES, NOT_FOR_VIEW, ONE_OBJECT, PATIENT, Premise, SHORT,
-    SMALL_PART, TIES, WHOLE, WORTH_A_PASS,
+    SHORT_AND_CROWDED, SMALL_PART, TIES, WHOLE, WORTH_A_PASS,
 };
 use question::{Budget, Question};
 pub(super) use question::{Decided, FEW};
@@ -63,6 +63,8 @@ macro_rules! row {
 /// Name, data types, premises, budget, function.
 #[rustfmt::skip]
 const IN_TIME: &[Row] = &[
+    // The pairing of `direct-stack` takes seconds for these, and mostly gives up.
+    row!("local-search", Stack, [CERTAIN, EVIDENCE, PATIENT, SHORT_AND_CROWDED], Patience, local),
     // Log-linear and final. Most of them pass where values repeat.
     row!("direct-calls", if |kind| kind.definition().is_some(), [CERTAIN, ONE_OBJECT], Direct, direct),
     row!("thin-air",              MultiRegister, [CERTAIN],                          Direct, thin_air),

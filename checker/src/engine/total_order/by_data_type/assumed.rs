@@ -15,7 +15,7 @@
 //! ```
 //!
 //! If the assumption leads to a conflict, and the certain operations conflict by themselves, there is no view. Otherwise
-//! [`pairing`](super::pairing) decides, unless there are too many clients, or a priority queue has unknown outcomes. Then other
+//! [`pairing`](super::pairing) decides, unless there are too many clients, or a violated priority queue has unknown outcomes. Then other
 //! assumptions are tried: [`repair`] pairs equal values differently, and a value that was in the way leaves earlier. After that,
 //! a search must decide, starting with the values in conflict ([`Clue::Doubt`]).
 //!
@@ -99,7 +99,7 @@ pub(super) fn decide(
     let again = if container.repeated.is_empty() { AGAIN } else { AGAIN_IF_REPEATED };
     // There are no more assumptions than pairs of a value and a moment by which it leaves.
     for _ in 0..(again / line.len()).min(line.len().saturating_mul(line.len()).saturating_mul(4)) {
-        meter.check().ok()?;
+        meter.spend(4 * line.op.len()).ok()?;
         // A priority queue has paired equal values itself.
         let pairs = kind != SpecKind::PriorityQueue;
         if pairs && repaired.repair(decoder, &mut container, line, &conflict, judge) {

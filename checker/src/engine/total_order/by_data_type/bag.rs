@@ -28,18 +28,20 @@
 //! **Completeness.** Nothing is certainly inside in a cut. So if a value's insertion has returned by then, its removal has been
 //! called, and both happen before the cut. The other values come after it. Values do not constrain each other in any other way.
 //!
-//! If a value went in several times, it matters for the cuts which insertion a removal takes. A view that is found is valid, but
-//! if none is found, a search must decide. If the result of a removal was lost, it is [assumed](super::assumed) to have taken the
-//! value that had to leave first. If that does not help, a search must decide too.
+//! If a value went in several times, it matters for the cuts which insertion a removal takes. If the result of a removal was lost,
+//! it is [assumed](super::assumed) to have taken the value that had to leave first. In both cases a view that is found is valid. If
+//! none is found, [`pairing`](super::pairing) tries other choices, and then a search must decide.
 //!
 //! # Complexity
 //! O(n log n).
 
 use super::assumed::{assume, deadline::unless_empty};
 use super::container::{Container, Entry, conflict, thin_air};
+use super::pairing::{Found, pair};
 use super::timeline::{NONE, Timeline};
-use crate::engine::total_order::answer::Answer;
+use crate::engine::total_order::answer::{Answer, Clue};
 use crate::history::{Function, Value};
+use crate::limits::{Meter, ask_for_answer};
 use crate::sort;
 use crate::spec::{Decoder, Object, SpecKind, object_of};
 use rustc_hash::FxHashSet;
@@ -58,8 +60,26 @@ struct Deeds {
 }
 
 /// Decides a bag, or a queue that delivers at least once.
-pub(super) fn decide(decoder: &mut Decoder<'_>, kind: SpecKind, line: &Timeline) -> Option<Answer> {
+pub(super) fn decide(
+    decoder: &mut Decoder<'_>,
+    kind: SpecKind,
+    line: &Timeline,
+    meter: &Meter,
+) -> Option<Answer> {
     let deeds = deeds(decoder, kind, line)?;
+    let mut paired = || match ask_for_answer("pairing", || pair(decoder, kind, line, meter))? {
+        Found::Order(view) => Some(Answer::Order(line.ops(&view))),
+        Found::Stuck(item) => {
+            let op = Some(line.op[item as usize]);
+            Some(Answer::Conflict(Clue::Stuck { op, prefixes: Vec::new(), longest: Vec::new() }))
+        }
+        Found::Pairs(_) => None,
+    };
+    by_values(kind, line, deeds).or_else(|| (kind == SpecKind::Bag).then(&mut paired)?)
+}
+
+/// The algorithm of this module. `None` if the pairs that it assumes have no view.
+fn by_values(kind: SpecKind, line: &Timeline, deeds: Deeds) -> Option<Answer> {
     let (mut entries, mut values, mut again) = (Vec::new(), Vec::new(), Vec::new());
     let mut repeats = false;
     for group in deeds.of_values.chunk_by(|a, b| a.0 == b.0) {

@@ -2,13 +2,15 @@
 //!
 //! The [assumed](super::assumed) pairing is right for most histories, and there is no quicker way. If it has a conflict, these
 //! searches decide. They are complete, and for a given number of clients their time is linear in the length of the history. They
-//! return only a pairing, and the procedure for values that occur once builds the view. Only the search for priority queues
-//! returns the view itself.
+//! return only a pairing, and the procedure for values that occur once builds the view. The searches for priority queues and bags
+//! return the view itself. One of them, [`counts`], is incomplete. Before all of them, [`surplus`] looks for violations that need no search.
 
+mod counts;
 mod priority_queue;
 mod queue;
 mod side;
 mod stack;
+mod surplus;
 
 use super::timeline::Timeline;
 use crate::history::{Function, Value};
@@ -47,13 +49,15 @@ pub(super) fn pair(
     line: &Timeline,
     meter: &Meter,
 ) -> Option<Found> {
-    let search = match kind {
-        SpecKind::Queue => queue::pair,
-        SpecKind::Stack => stack::pair,
-        SpecKind::PriorityQueue => return priority_queue::pair(line, &ascending(decoder, line)?, meter),
-        _ => return None,
-    };
-    search(line, &does(decoder, line)?, meter)
+    let has_priorities = kind == SpecKind::PriorityQueue;
+    let does = &if has_priorities { ascending(decoder, line)? } else { does(decoder, line)? };
+    let guess = || counts::order(line, does, has_priorities, meter).map(Found::Order);
+    surplus::blocked(line, does, has_priorities).map(Found::Stuck).or_else(|| match kind {
+        SpecKind::Queue => queue::pair(line, does, meter),
+        SpecKind::Stack => stack::pair(line, does, meter),
+        SpecKind::PriorityQueue => priority_queue::pair(line, does, meter).or_else(guess),
+        _ => guess(),
+    })
 }
 
 fn does(decoder: &Decoder<'_>, line: &Timeline) -> Option<Vec<Does>> {
@@ -67,6 +71,7 @@ fn does(decoder: &Decoder<'_>, line: &Timeline) -> Option<Vec<Does>> {
             Function::Enqueue | Function::Push | Function::Insert => {
                 Does::Insert(number(decoder.item(op).ok()?))
             }
+            Function::Ack => return None,
             _ => match decoder.taken(op) {
                 Some(Some(value)) => Does::Remove(number(value)),
                 Some(None) => Does::FindNothing,

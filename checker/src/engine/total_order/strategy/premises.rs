@@ -3,9 +3,11 @@
 use super::question::{Budget, Question};
 use crate::engine::total_order::part::{Ask, Part};
 use crate::engine::total_order::{greedy, windows};
-use crate::history::OpId;
+use crate::history::{OpId, Outcome};
+use crate::limits::is_brief;
 use crate::problem::leases::end_by_themselves;
 use crate::spec::{SpecKind, object_of};
+use rustc_hash::FxHashSet;
 
 /// A part of so many operations is searched in no time.
 pub(super) const SHORT: usize = if cfg!(test) { 8 } else { 40 };
@@ -62,4 +64,18 @@ pub(super) const EVIDENCE: Premise =
 pub(super) const PATIENT: Premise = Premise {
     holds: |asked| asked.steps_for(Budget::Asked) > asked.steps_for(Budget::ShortTurn),
     otherwise: "the turn of this object is too short",
+};
+
+/// The local search orders stacks of about a thousand operations. It pays where few values meet many clients or unknown outcomes.
+pub(super) const SHORT_AND_CROWDED: Premise = Premise {
+    holds: |asked| {
+        let Part { history, ops, .. } = *asked.part;
+        let values = || ops.iter().map(|&op| history.micros(op).next().map(|micro| micro.value));
+        let clients = || ops.iter().map(|&op| history.process(op)).collect::<FxHashSet<_>>().len();
+        (128..=2048).contains(&ops.len())
+            && !is_brief()
+            && 8 * values().collect::<FxHashSet<_>>().len() < ops.len()
+            && (ops.iter().any(|&op| history.outcome(op) == Outcome::Info) || clients() > 12)
+    },
+    otherwise: "the stack is long, or has few clients or many values",
 };

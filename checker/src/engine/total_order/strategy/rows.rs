@@ -11,7 +11,7 @@ use crate::engine::total_order::part::{Ask, Part, keeps_order};
 use crate::engine::total_order::{self, by_data_type, chain_search, known_reads_from};
 use crate::evidence::Refutation;
 use crate::history::{History, OpId};
-use crate::limits::{Meter, Stop};
+use crate::limits::{Meter, Stop, is_brief};
 use crate::minimise::total_order::{Violation, refute, refute_suffix, with_longest};
 use crate::model::Model;
 use crate::problem::prefixes::{Prefix, prefix, prefixes, up_to_return};
@@ -20,6 +20,8 @@ use std::cell::Cell;
 
 /// What an operation takes where reads-from is known, in steps of the other searches.
 const KNOWN: u64 = 16;
+/// The work of a direct procedure that takes about as long as a step of a search.
+const STEP: u64 = 8;
 /// The complete search is quick to refute a shorter register, and tells more about it.
 const LONG: usize = 1_000;
 
@@ -31,24 +33,34 @@ pub(super) fn thin_air(asked: &mut Question<'_, '_>, _: u64) -> Passes {
 }
 
 pub(super) fn ties(asked: &mut Question<'_, '_>, _: u64) -> Passes {
-    let Part { kind, model, ops, after, meter, .. } = *asked.part;
-    Ok(confirmed(asked, |decoder| by_data_type::touching::decide(decoder, model, kind, ops, after, meter)))
+    let Part { kind, model, ops, after, .. } = *asked.part;
+    Ok(confirmed(asked, |decoder, meter| {
+        by_data_type::touching::decide(decoder, model, kind, ops, after, meter)
+    }))
 }
 
 pub(super) fn direct(asked: &mut Question<'_, '_>, _: u64) -> Passes {
-    let Part { kind, model, ops, after, meter, .. } = *asked.part;
-    Ok(confirmed(asked, |decoder| by_data_type::decide(decoder, model, kind, ops, after, meter)))
+    let Part { kind, model, ops, after, .. } = *asked.part;
+    Ok(confirmed(asked, |decoder, meter| by_data_type::decide(decoder, model, kind, ops, after, meter)))
 }
 
 /// The answer of a direct procedure, if the memory allows to ask it and what it has assumed holds.
 fn confirmed(
     asked: &mut Question<'_, '_>,
-    decide: impl FnOnce(&mut Decoder<'_>) -> Option<Answer>,
+    decide: impl FnOnce(&mut Decoder<'_>, &Meter) -> Option<Answer>,
 ) -> Option<Answer> {
     let Part { history, kind, model, ops, after, meter } = *asked.part;
     let bytes = ops.len() * by_data_type::BYTES;
-    let answer = meter.charge(bytes).and_then(|()| meter.check()).map(|()| decide(asked.decoder));
+    // Some of these procedures search where values repeat. Whoever shrinks a violation asks often, and must learn what that cost.
+    let most = if asked.ask == Ask::Existence || is_brief() {
+        STEP * (2 * FEW + 32 * ops.len() as u64)
+    } else {
+        u64::MAX
+    };
+    let own = &meter.with_work(most);
+    let answer = meter.charge(bytes).and_then(|()| meter.check()).map(|()| decide(asked.decoder, own));
     meter.refund(bytes);
+    asked.steps += own.worked() / STEP;
     answer.unwrap_or_else(|stop| Some(Answer::Open(stop, "nothing done yet".into()))).filter(|answer| {
         match answer {
             Answer::Order(view) => !asked.has_ties || keeps_order(view, after),
@@ -74,9 +86,13 @@ pub(super) fn sweep(asked: &mut Question<'_, '_>, _: u64) -> Passes {
     let problem = &|ops: &[OpId]| Part { ops, ..*part }.problem(&mut |_| Ok(0)).ok();
     let refutes = &|stuck| {
         (ask.wants_evidence() && ops.len() > LONG).then_some(())?;
-        total_order::thin_air::find(history, kind, ops).or_else(|| {
-            refute_before(part, up_to_return(history, model, ops, stuck), stuck, u64::MAX, violates)
-        })
+        let prefix = up_to_return(history, model, ops, stuck);
+        // A value that nobody wrote is missing among the last operations too, and they are quick to look at.
+        let thin_air = |ops: &[OpId]| total_order::thin_air::find(history, kind, ops);
+        let last = &prefix.0[prefix.0.len().saturating_sub(8 * LONG)..];
+        thin_air(last)
+            .and_then(|_| thin_air(ops))
+            .or_else(|| refute_before(part, prefix, stuck, u64::MAX, violates))
     };
     Ok(Sweep { history, model, ops, problem, refutes, widest, meter }.run().and_then(|found| match found {
         Ok(view) => (after.is_empty() || keeps_order(&view, after)).then_some(Answer::Order(view)),

@@ -63,8 +63,11 @@ pub(super) fn pair(line: &Timeline, does: &[Does], meter: &Meter) -> Option<Foun
     let (mut seen, mut choices, mut furthest) = (FxHashSet::default(), Vec::new(), (0, 0));
     let mut charged = Charged::new(meter);
     for step in 0..EACH * does.len() + SOME {
-        if step % 1024 == 0 {
-            meter.check().and_then(|()| charged.now(40 * seen.capacity() + 48 * choices.capacity())).ok()?;
+        if step % 1024 == 1023 {
+            meter
+                .spend(1024)
+                .and_then(|()| charged.now(40 * seen.capacity() + 48 * choices.capacity()))
+                .ok()?;
         }
         let Some(returns) = search.next_return() else { return Some(Found::Order(search.order)) };
         let (mut moves, stuck) = search.moves(returns);

@@ -52,7 +52,7 @@ use crate::limits::Meter;
 /// Which dequeue took which enqueue. `None` if finding out takes too much work.
 pub(super) fn pair(line: &Timeline, does: &[Does], meter: &Meter) -> Option<Found> {
     let queue = Queue::new(line, does)?;
-    let mut search = Search { queue: &queue, usage: UsageTable::new(), sources: Vec::new() };
+    let mut search = Search::new(&queue);
     search.run(true, meter).or_else(|_| search.run(false, meter)).ok()
 }
 
@@ -119,6 +119,8 @@ struct State {
     enqueues: Taken,
     /// Which pending enqueues, by value.
     pending: u32,
+    /// By how many places the operations are out of the order of time. It follows from the other fields.
+    disorder: i64,
 }
 
 /// A completed dequeue is served.
@@ -140,9 +142,43 @@ struct Search<'a> {
     usage: UsageTable,
     /// Room for the sources of one dequeue.
     sources: Vec<Source>,
+    /// Room for the values that may come out next, and for each value its dequeue that returns first.
+    candidates: Vec<u32>,
+    first_of: Vec<u32>,
+    /// Where the last lookups ended: among the lost dequeues, and among the enqueues of each value.
+    near_lost: usize,
+    near: Vec<usize>,
 }
 
-impl Search<'_> {
+/// What all steps from a state share.
+#[derive(Clone, Copy)]
+struct Outlook {
+    /// The first return of the completed dequeues that are left, and that of the enqueues.
+    bound: u32,
+    first_enqueue: u32,
+    /// How many lost dequeues may be used.
+    lost: u32,
+}
+
+/// Like `partition_point`, for a place that is mostly near the last one.
+fn seek<T>(all: &[T], near: &mut usize, is_before: impl Fn(&T) -> bool) -> usize {
+    while all.get(*near).is_some_and(&is_before) {
+        *near += 1;
+    }
+    while *near > 0 && !is_before(&all[*near - 1]) {
+        *near -= 1;
+    }
+    *near
+}
+
+impl<'a> Search<'a> {
+    fn new(queue: &'a Queue) -> Self {
+        let values = queue.dequeues.value.iter().max().map_or(0, |&last| last as usize + 1);
+        let (first_of, near) = (vec![NONE; values], vec![0; values]);
+        let (sources, candidates) = (Vec::new(), Vec::new());
+        Self { queue, usage: UsageTable::new(), sources, candidates, first_of, near_lost: 0, near }
+    }
+
     /// The first return of the completed dequeues that are left.
     fn bound(&self, state: &State) -> u32 {
         let Queue { dequeues, empty, .. } = self.queue;
@@ -158,13 +194,14 @@ impl Search<'_> {
 
     /// Serves each completed dequeue that may be next.
     fn successors(&mut self, state: &State, found: &mut Vec<(State, Step)>) {
-        let Queue { dequeues, empty, lost, .. } = self.queue;
+        let Queue { enqueues, dequeues, empty, lost, .. } = self.queue;
         let bound = self.bound(state);
-        let lost = lost.partition_point(|&(call, _)| call < bound) as u32 - state.lost;
+        let lost = seek(lost, &mut self.near_lost, |&(call, _)| call < bound) as u32 - state.lost;
+        let outlook = Outlook { bound, first_enqueue: enqueues.first_return(state.enqueues), lost };
         for dequeue in empty.remaining(state.empty, bound) {
             let Some(until) = self.quiet(state, dequeue, lost) else { continue };
             let step = Step::FindNothing { dequeue, until };
-            let next = self.take(state, step, |_, _| ());
+            let next = self.take(state, step, outlook.first_enqueue, |_, _| ());
             if next.lost == state.lost {
                 // This choice loses no view.
                 found.clear();
@@ -173,14 +210,20 @@ impl Search<'_> {
             }
             found.push((next, step));
         }
-        for dequeue in dequeues.remaining(state.dequeues, bound) {
-            let (value, ret) = (dequeues.value[dequeue as usize], dequeues.ret[dequeue as usize]);
-            let is_earlier =
-                |other: u32| dequeues.value[other as usize] == value && dequeues.ret[other as usize] < ret;
-            if dequeues.remaining(state.dequeues, bound).any(is_earlier) {
-                continue;
+        self.candidates.clear();
+        dequeues.remaining(state.dequeues, bound).for_each(|dequeue| {
+            let value = dequeues.value[dequeue as usize];
+            let first = &mut self.first_of[value as usize];
+            if *first == NONE {
+                self.candidates.push(value);
             }
-            self.find_sources(state, value, (bound, lost));
+            if dequeues.ret.get(*first as usize).is_none_or(|&ret| dequeues.ret[dequeue as usize] < ret) {
+                *first = dequeue;
+            }
+        });
+        while let Some(value) = self.candidates.pop() {
+            let dequeue = std::mem::replace(&mut self.first_of[value as usize], NONE);
+            self.find_sources(state, value, outlook);
             // A source that forces more values out before it must return earlier.
             let mut first = None;
             for &(_, ret, call, enqueue) in &self.sources {
@@ -192,17 +235,21 @@ impl Search<'_> {
                     Some(enqueue) => Step::Take { enqueue, dequeue },
                     None => Step::TakePending { call, dequeue },
                 };
-                found.push((self.take(state, step, |_, _| ()), step));
+                found.push((self.take(state, step, outlook.first_enqueue, |_, _| ()), step));
             }
         }
     }
 
     /// The enqueues of a value that may be next, sorted by how many values must go out before them.
-    fn find_sources(&mut self, state: &State, value: u32, (bound, lost): (u32, u32)) {
-        let Self { queue: Queue { enqueues, of_value, pending, .. }, usage, sources } = self;
+    fn find_sources(&mut self, state: &State, value: u32, Outlook { bound, first_enqueue, lost }: Outlook) {
+        let Self { queue: Queue { enqueues, of_value, pending, .. }, usage, sources, near, .. } = self;
         sources.clear();
         let mut add = |ret: u32, call: u32, enqueue: Option<u32>| {
-            let before = enqueues.count_returned(state.enqueues, call);
+            let before = match (call > first_enqueue, lost) {
+                (false, _) => 0,
+                (true, 0) => return false,
+                (true, _) => enqueues.count_returned(state.enqueues, call),
+            };
             let may_be_next = call < bound && before <= lost;
             if may_be_next {
                 sources.push((before, ret, call, enqueue));
@@ -220,7 +267,9 @@ impl Search<'_> {
             }
         }
         let all = of_value.get(value as usize).map_or(&[][..], Vec::as_slice);
-        for &enqueue in &all[all.partition_point(|&at| enqueues.is_reached(state.enqueues, at))..] {
+        for &enqueue in
+            &all[seek(all, &mut near[value as usize], |&at| enqueues.is_reached(state.enqueues, at))..]
+        {
             let (ret, call) = of(enqueue);
             // Later enqueues force at least as many values out, and return later.
             if call >= bound.min(first) || !add(ret, call, Some(enqueue)) {
@@ -253,34 +302,39 @@ impl Search<'_> {
         }
     }
 
-    /// The state after a step. Calls `cleared` with each enqueue that a lost dequeue takes, and that dequeue, by item.
-    fn take(&self, state: &State, step: Step, mut cleared: impl FnMut(u32, u32)) -> State {
+    /// The state after a step. `first` is the first return of the enqueues that are left. Calls `cleared` with each enqueue that a
+    /// lost dequeue takes, and that dequeue, by item.
+    fn take(&self, state: &State, step: Step, first: u32, mut cleared: impl FnMut(u32, u32)) -> State {
         let Queue { enqueues, dequeues, empty, lost, .. } = self.queue;
         let mut next = *state;
+        let mut take = |side: &Side, taken: &mut Taken, at: u32| {
+            next.disorder += side.early(*taken, at);
+            *taken = side.take(*taken, at);
+        };
         let until = match step {
             Step::Take { enqueue, .. } => enqueues.call[enqueue as usize],
             Step::TakePending { call, .. } => call,
             Step::FindNothing { until, .. } => until,
         };
-        if enqueues.first_return(state.enqueues) < until {
+        if first < until {
             for at in enqueues.remaining(state.enqueues, until) {
                 if enqueues.ret[at as usize] < until {
                     cleared(enqueues.item[at as usize], lost[next.lost as usize].1);
-                    next.enqueues = enqueues.take(next.enqueues, at);
+                    take(enqueues, &mut next.enqueues, at);
                     next.lost += 1;
                 }
             }
         }
         match step {
             Step::Take { enqueue, dequeue } => {
-                next.enqueues = enqueues.take(next.enqueues, enqueue);
-                next.dequeues = dequeues.take(next.dequeues, dequeue);
+                take(enqueues, &mut next.enqueues, enqueue);
+                take(dequeues, &mut next.dequeues, dequeue);
             }
             Step::TakePending { dequeue, .. } => {
                 next.pending = self.usage.with(next.pending, dequeues.value[dequeue as usize]);
-                next.dequeues = dequeues.take(next.dequeues, dequeue);
+                take(dequeues, &mut next.dequeues, dequeue);
             }
-            Step::FindNothing { dequeue, .. } => next.empty = empty.take(next.empty, dequeue),
+            Step::FindNothing { dequeue, .. } => take(empty, &mut next.empty, dequeue),
         }
         next
     }
@@ -290,7 +344,8 @@ impl Search<'_> {
         let Queue { enqueues, dequeues, pending, .. } = self.queue;
         let (mut state, mut pairs) = (State::default(), Vec::new());
         for &step in steps {
-            let next = self.take(&state, step, |enqueue, lost| pairs.push((enqueue, lost)));
+            let first = enqueues.first_return(state.enqueues);
+            let next = self.take(&state, step, first, |enqueue, lost| pairs.push((enqueue, lost)));
             let took = |dequeue: u32| dequeues.item[dequeue as usize];
             match step {
                 Step::Take { enqueue, dequeue } => {

@@ -50,8 +50,8 @@ pub(super) struct Side {
     /// For each operation and slot, the last one up to it that had the slot, or [`NONE`].
     holders: Vec<u32>,
     width: usize,
-    /// The sums of the first ranks. The rank of an operation is its place in the order of the middles of the intervals.
-    ranks: Vec<i64>,
+    /// The place of each in the order of the middles of the intervals.
+    rank: Vec<u32>,
 }
 
 impl Side {
@@ -86,11 +86,10 @@ impl Side {
             holders.extend_from_slice(&held);
         }
         let (item, value) = items.iter().copied().unzip();
-        let mut ranks = vec![0; items.len() + 1];
+        let mut rank = vec![0; items.len()];
         let by_middle = sort::sorted(0..items.len(), |at| call[at].midpoint(ret[at]));
-        (0..).zip(by_middle).for_each(|(rank, at)| ranks[at + 1] = rank);
-        (1..ranks.len()).for_each(|at| ranks[at] += ranks[at - 1]);
-        Some(Self { item, call, ret, value, earliest, returns, slot, holders, width, ranks })
+        (0..).zip(by_middle).for_each(|(place, at)| rank[at] = place);
+        Some(Self { item, call, ret, value, earliest, returns, slot, holders, width, rank })
     }
 
     pub(super) fn len(&self) -> u32 {
@@ -99,7 +98,7 @@ impl Side {
 
     /// About how many bytes it takes.
     pub(super) fn bytes(&self) -> usize {
-        (9 + self.width) * self.item.len() * size_of::<u32>()
+        (8 + self.width) * self.item.len() * size_of::<u32>()
     }
 
     /// Whether an operation was taken or passed over.
@@ -154,13 +153,10 @@ impl Side {
         taken.next.checked_sub(1).map_or(0, |last| self.call[last as usize])
     }
 
-    /// By how many places the ranks of the operations that were taken exceed the least ones.
+    /// By how many places an operation is early, if it is taken next. The sum over all that were taken depends only on their set.
     #[inline]
-    pub(super) fn disorder(&self, taken: Taken) -> i64 {
-        let left: i64 =
-            self.left(taken).map(|at| self.ranks[at as usize + 1] - self.ranks[at as usize]).sum();
-        let count = i64::from(taken.count());
-        self.ranks[taken.next as usize] - left - count * (count - 1) / 2
+    pub(super) fn early(&self, taken: Taken, at: u32) -> i64 {
+        i64::from(self.rank[at as usize]) - i64::from(taken.count())
     }
 
     /// Takes one more operation.

@@ -177,7 +177,7 @@ impl<'a> Pass<'a> {
         if !self.looks.is_multiple_of(64) {
             return Ok(());
         }
-        self.meter.check()?;
+        self.meter.spend(64 + std::mem::take(&mut self.sets.steps))?;
         let past = self.past.capacity() * size_of::<Possible>();
         let flight = self.returns.len() * (size_of::<Return>() + 4 * self.flight.len());
         self.charged.now(self.sets.bytes() + self.usage.bytes() + past + flight)?;

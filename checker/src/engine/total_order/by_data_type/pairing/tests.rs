@@ -27,7 +27,7 @@ fn raw(changes: f64) -> impl Strategy<Value = Raw> {
 fn recorded(kind: SpecKind, mut raws: Vec<Raw>) -> History {
     raws.sort_by_key(|raw| raw.2);
     let (insert, remove) = match kind {
-        SpecKind::Queue => (Function::Enqueue, Function::Dequeue),
+        SpecKind::Queue | SpecKind::Bag => (Function::Enqueue, Function::Dequeue),
         SpecKind::PriorityQueue => (Function::Insert, Function::Poll),
         _ => (Function::Push, Function::Pop),
     };
@@ -45,6 +45,7 @@ fn recorded(kind: SpecKind, mut raws: Vec<Raw>) -> History {
                 let taken = match kind {
                     _ if content.is_empty() || !takes_effect => None,
                     SpecKind::Queue => Some(content.remove(0)),
+                    SpecKind::Bag => Some(content.remove(usize::from(value) % content.len())),
                     SpecKind::PriorityQueue => {
                         content.sort_unstable();
                         content.pop()
@@ -82,8 +83,8 @@ fn agrees(kind: SpecKind, history: &History) -> Result<(), TestCaseError> {
     let options = NaiveOptions { spec: Some(kind), ..NaiveOptions::default() };
     let is_consistent = judge(history, MODEL, &options).expect("it fits").is_consistent();
     let view = match pair(&mut decoder, kind, &line, &Meter::unlimited()) {
-        // A priority queue passes where a value comes out that never went in.
-        None if kind != SpecKind::PriorityQueue => panic!("few are in flight"),
+        // The beam search refutes nothing, but it must find the views of these short histories.
+        None if matches!(kind, SpecKind::Queue | SpecKind::Stack) => panic!("few are in flight"),
         None | Some(Found::Stuck(_)) => {
             prop_assert!(!is_consistent, "{history:?}");
             return Ok(());
@@ -133,6 +134,13 @@ proptest! {
     fn priority_queues_are_ordered(mut raws in prop::collection::vec(raw(0.08), 0..12)) {
         raws.iter_mut().for_each(|raw| (raw.2, raw.4) = (raw.2 / 2, 7));
         agrees(SpecKind::PriorityQueue, &recorded(SpecKind::PriorityQueue, raws))?;
+    }
+
+    #[test]
+    fn counts_find_views_where_outcomes_are_unknown(raws in prop::collection::vec(raw(0.08), 0..10)) {
+        for kind in [SpecKind::PriorityQueue, SpecKind::Bag] {
+            agrees(kind, &recorded(kind, raws.clone()))?;
+        }
     }
 
     #[test]

@@ -8,8 +8,7 @@
 use super::{Found, Search, Side, State, Step};
 use crate::engine::heuristic::Widening;
 use crate::engine::total_order::interval_search::trail::{START, Trail};
-use crate::limits::{self, Charged, Meter, Stop};
-use crate::sort;
+use crate::limits::{Charged, Meter, Stop};
 
 /// A pass may keep this many states for each dequeue, and this many more.
 const COMPLETE: (usize, usize) = (1 << 11, 1 << 16);
@@ -21,6 +20,11 @@ const STRIDE: usize = if cfg!(test) { 2 } else { 32 };
 /// The use of an operation of unknown outcome costs as much as an operation that is this many places out of order.
 const UNKNOWN: i64 = 64;
 
+/// The limits are checked after this many states.
+const POLL: usize = 256;
+/// In a beam, a state is compared with this many better ones.
+const RIVALS: usize = 32;
+
 /// A state, the end of the way to the state before it in the trail, and the step from there.
 type Successor = (State, u32, Step);
 
@@ -30,7 +34,7 @@ impl Search<'_> {
         let queue = self.queue;
         let steps = (queue.dequeues.len() + queue.empty.len()) as usize;
         let (mut trail, mut frontier) = (Trail::default(), vec![(State::default(), START)]);
-        let (mut next, mut found) = (Vec::new(), Vec::new());
+        let (mut next, mut found, mut room) = (Vec::new(), Vec::new(), Default::default());
         let (mut widening, mut saved) = (Widening::new(NARROW, STRIDE), Vec::<Vec<(State, u32)>>::new());
         let (mut step, mut is_exact) = (0, true);
         let (each, some) = if is_beam { BEAM } else { COMPLETE };
@@ -42,12 +46,17 @@ impl Search<'_> {
                 saved.push(frontier.iter().copied().take(NARROW).collect());
             }
             next.clear();
-            for &(state, reached) in &frontier {
+            for (at, &(state, reached)) in frontier.iter().enumerate() {
+                // One step of the complete search may have millions of states.
+                if at % POLL == POLL - 1 {
+                    meter.spend(std::mem::take(&mut unasked))?;
+                    charged.now(sides + (next.capacity() + frontier.capacity()) * size_of::<Successor>())?;
+                }
                 found.clear();
                 self.successors(&state, &mut found);
+                unasked += 1 + found.len();
                 next.extend(found.iter().map(|&(state, step)| (state, reached, step)));
             }
-            self.prune(&mut next);
             let width = widening.width(step);
             if next.is_empty() {
                 if is_exact {
@@ -60,10 +69,10 @@ impl Search<'_> {
                 step = back * STRIDE;
                 continue;
             }
-            if is_beam && next.len() > NARROW {
-                sort::by_key(&mut next, |(state, ..)| self.cost(&state));
-                next.truncate(width);
-                is_exact = false;
+            if is_beam {
+                is_exact &= self.keep_best(&mut next, width, &mut room);
+            } else {
+                self.prune(&mut next, meter)?;
             }
             frontier.clear();
             frontier.extend(next.iter().map(|&(state, before, step)| (state, trail.push(before, step))));
@@ -73,10 +82,9 @@ impl Search<'_> {
                 );
             }
             left = left.checked_sub(next.len()).ok_or(Stop::Budget)?;
-            (step, unasked) = (step + 1, unasked + next.len());
-            if unasked > 256 {
-                unasked = 0;
-                meter.check()?;
+            step += 1;
+            if unasked > POLL {
+                meter.spend(std::mem::take(&mut unasked))?;
                 let states = next.capacity() + frontier.capacity() + NARROW * saved.len();
                 charged.now(sides + states * size_of::<Successor>() + trail.bytes() + self.usage.bytes())?;
             }
@@ -84,41 +92,66 @@ impl Search<'_> {
         Ok(Found::Pairs(self.pairs(&trail.steps(frontier[0].1))))
     }
 
-    /// How unlikely a state is.
-    fn cost(&self, state: &State) -> i64 {
-        let queue = self.queue;
-        let pending = state.dequeues.count() + state.lost - state.enqueues.count();
-        queue.enqueues.disorder(state.enqueues)
-            + queue.dequeues.disorder(state.dequeues)
-            + queue.empty.disorder(state.empty)
-            + UNKNOWN * i64::from(state.lost + pending)
+    /// Keeps the most likely states, best first. Returns whether all others can do no more than one of these.
+    fn keep_best(
+        &self,
+        next: &mut Vec<Successor>,
+        width: usize,
+        (ranks, kept): &mut (Vec<u64>, Vec<Successor>),
+    ) -> bool {
+        let rank = |(at, (state, ..)): (u64, &Successor)| {
+            let pending = state.dequeues.count() + state.lost - state.enqueues.count();
+            (state.disorder + UNKNOWN * i64::from(state.lost + pending)).cast_unsigned() << 24 | at
+        };
+        ranks.clear();
+        ranks.extend((0..1 << 24).zip(&*next).map(rank));
+        ranks.sort_unstable();
+        kept.clear();
+        let mut is_exact = ranks.len() == next.len();
+        for successor in ranks.iter().map(|rank| next[(rank & 0xff_ffff) as usize]) {
+            if !kept.iter().rev().take(RIVALS).any(|(better, ..)| self.covers(better, &successor.0)) {
+                if kept.len() == width {
+                    is_exact = false;
+                    break;
+                }
+                kept.push(successor);
+            }
+        }
+        std::mem::swap(next, kept);
+        is_exact
+    }
+
+    /// Whether a state can do all that another one can.
+    fn covers(&self, better: &State, worse: &State) -> bool {
+        (better.dequeues, better.empty) == (worse.dequeues, worse.empty)
+            && better.lost <= worse.lost
+            && self.queue.enqueues.is_within(better.enqueues, worse.enqueues)
+            && self.usage.at_most(better.pending, worse.pending)
     }
 
     /// Leaves out states that can do no more than another one.
-    fn prune(&self, next: &mut Vec<Successor>) {
+    fn prune(&self, next: &mut Vec<Successor>, meter: &Meter) -> Result<(), Stop> {
         next.sort_unstable_by_key(|&(state, before, _)| (state, before));
         next.dedup_by_key(|(state, ..)| *state);
         if self.queue.lost.is_empty() && self.queue.pending.is_empty() {
-            return;
+            return Ok(());
         }
-        let enqueues = &self.queue.enqueues;
         // States with the same dequeues are adjacent, the ones with fewer enqueues first.
         let (mut begin, mut kept, mut group) = (0, 0, None);
         for at in 0..next.len() {
-            limits::ask_at(at);
+            if at % POLL == POLL - 1 {
+                meter.spend(POLL * (kept - begin) / 8)?;
+            }
             let state = next[at].0;
             if group.replace((state.dequeues, state.empty)) != group {
                 begin = kept;
             }
-            let is_better = |(other, ..): &Successor| {
-                enqueues.is_within(other.enqueues, state.enqueues)
-                    && self.usage.at_most(other.pending, state.pending)
-            };
-            if !next[begin..kept].iter().any(is_better) {
+            if !next[begin..kept].iter().any(|(other, ..)| self.covers(other, &state)) {
                 next[kept] = next[at];
                 kept += 1;
             }
         }
         next.truncate(kept);
+        Ok(())
     }
 }

@@ -47,8 +47,8 @@ pub(super) struct Sets {
     todo: Vec<(Set, Set)>,
     /// Room for the entries of a new set.
     room: Vec<Entry>,
-    /// How many pairs were evaluated.
-    steps: usize,
+    /// How many pairs were evaluated, and not reported yet.
+    pub steps: usize,
 }
 
 impl Sets {
