@@ -40,7 +40,7 @@ pub(super) fn tell(
     part: Option<&Shrunk>,
 ) -> Explanation {
     let misfit = steps.misfit;
-    let ops = on_object(history, spec, misfit);
+    let ops: Vec<OpId> = on_object(history, spec, misfit).collect();
     let reason = match spec {
         SpecKind::Custom => custom::reason(history, misfit, &changes(steps)),
         _ if spec.definition().is_some() => custom::named::reason(history, model, spec, steps, &ops),
@@ -213,9 +213,9 @@ pub(super) fn of_whole(
 }
 
 /// All operations on the object of `op`.
-fn on_object(history: &History, spec: SpecKind, op: OpId) -> Vec<OpId> {
+fn on_object(history: &History, spec: SpecKind, op: OpId) -> impl Iterator<Item = OpId> + Clone {
     let object = object_of(history, spec, op);
-    history.ops().filter(|&op| kept(history, spec, op) && object_of(history, spec, op) == object).collect()
+    history.ops().filter(move |&op| kept(history, spec, op) && object_of(history, spec, op) == object)
 }
 
 /// Whether the operation is about values that come and go one by one, unlike a sum or the holder of a lock.
@@ -234,20 +234,29 @@ fn changes(steps: &Steps) -> Vec<OpId> {
 
 /// Why the misfit does not fit, if there is a simple reason. Ids are those of the whole history.
 fn reason(history: &History, model: Model, spec: SpecKind, misfit: OpId, about: &[OpId]) -> Option<Reason> {
-    let mut ops = on_object(history, spec, misfit);
+    let all = on_object(history, spec, misfit);
     if spec.definition().is_some() {
-        return custom::named::in_queue(history, model, spec, misfit, &ops);
+        return custom::named::in_queue(history, model, spec, misfit, &all.collect::<Vec<_>>());
     }
-    if ops.len() > LONG && is_by_value(history, spec, misfit) {
-        let values = |op: OpId| history.micros(op).map(|micro| micro.value);
-        let told: Vec<Value> = about.iter().chain([&misfit]).flat_map(|&op| values(op)).collect();
-        // An operation without a result may have taken any of them.
-        ops.retain(|&op| values(op).any(|value| !value.is_known() || told.contains(&value)));
-    }
+    let values = |op: OpId| history.micros(op).map(|micro| micro.value);
+    let told: Vec<Value> = about.iter().chain([&misfit]).flat_map(|&op| values(op)).collect();
+    let takes = matches!(history.function(misfit), Function::Dequeue | Function::Pop | Function::Poll);
+    let found_nothing = takes && history.micro(misfit).value == Value::NULL && spec != SpecKind::AtLeastOnce;
+    let keeps_all = !is_by_value(history, spec, misfit) || all.clone().nth(LONG).is_none();
+    // An operation without a result may have taken any of them.
+    let is_kept =
+        |op: &OpId| keeps_all || values(*op).any(|value| !value.is_known() || told.contains(&value));
     // Most reasons take quadratic time.
-    if ops.len() > LONG
-        && !matches!(spec, SpecKind::Counter | SpecKind::Semaphore | SpecKind::Bank | SpecKind::Echo)
-    {
+    let is_quick = matches!(spec, SpecKind::Counter | SpecKind::Semaphore | SpecKind::Bank | SpecKind::Echo);
+    let most = if is_quick {
+        history.len()
+    } else if found_nothing {
+        64 * LONG
+    } else {
+        LONG
+    };
+    let ops: Vec<OpId> = all.filter(is_kept).take(most + 1).collect();
+    if ops.len() > most {
         return None;
     }
     let whole = history.subset(&ops, &[]);

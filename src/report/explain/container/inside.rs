@@ -1,12 +1,14 @@
 //! Why a value was in a queue, a stack or a priority queue the whole time.
 //!
 //! A value is certainly inside from the end of its put to the first start of an operation that may have taken it. This interval
-//! is a stay. A take that found the queue empty, or took a smaller value from a priority queue, does not fit if stays cover it
+//! is a stay. Where a value repeats, a copy is inside from the end of its k-th put to the start of the k-th such operation.
+//! A take that found the queue empty, or took a smaller value from a priority queue, does not fit if stays cover it
 //! without a gap. A take from a stack does not fit if another value was certainly on top.
 
 use crate::report::explain::Reason;
 use crate::report::explain::object::{Object, happened};
 use crate::report::notation::{container, object, value, who};
+use std::collections::HashMap;
 use tribunal_checker::history::{Datum, Function, NEVER, OpId, Value};
 
 /// The most stays that are listed one by one.
@@ -16,7 +18,7 @@ const TOLD: usize = 3;
 #[derive(Clone, Copy)]
 struct Stay {
     put: OpId,
-    /// The first take that may have ended it.
+    /// The take that may have ended it.
     take: Option<OpId>,
 }
 
@@ -90,15 +92,44 @@ pub(super) fn not_in_front(ops: &Object<'_>) -> Option<Reason> {
     Some(Reason { sentence, with: [first, behind].into_iter().chain(takers).collect() })
 }
 
+/// The stays of the values that were certainly put in, in the order of the input.
 fn stays(ops: &Object<'_>, put: Function, take: Function) -> Vec<Stay> {
-    let first = |put| ops.takers(put, take).into_iter().min_by_key(|&op| (ops.history.start(op), op.0));
-    let puts = ops.with(put).filter(|&op| happened(ops.history, op));
-    puts.map(|put| Stay { put, take: first(put) }).collect()
+    let history = ops.history;
+    // The puts and the takes of each value, and the takes that may have had any.
+    let (mut of_value, mut unknown) = (HashMap::<Value, (Vec<OpId>, Vec<OpId>)>::new(), Vec::new());
+    ops.with(put).for_each(|op| of_value.entry(ops.value(op)).or_default().0.push(op));
+    for op in ops.with(take).chain([ops.stuck].into_iter().filter(|&op| history.function(op) == take)) {
+        match happened(history, op) && ops.value(op).is_known() {
+            true => of_value.entry(ops.value(op)).or_default().1.push(op),
+            false => unknown.push(op),
+        }
+    }
+    let by_start = |&op: &OpId| (history.start(op), op);
+    unknown.sort_by_key(by_start);
+    let mut stays = Vec::new();
+    for (mut puts, mut takes) in of_value.into_values() {
+        // If a value was put in once and certainly taken, no other operation took it.
+        if puts.len() == 1 && !takes.is_empty() {
+            takes.truncate(1);
+        } else {
+            takes.extend(unknown.iter().take(puts.len()));
+        }
+        takes.sort_by_key(by_start);
+        puts.retain(|&put| happened(history, put));
+        puts.sort_by_key(|&put| (history.end(put), put));
+        let take = |copy: usize| takes.get(if ops.has_real_time() { copy } else { 0 }).copied();
+        stays.extend(puts.into_iter().enumerate().map(|(copy, put)| Stay { put, take: take(copy) }));
+    }
+    stays.sort_by_key(|stay| stay.put);
+    stays
 }
 
 /// Whether the value was inside, whenever the stuck operation took effect.
 fn spans(ops: &Object<'_>, stay: &Stay) -> bool {
-    ops.before(stay.put, ops.stuck) && is_left(ops, stay.put)
+    // The last test is slow, and the one before it rules out most stays.
+    ops.before(stay.put, ops.stuck)
+        && stay.take.is_none_or(|take| ops.before(ops.stuck, take))
+        && is_left(ops, stay.put)
 }
 
 /// Whether nobody can have taken it before the stuck operation.
@@ -137,10 +168,13 @@ fn told(ops: &Object<'_>, found: &str, was: &str, stays: &[Stay]) -> Reason {
     let history = ops.history;
     let name = |stay: &Stay| value(history, ops.value(stay.put), 24);
     let with = stays.iter().flat_map(|stay| [Some(stay.put), stay.take]).flatten().collect();
-    let sentence = match stays {
+    // Several copies of a value may make up its time inside.
+    let stays: Vec<&Stay> =
+        stays.chunk_by(|a, b| ops.value(a.put) == ops.value(b.put)).map(|same| &same[0]).collect();
+    let sentence = match stays[..] {
         [stay] => format!("{found} {} {was}", name(stay)),
         _ => {
-            let mut names: Vec<String> = stays.iter().take(TOLD).map(name).collect();
+            let mut names: Vec<String> = stays.iter().copied().take(TOLD).map(name).collect();
             if stays.len() > TOLD {
                 names.push("others".into());
             }

@@ -131,23 +131,29 @@ fn of_key(history: &History, effects: &[(i64, OpId)], wrong: OpId, key: KeyId, n
             WRITTEN[usize::from(history.function(wrong) == Function::Txn && all_answered(history, key))];
         return (format!("{written} {name}"), vec![(i64::MIN, text)]);
     }
-    let is_other = |op: OpId| began(&op) && effects.iter().all(|effect| effect.1 != op);
-    let others: Vec<OpId> =
-        history.ops().filter(|&op| is_other(op) && writes(history, op, key).next().is_some()).collect();
+    let is_other = |op: OpId| {
+        began(&op) && effects.iter().all(|effect| effect.1 != op) && writes(history, op, key).next().is_some()
+    };
+    // Later lines mostly begin later. So this goes backwards, and the times alone rule out most operations.
+    let backwards = || (0..history.len()).rev().map(OpId::from_index);
+    let later = |last: Option<OpId>, op| {
+        let is_later = last.is_none_or(|last| history.start(op) > history.start(last));
+        if is_later && is_other(op) { Some(op) } else { last }
+    };
+    let last_other = backwards().fold(None, later);
     let first = Some(history.initial(key)).filter(|first| first.is_known()).unwrap_or(Value::NULL);
     // The other writes tell the first value if one of them came after all the rest, and before the picture.
     let begin = effects.iter().map(|effect| effect.1).chain([wrong]).map(|op| history.start(op)).min();
-    let last = others.iter().max_by_key(|&&op| history.start(op)).filter(|&&last| {
-        let is_before =
-            |&op: &OpId| history.outcome(op) == Outcome::Ok && history.end(op) < history.start(last);
+    let last = last_other.filter(|&last| {
+        let is_before = |op| history.outcome(op) == Outcome::Ok && history.end(op) < history.start(last);
         history.is_timed()
             && history.outcome(last) == Outcome::Ok
             && Some(history.end(last)) < begin
-            && others.iter().all(|op| *op == last || is_before(op))
+            && backwards().all(|op| op == last || is_before(op) || !is_other(op))
     });
     let last =
-        last.and_then(|&op| writes(history, op, key).last()).filter(|last| last.function == Function::Write);
-    let first = last.map(|last| last.value).or(others.is_empty().then_some(first));
+        last.and_then(|op| writes(history, op, key).last()).filter(|last| last.function == Function::Write);
+    let first = last.map(|last| last.value).or(last_other.is_none().then_some(first));
     held.insert(0, (i64::MIN, first.map_or_else(|| "…".into(), |first| found(history, first))));
     let is_whole = first.is_some() && history.is_timed() && added.is_empty() && all_answered(history, key);
     (if is_whole { format!("last write to {name}") } else { format!("{name}, as shown") }, held)
