@@ -3,7 +3,8 @@
 //! The [assumed](super::assumed) pairing is right for most histories, and there is no quicker way. If it has a conflict, these
 //! searches decide. They are complete, and for a given number of clients their time is linear in the length of the history. They
 //! return only a pairing, and the procedure for values that occur once builds the view. The searches for priority queues and bags
-//! return the view itself. One of them, [`counts`], is incomplete. Before all of them, [`surplus`] looks for violations that need no search.
+//! return the view itself. One of them, [`counts`], is incomplete. Before all of them, [`surplus`] looks for violations that need no
+//! search.
 
 mod counts;
 mod priority_queue;
