@@ -104,11 +104,13 @@ pub(crate) fn smallest(
     }
     let effort = EFFORT + EFFORT_EACH * history.len() as u64;
     let options = ShrinkOptions { check, effort };
+    let meter = Meter::start(&options.check.limits);
     let shrunk = shrink(history, model, spec, refutation, &options);
     if matches!(refutation, Refutation::Clocked { .. }) {
         return Smallest { part: Some(shrunk), ..Smallest::default() };
     }
-    let steps = steps(history, model, spec, &shrunk.operations, &options.check);
+    let limits = Limits { timeout: meter.left(), ..options.check.limits };
+    let steps = steps(history, model, spec, &shrunk.operations, &Options { limits, ..options.check });
     let is_true = shrunk.refutation().is_some_and(|told| !hides_a_write(history, &told));
     Smallest { part: is_true.then_some(shrunk), steps, numbered: None }
 }

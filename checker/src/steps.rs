@@ -27,7 +27,7 @@ pub use part::{after_each, allowed};
 use crate::engine::{Options, answer, check};
 use crate::evidence::{Refutation, Witness};
 use crate::history::{History, OpId, Outcome, Value};
-use crate::limits::briefly;
+use crate::limits::{Limits, Meter, briefly};
 use crate::model::Model;
 use crate::spec::{AnyState, Contents, Decoder, Object, SpecKind, kept, object_of};
 use crate::verdict::Verdict;
@@ -80,7 +80,7 @@ impl Steps {
 }
 
 /// The steps up to the violation in `part`, a set of operations that violate the model by themselves. Returns `None` for models
-/// that need more than one order, and if it is too much work.
+/// that need more than one order, and if it is too much work. The timeout is for all checks together.
 ///
 /// # Examples
 /// ```
@@ -115,7 +115,19 @@ pub fn steps(
     if !matches!(model, Model::Strict | Model::Linearizable | Model::Sequential) || history.is_picture() {
         return None;
     }
-    briefly(|| up_to_misfit(history, model, spec, part, &Options { spec: Some(spec), ..options.clone() }))
+    briefly(|| up_to_misfit(history, model, spec, part, &sharing_the_time(options, spec)))
+}
+
+/// The options of the next check.
+type Next<'a> = &'a dyn Fn() -> Options;
+
+/// Options for many checks, which have one timeout together.
+fn sharing_the_time(options: &Options, spec: SpecKind) -> impl Fn() -> Options {
+    let meter = Meter::start(&options.limits);
+    move || {
+        let limits = Limits { timeout: meter.left(), ..options.limits.clone() };
+        Options { spec: Some(spec), limits, ..options.clone() }
+    }
 }
 
 fn up_to_misfit(
@@ -123,7 +135,7 @@ fn up_to_misfit(
     model: Model,
     spec: SpecKind,
     part: &[OpId],
-    options: &Options,
+    options: Next<'_>,
 ) -> Option<Steps> {
     let mut misfit = first_wrong(history, part, model, options)?;
     let mut before = None;
@@ -135,7 +147,7 @@ fn up_to_misfit(
             scene.pending = scene.ops.iter().copied().filter(overlaps).collect();
         }
         let others = scene.without_misfit();
-        match check(&others, model, options).ok()?.verdict {
+        match check(&others, model, &options()).ok()?.verdict {
             Verdict::Consistent(witness) => return scene.steps(model, options, order_of(witness)?),
             Verdict::Violated(refutation) => {
                 // Find the first of many violations. The part that a refutation names does not show it, but the prefixes do.
@@ -170,7 +182,7 @@ fn order_of(witness: Witness) -> Option<Vec<OpId>> {
 }
 
 /// The operation whose return first makes the part violated.
-fn first_wrong(history: &History, part: &[OpId], model: Model, options: &Options) -> Option<OpId> {
+fn first_wrong(history: &History, part: &[OpId], model: Model, options: Next<'_>) -> Option<OpId> {
     let mut answered: Vec<OpId> =
         part.iter().copied().filter(|&op| history.outcome(op) == Outcome::Ok).collect();
     if !history.is_timed() || model == Model::Sequential {
@@ -185,7 +197,7 @@ fn first_wrong(history: &History, part: &[OpId], model: Model, options: &Options
         let until = end(answered[middle]);
         let begun: Vec<OpId> = part.iter().copied().filter(|&op| history.start(op) <= until).collect();
         let open: Vec<OpId> = begun.iter().copied().filter(|&op| end(op) > until).collect();
-        match answer(&history.subset(&begun, &open), model, options).ok()?.verdict {
+        match answer(&history.subset(&begun, &open), model, &options()).ok()?.verdict {
             Verdict::Violated(_) => wrong = middle,
             Verdict::Consistent(_) => right = middle + 1,
             Verdict::Unknown(_) => return None,
@@ -193,9 +205,8 @@ fn first_wrong(history: &History, part: &[OpId], model: Model, options: &Options
     }
     // For a blocking call, the second half is the one that should not have happened.
     let call = |op: OpId| (history.process(op), history.start(op), history.end(op));
-    let half = answered
-        .iter()
-        .rfind(|&&op| options.spec == Some(SpecKind::Barrier) && call(op) == call(answered[wrong]));
+    let is_barrier = options().spec == Some(SpecKind::Barrier);
+    let half = answered.iter().rfind(|&&op| is_barrier && call(op) == call(answered[wrong]));
     Some(half.copied().unwrap_or(answered[wrong]))
 }
 
@@ -259,11 +270,11 @@ impl<'a> Scene<'a> {
     }
 
     /// The steps of an order of the others.
-    fn steps(self, model: Model, options: &Options, order: Vec<OpId>) -> Option<Steps> {
+    fn steps(self, model: Model, options: Next<'_>, order: Vec<OpId>) -> Option<Steps> {
         let history = self.whole.subset(&self.ops, &self.pending);
         let own = |op: OpId| self.ops.binary_search(&op).map(OpId::from_index).ok();
         let misfit = own(self.misfit)?;
-        if !matches!(answer(&history, model, options).ok()?.verdict, Verdict::Violated(_)) {
+        if !matches!(answer(&history, model, &options()).ok()?.verdict, Verdict::Violated(_)) {
             return None;
         }
         let order: Vec<OpId> = order.into_iter().map(|op| self.other(op)).collect();
@@ -294,7 +305,7 @@ impl<'a> Scene<'a> {
         };
         let telling = telling(&order, &states, behind, &fits);
         let judge = |instead: &History| {
-            Some(matches!(answer(instead, model, options).ok()?.verdict, Verdict::Consistent(_)))
+            Some(matches!(answer(instead, model, &options()).ok()?.verdict, Verdict::Consistent(_)))
         };
         let is_exact = self
             .pending

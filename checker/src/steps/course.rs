@@ -1,6 +1,6 @@
 //! What one object held over the whole history, in one order that explains its operations.
 
-use super::{MOST, first_wrong, moments, order_of};
+use super::{MOST, first_wrong, moments, order_of, sharing_the_time};
 use crate::engine::{Options, check};
 use crate::history::{History, OpId};
 use crate::model::Model;
@@ -39,11 +39,12 @@ pub fn course(
     options: &Options,
 ) -> Option<Vec<Held>> {
     let (spec, model) = (options.spec?, Model::Linearizable);
+    let options = &sharing_the_time(options, spec);
     let up_to = |until: i64| {
         let begun: Vec<OpId> = ops.iter().copied().filter(|&op| history.start(op) <= until).collect();
         let open: Vec<OpId> = begun.iter().copied().filter(|&op| history.end(op) > until).collect();
         let part = history.subset(&begun, &open);
-        match check(&part, model, options).ok()?.verdict {
+        match check(&part, model, &options()).ok()?.verdict {
             Verdict::Consistent(witness) => Some((begun, part, order_of(witness)?, until)),
             _ => None,
         }

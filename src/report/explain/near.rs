@@ -25,7 +25,7 @@ pub(super) fn add(
     );
     let near = || near_miss(history, &explanation.guilty).filter(|_| single);
     let from_nowhere = explanation.guilty.iter().any(|&guilty| is_from_nowhere(history, guilty));
-    let begins_with = || first::advice(history, model, spec).filter(|_| from_nowhere);
+    let begins_with = || from_nowhere.then(|| first::advice(history, model, spec))?;
     if let Some(near) = near().or_else(begins_with) {
         // Transactions abort all the time, so a wrong record is not the first thing to suspect.
         let is_likely = explanation.names.is_empty() || !near.ends_with("`info`");

@@ -3,12 +3,15 @@
 use std::collections::{BTreeMap, BTreeSet};
 use tribunal_checker::engine::{Options, check};
 use tribunal_checker::history::{Datum, Function, History, KeyId, OpId, Outcome, Value};
+use tribunal_checker::limits::Limits;
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecKind;
 use tribunal_checker::verdict::Verdict;
 
 /// Longer histories are not checked again: their recordings begin with what they are about.
 const MOST: usize = 4096;
+/// Bytes for the tables of one check. They bound its work.
+const TABLES: u64 = 16 << 20;
 
 /// A sentence with the options that make the history consistent, as a user types them, and the assumption that they make.
 pub(super) fn advice(history: &History, model: Model, spec: SpecKind) -> Option<String> {
@@ -19,8 +22,9 @@ pub(super) fn advice(history: &History, model: Model, spec: SpecKind) -> Option<
     let held = held(history);
     let name = |key: KeyId| history.values().get(history.key_name(key)).unwrap_or(Datum::Null);
     let named: BTreeMap<Datum, Datum> = held.iter().map(|(&key, value)| (name(key), value.clone())).collect();
+    let limits = Limits { memory: Some(TABLES), ..Limits::default() };
     let right = |history: &History| {
-        let options = Options { spec: Some(spec), ..Options::default() };
+        let options = Options { spec: Some(spec), limits: limits.clone(), ..Options::default() };
         matches!(check(history, model, &options), Ok(judged) if matches!(judged.verdict, Verdict::Consistent(_)))
     };
     // One value for all keys, if that is enough.
