@@ -217,6 +217,11 @@ impl Meter {
         self.watch.deadline.map(|_| self.watch.left())
     }
 
+    /// What is left of the limits with which the meter started.
+    pub(crate) fn rest_of(&self, limits: &Limits) -> Limits {
+        Limits { timeout: self.left(), ..limits.clone() }
+    }
+
     /// Takes `bytes` more for tables.
     ///
     /// # Errors

@@ -8,7 +8,7 @@ mod transactions;
 use crate::engine::{Judgement, Options, check, violates_if};
 use crate::evidence::{OneStep, Refutation};
 use crate::history::{History, OpId};
-use crate::limits::{self, Limits, Meter};
+use crate::limits::{self, Meter};
 use crate::minimise::{Case, Run, Smallest};
 use crate::model::Model;
 use crate::problem::crashes::after_crashes;
@@ -203,7 +203,7 @@ fn shrunk(
     let meter = Meter::start(&options.check.limits);
     let left = || Options {
         spec: Some(spec),
-        limits: rest_of(&options.check.limits, &meter),
+        limits: meter.rest_of(&options.check.limits),
         ..options.check.clone()
     };
     let mut misses = MISSES;
@@ -242,9 +242,4 @@ pub fn shrink_by(
 ) -> Shrunk {
     let case = Case { history, model, spec };
     Shrunk::new(Run::new(case, oracle, &|| false, effort).smallest(refutation), None)
-}
-
-/// What is left of the limits.
-fn rest_of(limits: &Limits, meter: &Meter) -> Limits {
-    Limits { timeout: meter.left(), ..limits.clone() }
 }

@@ -27,7 +27,7 @@ pub use part::{after_each, allowed};
 use crate::engine::{Options, answer, check};
 use crate::evidence::{Refutation, Witness};
 use crate::history::{History, OpId, Outcome, Value};
-use crate::limits::{Limits, Meter, briefly};
+use crate::limits::{Meter, briefly};
 use crate::model::Model;
 use crate::spec::{AnyState, Contents, Decoder, Object, SpecKind, kept, object_of};
 use crate::verdict::Verdict;
@@ -124,10 +124,7 @@ type Next<'a> = &'a dyn Fn() -> Options;
 /// Options for many checks, which have one timeout together.
 fn sharing_the_time(options: &Options, spec: SpecKind) -> impl Fn() -> Options {
     let meter = Meter::start(&options.limits);
-    move || {
-        let limits = Limits { timeout: meter.left(), ..options.limits.clone() };
-        Options { spec: Some(spec), limits, ..options.clone() }
-    }
+    move || Options { spec: Some(spec), limits: meter.rest_of(&options.limits), ..options.clone() }
 }
 
 fn up_to_misfit(

@@ -12,7 +12,7 @@
 //! The part begins with the transactions that the evidence names, and grows if its steps depend on more. Then each transaction
 //! whose reads count is left out, as long as the rest violates the level.
 
-use super::{ShrinkOptions, Shrunk, rest_of};
+use super::{ShrinkOptions, Shrunk};
 use crate::engine::{Options, check};
 use crate::evidence::Refutation;
 use crate::history::{Datum, Function, History, KeyId, MicroOp, OpId, Outcome, Value};
@@ -35,7 +35,7 @@ pub(super) fn shrink(
 ) -> Shrunk {
     let meter = Meter::start(&options.check.limits);
     let judge = |part: &History| {
-        let limits = rest_of(&options.check.limits, &meter);
+        let limits = meter.rest_of(&options.check.limits);
         check(part, model, &Options { spec: Some(spec), limits, ..options.check.clone() }).ok()
     };
     let violated = |part: &History| {

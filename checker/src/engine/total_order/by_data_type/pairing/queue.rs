@@ -210,7 +210,6 @@ impl<'a> Search<'a> {
             }
             found.push((next, step));
         }
-        self.candidates.clear();
         dequeues.remaining(state.dequeues, bound).for_each(|dequeue| {
             let value = dequeues.value[dequeue as usize];
             let first = &mut self.first_of[value as usize];
