@@ -5,6 +5,7 @@
 //! this happens often. New threads start on an idle processor, and stay there if they do not sleep. So a team is made of new
 //! threads. Use it for work that is short, but longer than starting the threads.
 
+use std::ops::Range;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Mutex, MutexGuard, OnceLock, TryLockError};
 use std::thread;
@@ -43,9 +44,10 @@ impl Team {
         Self { size: if only.is_some() { threads } else { 1 }, _only: only }
     }
 
-    /// How many members it has.
-    pub(crate) fn size(&self) -> usize {
-        self.size
+    /// A member's share of the numbers below `count`.
+    pub(crate) fn share(&self, member: usize, count: usize) -> Range<usize> {
+        let width = count.div_ceil(self.size);
+        count.min(member * width)..count.min((member + 1) * width)
     }
 
     /// A place for what each member finds.
@@ -73,9 +75,20 @@ impl Team {
                 phase(task % self.size);
             }
         };
+        let (leader, awake) = (thread::current(), AtomicUsize::new(0));
+        let help = || {
+            awake.fetch_add(1, Ordering::Relaxed);
+            leader.unpark();
+            work();
+        };
         thread::scope(|scope| {
             // The team does without the threads that cannot be started.
-            _ = (1..self.size).try_for_each(|_| thread::Builder::new().spawn_scoped(scope, work).map(drop));
+            let helpers =
+                (1..self.size).map_while(|_| thread::Builder::new().spawn_scoped(scope, help).ok()).count();
+            // A helper that starts on this processor would wait for milliseconds. So this thread makes way, and wakes on an idle one.
+            while awake.load(Ordering::Relaxed) < helpers {
+                thread::park();
+            }
             work();
         });
     }
@@ -90,9 +103,9 @@ mod tests {
     fn of_four(test: impl Fn(&Team) + Send + Sync) {
         let pool = rayon::ThreadPoolBuilder::new().num_threads(4).build().unwrap();
         pool.install(|| {
-            let team = std::iter::repeat_with(|| Team::new(false)).find(|team| team.size() == 4).unwrap();
+            let team = std::iter::repeat_with(|| Team::new(false)).find(|team| team.size == 4).unwrap();
             test(&team);
-            assert_eq!(Team::new(false).size(), 1, "one at a time");
+            assert_eq!(Team::new(false).size, 1, "one at a time");
         });
     }
 
@@ -111,7 +124,7 @@ mod tests {
                 ]);
             }
         });
-        assert_eq!(Team::new(true).size(), 1);
+        assert_eq!(Team::new(true).size, 1);
     }
 
     #[test]

@@ -5,7 +5,8 @@
 //!
 //! # Algorithm
 //! Each number has a place in a table. One pass gathers the zone of each written value there, with the recorded times and without
-//! ranks. If no zones conflict, the answer is yes. All other cases are left to the full procedures, which also find the evidence.
+//! ranks. If the zones can [follow each other](order), the answer is yes. All other cases are left to the full procedures, which also
+//! find the evidence.
 //!
 //! ```text
 //! W(7)  ├───┤            value   7: called ├, least return ┤ of all three, greatest call
@@ -18,52 +19,33 @@
 //! called. If operations of a process touch, program order adds constraints, so such histories are left to other procedures.
 //!
 //! # Complexity
-//! O(n), and O(z log z) for z forward zones. Each thread gathers the zones of some of the places, and looks at all operations for it.
+//! O(n log n), and O(n) if the values are read soon after they are written. Each thread gathers the zones of some of the places. It
+//! passes over the blocks of operations that have none of them.
 
-mod forward;
+mod order;
 
 use super::super::timeline::NONE;
 use crate::history::{Function, History, KeyId, NEVER, Outcome, Singles, Value};
 use crate::limits::Meter;
-use crate::sync;
 use crate::sync::Team;
-use forward::{Forward, Ordered};
+use order::{Periods, Sorted, Zone};
+use std::hint::select_unpredictable;
 use std::ops::Range;
 use std::sync::OnceLock;
-use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 
 /// With this many operations, a thread's work takes longer than handing it over.
-const MANY: usize = 1 << 16;
+const MANY: usize = if cfg!(test) { 4 } else { 1 << 16 };
 
-/// The zone of a value.
-#[derive(Clone, Copy)]
-struct Zone {
-    /// [`NONE`]: nobody wrote or read it.
-    key: u32,
-    writes: u32,
-    /// The call of the write.
-    written: i64,
-    /// The least return, and the greatest call.
-    first: i64,
-    last: i64,
-}
-
-impl Zone {
-    /// Whether the value was written once, no read of it ended before the write, and no read that began after it found the
-    /// initial value.
-    fn is_right(&self, untouched: &[i64]) -> bool {
-        self.writes == 1 && self.first >= self.written && self.first >= untouched[self.key as usize]
-    }
-}
-
-const EMPTY: Zone = Zone { key: NONE, writes: 0, written: i64::MIN, first: NEVER, last: i64::MIN };
+/// The operations of a block.
+const BLOCK: usize = if cfg!(test) { 2 } else { 1 << 10 };
 
 /// Places end here. Negative numbers and values that are not numbers map to this bound or above.
 const NOWHERE: u64 = 1 << 62;
 
 /// Why there is no answer.
+#[derive(Clone, Copy)]
 enum Unsaid {
-    /// Two keys have a number in common.
+    /// Two keys have a number in common, or the numbers need too many places.
     Shared,
     Unusual,
 }
@@ -80,7 +62,6 @@ pub(crate) fn accepts(history: &History, meter: &Meter) -> bool {
     if !ops.function.chunks(1 << 12).all(reads_and_writes) {
         return false;
     }
-    let most = 2 * ops.len() as u64;
     let room = ops.len() * 2 * size_of::<Zone>();
     let has_room = meter.charge(room).and_then(|()| meter.check()).is_ok();
     meter.refund(room);
@@ -88,20 +69,14 @@ pub(crate) fn accepts(history: &History, meter: &Meter) -> bool {
     if !has_room || (0..ops.len()).all(|op| ops.outcome(op) == Outcome::Fail) {
         return false;
     }
-    let blocks: Vec<&[Value]> = ops.value.chunks(MANY).collect();
-    let widest = |block: &&[Value]| {
-        block.iter().fold(0, |widest, value| value.as_small_int().map_or(0, i64::cast_unsigned).max(widest))
-    };
-    let widest = sync::map(&blocks, widest).into_iter().max().unwrap_or(0);
-    let shared = vec![0; initial.len()];
-    let judged =
-        if widest < most { gather(&ops, &initial, &shared, widest + 1) } else { Err(Unsaid::Shared) };
-    match judged {
-        Ok(is_fine) => is_fine,
+    let team = Team::new(ops.len() < MANY);
+    let judged = |from: &[u64]| Table { ops: &ops, initial: &initial, from }.judge(&team);
+    let mut from = vec![0_u64; initial.len()];
+    match judged(&from) {
+        Ok(()) => true,
         Err(Unsaid::Unusual) => false,
         // Then each key has places of its own.
         Err(Unsaid::Shared) => {
-            let mut from = vec![0_u64; initial.len()];
             for (&key, value) in ops.key.iter().zip(ops.value) {
                 let own = value.as_small_int().map_or(0, |int| int.cast_unsigned().saturating_add(1));
                 let width = &mut from[key as usize];
@@ -112,144 +87,140 @@ pub(crate) fn accepts(history: &History, meter: &Meter) -> bool {
                 let width = std::mem::replace(from, all);
                 all = all.saturating_add(width);
             }
-            all <= most && gather(&ops, &initial, &from, all).is_ok_and(|is_fine| is_fine)
+            all <= 2 * ops.len() as u64 && judged(&from).is_ok()
         }
     }
 }
 
-/// Gathers the zones; the places of a key's numbers start at `from`. Returns whether each zone is valid by itself, and conflicts
-/// neither with another zone of its key nor with the reads of the initial value.
-fn gather(ops: &Singles<'_>, initial: &[Value], from: &[u64], places: u64) -> Result<bool, Unsaid> {
-    let places = usize::try_from(places).map_err(|_| Unsaid::Unusual)?;
-    let team = Team::new(ops.len() < MANY);
-    let width = places.div_ceil(team.size());
-    let (stretches, lists, parts) = (team.places(), team.places(), team.places());
-    // A single list is already sorted.
-    let ordered = if team.size() > 1 { &parts } else { &lists };
-    // A phase does nothing once an earlier phase has found a reason to stop.
-    let fits = AtomicBool::new(true);
-    let go_on = || fits.load(Relaxed);
-    let check = |fit: bool| fits.fetch_and(fit, Relaxed);
-    team.run(&[
-        &|member| {
-            let first = places.min(member * width);
-            let stretch = stretch(ops, initial, from, first..places.min(first + width));
-            check(stretch.is_ok());
-            _ = stretches[member].set(stretch);
-        },
-        &|member| {
-            if let Some(Ok(stretch)) = stretches[member].get().filter(|_| go_on()) {
-                let untouched = untouched(&stretches, initial.len());
-                check(stretch.seen().all(|zone| zone.is_right(&untouched)));
-                _ = lists[member].set(stretch.forward());
-            }
-        },
-        &|member| {
-            if go_on() && team.size() > 1 {
-                _ = parts[member].set(forward::part(&lists, member));
-            }
-        },
-        &|member| {
-            if let Some(Ok(stretch)) = stretches[member].get().filter(|_| go_on()) {
-                let forward = Ordered::new(ordered);
-                check((member > 0 || forward.are_apart()) && stretch.is_apart_from(&forward, initial.len()));
-            }
-        },
-    ]);
-    for stretch in stretches {
-        stretch.into_inner().unwrap_or(Err(Unsaid::Unusual))?;
-    }
-    Ok(go_on())
+/// Operations whose values have places. Those of a key's numbers start at `from`.
+struct Table<'a> {
+    ops: &'a Singles<'a>,
+    initial: &'a [Value],
+    from: &'a [u64],
 }
 
-/// For each key the last call of a read that returned the initial value.
-fn untouched(stretches: &[OnceLock<Result<Stretch, Unsaid>>], keys: usize) -> Vec<i64> {
-    let mut untouched = vec![i64::MIN; keys];
-    for stretch in stretches.iter().filter_map(|stretch| stretch.get()?.as_ref().ok()) {
-        untouched.iter_mut().zip(&stretch.untouched).for_each(|(last, &own)| *last = own.max(*last));
-    }
-    untouched
+/// What one member finds in one phase.
+type Found<T> = OnceLock<Result<T, Unsaid>>;
+
+/// What all members found, or the first reason to stop.
+fn of_all<T>(found: &[Found<T>]) -> Result<Vec<&T>, Unsaid> {
+    found.iter().map(|own| own.get().ok_or(Unsaid::Unusual)?.as_ref().map_err(|&why| why)).collect()
 }
 
 /// The zones of the places that one thread looks at.
 struct Stretch {
-    zones: Vec<Zone>,
+    zones: Sorted,
     /// For each key, the last call of a read that returned the initial value, if that value has its place here.
     untouched: Vec<i64>,
 }
 
-impl Stretch {
-    /// The zones that may conflict with others. A write that was not read and may not have happened conflicts with none.
-    fn seen(&self) -> impl Iterator<Item = &Zone> {
-        self.zones.iter().filter(|zone| zone.key != NONE && zone.first != NEVER)
-    }
-
-    /// The forward zones, sorted.
-    fn forward(&self) -> Vec<Forward> {
-        // Unused capacity costs less than moving a vector that grows.
-        let mut forward: Vec<Forward> = Vec::with_capacity(self.zones.len());
-        let zones = self.seen().filter(|zone| zone.first < zone.last);
-        forward.extend(zones.map(|zone| (zone.key, zone.first, zone.last)));
-        forward.sort();
-        forward
-    }
-
-    /// Whether no forward zone contains a backward zone of its key.
-    fn is_apart_from(&self, forward: &Ordered<'_>, keys: usize) -> bool {
-        // Consecutive lookups are mostly for neighbours.
-        let mut near = vec![0; keys];
-        self.seen().filter(|zone| zone.last <= zone.first).all(|zone| {
-            let before = forward.before(zone.key, zone.last, &mut near[zone.key as usize]);
-            before.is_none_or(|&(key, _, last)| key != zone.key || zone.first >= last)
-        })
-    }
-}
-
-/// Gathers the zones of some places. Values without a place are handled with the first stretch.
-fn stretch(
-    ops: &Singles<'_>,
-    initial: &[Value],
-    from: &[u64],
-    places: Range<usize>,
-) -> Result<Stretch, Unsaid> {
-    let mut zones = vec![EMPTY; places.len()];
-    let mut untouched = vec![i64::MIN; initial.len()];
-    for (op, (&key, &value)) in ops.key.iter().zip(ops.value).enumerate() {
-        let number = value.as_small_int().map_or(NOWHERE, i64::cast_unsigned);
-        let place = from[key as usize].saturating_add(number);
-        let at = place.wrapping_sub(places.start as u64);
-        // Most operations belong to the places of other threads.
-        if at >= zones.len() as u64 && (place < NOWHERE || places.start > 0) {
-            continue;
-        }
-        let (writes, outcome) = (ops.function[op] == Function::Write, ops.outcome(op));
-        if outcome == Outcome::Fail || !writes && (outcome == Outcome::Info || value == Value::ABSENT) {
-            continue;
-        }
-        if value == initial[key as usize] {
-            if writes {
-                return Err(Unsaid::Unusual);
-            }
-            let last = &mut untouched[key as usize];
-            *last = ops.start[op].max(*last);
-            continue;
-        }
-        let Some(zone) = zones.get_mut(at as usize) else { return Err(Unsaid::Unusual) };
-        let (start, end) = (ops.start[op], ops.end(op));
-        // Reads and writes alternate almost at random, so this code does not branch on the kind.
-        let is_shared = (zone.key != NONE) & (zone.key != key);
-        if is_shared | (writes & (zone.writes > 0)) {
-            return Err(if is_shared { Unsaid::Shared } else { Unsaid::Unusual });
-        }
-        *zone = Zone {
-            key,
-            writes: zone.writes + u32::from(writes),
-            written: if writes { start } else { zone.written },
-            first: end.min(zone.first),
-            last: start.max(zone.last),
+impl Table<'_> {
+    /// Succeeds if each zone is valid by itself, and conflicts neither with another zone of its key nor with the reads of the initial
+    /// value.
+    fn judge(&self, team: &Team) -> Result<(), Unsaid> {
+        let periods = Periods::new(self.ops.start);
+        let (blocks, stretches, runs) = (team.places(), team.places(), team.places());
+        let reach = |member| {
+            let own = team.share(member, self.ops.len().div_ceil(BLOCK));
+            Ok(own.map(|block| self.reach(block)).collect::<Vec<_>>())
         };
+        let stretch = |member: usize| {
+            let blocks: Vec<&Vec<Range<u64>>> = of_all(&blocks)?;
+            let blocks = || blocks.iter().copied().flatten();
+            let places = blocks().map(|reach| reach.end).max().unwrap_or(0);
+            if places > 2 * self.ops.len() as u64 {
+                return Err(Unsaid::Shared);
+            }
+            let own = team.share(member, places as usize);
+            // Values without a place belong to the first stretch.
+            let is_near = |reach: &Range<u64>| {
+                member == 0 && reach.start == 0
+                    || reach.start < own.end as u64 && (own.start as u64) < reach.end
+            };
+            let near = blocks().enumerate().filter(|(_, reach)| is_near(reach));
+            self.stretch(near.flat_map(|(block, _)| self.block(block)), (own.clone(), member == 0), &periods)
+        };
+        let run = |member| {
+            let zones: Vec<&Sorted> =
+                of_all(&stretches)?.into_iter().map(|own: &Stretch| &own.zones).collect();
+            order::run(&zones, team.share(member, periods.len()), self.initial.len()).ok_or(Unsaid::Unusual)
+        };
+        team.run(&[
+            &|member| _ = blocks[member].set(reach(member)),
+            &|member| _ = stretches[member].set(stretch(member)),
+            &|member| _ = runs[member].set(run(member)),
+        ]);
+        let (stretches, runs) = (of_all(&stretches)?, of_all(&runs)?);
+        let follows = |key: usize| {
+            let untouched = stretches.iter().map(|own| own.untouched[key]).max().unwrap_or(i64::MIN);
+            runs.iter().try_fold(untouched, |latest, run| run[key].after(latest)).is_some()
+        };
+        (0..self.initial.len()).all(follows).then_some(()).ok_or(Unsaid::Unusual)
     }
-    Ok(Stretch { zones, untouched })
+
+    fn block(&self, block: usize) -> Range<usize> {
+        block * BLOCK..self.ops.len().min((block + 1) * BLOCK)
+    }
+
+    /// [`NOWHERE`] or more if the operation's value has none.
+    #[inline]
+    fn place(&self, op: usize) -> u64 {
+        let number = self.ops.value[op].as_small_int().map_or(NOWHERE, i64::cast_unsigned);
+        self.from[self.ops.key[op] as usize].saturating_add(number)
+    }
+
+    /// The places of a block lie in this range. It starts at 0 if a value has no place.
+    fn reach(&self, block: usize) -> Range<u64> {
+        let (least, end) = self.block(block).fold((u64::MAX, 0), |(least, end), op| {
+            let place = self.place(op);
+            if place < NOWHERE { (place.min(least), end.max(place + 1)) } else { (0, end) }
+        });
+        least..end
+    }
+
+    /// Gathers the zones of some places from these operations. The first stretch also has the values without a place.
+    fn stretch(
+        &self,
+        near: impl Iterator<Item = usize>,
+        (places, is_first): (Range<usize>, bool),
+        periods: &Periods,
+    ) -> Result<Stretch, Unsaid> {
+        let Self { ops, initial, .. } = *self;
+        let mut zones = vec![Zone { key: NONE, tag: NONE, first: NEVER, last: i64::MIN }; places.len()];
+        let mut untouched = vec![i64::MIN; initial.len()];
+        for op in near {
+            let (key, value, place) = (ops.key[op], ops.value[op], self.place(op));
+            let at = place.wrapping_sub(places.start as u64);
+            if at >= zones.len() as u64 && (place < NOWHERE || !is_first) {
+                continue;
+            }
+            // Reads and writes alternate almost at random, so this code does not branch on the kind.
+            let (writes, outcome) = (ops.function[op] == Function::Write, ops.outcome(op));
+            if (outcome != Outcome::Ok || value == Value::ABSENT) && (outcome == Outcome::Fail || !writes) {
+                continue;
+            }
+            if value == initial[key as usize] {
+                if writes {
+                    return Err(Unsaid::Unusual);
+                }
+                let last = &mut untouched[key as usize];
+                *last = ops.start[op].max(*last);
+                continue;
+            }
+            let Some(zone) = zones.get_mut(at as usize) else { return Err(Unsaid::Unusual) };
+            let is_shared = (zone.key != NONE) & (zone.key != key);
+            let write = select_unpredictable(writes, op as u32, NONE);
+            if is_shared | (write.max(zone.tag) != NONE) {
+                return Err(if is_shared { Unsaid::Shared } else { Unsaid::Unusual });
+            }
+            let (first, last) = (ops.end(op).min(zone.first), ops.start[op].max(zone.last));
+            *zone = Zone { key, tag: write.min(zone.tag), first, last };
+        }
+        // A value that occurs was written, and no read of it ended before that.
+        let is_right =
+            |zone: &Zone| zone.key == NONE || zone.tag != NONE && zone.first >= ops.start[zone.tag as usize];
+        Ok(Stretch { zones: periods.sort(zones, is_right).ok_or(Unsaid::Unusual)?, untouched })
+    }
 }
 
 #[cfg(test)]
@@ -298,10 +269,13 @@ mod tests {
         let (accepted, consistent) = (Cell::new(0), Cell::new(0));
         let draft = (0..3_i64, 0..2_i64, 0..10_i64, 0..4_i64, 0..7_i64, 0..10_u8);
         let config = Config { failure_persistence: None, ..Config::with_cases(cases(2000)) };
+        let threads = rayon::ThreadPoolBuilder::new().num_threads(3).build().unwrap();
+        let one = rayon::ThreadPoolBuilder::new().num_threads(1).build().unwrap();
         let run = TestRunner::new(config).run(&prop::collection::vec(draft, 1..7), |drafts| {
             let history = history(&drafts);
             let judged = judge(&history, Model::Linearizable, &NaiveOptions::default()).unwrap();
             prop_assert!(judged.is_consistent() || !yes(&history));
+            prop_assert_eq!(threads.install(|| yes(&history)), one.install(|| yes(&history)));
             consistent.set(consistent.get() + u32::from(judged.is_consistent()));
             accepted.set(accepted.get() + u32::from(yes(&history)));
             Ok(())
