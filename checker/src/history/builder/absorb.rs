@@ -7,6 +7,8 @@ use std::collections::TryReserveError;
 /// From this many operations on, room for [`MOST`] more is reserved at once. A column that outgrows its room is copied, so its
 /// pages are touched twice, while untouched room costs nothing. Even larger columns are moved without a copy.
 pub(super) const MANY: usize = 1 << 16;
+/// The same where pieces are joined. Only long inputs come in pieces, and the other threads wait while a column is copied.
+const JOINED: usize = 1 << 13;
 const MOST: usize = 1 << 22;
 
 impl HistoryBuilder {
@@ -90,17 +92,11 @@ impl HistoryBuilder {
         let locks = self.locks.absorb(&other.locks, value);
         let replicas = self.replicas.absorb(&other.replicas, value);
 
-        if self.len() < MANY && self.len() + other.len() >= MANY {
+        if self.len() < JOINED && self.len() + other.len() >= JOINED {
             self.reserve_most();
         }
         let (ours, theirs) = (&mut self.columns, &other.columns);
-        match is_identity(&processes) {
-            true => ours.process.extend_from_slice(&theirs.process),
-            false => {
-                ours.process
-                    .extend(theirs.process.iter().map(|process| ProcessId(processes[process.index()])));
-            }
-        }
+        ours.process.extend(theirs.process.iter().map(|process| ProcessId(processes[process.index()])));
         ours.function.extend_from_slice(&theirs.function);
         ours.flags.extend_from_slice(&theirs.flags);
         if !(ours.first.is_empty() && theirs.first.is_empty()) {
@@ -117,6 +113,8 @@ impl HistoryBuilder {
         ours.micro_function.extend_from_slice(&theirs.micro_function);
         if is_identity(&keys) && is_identity(&locks) {
             ours.micro_object.extend_from_slice(&theirs.micro_object);
+        } else if locks.is_empty() {
+            ours.micro_object.extend(theirs.micro_object.iter().map(|&key| keys[key as usize]));
         } else {
             let objects = theirs.micro_function.iter().zip(&theirs.micro_object);
             ours.micro_object.extend(objects.map(|(function, &object)| {

@@ -41,9 +41,10 @@ const READ: usize = 128 << 10;
 
 /// The maximum bytes of a part of a file. The thread that parses it holds only a little at a time, and each name is numbered once
 /// per part.
-const UNREAD: usize = 512 << 10;
+const UNREAD: usize = 1 << 20;
 
-/// A file has this many parts per thread, unless they would be too small. So no thread is without a part for long.
+/// A part is this share of what is left of a file for each thread, unless it would be too small. So the parts shrink towards the end,
+/// and all threads end together.
 const SHARES: usize = 8;
 
 /// Parts in flight for each thread. With fewer, a thread often waits for a slower one.
@@ -55,24 +56,26 @@ const PATIENCE: u32 = 32;
 /// Reads all histories of the input.
 pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -> Result<(), FormatError> {
     let shares = SHARES * source.options.parsers();
-    let size = input.left_in_file().map_or(READ, |left| (left / shares).clamp(READ, UNREAD));
-    read_parts(input, source, sink, size)
+    read_parts(input, source, sink, &|left| left.map_or(READ, |left| (left / shares).clamp(READ, UNREAD)))
 }
 
-/// As [`read`], in parts of about `size` bytes.
+/// About how many bytes the next part has, by the bytes that are left in a file.
+type Size<'a> = &'a dyn Fn(Option<usize>) -> usize;
+
+/// As [`read`], in parts of this size.
 pub(super) fn read_parts(
     input: &mut Input<'_>,
     source: &Source<'_>,
     sink: Sink<'_>,
-    size: usize,
+    size: Size<'_>,
 ) -> Result<(), FormatError> {
     let mut reader = Reader::new(source, sink);
     // An input that fits into one part is not worth a thread.
     let is_long = source.options.parsers() > 1
         && !matches!(source.words, Heed::Together)
         && match input.left_in_file() {
-            Some(left) => left > size,
-            None => input.peek(size)?.len() == size,
+            Some(left) => left > size(Some(left)),
+            None => input.peek(size(None))?.len() == size(None),
         };
     if is_long {
         // The first line may be a header, which says how the pieces are to be read.
@@ -214,7 +217,7 @@ impl<'s, 'r> Work<'s, 'r> {
 fn in_pieces<'s>(
     input: &mut Input<'_>,
     reader: &mut Reader<'s, '_>,
-    size: usize,
+    size: Size<'_>,
 ) -> Result<ControlFlow<()>, FormatError> {
     let source = reader.source;
     let threads = source.options.parsers();
@@ -263,7 +266,7 @@ fn feed<'s, 'r>(
     reader: &mut Reader<'s, '_>,
     work: &Work<'s, 'r>,
     helpers: &mut dyn Iterator<Item = ()>,
-    size: usize,
+    size: Size<'_>,
 ) -> Result<ControlFlow<()>, FormatError> {
     let (mut cut, mut end) = (0, None);
     let (mut scratch, mut room) = (Scratch::default(), HistoryBuilder::new());
@@ -293,7 +296,7 @@ fn feed<'s, 'r>(
         } else if end.is_none() && queue.misses < PATIENCE && cut < queue.next + ahead {
             queue.used.drain(..).for_each(|part| input.take_back(part));
             drop(queue);
-            let part = input.part(size);
+            let part = input.part(size(input.left_in_file()));
             queue = work.queue();
             match part {
                 Ok(Some(part)) => {

@@ -34,7 +34,7 @@ fn seen_of(mut input: Input<'_>, size: usize) -> Vec<String> {
     let done = if size == 0 {
         read(&mut input, &source, &mut sink)
     } else {
-        read_parts(&mut input, &source, &mut sink, size)
+        read_parts(&mut input, &source, &mut sink, &|_| size)
     };
     all.push(format!("{done:?}"));
     all
@@ -174,7 +174,7 @@ fn a_file_may_end_early_or_be_given_up() {
             ControlFlow::Continue(())
         };
         let done = Input::of_file(&file, "a.jsonl", &go_on)
-            .and_then(|mut input| read_parts(&mut input, &source, &mut sink, 2_000));
+            .and_then(|mut input| read_parts(&mut input, &source, &mut sink, &|_| 2_000));
         let expected = if shorter { "became shorter" } else { "enough" };
         assert!(done.unwrap_err().to_string().contains(expected), "{calls} {shorter} {lengths:?}");
         assert_eq!(lengths, []);
