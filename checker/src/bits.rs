@@ -182,8 +182,8 @@ pub(crate) fn common(a: &[u64], b: &[u64]) -> Vec<u64> {
 /// Whether every member of `a` is in `b`. Both sets have the same size.
 #[inline]
 pub(crate) fn is_within(a: &[u64], b: &[u64]) -> bool {
-    // No early exit, because the sets are short.
-    a.iter().zip(b).map(|(a, b)| a & !b).fold(0, |all, word| all | word) == 0
+    // No early exit, because the sets are short. No `zip`, because a release build calls it instead of inlining it.
+    (0..a.len().min(b.len())).fold(0, |all, at| all | a[at] & !b[at]) == 0
 }
 
 /// Calls `visit` with every member of `a` that is not in `b`, in ascending order, until it returns an error.

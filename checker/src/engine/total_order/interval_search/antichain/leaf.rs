@@ -114,17 +114,18 @@ impl<M: Mask> Members<M> {
     pub(crate) fn last(
         &self,
         Range { start, mut end }: Range<usize>,
-        fits: impl Fn(&M, &M) -> bool,
+        fits: &impl Fn(&M, &M) -> bool,
     ) -> Option<usize> {
         while end - start >= LANES {
             let from = end - LANES;
-            let lanes = self.may_return[from..end].iter().zip(&self.used_up[from..end]);
-            if lanes.fold(false, |any, (may_return, used_up)| any | fits(may_return, used_up)) {
+            let (may_return, used_up) = (&self.may_return[from..][..LANES], &self.used_up[from..][..LANES]);
+            // A release build may inline neither `zip` nor the call of a reference. The search then takes twice as long.
+            if (0..LANES).fold(false, |any, lane| any | (*fits)(&may_return[lane], &used_up[lane])) {
                 break;
             }
             end = from;
         }
-        (start..end).rev().find(|&at| fits(&self.may_return[at], &self.used_up[at]))
+        (start..end).rev().find(|&at| (*fits)(&self.may_return[at], &self.used_up[at]))
     }
 
     /// Moves the live members of a range to its beginning, in their order. Returns their number.
