@@ -160,6 +160,11 @@ impl Meter {
         self.work.0.load(Ordering::Relaxed)
     }
 
+    /// The work that may still be [spent](Self::spend).
+    pub(crate) fn work_left(&self) -> u64 {
+        self.work.1.saturating_sub(self.worked())
+    }
+
     /// Continues with the part of that number. It is also interrupted once a part with a lower number has the answer.
     pub(crate) fn begin_part(&mut self, number: usize) {
         if let Some((_, own)) = &mut self.part {

@@ -52,8 +52,8 @@ pub(crate) struct Sweep<'a, E> {
     pub ops: &'a [OpId],
     /// The calls and returns of some of them.
     pub problem: &'a (dyn Fn(&[OpId]) -> Option<Problem> + Sync),
-    /// It is asked about operations whose return a pass does not get past.
-    pub refutes: &'a (dyn Fn(OpId) -> Option<E> + Sync),
+    /// It is asked about operations whose return a pass does not get past, and may take so many steps.
+    pub refutes: &'a (dyn Fn(OpId, u64) -> Option<E> + Sync),
     /// The most configurations that a pass may keep.
     pub widest: usize,
     pub meter: &'a Meter,
@@ -78,7 +78,9 @@ impl<E: Send> Sweep<'_, E> {
     /// The joined orders of two or more stretches; `None` if too many passes or seams fail.
     pub(super) fn in_stretches(&self) -> Result<Option<Vec<OpId>>, E> {
         let mut ops = Cow::Borrowed(self.ops);
-        if !ops.is_sorted_by_key(|&op| self.times(op).0) {
+        let block = |number: usize| &ops[number * STRETCH..ops.len().min((number + 1) * STRETCH + 1)];
+        let unsorted = |number| (!block(number).is_sorted_by_key(|&op| self.times(op).0)).then_some(());
+        if sync::find_first(ops.len().div_ceil(STRETCH), unsorted).is_some() {
             sort::by_key(ops.to_mut(), |op| self.times(op).0);
         }
         let count = ops.len() / STRETCH;

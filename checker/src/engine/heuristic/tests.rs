@@ -218,7 +218,7 @@ fn swept(history: &History, only_stretches: bool) -> Option<Result<Vec<OpId>, ()
     };
     let problem = &|ops: &[OpId]| Some(Problem::new(&ops.iter().map(item).collect::<Vec<_>>()));
     let sweep =
-        Sweep { history, model, ops, problem, refutes: &|_| None, widest: 8, meter: &Meter::unlimited() };
+        Sweep { history, model, ops, problem, refutes: &|_, _| None, widest: 8, meter: &Meter::unlimited() };
     if only_stretches { sweep.in_stretches().transpose() } else { sweep.run() }
 }
 

@@ -222,13 +222,14 @@ impl<'a> Flight<'a> {
         }
         for moment in [NOW, HIDDEN] {
             if has(config.available(moment), slot) {
-                self.serve(config, slot, moment, CHAIN, out);
+                self.serve(config, slot, moment, (CHAIN, is_wide), out);
+            }
+            if self.swaps == 0 {
+                continue;
             }
             // This may be the last chance for a compare-and-set that fits. A narrow beam tries only the most urgent one.
-            let mut fitting = self.swaps
-                & self.certain
-                & self.compares[config.holds[moment] as usize]
-                & config.available(moment);
+            let fits = self.swaps & self.compares[config.holds[moment] as usize] & config.available(moment);
+            let mut fitting = fits & self.certain | if is_wide { self.needed(fits, &config) } else { 0 };
             while usize::from(config.count) < CHAIN
                 && (is_wide || moment == HIDDEN)
                 && let Some(swap) = self.soonest(fitting)
@@ -242,9 +243,19 @@ impl<'a> Flight<'a> {
     }
 
     /// Adds the ways to let a slot take effect at a moment, after at most `chain` compare-and-sets and a write.
-    fn serve(&self, mut config: Config, slot: usize, moment: usize, chain: usize, out: &mut Vec<Config>) {
+    fn serve(
+        &self,
+        mut config: Config,
+        slot: usize,
+        moment: usize,
+        (chain, is_wide): (usize, bool),
+        out: &mut Vec<Config>,
+    ) {
         let does = self.does[self.items[slot] as usize];
         if does.after(config.holds[moment]).is_some() {
+            if is_wide && matches!(does, Does::Swap(..)) {
+                self.serve_after_equal_write(config, slot, moment, out);
+            }
             self.place(&mut config, slot, moment);
             return out.push(config);
         }
@@ -256,12 +267,14 @@ impl<'a> Flight<'a> {
         let mut sources =
             sources & config.available(moment) & (self.writes | if chain > 0 { self.swaps } else { 0 });
         let from = out.len();
+        // Any write of unknown outcome may be why a compare-and-set failed. Only a later read tells which one.
+        let takes_any = is_wide && matches!(does, Does::Differs(_));
         // Of operations with the same effect, the one that returns first is tried.
         while let Some(source) = self.soonest(sources) {
-            if !has(self.certain, source) && out.len() > from + 1 {
+            if !has(self.certain, source) && out.len() > from + 1 && !takes_any {
                 break;
             }
-            self.serve(config, source, moment, chain.saturating_sub(1), out);
+            self.serve(config, source, moment, (chain.saturating_sub(1), is_wide), out);
             sources &= !match self.does[self.items[source] as usize] {
                 Does::Swap(old, new) => self.compares[old as usize] & self.leaves[new as usize],
                 Does::Write(value) | Does::Read(value) | Does::Differs(value) => {
@@ -270,6 +283,27 @@ impl<'a> Flight<'a> {
             };
         }
         out[from..].iter_mut().for_each(|config| self.place(config, slot, moment));
+    }
+
+    /// Those of some compare-and-sets whose value a waiting operation needs.
+    #[cold]
+    fn needed(&self, swaps: Slots, config: &Config) -> Slots {
+        let is_needed = |&swap: &usize| {
+            matches!(self.does[self.items[swap] as usize], Does::Swap(_, new)
+                if self.compares[new as usize] & config.waiting & self.certain != 0)
+        };
+        members(swaps).filter(is_needed).fold(0, with)
+    }
+
+    /// Adds the way in which a write of the present value goes before a compare-and-set. There may be no later write to hide it.
+    #[cold]
+    fn serve_after_equal_write(&self, mut config: Config, swap: usize, moment: usize, out: &mut Vec<Config>) {
+        let equal = self.writes & self.certain & self.leaves[config.holds[moment] as usize];
+        if let Some(write) = self.soonest(equal & config.available(moment)) {
+            self.place(&mut config, write, moment);
+            self.place(&mut config, swap, moment);
+            out.push(config);
+        }
     }
 
     /// Lets a slot take effect, which must be legal, and with it the reads that fit then.

@@ -10,9 +10,12 @@
 //! W(2)  ├────────┤               hidden before W(1), so that 1 can still be read
 //! ```
 //!
+//! A wide beam also tries rarer ways: any write of unknown outcome before a compare-and-set that failed, a compare-and-set of unknown
+//! outcome just before its chance is gone, and a write of the present value before a compare-and-set.
+//!
 //! A configuration is good if few reads and many writes are waiting. When no configuration is left, the pass goes back a little
 //! and keeps more of them ([`Widening`]). If that does not help, there is probably a violation, and the pass reports the place to
-//! the caller.
+//! the caller. The place may also just be hard. So the caller's search and the beam take turns, and both get more steps each time.
 //!
 //! # Correctness
 //! The pass gives only the order of the writes. [`view`] replays it against the calls and returns, and finds the places of the reads itself.
@@ -32,19 +35,21 @@ use rustc_hash::FxHashMap;
 const NARROW: usize = 2;
 /// A dead end is reported once the beam has this width.
 const SUSPICIOUS: usize = 256;
+/// For each configuration of the beam, a dead end is worth so many steps of a complete search. Both then take about as long.
+const STEPS: u64 = 4;
 /// The number of events between two places to go back to, and the number of configurations kept there.
 const STRIDE: usize = 64;
 const SAVED: usize = 2;
 
 /// A legal order of a register's operations, if a beam of at most this width finds one. `refutes` is called for returns that the
-/// beam does not get past. If it finds something, that is returned as the error. An operation that `is_loose` may find any
-/// value. If its outcome is unknown, it does not happen.
+/// beam does not get past, with the steps that it may take. If it finds something, that is returned as the error. An operation that
+/// `is_loose` may find any value. If its outcome is unknown, it does not happen.
 pub(super) fn pass<E>(
     problem: &Problem,
     decoder: &mut Decoder<'_>,
     (widest, meter): (usize, &Meter),
     is_loose: impl Fn(OpId) -> bool,
-    refutes: &dyn Fn(OpId) -> Option<E>,
+    refutes: &dyn Fn(OpId, u64) -> Option<E>,
 ) -> Option<Result<Vec<OpId>, E>> {
     let (mut does, values) = decode(problem, decoder)?;
     for (item, does) in does.iter_mut().enumerate().filter(|one| is_loose(problem.op[one.0])) {
@@ -58,7 +63,7 @@ pub(super) fn pass<E>(
     let mut effort = Effort::new(widest as u64 * (events.len() as u64 + 1024), meter);
     let (mut beam, mut next, mut trail) = (vec![Config::FIRST], Vec::new(), Vec::new());
     let mut saved: Vec<([Config; SAVED], usize)> = Vec::new();
-    let (mut widening, mut at, mut reported) = (Widening::new(NARROW, STRIDE), 0, 0);
+    let (mut widening, mut at, mut reported) = (Widening::new(NARROW, STRIDE), 0, (0, 0));
     while let Some(&event) = events.get(at) {
         if at == saved.len() * STRIDE {
             saved.push((std::array::from_fn(|rank| beam[rank % beam.len()]), trail.len()));
@@ -74,9 +79,10 @@ pub(super) fn pass<E>(
         at += 1;
         if beam.is_empty() {
             let width = widening.width(at);
-            if width >= SUSPICIOUS.min(widest) && at > reported {
-                reported = at;
-                if let Some(refutation) = refutes(problem.op[item as usize]) {
+            if width >= SUSPICIOUS.min(widest) && (at > reported.0 || width > reported.1) {
+                reported = (at, width);
+                let steps = if width < widest { STEPS * width as u64 } else { u64::MAX };
+                if let Some(refutation) = refutes(problem.op[item as usize], steps) {
                     return Some(Err(refutation));
                 }
             }

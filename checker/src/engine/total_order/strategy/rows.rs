@@ -12,7 +12,7 @@ use crate::engine::total_order::{self, by_data_type, chain_search, known_reads_f
 use crate::evidence::Refutation;
 use crate::history::{History, OpId};
 use crate::limits::{Meter, Stop, is_brief};
-use crate::minimise::total_order::{Violation, refute, refute_suffix, with_longest};
+use crate::minimise::total_order::{Oracle, Violation, refute, refute_suffix, with_longest};
 use crate::model::Model;
 use crate::problem::prefixes::{Prefix, prefix, prefixes, up_to_return};
 use crate::spec::{Decoder, kept};
@@ -84,7 +84,7 @@ pub(super) fn sweep(asked: &mut Question<'_, '_>, _: u64) -> Passes {
     let Part { history, kind, model, ops, after, meter } = *part;
     let widest = if ask == Ask::Existence { 0 } else { (ops.len() / 16).min(1 << 14) };
     let problem = &|ops: &[OpId]| Part { ops, ..*part }.problem(&mut |_| Ok(0)).ok();
-    let refutes = &|stuck| {
+    let refutes = &|stuck, steps| {
         (ask.wants_evidence() && ops.len() > LONG).then_some(())?;
         let prefix = up_to_return(history, model, ops, stuck);
         // A value that nobody wrote is missing among the last operations too, and they are quick to look at.
@@ -92,12 +92,29 @@ pub(super) fn sweep(asked: &mut Question<'_, '_>, _: u64) -> Passes {
         let last = &prefix.0[prefix.0.len().saturating_sub(8 * LONG)..];
         thin_air(last)
             .and_then(|_| thin_air(ops))
-            .or_else(|| refute_before(part, prefix, stuck, u64::MAX, violates))
+            .or_else(|| refute_before(part, prefix, stuck, u64::MAX, &until_found(part, violates, steps)))
     };
     Ok(Sweep { history, model, ops, problem, refutes, widest, meter }.run().and_then(|found| match found {
         Ok(view) => (after.is_empty() || keeps_order(&view, after)).then_some(Answer::Order(view)),
         Err(refutation) => Some(Answer::Conflict(Clue::Shown(refutation))),
     }))
+}
+
+/// Checks that take about so many steps together, until one finds a violation. Those that shrink it then have no such bound.
+fn until_found(
+    part: &Part<'_>,
+    violates: Violates,
+    steps: u64,
+) -> impl Fn(&History, &Meter) -> (Option<bool>, u64) {
+    let (kind, model, left) = (part.kind, part.model, Cell::new(steps));
+    move |history, meter| {
+        if left.get() == 0 {
+            return (None, u64::MAX / 2);
+        }
+        let (is_violated, steps) = violates(history, kind, model, &meter.with_work(left.get()));
+        left.set(if is_violated == Some(true) { u64::MAX } else { left.get().saturating_sub(steps) });
+        (is_violated, steps)
+    }
 }
 
 pub(super) fn windows(asked: &mut Question<'_, '_>, _: u64) -> Passes {
@@ -155,6 +172,7 @@ pub(super) fn search(asked: &mut Question<'_, '_>, budget: u64) -> Passes {
         return Ok(shown);
     }
     let (compiled, refutation) = (asked.compiled()?, Cell::new(None));
+    let violates = &|history: &History, meter: &Meter| violates(history, part.kind, part.model, meter);
     let refute_early = |event: u32, effort: u64| {
         let problem = &compiled.problem;
         let stuck = problem.op[problem.event(event as usize).0 as usize];
@@ -175,7 +193,7 @@ pub(super) fn search(asked: &mut Question<'_, '_>, budget: u64) -> Passes {
 
 /// The complete search for a quick answer, and the steps that it took.
 fn search_a_little(part: &Part<'_>, compiled: &Compiled, ask: Ask) -> (Answer, u64) {
-    let budget = 4 * compiled.problem.events.len() as u64 + FEW;
+    let budget = 4 * compiled.problem.events.len() as u64 + FEW.min(part.meter.work_left());
     let nothing = |stop| Answer::Open(stop, String::new());
     if ask == Ask::View {
         let view = compiled.find(budget, part.meter).and_then(|view| view.ok_or(Stop::Budget));
@@ -196,11 +214,10 @@ fn refute_before(
     prefix: Prefix,
     stuck: OpId,
     effort: u64,
-    violates: Violates,
+    violates: Oracle<'_>,
 ) -> Option<Refutation> {
     let Part { history, kind, model, ops, meter, .. } = *part;
     let (prefixes, stuck) = (vec![prefix], Some(stuck));
-    let violates = &|part: &History, meter: &Meter| violates(part, kind, model, meter);
     refute_suffix(
         Violation { history, kind, model, ops, prefixes, stuck, longest: Vec::new(), violates, meter },
         effort,
