@@ -136,6 +136,40 @@ type Insert = (u32, u32, u32);
 /// A poll: the first cell that nothing greater covers, the ranks of its call and return, its item.
 type Poll = (u32, (u32, u32), u32);
 
+/// The inserts of one value that no poll has taken yet. The one that must be first is at the end of its list.
+struct Free {
+    /// Each with the earliest call of it and those that return later.
+    completed: Vec<(Insert, u32)>,
+    pending: Vec<Insert>,
+}
+
+impl Free {
+    fn new(mut inserts: Vec<Insert>) -> Self {
+        inserts.sort_unstable();
+        inserts.reverse();
+        let (pending, completed) = inserts.split_at(inserts.partition_point(|insert| insert.0 == NONE));
+        let mut earliest = NONE;
+        let with_earliest = |&insert: &Insert| {
+            earliest = earliest.min(insert.1);
+            (insert, earliest)
+        };
+        Self { completed: completed.iter().map(with_earliest).collect(), pending: pending.to_vec() }
+    }
+
+    /// Takes the first insert whose call is early enough. It does not look at those that all come too late, which are nearly all.
+    fn take(&mut self, mut is_early: impl FnMut(u32) -> bool) -> Option<Insert> {
+        for (place, &(insert, earliest)) in self.completed.iter().enumerate().rev() {
+            if is_early(insert.1) {
+                return Some(self.completed.remove(place).0);
+            }
+            if !is_early(earliest) {
+                break;
+            }
+        }
+        self.pending.pop_if(|insert| is_early(insert.1))
+    }
+}
+
 /// Assumes which insert each poll of equal values takes. The poll that can be first takes the insert that must be first, unless a
 /// later poll can take no other insert.
 fn pair_equal(moments: &mut [Moments], equal: &[u32], gaps: &mut Gaps, end: u32) {
@@ -152,29 +186,18 @@ fn pair_equal(moments: &mut [Moments], equal: &[u32], gaps: &mut Gaps, end: u32)
         (*remove, *removed) = (NONE, (end, NONE));
     }
     polls.sort_unstable();
-    free.sort_unstable();
-    free.reverse();
-    let mut may_take = |insert: &Insert, poll: &Poll| gaps.next(insert.1.max(poll.1.0)) < poll.1.1;
+    let mut free = Free::new(free);
+    let mut may_take = |call: u32, poll: &Poll| gaps.next(call.max(poll.1.0)) < poll.1.1;
     let mut paired: Vec<(Insert, Poll)> = Vec::with_capacity(polls.len());
     for poll in polls {
-        if let Some(place) = free.iter().rposition(|insert| may_take(insert, &poll)) {
-            paired.push((free.remove(place), poll));
-            continue;
-        }
-        let near = paired.len().saturating_sub(NEAR)..paired.len();
-        let exchange = near.rev().find_map(|other| {
-            let (insert, taker) = paired[other];
-            let place = may_take(&insert, &poll)
-                .then(|| free.iter().rposition(|insert| may_take(insert, &taker)))??;
-            Some((other, place))
+        let insert = free.take(|call| may_take(call, &poll)).or_else(|| {
+            paired.iter_mut().rev().take(NEAR).find_map(|(insert, taker)| {
+                let other = may_take(insert.1, &poll).then(|| free.take(|call| may_take(call, taker)))??;
+                Some(std::mem::replace(insert, other))
+            })
         });
-        let Some((other, place)) = exchange else {
-            // It stays without an insert, and is in conflict.
-            paired.extend(free.pop().map(|insert| (insert, poll)));
-            continue;
-        };
-        let insert = std::mem::replace(&mut paired[other].0, free.remove(place));
-        paired.push((insert, poll));
+        // Otherwise it gets an insert that it cannot take, and is in conflict.
+        paired.extend(insert.or_else(|| free.take(|_| true)).map(|insert| (insert, poll)));
     }
     for ((.., entry), (_, removed, remove)) in paired {
         let moments = &mut moments[entry as usize];
@@ -233,5 +256,41 @@ impl Gaps {
             self.0[cell as usize] = cell + 1;
             cell = self.next(cell);
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use proptest::prelude::*;
+
+    proptest! {
+        #[test]
+        fn the_first_insert_that_is_early_enough_is_taken(
+            intervals in prop::collection::vec((0..30_u32, prop::option::weighted(0.8, 1..9_u32)), 0..12),
+            bounds in prop::collection::vec(0..32_u32, 0..14),
+        ) {
+            let insert = |((call, length), entry): ((u32, Option<u32>), u32)| (length.map_or(NONE, |length| call + length), call, entry);
+            let mut all: Vec<Insert> = intervals.into_iter().zip(0..).map(insert).collect();
+            let mut free = Free::new(all.clone());
+            all.sort_unstable();
+            for bound in bounds {
+                let expected = all.iter().position(|insert| insert.1 < bound).map(|place| all.remove(place));
+                prop_assert_eq!(free.take(|call| call < bound), expected);
+            }
+        }
+    }
+
+    #[test]
+    fn late_inserts_are_not_looked_at() {
+        let late =
+            (0..1_000).map(|entry| (if entry % 2 == 0 { NONE } else { 20 + entry }, 10 + entry, entry));
+        let mut looks = 0;
+        let too_late = |_| {
+            looks += 1;
+            false
+        };
+        assert_eq!(Free::new(late.collect()).take(too_late), None);
+        assert!(looks <= 3, "{looks}");
     }
 }
