@@ -64,6 +64,9 @@ fn few_values_and_many_clients() {
         ("-n 3000 -p 40 --spec queue --values 5 --info 0.05", "linearizable", "pairing"),
         ("-n 3000 -p 30 --spec priority-queue --values 5 --info 0.02", "linearizable", "pairing"),
         ("-n 10000 -p 10 --spec bag --values 10 --info 0.02", "linearizable", "pairing"),
+        ("-n 3000 -p 10 --spec bag --values 200 --info 0.02", "linearizable", "pairing"),
+        ("-n 3000 -p 4 --spec stack --values 20 --info 0.1 --seed 2", "linearizable", "pairing"),
+        ("-n 5000 -p 10 --spec stack --info 0.02 --seed 3", "linearizable", "direct-stack"),
         ("-n 2000 -p 30 --spec append-list --values 5 --info 0.02", "linearizable", "direct-list"),
         ("-n 300 -p 30 --spec stack --values 5 --info 0.02", "linearizable", "local-search"),
         (
@@ -89,6 +92,16 @@ fn few_values_and_many_clients() {
             !options.contains("--violation"),
             "{options}"
         );
+    });
+}
+
+/// As in tests of etcd. A rare pattern that the sweep misses is in every long history, and no other procedure gets through those.
+#[test]
+fn a_sweep_finds_the_order_beside_compare_and_set_and_unknown_outcomes() {
+    let kinds = ["--values 30 --cas 0.7 --mismatches", "--cas 0.3 --mismatches", "--values 1000 --cas 0.7"];
+    (0..3 * tribunal_definitions::differences::cases(12) as usize).into_par_iter().for_each(|case| {
+        let options = format!("-n 5000 -p 5 --info 0.05 {} --seed {}", kinds[case % 3], 1 + case / 3);
+        assert!(holds(&options, &history(&generated(&options)), "linearizable", "sweep"));
     });
 }
 
@@ -147,6 +160,7 @@ fn repeated_values_get_the_verdict_of_the_complete_search() {
         ("priority-queue -n 200 -p 5 --info 0.02", "poll", "direct-priority-queue", "pairing"),
         ("bag -n 200 -p 5 --info 0.02", "dequeue", "direct-bag", "pairing"),
         ("queue -n 160 -p 4 --info 0.02", "dequeue", "direct-queue", "pairing"),
+        ("stack -n 160 -p 3 --info 0.03", "pop", "direct-stack", "pairing"),
         ("append-list -n 200 -p 4 --info 0.02", "append", "direct-list", "direct-list"),
     ];
     for (options, function, direct, tested) in kinds {

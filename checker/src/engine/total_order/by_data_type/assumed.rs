@@ -17,7 +17,8 @@
 //! If the assumption leads to a conflict, and the certain operations conflict by themselves, there is no view. Otherwise
 //! [`pairing`](super::pairing) decides, unless there are too many clients, or a violated priority queue has unknown outcomes. Then other
 //! assumptions are tried: [`repair`] pairs equal values differently, and a value that was in the way leaves earlier. After that,
-//! a search must decide, starting with the values in conflict ([`Clue::Doubt`]).
+//! a search must decide, starting with the values in conflict ([`Clue::Doubt`]). In a long stack with few repeated values, the other
+//! assumptions come before the pairing.
 //!
 //! # Why it is correct
 //! A view of the assumption is a view of the recorded history. If no value repeats, the times by which values must leave hold in
@@ -50,6 +51,8 @@ use rustc_hash::{FxHashMap, FxHashSet};
 const AGAIN: u32 = 1 << 21;
 /// The same limit if values repeat.
 const AGAIN_IF_REPEATED: u32 = 1 << 19;
+/// The search of a shorter stack is quick.
+const LONG: u32 = 1_000;
 
 /// Checks a container as it was recorded.
 type Judge = fn(&mut Decoder<'_>, &Container, &Timeline) -> Option<Answer>;
@@ -89,11 +92,18 @@ pub(super) fn decide(
         None | Some(Answer::Order(_)) => {}
         violation => return violation,
     }
-    match ask_for_answer("pairing", || pairing::pair(decoder, kind, line, meter)) {
-        Some(Found::Pairs(pairs)) => return judge(decoder, &paired(decoder, kind, line, &pairs)?, line),
-        Some(Found::Order(view)) => return Some(Answer::Order(line.ops(&view))),
-        Some(Found::Stuck(last)) => return Some(stuck(line, last, &[last])),
-        None => {}
+    let pair = |decoder: &mut Decoder<'_>| {
+        Some(match ask_for_answer("pairing", || pairing::pair(decoder, kind, line, meter))? {
+            Found::Pairs(pairs) => judge(decoder, &paired(decoder, kind, line, &pairs)?, line)?,
+            Found::Order(view) => Answer::Order(line.ops(&view)),
+            Found::Stuck(last) => stuck(line, last, &[last]),
+        })
+    };
+    // In a long stack the search may take seconds. If few values repeat, another assumption is mostly right.
+    let pairs_last =
+        kind == SpecKind::Stack && line.len() > LONG && 4 * container.repeated.len() < certain.entries.len();
+    if !pairs_last && let answer @ Some(_) = pair(decoder) {
+        return answer;
     }
     let mut repaired = Repaired::default();
     let again = if container.repeated.is_empty() { AGAIN } else { AGAIN_IF_REPEATED };
@@ -121,7 +131,7 @@ pub(super) fn decide(
             Err(view) => return Some(view),
         };
     }
-    Some(doubt(decoder.history(), line, &conflict))
+    pairs_last.then(|| pair(decoder)).flatten().or_else(|| Some(doubt(decoder.history(), line, &conflict)))
 }
 
 /// A container with these insertions and their removals. The other insertions are not known to have been taken.

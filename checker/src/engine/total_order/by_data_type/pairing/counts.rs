@@ -146,7 +146,10 @@ pub(super) fn order(line: &Timeline, does: &[Does], has_priorities: bool, meter:
             let states = NARROW * saved.len() + next.states.capacity() + more.states.capacity();
             let bytes =
                 states * (size_of::<State>() + 4 * flight.row_length()) + trail.bytes() + 32 * does.len();
-            meter.spend(std::mem::take(&mut unasked)).and_then(|()| charged.now(bytes)).ok()?;
+            meter
+                .spend(std::mem::take(&mut unasked) * flight.row_length().div_ceil(64))
+                .and_then(|()| charged.now(bytes))
+                .ok()?;
         }
         if trail.is_overgrown() {
             let states = beam.states.iter_mut().chain(saved.iter_mut().flat_map(|beam| &mut beam.states));

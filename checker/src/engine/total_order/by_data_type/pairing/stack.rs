@@ -21,6 +21,10 @@
 //!
 //! Then a backward pass starts from a final stack, and finds for each return a stack that was possible before it.
 //!
+//! Operations of unknown outcome multiply the possibilities. So the first pass is a beam: of the ways to use such operations, it keeps
+//! only those that use the fewest. At a dead end it goes back a little, and keeps more ([`Widening`]). Only a pass that has left nothing
+//! out can show that there is no view.
+//!
 //! # Why it is correct
 //! **Sound.** Take the operations that are settled at a return. If one pushes or pops below some value, let it happen just before
 //! that value is pushed, at the latest possible moment. Let all others happen at the return. The rules ensure that each moment is
@@ -37,32 +41,38 @@
 //! shared as in generalised parsing (Tomita 1985).
 
 mod back;
+mod places;
 mod sets;
 
 use super::super::timeline::{NONE, Timeline};
 use super::{Does, Found};
-use crate::bits::{has, with, without};
+use crate::bits::{has, without};
+use crate::engine::heuristic::Widening;
 use crate::engine::total_order::interval_search::usage::{UNUSED, UsageTable};
-use crate::limits::{Charged, Meter, Stop};
+use crate::limits::{self, Charged, Meter, Stop};
 use rustc_hash::FxHashMap;
-use sets::{EMPTY_STACK, NO_STACK, Pushed, Set, Sets};
+use sets::{EMPTY_STACK, NO_STACK, Set, Sets};
 
 /// This many sets may be visited for each operation, in addition to [`SOME`].
 const EACH: usize = 1 << 9;
 const SOME: usize = 1 << 16;
 /// The most operations in flight at a time.
 const SLOTS: usize = 64;
-/// The most values above a place that an operation finds below the top.
-const DEEP: usize = 400;
+/// The greatest width of the beam, and how many returns it goes back at first.
+const WIDEST: usize = if cfg!(test) { 4 } else { 64 };
+const STRIDE: usize = if cfg!(test) { 2 } else { 32 };
 
 /// Which pop took which push. `None` if finding out takes too much work.
 pub(super) fn pair(line: &Timeline, does: &[Does], meter: &Meter) -> Option<Found> {
-    let mut pass = Pass::new(line, does, meter);
-    let stuck = pass.run().ok()?;
-    Some(match stuck {
-        Some(stuck) => Found::Stuck(stuck),
-        None => Found::Pairs(pass.pairs()?),
-    })
+    for is_beam in [true, false] {
+        let mut pass = Pass::new(line, does, meter);
+        match pass.run(is_beam).ok()? {
+            None => return Some(Found::Pairs(pass.pairs()?)),
+            Some(stuck) if pass.is_exact => return Some(Found::Stuck(stuck)),
+            Some(_) => {}
+        }
+    }
+    None
 }
 
 /// The settled operations that the stacks do not show.
@@ -72,17 +82,26 @@ struct Settled {
     early: u64,
     /// How many lost pops took something.
     lost: u32,
-    /// How many pending pushes of each value were taken.
+    /// How many pending pushes of each value were taken, and how many in all.
     pending: u32,
+    pushed: u32,
+}
+
+impl Settled {
+    /// Which operations of unknown outcome were used. Fewer come first.
+    fn unknown(self) -> (u32, u32, u32) {
+        (self.lost + self.pushed, self.lost, self.pending)
+    }
 }
 
 /// The possible stacks if these operations were settled.
 type Possible = (Settled, Set);
 
-/// A return: the item, its rank, and the position of the possibilities before it in the list of all.
+/// A return: the item, its rank, its place among the events, and the position of the possibilities before it in the list of all.
 struct Return {
     item: u32,
     rank: u32,
+    event: usize,
     before: std::ops::Range<usize>,
     /// The operations in flight, by slot.
     flight: Box<[u32]>,
@@ -93,6 +112,9 @@ struct Pass<'a> {
     does: &'a [Does],
     meter: &'a Meter,
     charged: Charged<'a>,
+    width: usize,
+    /// Nothing was left out because of the width.
+    is_exact: bool,
     /// How many places were examined. One return may examine many.
     looks: usize,
     sets: Sets,
@@ -109,18 +131,6 @@ struct Pass<'a> {
     past: Vec<Possible>,
 }
 
-/// A removal that finds its place.
-#[derive(Clone, Copy)]
-struct Removal {
-    call: u32,
-    /// [`NONE`]: it found nothing.
-    value: u32,
-}
-
-/// A place in a stack: the set of stacks from there down, the moment before which others must have popped the values in the way,
-/// whether no value was in the way yet, and what is settled.
-type Place = (Set, u32, bool, Settled);
-
 impl<'a> Pass<'a> {
     fn new(line: &'a Timeline, does: &'a [Does], meter: &'a Meter) -> Self {
         Self {
@@ -128,6 +138,8 @@ impl<'a> Pass<'a> {
             does,
             meter,
             charged: Charged::new(meter),
+            width: usize::MAX,
+            is_exact: true,
             looks: 0,
             sets: Sets::new(),
             usage: UsageTable::new(),
@@ -142,17 +154,29 @@ impl<'a> Pass<'a> {
     }
 
     /// Settles everything. Returns the first item that cannot return, if there is one.
-    fn run(&mut self) -> Result<Option<u32>, Stop> {
-        for (rank, item, is_return) in self.line.events() {
+    fn run(&mut self, is_beam: bool) -> Result<Option<u32>, Stop> {
+        let events: Vec<(u32, u32, bool)> = self.line.events().collect();
+        let (mut widening, mut at) = (Widening::new(1, STRIDE), 0);
+        while let Some(&(rank, item, is_return)) = events.get(at) {
+            at += 1;
             self.look()?;
             if !is_return {
                 self.call(item, rank)?;
                 continue;
             }
+            if is_beam {
+                self.width = widening.width(self.returns.len());
+            }
             let slot = usize::from(self.slot[item as usize]);
             let before = self.past.len()..self.past.len() + self.now.len();
             self.past.extend_from_slice(&self.now);
-            self.returns.push(Return { item, rank, before, flight: self.flight.as_slice().into() });
+            self.returns.push(Return {
+                item,
+                rank,
+                event: at - 1,
+                before,
+                flight: self.flight.as_slice().into(),
+            });
             self.flight[slot] = NONE;
             let mut after = Vec::new();
             for (mut settled, set) in std::mem::take(&mut self.now) {
@@ -163,12 +187,29 @@ impl<'a> Pass<'a> {
                     self.settle(item, rank, (settled, set), &mut after)?;
                 }
             }
+            self.narrow(&mut after);
             self.now = self.gather(after);
             if self.now.is_empty() {
-                return Ok(Some(item));
+                if self.is_exact || self.width >= WIDEST {
+                    return Ok(Some(item));
+                }
+                at = self.go_back(widening.fail(self.returns.len() - 1));
             }
         }
         Ok(None)
+    }
+
+    /// Takes back all events from the return with this number on. Returns its place among the events.
+    fn go_back(&mut self, number: usize) -> usize {
+        self.returns.truncate(number + 1);
+        let Some(Return { rank, event, before, flight, .. }) = self.returns.pop() else { return 0 };
+        (self.now, self.flight) = (self.past.split_off(before.start), flight.into());
+        self.now.truncate(before.len());
+        self.lost.truncate(self.lost.partition_point(|&(call, _)| call < rank));
+        for pushes in self.pending.values_mut() {
+            pushes.truncate(pushes.partition_point(|&push| self.line.call[push as usize] < rank));
+        }
+        event
     }
 
     /// Checks the limits and its own budget from time to time.
@@ -205,136 +246,18 @@ impl<'a> Pass<'a> {
         Ok(())
     }
 
-    /// Finds the places of an operation that returns.
-    fn settle(
-        &mut self,
-        item: u32,
-        rank: u32,
-        (settled, set): Possible,
-        after: &mut Vec<Possible>,
-    ) -> Result<(), Stop> {
-        let call = self.line.call[item as usize];
-        let value = match self.does[item as usize] {
-            Does::Insert(value) => {
-                let set = self.insert((value, call), set, rank, &mut FxHashMap::default(), 0)?;
-                after.push((settled, set));
-                return Ok(());
-            }
-            Does::Remove(value) => value,
-            Does::FindNothing | Does::Lost => NONE,
-        };
-        let place = (set, rank, true, settled);
-        after.extend(self.remove(Removal { call, value }, place, &mut FxHashMap::default(), 0)?);
-        if value == NONE {
-            return Ok(());
+    /// Keeps as many ways to use operations of unknown outcome as the width allows.
+    fn narrow(&mut self, found: &mut Vec<Possible>) {
+        if found.len() <= self.width || self.lost.is_empty() && self.pending.is_empty() {
+            return;
         }
-        // It need not take another push's value if its own is on top.
-        let others = self.sets.without_top(set, value);
-        if others == NO_STACK {
-            return Ok(());
+        let mut ways: Vec<_> = found.iter().map(|(settled, _)| settled.unknown()).collect();
+        ways.sort_unstable();
+        ways.dedup();
+        if let Some(&first_left_out) = ways.get(self.width) {
+            found.retain(|(settled, _)| settled.unknown() < first_left_out);
+            self.is_exact = false;
         }
-        for (slot, &other) in self.flight.iter().enumerate() {
-            if other != NONE && !has(settled.early, slot) && self.does[other as usize] == Does::Insert(value)
-            {
-                after.push((Settled { early: with(settled.early, slot), ..settled }, others));
-            }
-        }
-        let pending = self.pending.get(&value).map_or(0, Vec::len);
-        if (self.usage.count(settled.pending, value) as usize) < pending {
-            let pending = self.usage.with(settled.pending, value);
-            after.push((Settled { pending, ..settled }, others));
-        }
-        Ok(())
-    }
-
-    /// The stacks with a value that was pushed since `call`: on top, where it can have been pushed until `until`, or below
-    /// others.
-    fn insert(
-        &mut self,
-        (value, call): (u32, u32),
-        set: Set,
-        until: u32,
-        known: &mut FxHashMap<(Set, u32), Set>,
-        depth: usize,
-    ) -> Result<Set, Stop> {
-        if let Some(&known) = known.get(&(set, until)) {
-            return Ok(known);
-        }
-        self.look()?;
-        if depth > DEEP {
-            return Err(Stop::Budget);
-        }
-        let mut all = self.sets.push(Pushed { value, until }, set);
-        for at in 0..self.sets.entries(set).len() {
-            let (top, below) = self.sets.entries(set)[at];
-            if top.until > call {
-                let below = self.insert((value, call), below, top.until, known, depth + 1)?;
-                let with_top = self.sets.push(top, below);
-                all = self.sets.join(all, with_top);
-            }
-        }
-        known.insert((set, until), all);
-        Ok(all)
-    }
-
-    /// The stacks without the value that a removal took.
-    fn remove(
-        &mut self,
-        removal: Removal,
-        place: Place,
-        known: &mut FxHashMap<Place, Vec<Possible>>,
-        depth: usize,
-    ) -> Result<Vec<Possible>, Stop> {
-        if let Some(known) = known.get(&place) {
-            return Ok(known.clone());
-        }
-        self.look()?;
-        if depth > DEEP {
-            return Err(Stop::Budget);
-        }
-        let (set, until, stays, settled) = place;
-        let mut found = Vec::new();
-        if removal.value == NONE && self.sets.has_empty(set) {
-            found.push((settled, EMPTY_STACK));
-        }
-        for at in 0..self.sets.entries(set).len() {
-            let (top, below) = self.sets.entries(set)[at];
-            if stays && top.until > removal.call {
-                for (settled, rest) in
-                    self.remove(removal, (below, top.until, true, settled), known, depth + 1)?
-                {
-                    found.push((settled, self.sets.push(top, rest)));
-                }
-            }
-            if top.value == removal.value {
-                found.push((settled, below));
-                continue;
-            }
-            for by in self.removers(top.value, until, settled) {
-                found.extend(self.remove(removal, (below, until, false, by), known, depth + 1)?);
-            }
-        }
-        let found = self.gather(found);
-        known.insert(place, found.clone());
-        Ok(found)
-    }
-
-    /// What is settled once another operation popped a value before this moment.
-    fn removers(&self, value: u32, until: u32, settled: Settled) -> Vec<Settled> {
-        let mut found = Vec::new();
-        for (slot, &other) in self.flight.iter().enumerate() {
-            if other != NONE
-                && !has(settled.early, slot)
-                && self.does[other as usize] == Does::Remove(value)
-                && self.line.call[other as usize] < until
-            {
-                found.push(Settled { early: with(settled.early, slot), ..settled });
-            }
-        }
-        if self.lost.get(settled.lost as usize).is_some_and(|&(call, _)| call < until) {
-            found.push(Settled { lost: settled.lost + 1, ..settled });
-        }
-        found
     }
 
     /// Keeps each stack once, with as few operations settled as possible.
@@ -349,6 +272,7 @@ impl<'a> Pass<'a> {
         }
         if !self.lost.is_empty() || !self.pending.is_empty() {
             for at in 1..all.len() {
+                limits::ask();
                 let (settled, mut set) = all[at];
                 let same = all[..at].iter().rev().take_while(|(other, _)| other.early == settled.early);
                 for &(other, better) in same {

@@ -122,6 +122,18 @@ fn what_is_in_the_way_is_counted_once() {
     agrees(SpecKind::Queue, &recorded(SpecKind::Queue, raws)).expect("consistent");
 }
 
+/// The way back must not try each order of the lost pops.
+#[test]
+fn many_lost_pops_clear_the_way_at_once() {
+    let pushes = (0..30).map(|at| (true, at % 2, 2 + at / 2, (at % 2 * 3, 1), 7, None));
+    let lost = (0..30).map(|_| (false, 0, 20, (0, 0), 0, None));
+    let (bottom, last) = ((true, 2, 0, (0, 0), 7, None), (false, 0, 29, (0, 0), 7, None));
+    let history = recorded(SpecKind::Stack, pushes.chain(lost).chain([bottom, last]).collect());
+    let line = Timeline::new(&history, MODEL, &history.ops().collect::<Vec<_>>()).expect("few");
+    let found = pair(&mut Decoder::new(&history), SpecKind::Stack, &line, &Meter::unlimited());
+    assert!(matches!(&found, Some(Found::Pairs(pairs)) if pairs.len() == 31), "{found:?}");
+}
+
 proptest! {
     #![proptest_config(ProptestConfig::with_cases(cases(600)))]
 

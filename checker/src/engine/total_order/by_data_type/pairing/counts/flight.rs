@@ -6,7 +6,7 @@ use crate::engine::total_order::by_data_type::timeline::{NONE, Timeline};
 use crate::engine::total_order::interval_search::trail::{START, Trail};
 
 /// A state has at most this many counts, because each step copies them.
-const VALUES: usize = 128;
+const VALUES: usize = 1024;
 /// The costs of an operation of unknown outcome, of a removal that waits, and of one whose value is nowhere in sight.
 const UNKNOWN: u32 = 16;
 const WAITS: u32 = 1;

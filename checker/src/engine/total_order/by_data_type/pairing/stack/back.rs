@@ -8,6 +8,8 @@ use super::sets::{EMPTY_STACK, Pushed, Set};
 use super::{Pass, Possible, Return, Settled};
 use crate::bits::{has, members, with};
 use crate::engine::total_order::by_data_type::timeline::NONE;
+use crate::limits;
+use rustc_hash::FxHashSet;
 
 /// A stack, from the bottom up.
 #[derive(Default)]
@@ -165,7 +167,13 @@ impl Pass<'_> {
         let (mut at, mut below, mut until) = (stack.values.len(), set, of.rank);
         loop {
             let mut restored = Vec::new();
-            if self.restore((of.item, value), (below, at, until), &by, stack, &mut restored) {
+            if self.restore(
+                (of.item, value),
+                (below, at, until),
+                &by,
+                stack,
+                (&mut restored, &mut FxHashSet::default()),
+            ) {
                 restored.into_iter().for_each(|(pushed, taker)| stack.insert(at, pushed, taker));
                 stack.set[at..].fill(NONE);
                 self.note(set, stack);
@@ -180,14 +188,14 @@ impl Pass<'_> {
     }
 
     /// Finds the values that were taken from a place, from the top down, so that the stack up to `at` was left. False if nothing
-    /// fits.
+    /// fits. `failed` has the sets and pops for which that is known.
     fn restore(
         &self,
         (item, value): (u32, u32),
         (set, at, until): (Set, usize, u32),
         by: &[u32],
         stack: &Stack,
-        restored: &mut Restored,
+        (restored, failed): (&mut Restored, &mut FxHashSet<(Set, Vec<u32>)>),
     ) -> bool {
         if value == NONE && by.is_empty() {
             return at == 0 && self.sets.has_empty(set);
@@ -205,14 +213,22 @@ impl Pass<'_> {
                     Does::Remove(taken) => taken == top.value,
                     does => does == Does::Lost,
                 };
-                if takes && self.line.call[other as usize] < until {
-                    restored.push((top, other));
-                    let rest = [&by[..place], &by[place + 1..]].concat();
-                    if self.restore((item, value), (below, at, until), &rest, stack, restored) {
-                        return true;
-                    }
-                    restored.pop();
+                // Each of the pops takes some value here, so the order of equal ones does not matter.
+                let is_equal = |&earlier: &u32| self.does[earlier as usize] == self.does[other as usize];
+                if !takes || self.line.call[other as usize] >= until || by[..place].iter().any(is_equal) {
+                    continue;
                 }
+                let rest = (below, [&by[..place], &by[place + 1..]].concat());
+                if failed.contains(&rest) {
+                    continue;
+                }
+                restored.push((top, other));
+                if self.restore((item, value), (below, at, until), &rest.1, stack, (restored, failed)) {
+                    return true;
+                }
+                restored.pop();
+                failed.insert(rest);
+                limits::ask_at(failed.len());
             }
         }
         false
