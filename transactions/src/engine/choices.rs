@@ -8,6 +8,7 @@ mod open;
 use super::{Budget, Stop};
 use batsat::{Callbacks, ClauseKind, Lit, Solver, SolverInterface, SolverOpts, lbool};
 use rustc_hash::FxHashMap;
+use std::cell::Cell;
 
 /// A statement that may be true or false.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
@@ -21,7 +22,12 @@ pub(super) enum Choice {
 /// Ends a search that has cost too much.
 struct Watch<'a> {
     budget: &'a Budget<'a>,
+    /// How often the solver has asked since the last look at the caller's limits.
+    asked: Cell<u32>,
 }
+
+/// The solver asks at each decision, but a look at the clock takes longer than one.
+const POLL: u32 = 64;
 
 /// Approximate bytes that the solver needs for each variable, and for each clause in addition to its literals.
 const VARIABLE: usize = 96;
@@ -35,7 +41,12 @@ impl Callbacks for Watch<'_> {
     }
 
     fn stop(&self) -> bool {
-        self.budget.check().is_err()
+        if self.asked.get() < POLL && !self.budget.is_used_up() {
+            self.asked.set(self.asked.get() + 1);
+            return false;
+        }
+        // After a stop the count stays, so the answer stays the same.
+        self.budget.check().map(|()| self.asked.set(0)).is_err()
     }
 }
 
@@ -59,7 +70,7 @@ impl<'a> Choices<'a> {
         candidates: impl Iterator<Item = (usize, usize)>,
         budget: &'a Budget<'a>,
     ) -> Result<Self, Stop> {
-        let solver = Solver::new(SolverOpts::default(), Watch { budget });
+        let solver = Solver::new(SolverOpts::default(), Watch { budget, asked: Cell::new(0) });
         let orders = FxHashMap::default();
         let mut choices =
             Self { solver, budget, sources: Vec::new(), orders, solved: false, clause: Vec::new() };

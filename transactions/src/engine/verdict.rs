@@ -108,8 +108,13 @@ impl<'a> Budget<'a> {
         self.check()
     }
 
+    /// Whether more work was spent than allowed.
+    pub(super) fn is_used_up(&self) -> bool {
+        self.limits.work.is_some_and(|work| self.spent.get() > work)
+    }
+
     pub(super) fn check(&self) -> Result<(), Stop> {
-        if self.limits.work.is_some_and(|work| self.spent.get() > work) {
+        if self.is_used_up() {
             return Err(Stop::Work);
         }
         if self.is_full.get() || self.limits.stop.is_some_and(|stop| stop()) {
