@@ -92,9 +92,10 @@ fn with_sources(case: Case<'_>, core: &Part) -> Part {
         return part;
     }
     // A write needs nothing, but a cas would need the write that it read.
+    let values: Vec<_> = lacking.keys().map(|cell| cell.1).collect();
     let writes = |op: &OpId| {
         history.function(*op) == Function::Write
-            && lacking.keys().any(|cell| cell.1 == history.micro(*op).value)
+            && values.contains(&history.micro(*op).value)
             && history.outcome(*op) == Outcome::Ok
     };
     for op in sync::filter_map(history.len(), |at| Some(OpId::from_index(at)).filter(writes)) {

@@ -192,7 +192,10 @@ fn answered(history: &History, shown: &[OpId], key: KeyId) -> Vec<(i64, String)>
         let shows = |micro: &MicroOp| history.end(op) >= from || micro.function == Function::Inc;
         Some((op, history.micros(op).filter(changes).last().filter(|micro| counts && shows(micro))?))
     };
-    let mut changes: Vec<(OpId, MicroOp)> = history.ops().filter_map(change).collect();
+    // A look at the time spares nearly all operations of a long history.
+    let since = if history.has(Function::Txn) || history.has(Function::Inc) { i64::MIN } else { from };
+    let near = history.ops().filter(|&op| (since..=until).contains(&history.end(op)));
+    let mut changes: Vec<(OpId, MicroOp)> = near.filter_map(change).collect();
     changes.sort_by_key(|change| history.end(change.0));
     let (mut held, mut sum, mut elements) = (Vec::<(i64, String)>::new(), 0_i128, Vec::new());
     for (op, micro) in changes {
