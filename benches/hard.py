@@ -51,6 +51,7 @@ CASES = [
     ("register-40-stale", "linearizable", f"{MILLION} -p 40 {STALE}"),
     ("register-40-cas", "linearizable", f"{MILLION} -p 40 --cas 0.3"),
     ("register-40-unknown", "linearizable", f"{MILLION} -p 40 --info 0.02"),
+    ("register-etcd", "linearizable", "-n 200000 -p 10 --cas 0.3 --mismatches --info 0.05"),
     ("sequential-registers", "sequential", f"{FEW} -k 5"),
     ("sequential-skewed", "sequential", "-n 10000 -p 23 --values 5 -k 3 -m sequential"),
     ("sequential-queue", "sequential", f"{FEW} --spec queue"),
@@ -84,6 +85,7 @@ CASES = [
     ("bag-unknown", "linearizable", f"{LOST} --spec bag"),
     ("list-unknown", "linearizable", f"{LOST} --spec append-list"),
     ("stack-unknown", "linearizable", "-n 300 -p 20 --values 5 --info 0.02 --spec stack"),
+    ("stack-long-unknown", "linearizable", "-n 20000 -p 5 --values 200 --info 0.02 --spec stack"),
 ]
 
 CROWD = "-n 50000 -p 30 --spec"

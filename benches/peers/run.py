@@ -84,7 +84,8 @@ def as_fptlin(name: str, history: Path, out: Path) -> None:
                 old, new = (value, value) if function == "read" else value
                 said = f"READ_MODIFY_WRITE {old or 0} {new or 0}"
             elif name == "set":
-                said = f"{METHODS[function]} {value} {int(operation['ok'])}"
+                # FPTLin's set holds 0 from the start.
+                said = f"{METHODS[function]} {value + 1} {int(operation['ok'])}"
             else:
                 said = f"{METHODS[function]} {-1 if value is None else value}"
             file.write(f"{operation['process']} {operation['start']} {operation['end']} {said}\n")
