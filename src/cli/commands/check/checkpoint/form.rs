@@ -111,12 +111,58 @@ pub(super) fn read(bytes: &[u8], header: &Header) -> Result<Content, Unfit> {
         Some(found) if found.version != header.version => {
             return refused(&format!("is a checkpoint of version {}", found.version));
         }
-        Some(found) if without_look(&found.options) != without_look(&header.options) => {
+        Some(found) if chosen(&found.options) != chosen(&header.options) => {
             return refused("is the checkpoint of a run with other options");
         }
         Some(_) => {}
     }
     content(first, &bytes[first.len()..]).ok_or_else(|| Unfit::Refused("is torn".into()))
+}
+
+/// The tokens of the options that are set. Each release knows more options, and one that is not set changes no result.
+fn chosen(options: &str) -> Vec<String> {
+    let options = without_look(options);
+    let mut kept: Vec<&str> = Vec::new();
+    for token in tokens(&options) {
+        kept.push(token);
+        let unset = match kept[..] {
+            [.., _, ":", "None" | "false"] => 3,
+            [.., _, ":", "[", "]"] => 4,
+            _ => 0,
+        };
+        kept.truncate(kept.len() - unset);
+    }
+    kept.into_iter().map(str::to_owned).collect()
+}
+
+/// The words, string literals and signs of a `Debug` form, without its commas.
+fn tokens(mut rest: &str) -> Vec<&str> {
+    let is_word = |sign: char| sign.is_alphanumeric() || sign == '_';
+    let mut tokens = Vec::new();
+    while let Some(first) = rest.chars().next() {
+        let length = match first {
+            '"' => string_length(rest),
+            _ if is_word(first) => rest.find(|sign| !is_word(sign)).unwrap_or(rest.len()),
+            _ => first.len_utf8(),
+        };
+        if !matches!(first, ' ' | ',') {
+            tokens.push(&rest[..length]);
+        }
+        rest = &rest[length..];
+    }
+    tokens
+}
+
+/// The bytes of the string literal that a text begins with.
+fn string_length(text: &str) -> usize {
+    let mut is_escaped = false;
+    for (at, byte) in text.bytes().enumerate().skip(1) {
+        if byte == b'"' && !is_escaped {
+            return at + 1;
+        }
+        is_escaped = byte == b'\\' && !is_escaped;
+    }
+    text.len()
 }
 
 /// The options without the terminal's colours, letters and width. These change only how a result looks.

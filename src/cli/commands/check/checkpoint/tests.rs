@@ -58,3 +58,22 @@ fn what_was_judged_is_found_again_and_whatever_else_is_refused_by_name() {
     std::fs::write(&path, "{\"process\":0,\"f\":\"read\"}\n").unwrap();
     assert!(Checkpoint::open(&path, Duration::ZERO, "a".into()).is_err(), "a history is not replaced");
 }
+
+#[test]
+fn only_options_that_are_set_must_be_the_same() {
+    let resumes = |written: &str, given: &str| {
+        let folder = tempfile::tempdir().unwrap();
+        let path = folder.path().join("run.checkpoint");
+        open(&path, written).0.write().unwrap();
+        open(&path, given).2.is_none()
+    };
+
+    assert!(resumes(
+        "Read { spec: Some(Set) }",
+        "Read { types: [], spec: Some(Set), excerpt: false, of: None }"
+    ));
+    assert!(!resumes("Read { spec: None }", "Read { spec: None, excerpt: true }"));
+    assert!(!resumes("Read { order: None }", "Read { order: Some(None) }"));
+    assert!(!resumes("Read { keyed: Some(1), of: None }", "Read { keyed: None, of: Some(1) }"));
+    assert!(!resumes(r#"Some("\" a: None")"#, r#"Some("\" b: None")"#), "a string is not looked into");
+}
