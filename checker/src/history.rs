@@ -29,6 +29,7 @@ mod subset;
 mod value;
 pub(crate) mod versions;
 
+pub(crate) use answers::Drain;
 pub use answers::OperationLevel;
 pub use builder::{EventOrder, HistoryBuilder, Micro, Operation, Response};
 pub use columns::MicroOp;
@@ -48,6 +49,7 @@ pub use versions::Clash;
 
 use columns::{Columns, ProgramOrder};
 use recorded::Recorded;
+use std::panic::{RefUnwindSafe, UnwindSafe};
 use std::sync::Arc;
 
 /// The end of an operation that never returned.
@@ -58,6 +60,10 @@ pub const NEVER: i64 = i64::MAX;
 /// A clone is the same history and costs nothing. The recorded data is copied only when one of the clones is changed.
 #[derive(Clone, Debug)]
 pub struct History(Arc<Recorded>);
+
+// What was recorded never changes, and derived facts are kept only when they are complete. So a panic leaves nothing half done.
+impl UnwindSafe for History {}
+impl RefUnwindSafe for History {}
 
 impl History {
     /// The name inside a file of several histories; empty if it has none.

@@ -6,12 +6,14 @@
 
 mod bridge;
 pub(crate) mod counted;
+mod earlier;
 mod evidence;
 mod levels;
 mod prepared;
 mod stamped;
 
 pub(crate) use bridge::{Bridge, Choice, Look, Rows, bits, counts_fit, has_cursors, has_looks};
+pub(crate) use earlier::Positions;
 pub(crate) use evidence::{explains, refutes};
 pub(crate) use levels::{has_lists, has_transactions, level_of, meant_by};
 pub(crate) use prepared::Prepared;

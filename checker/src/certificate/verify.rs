@@ -41,6 +41,7 @@ mod versions;
 
 pub use fault::VerifyError;
 
+use super::earlier::translations;
 use super::{Certificate, Refutation, Witness};
 use crate::history::History;
 use crate::isolation::{explains, meant_by, refutes};
@@ -108,7 +109,15 @@ pub fn verify(
     let own = (history.clone(), certificate.clone(), options.clone());
     let work = move || {
         let (history, certificate, options) = &own;
-        limits::within(&options.limits, || verified(history, model, spec, certificate, options))
+        limits::within(&options.limits, || {
+            let verify = |certificate: &Certificate| verified(history, model, spec, certificate, options);
+            let proves = |earlier: &Certificate| verify(earlier) == Ok(Verification::Verified);
+            match verify(certificate)? {
+                Verification::Verified => Ok(Verification::Verified),
+                _ if translations(history, certificate).iter().any(proves) => Ok(Verification::Verified),
+                other => Ok(other),
+            }
+        })
     };
     let stopped = |stop: Stop| Ok(Verification::Unverified(format!("a limit came first: {stop}")));
     limits::in_time(&options.limits, work).and_then(|done| done).unwrap_or_else(stopped)

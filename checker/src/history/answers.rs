@@ -8,6 +8,23 @@ pub use levels::OperationLevel;
 
 use super::{Function, History, LockId, OpId, Outcome, Value};
 use rustc_hash::FxHashSet;
+use std::ops::Range;
+
+/// A drain that did not fail, and the removals that were added for it.
+#[derive(Clone, Debug)]
+pub(crate) struct Drain {
+    pub(crate) op: OpId,
+    pub(crate) added: Range<u32>,
+    /// How many values it is recorded to have taken.
+    pub(crate) listed: usize,
+}
+
+impl Drain {
+    /// All its removals, in their order.
+    pub(crate) fn removals(&self) -> impl Iterator<Item = OpId> {
+        std::iter::once(self.op).chain(self.added.clone().map(OpId))
+    }
+}
 
 impl History {
     /// The result of an operation, apart from its argument: the sum after an increment, or the fence of an acquire.
@@ -58,6 +75,11 @@ impl History {
     #[must_use]
     pub(crate) fn lease_of(&self, end: OpId) -> Option<OpId> {
         if self.lease_of.is_empty() { None } else { self.lease_of.get(&end).copied() }
+    }
+
+    /// The drains, in the order in which their removals were added.
+    pub(crate) fn drains(&self) -> &[Drain] {
+        &self.drains
     }
 
     /// Whether some operation has an [`until`](Self::until).

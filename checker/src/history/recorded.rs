@@ -6,7 +6,8 @@ use super::event::Stamps;
 use super::lines::Lines;
 use super::names::Names;
 use super::{
-    Clock, Event, History, KeyId, LockId, LogLine, OpId, OperationLevel, ReplicaId, Span, Value, Values,
+    Clock, Drain, Event, History, KeyId, LockId, LogLine, OpId, OperationLevel, ReplicaId, Span, Value,
+    Values,
 };
 use crate::kept::Kept;
 use rustc_hash::FxHashMap;
@@ -60,6 +61,7 @@ pub struct Recorded {
     pub(super) orders: FxHashMap<KeyId, Vec<OpId>>,
     /// For each operation that ends a lease, the operation that was given the lease.
     pub(super) lease_of: FxHashMap<OpId, OpId>,
+    pub(super) drains: Vec<Drain>,
     /// The recorded time of each instant, where instants are places in a list of events that has a clock too.
     pub(super) clock: Vec<i64>,
     /// How times were written.

@@ -82,16 +82,24 @@ pub(crate) struct Bridge {
 impl Bridge {
     /// Counts of rows become reads of counters.
     pub(crate) fn new(history: &History) -> Result<Self, NotTransactions> {
-        Self::build(history, None)
+        Self::build(history, Keys::new(history), None)
     }
 
     /// Counts of rows become the chosen reads of cells.
     pub(crate) fn choosing(history: &History, rows: &Rows, choice: &Choice) -> Result<Self, NotTransactions> {
-        Self::build(history, Some((rows, choice)))
+        Self::build(history, Keys::new(history), Some((rows, choice)))
     }
 
-    fn build(history: &History, chosen: Option<(&Rows, &Choice)>) -> Result<Self, NotTransactions> {
-        let keys = Keys::new(history);
+    /// Scans become the reads that they were in release bc20dca. `None` if there are none.
+    pub(super) fn earlier(history: &History) -> Option<Self> {
+        Self::build(history, Keys::new(history).earlier()?, None).ok()
+    }
+
+    fn build(
+        history: &History,
+        keys: Keys<'_>,
+        chosen: Option<(&Rows, &Choice)>,
+    ) -> Result<Self, NotTransactions> {
         if let Some(key) = keys.unfit {
             let name = name_of(history, key.0);
             return Err(NotTransactions::Other(format!(
@@ -329,6 +337,7 @@ impl Steps<'_> {
         for row in &*self.keys.rows(table) {
             let value = found.get(&*row.name).copied();
             match (self.keys.kind(KeyId(row.key)), value) {
+                (Kind::Counter, None) if self.keys.is_earlier => {}
                 // An account that was left out holds nothing.
                 (Kind::Counter, None) => builder.read(row.key, 0),
                 (Kind::Counter, Some(value)) => {

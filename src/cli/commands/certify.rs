@@ -22,7 +22,7 @@ use tribunal_checker::certificate::verify::{Verification as Checked, VerifyOptio
 use tribunal_checker::history::History;
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::{SpecKind, infer};
-use tribunal_formats::{Recording, certificate};
+use tribunal_formats::{Recording, certificate, read_path};
 
 // The arguments of `certify`.
 #[derive(Args, Debug)]
@@ -173,10 +173,41 @@ impl Session<'_> {
             return emit(Verification::error(&name, model, what));
         }
         let checked = |claim: &Claim| {
-            let checked = caught(|| self.verify(&name, &history, claim));
+            let checked = caught(|| self.verify_as_claimed(&name, &history, claim));
             checked.unwrap_or_else(|fault| Verification::error(&name, claim.model, fault))
         };
         claims.into_iter().try_for_each(|claim| emit(checked(claim)))
+    }
+
+    /// The meaning of a history's words depends on its data type, and a release may find another type than the one that wrote the
+    /// result. Then the file is read once more, as with `--spec`.
+    fn verify_as_claimed(&self, name: &str, history: &History, claim: &Claim) -> Verification {
+        let first = self.verify(name, history, claim);
+        let may_differ =
+            matches!(first.worth, Worth::Refuted | Worth::Error) && self.args.read.spec().is_none();
+        let other = claim.spec.filter(|&spec| may_differ && infer(history).ok() != Some(spec));
+
+        let again =
+            other.and_then(|spec| self.read_as(name, spec)).map(|history| self.verify(name, &history, claim));
+        again.filter(|again| again.worth == Worth::Verified).unwrap_or(first)
+    }
+
+    /// The history of this name as one of this data type, if it is in a file.
+    fn read_as(&self, name: &str, spec: SpecKind) -> Option<History> {
+        let path = Some(Path::new(split(name).0)).filter(|path| path.is_file())?;
+        let mut options = self.args.read.options();
+        options.spec = Some(spec.name().to_owned());
+
+        let mut found = None;
+        let mut keep = |recording: Recording| {
+            if recording.name != name {
+                return ControlFlow::Continue(());
+            }
+            found = recording.history.ok();
+            ControlFlow::Break(())
+        };
+        read_path(path, &options, &mut keep).ok()?;
+        found.map(|history| self.args.read.adapt(history))
     }
 
     fn verify(&self, name: &str, history: &History, claim: &Claim) -> Verification {

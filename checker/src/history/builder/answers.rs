@@ -22,7 +22,7 @@
 use super::settle::missing;
 use super::{HistoryBuilder, Micro, Operation};
 use crate::history::error::HistoryError;
-use crate::history::{Datum, Function, KeyId, OpId, OperationLevel, Outcome, Value};
+use crate::history::{Datum, Drain, Function, KeyId, OpId, OperationLevel, Outcome, Value};
 use rustc_hash::FxHashMap;
 
 /// The name prefix of the processes that end leases. The operation follows it.
@@ -145,18 +145,19 @@ impl HistoryBuilder {
     }
 
     /// Interprets answers, turns drains into removals, and adds the ends of leases.
-    pub(super) fn settle_open(&mut self) -> Result<(), HistoryError> {
+    pub(super) fn settle_open(&mut self) -> Result<Vec<Drain>, HistoryError> {
         if self.open.is_empty() {
-            return Ok(());
+            return Ok(Vec::new());
         }
         self.settle_sums();
         let Open { leases, drains, .. } = std::mem::take(&mut self.open);
         // Once a drain has an answer, the entry for its call is no longer needed.
         let last: FxHashMap<OpId, usize> = drains.iter().enumerate().map(|(at, (op, _))| (*op, at)).collect();
         let drains = drains.into_iter().enumerate().filter(|(at, (op, _))| last[op] == *at);
-        drains.into_iter().try_for_each(|(_, (op, taken))| self.spell_drain(op, taken))?;
+        let drains = drains.filter_map(|(_, (op, taken))| self.spell_drain(op, taken).transpose());
+        let drains = drains.collect::<Result<Vec<Drain>, _>>()?;
         if leases.is_empty() || self.has_ends() {
-            return Ok(());
+            return Ok(drains);
         }
         let acked = self.acked();
         for op in leases {
@@ -183,7 +184,7 @@ impl HistoryBuilder {
                 self.lease_of.insert(end, op);
             }
         }
-        Ok(())
+        Ok(drains)
     }
 
     /// Splits each call with the first name into two calls with the same interval. If the outcome is unknown, the second is left
@@ -212,11 +213,12 @@ impl HistoryBuilder {
     /// Turns a drain into the dequeue of the first value that it took. The remaining values become dequeues of the same process,
     /// added after the other operations, and the last dequeue finds nothing. A drain of unknown outcome may have taken any value
     /// that nobody else took.
-    fn spell_drain(&mut self, op: OpId, mut taken: Vec<Value>) -> Result<(), HistoryError> {
+    fn spell_drain(&mut self, op: OpId, mut taken: Vec<Value>) -> Result<Option<Drain>, HistoryError> {
         let (micro, outcome) = (self.micro(op, 0), self.outcome(op));
         if outcome == Outcome::Fail {
-            return Ok(());
+            return Ok(None);
         }
+        let (first, listed) = (OpId::from_index(self.len()), taken.len());
         let is_open = taken.is_empty() && (outcome == Outcome::Info || !micro.value.is_known());
         if is_open {
             let micros = self.columns.micro_function.iter().zip(&self.columns.micro_object);
@@ -243,7 +245,7 @@ impl HistoryBuilder {
             };
             self.push(&removal)?;
         }
-        Ok(())
+        Ok(Some(Drain { op, added: first.0..OpId::from_index(self.len()).0, listed }))
     }
 
     /// How many values a queue holds initially.

@@ -20,7 +20,7 @@ impl HistoryBuilder {
     pub fn finish(mut self) -> Result<History, HistoryError> {
         self.settle_deletes();
         self.settle_additions();
-        self.settle_open()?;
+        let drains = self.settle_open()?;
         self.settle_listings()?;
         self.check_logs()?;
         self.check_version_orders()?;
@@ -59,6 +59,7 @@ impl HistoryBuilder {
             custom: None,
             deletes: self.deletes,
             lease_of: self.lease_of,
+            drains,
             orders: self.orders,
             clock: self.marks.times,
             latest: FxHashMap::default(),

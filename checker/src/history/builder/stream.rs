@@ -79,6 +79,7 @@ impl HistoryBuilder {
             lines: held.lines,
             deletes: held.deletes,
             lease_of: held.lease_of,
+            drains: Vec::new(),
             orders: held.orders,
             clock: Vec::new(),
             latest: rustc_hash::FxHashMap::default(),

@@ -62,6 +62,8 @@ pub(super) struct Keys<'a> {
     written: Vec<bool>,
     /// The initial values by the names of their keys, if they were given as one map.
     by_name: FxHashMap<Box<str>, Value>,
+    /// See [`earlier`](Self::earlier).
+    pub(super) is_earlier: bool,
 }
 
 impl<'a> Keys<'a> {
@@ -92,6 +94,7 @@ impl<'a> Keys<'a> {
             unrecorded,
             written,
             by_name: FxHashMap::default(),
+            is_earlier: false,
         };
         keys.by_name = keys.found(history.default_initial());
         if keys.kinds.contains(&Kind::Set) {
@@ -101,6 +104,12 @@ impl<'a> Keys<'a> {
             keys.find_rows(&tables);
         }
         keys
+    }
+
+    /// The keys with the rows of each table in their order in release bc20dca. `None` if there is no table.
+    pub(super) fn earlier(mut self) -> Option<Self> {
+        self.tables.values_mut().for_each(|rows| Rc::make_mut(rows).sort_by_key(|row| row.key));
+        (!self.tables.is_empty()).then_some(Self { is_earlier: true, ..self })
     }
 
     /// The kind of a key. Extra keys are registers.
