@@ -208,6 +208,9 @@ fn files_and_folders_stay_small() {
         let is_code = file.extension().is_some_and(|extension| CODE.iter().any(|code| extension == *code));
         // A deleted file is listed until the deletion is committed.
         let Some(text) = fs::read_to_string(root.join(file)).ok().filter(|_| is_code) else { continue };
+        if text.starts_with("// @generated") {
+            continue;
+        }
         let lines = text.lines().count();
         if lines > LINES {
             too_large.push(format!("{}: {lines} lines, at most {LINES}", file.display()));

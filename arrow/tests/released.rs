@@ -1,0 +1,6 @@
+//! The API of every release of this crate. See `tests/released/api` in the main workspace.
+
+#![allow(unused, deprecated, clippy::all, reason = "the uses are generated, and only compiled")]
+
+include!("../../tests/released/api/src/prelude.rs");
+

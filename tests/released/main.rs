@@ -1,0 +1,65 @@
+//! Released means kept: today's code on the files that each release wrote or accepted, and on its command line.
+//!
+//! `tests/released/add COMMIT` makes the folder of a release in `stored/`. Its files are never edited. The crate in `api/` holds the
+//! Rust API.
+
+mod calls;
+mod flags;
+mod forged;
+mod later_calls;
+mod runs;
+
+use calls::{Files, Store};
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::{Command, Output, Stdio};
+use tribunal::{Calls, Model, Trial, assert_consistent};
+
+/// The folder of each release.
+fn releases() -> Vec<PathBuf> {
+    let stored = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/released/stored");
+    let folders: Vec<PathBuf> = fs::read_dir(stored).unwrap().map(|entry| entry.unwrap().path()).collect();
+    assert!(folders.len() >= 3, "the releases were found");
+    folders
+}
+
+/// Runs today's program.
+fn tribunal(folder: &Path, arguments: &[impl AsRef<std::ffi::OsStr>]) -> Output {
+    let mut command = Command::new(env!("CARGO_BIN_EXE_tribunal"));
+    command.args(arguments).current_dir(folder).stdin(Stdio::null()).output().expect("the program runs")
+}
+
+#[test]
+fn saved_calls_open_whole() {
+    for release in releases() {
+        let folder = release.join("calls");
+        calls::hold(Files::Read(&folder));
+        if folder.join("transactions.jsonl").exists() {
+            later_calls::hold(Files::Read(&folder));
+        }
+    }
+}
+
+#[test]
+#[ignore = "fails on purpose, in a process of its own"]
+fn replayed() {
+    // Without calls the assertion would fail too, but for another reason.
+    assert_consistent!(Calls::<Store>::new(Vec::new()), Store::new(), Model::Linearizable, Trial::new(),);
+}
+
+#[test]
+fn saved_calls_are_replayed() {
+    for release in releases() {
+        let reports = tempfile::tempdir().unwrap();
+        let ran = Command::new(std::env::current_exe().unwrap())
+            .args(["--ignored", "--exact", "replayed"])
+            .env("TRIBUNAL_REPLAY", release.join("calls/registers.jsonl"))
+            .env("TRIBUNAL_REPORT_DIR", reports.path())
+            .output()
+            .unwrap();
+
+        // Only the saved calls have this annotation.
+        let said = String::from_utf8_lossy(&ran.stdout);
+        assert!(!ran.status.success() && said.contains("partition"), "{}: {said}", release.display());
+    }
+}

@@ -1,0 +1,106 @@
+"""The program of a release, and the command line that its help describes."""
+
+import json
+import re
+import subprocess
+from collections.abc import Iterator
+from dataclasses import dataclass
+from pathlib import Path
+
+from release import Json
+
+# Tried in turn for an option whose help lists no values. The files are those of `inputs/project`.
+SAMPLES = [
+    "1",
+    "1s",
+    "1GiB",
+    "0.5",
+    "1/2",
+    "{}",
+    "none",
+    "tribunal.toml",
+    "declared.rhai",
+    "load",
+    "register",
+]
+SAMPLES += ["linearizable", "monitor", "raft", "majority", "max_load=1", "exponential:1", "dot=graph.dot"]
+
+
+def listed(text: str) -> list[str]:
+    """The possible values that a help text or an error names."""
+    found = re.search(r"\[possible values: ([^\]]*)\]", " ".join(text.split()))
+    return found[1].split(", ") if found else []
+
+
+@dataclass(frozen=True)
+class Option:
+    """An option of a command."""
+
+    names: list[str]
+    takes_value: bool
+    values: list[str]
+
+
+@dataclass(frozen=True)
+class Program:
+    """A program, and the folder that it runs in."""
+
+    path: Path
+    folder: Path
+
+    def run(self, *arguments: str) -> subprocess.CompletedProcess[str]:
+        """Runs it, whatever its exit code."""
+        return subprocess.run(
+            [self.path, *arguments], cwd=self.folder, stdin=subprocess.DEVNULL, capture_output=True, text=True
+        )
+
+    def results(self, *arguments: str) -> list[tuple[str, Json]]:
+        """The lines of JSON that it prints, each as it stands and parsed."""
+        lines = self.run(*arguments, "--format", "jsonl").stdout.split("\n")
+        return [(line, json.loads(line)) for line in lines if line]
+
+    def commands(self) -> list[str]:
+        """The names of its commands."""
+        listed = self.run("-h").stdout.split("Commands:\n")[1].split("\n\n")[0]
+        return [name for name in re.findall(r"^  (\S+)", listed, re.MULTILINE) if name != "help"]
+
+    def options(self, *command: str) -> list[Option]:
+        """The options that the help of a command lists."""
+        options = []
+        for entry in re.split(r"\n(?=  -\w|      --\w)", self.run(*command, "-h").stdout)[1:]:
+            head = entry.strip().split("\n")[0].split("  ")[0]
+            names = re.findall(r"(?:^|, )(--?[\w-]+)", head)
+            options.append(Option(names, "<" in head, listed(entry.split("\n\n")[0])))
+        return options
+
+    def values(self, command: str, name: str) -> list[str]:
+        """The values that the help lists for an option."""
+        return next((each.values for each in self.options(command) if name in each.names), [])
+
+    def has(self, command: str, name: str) -> bool:
+        """Whether a command has this option."""
+        return any(name in each.names for each in self.options(command))
+
+    def flags(self) -> Iterator[str]:
+        """Each command, and each option with values that it accepts: `check --unknown fail warn`."""
+        for command in self.commands():
+            yield command
+            for option in self.options(command):
+                if "--help" not in option.names:
+                    values = option.values or self.samples(command, option)
+                    yield from (
+                        " ".join([command, name, *values[: None if name[1] == "-" else 1]])
+                        for name in option.names
+                    )
+
+    def samples(self, command: str, option: Option) -> list[str]:
+        """Values for an option whose help lists none. Values are parsed before `--help` ends the program."""
+        if not option.takes_value:
+            return []
+        for value in SAMPLES:
+            ran = self.run(command, option.names[0], value, "--help")
+            if ran.returncode == 0:
+                return [value]
+            if values := listed(ran.stderr):
+                return values
+        raise ValueError(f"{command} {option.names[0]} accepts none of SAMPLES: add a value")
