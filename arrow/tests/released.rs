@@ -4,3 +4,4 @@
 
 include!("../../tests/released/api/src/prelude.rs");
 
+include!("releases/605c2d87.rs");
