@@ -20,7 +20,6 @@
 mod removal;
 mod sources;
 
-use super::blocks::is_container;
 use super::delta::{self, Attempt};
 use crate::evidence::{ENUMERABLE, Refutation};
 use crate::history::{Function, History, OpId};
@@ -30,7 +29,7 @@ use crate::problem::leases::is_given;
 use crate::problem::prefixes::Prefix;
 use crate::sort;
 use crate::spec::{SpecKind, kept};
-use removal::Removal;
+use removal::{Removal, needs_blocks};
 use rustc_hash::FxHashSet;
 use std::cmp::Reverse;
 
@@ -71,7 +70,9 @@ pub(crate) fn refute(violation: Violation<'_>) -> Refutation {
         return told(violation, Some(whole));
     }
     // If a crash may roll the store back, taken values may return. Then blocks are of no use.
-    if is_container(violation.kind) && violation.model != Model::BufferedDurableLinearizable {
+    if needs_blocks(violation.history, violation.kind, violation.ops)
+        && violation.model != Model::BufferedDurableLinearizable
+    {
         let core = in_blocks(&violation);
         return told(violation, core);
     }

@@ -3,14 +3,17 @@
 //! - Registers: a read can go alone. A write goes with all operations that may have read from it. A cas reads and writes, so its
 //!   readers go too (see [`sources`](super::sources)). A mismatched cas goes with any write that it may have found.
 //! - Sets that no operation reads whole, bags and identifiers: all operations on an element.
-//! - Containers: a [block](super::super::blocks) of operations on a value.
+//! - Containers: a [block](super::super::blocks) of operations on a value. Removals of unknown result stay as long as a
+//!   value that they may have taken does, and those values stay as long as one of them that certainly happened does.
 //! - Other types: operations that change nothing.
 //! - All types: whole objects.
 
 use super::sources::{Cell, Sources};
 use crate::history::{Function, History, KeyId, MicroOp, OpId, Outcome, Value};
-use crate::minimise::blocks::{Blocks, inserts, is_container, is_lost};
+use crate::minimise::blocks::{Blocks, is_container, is_lost};
 use crate::model::Model;
+use crate::problem::interval;
+use crate::sort;
 use crate::spec::SpecKind;
 use rustc_hash::FxHashSet;
 
@@ -21,10 +24,11 @@ const CLOSURE: u64 = 1 << 10;
 pub(crate) struct Removal<'a> {
     history: &'a History,
     kind: SpecKind,
+    model: Model,
     /// A removal may have taken any value, or a crash may have brought any back.
     lost: bool,
     sources: Sources<'a>,
-    /// For containers that start empty and return each value once, if the results of all removals that happened are known.
+    /// For containers that start empty and return each value once.
     blocks: Option<Blocks>,
 }
 
@@ -45,19 +49,15 @@ impl<'a> Removal<'a> {
         };
         let comes_back = model == Model::BufferedDurableLinearizable;
         let lost = is_bag(kind) && (comes_back || operations.iter().any(lost));
-        let is_clear = |&op: &OpId| {
-            let starts_empty = history.micro(op).key().is_some_and(|key| history.initial(key) == Value::NULL);
-            starts_empty
-                && (inserts(history, op) || history.outcome(op) != Outcome::Ok || !is_lost(history, op))
-        };
-        let has_blocks = is_container(kind)
-            && kind != SpecKind::AtLeastOnce
+        let starts_empty =
+            |&op: &OpId| history.micro(op).key().is_some_and(|key| history.initial(key) == Value::NULL);
+        let has_blocks = needs_blocks(history, kind, operations)
             && !comes_back
             && pending.is_empty()
-            && operations.iter().all(is_clear);
+            && operations.iter().all(starts_empty);
         let certain = |op| history.outcome(op) == Outcome::Ok;
         let blocks = has_blocks.then(|| Blocks::new(history, model, operations, &certain));
-        Self { history, kind, lost, sources: Sources::new(history, model, registers, pending), blocks }
+        Self { history, kind, model, lost, sources: Sources::new(history, model, registers, pending), blocks }
     }
 
     /// The same rules, where the operations that ended before a moment are missing.
@@ -75,9 +75,8 @@ impl<'a> Removal<'a> {
             let goes = |op: &&OpId| blocks.get(**op).is_some_and(|block| of.contains(&block));
             gone.extend(operations.iter().filter(goes));
             let left: Vec<OpId> = operations.iter().copied().filter(|op| !gone.contains(op)).collect();
-            if blocks.any_stays(&left) {
-                // A removal with an unknown result may have taken the value.
-                gone.retain(|&op| !is_lost(self.history, op));
+            for op in self.entangled(blocks, operations, &left) {
+                gone.remove(&op);
             }
         }
         match self.kind {
@@ -117,8 +116,9 @@ impl<'a> Removal<'a> {
             let belongs = |op| blocks.get(op).map_or(seeds.contains(&op), |block| of.contains(&block));
             *effort = effort.checked_sub(operations.len() as u64 / 4)?;
             let members: Vec<OpId> = operations.iter().copied().filter(|&op| belongs(op)).collect();
-            let all_lost = blocks.any_stays(&members);
-            let is_in = |op: &OpId| belongs(*op) || all_lost && is_lost(self.history, *op);
+            let entangled: FxHashSet<OpId> =
+                self.entangled(blocks, operations, &members).into_iter().collect();
+            let is_in = |op: &OpId| belongs(*op) || entangled.contains(op);
             return Some(operations.iter().copied().filter(is_in).collect());
         }
         if self.kind != SpecKind::Register {
@@ -133,6 +133,35 @@ impl<'a> Removal<'a> {
         let members =
             closure.or_else(|| Some(self.sources.supported(seeds, effort)?.into_iter().collect()))?;
         Some(operations.iter().copied().filter(|op| members.contains(op)).collect())
+    }
+
+    /// The operations that `members` need because it is unknown which removal took which value. Those that start after all
+    /// others have ended are not needed.
+    fn entangled(&self, blocks: &Blocks, operations: &[OpId], members: &[OpId]) -> Vec<OpId> {
+        let Self { history, model, .. } = *self;
+        let is_certain = |op: OpId| history.outcome(op) == Outcome::Ok;
+        let is_unrecorded = |&op: &OpId| is_certain(op) && is_lost(history, op);
+        if !blocks.any_stays(members) && !members.iter().any(is_unrecorded) {
+            return Vec::new();
+        }
+
+        let has_unrecorded = operations.iter().any(is_unrecorded);
+        let is_open = |&op: &OpId| is_lost(history, op) || has_unrecorded && blocks.any_stays(&[op]);
+        let mut open = sort::sorted(operations.iter().copied().filter(is_open), |op| history.start(op));
+        if !matches!(model, Model::Linearizable | Model::Strict) || history.has_levels() {
+            return open;
+        }
+
+        let end = |op: OpId| interval(history, model, op).1.filter(|_| is_certain(op)).unwrap_or(i64::MIN);
+        let mut horizon = members.iter().map(|&op| end(op)).max().unwrap_or(i64::MIN);
+        open.retain(|&op| {
+            let is_early = history.start(op) <= horizon;
+            if is_early {
+                horizon = horizon.max(end(op));
+            }
+            is_early
+        });
+        open
     }
 
     /// True for operations that never change anything.
@@ -166,6 +195,13 @@ impl<'a> Removal<'a> {
         let micro: MicroOp = self.history.micro(op);
         (micro.key().unwrap_or(KeyId(0)), micro.value)
     }
+}
+
+/// Whether operations are left out by blocks. A bag needs that only where removals lack their results.
+pub(super) fn needs_blocks(history: &History, kind: SpecKind, operations: &[OpId]) -> bool {
+    is_container(kind)
+        || matches!(kind, SpecKind::Bag | SpecKind::PriorityBag)
+            && operations.iter().any(|&op| is_lost(history, op))
 }
 
 /// Whether leaving out all operations on some values keeps the others legal, because each value is independent of the others.

@@ -20,6 +20,9 @@
 //! a search must decide, starting with the values in conflict ([`Clue::Doubt`]). In a long stack with few repeated values, the other
 //! assumptions come before the pairing.
 //!
+//! A removal that happened without a recorded result must take effect before it returns, even if no value is in the way. Nothing is
+//! assumed about it: the certain operations conflict by themselves, or the pairing decides.
+//!
 //! # Why it is correct
 //! A view of the assumption is a view of the recorded history. If no value repeats, the times by which values must leave hold in
 //! every view. If a lost removal is called only after its value must have left, then more values left by then than removals were
@@ -59,8 +62,8 @@ type Judge = fn(&mut Decoder<'_>, &Container, &Timeline) -> Option<Answer>;
 /// Returns for each value by when it must have left.
 pub(super) type Until = fn(&mut Decoder<'_>, &Container, &Timeline) -> Option<Vec<u32>>;
 
-/// Decides a container, given a check for the case that nothing is left open, and the times by which values must leave. `None` if
-/// the result of a removal that happened is unknown.
+/// Decides a container, given a check for the case that nothing is left open, and the times by which values must leave. `None`
+/// means that a search must decide.
 pub(super) fn decide(
     decoder: &mut Decoder<'_>,
     kind: SpecKind,
@@ -78,6 +81,20 @@ pub(super) fn decide(
     }
     let mut certain = container.clone();
     certain.retain_certain(line);
+    let pair = |decoder: &mut Decoder<'_>| {
+        Some(match ask_for_answer("pairing", || pairing::pair(decoder, kind, line, meter))? {
+            Found::Pairs(pairs) => judge(decoder, &paired(decoder, kind, line, &pairs)?, line)?,
+            Found::Order(view) => Answer::Order(line.ops(&view)),
+            Found::Stuck(last) => stuck(line, last, &[last]),
+        })
+    };
+    if !container.unrecorded.is_empty() {
+        return match judge(decoder, &certain, line) {
+            None | Some(Answer::Order(_)) => pair(decoder),
+            violation => violation,
+        };
+    }
+
     let mut until = by_when(decoder, &container, line)?;
     let assumed = match assume(&mut container, line, &until) {
         Err(violation) if container.repeated.is_empty() => return Some(violation),
@@ -92,13 +109,6 @@ pub(super) fn decide(
         None | Some(Answer::Order(_)) => {}
         violation => return violation,
     }
-    let pair = |decoder: &mut Decoder<'_>| {
-        Some(match ask_for_answer("pairing", || pairing::pair(decoder, kind, line, meter))? {
-            Found::Pairs(pairs) => judge(decoder, &paired(decoder, kind, line, &pairs)?, line)?,
-            Found::Order(view) => Answer::Order(line.ops(&view)),
-            Found::Stuck(last) => stuck(line, last, &[last]),
-        })
-    };
     // In a long stack the search may take seconds. If few values repeat, another assumption is mostly right.
     let pairs_last =
         kind == SpecKind::Stack && line.len() > LONG && 4 * container.repeated.len() < certain.entries.len();
@@ -134,7 +144,8 @@ pub(super) fn decide(
     pairs_last.then(|| pair(decoder)).flatten().or_else(|| Some(doubt(decoder.history(), line, &conflict)))
 }
 
-/// A container with these insertions and their removals. The other insertions are not known to have been taken.
+/// A container with these insertions and their removals. The other insertions are not known to have been taken, and the
+/// other removals without a recorded result found nothing.
 pub(super) fn paired(
     decoder: &Decoder<'_>,
     kind: SpecKind,
@@ -147,6 +158,10 @@ pub(super) fn paired(
         entry.remove = taken.get(&entry.insert).copied().unwrap_or(NONE);
     }
     container.retain_happened(line);
+
+    let takers: FxHashSet<u32> = pairs.iter().map(|&(_, remove)| remove).collect();
+    container.empty.extend(container.unrecorded.drain(..).filter(|remove| !takers.contains(remove)));
+    container.empty.sort_unstable();
     Some(container)
 }
 

@@ -30,10 +30,13 @@
 //!
 //! If a value went in several times, it matters for the cuts which insertion a removal takes. If the result of a removal was lost,
 //! it is [assumed](super::assumed) to have taken the value that had to leave first. In both cases a view that is found is valid. If
-//! none is found, [`pairing`](super::pairing) tries other choices, and then a search must decide.
+//! none is found, [`pairing`](super::pairing) tries other choices, and then a search must decide. Removals that happened without a
+//! recorded result are paired in [`unrecorded`].
 //!
 //! # Complexity
 //! O(n log n).
+
+mod unrecorded;
 
 use super::assumed::{assume, deadline::unless_empty};
 use super::container::{Container, Entry, conflict, thin_air};
@@ -57,6 +60,8 @@ struct Deeds {
     acks: Vec<u32>,
     /// The removals that may have happened and whose value is unknown.
     lost: Vec<u32>,
+    /// The removals that happened, and whose result was not recorded.
+    unrecorded: Vec<u32>,
 }
 
 /// Decides a bag, or a queue that delivers at least once.
@@ -75,11 +80,11 @@ pub(super) fn decide(
         }
         Found::Pairs(_) => None,
     };
-    by_values(kind, line, deeds).or_else(|| (kind == SpecKind::Bag).then(&mut paired)?)
+    by_values(kind, line, deeds, meter).or_else(|| (kind == SpecKind::Bag).then(&mut paired)?)
 }
 
 /// The algorithm of this module. `None` if the pairs that it assumes have no view.
-fn by_values(kind: SpecKind, line: &Timeline, deeds: Deeds) -> Option<Answer> {
+fn by_values(kind: SpecKind, line: &Timeline, deeds: Deeds, meter: &Meter) -> Option<Answer> {
     let (mut entries, mut values, mut again) = (Vec::new(), Vec::new(), Vec::new());
     let mut repeats = false;
     for group in deeds.of_values.chunk_by(|a, b| a.0 == b.0) {
@@ -100,9 +105,17 @@ fn by_values(kind: SpecKind, line: &Timeline, deeds: Deeds) -> Option<Answer> {
             }
         }
     }
-    let (empty, lost) = (deeds.empty, deeds.lost);
-    let mut bag = Container { entries, values, repeated: FxHashSet::default(), empty, lost };
-    if !bag.lost.is_empty() && !bag.empty.is_empty() {
+    let Deeds { of_values, empty, lost, unrecorded, acks } = deeds;
+    let mut bag = Container { entries, values, repeated: FxHashSet::default(), empty, lost, unrecorded };
+    if !bag.unrecorded.is_empty() {
+        if kind != SpecKind::Bag {
+            return None;
+        }
+        if let Err(violation) = unrecorded::pair(&mut bag, line, &of_values, meter)? {
+            // Where values repeat, another choice of their pairs may have a view.
+            return (!repeats).then_some(violation);
+        }
+    } else if !bag.lost.is_empty() && !bag.empty.is_empty() {
         let until = unless_empty(&bag, line, vec![NONE; bag.entries.len()]);
         match assume(&mut bag, line, &until) {
             Err(_) if repeats || kind == SpecKind::AtLeastOnce => return None,
@@ -118,7 +131,7 @@ fn by_values(kind: SpecKind, line: &Timeline, deeds: Deeds) -> Option<Answer> {
             return Some(bag.covered(line, item, None, line.call[item as usize], &all));
         }
     };
-    Some(Answer::Order(line.ops(&view(&bag, line, &cells, &again, &deeds.acks))))
+    Some(Answer::Order(line.ops(&view(&bag, line, &cells, &again, &acks))))
 }
 
 fn deeds(decoder: &Decoder<'_>, kind: SpecKind, line: &Timeline) -> Option<Deeds> {
@@ -143,7 +156,7 @@ fn deeds(decoder: &Decoder<'_>, kind: SpecKind, line: &Timeline) -> Option<Deeds
                 Some(Some(value)) => deeds.of_values.push((value, item, false)),
                 Some(None) => deeds.empty.push(item),
                 None if line.is_pending(item) => deeds.lost.push(item),
-                None => return None,
+                None => deeds.unrecorded.push(item),
             },
         }
     }

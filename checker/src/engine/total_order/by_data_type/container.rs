@@ -31,6 +31,8 @@ pub(super) struct Container {
     pub empty: Vec<u32>,
     /// The removals that may have happened, and whose value is not known. It is [`assumed`](super::assumed).
     pub lost: Vec<u32>,
+    /// The removals that happened, and whose result was not recorded.
+    pub unrecorded: Vec<u32>,
 }
 
 /// The violation that a value came out that never went in.
@@ -42,8 +44,7 @@ pub(super) fn thin_air(line: &Timeline, remove: u32) -> Answer {
 impl Container {
     /// The insertions, and the removals of values, which are still to be paired.
     ///
-    /// `None` where the result of a removal that happened is unknown, the container does not start empty, or operations
-    /// do not fit.
+    /// `None` where the container does not start empty, or operations do not fit.
     pub(super) fn new(
         decoder: &Decoder<'_>,
         kind: SpecKind,
@@ -55,7 +56,7 @@ impl Container {
             return None;
         }
         let (mut inserts, mut removes) = (Vec::new(), Vec::new());
-        let (mut empty, mut lost) = (Vec::new(), Vec::new());
+        let (mut empty, mut lost, mut unrecorded) = (Vec::new(), Vec::new(), Vec::new());
         for (item, &op) in (0_u32..).zip(&line.op) {
             match history.function(op) {
                 Function::Enqueue | Function::Push | Function::Insert => {
@@ -65,14 +66,14 @@ impl Container {
                     Some(Some(value)) => removes.push((value, item)),
                     Some(None) => empty.push(item),
                     None if line.is_pending(item) => lost.push(item),
-                    None => return None,
+                    None => unrecorded.push(item),
                 },
                 _ => return None,
             }
         }
         let entries = inserts.iter().map(|&(_, insert)| Entry { insert, remove: NONE }).collect();
         let values = inserts.iter().map(|&(value, _)| value).collect();
-        Some((Self { entries, values, repeated: FxHashSet::default(), empty, lost }, removes))
+        Some((Self { entries, values, repeated: FxHashSet::default(), empty, lost, unrecorded }, removes))
     }
 
     /// Leaves out pending insertions of values that did not come out.
@@ -95,12 +96,12 @@ impl Container {
 
     /// Whether the insertion and the removal of every value are known.
     pub(super) fn is_certain(&self) -> bool {
-        self.lost.is_empty() && self.repeated.is_empty()
+        self.lost.is_empty() && self.unrecorded.is_empty() && self.repeated.is_empty()
     }
 
     /// Leaves out the values about which something is assumed.
     pub(super) fn retain_certain(&mut self, line: &Timeline) {
-        let nothing_lost = self.lost.is_empty();
+        let nothing_lost = self.lost.is_empty() && self.unrecorded.is_empty();
         let repeated = std::mem::take(&mut self.repeated);
         self.retain(|entry, value| {
             let is_taken = entry.remove != NONE && !line.is_pending(entry.remove);

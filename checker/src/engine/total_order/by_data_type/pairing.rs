@@ -20,6 +20,9 @@ use crate::sort;
 use crate::spec::{Decoder, PriorityQueue, PriorityQueueOp, RecordedSpec, SpecKind};
 use rustc_hash::FxHashMap;
 
+/// The most values that are tried for each removal without a recorded result.
+const SPARE_VALUES: usize = 256;
+
 /// What an item does; values by number.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum Does {
@@ -29,6 +32,8 @@ enum Does {
     FindNothing,
     /// It may have taken anything, or not have happened.
     Lost,
+    /// It has returned, and took any value or found nothing.
+    Unrecorded,
 }
 
 /// The result of a search.
@@ -42,8 +47,7 @@ pub(super) enum Found {
     Stuck(u32),
 }
 
-/// Pairs the items of a container that starts empty. `None` if that takes too much work, or if the result of a removal that
-/// happened is unknown.
+/// Pairs the items of a container that starts empty. `None` if that takes too much work.
 pub(super) fn pair(
     decoder: &mut Decoder<'_>,
     kind: SpecKind,
@@ -51,11 +55,12 @@ pub(super) fn pair(
     meter: &Meter,
 ) -> Option<Found> {
     let has_priorities = kind == SpecKind::PriorityQueue;
-    let does = &if has_priorities { ascending(decoder, line)? } else { does(decoder, line)? };
+    let does = &if has_priorities { ascending(decoder, line)? } else { merge_unseen(does(decoder, line)?) };
     let guess = || counts::order(line, does, has_priorities, meter).map(Found::Order);
     surplus::blocked(line, does, has_priorities).map(Found::Stuck).or_else(|| match kind {
         SpecKind::Queue => queue::pair(line, does, meter),
         SpecKind::Stack => stack::pair(line, does, meter),
+        _ if does.contains(&Does::Unrecorded) => None,
         SpecKind::PriorityQueue => priority_queue::pair(line, does, meter).or_else(guess),
         _ => guess(),
     })
@@ -77,11 +82,57 @@ fn does(decoder: &Decoder<'_>, line: &Timeline) -> Option<Vec<Does>> {
                 Some(Some(value)) => Does::Remove(number(value)),
                 Some(None) => Does::FindNothing,
                 None if line.is_pending(item) => Does::Lost,
-                None => return None,
+                None => Does::Unrecorded,
             },
         })
     };
     (0..).zip(&line.op).map(of).collect()
+}
+
+/// Gives one number to all values that no removal returns, if results are missing. Nothing tells such values apart, so a removal
+/// without a result need not choose among them.
+fn merge_unseen(mut does: Vec<Does>) -> Vec<Does> {
+    if !does.contains(&Does::Unrecorded) {
+        return does;
+    }
+
+    let mut is_seen = vec![false; does.len()];
+    for &does in &does {
+        if let Does::Remove(value) = does {
+            is_seen[value as usize] = true;
+        }
+    }
+
+    let mut unseen = None;
+    for does in &mut does {
+        if let Does::Insert(value) = does
+            && !is_seen[*value as usize]
+        {
+            *value = *unseen.get_or_insert(*value);
+        }
+    }
+    does
+}
+
+/// The values that a removal without a recorded result can have taken: those that go in more often than they are seen to come
+/// out. `None` if there are too many to try each.
+fn spare_values(does: &[Does]) -> Option<Vec<u32>> {
+    if !does.contains(&Does::Unrecorded) {
+        return Some(Vec::new());
+    }
+
+    let mut surplus = vec![0_i32; does.len()];
+    for &does in does {
+        match does {
+            Does::Insert(value) => surplus[value as usize] += 1,
+            Does::Remove(value) => surplus[value as usize] -= 1,
+            _ => {}
+        }
+    }
+
+    let spare: Vec<u32> =
+        (0..).zip(surplus).filter_map(|(value, count)| (count > 0).then_some(value)).collect();
+    (spare.len() <= SPARE_VALUES).then_some(spare)
 }
 
 /// What the items of a priority queue do, with the values numbered in ascending order. `None` if a value comes out that never goes in, or if

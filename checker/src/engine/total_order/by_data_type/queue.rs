@@ -66,7 +66,7 @@ struct Span {
     segment: u32,
 }
 
-/// Decides a queue; `None` where the result of a dequeue that happened is unknown.
+/// Decides a queue; `None` means that a search must decide.
 pub(super) fn decide(decoder: &mut Decoder<'_>, line: &Timeline, meter: &Meter) -> Option<Answer> {
     let until: assumed::Until = |_, queue, line| Some(deadline::queue(queue, line));
     assumed::decide(decoder, SpecKind::Queue, line, until, judge, meter)

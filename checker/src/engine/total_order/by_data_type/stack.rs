@@ -70,7 +70,7 @@ const EMPTY: u8 = 1;
 const PUSH: u8 = 2;
 const AT_ONCE: u8 = 3;
 
-/// Decides a stack; `None` where the result of a pop that happened is unknown.
+/// Decides a stack; `None` means that a search must decide.
 pub(super) fn decide(decoder: &mut Decoder<'_>, line: &Timeline, meter: &Meter) -> Option<Answer> {
     let until: assumed::Until = |_, stack, line| Some(deadline::stack(stack, line));
     assumed::decide(decoder, SpecKind::Stack, line, until, judge, meter)

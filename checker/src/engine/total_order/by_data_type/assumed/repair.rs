@@ -122,6 +122,7 @@ fn some(container: &Container, places: &[usize], empty: &FxHashSet<u32>, items: 
         repeated: container.repeated.clone(),
         empty: empty.iter().map(|&item| number(item)).collect(),
         lost: Vec::new(),
+        unrecorded: Vec::new(),
     }
 }
 

@@ -138,9 +138,10 @@ impl<'a> Pass<'a> {
     /// Runs the pass. Returns the first item that cannot return, if there is one.
     fn run(&mut self, meter: &Meter) -> Result<Option<u32>, Stop> {
         let mut charged = Charged::new(meter);
+        let mut unreported = self.left;
         for (rank, item, is_return) in self.line.events() {
             if rank.is_multiple_of(64) {
-                meter.check()?;
+                meter.spend((std::mem::replace(&mut unreported, self.left) - self.left) as usize)?;
                 charged.now(self.trail.bytes() + self.now.capacity() * size_of::<Config>())?;
             }
             match self.does[item as usize] {

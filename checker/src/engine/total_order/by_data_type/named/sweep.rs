@@ -32,6 +32,8 @@ pub(super) const MUST: u32 = u32::MAX;
 const WIDTH: usize = 512;
 /// A moment with many operations in flight may borrow the effort of this many later operations.
 const SLACK: u64 = 500;
+/// The work that a configuration counts for.
+const WORK: usize = 4;
 /// This many operations before a stuck operation are reported with it.
 const NAMED: usize = 4;
 /// Instead of a slot: the operation has not been called yet.
@@ -91,6 +93,8 @@ pub(super) struct Sweep<'a> {
     is_exact: bool,
     /// How many more configurations may be made.
     credit: u64,
+    /// The configurations that the meter has not been told about.
+    unreported: usize,
 }
 
 impl<'a> Sweep<'a> {
@@ -110,6 +114,7 @@ impl<'a> Sweep<'a> {
             trail: vec![(0, 0)],
             is_exact: true,
             credit: 0,
+            unreported: 0,
         }
     }
 
@@ -127,6 +132,11 @@ impl<'a> Sweep<'a> {
         (self.flying, self.quiet, self.is_exact, self.credit) = (0, 0, true, SLACK * effort);
         self.trail.truncate(1);
         self.line.events_of(items)
+    }
+
+    /// Counts the work so far; `None` if a limit is reached.
+    fn report_work(&mut self) -> Option<()> {
+        self.meter.spend(WORK * std::mem::take(&mut self.unreported)).ok()
     }
 
     fn end(&mut self, items: &[u32]) {
@@ -158,7 +168,7 @@ impl<'a> Sweep<'a> {
         let (mut seen, mut served) = (Configs { all: Vec::new(), table: HashTable::new() }, Vec::new());
         for (count, &(rank, item)) in events.iter().enumerate() {
             if count % 64 == 0 {
-                self.meter.check().ok()?;
+                self.report_work()?;
             }
             if self.slot_of[item as usize] == AHEAD {
                 let slot = members(!self.flying).next()?;
@@ -317,6 +327,7 @@ impl<'a> Sweep<'a> {
             self.place_quiet(world, config, self.flying);
         }
         let work = (next.len() - first) * (1 + config.used.len() / 16) + usize::from(own == 0);
+        self.unreported += work;
         self.credit = self.credit.checked_sub(work as u64).filter(|_| self.trail.len() < 1 << 28)?;
         Some(())
     }

@@ -102,7 +102,7 @@ impl<'a> Search<'a> {
                 _ if line.is_pending(item) => return None,
                 Does::Insert(value) => (value + 1, true),
                 Does::Remove(value) => (value + 1, false),
-                Does::FindNothing | Does::Lost => (0, false),
+                Does::FindNothing | Does::Lost | Does::Unrecorded => (0, false),
             };
             let (call, ret) = (line.call[item as usize], line.ret[item as usize]);
             polls.resize(polls.len().max(value as usize + 1), Vec::new());

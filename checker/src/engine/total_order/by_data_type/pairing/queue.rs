@@ -8,7 +8,8 @@
 //! The search is breadth first. Each step takes one completed dequeue, with its enqueue. Only the set of operations taken so far
 //! matters. The next dequeue must be called before any remaining dequeue returned. Its enqueue must have been called by then,
 //! too. Enqueues that returned before that enqueue was called go out first, each by a lost dequeue. A dequeue that found nothing
-//! needs an empty queue: all enqueues that returned before it, or before the call of a dequeue that was taken, must be out.
+//! needs an empty queue: all enqueues that returned before it, or before the call of a dequeue that was taken, must be out. A
+//! dequeue without a recorded result takes any value that is spare, or finds nothing.
 //!
 //! ```text
 //! enqueues   1   2   1   3        what is left when all dequeues are served stays in
@@ -26,7 +27,7 @@
 //! of the j-th, but is ordered after it, a contradiction.
 //!
 //! **Complete.** These choices are as good as any other:
-//! - Of equal dequeues that may be next, take the first to return.
+//! - Of equal dequeues that may be next, take the first to return, unless its later call matters ([`candidates`]).
 //! - Of equal enqueues, take one that returns no later and forces no more values out before it.
 //! - Use lost dequeues in the order of their calls, and only if a value is in the way.
 //! - Take a dequeue that finds nothing as soon as possible.
@@ -41,72 +42,22 @@
 //! # Reference
 //! Lee, Mathur: linearizability monitoring in bounded concurrency, PLDI 2026 (its bound for queues is quadratic in n).
 
+mod candidates;
 mod frontier;
+mod operations;
 
 use super::super::timeline::{NONE, Timeline};
 use super::side::{Side, Taken};
 use super::{Does, Found};
 use crate::engine::total_order::interval_search::usage::UsageTable;
 use crate::limits::Meter;
+use operations::Queue;
 
 /// Which dequeue took which enqueue. `None` if finding out takes too much work.
 pub(super) fn pair(line: &Timeline, does: &[Does], meter: &Meter) -> Option<Found> {
     let queue = Queue::new(line, does)?;
     let mut search = Search::new(&queue);
     search.run(true, meter).or_else(|_| search.run(false, meter)).ok()
-}
-
-/// The operations of a queue, by what is known of them.
-struct Queue {
-    enqueues: Side,
-    dequeues: Side,
-    /// The dequeues that found nothing.
-    empty: Side,
-    /// The completed enqueues of each value.
-    of_value: Vec<Vec<u32>>,
-    /// Enqueues that may have happened, by value: calls and items.
-    pending: Vec<Vec<(u32, u32)>>,
-    /// Dequeues that may have happened: calls and items.
-    lost: Vec<(u32, u32)>,
-}
-
-impl Queue {
-    fn new(line: &Timeline, does: &[Does]) -> Option<Self> {
-        let (mut enqueues, mut dequeues, mut empty) = (Vec::new(), Vec::new(), Vec::new());
-        let (mut of_value, mut pending, mut lost) = (Vec::new(), Vec::new(), Vec::new());
-        for (item, &does) in (0..).zip(does) {
-            let call = line.call[item as usize];
-            match does {
-                Does::Insert(value) if line.is_pending(item) => pending.push((value, (call, item))),
-                Does::Insert(value) => {
-                    of_value.push((value, enqueues.len() as u32));
-                    enqueues.push((item, value));
-                }
-                Does::Remove(value) => dequeues.push((item, value)),
-                Does::FindNothing => empty.push((item, NONE)),
-                Does::Lost => lost.push((call, item)),
-            }
-        }
-        let side = |items: &[(u32, u32)]| Side::new(line, items);
-        Some(Self {
-            enqueues: side(&enqueues)?,
-            dequeues: side(&dequeues)?,
-            empty: side(&empty)?,
-            of_value: by_value(of_value),
-            pending: by_value(pending),
-            lost,
-        })
-    }
-}
-
-/// The members of each value.
-fn by_value<T>(members: Vec<(u32, T)>) -> Vec<Vec<T>> {
-    let mut lists = Vec::new();
-    for (value, member) in members {
-        lists.resize_with(lists.len().max(value as usize + 1), Vec::new);
-        lists[value as usize].push(member);
-    }
-    lists
 }
 
 /// The operations that were taken.
@@ -119,6 +70,8 @@ struct State {
     enqueues: Taken,
     /// Which pending enqueues, by value.
     pending: u32,
+    /// How many dequeues without a recorded result found nothing. It follows from the other fields.
+    idle: u32,
     /// By how many places the operations are out of the order of time. It follows from the other fields.
     disorder: i64,
 }
@@ -129,9 +82,11 @@ enum Step {
     /// With a completed enqueue.
     Take { enqueue: u32, dequeue: u32 },
     /// With the next pending enqueue of its value. Enqueues that returned before its call go out first.
-    TakePending { call: u32, dequeue: u32 },
+    TakePending { value: u32, call: u32, dequeue: u32 },
     /// It finds nothing. Enqueues that returned before this moment go out first.
     FindNothing { dequeue: u32, until: u32 },
+    /// The same for a dequeue without a recorded result.
+    Idle { dequeue: u32, until: u32 },
 }
 
 /// A possible source of a value: how many go out before it, its return, its call, and the enqueue unless it is pending.
@@ -142,7 +97,7 @@ struct Search<'a> {
     usage: UsageTable,
     /// Room for the sources of one dequeue.
     sources: Vec<Source>,
-    /// Room for the values that may come out next, and for each value its dequeue that returns first.
+    /// Room for the dequeues that may be next, and for each value its dequeue that returns first.
     candidates: Vec<u32>,
     first_of: Vec<u32>,
     /// Where the last lookups ended: among the lost dequeues, and among the enqueues of each value.
@@ -173,7 +128,7 @@ fn seek<T>(all: &[T], near: &mut usize, is_before: impl Fn(&T) -> bool) -> usize
 
 impl<'a> Search<'a> {
     fn new(queue: &'a Queue) -> Self {
-        let values = queue.dequeues.value.iter().max().map_or(0, |&last| last as usize + 1);
+        let values = queue.unrecorded as usize + 1;
         let (first_of, near) = (vec![NONE; values], vec![0; values]);
         let (sources, candidates) = (Vec::new(), Vec::new());
         Self { queue, usage: UsageTable::new(), sources, candidates, first_of, near_lost: 0, near }
@@ -194,12 +149,12 @@ impl<'a> Search<'a> {
 
     /// Serves each completed dequeue that may be next.
     fn successors(&mut self, state: &State, found: &mut Vec<(State, Step)>) {
-        let Queue { enqueues, dequeues, empty, lost, .. } = self.queue;
+        let Queue { enqueues, dequeues, empty, lost, unrecorded, spare, .. } = self.queue;
         let bound = self.bound(state);
         let lost = seek(lost, &mut self.near_lost, |&(call, _)| call < bound) as u32 - state.lost;
         let outlook = Outlook { bound, first_enqueue: enqueues.first_return(state.enqueues), lost };
         for dequeue in empty.remaining(state.empty, bound) {
-            let Some(until) = self.quiet(state, dequeue, lost) else { continue };
+            let Some(until) = self.quiet(state, empty.call[dequeue as usize], lost) else { continue };
             let step = Step::FindNothing { dequeue, until };
             let next = self.take(state, step, outlook.first_enqueue, |_, _| ());
             if next.lost == state.lost {
@@ -210,32 +165,47 @@ impl<'a> Search<'a> {
             }
             found.push((next, step));
         }
-        dequeues.remaining(state.dequeues, bound).for_each(|dequeue| {
-            let value = dequeues.value[dequeue as usize];
-            let first = &mut self.first_of[value as usize];
-            if *first == NONE {
-                self.candidates.push(value);
-            }
-            if dequeues.ret.get(*first as usize).is_none_or(|&ret| dequeues.ret[dequeue as usize] < ret) {
-                *first = dequeue;
-            }
-        });
-        while let Some(value) = self.candidates.pop() {
-            let dequeue = std::mem::replace(&mut self.first_of[value as usize], NONE);
-            self.find_sources(state, value, outlook);
-            // A source that forces more values out before it must return earlier.
-            let mut first = None;
-            for &(_, ret, call, enqueue) in &self.sources {
-                if first.is_some_and(|first| first <= ret) {
-                    continue;
-                }
-                first = Some(ret);
-                let step = match enqueue {
-                    Some(enqueue) => Step::Take { enqueue, dequeue },
-                    None => Step::TakePending { call, dequeue },
-                };
+
+        let may_become_empty = self.may_become_empty(state, outlook);
+        for dequeue in self.unrecorded(state, bound).take_while(|_| may_become_empty) {
+            if let Some(until) = self.quiet(state, dequeues.call[dequeue as usize], lost) {
+                let step = Step::Idle { dequeue, until };
                 found.push((self.take(state, step, outlook.first_enqueue, |_, _| ()), step));
             }
+        }
+
+        self.find_candidates(state, bound, may_become_empty);
+        while let Some(dequeue) = self.candidates.pop() {
+            let value = &dequeues.value[dequeue as usize];
+            let values = if value == unrecorded { &spare[..] } else { std::slice::from_ref(value) };
+            for &value in values {
+                self.serve(state, (dequeue, value), outlook, found);
+            }
+        }
+    }
+
+    /// Serves a dequeue with each enqueue of a value that is worth trying.
+    fn serve(
+        &mut self,
+        state: &State,
+        (dequeue, value): (u32, u32),
+        outlook: Outlook,
+        found: &mut Vec<(State, Step)>,
+    ) {
+        self.find_sources(state, value, outlook);
+
+        // A source that forces more values out before it must return earlier.
+        let mut first = None;
+        for &(_, ret, call, enqueue) in &self.sources {
+            if first.is_some_and(|first| first <= ret) {
+                continue;
+            }
+            first = Some(ret);
+            let step = match enqueue {
+                Some(enqueue) => Step::Take { enqueue, dequeue },
+                None => Step::TakePending { value, call, dequeue },
+            };
+            found.push((self.take(state, step, outlook.first_enqueue, |_, _| ()), step));
         }
     }
 
@@ -283,12 +253,12 @@ impl<'a> Search<'a> {
         sources.sort_unstable();
     }
 
-    /// For a dequeue to find nothing, the enqueues that returned before this moment must be out. `None` if too many values are
-    /// inside.
-    fn quiet(&self, state: &State, dequeue: u32, lost: u32) -> Option<u32> {
-        let Queue { enqueues, dequeues, empty, lost: calls, .. } = self.queue;
+    /// For a dequeue with this call to find nothing, the enqueues that returned before this moment must be out. `None` if too many
+    /// values are inside.
+    fn quiet(&self, state: &State, call: u32, lost: u32) -> Option<u32> {
+        let Queue { enqueues, dequeues, lost: calls, .. } = self.queue;
         let used = |more: u32| (state.lost + more).checked_sub(1).map_or(0, |last| calls[last as usize].0);
-        let mut until = empty.call[dequeue as usize].max(dequeues.last_call(state.dequeues)).max(used(0));
+        let mut until = call.max(dequeues.last_call(state.dequeues)).max(used(0));
         loop {
             let count = enqueues.count_returned(state.enqueues, until);
             if count > lost {
@@ -313,7 +283,7 @@ impl<'a> Search<'a> {
         let until = match step {
             Step::Take { enqueue, .. } => enqueues.call[enqueue as usize],
             Step::TakePending { call, .. } => call,
-            Step::FindNothing { until, .. } => until,
+            Step::FindNothing { until, .. } | Step::Idle { until, .. } => until,
         };
         if first < until {
             for at in enqueues.remaining(state.enqueues, until) {
@@ -329,11 +299,15 @@ impl<'a> Search<'a> {
                 take(enqueues, &mut next.enqueues, enqueue);
                 take(dequeues, &mut next.dequeues, dequeue);
             }
-            Step::TakePending { dequeue, .. } => {
-                next.pending = self.usage.with(next.pending, dequeues.value[dequeue as usize]);
+            Step::TakePending { value, dequeue, .. } => {
+                next.pending = self.usage.with(next.pending, value);
                 take(dequeues, &mut next.dequeues, dequeue);
             }
             Step::FindNothing { dequeue, .. } => take(empty, &mut next.empty, dequeue),
+            Step::Idle { dequeue, .. } => {
+                take(dequeues, &mut next.dequeues, dequeue);
+                next.idle += 1;
+            }
         }
         next
     }
@@ -350,12 +324,11 @@ impl<'a> Search<'a> {
                 Step::Take { enqueue, dequeue } => {
                     pairs.push((enqueues.item[enqueue as usize], took(dequeue)));
                 }
-                Step::TakePending { dequeue, .. } => {
-                    let value = dequeues.value[dequeue as usize];
+                Step::TakePending { value, dequeue, .. } => {
                     let place = self.usage.count(state.pending, value);
                     pairs.push((pending[value as usize][place as usize].1, took(dequeue)));
                 }
-                Step::FindNothing { .. } => {}
+                Step::FindNothing { .. } | Step::Idle { .. } => {}
             }
             state = next;
         }

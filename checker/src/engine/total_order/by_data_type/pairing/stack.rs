@@ -12,6 +12,7 @@
 //!   must have been popped by other pops, in flight or lost, which are then settled *early*. Or the pop takes the value of a push
 //!   in flight, which goes in and out at once.
 //! - For a pop that found nothing, every value in the stack must be pushed after its call, or popped by others.
+//! - A pop without a recorded result does either, with each value that it can have taken.
 //!
 //! ```text
 //! push(1)  ├────────┤          on top:      1
@@ -45,7 +46,7 @@ mod places;
 mod sets;
 
 use super::super::timeline::{NONE, Timeline};
-use super::{Does, Found};
+use super::{Does, Found, spare_values};
 use crate::bits::{has, without};
 use crate::engine::heuristic::Widening;
 use crate::engine::total_order::interval_search::usage::{UNUSED, UsageTable};
@@ -64,15 +65,42 @@ const STRIDE: usize = if cfg!(test) { 2 } else { 32 };
 
 /// Which pop took which push. `None` if finding out takes too much work.
 pub(super) fn pair(line: &Timeline, does: &[Does], meter: &Meter) -> Option<Found> {
+    let spare = spare_values(does)?;
+    let at_once = at_once(line, does);
+    let mut is_set_aside = vec![false; does.len()];
+    for &(push, pop) in &at_once {
+        is_set_aside[push as usize] = true;
+        is_set_aside[pop as usize] = true;
+    }
+    let events: Vec<(u32, u32, bool)> =
+        line.events().filter(|event| !is_set_aside[event.1 as usize]).collect();
+
     for is_beam in [true, false] {
-        let mut pass = Pass::new(line, does, meter);
-        match pass.run(is_beam).ok()? {
-            None => return Some(Found::Pairs(pass.pairs()?)),
+        let mut pass = Pass::new(line, does, &spare, meter);
+        match pass.run(&events, is_beam).ok()? {
+            None => return Some(Found::Pairs([pass.pairs()?, at_once].concat())),
             Some(stuck) if pass.is_exact => return Some(Found::Stuck(stuck)),
             Some(_) => {}
         }
     }
     None
+}
+
+/// The pushes and pops of the values that go in once and come out once, by operations that overlap. Any view of the others has room
+/// for them, one directly after the other.
+fn at_once(line: &Timeline, does: &[Does]) -> Vec<(u32, u32)> {
+    // For each value the number of its operations, one of its pushes, and one of its pops.
+    let mut of_value = vec![(0_u32, NONE, NONE); does.len()];
+    for (item, &does) in (0..).zip(does) {
+        let (Does::Insert(value) | Does::Remove(value)) = does else { continue };
+        let (count, push, pop) = &mut of_value[value as usize];
+        *count += 1;
+        *(if does == Does::Insert(value) { push } else { pop }) = item;
+    }
+
+    let pairs = of_value.into_iter().filter(|&(count, push, pop)| count == 2 && push != NONE && pop != NONE);
+    let overlap = |&(push, pop): &(u32, u32)| !line.precedes(push, pop) && !line.precedes(pop, push);
+    pairs.map(|(_, push, pop)| (push, pop)).filter(overlap).collect()
 }
 
 /// The settled operations that the stacks do not show.
@@ -110,6 +138,8 @@ struct Return {
 struct Pass<'a> {
     line: &'a Timeline,
     does: &'a [Does],
+    /// The values that a pop without a recorded result can have taken, ascending.
+    spare: &'a [u32],
     meter: &'a Meter,
     charged: Charged<'a>,
     width: usize,
@@ -132,10 +162,11 @@ struct Pass<'a> {
 }
 
 impl<'a> Pass<'a> {
-    fn new(line: &'a Timeline, does: &'a [Does], meter: &'a Meter) -> Self {
+    fn new(line: &'a Timeline, does: &'a [Does], spare: &'a [u32], meter: &'a Meter) -> Self {
         Self {
             line,
             does,
+            spare,
             meter,
             charged: Charged::new(meter),
             width: usize::MAX,
@@ -154,8 +185,7 @@ impl<'a> Pass<'a> {
     }
 
     /// Settles everything. Returns the first item that cannot return, if there is one.
-    fn run(&mut self, is_beam: bool) -> Result<Option<u32>, Stop> {
-        let events: Vec<(u32, u32, bool)> = self.line.events().collect();
+    fn run(&mut self, events: &[(u32, u32, bool)], is_beam: bool) -> Result<Option<u32>, Stop> {
         let (mut widening, mut at) = (Widening::new(1, STRIDE), 0);
         while let Some(&(rank, item, is_return)) = events.get(at) {
             at += 1;

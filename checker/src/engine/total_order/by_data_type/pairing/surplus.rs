@@ -29,7 +29,7 @@ const VALUES: usize = 128;
 pub(super) fn blocked(line: &Timeline, does: &[Does], has_priorities: bool) -> Option<u32> {
     let value = |item: u32| match does[item as usize] {
         Does::Insert(value) | Does::Remove(value) => Some(value as usize),
-        Does::FindNothing | Does::Lost => None,
+        Does::FindNothing | Does::Lost | Does::Unrecorded => None,
     };
     let values = (0..line.len()).filter_map(value).max().filter(|&last| last < VALUES)? + 1;
     // For each event of a value, the most copies that can have been lost by then.
@@ -54,7 +54,7 @@ pub(super) fn blocked(line: &Timeline, does: &[Does], has_priorities: bool) -> O
             (Does::Insert(_), false) => {}
             (_, true) if waiting.iter().any(|&(other, _)| other == item) => return Some(item),
             (_, true) => {}
-            (Does::Lost, false) => lost += 1,
+            (Does::Lost | Does::Unrecorded, false) => lost += 1,
             (Does::FindNothing, false) => waiting.push((item, 0)),
             (Does::Remove(value), false) => {
                 surplus[value as usize] -= 1;

@@ -14,6 +14,9 @@ use proptest::prelude::*;
 
 const MODEL: Model = Model::Linearizable;
 
+/// A removal that returned in this way has no recorded result.
+const UNRECORDED: u8 = 8;
+
 /// The parts of an operation: whether it inserts, its value, when it takes effect, its interval around that time, whether it
 /// returned, and an alternative result.
 type Raw = (bool, u8, u8, (u8, u8), u8, Option<u8>);
@@ -57,6 +60,7 @@ fn recorded(kind: SpecKind, mut raws: Vec<Raw>) -> History {
         };
         let is_lost = returned < 2;
         let value = match value {
+            _ if !inserts && returned == UNRECORDED => Value::ABSENT,
             Some(value) if inserts || !is_lost => builder.int(value.into()),
             _ if is_lost => Value::ABSENT,
             _ => Value::NULL,
@@ -151,6 +155,14 @@ proptest! {
     #[test]
     fn counts_find_views_where_outcomes_are_unknown(raws in prop::collection::vec(raw(0.08), 0..10)) {
         for kind in [SpecKind::PriorityQueue, SpecKind::Bag] {
+            agrees(kind, &recorded(kind, raws.clone()))?;
+        }
+    }
+
+    #[test]
+    fn removals_without_a_result_are_paired(mut raws in prop::collection::vec(raw(0.08), 0..10)) {
+        raws.iter_mut().filter(|raw| raw.4 > 4).for_each(|raw| raw.4 = UNRECORDED);
+        for kind in [SpecKind::Queue, SpecKind::Stack] {
             agrees(kind, &recorded(kind, raws.clone()))?;
         }
     }

@@ -167,7 +167,7 @@ impl Sweep<'_> {
             if cursor.at > cursor.furthest {
                 (cursor.furthest, self.credit) = (cursor.at, SAVED.min(self.credit + EFFORT / 2));
                 if cursor.at.is_multiple_of(64) {
-                    self.meter.check().ok()?;
+                    self.report_work()?;
                 }
             }
         }

@@ -60,7 +60,7 @@ impl<'a> Flight<'a> {
             let (value, inserts) = match does {
                 Does::Insert(value) => (value as usize + 1, true),
                 Does::Remove(value) => (value as usize + 1, false),
-                Does::FindNothing | Does::Lost => (0, false),
+                Does::FindNothing | Does::Lost | Does::Unrecorded => (0, false),
             };
             (value <= VALUES).then_some(())?;
             values.resize(values.len().max(value + 1), OfValue::default());

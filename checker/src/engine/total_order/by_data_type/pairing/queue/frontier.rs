@@ -100,7 +100,7 @@ impl Search<'_> {
         (ranks, kept): &mut (Vec<u64>, Vec<Successor>),
     ) -> bool {
         let rank = |(at, (state, ..)): (u64, &Successor)| {
-            let pending = state.dequeues.count() + state.lost - state.enqueues.count();
+            let pending = state.dequeues.count() + state.lost - state.idle - state.enqueues.count();
             (state.disorder + UNKNOWN * i64::from(state.lost + pending)).cast_unsigned() << 24 | at
         };
         ranks.clear();
@@ -126,6 +126,8 @@ impl Search<'_> {
         (better.dequeues, better.empty) == (worse.dequeues, worse.empty)
             && better.lost <= worse.lost
             && self.queue.enqueues.is_within(better.enqueues, worse.enqueues)
+            // The lost dequeues that it has saved must be enough for the values that it still holds.
+            && worse.enqueues.count() - better.enqueues.count() <= worse.lost - better.lost
             && self.usage.at_most(better.pending, worse.pending)
     }
 

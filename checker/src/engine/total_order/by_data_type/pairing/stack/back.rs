@@ -86,6 +86,12 @@ impl Pass<'_> {
             Does::Remove(value) => open.into_iter().find_map(|possible| {
                 self.undo_pop(of, value, possible, after, stack, pairs).then_some(possible.0)
             }),
+            Does::Unrecorded => open.into_iter().find_map(|possible| {
+                let mut results = self.spare.iter().chain(&[NONE]);
+                results
+                    .any(|&value| self.undo_pop(of, value, possible, after, stack, pairs))
+                    .then_some(possible.0)
+            }),
             _ => open.into_iter().find_map(|possible| {
                 self.undo_pop(of, NONE, possible, after, stack, pairs).then_some(possible.0)
             }),
@@ -209,10 +215,7 @@ impl Pass<'_> {
                 continue;
             }
             for (place, &other) in by.iter().enumerate() {
-                let takes = match self.does[other as usize] {
-                    Does::Remove(taken) => taken == top.value,
-                    does => does == Does::Lost,
-                };
+                let takes = self.may_take(other, top.value);
                 // Each of the pops takes some value here, so the order of equal ones does not matter.
                 let is_equal = |&earlier: &u32| self.does[earlier as usize] == self.does[other as usize];
                 if !takes || self.line.call[other as usize] >= until || by[..place].iter().any(is_equal) {

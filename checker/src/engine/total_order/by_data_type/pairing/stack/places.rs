@@ -37,15 +37,30 @@ impl Pass<'_> {
         after: &mut Vec<Possible>,
     ) -> Result<(), Stop> {
         let call = self.line.call[item as usize];
-        let value = match self.does[item as usize] {
+        match self.does[item as usize] {
             Does::Insert(value) => {
                 let set = self.insert((value, call), set, rank, &mut FxHashMap::default(), 0)?;
                 after.push((settled, set));
-                return Ok(());
             }
-            Does::Remove(value) => value,
-            Does::FindNothing | Does::Lost => NONE,
-        };
+            Does::Remove(value) => self.settle_pop(value, (call, rank), (settled, set), after)?,
+            Does::FindNothing | Does::Lost => self.settle_pop(NONE, (call, rank), (settled, set), after)?,
+            Does::Unrecorded => {
+                for &value in self.spare.iter().chain(&[NONE]) {
+                    self.settle_pop(value, (call, rank), (settled, set), after)?;
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Finds the places of a pop that took this value, or found nothing ([`NONE`]).
+    fn settle_pop(
+        &mut self,
+        value: u32,
+        (call, rank): (u32, u32),
+        (settled, set): Possible,
+        after: &mut Vec<Possible>,
+    ) -> Result<(), Stop> {
         let place = (set, rank, true, settled);
         let lost = self.width.saturating_mul(CLEARED).saturating_add(settled.lost as usize);
         after.extend(self.remove(Removal { call, value, lost }, place, &mut FxHashMap::default(), 0)?);
@@ -147,13 +162,22 @@ impl Pass<'_> {
         Ok(found)
     }
 
+    /// Whether a pop can have taken a value.
+    pub(super) fn may_take(&self, pop: u32, value: u32) -> bool {
+        match self.does[pop as usize] {
+            Does::Remove(taken) => taken == value,
+            Does::Unrecorded => self.spare.binary_search(&value).is_ok(),
+            does => does == Does::Lost,
+        }
+    }
+
     /// What is settled once another operation popped a value before this moment.
     fn removers(&self, value: u32, until: u32, settled: Settled) -> Vec<Settled> {
         let mut found = Vec::new();
         for (slot, &other) in self.flight.iter().enumerate() {
             if other != NONE
                 && !has(settled.early, slot)
-                && self.does[other as usize] == Does::Remove(value)
+                && self.may_take(other, value)
                 && self.line.call[other as usize] < until
             {
                 found.push(Settled { early: with(settled.early, slot), ..settled });
