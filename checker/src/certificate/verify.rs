@@ -6,18 +6,17 @@
 //!
 //! - A **witness** is checked in full. Each view must hold the right operations, extend the orders that the model demands, and be
 //!   legal for the data type. For other witnesses, the conditions on reads-from and arbitration are checked.
-//! - A **core** is a part of the history that violates the model by itself. It must be small enough for [`naive`](crate::naive)
-//!   to enumerate, and the operations left out must not be able to repair it. `core` has the proof.
+//! - A **core** is a part of the history that violates the model by itself, and the operations left out must not be able to repair
+//!   it. `core` has the proof. [`naive`](crate::naive) enumerates a small core, and `core::search` searches a larger one.
 //! - A **cycle** is checked edge by edge. Its rules are in [`rules`](super::rules).
 //! - A **one-step** violation is looked up in the history.
 //!
-//! A certificate that is too large to enumerate, or that says it is no proof (`exhausted`), is [`Verification::Unverified`]:
-//! neither accepted nor refuted. For data types with named calls, `core::sweep` then tries the orders of the whole history until
-//! its budget ends.
+//! A certificate that only reports a complete search (`exhausted`) has that search repeated. If the verifier's budget ends first,
+//! the certificate is [`Verification::Unverified`]: neither accepted nor refuted.
 //!
 //! # Complexity
 //! Views, reads-from and arbitrations take time O(n log n) in the length of the history and of the certificate, and a few
-//! words an operation; nothing recurses. Cores are enumerated: exponential, in a dozen operations at most.
+//! words an operation; nothing recurses. Cores take exponential time, within a budget of steps.
 
 mod converged;
 mod core;
@@ -301,19 +300,8 @@ impl<'a> Case<'a> {
                 )
             }
             Refutation::Core { operations, pending, stuck, longest, exhausted } => {
-                let checked = if *exhausted {
-                    let why = "the search was complete, but no part of the history small enough to be enumerated was found";
-                    Err(Fault::Unverified(why.into()))
-                } else {
-                    self.orders.known(stuck.iter().chain(longest))?;
-                    core::check(self, operations, pending)
-                };
-                match checked {
-                    Err(Fault::Unverified(why)) if core::sweep::takes(self.spec) => {
-                        core::sweep::check(self, stuck.or(operations.last().copied()), &why)
-                    }
-                    checked => checked,
-                }
+                self.orders.known(operations.iter().chain(pending).chain(stuck).chain(longest))?;
+                core::confirm(self, operations, pending, *stuck, *exhausted)
             }
             Refutation::OneStep { kind, read, with } => one_step::check(self, *kind, *read, with),
             Refutation::Versions { .. } => fault::refuted("the history is of no versioned store"),

@@ -109,7 +109,7 @@ impl CellsRet {
     /// The operation happened, and has no other result.
     pub(super) const DONE: Self = Self { yes: None, value: Value::ABSENT, all: None };
 
-    pub(super) fn of(value: Value) -> Self {
+    pub(crate) fn of(value: Value) -> Self {
         Self { value, ..Self::DONE }
     }
 }

@@ -41,14 +41,15 @@
 //! R(1)                ├──┤     the core: by itself it reads what was never written
 //! ```
 //!
-//! Then C is enumerated: if it is violated, so is H.
+//! Then C is enumerated or [searched](search): if it is violated, so is H.
 
 mod left_out;
 mod one_key;
-pub(super) mod sweep;
+mod search;
 
 use super::Case;
 use super::fault::{Fault, refuted};
+use super::orders::Orders;
 use super::registers::{mismatched, read_of, write_of};
 use crate::history::{Function, KeyId, MicroOp, OpId, Outcome, Value};
 use crate::model::Model;
@@ -57,11 +58,47 @@ use crate::spec::{SpecKind, kept, object_of};
 use left_out::LeftOut;
 use rustc_hash::FxHashSet;
 
+/// The most pairs of an operation and a member that are compared for an exhausted core.
+const PAIRS: usize = 1 << 30;
+
+/// Checks a certificate of a core. An `exhausted` one does not claim that its operations are enough, so the whole history is
+/// searched if they are not.
+pub(super) fn confirm(
+    case: &Case<'_>,
+    operations: &[OpId],
+    pending: &[OpId],
+    stuck: Option<OpId>,
+    exhausted: bool,
+) -> Result<(), Fault> {
+    let length = case.history.len();
+    let is_part = operations.len() < length || !pending.is_empty();
+    let is_worth_trying = is_part && operations.len().saturating_mul(length) <= PAIRS;
+    let why = if exhausted {
+        if is_worth_trying && check(case, operations, pending).is_ok() {
+            return Ok(());
+        }
+        "the search was complete, but no small part of the history shows the violation".into()
+    } else {
+        match check(case, operations, pending) {
+            Err(Fault::Unverified(why)) => why,
+            checked => return checked,
+        }
+    };
+
+    if !search::takes(case.model) {
+        return Err(Fault::Unverified(why));
+    }
+    search::check(case, stuck.or(operations.last().copied())).map_err(|fault| match fault {
+        Fault::Unverified(how_far) => Fault::Unverified(format!("{why}; {how_far}")),
+        fault => fault,
+    })
+}
+
 /// Checks that the core proves a violation.
 ///
 /// # Complexity
 /// O(nm) for m operations of the core, and the enumeration.
-pub(super) fn check(case: &Case<'_>, operations: &[OpId], pending: &[OpId]) -> Result<(), Fault> {
+fn check(case: &Case<'_>, operations: &[OpId], pending: &[OpId]) -> Result<(), Fault> {
     match by_itself(case, operations, pending) {
         Err(Fault::Refuted(why)) if case.spec == SpecKind::MultiRegister => {
             one_key::check(case, operations, pending).or(refuted(why))
@@ -71,27 +108,59 @@ pub(super) fn check(case: &Case<'_>, operations: &[OpId], pending: &[OpId]) -> R
 }
 
 fn by_itself(case: &Case<'_>, operations: &[OpId], pending: &[OpId]) -> Result<(), Fault> {
-    case.orders.known(operations.iter().chain(pending))?;
+    let most = NaiveOptions::default().operations;
+    if operations.len() > most && !search::takes(case.model) {
+        return Err(Fault::Unverified(format!(
+            "a core of {} operations is too large to be enumerated (at most {most})",
+            operations.len()
+        )));
+    }
+
     let core = Core::new(case, operations, pending)?;
+    let Err(open) = core.is_closed() else { return is_violated(case, operations, pending) };
+
+    // A core need not list the removals of unknown result if it is violated whatever they took.
+    let lost = left_out::lost_removals(case, &core.members);
+    if lost.is_empty() {
+        return Err(open);
+    }
+    let operations = [operations, &lost].concat();
+    let completed = lost.iter().filter(|&&op| case.history.outcome(op) == Outcome::Ok);
+    let pending: Vec<OpId> = pending.iter().chain(completed).copied().collect();
+    match Core::new(case, &operations, &pending)?
+        .is_closed()
+        .and_then(|()| is_violated(case, &operations, &pending))
+    {
+        Err(Fault::Refuted(_)) => Err(open),
+        checked => checked,
+    }
+}
+
+/// Checks that some operations have no order.
+fn is_violated(case: &Case<'_>, operations: &[OpId], pending: &[OpId]) -> Result<(), Fault> {
+    let history = case.history.subset(operations, pending);
+    let consistent = || refuted(format!("the core by itself is consistent with {}", case.model));
     let options = NaiveOptions {
         spec: Some(case.spec),
         settle: case.options.settle,
         limits: case.options.limits.clone(),
         ..NaiveOptions::default()
     };
-    if operations.len() > options.operations {
-        return Err(Fault::Unverified(format!(
-            "a core of {} operations is too large to be enumerated (at most {})",
-            operations.len(),
-            options.operations
-        )));
+
+    if operations.len() > options.operations && search::takes(case.model) {
+        let core = Case { history: &history, orders: Orders::new(&history), ..*case };
+        return match search::check(&core, None) {
+            Err(Fault::Refuted(_)) => consistent(),
+            // The search numbers the operations of the core anew, so its reason would name the wrong ones.
+            Err(Fault::Unverified(_)) => {
+                Err(Fault::Unverified(format!("a core of {} operations was not decided", operations.len())))
+            }
+            checked => checked,
+        };
     }
-    core.is_closed()?;
-    match judge(&case.history.subset(operations, pending), case.model, &options)? {
+    match judge(&history, case.model, &options)? {
         NaiveVerdict::Violated => Ok(()),
-        NaiveVerdict::Consistent(_) => {
-            refuted(format!("the core by itself is consistent with {}", case.model))
-        }
+        NaiveVerdict::Consistent(_) => consistent(),
     }
 }
 

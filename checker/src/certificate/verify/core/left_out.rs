@@ -12,6 +12,8 @@ use crate::spec::{AnyOp, AnySpec, Decoder, Object, SpecError, SpecKind, kept, ob
 use rustc_hash::{FxHashMap, FxHashSet};
 use std::collections::hash_map::Entry;
 
+pub(super) use containers::lost_removals;
+
 /// Operations that a core leaves out, and the core.
 pub(super) struct LeftOut<'a> {
     pub(super) case: &'a Case<'a>,

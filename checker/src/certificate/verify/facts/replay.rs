@@ -1,8 +1,11 @@
 //! Whether a data type allows operations in a given order.
 
+mod unordered;
+
 use crate::certificate::verify::Case;
 use crate::certificate::verify::fault::{Fault, refuted};
 use crate::history::OpId;
+use crate::limits;
 use crate::spec::{Decoder, Object, RecordedSpec, SpecVisitor, object_of};
 use rustc_hash::FxHashMap;
 use std::collections::hash_map::Entry;
@@ -14,6 +17,9 @@ use std::collections::hash_map::Entry;
 /// # Complexity
 /// A step of the data type for each operation.
 pub(in crate::certificate::verify) fn legal(case: &Case<'_>, order: &[OpId]) -> Result<(), Fault> {
+    if unordered::is_legal(case, order)? {
+        return Ok(());
+    }
     case.spec.visit(Replay { case, order })
 }
 
@@ -31,6 +37,7 @@ impl SpecVisitor for Replay<'_> {
         let mut objects: FxHashMap<Object, (S, Vec<S::State>)> = FxHashMap::default();
         let mut after = Vec::new();
         for (place, &id) in self.order.iter().enumerate() {
+            limits::ask_at(place);
             let (op, ret) = S::decode_as(kind, &mut decoder, id)?;
             let Some(object) = object_of(history, kind, id) else {
                 return refuted(format!("operation {id} is none of a {kind}"));
@@ -44,6 +51,7 @@ impl SpecVisitor for Replay<'_> {
                 }
             };
             after.clear();
+            limits::ask_for(states.len());
             for state in &*states {
                 spec.step(state, &op, ret.as_ref(), &mut after);
             }

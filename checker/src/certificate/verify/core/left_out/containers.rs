@@ -13,12 +13,13 @@
 //! A removal of unknown result may have taken any value, except one that others are known to have taken as often as it was
 //! inserted. If it is left out, it cannot repair a core in which every named value is of that kind. Nor can it repair a core of a
 //! bag in which no removal found the bag empty: the value that it took stays inside and blocks nothing. If it is in the core, it
-//! need not have happened if it took a value that is left out. So its outcome must be unknown as well, and no removal may be cut
-//! off. An insertion may be cut off, because it still inserts the same value.
+//! need not have happened if it took a value that is left out. If it certainly happened, then only values may be left out that
+//! others took as often as they were inserted. No removal of a known value may be cut off. An insertion may be cut off, because it
+//! still inserts the same value.
 
 use super::LeftOut;
 use crate::certificate::verify::Case;
-use crate::history::{Function, History, KeyId, OpId, Outcome, Value};
+use crate::history::{Function, History, KeyId, MicroOp, OpId, Outcome, Value};
 use crate::spec::SpecKind;
 use rustc_hash::{FxHashMap, FxHashSet};
 
@@ -29,17 +30,20 @@ use rustc_hash::{FxHashMap, FxHashSet};
 pub(super) fn first_that_matters(left_out: &LeftOut<'_>) -> Option<OpId> {
     let LeftOut { case, members, pending, candidates } = left_out;
     let history = case.history;
-    let is_cut_off = pending.iter().any(|&op| !inserts(history, op));
+    let is_cut_off = pending.iter().any(|&op| !inserts(history, op) && !is_lost(history, op));
     if candidates.is_empty() || is_cut_off || !is_container(case.spec) {
         return candidates.first().copied();
     }
-    let spans = spans(case, members);
+    let certainly_lost = |&&op: &&OpId| left_out.is_certain(op) && is_lost(history, op);
+    let unrecorded: FxHashSet<KeyId> =
+        members.iter().filter(certainly_lost).filter_map(|&op| history.micro(op).key()).collect();
+    let spans = spans(case, members, &unrecorded);
     let cell = |op: OpId| {
         let micro = history.micro(op);
-        Some((micro.key()?, micro.value, spans.get(&op).copied().unwrap_or(0)))
+        Some((micro.key()?, micro.value, spans.get(&op).map_or(0, |span| span.number)))
     };
-    let is_lost = |op: OpId| !inserts(history, op) && !takes(history, op);
-    let doubtful = doubtful(case, members);
+    let is_lost = |op: OpId| is_lost(history, op);
+    let doubtful = doubtful(case);
     // How often each named value was inserted, minus how often it was taken.
     let mut named: FxHashMap<(KeyId, Value, u32), i64> = FxHashMap::default();
     for &op in members.iter().filter(|&&op| !is_lost(op)) {
@@ -70,21 +74,58 @@ pub(super) fn first_that_matters(left_out: &LeftOut<'_>) -> Option<OpId> {
                     named.contains_key(&cell) || !inserts(history, op) && initial.contains(&Some(cell.1))
                 }
             };
-            !matters && !doubtful.contains(&cell.0)
+            let may_be_taken =
+                unrecorded.contains(&cell.0) && !spans.get(&op).is_some_and(|span| span.is_emptied);
+            !matters && !may_be_taken && !doubtful.contains(&cell.0)
         })
     };
     candidates.iter().copied().find(|&op| !is_apart(op))
 }
 
-/// For each operation on a value that the members name, the number of earlier moments at which no copy of the value was inside.
-fn spans(case: &Case<'_>, members: &FxHashSet<OpId>) -> FxHashMap<OpId, u32> {
+/// The removals of unknown result from the containers of a core that are not in it.
+pub(in crate::certificate::verify::core) fn lost_removals(
+    case: &Case<'_>,
+    members: &FxHashSet<OpId>,
+) -> Vec<OpId> {
+    let history = case.history;
+    if !is_container(case.spec) {
+        return Vec::new();
+    }
+
+    let key = |op: OpId| history.micros(op).next().and_then(MicroOp::key);
+    let keys: FxHashSet<KeyId> = members.iter().filter_map(|&op| key(op)).collect();
+    let removes =
+        |op: OpId| matches!(history.function(op), Function::Dequeue | Function::Pop | Function::Poll);
+    let is_missing = |&op: &OpId| {
+        removes(op)
+            && history.outcome(op) != Outcome::Fail
+            && is_lost(history, op)
+            && !members.contains(&op)
+            && key(op).is_some_and(|key| keys.contains(&key))
+    };
+    history.ops().filter(is_missing).collect()
+}
+
+/// The operations on a value between two moments at which no copy of it is inside.
+#[derive(Clone, Copy)]
+struct Span {
+    /// How many such moments came before.
+    number: u32,
+    /// Removals of a known result took every copy.
+    is_emptied: bool,
+}
+
+/// The span of each operation on a value that the members name, and of each operation on the keys `whole`.
+fn spans(case: &Case<'_>, members: &FxHashSet<OpId>, whole: &FxHashSet<KeyId>) -> FxHashMap<OpId, Span> {
     let history = case.history;
     let cell = |op: OpId| (history.micro(op).key(), history.micro(op).value);
     let named: FxHashSet<_> = members.iter().map(|&op| cell(op)).collect();
     let tells =
         |&op: &OpId| history.outcome(op) != Outcome::Fail && (inserts(history, op) || takes(history, op));
     let mut of_cell: FxHashMap<_, Vec<(i64, OpId)>> = FxHashMap::default();
-    for op in history.ops().filter(tells).filter(|&op| named.contains(&cell(op))) {
+    let is_wanted =
+        |&op: &OpId| named.contains(&cell(op)) || cell(op).0.is_some_and(|key| whole.contains(&key));
+    for op in history.ops().filter(tells).filter(is_wanted) {
         of_cell.entry(cell(op)).or_default().push((history.start(op), op));
     }
     let mut spans = FxHashMap::default();
@@ -104,7 +145,12 @@ fn spans(case: &Case<'_>, members: &FxHashSet<OpId>) -> FxHashMap<OpId, u32> {
             before = Some(op);
             inside += if inserts(history, op) { 1 } else { -1 };
             last = last.filter(|&last| history.end(last) >= history.end(op)).or(Some(op));
-            spans.insert(op, span);
+            spans.insert(op, Span { number: span, is_emptied: true });
+        }
+        if inside > 0 {
+            for (_, op) in &*ops {
+                spans.entry(*op).and_modify(|of_op| of_op.is_emptied = of_op.number < span);
+            }
         }
     }
     spans
@@ -126,6 +172,11 @@ fn takes(history: &History, op: OpId) -> bool {
     !inserts(history, op) && history.outcome(op) == Outcome::Ok && history.micro(op).value.is_known()
 }
 
+/// Whether it is not known what an operation took.
+fn is_lost(history: &History, op: OpId) -> bool {
+    !inserts(history, op) && !takes(history, op)
+}
+
 fn is_container(spec: SpecKind) -> bool {
     matches!(
         spec,
@@ -140,21 +191,13 @@ fn is_container(spec: SpecKind) -> bool {
     )
 }
 
-/// The containers with an insertion of an unknown value, or with a member that happened and took an unknown value.
-fn doubtful(case: &Case<'_>, members: &FxHashSet<OpId>) -> FxHashSet<KeyId> {
+/// The containers with an insertion of an unknown value.
+fn doubtful(case: &Case<'_>) -> FxHashSet<KeyId> {
     let history = case.history;
-    let mut doubtful = FxHashSet::default();
-    for op in history.ops().filter(|&op| history.outcome(op) != Outcome::Fail) {
-        let micro = history.micro(op);
-        let Some(key) = micro.key() else { continue };
-        let is_clear = if inserts(history, op) {
-            micro.value.is_known()
-        } else {
-            takes(history, op) || history.outcome(op) == Outcome::Info || !members.contains(&op)
-        };
-        if !is_clear {
-            doubtful.insert(key);
-        }
-    }
-    doubtful
+    let insertions = history.ops().filter(|&op| history.outcome(op) != Outcome::Fail && inserts(history, op));
+    insertions
+        .map(|op| history.micro(op))
+        .filter(|micro| !micro.value.is_known())
+        .filter_map(MicroOp::key)
+        .collect()
 }

@@ -1,6 +1,4 @@
-//! Confirms a violation without a small core: it tries all orders of the operations on one object.
-//!
-//! A data type with named calls has no rule for what a core may leave out. So a long history has no small core.
+//! Tries all orders of the operations on one object, in real time.
 //!
 //! # Algorithm
 //! Calls and returns are taken in the order of time. A *way* is a state, with the open operations that have taken effect. When an
@@ -14,96 +12,21 @@
 //! - Of two ways that differ only in the operations of unknown outcome that they have used, the one that has used a subset is enough.
 //! - Of equal operations of unknown outcome, the earlier one is used first.
 //!
-//! An operation with a weaker level changes nothing. It is left out, which only allows more.
-//!
 //! # Complexity
 //! Linear in the operations, and exponential in those that overlap or have an unknown outcome. The budget counts steps.
 
+use super::ways::Ways;
+use super::{Found, OfObject, decode};
 use crate::certificate::verify::Case;
-use crate::certificate::verify::fault::{Fault, refuted};
+use crate::certificate::verify::fault::Fault;
 use crate::history::{OpId, Outcome};
 use crate::limits;
 use crate::model::Model;
-use crate::spec::{AnyOp, AnySpec, AnyState, Decoder, Object, SpecKind, kept, object_of};
-use rustc_hash::FxHashMap;
+use crate::spec::{AnyOp, AnyState};
 use std::collections::VecDeque;
 
 /// The ways that one return may lead through.
 const WAYS: usize = 1 << 17;
-
-/// The step budget of any history, and the extra budget for each of its operations.
-const STEPS: u64 = 1 << 24;
-const STEPS_EACH: u64 = 1 << 10;
-
-/// Whether violations of a data type are confirmed here.
-pub(in crate::certificate::verify) fn takes(spec: SpecKind) -> bool {
-    spec == SpecKind::Custom || spec.definition().is_some()
-}
-
-/// Checks that some object has no legal order, starting with the object of `suspect`. `why` says why the certificate alone was
-/// not enough.
-pub(in crate::certificate::verify) fn check(
-    case: &Case<'_>,
-    suspect: Option<OpId>,
-    why: &str,
-) -> Result<(), Fault> {
-    let Case { history, model, spec, .. } = *case;
-    if !matches!(model, Model::Linearizable | Model::Strict) {
-        return Err(Fault::Unverified(format!(
-            "{why}; the orders of the whole history were not tried, because {model} does not tie them to the recorded times"
-        )));
-    }
-    case.orders.known(&suspect)?;
-    let (mut objects, mut places) = (Vec::<(Object, Vec<OpId>)>::new(), FxHashMap::default());
-    for op in history.ops().filter(|&op| kept(history, spec, op) && case.follows_time(op)) {
-        let Some(object) = object_of(history, spec, op) else { continue };
-        let place = *places.entry(object).or_insert(objects.len());
-        objects.extend((place == objects.len()).then(|| (object, Vec::new())));
-        objects[place].1.push(op);
-    }
-    let suspect = suspect.and_then(|op| object_of(history, spec, op));
-    objects.sort_by_key(|(object, _)| Some(*object) != suspect);
-    let (mut steps, mut open) = (STEPS + STEPS_EACH * history.len() as u64, None);
-    for (object, ids) in &objects {
-        let found = sweep(case, &spec.object(history, *object)?, ids, &mut steps)?;
-        // A definition that fails allows nothing.
-        if let Some(fault) = history.custom_fault() {
-            return Err(Fault::Unverified(fault));
-        }
-        match found {
-            Found::NoOrder => return Ok(()),
-            Found::Order => {}
-            Found::TooMany { op, left } => {
-                open.get_or_insert_with(|| {
-                    let limit = if steps == 0 { "the verifier had used up its steps".into() } else { format!("more than {WAYS} orders were open") };
-                    format!(
-                        "the operations on the key of operation {op} have an order until it returns; there {limit}, \
-                         so it and {left} later returns were not checked"
-                    )
-                });
-            }
-        }
-    }
-    match open {
-        Some(open) => Err(Fault::Unverified(format!("{why}; {open}"))),
-        None if objects.len() <= 1 && !case.has_levels() && !history.has_latest() => {
-            refuted(format!("the history is consistent with {model}"))
-        }
-        None => Err(Fault::Unverified(format!(
-            "{why}; each key by itself has an order; orders across keys, and operations with a weaker level, were not checked"
-        ))),
-    }
-}
-
-enum Found {
-    NoOrder,
-    Order,
-    /// The budget ended at the return of this operation, after this many returns.
-    TooMany {
-        op: OpId,
-        left: usize,
-    },
-}
 
 /// An operation, by its place among those of its object.
 struct Op {
@@ -133,32 +56,6 @@ impl Way {
     }
 }
 
-/// A set of ways. Among those with the same state and the same operations done, none has used more than another.
-#[derive(Default)]
-struct Ways(FxHashMap<(AnyState, Vec<usize>), Vec<Vec<usize>>>);
-
-impl Ways {
-    /// Adds a way, unless an existing one can do as much. Each comparison counts as a step.
-    fn add(&mut self, way: Way, steps: &mut u64) -> bool {
-        let is_within = |few: &[usize], all: &[usize]| few.iter().all(|one| all.binary_search(one).is_ok());
-        let others = self.0.entry((way.state, way.done)).or_default();
-        *steps = steps.saturating_sub(others.len() as u64);
-        if others.iter().any(|other| is_within(other, &way.used)) {
-            return false;
-        }
-        others.retain(|other| !is_within(&way.used, other));
-        others.push(way.used);
-        true
-    }
-
-    fn all(self) -> VecDeque<Way> {
-        let ways = |((state, done), all): ((AnyState, Vec<usize>), Vec<Vec<usize>>)| {
-            all.into_iter().map(move |used| Way { state: state.clone(), done: done.clone(), used })
-        };
-        self.0.into_iter().flat_map(ways).collect()
-    }
-}
-
 /// The calls and returns in the order of time, each with its operation. A return comes after the calls of the same instant.
 fn events(case: &Case<'_>, ids: &[OpId]) -> Vec<(bool, usize)> {
     let (history, mut events) = (case.history, Vec::new());
@@ -177,11 +74,12 @@ fn events(case: &Case<'_>, ids: &[OpId]) -> Vec<(bool, usize)> {
     events.into_iter().map(|(_, returns, _, at)| (returns, at)).collect()
 }
 
-fn sweep(case: &Case<'_>, spec: &AnySpec, ids: &[OpId], steps: &mut u64) -> Result<Found, Fault> {
-    let (history, mut decoder) = (case.history, Decoder::new(case.history));
+/// Searches an order of the operations on an object.
+pub(super) fn search(case: &Case<'_>, (object, ids): &OfObject, steps: &mut u64) -> Result<Found, Fault> {
+    let history = case.history;
+    let spec = case.spec.object(history, *object)?;
     let mut ops = Vec::with_capacity(ids.len());
-    for &id in ids {
-        let op = case.spec.operation(&mut decoder, id)?;
+    for (&id, op) in ids.iter().zip(decode(case, ids)?) {
         let is_certain = history.outcome(id) == Outcome::Ok;
         ops.push(Op { is_certain, observes: is_certain && spec.observes(&op), op, after: Vec::new() });
     }
@@ -190,13 +88,10 @@ fn sweep(case: &Case<'_>, spec: &AnySpec, ids: &[OpId], steps: &mut u64) -> Resu
     let mut ways = VecDeque::from([Way { state: spec.initial(), done: Vec::new(), used: Vec::new() }]);
     let mut after = Vec::new();
     for (place, &(returns, at)) in events.iter().enumerate() {
-        let too_many = || Found::TooMany {
-            op: ids[at],
-            left: events[place + 1..].iter().filter(|event| event.0).count(),
-        };
+        let later = &events[place + 1..];
         *steps = steps.saturating_sub(open.len() as u64);
         if *steps == 0 {
-            return Ok(too_many());
+            return Ok(too_many(ids[at], later, *steps));
         }
         if !returns {
             let is_lasting = |at: usize| !ops[at].is_certain && history.latest(ids[at]).is_none();
@@ -231,18 +126,18 @@ fn sweep(case: &Case<'_>, spec: &AnySpec, ids: &[OpId], steps: &mut u64) -> Resu
                     way.take(other, &ops[other]);
                 }
             }
-            if !seen.add(way.clone(), steps) {
+            if !seen.add((way.state.clone(), way.done.clone()), &way.used, steps) {
                 continue;
             }
             count += 1;
             *steps = steps.saturating_sub(open.len() as u64);
             if count > WAYS || ways.len() > 16 * WAYS || *steps == 0 {
-                return Ok(too_many());
+                return Ok(too_many(ids[at], later, *steps));
             }
             if way.has(at) {
                 way.done.retain(|&other| other != at);
                 way.used.retain(|&other| other != at);
-                next.add(way, steps);
+                next.add((way.state, way.done), &way.used, steps);
                 continue;
             }
             for &other in open.iter().filter(|&&other| may_take(&way, other)) {
@@ -256,10 +151,10 @@ fn sweep(case: &Case<'_>, spec: &AnySpec, ids: &[OpId], steps: &mut u64) -> Resu
             }
             // A crash has ended it, and it may never have taken effect.
             if !ops[at].is_certain {
-                next.add(way, steps);
+                next.add((way.state, way.done), &way.used, steps);
             }
         }
-        ways = next.all();
+        ways = next.into_vec().into_iter().map(|((state, done), used)| Way { state, done, used }).collect();
         if ways.is_empty() {
             return Ok(Found::NoOrder);
         }
@@ -267,4 +162,17 @@ fn sweep(case: &Case<'_>, spec: &AnySpec, ids: &[OpId], steps: &mut u64) -> Resu
         is_over[at] = true;
     }
     Ok(Found::Order)
+}
+
+/// Says that the search ended at the return of an operation, with these events and steps left.
+fn too_many(op: OpId, later: &[(bool, usize)], steps: u64) -> Found {
+    let left = later.iter().filter(|event| event.0).count();
+    let limit = match steps {
+        0 => "the verifier had used up its steps".into(),
+        _ => format!("more than {WAYS} orders were open"),
+    };
+    Found::TooMany(format!(
+        "the operations on the key of operation {op} have an order until it returns; there {limit}, \
+         so it and {left} later returns were not checked"
+    ))
 }
