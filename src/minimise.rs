@@ -111,7 +111,13 @@ pub(crate) fn smallest(
     }
     let limits = Limits { timeout: meter.left(), ..options.check.limits };
     let steps = steps(history, model, spec, &shrunk.operations, &Options { limits, ..options.check });
-    let is_true = shrunk.refutation().is_some_and(|told| !hides_a_write(history, &told));
+    let is_true = match shrunk.refutation() {
+        Some(told) => !hides_a_write(history, &told),
+        // A limit has ended the shrinking. What it had reached is violated, and tells more than a larger core.
+        None => {
+            matches!(refutation, Refutation::Core { operations, .. } if shrunk.operations.len() < operations.len())
+        }
+    };
     Smallest { part: is_true.then_some(shrunk), steps, numbered: None }
 }
 

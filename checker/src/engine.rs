@@ -35,4 +35,4 @@ pub use procedures::{PROCEDURES, Procedure, procedure_named};
 pub use profile::{Answer as ProfileAnswer, Entry, Profile, profile, profile_by};
 pub use stream as online;
 pub use violates::violates;
-pub(crate) use violates::violates_if;
+pub(crate) use violates::{violates_at_length, violates_briefly};

@@ -25,4 +25,4 @@ pub(crate) mod total_order;
 mod whole;
 
 pub(crate) use part::Case;
-pub(crate) use whole::{Run, Smallest};
+pub(crate) use whole::{Reply, Run, Smallest};

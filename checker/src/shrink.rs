@@ -2,30 +2,29 @@
 //!
 //! How a part is made small, and why that is sound, is in [`minimise`](crate::minimise).
 
+mod budget;
 mod one_key;
 mod transactions;
 
-use crate::engine::{Judgement, Options, check, violates_if};
+use crate::engine::{Judgement, Options, check};
 use crate::evidence::{OneStep, Refutation};
 use crate::history::{History, OpId};
 use crate::limits::{self, Meter};
-use crate::minimise::{Case, Run, Smallest};
+use crate::minimise::{Case, Reply, Run, Smallest};
 use crate::model::Model;
 use crate::problem::crashes::after_crashes;
 use crate::problem::levels;
 use crate::spec::SpecKind;
 use crate::verdict::Verdict;
+use budget::Questions;
 use std::borrow::Cow;
-
-/// After this many parts have reached a limit, the others get only a few steps. Each such part takes as long as the limit allows.
-const MISSES: u32 = 2;
 
 /// How far to go.
 #[derive(Clone, Debug)]
 pub struct ShrinkOptions {
     /// How the parts are checked. The timeout is for all of them together.
     pub check: Options,
-    /// How many operations all parts that are tried may have together.
+    /// How many operations all parts that are tried may have together. The steps of their searches count too.
     pub effort: u64,
 }
 
@@ -206,8 +205,8 @@ fn shrunk(
         limits: meter.rest_of(&options.check.limits),
         ..options.check.clone()
     };
-    let mut misses = MISSES;
-    let mut oracle = |part: &History| violates_if(part, (model, spec), &left(), &mut misses);
+    let mut questions = Questions::new(model, spec);
+    let mut oracle = |part: &History, effort: u64| questions.ask(part, &left(), effort);
     let over = || meter.check().is_err();
     // If operations may come before their calls, operations must not be left out because of time order.
     let by_levels = levels::count(history, model);
@@ -241,5 +240,6 @@ pub fn shrink_by(
     oracle: &mut dyn FnMut(&History) -> Option<bool>,
 ) -> Shrunk {
     let case = Case { history, model, spec };
-    Shrunk::new(Run::new(case, oracle, &|| false, effort).smallest(refutation), None)
+    let mut oracle = |part: &History, _| Reply { is_violated: oracle(part), cost: 0 };
+    Shrunk::new(Run::new(case, &mut oracle, &|| false, effort).smallest(refutation), None)
 }

@@ -119,6 +119,11 @@ pub const PROCEDURES: &[Procedure] = &[
         "that queues, stacks, sets and lists are not sequentially consistent, by a cycle",
         "a violation among values that are put in once",
     ),
+    procedure(
+        "plain-search",
+        "one order, by the textbook search, once all other procedures have had a short turn",
+        "at most 131,072 steps",
+    ),
     search("search-by-process", "one order that keeps that of each process"),
     procedure(
         "stronger-model",

@@ -16,6 +16,7 @@ mod known_reads_from;
 mod levels;
 mod nearly;
 mod part;
+mod plain_search;
 mod refutation;
 mod saving;
 mod strategy;
@@ -91,7 +92,7 @@ pub(crate) fn decide_plain(
 fn violates_plainly(history: &History, kind: SpecKind, meter: &Meter) -> Option<bool> {
     match crate::problem::levels::count(history, Model::Linearizable) {
         true => levels::violates(history, kind, meter).0,
-        false => violates(history, Model::Linearizable, kind, meter),
+        false => violates(history, Model::Linearizable, kind, meter).0,
     }
 }
 
@@ -139,12 +140,15 @@ fn method(judged: &[(Judged, &'static str)]) -> &'static str {
     }
 }
 
-/// Whether a history is violated; `None` if a few steps do not decide it, or the history does not fit.
-pub(crate) fn violates(history: &History, model: Model, kind: SpecKind, meter: &Meter) -> Option<bool> {
-    if history.has_latest() && model == Model::Linearizable {
-        return in_doubt::violates(history, kind, meter).0;
-    }
-    strategy::violates(history, kind, model, meter).0
+/// Whether a history is violated (`None` if a few steps do not decide it, or the history does not fit), and about how many steps
+/// that took.
+pub(crate) fn violates(
+    history: &History,
+    model: Model,
+    kind: SpecKind,
+    meter: &Meter,
+) -> (Option<bool>, u64) {
+    strategy::violates(history, kind, model, meter)
 }
 
 /// A witness, if a few steps find one. Meant for callers that can try something else otherwise.

@@ -23,58 +23,55 @@ use crate::verdict::Verdict;
 /// That of a verdict. No certificate is made.
 #[must_use]
 pub fn violates(history: &History, model: Model, spec: SpecKind, options: &Options) -> Option<bool> {
-    violates_if(history, (model, spec), options, &mut { u32::MAX })
+    violates_briefly(history, model, spec, options)
+        .0
+        .or_else(|| violates_at_length(history, model, spec, options))
 }
 
-/// Like [`violates`]. `misses` is the number of whole checks that may still end without a verdict. After them, only the budget in
-/// steps is tried.
-pub(crate) fn violates_if(
+/// Whether a history is violated (`None` if a few steps do not decide it), and about how many steps that took.
+pub(crate) fn violates_briefly(
     history: &History,
-    (model, spec): (Model, SpecKind),
+    model: Model,
+    spec: SpecKind,
     options: &Options,
-    misses: &mut u32,
-) -> Option<bool> {
+) -> (Option<bool>, u64) {
     let is_plain =
         !history.has_vector_clocks() && history.protocol().is_none() && !matches!(model, Model::Protocol(_));
-    if is_plain && model.needs_times() && !history.is_timed() && !history.is_empty() {
-        return None;
+    if !is_plain || model.needs_times() && !history.is_timed() && !history.is_empty() {
+        return (None, 0);
     }
     if model.is_recovery() && !model.may_lose(history) {
-        let (history, _) = after_crashes(history, model, spec).ok()?;
-        return violates_if(&history, (Model::Linearizable, spec), options, misses);
+        let Ok((history, _)) = after_crashes(history, model, spec) else { return (None, 0) };
+        return violates_briefly(&history, Model::Linearizable, spec, options);
     }
+
     let meter = Meter::start(&options.limits);
-    let quick = || match model {
-        _ if !is_plain
-            || levels::isolation(history, model).is_some()
-            || versions::are_judged(history, model) =>
-        {
-            None
-        }
-        Model::BufferedDurableLinearizable => {
-            let (history, _) = after_crashes(history, model, spec).ok()?;
-            total_order::violates_buffered(&history, spec, &meter).0
-        }
-        _ if levels::count(history, model) => total_order::violates_levels(history, spec, &meter).0,
+    on_threads(&options.limits, || match model {
+        _ if levels::isolation(history, model).is_some() || versions::are_judged(history, model) => (None, 0),
+        Model::BufferedDurableLinearizable => after_crashes(history, model, spec)
+            .map_or((None, 0), |(history, _)| total_order::violates_buffered(&history, spec, &meter)),
+        _ if levels::count(history, model) => total_order::violates_levels(history, spec, &meter),
         _ if model.is_one_view() => total_order::violates(history, model, spec, &meter),
-        _ if spec != SpecKind::Register => None,
-        _ if model.is_stale_view() => staleness::violates(history, model, &meter),
+        _ if spec != SpecKind::Register => (None, 0),
+        _ if model.is_stale_view() => (staleness::violates(history, model, &meter), 0),
         _ => {
             let scope = Scope { settle: options.settle, ..Scope::new(history, model) };
-            decide::verdict(scope, &meter).ok().map(|holds| !holds)
+            (decide::verdict(scope, &meter).ok().map(|holds| !holds), 0)
         }
-    };
-    if let Some(violated) = on_threads(&options.limits, quick) {
-        return Some(violated);
-    }
-    meter.check().ok().filter(|()| *misses > 0)?;
+    })
+}
+
+/// Whether a history is violated, by a whole check under the limits.
+pub(crate) fn violates_at_length(
+    history: &History,
+    model: Model,
+    spec: SpecKind,
+    options: &Options,
+) -> Option<bool> {
     let options = Options { spec: Some(spec), ..options.clone() };
     match check(history, model, &options).ok()?.verdict {
         Verdict::Violated(_) => Some(true),
         Verdict::Consistent(_) => Some(false),
-        Verdict::Unknown(_) => {
-            *misses -= 1;
-            None
-        }
+        Verdict::Unknown(_) => None,
     }
 }

@@ -29,8 +29,16 @@ use crate::evidence::Refutation;
 use crate::history::{History, OpId};
 use std::ops::Range;
 
-/// Checks a history: returns whether it is violated, or `None` if that is unknown.
-pub(crate) type Oracle<'a> = &'a mut dyn FnMut(&History) -> Option<bool>;
+/// Checks a history. It also gets the effort that is left.
+pub(crate) type Oracle<'a> = &'a mut dyn FnMut(&History, u64) -> Reply;
+
+/// The result of checking a part.
+pub(crate) struct Reply {
+    /// `None` if it is unknown.
+    pub is_violated: Option<bool>,
+    /// The effort that the check took, beyond one for each operation.
+    pub cost: u64,
+}
 
 /// A smallest violated part.
 pub(crate) struct Smallest {
@@ -73,7 +81,10 @@ impl<'a> Run<'a> {
         let part = start::find(self.case, refutation, &mut |part| self.violates(part));
         let part = self.beginning(part);
         let part = delta::smallest(part, &mut |part, range| match self.effort {
-            0 => Attempt::Over,
+            0 => {
+                self.complete = false;
+                Attempt::Over
+            }
             _ => self.without(part, range).map_or(Attempt::Needed, Attempt::Violated),
         });
         Smallest {
@@ -94,7 +105,8 @@ impl<'a> Run<'a> {
             return false;
         }
         self.effort -= cost;
-        let answer = (self.oracle)(&part.history(self.case));
+        let Reply { is_violated: answer, cost } = (self.oracle)(&part.history(self.case), self.effort);
+        self.effort = self.effort.saturating_sub(cost);
         if answer.is_none() {
             // A question that is too hard costs more than any other, and the following ones are similar.
             self.effort -= self.effort / UNANSWERED;

@@ -84,7 +84,8 @@ fn whole(question: Question<'_>, bound: Option<u64>, easy: u64, hard: &[&[OpId]]
 fn holds(question: Question<'_>, delta: u64) -> Result<bool, Stop> {
     let model = Model::DeltaAtomic(Some(delta));
     question.meter.check()?;
-    if let Some(violated) = total_order::violates(question.history, model, SpecKind::Register, question.meter)
+    if let Some(violated) =
+        total_order::violates(question.history, model, SpecKind::Register, question.meter).0
     {
         return Ok(!violated);
     }

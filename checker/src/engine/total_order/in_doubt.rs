@@ -14,7 +14,7 @@
 //! A view in which no operation comes too late is valid.
 
 use super::strategy::DIRECT;
-use super::{decide_known, find_known, strategy};
+use super::{decide_known, find_known};
 use crate::engine::judgement::CheckError;
 use crate::evidence::Witness;
 use crate::history::{History, OpId};
@@ -40,12 +40,6 @@ pub(super) fn decide(
         Some(witness) => Ok((Verdict::Consistent(witness), DIRECT)),
         None => decide_known(history, MODEL, kind, meter),
     }
-}
-
-/// Whether a history is violated; `None` if a few steps do not decide it, or it does not fit. Also returns the approximate number
-/// of steps.
-pub(super) fn violates(history: &History, kind: SpecKind, meter: &Meter) -> (Option<bool>, u64) {
-    strategy::violates(history, kind, MODEL, meter)
 }
 
 /// A witness, if a few steps find one.

@@ -10,6 +10,9 @@
 //! times the number of hard parts. The answer depends on neither the clock nor the number of threads. The last remaining part
 //! gets whatever the limits allow.
 //!
+//! The first turn limits every procedure, and a part that is still open then gets the [plain search](plain_search). So no
+//! procedure can keep a part from a textbook search for long.
+//!
 //! Transactions on several keys are one part. If all accesses to other keys are removed, a legal order of the transactions is a
 //! legal order of operations on a register. So between the turns each key is checked [alone](on_one_key). If they all use one key
 //! anyway, they [are](Register) those operations, and the procedures for registers decide. Sequential works likewise: each object
@@ -18,7 +21,7 @@
 use super::answer::Answer;
 use super::part::{Ask, Part};
 use super::strategy::{self, SEARCH};
-use super::{chain_search, refutation, thin_air};
+use super::{chain_search, plain_search, refutation, thin_air};
 use crate::engine::judgement::CheckError;
 use crate::evidence::Refutation;
 use crate::history::{Function, History, KeyId, MicroOp, OpId, Outcome};
@@ -36,8 +39,14 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 
 /// The steps of the first turn: enough to look for a violation in the last operations before a dead end.
 const FIRST: u64 = if cfg!(test) { 1 << 7 } else { 1 << 16 };
+/// The steps that the turn before the plain search has at least, and those that it gets for each operation.
+const SHORT: u64 = FIRST / 4 + 1;
+const SHORT_EACH: u64 = 8;
 /// Each turn has this many times the steps of the previous one.
 const GROWTH: u64 = 16;
+
+/// A component of at most this many operations gets a shorter turn before its first.
+const FEW_OPERATIONS: usize = 512;
 
 /// The result for a part. An order comes with the number of its part.
 pub(super) type Judged = Answer<Refutation, (usize, Vec<OpId>)>;
@@ -63,11 +72,16 @@ pub(super) fn by_time(
         .transpose()?;
     let mut judged: Vec<Option<(Judged, &'static str)>> = order.iter().map(|_| None).collect();
     // For transactions, each key is checked before any large search.
-    let first = if is_alone { FIRST } else { 2 * history.len() as u64 };
+    let longest = order.last().map_or(0, |&part| parts.get(part).len() as u64);
+    let first = if is_alone { FIRST.min(SHORT + SHORT_EACH * longest) } else { 2 * history.len() as u64 };
+    let mut had_floor = false;
     let (mut open, mut budget): (Vec<usize>, u64) = ((0..order.len()).collect(), first);
     while !open.is_empty() {
-        let is_last = most == u64::MAX && open.len() == 1 && (is_alone || budget > first);
+        let needs_floor = !had_floor && plain_search::applies(kind, parts.get(order[open[0]]).len());
+        let is_last = most == u64::MAX && open.len() == 1 && !needs_floor && (is_alone || budget > first);
         let ask = if is_last { Ask::Verdict } else { Ask::Within(budget) };
+        let turn = Turn { ask, has_floor: needs_floor && budget >= SHORT };
+        had_floor |= turn.has_floor;
         let violated = Arc::new(AtomicUsize::new(usize::MAX));
         let judge = |(decoder, meter): &mut (Decoder<'_>, Meter), at: usize| -> Result<_, CheckError> {
             let part = order[open[at]];
@@ -77,8 +91,8 @@ pub(super) fn by_time(
             meter.begin_part(at);
             let of = Part { history, kind, model, ops: parts.get(part), after: &parts.after, meter };
             let found = match registers.as_ref().and_then(|registers| Register::of(&of, registers)) {
-                Some(register) => register.decide(&of, part, ask)?,
-                None => decide(&of, decoder, part, ask)?,
+                Some(register) => register.decide(&of, part, turn)?,
+                None => decide(&of, decoder, part, turn)?,
             };
             if matches!(found.0, Answer::Conflict(_)) {
                 violated.fetch_min(at, Ordering::Relaxed);
@@ -112,15 +126,36 @@ pub(super) fn by_time(
     Ok(judged.into_iter().flatten().collect())
 }
 
+/// What the parts get in one turn.
+#[derive(Clone, Copy)]
+struct Turn {
+    ask: Ask,
+    /// The plain search follows where the budget ends.
+    has_floor: bool,
+}
+
+impl Turn {
+    /// The answer of the turn, given that of the procedures.
+    fn finish(self, part: &Part<'_>, decoder: &mut Decoder<'_>, answer: Answer) -> Answer {
+        match answer {
+            Answer::Open(Stop::Budget, _) if self.has_floor => {
+                plain_search::decide(part, decoder).unwrap_or(answer)
+            }
+            answer => answer,
+        }
+    }
+}
+
 /// Decides a part, and refutes it if it is violated. Also returns the name of the procedure that decided.
 fn decide(
     part: &Part<'_>,
     decoder: &mut Decoder<'_>,
     number: usize,
-    ask: Ask,
+    turn: Turn,
 ) -> Result<(Judged, &'static str), CheckError> {
-    let decided = strategy::decide(part, decoder, ask)?;
-    Ok((told(part, decoder, number, decided.answer)?, decided.method))
+    let decided = strategy::decide(part, decoder, turn.ask)?;
+    let answer = turn.finish(part, decoder, decided.answer);
+    Ok((told(part, decoder, number, answer)?, decided.method))
 }
 
 /// Transactions that all use one key, as operations on a register.
@@ -156,12 +191,17 @@ impl Register {
     }
 
     /// Decides the transactions, which are the part of that number.
-    fn decide(&self, part: &Part<'_>, number: usize, ask: Ask) -> Result<(Judged, &'static str), CheckError> {
+    fn decide(
+        &self,
+        part: &Part<'_>,
+        number: usize,
+        turn: Turn,
+    ) -> Result<(Judged, &'static str), CheckError> {
         let (history, kind) = (&self.history, SpecKind::Register);
         let parts = split(history, part.model, &|op| kept(history, kind, op));
         let all: Vec<OpId> = (0..parts.len()).flat_map(|of| parts.get(of)).copied().collect();
         let register = Part { history, kind, ops: &all, after: &parts.after, ..*part };
-        let (judged, method) = decide(&register, &mut Decoder::new(history), number, ask)?;
+        let (judged, method) = decide(&register, &mut Decoder::new(history), number, turn)?;
         let judged = match judged {
             Answer::Order((number, view)) => {
                 Answer::Order((number, view.into_iter().map(|op| self.transactions[op.index()]).collect()))
@@ -292,7 +332,10 @@ fn component(
     }
     let mut open: Vec<Vec<OpId>> = objects.into_values().filter(|ops| ops.len() < part.ops.len()).collect();
     sort::by(&mut open, |a, b| (a.len(), a[0]).cmp(&(b.len(), b[0])));
-    let mut budget = first;
+    let mut has_floor = most == first;
+    // The incomplete searches of a whole first turn may take many times as long as the plain search of few operations.
+    let mut budget =
+        if has_floor && part.ops.len() <= FEW_OPERATIONS { first.div_ceil(GROWTH) } else { first };
     loop {
         // The first object that is violated, or that a limit ends, has the answer.
         let answered = Arc::new(AtomicUsize::new(usize::MAX));
@@ -315,7 +358,8 @@ fn component(
             Err((at, found)) => return told(&Part { ops: &open[at], ..*part }, decoder, number, found?),
         }
         let ask = if open.is_empty() && most == u64::MAX { Ask::Verdict } else { Ask::Within(budget) };
-        let found = strategy::interleave(part, ask)?;
+        let turn = Turn { ask, has_floor: std::mem::take(&mut has_floor) };
+        let found = turn.finish(part, decoder, strategy::interleave(part, ask)?);
         match told(part, decoder, number, found)? {
             Answer::Open(Stop::Budget, _) if ask != Ask::Verdict && budget < most => {
                 budget = budget.saturating_mul(GROWTH);

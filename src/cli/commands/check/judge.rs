@@ -35,6 +35,7 @@ use tribunal_checker::engine::{self, CheckError, Judgement, Options};
 use tribunal_checker::history::History;
 use tribunal_checker::limits::{Limits, Stop};
 use tribunal_checker::model::Model;
+use tribunal_checker::naive::NaiveOptions;
 use tribunal_checker::spec::SpecKind;
 use tribunal_checker::verdict::Verdict;
 
@@ -300,9 +301,12 @@ impl Judge {
             let history = settled(clocked(history, outcome.model, self.settle), outcome.model);
             let smallest = smallest(&history, outcome.model, spec, refutation, self.settle, &limits);
             let explanation = explain(&history, outcome.model, spec, refutation, &smallest);
-            // Where the engine found no small core, the part may be one.
+            // Where the engine found no small core, the part may be one. To verify a larger part would take a search.
             let exhausted = matches!(refutation, Refutation::Core { exhausted: true, .. });
-            (explanation, smallest.part.filter(|_| exhausted).map(|part| as_core(&part)))
+            let part = smallest
+                .part
+                .filter(|part| exhausted && part.operations.len() <= NaiveOptions::default().operations);
+            (explanation, part.map(|part| as_core(&part)))
         });
         let Ok((explanation, core)) = told else { return };
         outcome.explanation = Some(explanation);

@@ -52,10 +52,13 @@ fn confirmed(
     let Part { history, kind, model, ops, after, meter } = *asked.part;
     let bytes = ops.len() * by_data_type::BYTES;
     // Some of these procedures search where values repeat. Whoever shrinks a violation asks often, and must learn what that cost.
-    let most = if asked.ask == Ask::Existence || is_brief() {
-        STEP * (2 * FEW + 32 * ops.len() as u64)
-    } else {
-        u64::MAX
+    let length = ops.len() as u64;
+    let most = match asked.ask {
+        _ if is_brief() => STEP * (2 * FEW + 32 * length),
+        Ask::Existence => STEP * (2 * FEW + 32 * length),
+        Ask::Within(steps) => steps.saturating_mul(8 * STEP).saturating_add(STEP * 32 * length),
+        Ask::View => STEP * (8 * FEW + 256 * length),
+        Ask::Verdict => u64::MAX,
     };
     let own = &meter.with_work(most);
     let answer = meter.charge(bytes).and_then(|()| meter.check()).map(|()| decide(asked.decoder, own));
