@@ -2,11 +2,13 @@
 //!
 //! The operations happen in a hidden order, so many histories are correct. Some results are falsified, so many are not.
 
+mod medium;
 mod named;
 mod random;
 mod times;
 mod transactions;
 
+pub use medium::{Shape, simulate};
 pub use named::longer;
 pub use random::Random;
 pub use times::one_by_one;

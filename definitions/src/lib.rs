@@ -11,6 +11,7 @@ pub mod objects;
 pub mod orders;
 pub mod record;
 pub mod registers;
+pub mod search;
 
 use record::History;
 

@@ -13,15 +13,15 @@ use std::slice::from_ref;
 const EVER: i64 = i64::MIN;
 
 /// An operation, as a model sees it.
-struct Item {
+pub(crate) struct Item {
     /// Its number in the history.
     op: usize,
-    earliest: i64,
-    latest: i64,
+    pub earliest: i64,
+    pub latest: i64,
     /// Whether it must have happened.
-    certain: bool,
+    pub certain: bool,
     /// The items that come before it, if they happened.
-    after: Vec<usize>,
+    pub after: Vec<usize>,
 }
 
 /// Whether a total order explains a history under `strict`, `linearizable`, `sequential`, or a model of systems that crash.
@@ -87,7 +87,7 @@ fn spelled_out(history: &History, model: &str) -> History {
 }
 
 /// The window of an operation, by model and level.
-fn item(history: &History, model: &str, number: usize) -> Item {
+pub(crate) fn item(history: &History, model: &str, number: usize) -> Item {
     let op = &history.ops[number];
     let mut item = Item {
         op: number,

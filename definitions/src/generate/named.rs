@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 const MAP: &str = "get get contains set:v set:v get-and-set:v set-if-absent:v get-or-set:v replace:v cas:[ov delete get-and-delete delete-if:v append:k increment:n decrement:n";
 
 /// The calls of a type, each with a letter for each argument. `[` means that the arguments are in a list.
-fn calls(spec: &str) -> String {
+pub(super) fn calls(spec: &str) -> String {
     match spec {
         "versioned-register" => "read read read write:v write-if:[ve write-if:[ve write-if:[ve update-if:[ve create:v delete delete-if:e",
         "tagged-register" => "read read read write:v write-if:[vt write-if:[vt write-if:[vt create:v delete delete-if:t",
@@ -27,11 +27,11 @@ fn calls(spec: &str) -> String {
     .into()
 }
 
-fn pick(random: &mut Random, of: &Value) -> Value {
+pub(super) fn pick(random: &mut Random, of: &Value) -> Value {
     random.one(of.as_array().expect("a list"))
 }
 
-fn argument(random: &mut Random, letter: char) -> Value {
+pub(super) fn argument(random: &mut Random, letter: char) -> Value {
     let of = match letter {
         'v' => json!([1, 2, 3]),
         'o' | 'n' => json!([null, 1, 2]),
@@ -45,7 +45,7 @@ fn argument(random: &mut Random, letter: char) -> Value {
     pick(random, &of)
 }
 
-fn initial(spec: &str) -> Value {
+pub(super) fn initial(spec: &str) -> Value {
     match spec {
         "versioned-register" => json!([null, null, [1, 0], [2, 1]]),
         "tagged-register" => json!([null, [1, "s"]]),
