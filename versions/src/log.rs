@@ -1,8 +1,8 @@
 //! Logs with offsets: Kafka and compatible systems.
 //!
 //! A log has partitions, and each record of a partition has an offset. Offsets are versions: they give the order of the records,
-//! so no search is needed. Between two offsets there may be others that nobody may read, such as markers and the records of
-//! aborted transactions.
+//! and identify them. Values may repeat. Between two offsets there may be others that nobody may read, such as markers and the
+//! records of aborted transactions. A search is needed only where several sends of one value have no offset.
 //!
 //! [`judge`] looks for the anomalies of Jepsen's Kafka workload (jepsen.tests.kafka), and uses the same names. A consumer goes
 //! forward in each partition, skips no committed record and gets no record twice, unless its partitions were reassigned. A
@@ -24,21 +24,27 @@
 //! assert_eq!(judge(&builder.finish())[0].anomaly, Anomaly::LostWrite);
 //! ```
 
+mod anomalies;
 mod anomaly;
+mod clients;
 mod commits;
 mod cycles;
+mod findings;
 mod judge;
+mod placed;
+mod records;
 mod refute;
+mod senders;
 
 pub use anomaly::{Anomaly, Finding};
-pub use judge::{judge, survey, unseen};
-pub use refute::refute;
+pub use judge::{Survey, decide, judge, survey, unseen};
+pub use refute::{Rejection, confirm, refute, verify};
 
 #[cfg(test)]
 mod tests;
 
 use crate::history::Texts;
-use rustc_hash::FxHashSet;
+use std::ops::Range;
 
 /// A partition, by its number.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
@@ -125,11 +131,22 @@ enum Told {
 #[derive(Clone, Copy, Debug)]
 struct Row {
     process: i64,
+    /// The outcome as it was recorded, and as far as it is known from other operations.
+    reported: Outcome,
     outcome: Outcome,
     span: (i64, i64),
     told: Told,
     /// The ends of its sent records, its polled records and its partitions.
     ends: [usize; 3],
+}
+
+impl Row {
+    /// Records that somebody saw an effect of the operation. Its end time is still unknown.
+    fn mark_committed(&mut self) {
+        if self.outcome == Outcome::Info {
+            (self.outcome, self.span.1) = (Outcome::Ok, self.span.0);
+        }
+    }
 }
 
 /// An offset of a consumer group that an operation committed or fetched.
@@ -194,6 +211,16 @@ impl Log {
                 Told::Rebalanced => Position::Rebalanced(partitions),
             },
         }
+    }
+
+    /// The numbers of an operation's sends among all sends.
+    fn sends(&self, number: usize) -> Range<usize> {
+        number.checked_sub(1).map_or(0, |before| self.rows[before].ends[0])..self.rows[number].ends[0]
+    }
+
+    /// The numbers of an operation's polled records among all polled records.
+    fn polls(&self, number: usize) -> Range<usize> {
+        number.checked_sub(1).map_or(0, |before| self.rows[before].ends[1])..self.rows[number].ends[1]
     }
 
     /// Whether a client asked for the committed offsets of its group.
@@ -281,29 +308,20 @@ impl Builder {
         log.assigned.extend_from_slice(partitions);
         let ends = [log.sent.len(), log.polled.len(), log.assigned.len()];
         let Operation { process, outcome, start, end, .. } = *operation;
-        log.rows.push(Row { process, outcome, span: (start, end), told, ends });
+        log.rows.push(Row { process, reported: outcome, outcome, span: (start, end), told, ends });
         log.rows.len() - 1
     }
 
-    /// Returns the log. A transaction of unknown outcome counts as committed if a client saw one of its records or offsets.
+    /// Returns the log. A transaction of unknown outcome counts as committed if a client saw a record or an offset that only
+    /// it can have written.
     #[must_use]
     pub fn finish(self) -> Log {
         let mut log = self.log;
         log.offsets.retain(|one| one.operation < log.rows.len());
-        let seen = commits::seen(&log);
-        let took_part =
-            (0..log.len()).map(|number| log.operation(number)).filter(|one| one.outcome != Outcome::Fail);
-        let polled: FxHashSet<(Partition, Value)> =
-            took_part.flat_map(|one| one.polled).map(|record| (record.partition, record.value)).collect();
-        for number in 0..log.len() {
-            let operation = log.operation(number);
-            let is_seen = |record: &Record| polled.contains(&(record.partition, record.value));
-            if operation.outcome == Outcome::Info
-                && (seen.contains(&number) || operation.sent.iter().any(is_seen))
-            {
-                let row = &mut log.rows[number];
-                // Its end time is still unknown.
-                (row.outcome, row.span.1) = (Outcome::Ok, row.span.0);
+        if log.rows.iter().any(|row| row.outcome == Outcome::Info) {
+            let records = records::Records::of(&log);
+            for number in commits::seen(&log).into_iter().chain(records.seen()) {
+                log.rows[number].mark_committed();
             }
         }
         log

@@ -30,10 +30,12 @@
 mod fault;
 mod judge;
 mod plain;
+mod replay;
 
 pub use fault::{Fault, Violation};
 pub use judge::{Verdict, judge};
 pub use plain::{consistent, refute, verify};
+pub use replay::has_no_order;
 
 #[cfg(test)]
 mod tests;

@@ -134,7 +134,7 @@ fn judged(
         return super::versioned::judge(store, history, model, options);
     }
     if let Some(log) = history.log() {
-        return Ok(super::versioned::judge_log(log, model));
+        return Ok(super::versioned::judge_log(log, model, options));
     }
     if let Some(stream) = history.stream() {
         return Ok(super::versioned::judge_stream(stream, history, model, options));

@@ -10,7 +10,7 @@ use crate::model::Model;
 use crate::problem::versions;
 use crate::spec::SpecKind;
 use crate::verdict::{Unknown, Verdict};
-use tribunal_versions::log::{Log, survey};
+use tribunal_versions::log::{Log, Survey, decide};
 use tribunal_versions::stream::{self, Stream};
 use tribunal_versions::{Doubt, Limits, Verdict as Found, judge as judge_store};
 
@@ -26,10 +26,18 @@ pub(super) fn applies(history: &History, model: Model, options: &Options) -> Res
 }
 
 /// Checks a log by its offsets. They are the evidence if it is consistent.
-pub(super) fn judge_log(log: &Log, model: Model) -> Judgement {
-    let (findings, unseen) = survey(log);
+pub(super) fn judge_log(log: &Log, model: Model, options: &Options) -> Judgement {
+    let meter = Meter::start(&options.limits);
+    let limits = Limits { stop: &|| meter.check().is_err(), ..Limits::default() };
+    let Survey { findings, unseen, unplaced, is_complete, .. } = decide(log, &limits);
     let verdict = match findings.first() {
-        None => Verdict::Consistent(Witness::Logs),
+        None if is_complete => Verdict::Consistent(Witness::Logs),
+        None => Verdict::Unknown(Unknown {
+            reason: meter.check().err().unwrap_or(Stop::Budget),
+            progress:
+                "sends without an offset can be matched with polled records in more ways than were tried"
+                    .into(),
+        }),
         Some(worst) => Verdict::Violated(Refutation::Versions {
             operations: worst.operations.iter().map(|&op| OpId::from_index(op)).collect(),
             revision: worst.offset.unwrap_or(-1),
@@ -42,9 +50,12 @@ pub(super) fn judge_log(log: &Log, model: Model) -> Judgement {
         let records = if unseen == 1 { "1 acknowledged record was".into() } else { format!("{unseen} acknowledged records were") };
         format!("{records} never polled, at the ends of partitions: they may be lost; let consumers poll to the end")
     });
+    let unplaced = (unplaced > 0).then(|| {
+        format!("the order of polled records was not checked where they have a repeated value and no offset ({unplaced} of them): record their offsets")
+    });
     Judgement {
         vacuous,
-        notes: notes.into_iter().collect(),
+        notes: notes.into_iter().chain(unplaced).collect(),
         ..Judgement::new(model, SpecKind::Log, verdict, "offsets")
     }
 }

@@ -1,6 +1,6 @@
 //! The anomalies of a log, with the names that Jepsen gave them.
 
-use super::{Log, Outcome, Partition, Value};
+use super::{Log, Outcome, Partition, Record, Value};
 
 /// A kind of anomaly. The most serious comes first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
@@ -8,9 +8,9 @@ use super::{Log, Outcome, Partition, Value};
 pub enum Anomaly {
     /// A record was acknowledged, later ones were polled, and nobody ever polled it.
     LostWrite,
-    /// Two clients received different records at one offset.
+    /// Two clients received different records at one offset, or two sends were given the same offset.
     InconsistentOffsets,
-    /// A record is at two offsets.
+    /// A value is at more offsets than it has sends.
     Duplicate,
     /// Somebody polled a record of a transaction that failed.
     AbortedRead,
@@ -47,6 +47,8 @@ pub enum Anomaly {
     AbortedCommit,
     /// A group's offset is older than a commit that was acknowledged before.
     LostCommit,
+    /// Several sends without an offset have the value of a polled record, but each way to match sends and records has an anomaly.
+    UnexplainedRead,
 }
 
 impl Anomaly {
@@ -74,6 +76,7 @@ impl Anomaly {
             Self::CommitSkip => "commit-skip",
             Self::AbortedCommit => "G1a-offset",
             Self::LostCommit => "lost-commit",
+            Self::UnexplainedRead => "unexplained-read",
         }
     }
 }
@@ -101,24 +104,67 @@ impl Finding {
     /// Where records were skipped: the first of them, if an operation that succeeded shows it. O(n).
     #[must_use]
     pub fn skipped(&self, log: &Log) -> Option<Value> {
+        self.skipped_record(log).map(|record| record.value)
+    }
+
+    /// Like [`skipped`](Self::skipped), with the offset.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn skipped_record(&self, log: &Log) -> Option<Record> {
         let skips =
             matches!(self.anomaly, Anomaly::PollSkip | Anomaly::InternalPollSkip | Anomaly::GroupSkip);
-        let records = |outcomes: &'static [Outcome]| {
-            let operations = (0..log.len()).map(|number| log.operation(number));
-            let records = operations
-                .filter(|one| outcomes.contains(&one.outcome))
-                .flat_map(|one| one.sent.iter().chain(one.polled));
-            records.filter(|record| record.partition == self.partition && record.offset.is_some())
+        let from = self.record_before(log).filter(|_| skips)?.offset?;
+        let between = self
+            .records(log, &[Outcome::Ok])
+            .filter(|one| Some(from) < one.offset && one.offset < self.offset);
+        between.min_by_key(|record| record.offset)
+    }
+
+    /// The record that has the value [`before`](Self::before). O(n).
+    #[doc(hidden)]
+    #[must_use]
+    pub fn record_before(&self, log: &Log) -> Option<Record> {
+        let before = Record { partition: self.partition, offset: self.offset, value: self.before? };
+        if self.anomaly == Anomaly::InconsistentOffsets {
+            return Some(before);
+        }
+
+        let is_send = matches!(self.anomaly, Anomaly::NonmonotonicSend | Anomaly::InternalNonmonotonicSend);
+        let is_back =
+            is_send || matches!(self.anomaly, Anomaly::NonmonotonicPoll | Anomaly::InternalNonmonotonicPoll);
+        let operation = log.operation(*self.operations.last()?);
+        let records = if is_send { operation.sent } else { operation.polled };
+        let own: Vec<&Record> = records.iter().filter(|one| one.partition == self.partition).collect();
+        let fits = |one: &&Record| one.value == before.value && (one.offset >= self.offset) == is_back;
+        let named = if self.operations.len() == 1 {
+            own.windows(2).find(|two| two[1].offset == self.offset && fits(&two[0])).map(|two| two[0])
+        } else {
+            own.into_iter().rfind(fits)
         };
-        let place = |value| {
-            records(&[Outcome::Ok, Outcome::Info])
-                .filter(|record| record.value == value)
-                .map(|record| record.offset)
-                .min()
-        };
-        let (from, to) = (place(self.before.filter(|_| skips)?)?, place(self.value)?);
-        let between = records(&[Outcome::Ok]).filter(|record| from < record.offset && record.offset < to);
-        between.min_by_key(|record| record.offset).map(|record| record.value)
+
+        // An operation without offsets has unique values.
+        let elsewhere =
+            || self.records(log, &[Outcome::Ok, Outcome::Info]).find(|one| one.value == before.value);
+        let offset = named.and_then(|one| one.offset).or_else(|| elsewhere()?.offset);
+        Some(Record { offset, ..before })
+    }
+
+    /// The records of the partition that operations with these outcomes sent or polled, if they have an offset.
+    fn records(&self, log: &Log, outcomes: &[Outcome]) -> impl Iterator<Item = Record> {
+        let operations = (0..log.len()).map(|number| log.operation(number));
+        let operations = operations.filter(|one| outcomes.contains(&one.outcome));
+        let records = operations.flat_map(|one| one.sent.iter().chain(one.polled)).copied();
+        records.filter(|record| record.partition == self.partition && record.offset.is_some())
+    }
+
+    /// Another record of the partition: its value, and its offset if the value stands at several.
+    fn other(&self, log: &Log, record: Record) -> String {
+        let mut all = self.records(log, &[Outcome::Ok, Outcome::Info]);
+        let is_repeated = all.any(|one| one.value == record.value && one.offset != record.offset);
+        match record.offset.filter(|_| is_repeated && self.anomaly != Anomaly::InconsistentOffsets) {
+            Some(offset) => format!("{} at offset {offset}", log.value(record.value)),
+            None => log.value(record.value),
+        }
     }
 
     /// Whether the first operation ended before the last one began.
@@ -158,7 +204,8 @@ impl Finding {
             log.value(self.value),
             log.partition(self.partition)
         );
-        let before = self.before.map_or_else(|| "another record".into(), |value| log.value(value));
+        let before =
+            self.record_before(log).map_or_else(|| "another record".into(), |one| self.other(log, one));
         let what = match self.anomaly {
             Anomaly::LostWrite => {
                 // A send without an answer counts if somebody saw another part of its transaction.
@@ -169,6 +216,9 @@ impl Finding {
                     "{} of {record} {done}, but nobody polled it, though later records were polled",
                     who(0)
                 )
+            }
+            Anomaly::InconsistentOffsets if self.before == Some(self.value) => {
+                format!("{} and {} were two sends, but both have {record}", who(1), who(0))
             }
             Anomaly::InconsistentOffsets => {
                 format!("{} has {record}, but others got {before} at that offset", who(0))
@@ -196,9 +246,22 @@ impl Finding {
                     who(1)
                 )
             }
-            Anomaly::Duplicate => format!("{record} is also at another offset"),
+            Anomaly::Duplicate => {
+                let operations = (0..log.len()).map(|number| log.operation(number));
+                let sends = operations.filter(|one| one.outcome != Outcome::Fail).flat_map(|one| one.sent);
+                match sends.filter(|one| (one.partition, one.value) == (self.partition, self.value)).count() {
+                    0 | 1 => format!("{record} is also at another offset"),
+                    sends => format!(
+                        "{record} is a copy too many: the {sends} sends of that value have other offsets"
+                    ),
+                }
+            }
             Anomaly::AbortedRead => format!("{} got {record}, which {} sent", who(0), who(1)),
             Anomaly::UnwrittenRead => format!("{} got {record}, which nobody sent", who(0)),
+            Anomaly::UnexplainedRead => format!(
+                "{} got {record}, but each send of that value without an offset is needed for another record, began too late, or would cause another anomaly",
+                who(0)
+            ),
             Anomaly::Cycle | Anomaly::RealtimeCycle => {
                 let (count, last) = (self.operations.len(), who(self.operations.len().saturating_sub(1)));
                 if self.is_early(log) {
@@ -218,8 +281,8 @@ impl Finding {
                 format!(
                     "{} got {record} right after {before}, so it skipped {}",
                     who(0),
-                    self.skipped(log)
-                        .map_or_else(|| "the records between them".into(), |value| log.value(value))
+                    self.skipped_record(log)
+                        .map_or_else(|| "the records between them".into(), |one| self.other(log, one))
                 )
             }
             Anomaly::GroupSkip => {

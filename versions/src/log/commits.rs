@@ -118,11 +118,7 @@ fn skips(
         sent.extend(operation.sent.iter().copied().filter(|_| operation.outcome == Outcome::Ok));
         for &group in members.groups.get(&operation.process).into_iter().flatten() {
             for record in operation.polled {
-                polled.extend((operation.outcome != Outcome::Fail).then_some((
-                    group,
-                    record.partition,
-                    record.value,
-                )));
+                polled.extend((operation.outcome != Outcome::Fail).then_some((group, *record)));
                 let first = first.entry((group, record.partition)).or_insert(i64::MAX);
                 *first = record.offset.unwrap_or(i64::MAX).min(*first);
             }
@@ -137,9 +133,11 @@ fn skips(
         };
         let [from, to] = [Some(first), last.at.offset]
             .map(|offset| sent.partition_point(|one| (one.partition, one.offset) < (partition, offset)));
-        for &record in
-            sent[from..to.max(from)].iter().filter(|one| !polled.contains(&(group, partition, one.value)))
-        {
+        // A poll without an offset may have returned any record with its value.
+        let is_polled = |one: &Record| {
+            [one.offset, None].iter().any(|&offset| polled.contains(&(group, Record { offset, ..*one })))
+        };
+        for &record in sent[from..to.max(from)].iter().filter(|one| !is_polled(one)) {
             add(Anomaly::CommitSkip, &[last.operation], record);
         }
     }

@@ -11,7 +11,8 @@
 //! connected components without recursion (Tarjan, "Depth-first search and linear graph algorithms", 1972), then a shortest cycle
 //! in one of them. O(n + e).
 
-use super::{Log, Outcome, Record};
+use super::placed::Placed;
+use super::{Outcome, Record};
 use rustc_hash::FxHashMap;
 use std::collections::VecDeque;
 
@@ -116,14 +117,16 @@ pub(super) struct Cycle {
     pub(super) times: bool,
 }
 
-/// Finds a cycle, and prefers one without real-time edges. `sender` returns the operation that sent a record.
-pub(super) fn find(log: &Log, sender: impl Fn(&Record) -> Option<usize>) -> Option<Cycle> {
+/// Finds a cycle, and prefers one without real-time edges.
+pub(super) fn find(placed: &Placed<'_>) -> Option<Cycle> {
+    let log = placed.log;
+    let polled = |op: usize| placed.records.polled(log.polls(op)).iter().copied();
     let number = |op: usize| u32::try_from(op).expect("a log has fewer than 2^31 operations");
     let took_part = |op: &usize| log.operation(*op).outcome != Outcome::Fail;
     let mut polls = Vec::new();
     for op in (0..log.len()).filter(took_part) {
         // Polling one's own record is a separate anomaly.
-        let senders = log.operation(op).polled.iter().filter_map(&sender).filter(|&sender| sender != op);
+        let senders = polled(op).filter_map(|entry| placed.sender(entry)).filter(|&sender| sender != op);
         polls.extend(senders.map(|sender| (number(sender), number(op))));
     }
     let mut ends: Vec<(i64, usize)> = (0..log.len())
@@ -153,9 +156,8 @@ pub(super) fn find(log: &Log, sender: impl Fn(&Record) -> Option<usize>) -> Opti
             .map(|node| node as usize)
             .filter(|&node| node < log.len())
             .collect();
-        let polled = log.operation(first as usize).polled;
-        let record = *polled.iter().find(|record| sender(record) == Some(last as usize))?;
-        Some(Cycle { operations, record, times })
+        let entry = polled(first as usize).find(|&entry| placed.sender(entry) == Some(last as usize))?;
+        Some(Cycle { operations, record: placed.record(entry), times })
     };
     let with_times = cycle(true)?;
     cycle(false).or(Some(with_times))

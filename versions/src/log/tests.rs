@@ -1,6 +1,9 @@
 //! Every anomaly is found under its name, and a correct log has none.
 
-use super::{Anomaly, Builder, Operation, Outcome, Partition, Position, Record, judge, refute};
+use super::{
+    Anomaly, Builder, Operation, Outcome, Partition, Position, Record, decide, judge, refute, verify,
+};
+use crate::Limits;
 
 /// Parses a log. `0 s1@0 s2@1` means that process 0 sent 1 and 2, and `1 p1@0` that process 1 polled 1. `!` after the process
 /// means that it failed, and `?` that the outcome is unknown. `assign`, `seek`, `subscribe` and `rebalance` apply to the only
@@ -51,6 +54,10 @@ fn found(text: &str) -> Vec<&'static str> {
     let log = builder.finish();
     let findings = judge(&log);
     assert!(findings.iter().all(|finding| finding.sentence(&log).starts_with(finding.anomaly.name())));
+    assert_eq!(verify(&log, &decide(&log, &Limits::default())).is_ok(), findings.is_empty(), "{text}");
+    if findings.is_empty() {
+        assert!((0..log.len()).all(|number| refute(&log, &[number]).is_err()), "{text}");
+    }
     for finding in &findings {
         let proof = refute(&log, &finding.operations);
         assert!(proof.is_ok(), "{text}: {}: {proof:?}", finding.sentence(&log));
@@ -97,6 +104,60 @@ fn anomalies_have_their_names() {
             }
         }
     }
+}
+
+#[test]
+fn a_record_is_identified_by_its_offset() {
+    for (text, anomalies) in [
+        ("0 s1@0;1 p1@0 s1@1", &[][..]),
+        ("0 s1@0;0 s2@1;0 s3@2;0 s1@3;1 p3@2 p1@0 p2@1", &["int-nonmonotonic-poll"]),
+        ("0 s1@0;0 s1@1;0 s1@2;1 p1@0;1 p1@2", &["lost-write", "poll-skip"]),
+        ("0 s1@0;2! s1@1;1 p1@0 p1@1", &["G1a"]),
+        ("0 s1@0;2 s1@0", &["inconsistent-offsets"]),
+        // The poll is of the first send, so the transaction need not have committed.
+        ("0 s1@0;2? s1 s2@1;0 s3@2;1 p1@0 p3@2", &[]),
+        ("0 s1@0 1-2;1 p1@0 3-4;2 s1@1 5-6;1 p1@1 7-8", &[]),
+        ("0 s1@0 1-2;1 p1@0 p1@1 3-4;2 s1@1 5-6", &["G1c-realtime"]),
+    ] {
+        assert_eq!(found(text), anomalies, "{text}");
+    }
+}
+
+#[test]
+fn sends_without_an_offset_are_matched_with_polled_records() {
+    for (text, anomalies) in [
+        ("0? s1 1-1;2? s1 5-5;1 p1@0 2-3;1 p1@1 6-7", &[][..]),
+        ("0? s1 1-1;2? s1 5-5;1 p1@0 p1@1 2-3", &["unexplained-read"]),
+        ("0? s1;2? s1;1 p1@0 p1@1 p1@2", &["duplicate"]),
+        ("0 s1;0 s2;2 s2;2 s1;1 p2@0 p1@1 p1@2 p2@3", &[]),
+        ("0 s1;0 s2;2 s1;2 s2;1 p2@0 p1@1 p1@2 p2@3", &["unexplained-read"]),
+        ("0? s1 s2@1;2? s1;3 s3@2;1 p1@0 p3@2", &[]),
+    ] {
+        assert_eq!(found(text), anomalies, "{text}");
+    }
+}
+
+#[test]
+fn a_long_log_without_offsets_of_sends_takes_a_few_steps_for_each_record() {
+    let mut builder = Builder::new();
+    let partition = builder.partition("x");
+    let values = ["a", "b", "c"].map(|text| builder.value(text));
+    for offset in 0..20_000_i64 {
+        let record = Record { partition, offset: None, value: values[(offset * offset / 7 % 3) as usize] };
+        // Neighbours overlap, and every other pair began in the opposite order.
+        let start = 10 * (offset ^ (offset >> 1 & 1));
+        let outcome = if offset % 23 == 0 { Outcome::Info } else { Outcome::Ok };
+        let send = Operation { process: offset % 4, outcome, start, end: start + 15, ..Operation::default() };
+        builder.push(&Operation { sent: &[record], ..send });
+        let poll =
+            Operation { process: 9, start: 10 * offset + 30, end: 10 * offset + 35, ..Operation::default() };
+        builder.push(&Operation { polled: &[Record { offset: Some(offset), ..record }], ..poll });
+    }
+    let log = builder.finish();
+
+    let survey = decide(&log, &Limits { steps: 0, ..Limits::default() });
+    assert!(survey.is_complete && survey.findings.is_empty());
+    assert_eq!(verify(&log, &survey), Ok(()));
 }
 
 #[test]

@@ -8,7 +8,11 @@
 //! The answered operations are sorted by their tails. They either contradict each other, or leave gaps. The gaps are filled from
 //! the left with appends of unknown outcome. Such an append must fit the gap, have conditions that hold, begin in time, and have
 //! the records that were read. If several fit, the one that began last is assumed. A read's digest shows whether that was right.
-//! If not, the next one is tried.
+//! If not, the next one is tried. Equal appends that began in time are interchangeable, so only one of them is tried, and a state
+//! from which no way leads on is not entered twice.
+//!
+//! If that takes long, the search is repeated as if each append could be used any number of times. This has few states, and if it
+//! fails, so does the real search.
 //!
 //! O(n log n) for n operations and records, if no assumption fails. The step budget limits the rest.
 
@@ -17,6 +21,7 @@ mod plan;
 use super::{Action, Append, Fault, Operation, Outcome, Place, Stream, Token, Violation, fold};
 use crate::Limits;
 use plan::{Plan, length};
+use rustc_hash::{FxHashMap, FxHashSet};
 
 /// The result of checking a stream.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -46,23 +51,22 @@ pub fn judge(stream: &Stream, limits: &Limits<'_>) -> Verdict {
     if let Some(violation) = behind_itself(stream) {
         return Verdict::Violated(violation);
     }
-    let mut left = limits.steps.saturating_add(20 * stream.len() as u64);
-    for width in WIDTHS {
-        let search = Search {
-            plan: &plan,
-            width,
-            narrowed: false,
-            used: vec![false; stream.len()],
-            state: State { latest: i64::MIN, made: i64::MIN, ..State::default() },
-            choices: Vec::new(),
-            order: Vec::new(),
-            left: &mut left,
-        };
-        if let Some(verdict) = search.run(limits.stop) {
-            return verdict;
-        }
+    let allowed = 20 * stream.len() as u64;
+    let mut brief = allowed;
+    match Search::new(&plan, WIDTHS[0], &mut brief).run(limits.stop) {
+        None | Some(Verdict::Unknown) => {}
+        Some(verdict) => return verdict,
     }
-    Verdict::Unknown
+
+    let mut left = limits.steps.saturating_add(allowed);
+    let mut share = left / 4;
+    let relaxed = Search { reuses: true, ..Search::new(&plan, usize::MAX, &mut share) };
+    if let Some(violated @ Verdict::Violated(_)) = relaxed.run(limits.stop) {
+        return violated;
+    }
+    let mut verdicts =
+        WIDTHS.into_iter().filter_map(|width| Search::new(&plan, width, &mut left).run(limits.stop));
+    verdicts.next().unwrap_or(Verdict::Unknown)
 }
 
 /// Finds a client that saw a smaller tail than it had seen before. The times alone miss this only if one call ends at the instant
@@ -114,12 +118,19 @@ struct Choice {
     next: usize,
 }
 
+/// What the future depends on at a gap, beside the tail: the token, the digest, and the kinds of the appends that were used.
+type Summary = (Option<Token>, u64, Vec<u32>);
+
 struct Search<'p, 's> {
     plan: &'p Plan<'s>,
     /// The number of appends that are tried for each gap, and whether there were more.
     width: usize,
     narrowed: bool,
+    /// An append may fill several gaps, and digests are ignored.
+    reuses: bool,
     used: Vec<bool>,
+    /// The states from which no way leads on, by their tail.
+    dead_ends: FxHashMap<Place, FxHashSet<Summary>>,
     state: State,
     choices: Vec<Choice>,
     /// The placed operations, with their points in time.
@@ -127,7 +138,34 @@ struct Search<'p, 's> {
     left: &'p mut u64,
 }
 
-impl Search<'_, '_> {
+impl<'p, 's> Search<'p, 's> {
+    fn new(plan: &'p Plan<'s>, width: usize, left: &'p mut u64) -> Self {
+        Self {
+            plan,
+            width,
+            narrowed: false,
+            reuses: false,
+            used: vec![false; plan.stream.len()],
+            dead_ends: FxHashMap::default(),
+            state: State { latest: i64::MIN, made: i64::MIN, ..State::default() },
+            choices: Vec::new(),
+            order: Vec::new(),
+            left,
+        }
+    }
+
+    /// The summary of the state, which the first `gaps` choices have led to.
+    fn summary(&mut self, gaps: usize) -> Summary {
+        if self.reuses {
+            return (self.state.token, 0, Vec::new());
+        }
+        *self.left = self.left.saturating_sub(gaps as u64);
+        let kind = |choice: &Choice| self.plan.kinds[&choice.candidates[choice.next - 1]];
+        let mut kinds: Vec<u32> = self.choices[..gaps].iter().map(kind).collect();
+        kinds.sort_unstable();
+        (self.state.token, if self.plan.has_digests { self.state.digest } else { 0 }, kinds)
+    }
+
     /// The verdict; `None` if not everything was tried.
     fn run(mut self, stop: &dyn Fn() -> bool) -> Option<Verdict> {
         let mut deepest: Option<Violation> = None;
@@ -172,7 +210,9 @@ impl Search<'_, '_> {
             } else {
                 self.order.push((self.state.made.max(call), op));
             }
-            if matches!(operation.action, Action::Digest(digest) if digest != self.state.digest) {
+            if !self.reuses
+                && matches!(operation.action, Action::Digest(digest) if digest != self.state.digest)
+            {
                 return Err(Violation::new(Fault::Digest, tail, [op]));
             }
             debug_assert!(!sees || self.state.tail == tail, "tails come in their order");
@@ -193,7 +233,14 @@ impl Search<'_, '_> {
             }
             return Err(violation);
         }
-        let (candidates, more) = self.plan.candidates(tail, limit, self.width, self.left);
+        if self.dead_ends.contains_key(&tail) {
+            let summary = self.summary(self.choices.len());
+            if self.dead_ends[&tail].contains(&summary) {
+                return Err(Violation::new(Fault::Nobody { until }, tail, [op]));
+            }
+        }
+        let is_used = |op: u32| !self.reuses && self.used[op as usize];
+        let (candidates, more) = self.plan.candidates(tail..limit, self.width, is_used, self.left);
         self.narrowed |= more;
         self.choices.push(Choice { state: self.state, order: self.order.len(), candidates, next: 0 });
         if self.fill() { Ok(()) } else { Err(Violation::new(Fault::Nobody { until }, tail, [op])) }
@@ -234,12 +281,14 @@ impl Search<'_, '_> {
         while let Some(choice) = self.choices.last_mut() {
             let Some(&op) = choice.candidates.get(choice.next) else {
                 self.choices.pop();
+                let summary = self.summary(self.choices.len());
+                self.dead_ends.entry(self.state.tail).or_default().insert(summary);
                 return false;
             };
             choice.next += 1;
             let operation = self.plan.stream.operation(op as usize);
             let Action::Append(append) = operation.action else { continue };
-            if self.used[op as usize] || append.fence.is_some() && append.fence != self.state.token {
+            if append.fence.is_some() && append.fence != self.state.token {
                 continue;
             }
             self.used[op as usize] = true;

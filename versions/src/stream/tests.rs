@@ -143,6 +143,7 @@ fn judge_enumeration_and_verifier_agree() {
         }
         let stream = build(&drafts);
         let holds = consistent(&stream);
+        assert_eq!(super::has_no_order(&stream), !holds, "seed {seed}: {drafts:?}");
         assert!(holds || !whole, "seed {seed}: a working stream did this: {drafts:?}");
         match judge(&stream, &Limits::default()) {
             Verdict::Consistent(order) => {
@@ -168,7 +169,7 @@ fn judge_enumeration_and_verifier_agree() {
     }
     assert!(violated > cases / 20, "{violated} of {cases} streams are violated");
     // The other violations show only when every way to fill a gap fails, so no certain fact contradicts them. `certify`
-    // enumerates the short ones, and reports the longer ones as not verified.
+    // tries all these ways.
     assert!(proved > violated * 2 / 3, "{proved} of {violated} violations are proved");
 }
 

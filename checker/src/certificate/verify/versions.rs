@@ -3,8 +3,9 @@
 use super::Verification;
 use crate::evidence::{Certificate, Refutation, Witness};
 use crate::history::{Clash, Function, OpId, Outcome};
+use tribunal_versions::log::{self, Log, Rejection};
 use tribunal_versions::stream::{self as streams, Stream};
-use tribunal_versions::{History, naive, refute, verify};
+use tribunal_versions::{History, Limits, naive, refute, verify};
 
 /// The most operations whose orders are enumerated.
 const FEW: usize = 8;
@@ -27,7 +28,12 @@ pub(super) fn stream(stream: &Stream, certificate: &Certificate) -> Verification
         stream.len() <= FEW,
         &Checks {
             verify: &|order| streams::verify(stream, order),
-            refute: &|operations, place| streams::refute(stream, operations, place),
+            refute: &|operations, place| {
+                let by_replay = |why| {
+                    if streams::has_no_order(stream) { Ok("no order is left".into()) } else { Err(why) }
+                };
+                streams::refute(stream, operations, place).or_else(by_replay)
+            },
             is_consistent: &|| streams::consistent(stream),
         },
     )
@@ -115,17 +121,27 @@ pub(super) fn clash(clash: Clash, certificate: &Certificate) -> Verification {
     }
 }
 
-/// The offsets of a log are the evidence. "No anomaly" is checked by searching again. An anomaly is checked by its definition.
-pub(super) fn offsets(log: &tribunal_versions::log::Log, certificate: &Certificate) -> Verification {
+/// The offsets of a log are the evidence, and its rules are applied to them. Where several sends may have written a record, the
+/// checker proposes one. Only the rules about committed offsets are left to the checker if the log is consistent.
+pub(super) fn offsets(log: &Log, certificate: &Certificate) -> Verification {
     match certificate {
-        Certificate::Witness(Witness::Logs) if tribunal_versions::log::judge(log).is_empty() => {
-            Verification::Verified
+        Certificate::Witness(Witness::Logs) => {
+            let survey = log::decide(log, &Limits::default());
+            match log::verify(log, &survey) {
+                _ if !survey.is_complete => {
+                    Verification::Unverified("no senders were found for the polled records".into())
+                }
+                Ok(()) if survey.findings.is_empty() => Verification::Verified,
+                Ok(()) => Verification::Refuted("the offsets say otherwise".into()),
+                Err(why) => Verification::Refuted(why),
+            }
         }
         Certificate::Refutation(Refutation::Versions { operations, .. }) => {
             let operations: Vec<usize> = operations.iter().map(|op| op.index()).collect();
-            match tribunal_versions::log::refute(log, &operations) {
+            match log::confirm(log, &operations) {
                 Ok(_) => Verification::Verified,
-                Err(why) => Verification::Refuted(why),
+                Err(why @ Rejection::Undecided) => Verification::Unverified(why.to_string()),
+                Err(why) => Verification::Refuted(why.to_string()),
             }
         }
         _ => Verification::Refuted("the offsets say otherwise".into()),

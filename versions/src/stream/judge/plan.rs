@@ -3,7 +3,8 @@
 
 use super::super::{Action, Fault, Operation, Outcome, Place, Stream, Violation};
 use crate::history::NEVER;
-use rustc_hash::FxHashMap;
+use rustc_hash::{FxHashMap, FxHashSet};
+use std::ops::Range;
 
 /// An answered operation: its place, whether it saw the tail instead of making it, and when it began.
 type Placed = (Place, bool, i64, u32);
@@ -24,6 +25,9 @@ pub(super) struct Plan<'s> {
     free: Vec<(i64, u32)>,
     asking: FxHashMap<Place, Vec<(i64, u32)>>,
     first: FxHashMap<u64, Vec<(i64, u32)>>,
+    /// For each append of unknown outcome, the first one with the same records and conditions.
+    pub(super) kinds: FxHashMap<u32, u32>,
+    pub(super) has_digests: bool,
 }
 
 fn number(op: usize) -> u32 {
@@ -45,9 +49,21 @@ impl<'s> Plan<'s> {
             free: Vec::new(),
             asking: FxHashMap::default(),
             first: FxHashMap::default(),
+            kinds: FxHashMap::default(),
+            has_digests: false,
         };
+        let mut kinds = FxHashMap::default();
         for op in (0..stream.len()).map(number) {
-            plan.add(op, &stream.operation(op as usize))?;
+            let operation = stream.operation(op as usize);
+            plan.add(op, &operation)?;
+            match (operation.action, operation.outcome) {
+                (Action::Append(append), Outcome::Unknown | Outcome::Answered) => {
+                    let kind = kinds.entry((append.records, append.expects, append.fence, append.sets));
+                    plan.kinds.insert(op, *kind.or_insert(op));
+                }
+                (Action::Digest(_), Outcome::Done(_)) => plan.has_digests = true,
+                _ => {}
+            }
         }
         plan.placed.sort_unstable();
         plan.free.sort_unstable();
@@ -174,13 +190,13 @@ impl<'s> Plan<'s> {
         self.reached.get(place).map_or(NEVER, |&(_, time)| time)
     }
 
-    /// The appends of unknown outcome that may start at a tail and do not go beyond another, the latest first. Also returns
-    /// whether there are more.
+    /// The appends of unknown outcome that may start at a tail and do not go beyond another, the latest first, and one of
+    /// each kind. Also returns whether there are more.
     pub(super) fn candidates(
         &self,
-        tail: Place,
-        limit: Place,
+        Range { start: tail, end: limit }: Range<Place>,
         width: usize,
+        is_used: impl Fn(u32) -> bool,
         left: &mut u64,
     ) -> (Vec<u32>, bool) {
         let (known, none) = (self.read.get(&tail), Vec::new());
@@ -190,6 +206,7 @@ impl<'s> Plan<'s> {
         };
         let deadline = self.deadline(tail + 1);
         let mut found: Vec<u32> = Vec::new();
+        let mut kinds = FxHashSet::default();
         for list in lists {
             for &(_, op) in list[..list.partition_point(|&(call, _)| call <= deadline)].iter().rev() {
                 *left = left.saturating_sub(1);
@@ -197,9 +214,11 @@ impl<'s> Plan<'s> {
                 let differs = |(place, record): (Place, &u64)| {
                     self.read.get(&place).is_some_and(|(read, _)| read != record)
                 };
-                if append.expects.is_some_and(|expects| expects != tail)
+                if is_used(op)
+                    || append.expects.is_some_and(|expects| expects != tail)
                     || length(append.records) > limit - tail
                     || (tail..).zip(append.records).any(differs)
+                    || !kinds.insert(self.kinds[&op])
                 {
                     continue;
                 }

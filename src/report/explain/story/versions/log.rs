@@ -49,8 +49,9 @@ pub(super) fn scene(history: &History, log: &Log, finding: &Finding) -> Scene {
     let told = || sent().chain(polled()).filter(|one| one.1.offset.is_some());
     let place = |value: Value| told().find(|one| one.1.value == value).and_then(|one| one.1.offset);
     let skips = matches!(anomaly, Anomaly::PollSkip | Anomaly::InternalPollSkip | Anomaly::GroupSkip);
-    let skipped = finding.skipped(log);
-    let mut values: Vec<Value> = [Some(value), before, skipped].into_iter().flatten().collect();
+    let (own, skipped) = (Record { partition, offset, value }, finding.skipped_record(log));
+    let mut involved: Vec<Record> =
+        [Some(own), finding.record_before(log), skipped].into_iter().flatten().collect();
     let mut went_past = false;
     match anomaly {
         Anomaly::LostWrite | Anomaly::TornTransaction => {
@@ -58,7 +59,7 @@ pub(super) fn scene(history: &History, log: &Log, finding: &Finding) -> Scene {
             let lost = offset.or_else(|| place(value));
             let passed = polled().filter(|one| one.1.offset > lost).min_by_key(|one| one.1.offset);
             shown.extend(passed.map(|one| one.0));
-            values.extend(passed.map(|one| one.1.value));
+            involved.extend(passed.map(|one| one.1));
             // A consumer that had got the records before it is where people look for the fault.
             let process = |op: usize| history.process(OpId::from_index(op));
             if let Some((poll, _)) = passed.filter(|_| anomaly == Anomaly::LostWrite)
@@ -71,24 +72,34 @@ pub(super) fn scene(history: &History, log: &Log, finding: &Finding) -> Scene {
             {
                 shown.insert(0, poll);
                 shown.push(earlier);
-                values.push(record.value);
+                involved.push(record);
                 went_past = true;
             }
         }
         Anomaly::Duplicate => {
-            shown.extend(told().find(|one| one.1.value == value && one.1.offset != offset).map(|one| one.0));
+            let copy = told().find(|one| one.1.value == value && one.1.offset != offset);
+            shown.extend(copy.map(|one| one.0));
+            involved.extend(copy.map(|one| one.1));
         }
         _ => {}
     }
-    shown.extend(values.iter().filter_map(|&value| sent().find(|one| one.1.value == value)).map(|one| one.0));
+    let send = |record: Record| sent().find(|one| one.1 == record);
+    let sender = |&record: &Record| send(record).or_else(|| send(Record { offset: None, ..record }));
+    shown.extend(involved.iter().filter_map(sender).map(|one| one.0));
     shown.truncate(SHOWN);
     let (this, before) = (text(log, value), before.map(|before| text(log, before)));
     let instead = match anomaly {
         _ if went_past => Some(format!("should get {this} first")),
         Anomaly::LostWrite | Anomaly::TornTransaction => Some(format!("{this} should have been polled")),
+        Anomaly::InconsistentOffsets if finding.before == Some(value) => {
+            Some("should get an offset of its own".into())
+        }
         Anomaly::InconsistentOffsets => before.map(|before| format!("others got {before} there")),
-        Anomaly::Duplicate => Some(format!("{this} should be in the log once")),
-        Anomaly::AbortedRead => Some(format!("should not get {this}")),
+        Anomaly::Duplicate => Some(match sent().filter(|one| one.1.value == value).count() {
+            0 | 1 => format!("{this} should be in the log once"),
+            sends => format!("{this} should be in the log at most {sends} times"),
+        }),
+        Anomaly::AbortedRead | Anomaly::UnexplainedRead => Some(format!("should not get {this}")),
         Anomaly::UnwrittenRead => Some(format!("nobody sent {this}")),
         Anomaly::Cycle | Anomaly::RealtimeCycle | Anomaly::PrecommittedRead => {
             Some(format!("should not get {this} yet"))
@@ -98,7 +109,7 @@ pub(super) fn scene(history: &History, log: &Log, finding: &Finding) -> Scene {
         }
         _ if skips => Some(skipped.map_or_else(
             || "should skip nothing".into(),
-            |skipped| format!("should get {} first", text(log, skipped)),
+            |skipped| format!("should get {} first", text(log, skipped.value)),
         )),
         Anomaly::NonmonotonicSend | Anomaly::InternalNonmonotonicSend => {
             before.map(|before| format!("should be stored after {before}"))
@@ -110,7 +121,10 @@ pub(super) fn scene(history: &History, log: &Log, finding: &Finding) -> Scene {
     // The acknowledged records, by offset. `None` stands for a record that does not matter here.
     let acknowledged =
         sent().filter(|one| log.operation(one.0).outcome == Outcome::Ok).map(|(op, record)| {
-            let value = Some(record.value).filter(|value| values.contains(value) && shown.contains(&op));
+            let is_it = |one: &Record| {
+                one.value == record.value && record.offset.is_none_or(|own| one.offset == Some(own))
+            };
+            let value = Some(record.value).filter(|_| shown.contains(&op) && involved.iter().any(is_it));
             (record.offset.or_else(|| place(value?)).unwrap_or(i64::MAX), moment(history, op), value)
         });
     let mut acknowledged: Vec<(i64, i64, Option<Value>)> = acknowledged.collect();
