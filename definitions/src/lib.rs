@@ -6,6 +6,7 @@
 pub mod differences;
 pub mod generate;
 pub mod levels;
+pub mod logs;
 pub mod named;
 pub mod objects;
 pub mod orders;
