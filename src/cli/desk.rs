@@ -1,5 +1,6 @@
 //! The shared state of a running check, so that the run can continue without the thread that does the check.
 
+use super::inputs::Timer;
 use super::watchdog::StopHandle;
 use crate::report::Size;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
@@ -11,6 +12,8 @@ use tribunal_checker::limits::Stop;
 pub(super) struct Desk {
     /// The handle that stops the current check.
     handle: Mutex<Weak<StopHandle>>,
+    /// The limits on reading, while a history is read again.
+    timer: Mutex<Weak<Timer>>,
     size: Mutex<Size>,
     /// The engine's answers so far, without witnesses.
     judgements: Mutex<Vec<Judgement>>,
@@ -21,6 +24,11 @@ impl Desk {
     pub(super) fn begin(&self, size: Size, handle: &Arc<StopHandle>) {
         *lock(&self.size) = size;
         *lock(&self.handle) = Arc::downgrade(handle);
+    }
+
+    /// Begins to read. It lasts as long as somebody holds the timer.
+    pub(super) fn read(&self, timer: &Arc<Timer>) {
+        *lock(&self.timer) = Arc::downgrade(timer);
     }
 
     /// The size of the history, once a check has begun.
@@ -40,7 +48,8 @@ impl Desk {
 
     /// The limit that the current check has exceeded by so much that the run need not wait for it.
     pub(super) fn overdue(&self) -> Option<Stop> {
-        lock(&self.handle).upgrade()?.overdue()
+        let check = lock(&self.handle).upgrade().and_then(|handle| handle.overdue());
+        check.or_else(|| lock(&self.timer).upgrade()?.overdue())
     }
 }
 

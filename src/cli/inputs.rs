@@ -2,14 +2,16 @@
 
 mod folder;
 mod read;
+mod timer;
 
 use super::Failure;
 use super::args::OutputArgs;
 pub(super) use folder::Folder;
-pub(super) use read::read;
+pub(super) use read::{read, read_within};
 use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
+pub(super) use timer::Timer;
 use tribunal_formats::{ReadOptions, Recording, is_report, read_path};
 
 /// One input.

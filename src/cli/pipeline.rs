@@ -14,14 +14,14 @@ use super::args::OutputArgs;
 use super::caught;
 use super::desk::Desk;
 use super::host::Stdin;
-use super::inputs::{self, Folder, Input};
-use super::watchdog::{StopHandle, Watchdog};
+use super::inputs::{self, Folder, Input, Timer};
+use super::progress::Meter;
+use super::watchdog::Watchdog;
 pub(super) use crew::threads;
 use crew::{Crew, Job};
 use ending::Ending;
 use reorder::{Next, ReorderBuffer};
-use std::fs::File;
-use std::io::{self, Read};
+use std::io;
 use std::ops::ControlFlow;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::{Path, PathBuf};
@@ -29,7 +29,7 @@ use std::sync::{Arc, Condvar, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 use tribunal_checker::history::History;
 use tribunal_checker::limits::{Stop, watched};
-use tribunal_formats::{FormatError, ReadOptions, Recording, read_counted, read_path};
+use tribunal_formats::{FormatError, ReadOptions, Recording};
 
 /// Reading waits while the histories being checked have more operations than this.
 const OPERATIONS: usize = 8 << 20;
@@ -72,6 +72,12 @@ impl ReadHistory {
         let (name, content) = (error.file.to_string(), Err(Fault::Error(error)));
         Self { name, content, file: None, desk: Arc::default() }
     }
+
+    /// An entry for an input that was not read to its end.
+    fn unread(input: &Input, fault: Fault) -> Self {
+        input.give_up();
+        Self { name: input.name(), content: Err(fault), file: input.file(), desk: Arc::default() }
+    }
 }
 
 /// Why an input gives no history.
@@ -96,6 +102,8 @@ pub(super) struct Reading {
     pub(super) stdin: Stdin,
     pub(super) options: ReadOptions,
     pub(super) threads: usize,
+    /// The time for reading one history.
+    pub(super) timeout: Option<Duration>,
     pub(super) watchdog: Arc<Watchdog>,
     /// Gets the folders that were read.
     pub(super) folders: Folders,
@@ -121,8 +129,7 @@ pub(super) fn in_order<T: Send + 'static>(
     let watchdog = Arc::clone(&reading.watchdog);
     let (histories, output) = (Arc::clone(&reading.histories), reading.output.clone());
     let buffer = ReorderBuffer::new(2 * reading.threads * SMALL_FILES);
-    let Ok(crew) = Crew::new(reading.threads, buffer, work, reading.options.clone().threads(1), &watchdog)
-    else {
+    let Ok(crew) = Crew::new(&reading, buffer, work) else {
         return in_turn(reading, work, emit);
     };
     let buffer = Arc::clone(&crew.buffer);
@@ -185,7 +192,10 @@ fn in_turn<T>(
                 reading.folders.lock().unwrap_or_else(PoisonError::into_inner).push(Arc::clone(folder));
                 folder.fault().map_or(ControlFlow::Continue(()), |error| tell(ReadHistory::without(error)))
             }
-            _ => read(&input, &mut stdin, &reading.options, &reading.watchdog, &mut tell),
+            _ => {
+                let timer = Timer::start(&reading.watchdog, reading.timeout);
+                read(&input, &mut stdin, &reading.options, (&timer, reading.watchdog.meter()), &mut tell)
+            }
         };
         if flow.is_break() {
             break;
@@ -217,17 +227,40 @@ fn produce<T: Send + 'static>(reading: Reading, crew: &Arc<Crew<T>>, work: &Work
             let ending = ending.clone();
             hand_on(crew, 1, |place| Job::file(place, input, Vec::new(), ending))
         } else {
-            read(&input, &mut stdin, &reading.options, &reading.watchdog, &mut |history| {
-                let operations = history.content.as_ref().map_or(0, |(history, _)| history.len());
-                let held = budget.take(operations);
-                hand_on(crew, SMALL_FILES, |place| Job::history(place, history, held))
-            })
+            let stdin = stdin.take_if(|_| matches!(input, Input::Stdin));
+            read_apart(&input, stdin, reading.options.clone(), crew, &budget)
         };
         if flow.is_break() {
             return;
         }
         buffer.end_input();
     }
+}
+
+/// Reads an input on a thread that can be left behind, and gives its histories to the crew.
+fn read_apart<T: Send + 'static>(
+    input: &Input,
+    mut stdin: Option<Stdin>,
+    options: ReadOptions,
+    crew: &Arc<Crew<T>>,
+    budget: &Arc<Budget>,
+) -> ControlFlow<()> {
+    let (own_crew, budget) = (Arc::clone(crew), Arc::clone(budget));
+    let take = move |history: ReadHistory| {
+        let held = budget.take(history.content.as_ref().map_or(0, |(history, _)| history.len()));
+        hand_on(&own_crew, SMALL_FILES, |place| Job::history(place, history, held))
+    };
+
+    let timer = crew.timer();
+    let (own, own_timer, watchdog, mut sink) =
+        (input.clone(), Arc::clone(&timer), Arc::clone(&crew.watchdog), take.clone());
+    let work = move |_: &dyn Fn(())| {
+        watched();
+        read(&own, &mut stdin, &options, (&own_timer, watchdog.meter()), &mut sink)
+    };
+    timer
+        .run(work, &mut |()| {})
+        .unwrap_or_else(|stop| take(ReadHistory::unread(input, Fault::Stopped(stop))))
 }
 
 /// Gives the crew a job, and its results their place in the order; breaks once no more is wanted.
@@ -250,10 +283,10 @@ fn has_at_most(bytes: u64, input: &Input) -> bool {
 pub(super) fn read_again(
     file: &Path,
     options: &ReadOptions,
-    watchdog: &Watchdog,
+    watch: (&Timer, &Meter),
     sink: &mut dyn FnMut(ReadHistory) -> ControlFlow<()>,
 ) -> ControlFlow<()> {
-    read(&Input::File(file.to_owned(), None), &mut None, options, watchdog, sink)
+    read(&Input::File(file.to_owned(), None), &mut None, options, watch, sink)
 }
 
 /// Reads one input; breaks once no more is wanted.
@@ -261,76 +294,29 @@ fn read(
     input: &Input,
     stdin: &mut Option<Stdin>,
     options: &ReadOptions,
-    watchdog: &Watchdog,
+    (timer, meter): (&Timer, &Meter),
     sink: &mut dyn FnMut(ReadHistory) -> ControlFlow<()>,
 ) -> ControlFlow<()> {
-    let (name, file) = (input.name(), input.file());
-    let handle = watchdog.stop_handle();
-    let fault = |error: FormatError| match handle.stopped() {
-        Some(stop) => Fault::Stopped(stop),
-        None => Fault::Error(error),
-    };
-    if let Some(stop) = handle.stopped() {
-        if let Input::Listed(.., folder) = input {
-            folder.has_history();
-        }
-        return sink(ReadHistory { name, content: Err(Fault::Stopped(stop)), file, desk: Arc::default() });
+    let mut deliver = |history| timer.deliver(|| sink(history)).unwrap_or(ControlFlow::Break(()));
+    let fault = |error: FormatError| timer.stopped().map_or(Fault::Error(error), Fault::Stopped);
+    if let (Err(_), Some(stop)) = (timer.go_on(), timer.stopped()) {
+        return deliver(ReadHistory::unread(input, Fault::Stopped(stop)));
     }
+
     let mut flow = ControlFlow::Continue(());
-    let mut pass_on = |Recording { name, history, mut notes, .. }: Recording| {
-        if let Input::Listed(path, _, folder) = input {
-            folder.has_history();
-            notes.extend(folder.note(path));
-        }
-        watchdog.meter().history_found();
+    let mut pass_on = |Recording { name, history, notes, .. }: Recording| {
+        meter.history_found();
         let content = history.map(|history| (history, notes)).map_err(fault);
-        flow = sink(ReadHistory { name, content, file: file.clone(), desk: Arc::default() });
+        flow = deliver(ReadHistory { name, content, file: input.file(), desk: Arc::default() });
         flow
     };
-    let count = watchdog.meter().bytes(input.length());
-    let read_file =
-        |path: &Path, pass_on: &mut dyn FnMut(Recording) -> ControlFlow<()>| match File::open(path) {
-            Ok(file) => read_counted(&file, &name, options, &|| handle.go_on(), &count, pass_on),
-            Err(error) => Err(FormatError::io(&name, 0, &error)),
-        };
-    let result = caught(|| match input {
-        Input::Stdin => match stdin.take() {
-            Some(stdin) => stdin.read(|reader| Watched { reader, handle: &handle }, options, &mut pass_on),
-            None => Ok(()),
-        },
-        Input::File(path, _) => read_file(path, &mut pass_on),
-        Input::Listed(path, _, folder) => folder.settle(path, read_file(path, &mut pass_on)),
-        Input::Report(path) => read_path(path, options, &mut pass_on),
-        Input::End(_) => Ok(()),
-    });
-    watchdog.meter().input_ends();
-    let fault = match result {
+    let fault = match caught(|| input.read(stdin, options, (timer, meter), &mut pass_on)) {
         Ok(Ok(())) => return flow,
         Ok(Err(error)) => fault(error),
-        Err(panic) => {
-            if let Input::Listed(.., folder) = input {
-                folder.has_history();
-            }
-            Fault::Panic(panic)
-        }
+        Err(panic) => Fault::Panic(panic),
     };
-    if flow.is_break() {
-        return flow;
-    }
-    sink(ReadHistory { name, content: Err(fault), file, desk: Arc::default() })
-}
-
-/// A reader that fails once its handle says so.
-struct Watched<'a, R> {
-    reader: R,
-    handle: &'a StopHandle,
-}
-
-impl<R: Read> Read for Watched<'_, R> {
-    fn read(&mut self, out: &mut [u8]) -> io::Result<usize> {
-        self.handle.go_on()?;
-        self.reader.read(out)
-    }
+    flow?;
+    deliver(ReadHistory::unread(input, fault))
 }
 
 /// The number of operations in the histories being checked.

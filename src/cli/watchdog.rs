@@ -9,7 +9,7 @@ use super::exit::Exit;
 use super::progress::Meter;
 use super::{memory, process};
 use crate::report::{Look, Role};
-use std::io::{self, IsTerminal, stderr};
+use std::io::{IsTerminal, stderr};
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError, Weak};
 use std::time::{Duration, Instant};
@@ -67,11 +67,6 @@ impl StopHandle {
         stopped.then(|| self.why.get().map_or(Stop::Interrupted, |why| why.0))
     }
 
-    /// Returns an error if the work was stopped, for readers.
-    pub(super) fn go_on(&self) -> io::Result<()> {
-        self.stopped().map_or(Ok(()), |stop| Err(io::Error::other(stop.reason())))
-    }
-
     /// The limit that the work has passed by more than [`GRACE`].
     pub(super) fn overdue(&self) -> Option<Stop> {
         let end = *self.end.lock().unwrap_or_else(PoisonError::into_inner);
@@ -84,7 +79,7 @@ impl StopHandle {
 }
 
 /// Whether a moment is longer ago than the grace period.
-fn is_past(moment: Instant) -> bool {
+pub(super) fn is_past(moment: Instant) -> bool {
     moment.checked_add(GRACE).is_some_and(|end| Instant::now() >= end)
 }
 

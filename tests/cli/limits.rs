@@ -49,6 +49,37 @@ fn too_little_memory_is_unknown() {
     assert!(ran.out.contains("\"reason\":\"memory\""), "{}", ran.out);
 }
 
+/// The input never ends, so only a limit can.
+#[test]
+fn reading_ends_at_the_timeout() {
+    struct Endless(usize);
+
+    impl std::io::Read for Endless {
+        fn read(&mut self, out: &mut [u8]) -> std::io::Result<usize> {
+            let line = b"{\"process\":0,\"f\":\"write\",\"value\":1}\n";
+            let length = out.len().min(line.len() - self.0);
+            out[..length].copy_from_slice(&line[self.0..self.0 + length]);
+            self.0 = (self.0 + length) % line.len();
+            Ok(length)
+        }
+    }
+
+    let folder = folder(&[("result.json", "{\"kind\":\"logs\"}")]);
+    let certificate = folder.path().join("result.json");
+    for command in [
+        &["check", "-"][..],
+        &["profile", "-"],
+        &["shrink", "-"],
+        &["certify", "-", certificate.to_str().unwrap()],
+    ] {
+        let (mut out, mut err) = (Vec::new(), Vec::new());
+        let args = [&["tribunal"], command, &["--timeout", "1ms"]].concat();
+        let code = tribunal::cli::Host::default().run(args, Endless(0), &mut out, &mut err);
+        let text = String::from_utf8([out, err].concat()).unwrap();
+        assert!(code == 3 && text.contains("not read to its end"), "{command:?}: {code}: {text}");
+    }
+}
+
 /// A reader that waits for more is left behind.
 #[test]
 #[cfg(unix)]

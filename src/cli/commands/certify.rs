@@ -137,17 +137,27 @@ impl Session<'_> {
         };
         let inputs: Vec<Input> = inputs::expand(&[path.clone().into()], &self.args.output).collect();
         let error = |error| Verification::error(&self.args.history, self.args.model, error);
-        let remarks = inputs::read(&inputs, stdin, &options, &mut |recording| match recording {
-            Ok(recording) if wanted(&recording) => {
-                self.found = true;
-                self.recording(recording, emit)
-            }
-            Ok(_) => ControlFlow::Continue(()),
-            Err(fault) => {
-                self.found = true;
-                emit(error(fault.to_string()))
-            }
-        });
+        let limits = (&Arc::clone(&self.watchdog), self.args.limits.timeout);
+        let (remarks, unread) =
+            inputs::read_within(&inputs, stdin, &options, limits, &mut |recording| match recording {
+                Ok(recording) if wanted(&recording) => {
+                    self.found = true;
+                    self.recording(recording, emit)
+                }
+                Ok(_) => ControlFlow::Continue(()),
+                Err(fault) => {
+                    self.found = true;
+                    emit(error(fault.to_string()))
+                }
+            });
+        for (name, stop) in unread {
+            self.found = true;
+            let why = format!("{stop}; the history was not read to its end");
+            _ = emit(Verification {
+                worth: Worth::Unverified,
+                ..Verification::error(&name, self.args.model, why)
+            });
+        }
         if !self.found {
             let _ = emit(error(format!("there is no history of that name in {path}")));
         }

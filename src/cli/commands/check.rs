@@ -178,6 +178,7 @@ pub(super) fn try_all(
         stdin,
         options: args.read.options().threads(threads),
         threads,
+        timeout: args.limits.timeout,
         watchdog: Arc::clone(&watchdog),
     };
     let unknown_passes = args.unknown == UnknownArg::Warn;

@@ -91,24 +91,30 @@ pub(super) fn run(args: &ShrinkArgs, console: &mut Console<'_>) -> Result<Exit, 
     let mut failed = None;
     let options = args.read.options().threads(args.limits.threads());
     let read: Vec<Input> = inputs::expand(own, &args.output).collect();
-    let folders = inputs::read(&read, stdin, &options, &mut |recording| {
-        let told = match recording {
-            Ok(recording) => session.part(recording, &mut output),
-            Err(error) => {
-                session.error(&error.to_string());
-                Ok(())
+    let watchdog = Arc::clone(&session.watchdog);
+    let (folders, unread) =
+        inputs::read_within(&read, stdin, &options, (&watchdog, args.limits.timeout), &mut |recording| {
+            let told = match recording {
+                Ok(recording) => session.part(recording, &mut output),
+                Err(error) => {
+                    session.error(&error.to_string());
+                    Ok(())
+                }
+            };
+            match told {
+                Ok(()) => ControlFlow::Continue(()),
+                Err(error) => {
+                    failed = Some(error);
+                    ControlFlow::Break(())
+                }
             }
-        };
-        match told {
-            Ok(()) => ControlFlow::Continue(()),
-            Err(error) => {
-                failed = Some(error);
-                ControlFlow::Break(())
-            }
-        }
-    });
+        });
     drop(progress);
     failed.map_or(Ok(()), Err)?;
+    for (name, stop) in unread {
+        session.tally.totals.unknown += 1;
+        session.say(&name, &format!("{}: UNKNOWN: {stop}; it was not read to its end", args.model));
+    }
     let Session { tally, remarks, exports, .. } = session;
     output.finish()?;
     console.stderr.write_all(plain(&remarks).as_bytes())?;

@@ -6,9 +6,9 @@
 
 use super::ending::Ending;
 use super::reorder::ReorderBuffer;
-use super::{Fault, Held, ReadHistory, STACK, Work, read};
+use super::{Fault, Held, ReadHistory, Reading, STACK, Work, read};
 use crate::cli::desk::Desk;
-use crate::cli::inputs::Input;
+use crate::cli::inputs::{Input, Timer};
 use crate::cli::memory;
 use crate::cli::watchdog::Watchdog;
 use rayon::{ThreadPool, ThreadPoolBuilder};
@@ -17,6 +17,7 @@ use std::io;
 use std::ops::ControlFlow;
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
 use tribunal_checker::limits::{Stop, apart, watched};
 use tribunal_formats::ReadOptions;
 
@@ -50,7 +51,8 @@ pub(super) struct Crew<T> {
     pub(super) buffer: Arc<ReorderBuffer<T>>,
     work: Work<T>,
     options: ReadOptions,
-    watchdog: Arc<Watchdog>,
+    timeout: Option<Duration>,
+    pub(super) watchdog: Arc<Watchdog>,
 }
 
 /// One place among the results, and what fills it.
@@ -72,6 +74,8 @@ struct State<T> {
     /// The results of the histories that are done.
     results: Vec<T>,
     now: Option<Now>,
+    /// The limits on reading its file.
+    timer: Option<Arc<Timer>>,
     /// The folder that the file stands in ends with its last file.
     ending: Option<Arc<Ending<T>>>,
     /// The room that the history takes.
@@ -89,13 +93,13 @@ struct Now {
 impl<T> Job<T> {
     /// A file; some of its histories may be done.
     pub(super) fn file(place: usize, input: Input, results: Vec<T>, ending: Option<Arc<Ending<T>>>) -> Self {
-        let state = State { results, now: None, ending, held: None };
+        let state = State { results, now: None, timer: None, ending, held: None };
         Self { place, task: Task::File(input), state: Mutex::new(Some(state)) }
     }
 
     /// A history that was read.
     pub(super) fn history(place: usize, history: ReadHistory, held: Held) -> Self {
-        let state = State { results: Vec::new(), now: None, ending: None, held: Some(held) };
+        let state = State { results: Vec::new(), now: None, timer: None, ending: None, held: Some(held) };
         Self { place, task: Task::History(Mutex::new(Some(history))), state: Mutex::new(Some(state)) }
     }
 
@@ -122,13 +126,8 @@ impl<T> Job<T> {
 impl<T: Send + 'static> Crew<T> {
     /// # Errors
     /// If the system gives no threads.
-    pub(super) fn new(
-        threads: usize,
-        buffer: ReorderBuffer<T>,
-        work: &Work<T>,
-        options: ReadOptions,
-        watchdog: &Arc<Watchdog>,
-    ) -> io::Result<Arc<Self>> {
+    pub(super) fn new(reading: &Reading, buffer: ReorderBuffer<T>, work: &Work<T>) -> io::Result<Arc<Self>> {
+        let threads = reading.threads;
         Ok(Arc::new(Self {
             threads,
             pool: Mutex::new(self::threads(threads)?),
@@ -137,9 +136,15 @@ impl<T: Send + 'static> Crew<T> {
             begun: Mutex::default(),
             buffer: Arc::new(buffer),
             work: Arc::clone(work),
-            options,
-            watchdog: Arc::clone(watchdog),
+            options: reading.options.clone().threads(1),
+            timeout: reading.timeout,
+            watchdog: Arc::clone(&reading.watchdog),
         }))
+    }
+
+    /// Starts the limits on reading an input.
+    pub(super) fn timer(&self) -> Arc<Timer> {
+        Timer::start(&self.watchdog, self.timeout)
     }
 
     /// Gives a job to the next free thread.
@@ -166,9 +171,12 @@ impl<T: Send + 'static> Crew<T> {
                 _ = history.map(|history| job.judge(history, &self.work));
             }
             Task::File(input) => {
-                let mut done = lock(&job.state).as_ref().map_or(0, |state| state.results.len());
+                let (timer, mut done) = (self.timer(), 0);
+                if let Some(state) = &mut *lock(&job.state) {
+                    (state.timer, done) = (Some(Arc::clone(&timer)), state.results.len());
+                }
                 // The sink already knows if the caller wants no more.
-                _ = read(input, &mut None, &self.options, &self.watchdog, &mut |history| {
+                _ = read(input, &mut None, &self.options, (&timer, self.watchdog.meter()), &mut |history| {
                     if done > 0 {
                         done -= 1;
                         return ControlFlow::Continue(());
@@ -190,8 +198,10 @@ impl<T: Send + 'static> Crew<T> {
     pub(super) fn look_after(self: &Arc<Self>) {
         let over = self.watchdog.overdue();
         let late = |job: &Arc<Job<T>>| {
-            let now = lock(&job.state).as_ref().and_then(|state| state.now.clone());
-            let stop = over.or_else(|| now?.desk.overdue());
+            let stop = over.or_else(|| match lock(&job.state).as_ref()? {
+                State { now: Some(now), .. } => now.desk.overdue(),
+                State { timer, .. } => timer.as_ref()?.overdue(),
+            });
             stop.map(|stop| (Arc::clone(job), stop))
         };
         let late: Vec<_> = lock(&self.begun).iter().filter_map(late).collect();
@@ -224,9 +234,9 @@ impl<T: Send + 'static> Crew<T> {
     }
 
     /// Reports a job's results as far as they are known. The later histories of its file wait for another thread, unless the
-    /// whole run is over.
+    /// whole run is over, or the reading did not end.
     fn leave_behind(self: &Arc<Self>, job: &Job<T>, stop: Stop, is_over: bool) {
-        let Some(State { mut results, now, ending, held }) = lock(&job.state).take() else { return };
+        let Some(State { mut results, now, ending, held, .. }) = lock(&job.state).take() else { return };
         drop(held);
         let (input, name) = match &job.task {
             Task::File(input) => (Some(input), input.name()),
@@ -234,12 +244,16 @@ impl<T: Send + 'static> Crew<T> {
                 (None, lock(history).as_ref().map(|history| history.name.clone()).unwrap_or_default())
             }
         };
-        let unread = || ReadHistory {
-            name: name.clone(),
-            content: Err(Fault::Stopped(stop)),
-            file: None,
-            desk: Arc::default(),
+        let unread = || match input {
+            Some(input) => ReadHistory::unread(input, Fault::Stopped(stop)),
+            None => ReadHistory {
+                name: name.clone(),
+                content: Err(Fault::Stopped(stop)),
+                file: None,
+                desk: Arc::default(),
+            },
         };
+        let goes_on = now.is_some() && !is_over;
         // Of several histories in a file, the others were not read.
         let has_others = now.as_ref().is_some_and(|now| now.name != name) && input.is_some();
         let left = now.map(|Now { name, file, desk }| {
@@ -247,7 +261,7 @@ impl<T: Send + 'static> Crew<T> {
             ReadHistory { name, content, file, desk }
         });
         results.push((self.work)(left.unwrap_or_else(unread)));
-        if let Some(input) = input.filter(|_| !is_over) {
+        if let Some(input) = input.filter(|_| goes_on) {
             let rest = Job::file(job.place, input.clone(), results, ending);
             return lock(&self.waiting).push_front(Arc::new(rest));
         }

@@ -6,6 +6,7 @@ use super::judge::{Case, Judge, Question};
 use super::judged::{Judged, Open, is_open};
 use crate::cli::console::Output;
 use crate::cli::desk::Desk;
+use crate::cli::inputs::Timer;
 use crate::cli::pipeline::{self, Fault, ReadHistory, read_again};
 use crate::report::Outcome;
 use rayon::ThreadPool;
@@ -142,13 +143,20 @@ impl Judge {
         let Some(history) = history else {
             let Some(file) = file else { return vec![self.tell(&outcomes, None, None)] };
             let whole = file.as_os_str() == name.as_str();
-            let _ = read_again(&file, &self.read.options(), &self.watchdog, &mut |read: ReadHistory| {
-                if whole || read.name == name {
-                    let read = ReadHistory { desk: Arc::clone(desk), ..read };
-                    judged.extend(self.judge_or_wait(read, !is_last));
-                }
-                ControlFlow::Continue(())
-            });
+            let timer = Timer::start(&self.watchdog, self.pace.time());
+            desk.read(&timer);
+            let _ = read_again(
+                &file,
+                &self.read.options(),
+                (&timer, self.watchdog.meter()),
+                &mut |read: ReadHistory| {
+                    if whole || read.name == name {
+                        let read = ReadHistory { desk: Arc::clone(desk), ..read };
+                        judged.extend(self.judge_or_wait(read, !is_last));
+                    }
+                    ControlFlow::Continue(())
+                },
+            );
             if judged.is_empty() {
                 // It is gone.
                 judged.push(self.tell(&outcomes, None, None));
