@@ -174,6 +174,26 @@ fn judge_enumeration_and_verifier_agree() {
 }
 
 #[test]
+fn a_read_that_stops_inside_an_append_comes_after_its_start() {
+    let mut builder = Builder::new();
+    let append = Action::Append(Append { records: &[7, 8], ..Append::default() });
+    builder.push(&Operation {
+        client: 1,
+        call: 0,
+        end: 1,
+        action: Action::Read(0, &[7]),
+        outcome: Outcome::Answered,
+    });
+    builder.push(&Operation { client: 2, call: 2, end: 3, action: append, outcome: Outcome::Done(2) });
+    let stream = builder.finish();
+
+    let Verdict::Violated(violation) = judge(&stream, &Limits::default()) else {
+        panic!("it read the future")
+    };
+    assert!(refute(&stream, &violation.operations, violation.place).is_ok());
+}
+
+#[test]
 fn digests_are_those_of_others() {
     // The values that the C library of XXH3 gives for the hashes of "one", "two" and "three".
     let records = [0x911f_aba7_321f_e1a0, 0x6c05_60bd_cb29_998b, 0xc11d_f15e_b3a3_e385];

@@ -164,9 +164,10 @@ impl<'s> Plan<'s> {
             }
             last = Some((tail, op));
             latest = latest.max((call, op));
-            if !sees {
+            if let Action::Append(append) = operation.action {
                 before = latest;
-                self.in_time(tail, latest)?;
+                // A read may stop after the first of its records.
+                self.in_time(tail - length(append.records) + 1, latest)?;
             }
         }
         Ok(())
