@@ -63,7 +63,7 @@ fn bare_certificates_have_the_model_that_is_named() {
 fn what_proves_nothing_is_unverified() {
     let folder = folder(FILES);
     for certificate in [
-        r#"{"kind":"core","operations":[0,1,2],"pending":[],"exhausted":true}"#,
+        r#"{"verdict":"violated","model":"fifo","certificate":{"kind":"core","operations":[],"exhausted":true}}"#,
         r#"{"verdict":"unknown","model":"linearizable","reason":"timeout"}"#,
         r#"{"verdict":"violated","model":"linearizable"}"#,
     ] {

@@ -87,20 +87,37 @@ fn holds_keep_their_releases() {
     assert_refuted(&core(&locks, "release", &[1, 2, 3, 4], &[2]), "consistent");
 }
 
-#[test]
-fn what_is_no_proof_is_not_verified() {
-    let text = format!("P: {}", "W(x)1 ".repeat(14));
-    let long: Vec<u32> = (0..14).collect();
-    assert!(matches!(core(&history(&text), "sequential", &long, &[]), Verification::Unverified(_)));
-    let exhausted = Refutation::Core {
-        operations: ids(&[0]),
+fn exhausted(text: &str, model: &str, operations: &[u32]) -> Verification {
+    let operations = ids(operations);
+    let core = Refutation::Core {
+        operations,
         pending: Vec::new(),
         stuck: None,
         longest: Vec::new(),
         exhausted: true,
     };
-    let found = check(&history("P: R(x)1"), "sequential", Certificate::Refutation(exhausted));
-    assert!(matches!(found, Verification::Unverified(_)));
+    check(&history(text), model, Certificate::Refutation(core))
+}
+
+#[test]
+fn what_is_no_proof_is_not_verified() {
+    let writes = history(&format!("P: {}", "W(x)1 ".repeat(14)));
+    let long: Vec<u32> = (0..14).collect();
+    assert_refuted(&core(&writes, "sequential", &long, &[]), "consistent");
+    assert!(matches!(core(&writes, "causal", &long, &[]), Verification::Unverified(_)));
+    assert!(matches!(exhausted("P: W(x)1 R(x)1", "causal", &[1]), Verification::Unverified(_)));
+}
+
+#[test]
+fn the_search_behind_an_exhausted_core_is_repeated() {
+    // Each key has an order by itself.
+    let crossed = "P: W(x)1 R(y)NIL\nQ: W(y)1 R(x)NIL";
+    assert_verified(&exhausted(crossed, "sequential", &[0]));
+    assert_refuted(&exhausted("P: W(x)1 R(y)1\nQ: W(y)1 R(x)NIL", "sequential", &[1]), "consistent");
+
+    let counter = |sum| format!("P: inc(c)1@1-2 inc(c)1@3-9\nQ: read(c){sum}@4-5");
+    assert_verified(&exhausted(&counter(0), "linearizable", &[2]));
+    assert_refuted(&exhausted(&counter(2), "linearizable", &[2]), "consistent");
 }
 
 #[test]
@@ -122,8 +139,9 @@ fn values_of_a_container_are_apart() {
     assert_verified(&core(&history(&twice), "linearizable", &[1, 2, 4, 5], &[]));
     let twice = format!("{text}\nR: enqueue(q)3@1-9?");
     assert_refuted(&core(&history(&twice), "linearizable", &[1, 2, 4, 5], &[]), "leaves out operation 6");
+    // The lost removal may have taken a 3, but not the 2 that was overtaken. So the core need not list it.
     let lost = format!("{text}\nR: enqueue(q)3@5-6\nS: dequeue(q)@5-20?");
-    assert_refuted(&core(&history(&lost), "linearizable", &[1, 2, 4, 5, 6], &[]), "leaves out operation 7");
+    assert_verified(&core(&history(&lost), "linearizable", &[1, 2, 4, 5, 6], &[]));
     // The end of an insertion need not be known.
     let empty = history("P: enqueue(q)1@1-2 enqueue(q)2@3-4 enqueue(q)2@6-9\nQ: dequeue(q)NIL@5-7");
     assert_verified(&core(&empty, "linearizable", &[1, 2, 3], &[2]));

@@ -64,7 +64,7 @@ fn a_check_that_does_not_end_is_left_behind() {
         let path = folder.path().join("histories.jsonl");
         std::fs::write(&path, histories.concat() + &"\n".repeat(padding)).unwrap();
         for more in [&[][..], &["--retry-unknown", "1"]] {
-            let args = ["tribunal", "check", "--threads", "1", "--timeout", "10ms", "--format", "jsonl"];
+            let args = ["tribunal", "check", "--threads", "1", "--timeout", "200ms", "--format", "jsonl"];
             let args = [&args[..], more, &[path.to_str().unwrap()]].concat();
             let (mut out, mut err) = (Vec::new(), Vec::new());
             let code = crate::cli::run(args, std::io::empty(), &mut out, &mut err);
