@@ -1,39 +1,32 @@
 //! Finds the operations that cannot be ordered after the senders of their records and in real time, by removing those that can.
 
-use super::plain::{Plain, Send};
-use crate::log::{Outcome, Record};
-use std::collections::BTreeMap;
+/// The start of an operation, and its end if that is known. `None` if it failed.
+pub(super) type Span = Option<(i64, Option<i64>)>;
 
-/// The operations on cycles, and on paths between cycles. An operation that polled its own record is a cycle.
-pub(super) fn on_cycles(plain: &Plain<'_>, senders: &BTreeMap<Record, Vec<Send>>) -> Vec<usize> {
-    let mut edges = Vec::new();
-    for (record, pollers) in &plain.pollers {
-        for send in senders.get(record).into_iter().flatten() {
-            edges.extend(pollers.iter().map(|&poller| (send.0, poller)));
-        }
-    }
-
+/// The operations on cycles, and on paths between cycles. `edges` lead from senders to pollers, so an operation that polled its own
+/// record is a cycle.
+pub(super) fn on_cycles(spans: &[Span], mut edges: Vec<(usize, usize)>) -> Vec<usize> {
     // A node for each start and each end. At one instant, starts come first.
     let mut events = Vec::new();
-    for (number, step) in plain.steps.iter().enumerate().filter(|(_, step)| step.outcome != Outcome::Fail) {
-        events.push((step.recorded.start, false, number));
-        if step.recorded.outcome == Outcome::Ok && step.recorded.start < step.recorded.end {
-            events.push((step.recorded.end, true, number));
+    for (number, span) in spans.iter().enumerate() {
+        if let Some((start, end)) = *span {
+            events.push((start, false, number));
+            events.extend(end.map(|end| (end, true, number)));
         }
     }
     events.sort_unstable();
-    for (node, &(_, is_end, number)) in (plain.steps.len()..).zip(&events) {
+    for (node, &(_, is_end, number)) in (spans.len()..).zip(&events) {
         edges.extend([(node, node + 1), if is_end { (number, node) } else { (node, number) }]);
     }
 
-    let nodes = plain.steps.len() + events.len() + 1;
+    let nodes = spans.len() + events.len() + 1;
     let after_cycle = unordered(nodes, &mut edges);
     if !after_cycle.contains(&true) {
         return Vec::new();
     }
     edges.iter_mut().for_each(|edge| *edge = (edge.1, edge.0));
     let before_cycle = unordered(nodes, &mut edges);
-    (0..plain.steps.len()).filter(|&number| after_cycle[number] && before_cycle[number]).collect()
+    (0..spans.len()).filter(|&number| after_cycle[number] && before_cycle[number]).collect()
 }
 
 /// Which nodes are left when nodes without a predecessor are removed, again and again.

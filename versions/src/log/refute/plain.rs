@@ -120,11 +120,26 @@ impl<'l> Plain<'l> {
         self.producers(&mut breaches);
         self.consumers(&offsets, &mut breaches);
         self.groups(&offsets, &mut breaches);
-        let cyclic = super::cycles::on_cycles(self, &senders);
+        let cyclic = self.on_cycles(&senders);
         if !cyclic.is_empty() {
             breaches.push(("each polled what the one before sent, or began after it, in a cycle", cyclic));
         }
         breaches
+    }
+
+    fn on_cycles(&self, senders: &BTreeMap<Record, Vec<Send>>) -> Vec<usize> {
+        let mut edges = Vec::new();
+        for (record, pollers) in &self.pollers {
+            for send in senders.get(record).into_iter().flatten() {
+                edges.extend(pollers.iter().map(|&poller| (send.0, poller)));
+            }
+        }
+        let span = |step: &Step<'_>| {
+            let Operation { outcome, start, end, .. } = step.recorded;
+            (outcome != Outcome::Fail)
+                .then_some((start, (outcome == Outcome::Ok && start < end).then_some(end)))
+        };
+        super::cycles::on_cycles(&self.steps.iter().map(span).collect::<Vec<_>>(), edges)
     }
 
     fn clashes(
