@@ -3,6 +3,8 @@
 //! A transaction sees some of the transactions before it in the commit order. Each read returns the last write of the key among
 //! these. The levels differ in what must be visible. A set of transactions is a number with one bit for each.
 
+mod uncommitted;
+
 use crate::record::{History, Op, Outcome};
 use serde_json::{Map, Value};
 
@@ -13,12 +15,19 @@ type Set = u32;
 enum Step {
     Write(Value),
     Append(Value),
+    Add(i64),
     /// It returned this.
     Read(Value),
     /// It returned this through a cursor.
     Cursor(Value),
     /// A condition did not return it.
     Miss(Value),
+}
+
+impl Step {
+    fn is_change(&self) -> bool {
+        matches!(self, Self::Write(_) | Self::Append(_) | Self::Add(_))
+    }
 }
 
 /// A transaction, as it was recorded.
@@ -113,6 +122,7 @@ impl Transaction {
                 "w" => all.push((key, Step::Write(step[2].clone()))),
                 "d" => all.push((key, Step::Write(Value::Null))),
                 "append" => all.push((key, Step::Append(step[2].clone()))),
+                "inc" => all.push((key, Step::Add(step[2].as_i64().expect("an amount")))),
                 "r" => all.push((key, Step::Read(step[2].clone()))),
                 "cursor" => all.push((key, Step::Cursor(step[2].clone()))),
                 _ => {
@@ -131,7 +141,7 @@ impl Transaction {
     }
 
     fn writes(&self, key: &str) -> bool {
-        self.steps.iter().any(|(of, step)| of == key && matches!(step, Step::Write(_) | Step::Append(_)))
+        self.steps.iter().any(|(of, step)| of == key && step.is_change())
     }
 
     /// The value of a key after this many steps of the transaction, if it held `before` at first.
@@ -142,6 +152,7 @@ impl Transaction {
                 let held = held.as_array().cloned().unwrap_or_default();
                 Value::Array([held, vec![value.clone()]].concat())
             }
+            Step::Add(amount) => (held.as_i64().unwrap_or(0) + amount).into(),
             _ => held,
         })
     }
@@ -222,13 +233,17 @@ impl World<'_> {
                 Step::Miss(condition) => asked.level == "repeatable-read" || !matches(condition, held),
                 _ => true,
             };
-            if matches!(step, Step::Write(_) | Step::Append(_)) {
+            if step.is_change() {
                 continue;
             }
             let wrote = own.steps[..at].iter().any(|(of, step)| of == key && matches!(step, Step::Write(_)));
             let mut versions = self.versions(key, done);
             // A value that a cursor holds is not overwritten before its reader writes it.
-            if asked.level == "cursor-stability" && matches!(step, Step::Cursor(_)) && own.writes(key) {
+            let is_held =
+                asked.level == "cursor-stability" && matches!(step, Step::Cursor(_)) && own.writes(key);
+            // An append or an addition is atomic, so a read after it shows the version that it changed.
+            let is_updated = own.steps[..at].iter().any(|(of, step)| of == key && step.is_change());
+            if is_held || is_updated {
                 versions.drain(..versions.len() - 1);
             }
             let fits = versions.iter().filter(|version| is_right(&own.leaves(key, version.1.clone(), at)));
@@ -247,89 +262,6 @@ impl World<'_> {
             views = views.iter().flat_map(with).collect();
         }
         views
-    }
-
-    /// Read uncommitted: a transaction reads back its own writes, every other value was written by some transaction at some time,
-    /// and each list that was read follows the commit order.
-    fn is_uncommitted(&self, order: &[usize]) -> bool {
-        let committed = || order.iter().filter(|&&at| self.all[at].outcome == Outcome::Ok);
-        let values = committed().all(|&reader| {
-            let steps = &self.all[reader].steps;
-            steps.iter().enumerate().all(|(at, (key, step))| {
-                let writes = |(of, step): &(String, Step)| match step {
-                    Step::Write(value) if of == key => Some(value.clone()),
-                    _ => None,
-                };
-                let own = steps[..at].iter().rev().find_map(writes);
-                let others = (0..self.all.len()).filter(|&other| other != reader);
-                let others = others.flat_map(|other| self.all[other].steps.iter().filter_map(writes));
-                let mut held = match own {
-                    Some(own) => vec![own],
-                    None => others.chain([self.history.initial(key)]).collect(),
-                }
-                .into_iter();
-                match step {
-                    Step::Read(_) | Step::Cursor(_) if self.is_list(key) => true,
-                    Step::Read(value) | Step::Cursor(value) => held.any(|held| is_same(&held, value)),
-                    Step::Miss(condition) => held.any(|held| !matches(condition, &held)),
-                    _ => true,
-                }
-            })
-        });
-        let lists: Vec<String> = keys(self.history).into_iter().filter(|key| self.is_list(key)).collect();
-        values && lists.iter().all(|key| self.is_ordered(key, order))
-    }
-
-    fn is_list(&self, key: &str) -> bool {
-        let all = self.all.iter().flat_map(|transaction| &transaction.steps);
-        all.filter(|(of, _)| of == key).any(|(_, step)| match step {
-            Step::Append(_) => true,
-            Step::Read(value) => value.is_array(),
-            _ => false,
-        })
-    }
-
-    /// Whether each read of a list shows the initial elements, then elements of others (once each, in commit order), then the
-    /// reader's own. If all reads agree, also requires that no unseen writer committed before a writer that was seen.
-    fn is_ordered(&self, key: &str, order: &[usize]) -> bool {
-        let appends = |at: usize, steps: usize| {
-            let steps = self.all[at].steps[..steps].iter().filter(|(of, _)| of == key);
-            steps.filter_map(|(_, step)| if let Step::Append(value) = step { Some(value) } else { None })
-        };
-        let all = |at: usize| appends(at, self.all[at].steps.len());
-        let writer = |element: &Value| (0..self.all.len()).find(|&at| all(at).any(|other| other == element));
-        // The place of an element in the commit order, or nothing if its writer has aborted.
-        let place = |element: &Value| {
-            let by = writer(element)?;
-            let place = order.iter().position(|&at| at == by)?;
-            Some((place, all(by).position(|other| other == element)))
-        };
-        let initial = self.history.initial(key).as_array().cloned().unwrap_or_default();
-        let mut reads: Vec<Vec<Value>> = Vec::new();
-        for &reader in order.iter().filter(|&&at| self.all[at].outcome == Outcome::Ok) {
-            for (at, (of, step)) in self.all[reader].steps.iter().enumerate() {
-                let (true, Step::Read(value)) = (of == key, step) else { continue };
-                let read = value.as_array().cloned().unwrap_or_default();
-                let own: Vec<Value> = appends(reader, at).cloned().collect();
-                let Some(others) =
-                    read.strip_prefix(&initial[..]).and_then(|rest| rest.strip_suffix(&own[..]))
-                else {
-                    return false;
-                };
-                let by_others = others.iter().all(|element| writer(element).is_some_and(|by| by != reader));
-                let places: Vec<_> = others.iter().chain(&own).filter_map(place).collect();
-                if !by_others || !places.is_sorted_by(|a, b| a < b) {
-                    return false;
-                }
-                reads.push(read);
-            }
-        }
-        let longest = reads.iter().max_by_key(|read| read.len()).cloned().unwrap_or_default();
-        let committed =
-            order.iter().filter(|&&at| self.all[at].outcome == Outcome::Ok && all(at).next().is_some());
-        let seen = committed.map(|&at| all(at).any(|element| longest.contains(element)));
-        !reads.iter().all(|read| longest.starts_with(read))
-            || seen.is_sorted_by(|before, after| before >= after)
     }
 
     /// The least set that a transaction sees with these sources; `None` if a read would have returned something later.

@@ -79,7 +79,7 @@ fn few_values_and_many_clients() {
             "strict-serializable",
             "local-search",
         ),
-        ("-n 300 -p 15 -k 5 --values 3 -m serializable", "snapshot-isolation", "local-search"),
+        ("-n 300 -p 15 -k 5 --values 4 --info 0.05 -m serializable", "snapshot-isolation", "local-search"),
     ];
     cases.par_iter().for_each(|(options, model, procedure)| {
         let mut lines = generated(options);

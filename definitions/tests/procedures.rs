@@ -34,6 +34,7 @@ const LONG: &[(&str, &str)] = &[
     ("-n 60 -p 3 --spec mutex", "linearizable"),
     ("-n 60 -p 3 --spec multi-register -k 3", "linearizable"),
     ("-n 60 -p 3 --spec multi-register -k 3 --values 3", "serializable"),
+    ("-n 600 -p 12 --spec multi-register -k 3 --values 2", "strong-monotonic-atomic-view"),
     ("-n 60 -p 3 -k 2 --values 4", "sequential"),
     ("-n 60 -p 3 -k 2 --untimed -m sequential", "sequential"),
     ("-n 60 -p 3 -k 2 --untimed -m causal", "causal"),

@@ -19,7 +19,8 @@ pub struct ReadFrom {
 pub struct Witness {
     /// The committed transactions, in commit order. A transaction of unknown outcome that is not listed has aborted.
     pub commit_order: Vec<u32>,
-    /// The source of every external read of the transactions with a known outcome. Empty for read uncommitted.
+    /// The source of every external read of the transactions with a known outcome. Empty for read uncommitted. A read after an
+    /// own append or addition needs no entry: its source is the last writer of the key before its transaction.
     pub reads_from: Vec<ReadFrom>,
 }
 
@@ -109,7 +110,8 @@ pub enum Proof {
     Core {
         /// The transactions, ascending.
         transactions: Vec<u32>,
-        /// They are too many to be checked by enumeration.
+        /// Only a search shows it. The verifier repeats that search: first for the reads of these transactions, with all that may
+        /// have written what they read, and then for the whole history.
         exhausted: bool,
     },
 }

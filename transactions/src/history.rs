@@ -5,8 +5,11 @@
 
 mod beginnings;
 mod builder;
+mod count;
 
 pub use builder::{Builder, HistoryError};
+#[doc(hidden)]
+pub use count::Count;
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
@@ -317,6 +320,20 @@ impl History {
         }
         history.ops = kept.iter().map(|&at| self.ops[at as usize]).collect();
         Some(Found { history, kept })
+    }
+
+    /// The history with only the operations that `keep` accepts, and without the transactions that have none left. `keep` must
+    /// accept all writes of a transaction to a key, or none. Also returns the number of each transaction in this history.
+    pub(crate) fn reduced(&self, keep: impl Fn(u32, Op) -> bool) -> (Self, Vec<u32>) {
+        let mut history = Self { ops: Vec::new(), first: vec![0], ..self.clone() };
+        for transaction in self.transactions() {
+            history.ops.extend(self.ops(transaction).iter().filter(|&&op| keep(transaction, op)));
+            history.first.push(history.ops.len() as u32);
+        }
+        for (key, order) in &mut history.recorded {
+            order.retain(|&t| self.ops(t).iter().any(|&op| op.key == *key && op.writes() && keep(t, op)));
+        }
+        history.part(|transaction| !history.ops(transaction).is_empty())
     }
 
     /// A part of the history: the transactions that `keep` accepts, in their order, and the number of each in this history.

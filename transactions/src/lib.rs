@@ -13,5 +13,6 @@ mod graph;
 pub mod history;
 pub mod level;
 pub mod naive;
+mod search;
 mod sources;
 pub mod verify;

@@ -3,10 +3,13 @@
 //! Nothing here is fast. It shares only the types of histories and levels with the engine and the verifier.
 //! Exponential: for a handful of transactions.
 
+mod places;
+
 use crate::history::{Action, History, Op, Outcome};
 use crate::level::{Isolation, Level, Strength};
 use bitvec::order::Lsb0;
 use bitvec::view::BitView;
+use places::{first, has, one};
 
 /// The maximum number of transactions that are enumerated.
 pub const MOST: usize = 9;
@@ -19,6 +22,8 @@ struct Read {
     reader: usize,
     at: usize,
     op: Op,
+    /// It follows an own append or addition, so its source is the last writer before its transaction.
+    is_updated: bool,
 }
 
 /// The levels among `levels` that a history satisfies.
@@ -73,25 +78,6 @@ fn beginnings(history: &History, key: u32) -> Vec<u64> {
         values.dedup();
     }
     values
-}
-
-/// Whether a set of places contains this place.
-fn has(set: u32, place: usize) -> bool {
-    set.view_bits::<Lsb0>()[place]
-}
-
-/// The set of one place, or of none.
-fn one(place: Option<usize>) -> u32 {
-    let mut set = 0_u32;
-    place.into_iter().for_each(|place| set.view_bits_mut::<Lsb0>().set(place, true));
-    set
-}
-
-/// The set of the first `count` places.
-fn first(count: usize) -> u32 {
-    let mut set = 0_u32;
-    set.view_bits_mut::<Lsb0>()[..count].fill(true);
-    set
 }
 
 struct Search<'a> {
@@ -263,9 +249,13 @@ impl Search<'_> {
                     .filter(|other| other.key == op.key && other.writes())
                     .filter_map(|op| op.value())
                     .collect();
+                if own.is_empty() || op.action == Action::ReadList || self.history.is_counter(op.key) {
+                    reads.push(Read { reader, at, op, is_updated: !own.is_empty() });
+                }
                 if own.is_empty() {
-                    reads.push(Read { reader, at, op });
-                } else if self.history.is_counter(op.key) {
+                    continue;
+                }
+                if self.history.is_counter(op.key) {
                     let expected =
                         own.iter().fold(self.sum(&order[..place], op.key), |sum, &a| sum.wrapping_add(a));
                     if op.value() != Some(expected) {
@@ -323,8 +313,10 @@ impl Search<'_> {
             return;
         };
         let reader = order.iter().position(|&t| t == read.reader).unwrap_or(0);
+        let writes = |&at: &usize| self.ops(order[at]).iter().any(|op| op.key == read.op.key && op.writes());
+        let last = (0..reader).rfind(writes);
         for source in std::iter::once(None).chain((0..reader).map(Some)) {
-            if self.installed(order, source, read.op) {
+            if if read.is_updated { source == last } else { self.installed(order, source, read.op) } {
                 sources.push(source);
                 self.assign(order, reads, sources, open);
                 sources.pop();

@@ -40,7 +40,7 @@ pub(crate) struct Version {
     pub value: u64,
 }
 
-/// An external read of a transaction that committed.
+/// An external read of a transaction that committed. A read of a list after own appends is one: it shows the version before them.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Read {
     pub transaction: u32,
@@ -48,7 +48,7 @@ pub(crate) struct Read {
     pub at: u32,
     /// A version, or [`OPEN`] and a place in [`Sources::open`].
     pub source: u32,
-    /// Unused once the source is known.
+    /// The rest of what was read. Once the source is known, see [`Read::own`].
     rest: u32,
 }
 

@@ -1,20 +1,26 @@
 //! Checks evidence with code that shares nothing with the engine.
 //!
 //! A witness names the commit order and the source of each read: its reads are replayed, and the least visible sets are
-//! computed as the level defines them. A violation names one read, a cycle whose every step must be certain, or a part of
-//! the history that is enumerated by [`naive`](mod@crate::naive).
+//! computed as the level defines them. A violation names one read, a cycle whose every step must be certain, or
+//! transactions whose reads no order explains. The verifier searches for that order itself.
 
 mod cycle;
 mod facts;
 mod read;
 mod replay;
+mod search;
 mod visible;
 
 use crate::certificate::{Names, Proof, Violation, Witness};
-use crate::history::{History, Outcome};
+use crate::history::{Count, History, Outcome};
 use crate::level::{Isolation, Level};
 use crate::naive;
+use rustc_hash::FxHashSet;
+use search::Allowance;
 use std::fmt;
+
+/// The steps of each turn of a search. The last one takes some seconds.
+const TURNS: [u64; 4] = [1 << 20, 1 << 23, 1 << 26, 1 << 29];
 
 /// Why evidence was not accepted.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -71,6 +77,15 @@ pub fn witness(history: &History, level: Level, witness: &Witness) -> Result<(),
 /// # Errors
 /// The reason why the evidence is wrong, or that it is too large.
 pub fn violation(history: &History, level: Level, violation: &Violation) -> Result<(), Fault> {
+    polled(history, level, violation, &|| ())
+}
+
+/// Like [`violation`]. A long search calls `poll` from time to time.
+///
+/// # Errors
+/// The reason why the evidence is wrong, or that it is too large.
+#[doc(hidden)]
+pub fn polled(history: &History, level: Level, violation: &Violation, poll: &dyn Fn()) -> Result<(), Fault> {
     if level.isolation() == Isolation::RepeatableRead
         && let Some(found) = history.without_misses()
     {
@@ -80,7 +95,7 @@ pub fn violation(history: &History, level: Level, violation: &Violation) -> Resu
         };
         let names = Names { transaction: &Some, position: &here, key: &|key| key };
         let Some(own) = violation.renamed(&names) else { return refuted("it names no transactions") };
-        return self::violation(&found.history, level, &own);
+        return polled(&found.history, level, &own, poll);
     }
     let level = level.of_items();
     if !level.implies(violation.level) {
@@ -100,8 +115,8 @@ pub fn violation(history: &History, level: Level, violation: &Violation) -> Resu
             }
             cycle::check(history, violation.level, steps)
         }
-        Proof::Core { exhausted: true, .. } => {
-            Err(Fault::Unverified("the transactions that it names are too many to be enumerated".into()))
+        Proof::Core { transactions, exhausted: true } => {
+            no_order(history, violation.level, transactions, &[], poll)
         }
         Proof::Core { transactions, exhausted: false } => {
             if transactions.len() > naive::MOST || !transactions.iter().all(known) {
@@ -114,11 +129,49 @@ pub fn violation(history: &History, level: Level, violation: &Violation) -> Resu
                 ));
             }
             let (part, _) = history.part(|t| transactions.contains(&t));
-            if naive::satisfied(&part, &[violation.level]).is_empty() {
-                Ok(())
-            } else {
-                refuted("the transactions that it names satisfy the level")
-            }
+            let holds = search::has_order(
+                &part,
+                violation.level,
+                &|_| true,
+                &[],
+                Allowance { steps: u64::MAX, poll },
+            )
+            .unwrap_or_else(|| !naive::satisfied(&part, &[violation.level]).is_empty());
+            if holds { refuted("the transactions that it names satisfy the level") } else { Ok(()) }
         }
     }
+}
+
+/// Checks that no order explains the reads of the `named` transactions, or else those of all transactions.
+///
+/// # Errors
+/// If the history satisfies the level, or the search is too large.
+#[doc(hidden)]
+pub fn no_order(
+    history: &History,
+    level: Level,
+    named: &[u32],
+    counts: &[Count],
+    poll: &dyn Fn(),
+) -> Result<(), Fault> {
+    let named: FxHashSet<u32> = named.iter().copied().collect();
+    let is_left_out = |t: u32| history.outcome(t) != Outcome::Aborted && !named.contains(&t);
+    let mut is_part_open = history.transactions().any(is_left_out);
+
+    // Either search may be far longer than the other, so they take turns.
+    for steps in TURNS {
+        let allowance = Allowance { steps, poll };
+        if is_part_open {
+            match search::has_order(history, level, &|t| named.contains(&t), counts, allowance) {
+                Some(false) => return Ok(()),
+                found => is_part_open = found.is_none(),
+            }
+        }
+        match search::has_order(history, level, &|_| true, counts, allowance) {
+            Some(false) => return Ok(()),
+            Some(true) => return refuted(format!("the history satisfies {level}")),
+            None => {}
+        }
+    }
+    Err(Fault::Unverified("the transactions that it names have too many orders to be searched".into()))
 }

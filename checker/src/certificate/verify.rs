@@ -175,7 +175,7 @@ fn verified(
                 explains(history, level, witnessed)
             }
             Certificate::Refutation(super::Refutation::Transactions(refuted)) => {
-                refutes(history, level, refuted)
+                refutes(history, level, refuted, &limits::ask)
             }
             _ => Ok(()),
         };

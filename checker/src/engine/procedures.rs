@@ -147,6 +147,11 @@ pub const PROCEDURES: &[Procedure] = &[
         "few reads that could have several",
     ),
     search("search-of-views", "weaker models of registers"),
+    procedure(
+        "serial-order",
+        "isolation levels, by committing one transaction after the other",
+        "few states of the store",
+    ),
     procedure("transactions-in-time", "transactions whose values repeat, in real time first", "times"),
     search("search-of-transactions", "isolation levels"),
 ];

@@ -1,16 +1,17 @@
 //! Evidence about histories that count rows, where a count is a scan whose rows were not recorded.
 //!
-//! A witness has a source for each read of a cell, so it tells which rows each count saw. A wrong count is checked by trying all
-//! choices of rows.
+//! A witness has a source for each read of a cell, so it tells which rows each count saw. A wrong count is checked by the
+//! verifier's search for an order, or by trying all choices of rows.
 
 use super::bridge::{Bridge, Choice, NotTransactions, Rows, bits};
 use crate::history::{History, KeyId, OpId, Outcome};
 use rustc_hash::FxHashMap;
 use std::borrow::Cow;
 use tribunal_transactions::certificate::{ReadFrom, Witness};
+use tribunal_transactions::history::Count;
 use tribunal_transactions::level::{Isolation, Level};
 use tribunal_transactions::naive;
-use tribunal_transactions::verify::{Fault, witness};
+use tribunal_transactions::verify::{self, Fault, witness};
 
 /// The most reads of cells for which all choices are tried.
 const ENUMERATED: usize = 16;
@@ -60,6 +61,36 @@ pub(crate) fn explains(history: &History, rows: &Rows, level: Level, own: &Witne
 
 fn sum(chosen: &[Option<bool>]) -> i64 {
     chosen.iter().filter(|one| **one == Some(true)).count() as i64
+}
+
+/// The counts of a bridge that reads every cell.
+pub(crate) fn counts_of(bridge: &Bridge, rows: &Rows) -> Vec<Count> {
+    let numbers: FxHashMap<OpId, u32> = bridge.ops.iter().copied().zip(0..).collect();
+    let counts = rows.counts.iter().zip(&bridge.counts);
+    let counts = counts.map(|(count, &first)| Count {
+        reader: numbers[&count.op],
+        positions: first..first + count.open.len() as u32,
+        value: bits(true),
+        wanted: count.wanted,
+    });
+    counts.collect()
+}
+
+/// Checks that no order explains the reads and counts of the `named` operations, which are ascending, or else those of all.
+pub(super) fn no_order(
+    history: &History,
+    level: Level,
+    named: &[OpId],
+    poll: &dyn Fn(),
+) -> Result<(), Fault> {
+    if level.isolation() == Isolation::RepeatableRead {
+        return Err(Fault::Unverified("a count may miss any row at this level".into()));
+    }
+    let rows = Rows::of(history).map_err(unfit)?;
+    let bridge = Bridge::choosing(history, &rows, &rows.choice(Some(false))).map_err(unfit)?;
+    let is_named = |&one: &u32| named.binary_search(&bridge.ops[one as usize]).is_ok();
+    let named: Vec<u32> = bridge.transactions.transactions().filter(is_named).collect();
+    verify::no_order(&bridge.transactions, level, &named, &counts_of(&bridge, &rows), poll)
 }
 
 /// Whether some choice of rows for the counts of the `asked` operations satisfies the level, by enumeration. `None` if there is

@@ -7,7 +7,7 @@ use rustc_hash::FxHashMap;
 use tribunal_transactions::anomaly::Anomaly;
 use tribunal_transactions::certificate::{Names, ReadFrom, Violation, Witness};
 use tribunal_transactions::level::{Isolation, Level};
-use tribunal_transactions::verify::{Fault, violation, witness};
+use tribunal_transactions::verify::{Fault, polled, witness};
 
 /// The commit order of transactions, and which of them each read returned. Numbers are operation ids.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -99,15 +99,21 @@ pub(crate) fn explains(history: &History, level: Level, witnessed: &Witnessed) -
     counted::explains(history, &rows, level, &own(&bridge)?)
 }
 
-/// Checks that a violation refutes the level. The error says what is wrong.
-pub(crate) fn refutes(history: &History, level: Level, refuted: &Refuted) -> Result<(), Fault> {
+/// Checks that a violation refutes the level. The error says what is wrong. A long search calls `poll` from time to time.
+pub(crate) fn refutes(
+    history: &History,
+    level: Level,
+    refuted: &Refuted,
+    poll: &dyn Fn(),
+) -> Result<(), Fault> {
     let by = |bridge: Result<Bridge, NotTransactions>, level| {
         let bridge = bridge.map_err(unfit)?;
         let places = places(&bridge);
-        violation(
+        polled(
             &bridge.transactions,
             level,
             &rename(&refuted.0, &|op| places.get(&op).copied()).ok_or_else(stranger)?,
+            poll,
         )
     };
     if !has_counts(history) {
@@ -115,6 +121,10 @@ pub(crate) fn refutes(history: &History, level: Level, refuted: &Refuted) -> Res
     }
     if refuted.0.anomaly == Anomaly::WrongCount {
         let named = refuted.operations();
+        let searched = counted::no_order(history, level, &named, poll);
+        if !matches!(searched, Err(Fault::Unverified(_))) {
+            return searched;
+        }
         return match counted::has_choice(history, level, &|op| named.contains(&op)).map_err(unfit)? {
             Some(false) => Ok(()),
             Some(true) => Err(Fault::Refuted("some rows explain the counts that it names".into())),

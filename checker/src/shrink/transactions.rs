@@ -10,21 +10,31 @@
 //! ```
 //!
 //! The part begins with the transactions that the evidence names, and grows if its steps depend on more. Then each transaction
-//! whose reads count is left out, as long as the rest violates the level.
+//! whose reads count is left out, as long as the rest violates the level. The steps of all these checks are limited to a few
+//! times those of the verdict. When they are used up, the smallest part so far is the result.
 
 use super::{ShrinkOptions, Shrunk};
 use crate::engine::{Options, check};
 use crate::evidence::Refutation;
 use crate::history::{Datum, Function, History, KeyId, MicroOp, OpId, Outcome, Value};
+use crate::isolation::{Level, Prepared, Proof};
 use crate::limits::Meter;
 use crate::minimise::delta::{self, Attempt};
 use crate::model::Model;
+use crate::problem::levels;
 use crate::spec::SpecKind;
-use crate::verdict::Verdict;
-use rustc_hash::FxHashMap;
+use rustc_hash::{FxHashMap, FxHashSet};
+use tribunal_transactions::engine::Limits;
 
 /// How many times the part may grow through the transactions whose results were cut off.
 const GROWTH: usize = 8;
+
+/// All checks of parts may take this many times the steps of the verdict, and a second's worth in addition.
+const TIMES: u64 = 16;
+const FREE: u64 = 1 << 28;
+/// The limit of one check is this share of the steps that are left, and at most `MOST`. Its unit is about sixteen steps.
+const SHARES: u64 = 256;
+const MOST: u64 = 1 << 24;
 
 pub(super) fn shrink(
     history: &History,
@@ -38,26 +48,33 @@ pub(super) fn shrink(
         let limits = meter.rest_of(&options.check.limits);
         check(part, model, &Options { spec: Some(spec), limits, ..options.check.clone() }).ok()
     };
-    let violated = |part: &History| {
-        judge(part).is_some_and(|judgement| matches!(judgement.verdict, Verdict::Violated(_)))
-    };
-    if is_summed(history) {
-        // A sum, or a scan of a table, needs every transaction that changed it.
-        let named = refutation.named();
-        let part = history.subset(&named, &[]);
-        let all = || history.ops().collect();
-        let operations: Vec<OpId> = if violated(&part) { named } else { all() };
-        let part = history.subset(&operations, &[]);
-        let judgement = judge(&part);
-        return Shrunk { operations, pending: Vec::new(), history: part, judgement, minimal: false };
-    }
     let needs = Needs::new(history);
     let named = match refutation {
         Refutation::Transactions(refuted) => refuted.witnesses(),
         other => other.named(),
     };
     let over = || meter.check().is_err();
-    let mut shrinking = Shrinking { needs: &needs, violated: &violated, over: &over, effort: options.effort };
+    let level = levels::isolation(history, model);
+    let mut shrinking = Shrinking {
+        needs: &needs,
+        level,
+        over: &over,
+        effort: options.effort,
+        steps: u64::MAX,
+        is_sure: true,
+    };
+    // The verdict on the whole history tells how hard its parts may be.
+    shrinking.is_violated(history);
+    shrinking.steps = FREE + TIMES * (u64::MAX - shrinking.steps);
+    shrinking.is_sure = true;
+    if is_summed(history) {
+        let is_searched =
+            matches!(refutation, Refutation::Transactions(one) if matches!(one.0.proof, Proof::Core { .. }));
+        let (operations, pending) = shrinking.summed(&named, is_searched);
+        let part = history.subset(&operations, &pending);
+        let judgement = judge(&part);
+        return Shrunk { operations, pending, history: part, judgement, minimal: false };
+    }
     let counts = delta::smallest(shrinking.grown(named), &mut |counts, range| {
         let rest = [&counts[..range.start], &counts[range.end..]].concat();
         match shrinking.is_over() {
@@ -66,7 +83,7 @@ pub(super) fn shrink(
             false => Attempt::Needed,
         }
     });
-    let minimal = !shrinking.is_over();
+    let minimal = shrinking.is_sure && !shrinking.is_over();
     let (operations, pending) = needs.part(&counts);
     let part = history.subset(&operations, &pending);
     let judgement = judge(&part);
@@ -75,16 +92,59 @@ pub(super) fn shrink(
 
 struct Shrinking<'a> {
     needs: &'a Needs<'a>,
-    violated: &'a dyn Fn(&History) -> bool,
-    over: &'a dyn Fn() -> bool,
+    level: Option<Level>,
+    over: &'a (dyn Fn() -> bool + Sync),
+    /// What is left: operations of all parts together, and steps of their checks.
     effort: u64,
+    steps: u64,
+    /// Every check had a verdict.
+    is_sure: bool,
 }
 
 impl Shrinking<'_> {
     fn violates(&mut self, counts: &[OpId]) -> bool {
         let (ops, cut) = self.needs.part(counts);
         self.effort = self.effort.saturating_sub(ops.len() as u64);
-        (self.violated)(&self.needs.history.subset(&ops, &cut))
+        self.is_violated(&self.needs.history.subset(&ops, &cut))
+    }
+
+    fn is_violated(&mut self, part: &History) -> bool {
+        let (Ok(prepared), Some(level)) = (Prepared::of(part), self.level) else { return false };
+        let limits =
+            Limits { work: Some((self.steps / SHARES).min(MOST)), stop: Some(self.over), memory: None };
+        let (is_violated, steps) = prepared.trial().is_violated(level, limits);
+        self.steps = self.steps.saturating_sub(steps);
+        self.is_sure &= is_violated.is_some();
+        is_violated == Some(true)
+    }
+
+    /// A violated part of a history with sums or scans, and its transactions whose results are cut off. If only a search showed the
+    /// violation, the part needs every transaction that changed what the named ones read.
+    fn summed(&mut self, named: &[OpId], is_searched: bool) -> (Vec<OpId>, Vec<OpId>) {
+        let history = self.needs.history;
+        let reads =
+            || named.iter().flat_map(|&op| history.micros(op)).filter(|step| step.function == Function::Read);
+        let has_scans = reads().any(|read| history.values().is_map(read.value));
+        let keys: FxHashSet<Option<KeyId>> = reads().map(MicroOp::key).collect();
+
+        let is_named = |op: &OpId| named.binary_search(op).is_ok();
+        let changes = |op: &OpId, any_key: bool| {
+            history
+                .micros(*op)
+                .any(|step| step.function != Function::Read && (any_key || keys.contains(&step.key())))
+        };
+        let sources: Vec<OpId> = history.ops().filter(|op| is_named(op) || changes(op, has_scans)).collect();
+        let has_results = |&op: &OpId| {
+            history.outcome(op) == Outcome::Ok
+                && history.micros(op).any(|step| step.function == Function::Read)
+        };
+        let cut = sources.iter().copied().filter(|op| !is_named(op) && has_results(op)).collect();
+        let writers = history.ops().filter(|op| is_named(op) || changes(op, true)).collect();
+
+        let parts = [(named.to_vec(), Vec::new()), (sources, cut), (writers, Vec::new())];
+        let mut parts = parts.into_iter().skip(is_searched.into());
+        let found = parts.find(|(ops, cut)| self.is_violated(&history.subset(ops, cut)));
+        found.unwrap_or_else(|| (history.ops().collect(), Vec::new()))
     }
 
     /// Lets the reads of more transactions count, until the part violates the level. Returns these transactions, ascending.
@@ -103,7 +163,7 @@ impl Shrinking<'_> {
     }
 
     fn is_over(&self) -> bool {
-        self.effort == 0 || (self.over)()
+        self.effort == 0 || self.steps == 0 || (self.over)()
     }
 }
 

@@ -64,9 +64,9 @@ pub(super) fn judge(trial: &Trial<'_>, level: Level, budget: &Budget<'_>) -> Dec
     // If there are few guesses, all are tried. If there are many, a total order is found faster.
     let left = budget.limits.work.map_or(u64::MAX, |work| work.saturating_sub(budget.spent.get()));
     let work = Some(left.min(GUESSES));
-    let few = Budget::new(Limits { work, ..budget.limits }, false);
+    let few = budget.part(Limits { work, ..budget.limits }, false);
     match guess::judge(history, level, &few) {
-        Err(Stop::Work) => budget.spend(few.spent.get()),
+        Err(Stop::Work) => budget.spent.set(budget.spent.get() + few.spent.get()),
         decided => return decided,
     }
     budget.check()?;
@@ -102,7 +102,7 @@ impl Trial<'_> {
 }
 
 /// These transactions cannot be explained together.
-fn core(level: Level, transactions: Vec<u32>) -> Violation {
+pub(super) fn core(level: Level, transactions: Vec<u32>) -> Violation {
     let anomaly = match level.isolation() {
         Isolation::Serializable | Isolation::RepeatableRead => Anomaly::WriteSkew,
         Isolation::ReadCommitted => Anomaly::ThinAir,

@@ -252,7 +252,8 @@ impl Schedule<'_> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::engine::{Strong, Trial};
+    use crate::engine::Trial;
+    use crate::engine::strong::Strong;
     use crate::history::{Builder, NIL, Outcome};
     use crate::level::Level;
 

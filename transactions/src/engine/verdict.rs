@@ -81,8 +81,25 @@ impl fmt::Debug for Limits<'_> {
     }
 }
 
+/// A procedure that works while another one spends its [`Budget`].
+pub(super) trait Turns {
+    /// It may take this many more steps.
+    fn earn(&self, steps: u64);
+    /// Takes those steps. An error ends the other procedure: [`Stop::Work`] says that this one has the answer.
+    fn catch_up(&self) -> Result<(), Stop>;
+}
+
+/// A step of a budget takes about as long as this many steps of the complete search.
+pub(super) const STEP: u64 = 8;
+
+/// About as many steps of the complete search as it takes to find the sources of a history and to check it once.
+pub(super) fn one_pass(history: &History) -> u64 {
+    64 * history.all_ops().len() as u64 + (1 << 12)
+}
+
 pub(super) struct Budget<'a> {
     pub limits: Limits<'a>,
+    rival: &'a dyn Turns,
     pub spent: Cell<u64>,
     /// Whether to give up if the first assumption is not nearly right.
     pub brief: bool,
@@ -92,12 +109,23 @@ pub(super) struct Budget<'a> {
 
 impl<'a> Budget<'a> {
     /// Nothing is spent yet.
-    pub(super) fn new(limits: Limits<'a>, brief: bool) -> Self {
-        Self { limits, spent: Cell::new(0), brief, is_full: Cell::new(false) }
+    pub(super) fn new(limits: Limits<'a>, rival: &'a dyn Turns) -> Self {
+        Self { limits, rival, spent: Cell::new(0), brief: false, is_full: Cell::new(false) }
+    }
+
+    /// A budget of its own for a part of the work. The rival stays the same.
+    pub(super) fn part(&self, limits: Limits<'a>, brief: bool) -> Self {
+        Self { brief, ..Self::new(limits, self.rival) }
     }
 
     pub(super) fn spend(&self, steps: u64) {
         self.spent.set(self.spent.get() + steps);
+        self.share(STEP * steps);
+    }
+
+    /// Lets the rival take this many steps, for work that the limit does not count.
+    pub(super) fn share(&self, steps: u64) {
+        self.rival.earn(steps);
     }
 
     /// Reserves this many more bytes until the check ends.
@@ -120,7 +148,7 @@ impl<'a> Budget<'a> {
         if self.is_full.get() || self.limits.stop.is_some_and(|stop| stop()) {
             Err(Stop::Interrupted)
         } else {
-            Ok(())
+            self.rival.catch_up()
         }
     }
 }

@@ -12,6 +12,8 @@
 //! The versions of a key that a session saw earlier come before the version that it read then. So each version is examined once
 //! per session.
 
+pub(super) mod uncommitted;
+
 use super::accesses::Accesses;
 use super::attempt::{Attempt, Outcome};
 use super::choices::Choice;

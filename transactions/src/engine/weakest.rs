@@ -4,18 +4,21 @@
 //! transactions involved are checked again, weakest level first, with only the reads whose writers are among them. Adding
 //! transactions back cannot repair the violation: they add no source, and no order depends on the absence of a transaction.
 
+mod core;
+mod effort;
+
 use super::{Limits, Trial, Verdict};
 use crate::certificate::{Because, Names, Proof, Step, Violation};
 use crate::history::{Action, Builder, History, Outcome};
 use crate::level::{Isolation, Level, Strength};
 use crate::naive;
+use crate::search::is_serial;
 use crate::sources::{NONE, OPEN, Read};
+use effort::Effort;
 use rustc_hash::FxHashMap;
 
 /// The maximum number of transactions that are checked again.
 const MOST: usize = 48;
-/// The budget of one of these checks.
-const WORK: u64 = 1 << 20;
 
 const UPWARDS: [Isolation; 9] = [
     Isolation::ReadUncommitted,
@@ -29,17 +32,33 @@ const UPWARDS: [Isolation; 9] = [
     Isolation::Serializable,
 ];
 
-pub(super) fn weakest(trial: &Trial<'_>, violation: Box<Violation>) -> Box<Violation> {
+/// The best evidence that is found with a few times the `work` of the verdict, or until the caller asks to stop.
+pub(super) fn explained(
+    trial: &Trial<'_>,
+    violation: Box<Violation>,
+    work: u64,
+    limits: Limits<'_>,
+) -> Box<Violation> {
+    let mut violation = weakest(trial, violation, &Effort::new(work, limits));
+    if let Proof::Core { transactions, exhausted: true } = &mut violation.proof
+        && trial.sources.faults.is_empty()
+        && let Some(fewer) = core::smallest(trial, violation.level, transactions, &Effort::new(work, limits))
+    {
+        *transactions = fewer;
+    }
+    violation
+}
+
+fn weakest(trial: &Trial<'_>, violation: Box<Violation>, effort: &Effort<'_>) -> Box<Violation> {
     // If there are faults, only read uncommitted gets here. Then aborted transactions matter, too.
     if matches!(violation.proof, Proof::Read { .. }) || !trial.sources.faults.is_empty() {
         return violation;
     }
-    let limits = Limits { work: Some(WORK), ..Limits::default() };
     let is_core = |violation: &Violation| matches!(violation.proof, Proof::Core { .. });
     let judge = |set: &[u32], level: Level| -> Option<Box<Violation>> {
         let of = |shown| {
-            let part = Part::new(trial, set, shown)?;
-            let Verdict::Violated(found) = Trial::new(&part.history).ok()?.first(level, limits) else {
+            let part = (!effort.is_over()).then(|| Part::new(trial, set, shown))??;
+            let Verdict::Violated(found) = effort.judge(&Trial::new(&part.history).ok()?, level) else {
                 return None;
             };
             part.back(&found).map(Box::new)
@@ -85,7 +104,9 @@ pub(super) fn weakest(trial: &Trial<'_>, violation: Box<Violation>) -> Box<Viola
     let weaker =
         UPWARDS.iter().flat_map(|&isolation| strengths.map(|strength| Level::new(isolation, strength)));
     for weaker in weaker.filter(|&weaker| weaker != level && level.implies(weaker)) {
-        if let Some(found) = judge(&set, weaker).filter(|found| is_whole || !is_core(found)) {
+        // The verifier searches further at the levels that have a serial order.
+        let may_be_core = is_whole && (is_serial(weaker) || set.len() <= naive::MOST);
+        if let Some(found) = judge(&set, weaker).filter(|found| may_be_core || !is_core(found)) {
             best = found;
             break;
         }
@@ -96,7 +117,7 @@ pub(super) fn weakest(trial: &Trial<'_>, violation: Box<Violation>) -> Box<Viola
     // No single cycle shows it, so remove the transactions that are not needed.
     let level = best.level;
     let mut at = set.len();
-    while at > 0 {
+    while at > 0 && !effort.is_over() {
         at -= 1;
         let rest: Vec<u32> = set.iter().copied().filter(|&t| t != set[at]).collect();
         if !rest.is_empty()
@@ -189,7 +210,7 @@ impl<'a> Part<'a> {
             let read_at =
                 |at: u32| reads.iter().map(|&read| sources.reads[read as usize]).find(|r| r.at == at);
             for (place, op) in (0..).zip(whole.ops(transaction)) {
-                // A transaction's reads of its own writes are correct, because otherwise there would be a fault.
+                // Reads of a register after an own write are correct, because otherwise there would be a fault.
                 if whole.is_counter(op.key) {
                     continue;
                 }
@@ -205,7 +226,11 @@ impl<'a> Part<'a> {
                 places.push(place);
                 match (op.action, read) {
                     (Action::ReadList, Some(read)) => {
-                        builder.read_list(key, &listed(trial, read, transactions));
+                        let before = &whole.ops(transaction)[..place as usize];
+                        let own = before.iter().filter(|other| other.key == op.key && other.writes());
+                        let mut list = listed(trial, read, transactions);
+                        list.extend(own.map(|other| other.value));
+                        builder.read_list(key, &list);
                     }
                     (Action::ReadList, None) => {}
                     (Action::Read, _) => builder.read(key, op.value),

@@ -92,6 +92,7 @@ impl Trial<'_> {
                 source: (source != NONE).then_some(source),
             }
         };
-        self.sources.reads.iter().map(read_from).collect()
+        // The source of a read after own appends follows from the commit order.
+        self.sources.reads.iter().filter(|read| read.own() == 0).map(read_from).collect()
     }
 }

@@ -25,9 +25,12 @@ pub(super) fn infer(history: &mut History, keys: &[u32]) {
         let ops = history.ops(reader);
         for (at, op) in ops.iter().enumerate().filter(|(_, op)| !op.writes()) {
             let Some(known) = first.get_mut(&op.key) else { continue };
-            let own = ops[..at].iter().any(|other| other.key == op.key && other.writes());
-            if !own && known.is_none_or(|known| earlier(reader, known.reader)) {
-                *known = Some(First { reader, value: op.value });
+            let own = || ops[..at].iter().filter(|other| other.key == op.key && other.writes());
+            // An own write hides the value of a register, but an own addition does not hide that of a counter.
+            let is_hidden = !history.is_counter(op.key) && own().next().is_some();
+            if !is_hidden && known.is_none_or(|known| earlier(reader, known.reader)) {
+                let value = own().fold(op.value, |value, added| value.wrapping_sub(added.value));
+                *known = Some(First { reader, value });
             }
         }
     }

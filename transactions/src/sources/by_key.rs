@@ -32,8 +32,8 @@ impl Read {
         (self.value() & APART == 0).then_some(self.source as usize)
     }
 
-    /// How often its transaction had appended to the list before. Also valid only before the source is known.
-    pub(super) fn own(self) -> u32 {
+    /// How often its transaction had appended to the list before. Once the source is known, it is 0 for registers.
+    pub(crate) fn own(self) -> u32 {
         self.rest
     }
 }

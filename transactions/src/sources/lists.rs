@@ -1,7 +1,8 @@
 //! Which version of a list was read.
 //!
 //! The longest list that was read of a key is the history of that key. Each transaction's appends are adjacent in it. Each read
-//! is a prefix that ends with the last append of a transaction, or with the reader's own appends if it made any.
+//! is a prefix that ends with the last append of a transaction, or with the reader's own appends if it made any. Then
+//! the elements before the reader's own are the version that it read.
 //!
 //! ```text
 //! longest   [ 1  2 | 5 | 3  4 ]
@@ -91,8 +92,8 @@ pub(super) fn resolve(
         let source = read.prefix().filter(|&length| length <= sound).and_then(|length| {
             if read.own() > 0 {
                 let own = elements[find(table, longest[length.checked_sub(1)?])? as usize];
-                let own = writer(own.version) == read.transaction && own.nth + 1 == read.own();
-                return own.then_some(NONE);
+                let is_own = writer(own.version) == read.transaction && own.nth + 1 == read.own();
+                return is_own.then(|| ends[length - read.own() as usize]);
             }
             // Its own elements may be in it although it appended them later.
             let future = || {
@@ -104,8 +105,7 @@ pub(super) fn resolve(
         if source.is_none() {
             part.suspects.push(Suspect { reader: read.transaction, at: read.at });
         }
-        // A read after own appends gets its place from the list alone, so it has no source either.
-        (read.source, read.rest) = (source.unwrap_or(NONE), 0);
+        read.source = source.unwrap_or(NONE);
     }
     Ok(())
 }

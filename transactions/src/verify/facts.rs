@@ -65,23 +65,25 @@ impl<'a> Facts<'a> {
     }
 
     /// The only possible source of a committed transaction's external reads of a key. `Some(None)` is the initial version. `None`
-    /// means several sources, no source, or no such read. For a list, the source is the writer of the last element.
+    /// means several sources, no source, or no such read. For a list, the source is the writer of the last element before
+    /// the reader's own.
     pub(super) fn source(&self, reader: u32, key: u32, at: usize) -> Option<Option<u32>> {
         let ops = self.history.ops(reader);
         let op = *ops.get(at)?;
-        let own = ops[..at].iter().any(|other| other.key == key && other.writes());
+        let own = ops[..at].iter().filter(|other| other.key == key && other.writes()).count();
         // A sum has no single source.
         if self.history.is_counter(key) {
             return None;
         }
-        if op.key != key || op.writes() || own || self.history.outcome(reader) != Outcome::Committed {
+        if op.key != key || op.writes() || self.history.outcome(reader) != Outcome::Committed {
             return None;
         }
         if op.action == Action::ReadList {
-            let Some(&last) = self.history.list(op).last() else { return Some(None) };
+            let list = self.history.list(op);
+            let Some(&last) = list[..list.len().checked_sub(own)?].last() else { return Some(None) };
             return self.of(key, last).first().map(|&writer| Some(writer));
         }
-        let value = op.value()?;
+        let value = op.value().filter(|_| own == 0)?;
         let left = |t: &&u32| **t != reader && self.left(**t, key) == Some(value);
         let mut writers = self.of(key, value).iter().filter(left);
         match (writers.next(), self.history.initial(key) == value) {

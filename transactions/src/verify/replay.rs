@@ -96,7 +96,10 @@ impl<'a> Replay<'a> {
                     known.then(|| self.history.ops(read.reader).get(read.position as usize)).flatten()?;
                 (op.key == key && !op.writes()).then_some((read.source, op.value()?))
             });
-            let Some((source, value)) = read else { continue };
+            let Some((source, value)) = read else {
+                found.extend(self.beginning_by_update(key).map(|value| (key, value)));
+                continue;
+            };
             let until = source.and_then(|source| self.place.get(source as usize).copied().flatten());
             let before = until.map_or(&[][..], |until| &self.order[..=until as usize]);
             let added =
@@ -106,13 +109,28 @@ impl<'a> Replay<'a> {
         found
     }
 
+    /// The initial value of a counter that is read only after own additions. Such a read includes all earlier additions.
+    fn beginning_by_update(&self, key: u32) -> Option<u64> {
+        let mut added = 0_u64;
+        for &transaction in self.order {
+            for op in self.history.ops(transaction).iter().filter(|op| op.key == key) {
+                if op.writes() {
+                    added = added.wrapping_add(op.value()?);
+                } else if self.history.outcome(transaction) == Outcome::Committed {
+                    return Some(op.value()?.wrapping_sub(added));
+                }
+            }
+        }
+        None
+    }
+
     /// Every read of a known outcome returned what its source had installed, and the source comes before it.
     fn committed(mut self, witness: &Witness) -> Result<Self, Fault> {
         let history = self.history;
         let mut given: Vec<_> =
             witness.reads_from.iter().map(|read| (read.reader, read.position, read.source)).collect();
         given.sort_unstable();
-        let mut given = given.into_iter();
+        let mut given = given.into_iter().peekable();
         // The value of each key. For a list: all its elements so far, and their number after each transaction.
         let mut registers: FxHashMap<(u32, u32), u64> = FxHashMap::default();
         let mut lists: FxHashMap<u32, Vec<u64>> = FxHashMap::default();
@@ -122,8 +140,15 @@ impl<'a> Replay<'a> {
         let initial = |key: u32| free.get(&key).copied().unwrap_or_else(|| history.initial(key));
         let mut counters: FxHashMap<u32, u64> = FxHashMap::default();
         let mut sums: FxHashMap<(u32, u32), (u64, u64)> = FxHashMap::default();
+        // The last transaction that updated each list and counter, and for each update the transaction before it.
+        let mut last: Vec<Option<u32>> = vec![None; history.keys() as usize];
+        let mut updated: FxHashMap<(u32, u32), Option<u32>> = FxHashMap::default();
         for &transaction in self.order {
             for op in history.ops(transaction) {
+                if matches!(op.action, Action::Append | Action::Add) {
+                    let before = last[op.key as usize].replace(transaction);
+                    updated.entry((op.key, transaction)).or_insert(before);
+                }
                 match op.action {
                     Action::Write => {
                         registers.insert((op.key, transaction), op.value().unwrap_or(0));
@@ -164,7 +189,12 @@ impl<'a> Replay<'a> {
                     continue;
                 }
                 let mine = own.get(&op.key);
-                let source = if mine.is_none() {
+                // A read after an own update shows the version that was updated. The witness need not name it.
+                let update = mine.and_then(|_| updated.get(&(op.key, transaction)).copied());
+                let source = if let Some(source) = update {
+                    given.next_if_eq(&(transaction, at, source));
+                    source
+                } else if mine.is_none() {
                     let Some((by, position, source)) = given.next() else {
                         return refuted("a read has no source");
                     };
@@ -222,7 +252,7 @@ impl<'a> Replay<'a> {
                         return wrong();
                     }
                 }
-                if mine.is_none() {
+                if mine.is_none() || update.is_some() {
                     let source = source.and_then(|source| self.place[source as usize]);
                     self.reads.push(Read { reader, at, key: op.key, source });
                 }

@@ -6,9 +6,12 @@ mod random;
 use random::Random;
 use std::collections::BTreeMap;
 use std::panic::{AssertUnwindSafe, catch_unwind};
+use tribunal_transactions::anomaly::Anomaly;
+use tribunal_transactions::certificate::{Proof, Violation};
 use tribunal_transactions::engine::{Limits, Stop, Trial, Verdict};
 use tribunal_transactions::history::History;
-use tribunal_transactions::level::Level;
+use tribunal_transactions::level::{Isolation, Level};
+use tribunal_transactions::verify::Fault;
 use tribunal_transactions::{naive, verify};
 
 /// How many histories are compared: `TRIBUNAL_CASES`, or a small number for everyday runs.
@@ -37,6 +40,36 @@ fn show(history: &History) -> String {
         );
     }
     text + &format!("recorded {:?}\n", history.recorded())
+}
+
+/// What is wrong with the complete searches of engine and verifier. Other procedures decide small histories before they run.
+fn searches_differ(history: &History, trial: &Trial<'_>, level: Level, holds: bool) -> Option<String> {
+    use Isolation::{GeneralizedSnapshot, PrefixConsistency, RepeatableRead, Serializable, Snapshot};
+    let isolation = level.isolation();
+    let is_serial =
+        [Serializable, RepeatableRead, Snapshot, GeneralizedSnapshot, PrefixConsistency].contains(&isolation);
+    let has_fault = || matches!(trial.judge(level, Limits::default()), Verdict::Violated(_));
+    let is_right = match trial.search(level, Limits::default()) {
+        Verdict::Consistent(witness) => holds && verify::witness(history, level, &witness).is_ok(),
+        Verdict::Violated(violation) => !holds && verify::violation(history, level, &violation).is_ok(),
+        Verdict::Unknown(_) => !is_serial || !holds && has_fault(),
+    };
+    if !is_right {
+        return Some(format!("search of the engine, {isolation:?}, holds: {holds}"));
+    }
+
+    // Whichever transactions a certificate names, it is true if and only if the history is violated.
+    let transactions = history.transactions().step_by(2).collect();
+    let proof = Proof::Core { transactions, exhausted: true };
+    let claim = Violation { anomaly: Anomaly::WriteSkew, level: level.of_items(), key: None, proof };
+    let is_right = match verify::violation(history, level, &claim) {
+        Ok(()) => !holds,
+        Err(Fault::Refuted(_)) => holds,
+        Err(Fault::Unverified(_)) => {
+            !is_serial && (isolation == Isolation::ReadUncommitted || !history.free().is_empty())
+        }
+    };
+    (!is_right).then(|| format!("search of the verifier, {isolation:?}, holds: {holds}"))
 }
 
 #[test]
@@ -86,6 +119,9 @@ fn engine_enumerator_and_verifier_agree() {
                 if size < entry.0 {
                     *entry = (size, seed, format!("{level}: {verdict:?}\n{}", show(&history)));
                 }
+            }
+            if let Some(what) = searches_differ(&history, &trial, level, expected.contains(&level)) {
+                wrong.entry(what).or_insert((0, seed, format!("{level}\n{}", show(&history))));
             }
             holds[at] += u64::from(consistent);
             for weaker in level.below().filter(|_| expected.contains(&level)) {

@@ -177,7 +177,7 @@ fn orders_with_snapshots_are_verified_and_most_are_found() {
         let history = with_snapshots(&mut runner);
         let (trial, satisfied) = (Trial::new(&history).unwrap(), satisfied(&history, Level::ALL));
         for &level in Level::ALL {
-            let witness = order_of_transactions(&history, level, &Meter::unlimited())
+            let witness = order_of_transactions(&history, level, u64::MAX, &Meter::unlimited())
                 .and_then(|order| trial.witness_of(level, order));
             if let Some(witness) = &witness {
                 assert!(satisfied.contains(&level), "{level} {history:?}");

@@ -20,7 +20,12 @@ use tribunal_transactions::level::{Isolation, Level};
 
 /// An order of the transactions that explains all reads and satisfies the level. A transaction that is in it twice takes its snapshot at the first
 /// place, and commits at the second one.
-pub(crate) fn order_of_transactions(history: &History, level: Level, meter: &Meter) -> Option<Vec<u32>> {
+pub(crate) fn order_of_transactions(
+    history: &History,
+    level: Level,
+    patience: u64,
+    meter: &Meter,
+) -> Option<Vec<u32>> {
     let mut tasks = vec![task(history, Isolation::Serializable)?];
     let has_sums = matches!(&tasks[0].meaning, Meaning::Cells(cells) if cells.has_sums());
     if let Task { steps, meaning: Meaning::Cells(cells), .. } = &mut tasks[0] {
@@ -31,7 +36,7 @@ pub(crate) fn order_of_transactions(history: &History, level: Level, meter: &Met
         .find(|&isolation| !has_sums && Level::new(isolation, level.strength()).implies(level));
     let split = weakest.and_then(|isolation| task(history, isolation));
     tasks.extend(split.filter(|split| split.steps.len() > tasks[0].steps.len()));
-    let (task, order) = find_for_any(&tasks, level.strength(), u64::MAX, meter)?;
+    let (task, order) = find_for_any(&tasks, level.strength(), patience, meter)?;
     Some(order.into_iter().map(|step| tasks[task].lines[step as usize]).collect())
 }
 

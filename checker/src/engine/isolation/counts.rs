@@ -2,7 +2,7 @@
 //!
 //! Problem: which rows did each count see?
 //!
-//! Algorithm: first run the transactions as a store would ([`run`]). If that fails, choose the rows one by one, and ask the engine
+//! Algorithm: first run the transactions as a store would ([`run`]), and search for a serial order. If that fails, choose the rows one by one, and ask the engine
 //! of the levels after each step. Only the *active* counts are searched together. Each other count gets one try beside them, and
 //! becomes active if it fails.
 //!
@@ -12,6 +12,7 @@
 //! Complexity: O(counts · rows) for most histories of real stores. The worst case is exponential in the rows that are open.
 
 use super::run;
+use super::strategy::FLOOR;
 use crate::history::{History, OpId};
 use crate::isolation::{
     Anomaly, Bridge, Choice, Isolation, Level, NotTransactions, Proof, Rows, Strength, Violation, counted,
@@ -25,6 +26,9 @@ use tribunal_transactions::engine::{Limits, Stop, Trial, Verdict};
 const NAMED: usize = 4;
 /// A check of one choice costs about this many steps of the levels' engine for each operation.
 const COST: u64 = 16;
+/// The steps for naming the wrong count once the verdict is known, and those for each operation in addition.
+const EVIDENCE: u64 = 1 << 22;
+const EVIDENCE_EACH: u64 = 1 << 13;
 
 /// Returns the history without its counts, which numbers the transactions, and the verdict. `work` limits the whole search.
 pub(super) fn judge(
@@ -43,9 +47,20 @@ pub(super) fn judge(
         }
         found => found.err().flatten().map(|transaction| whole.ops[transaction as usize]),
     };
-    drop(whole);
+
     let stop = || meter.check().is_err();
-    let limits = Limits { work, stop: Some(&stop), memory: None };
+    let mut limits = Limits { work, stop: Some(&stop), memory: None };
+    let refuted = match serial_order(&whole, &rows, level, limits) {
+        Verdict::Consistent(witness) => return Ok((plain, Verdict::Consistent(witness))),
+        Verdict::Violated(violation) => Some(violation),
+        Verdict::Unknown(_) => None,
+    };
+    drop(whole);
+    // The verdict is known then, and the rest only looks for better evidence.
+    if refuted.is_some() {
+        limits.work = Some(EVIDENCE + EVIDENCE_EACH * history.len() as u64);
+    }
+
     let mut search = Search {
         history,
         rows: &rows,
@@ -68,7 +83,26 @@ pub(super) fn judge(
         Ok(Err(active)) => Verdict::Violated(Box::new(search.wrong(&plain.ops, &active))),
         Err(stop) => Verdict::Unknown(stop),
     };
-    Ok((plain, verdict))
+    match (verdict, refuted) {
+        (Verdict::Unknown(_), Some(refuted)) => Ok((plain, Verdict::Violated(refuted))),
+        (verdict, _) => Ok((plain, verdict)),
+    }
+}
+
+/// A turn of the complete search for a serial order, on a bridge that reads every cell.
+fn serial_order(whole: &Bridge, rows: &Rows, level: Level, limits: Limits<'_>) -> Verdict {
+    let limits = Limits { work: Some(FLOOR), ..limits };
+    match Trial::search_counts(&whole.transactions, &counted::counts_of(whole, rows), level, limits) {
+        // At this level a count may miss any row, so no serial order is needed.
+        Verdict::Violated(_) if level.isolation() == Isolation::RepeatableRead => {
+            Verdict::Unknown(Stop::Work)
+        }
+        Verdict::Violated(found) => {
+            let proof = Proof::Core { transactions: found.transactions(), exhausted: true };
+            Verdict::Violated(Box::new(Violation { anomaly: Anomaly::WrongCount, proof, ..*found }))
+        }
+        verdict => verdict,
+    }
 }
 
 struct Search<'a> {

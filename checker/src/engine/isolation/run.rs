@@ -1,4 +1,4 @@
-//! Runs transactions that count rows as a store would, to find a witness quickly.
+//! Runs transactions on registers, with their counts of rows, as a store would, to find a witness quickly.
 //!
 //! Algorithm: a depth-first search over the order of commits, which keeps real time. A read needs no choice: it happens as soon as
 //! the store holds what it returned. States that were seen are not tried again. Without times, the order of the input stands in.
@@ -52,7 +52,7 @@ struct Frame {
 
 struct Run<'a> {
     history: &'a History,
-    /// The store: serializable, snapshot isolation, prefix consistency or read committed.
+    /// The store: serializable, snapshot isolation, prefix consistency, or a new snapshot for each read.
     store: Isolation,
     keeps_sessions: bool,
     looks: Vec<Vec<Look>>,
@@ -144,7 +144,7 @@ impl<'a> Run<'a> {
             }
             looks.push(of_one);
         }
-        let weaker = [Isolation::ReadCommitted, Isolation::PrefixConsistency, Isolation::Snapshot];
+        let weaker = [Isolation::MonotonicAtomicView, Isolation::PrefixConsistency, Isolation::Snapshot];
         let store = weaker.into_iter().find(|&store| Level::new(store, Strength::RealTime).implies(level));
         let mut by_start: Vec<u32> =
             history.transactions().filter(|&one| history.outcome(one) != Outcome::Aborted).collect();
@@ -232,7 +232,7 @@ impl<'a> Run<'a> {
             None => ops[look.positions.start as usize].value() == Some(cell(look.positions.start).0),
         };
         let now = done + looks[done..].iter().take_while(fits).count();
-        if now == done || now < looks.len() && self.store != Isolation::ReadCommitted {
+        if now == done || now < looks.len() && self.store != Isolation::MonotonicAtomicView {
             return done;
         }
         if let Some(sources) = self.sources.as_mut().map(|all| &mut all[reader as usize]) {

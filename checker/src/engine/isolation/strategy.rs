@@ -1,14 +1,22 @@
 //! Which procedure decides an isolation level, within which budget, and why in this order: a table, and the loop that asks its rows.
 
+use super::run;
 use crate::engine::{heuristic, total_order};
 use crate::history::{Function, History, OpId};
-use crate::isolation::{Bridge, Isolation, Level, Strength, has_lists, has_transactions};
+use crate::isolation::{Bridge, Isolation, Level, Rows, Strength, Witness, has_lists, has_transactions};
 use crate::limits::{Meter, applies, is_left_out, search_by};
 use crate::spec::SpecKind;
 use tribunal_transactions::engine::{Limits, Memory, Stop, Trial, Verdict};
+use tribunal_transactions::verify;
 
 /// The step budget for finding the parts of sums, if no timeout is given.
 pub(super) const GUESSES: u64 = 1 << 30;
+
+/// The steps without progress after which the first turn of an incomplete search ends: about a tenth of a second.
+const PATIENCE: u64 = 1 << 22;
+
+/// The steps that the search for a serial order gets after that: a few tenths of a second.
+pub(super) const FLOOR: u64 = 1 << 26;
 
 /// The complete search. It has two rows, and cannot be left out.
 const SEARCH: &str = "search-of-transactions";
@@ -38,9 +46,15 @@ struct Row {
 const TABLE: &[Row] = &[
     // A short turn decides most histories, and finds most violations.
     Row { name: SEARCH,                 premises: &[OPEN],                               decide: short_turn },
+    // A store that takes a snapshot for each statement has no serial order, but real time still leaves few choices.
+    Row { name: "transactions-in-time", premises: &[NO_SUMS, REPEATED, WEAK, GAVE_UP],   decide: by_statements },
     // Most hard histories are consistent, and an incomplete search finds their order much sooner.
-    Row { name: "local-search",         premises: &[NO_SUMS, REPEATED],                  decide: guess },
-    Row { name: "beam-search",          premises: &[SUMS],                               decide: guess },
+    Row { name: "local-search",         premises: &[NO_SUMS, REPEATED],                  decide: guess_briefly },
+    Row { name: "beam-search",          premises: &[SUMS],                               decide: guess_briefly },
+    // What is easy for a plain search must not wait until they give up. The rows of the complete search share their steps with it.
+    Row { name: "serial-order",         premises: &[OPEN, GAVE_UP],                      decide: serial_order },
+    Row { name: "local-search",         premises: &[NO_SUMS, REPEATED],                  decide: guess_at_length },
+    Row { name: "beam-search",          premises: &[SUMS],                               decide: guess_at_length },
     // Real time leaves few choices, and its order satisfies every level.
     Row { name: "transactions-in-time", premises: &[REPEATED, TIMED, NO_LISTS, GAVE_UP], decide: in_time },
     Row { name: SEARCH,                 premises: &[GAVE_UP],                            decide: last_turn },
@@ -61,6 +75,10 @@ const TIMED: Premise =
     Premise { holds: |asked, _| asked.history.is_timed(), otherwise: "there are no times" };
 const NO_LISTS: Premise =
     Premise { holds: |asked, _| !has_lists(asked.history), otherwise: "there are lists" };
+const WEAK: Premise = Premise {
+    holds: |asked, _| Level::new(Isolation::MonotonicAtomicView, Strength::RealTime).implies(asked.level),
+    otherwise: "the level needs one snapshot for a whole transaction",
+};
 const GAVE_UP: Premise =
     Premise { holds: |_, stop| stop == Stop::Work, otherwise: "more steps would not help" };
 
@@ -95,13 +113,35 @@ fn short_turn(asked: &Question<'_>) -> Verdict {
     asked.search(Some(if cfg!(test) { 0 } else { 64 * asked.history.len() as u64 + (1 << 16) }), None)
 }
 
+fn by_statements(asked: &Question<'_>) -> Verdict {
+    let found = run::find(asked.bridge, &Rows::default(), asked.level).ok();
+    let is_right = |found: &Witness| verify::witness(&asked.bridge.transactions, asked.level, found).is_ok();
+    found.filter(is_right).map_or(Verdict::Unknown(Stop::Work), Verdict::Consistent)
+}
+
+fn serial_order(asked: &Question<'_>) -> Verdict {
+    let stop = || asked.meter.check().is_err();
+    // In tests this would decide small histories before any other procedure runs.
+    let work = Some(if cfg!(test) { 0 } else { FLOOR });
+    asked.trial.search(asked.level, Limits { work, stop: Some(&stop), memory: None })
+}
+
 /// A timeout from the user is respected. Without one, guessing the parts of sums could take years.
 fn last_turn(asked: &Question<'_>) -> Verdict {
     asked.search((asked.has_sums() && !asked.has_timeout).then_some(GUESSES), Some(asked.memory))
 }
 
-fn guess(asked: &Question<'_>) -> Verdict {
-    let order = heuristic::order_of_transactions(&asked.bridge.transactions, asked.level, asked.meter);
+fn guess_briefly(asked: &Question<'_>) -> Verdict {
+    guess(asked, PATIENCE)
+}
+
+fn guess_at_length(asked: &Question<'_>) -> Verdict {
+    guess(asked, u64::MAX)
+}
+
+fn guess(asked: &Question<'_>, patience: u64) -> Verdict {
+    let order =
+        heuristic::order_of_transactions(&asked.bridge.transactions, asked.level, patience, asked.meter);
     let witness = order.and_then(|order| asked.trial.witness_of(asked.level, order));
     witness.map_or(Verdict::Unknown(Stop::Work), Verdict::Consistent)
 }

@@ -51,7 +51,9 @@ pub(super) fn judge(history: &History, level: Level, budget: &Budget<'_>) -> Dec
             && let Ok(trial) = Trial::new(&history)
         {
             let rest = budget.limits.work.map(|work| work.saturating_sub(budget.spent.get()));
-            match trial.first(level, Limits { work: rest, memory: None, ..budget.limits }) {
+            let (verdict, work) = trial.first(level, Limits { work: rest, memory: None, ..budget.limits });
+            budget.share(work);
+            match verdict {
                 Verdict::Consistent(witness) => return Ok(Ok(witness)),
                 Verdict::Violated(_) => {}
                 Verdict::Unknown(stop) => return Err(stop),

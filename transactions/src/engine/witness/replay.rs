@@ -210,39 +210,51 @@ impl<'a> Replay<'a> {
     /// Whether all reads of a transaction return the last versions, and it replaces no version that others still have to read. If
     /// not, it waits. Returns `None` if it would wait forever.
     fn reads_last(&mut self, transaction: u32, range: std::ops::Range<usize>) -> Option<bool> {
+        // All reads come first, because a read after an own append returns the version that the append replaces.
         for at in range.clone() {
-            let version = self.sources.by_op[at].get().version;
-            if version == NONE {
+            let (op, version) = (self.history.all_ops()[at], self.sources.by_op[at].get().version);
+            if version == NONE || op.writes() {
                 continue;
             }
-            let op = self.history.all_ops()[at];
-            let current = self.current[op.key as usize];
-            let (missing, own) = if op.writes() {
-                let previous = self.previous.get(version as usize).copied().unwrap_or(NONE);
-                if previous != NONE && !self.is_there(previous) {
-                    (previous, 0)
-                } else if self.versions[current as usize].unread > 0 {
-                    (current, self.own_reads(range.start..at, current))
-                } else {
-                    continue;
-                }
-            } else if version == current {
+            if version == self.current[op.key as usize] {
                 self.versions[version as usize].unread -= 1;
-                continue;
             } else if self.is_there(version) {
                 // It has been replaced.
                 return None;
             } else {
-                (version, 0)
+                self.put_back(range.start..at);
+                self.wait_at(transaction, version, 0);
+                return Some(false);
+            }
+        }
+
+        for at in range.clone() {
+            let (op, version) = (self.history.all_ops()[at], self.sources.by_op[at].get().version);
+            if version == NONE || !op.writes() {
+                continue;
+            }
+            let current = self.current[op.key as usize];
+            let previous = self.previous.get(version as usize).copied().unwrap_or(NONE);
+            let (missing, own) = if previous != NONE && !self.is_there(previous) {
+                (previous, 0)
+            } else if self.versions[current as usize].unread > 0 {
+                (current, self.own_reads(range.clone(), current))
+            } else {
+                continue;
             };
-            self.put_back(range.start..at);
-            self.call(self.sources.writer(missing));
-            let missing = &mut self.versions[missing as usize];
-            missing.own = missing.own.max(own);
-            self.behind[transaction as usize] = std::mem::replace(&mut missing.waiting, transaction);
+            self.put_back(range);
+            self.wait_at(transaction, missing, own);
             return Some(false);
         }
         Some(true)
+    }
+
+    /// The transaction waits for a version, or for its reads except for its `own`.
+    fn wait_at(&mut self, transaction: u32, version: u32, own: u32) {
+        self.call(self.sources.writer(version));
+        let version = &mut self.versions[version as usize];
+        version.own = version.own.max(own);
+        self.behind[transaction as usize] = std::mem::replace(&mut version.waiting, transaction);
     }
 
     /// Applies an operation of a transaction that runs.

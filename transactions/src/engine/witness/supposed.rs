@@ -10,9 +10,10 @@
 //!
 //! Complexity: O(n), and the candidates of each open read.
 
-use super::super::Trial;
 use super::super::evidence::of_core;
-use super::super::weakest::weakest;
+use super::super::verdict::one_pass;
+use super::super::weakest::explained;
+use super::super::{Limits, Trial};
 use super::Replayed;
 use crate::anomaly::Anomaly;
 use crate::certificate::{Proof, Violation};
@@ -34,7 +35,8 @@ impl Trial<'_> {
     /// The evidence that a level is violated, when the caller has found that no order explains these transactions.
     #[must_use]
     pub fn violated_by(&self, level: Level, transactions: Vec<u32>) -> Box<Violation> {
-        let mut found = weakest(self, Box::new(of_core(self.scene(level), transactions)));
+        let (core, work) = (Box::new(of_core(self.scene(level), transactions)), one_pass(self.history));
+        let mut found = explained(self, core, work, Limits::default());
         if matches!(found.proof, Proof::Core { .. }) && found.level.strength() == Strength::RealTime {
             found.anomaly = Anomaly::StaleRead;
         }

@@ -1,13 +1,13 @@
 //! Read uncommitted: the elements of each list that was read follow the commit order, and unseen appends come after them.
 
-use super::attempt::{Attempt, Outcome};
-use super::cycles;
+use super::super::attempt::{Attempt, Outcome};
+use super::super::cycles;
 use crate::graph::{Edge, Graph, Marks, Why};
 use crate::history::{Action, Outcome as Fate};
 use crate::sources::NONE;
 use rustc_hash::{FxHashMap, FxHashSet};
 
-pub(super) fn judge(attempt: &Attempt<'_>, base: &[Edge], marks: &mut Marks) -> Outcome {
+pub(in super::super) fn judge(attempt: &Attempt<'_>, base: &[Edge], marks: &mut Marks) -> Outcome {
     let (history, sources) = (attempt.scene.history, attempt.scene.sources);
     let mut edges = base.to_vec();
     attempt.recorded(&mut edges);
