@@ -102,7 +102,8 @@ struct Scene<'a> {
 
 impl Scene<'_> {
     fn name(&self, op: u32) -> String {
-        let place = self.order.iter().position(|&other| other == OpId(op));
+        let begun = |op: OpId| (self.history.start(op), op);
+        let place = self.order.binary_search_by_key(&begun(OpId(op)), |&other| begun(other)).ok();
         place.map_or_else(|| format!("transaction {op}"), |place| format!("T{}", place + 1))
     }
 
@@ -118,7 +119,7 @@ impl Scene<'_> {
     /// The value that a transaction read from a key: from `writer` if `is_from_it`, or else not from it. A key may be read
     /// several times.
     fn read(&self, op: u32, key: Option<u32>, writer: u32, is_from_it: bool) -> String {
-        self.cell_where(op, key, false, &|read| self.writes(OpId(writer), read) == is_from_it)
+        self.cell_where(op, key, false, &|read| self.shows(OpId(writer), read) == is_from_it)
     }
 
     fn writes(&self, op: OpId, read: &MicroOp) -> bool {

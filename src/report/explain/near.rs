@@ -7,7 +7,7 @@ mod first;
 
 use super::Explanation;
 use crate::report::notation::{value, who, words};
-use tribunal_checker::history::{Datum, Function, History, MicroOp, OpId, Outcome};
+use tribunal_checker::history::{Datum, Function, History, MicroOp, OpId, Outcome, Value};
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecKind;
 
@@ -129,8 +129,21 @@ fn is_from_nowhere(history: &History, reader: OpId) -> bool {
         found.function == Function::Read
             && !is_look
             && found.value.is_known()
+            && !(history.function(reader) == Function::Txn && has_known_beginning(history, found))
             && !history.ops().filter(|&op| op != reader).any(|op| history.micros(op).any(is_put))
     })
+}
+
+/// Whether other initial values cannot be the reason for what a transaction read. Nobody writes a list or a sum as a whole, and
+/// the advice would check the history again for each of them.
+fn has_known_beginning(history: &History, found: MicroOp) -> bool {
+    let steps = || history.ops().flat_map(|op| history.micros(op)).filter(|step| step.key() == found.key());
+    if let Some(Datum::List(elements)) = history.values().get(found.value) {
+        let first = elements.first().map(|first| history.values().find(first));
+        return first.is_none_or(|first| steps().any(|step| Some(step.value) == first));
+    }
+    let initial = found.key().map_or(Value::NULL, |key| history.initial(key));
+    found.value == initial || initial != Value::NULL && steps().any(|step| step.function == Function::Inc)
 }
 
 /// The text without the differences that a reader overlooks.

@@ -15,7 +15,7 @@
 use super::kinds::{Kind, kinds};
 use super::looks::{Condition, Look, counted, cursors, looked_at};
 use crate::history::{Datum, Function, History, KeyId, Value};
-use rustc_hash::FxHashMap;
+use rustc_hash::{FxHashMap, FxHashSet};
 use std::rc::Rc;
 use tribunal_transactions::history::Builder;
 
@@ -175,6 +175,18 @@ impl<'a> Keys<'a> {
 
     fn find_rows(&mut self, tables: &[(KeyId, Rc<Look>)]) {
         let history = self.history;
+        // One pass for all tables: the distinct values that each key is given, or that each table returns.
+        let mut values: Vec<Vec<Value>> = vec![Vec::new(); history.key_count()];
+        let mut distinct = FxHashSet::default();
+        for micro in history.ops().flat_map(|op| history.micros(op)) {
+            if let Some(key) = micro.key()
+                && (micro.function == Function::Write || self.kind(key) == Kind::Table)
+                && distinct.insert((key, micro.value))
+            {
+                values[key.index()].push(micro.value);
+            }
+        }
+
         for (table, look) in tables {
             let mut rows = Vec::new();
             let mut known = FxHashMap::default();
@@ -187,13 +199,11 @@ impl<'a> Keys<'a> {
                 let key_name = history.values().get(history.key_name(key));
                 let Some(name) = key_name.as_ref().and_then(|key| look.row(key)) else { continue };
                 known.insert(name.clone(), ());
-                rows.push(Row { name, key: key.0, state: self.watch(look, key) });
+                rows.push(Row { name, key: key.0, state: self.watch(look, key, &values[key.index()]) });
             }
             // Elements that readers found but no writer named.
-            for micro in history.ops().flat_map(|op| history.micros(op)) {
-                if let Some(Datum::Map(found)) = history.values().get(micro.value)
-                    && micro.key() == Some(*table)
-                {
+            for &value in &values[table.index()] {
+                if let Some(Datum::Map(found)) = history.values().get(value) {
                     for (name, _) in found {
                         if known.insert(name.clone(), ()).is_none() {
                             let key = self.extra(name.to_string());
@@ -207,8 +217,8 @@ impl<'a> Keys<'a> {
         }
     }
 
-    /// How a row that a look did not return is known not to match.
-    fn watch(&mut self, look: &Rc<Look>, key: KeyId) -> State {
+    /// How a row that a look did not return is known not to match, given the values that are written to it.
+    fn watch(&mut self, look: &Rc<Look>, key: KeyId, written: &[Value]) -> State {
         let history = self.history;
         if look.condition == Condition::All {
             return State::There;
@@ -216,9 +226,7 @@ impl<'a> Keys<'a> {
         if self.kind(key) != Kind::Register {
             self.unfit.get_or_insert(key);
         }
-        let written = history.ops().flat_map(|op| history.micros(op));
-        let written = written.filter(|micro| micro.key() == Some(key) && micro.function == Function::Write);
-        let mut values = written.map(|micro| micro.value).chain([self.initial(key)]);
+        let mut values = written.iter().copied().chain(std::iter::once_with(|| self.initial(key)));
         if !values.any(|value| self.is_match(look, key, value)) {
             return State::Never;
         }

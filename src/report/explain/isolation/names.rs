@@ -3,7 +3,7 @@
 use super::Scene;
 use crate::report::explain::Name;
 use crate::report::notation::{micro_did, transaction, who};
-use tribunal_checker::history::{Function, MicroOp, OpId, Outcome};
+use tribunal_checker::history::{Datum, Function, MicroOp, OpId, Outcome};
 use tribunal_checker::isolation::{Proof, Step};
 
 /// Steps of a transaction that are written out.
@@ -13,6 +13,16 @@ const STEPS: usize = 5;
 const LABEL: usize = 56;
 
 impl Scene<'_> {
+    /// Whether a read returned what a transaction wrote, or a list with one of its elements.
+    pub(super) fn shows(&self, writer: OpId, read: &MicroOp) -> bool {
+        let values = self.history.values();
+        let Some(Datum::List(elements)) = values.get(read.value) else { return self.writes(writer, read) };
+        let is_append = |step: &MicroOp| step.function == Function::Append && step.key() == read.key();
+        let mut appended =
+            self.history.micros(writer).filter(is_append).filter_map(|step| values.get(step.value));
+        self.writes(writer, read) || appended.any(|element| elements.contains(&element))
+    }
+
     /// The name of a transaction, and its steps that matter.
     pub(super) fn named(&self, op: OpId) -> Name {
         let keys: Vec<u32> = match &self.violation.proof {
@@ -35,7 +45,7 @@ impl Scene<'_> {
             let is_wrong = |step: &&Step| {
                 micro.function == Function::Read
                     && micro.key().map(|key| key.0) == step.key
-                    && !self.writes(OpId(step.to), &micro)
+                    && !self.shows(OpId(step.to), &micro)
             };
             steps.push(match missed.take_if(|step| is_wrong(&&**step)) {
                 Some(step) if self.last_miss().is_some_and(|last| last.from != op.0) => {
