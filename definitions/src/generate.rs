@@ -12,7 +12,7 @@ pub use medium::{Shape, simulate};
 pub use named::longer;
 pub use random::Random;
 pub use times::one_by_one;
-pub use transactions::transactions;
+pub use transactions::{Run, WORKLOADS, simulated, transactions};
 
 use crate::objects::{State, steps};
 use crate::record::{History, Op};

@@ -13,6 +13,7 @@ pub mod orders;
 pub mod record;
 pub mod registers;
 pub mod search;
+pub mod serial;
 
 use record::History;
 

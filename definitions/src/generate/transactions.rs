@@ -1,9 +1,13 @@
 //! Histories of transactions, for the isolation levels.
 
+mod store;
+
+pub use store::{Run, WORKLOADS, simulated};
+
 use super::Random;
 use serde_json::{Map, Value, json};
 
-/// The lines of a history of transactions: registers `x` and `y`, a list `l`.
+/// The lines of a history of transactions: registers `x` and `y`, a list `l`, a counter `c`.
 #[must_use]
 pub fn transactions(random: &mut Random) -> String {
     let (looks, lists, versions) = (random.chance(40), random.chance(40), random.chance(15));
@@ -12,6 +16,10 @@ pub fn transactions(random: &mut Random) -> String {
     let mut header = json!({ "tribunal": 1 });
     if random.chance(25) {
         header["initial_of"] = if lists { json!({ "x": 1, "l": [0] }) } else { json!({ "x": 1 }) };
+    }
+    let counters = lists && !versions && random.chance(50);
+    if counters {
+        header["initial_of"]["c"] = json!(0);
     }
     let mut held: Map<String, Value> = header["initial_of"].as_object().cloned().unwrap_or_default();
     if versions {
@@ -40,12 +48,21 @@ pub fn transactions(random: &mut Random) -> String {
                     is_written.push(key);
                     steps.push(json!(["d", key]));
                 }
+                // A read after an own update also shows what others did.
+                4..=6 if counters && random.chance(50) => {
+                    let (amount, sum) = (random.below(3), held["c"].as_i64().expect("a sum"));
+                    held.insert("c".into(), json!(sum + amount));
+                    steps.extend(random.chance(30).then(|| json!(["r", "c", sum - i64::from(lies)])));
+                    steps.push(json!(["inc", "c", amount]));
+                    steps.extend(random.chance(60).then(|| json!(["r", "c", sum + amount])));
+                }
                 4 | 5 if lists && random.chance(50) => {
                     next += 1;
                     let list = held.entry("l").or_insert(json!([]));
                     list.as_array_mut().expect("a list").push(json!(next));
                     is_written.push("l");
                     steps.push(json!(["append", "l", next]));
+                    steps.extend(random.chance(50).then(|| json!(["r", "l", list])));
                 }
                 4 | 5 if lists => {
                     let mut list = held.get("l").cloned().unwrap_or(json!([]));
