@@ -294,6 +294,7 @@ impl<'a> Recording<'a> {
             claims! { self.sentence;
                 "{me} *, but then read {read}" => has_other(a, "w", &read) || has_other(a, "r", &read),
                 "No commit order explains what these {shown} transactions read" => shown > 1,
+                "No commit order explains what T1 read" => shown == 1,
                 "{me} read {read} from {other}, which can only come after {me}" => is_theirs && self.result["explanation"]["orders"].as_array()?.len() > 1,
                 "{me} read {read}, which it wrote only later" => cells(a, "w").contains(&read),
                 "{me} read {read}, which nobody wrote" => self.ops.iter().all(|op| !cells(op, "w").contains(&read)),
