@@ -254,7 +254,7 @@ impl Script {
             match (&self.kinds[change.key], change.values.last()) {
                 (Kind::Counter, _) => self.amounts[change.key].push((at, change.sum().cast_signed().into())),
                 (Kind::Register, Some(&value)) => {
-                    self.sources.entry((change.key, value)).or_default().push(at)
+                    self.sources.entry((change.key, value)).or_default().push(at);
                 }
                 _ => {}
             }
@@ -263,7 +263,7 @@ impl Script {
             match *wish {
                 Wish::Value { key, value, .. } => self.readers[key].push((at, Some(value))),
                 Wish::Count { ref keys, .. } => {
-                    keys.iter().for_each(|&key| self.readers[key].push((at, None)))
+                    keys.iter().for_each(|&key| self.readers[key].push((at, None)));
                 }
             }
         }
