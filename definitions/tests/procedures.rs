@@ -281,7 +281,10 @@ fn each_procedure_can_be_left_out() {
     };
     let seen = Mutex::new(BTreeSet::new());
     let named = ["deque", "latch", "barrier"].map(|spec| (longer(&mut Random(1), spec), "linearizable"));
-    LONG.par_iter().map(generated).chain(named).for_each(|(text, model)| {
+    // No set of these additions gives an odd sum, and only a search of all sets shows that.
+    let line = |step: Value| format!("{}\n", json!({ "process": 0, "f": "txn", "value": [step] }));
+    let sums = (line(json!(["inc", "x", 2])).repeat(14) + &line(json!(["r", "x", 15])), "serializable");
+    LONG.par_iter().map(generated).chain(named).chain([sums]).for_each(|(text, model)| {
         let (verdict, asked) = judged(&text, model, &[]);
         assert!(["consistent", "violated"].contains(&verdict.as_str()), "{model} {verdict}\n{text}");
         for &name in

@@ -324,7 +324,12 @@ impl Scene<'_> {
         }
         let (writer, reader) = (self.name(second.to), self.name(second.from));
         let missed = self.wrote(second);
+        let is_list = self.change(second).is_some_and(|change| change.function == Function::Append);
         Some(match first.why {
+            Reason::Reads if is_list && first.key == second.key => {
+                let [with, without] = [true, false].map(|is| self.read(first.to, first.key, first.from, is));
+                format!("{reader} read both {without} and {with}, before and after {writer} {missed}")
+            }
             Reason::Reads => {
                 let seen = self.read(first.to, first.key, first.from, true);
                 format!("{reader} read {seen} from {writer}, but missed that {writer} also {missed}")
