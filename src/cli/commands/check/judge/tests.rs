@@ -62,7 +62,8 @@ fn a_check_that_does_not_end_is_left_behind() {
     let folder = tempfile::tempdir().unwrap();
     for padding in [0, 1 << 19] {
         let path = folder.path().join("histories.jsonl");
-        std::fs::write(&path, histories.concat() + &"\n".repeat(padding)).unwrap();
+        // One long line, because reading has a time limit too.
+        std::fs::write(&path, histories.concat() + &" ".repeat(padding)).unwrap();
         for more in [&[][..], &["--retry-unknown", "1"]] {
             let args = ["tribunal", "check", "--threads", "1", "--timeout", "200ms", "--format", "jsonl"];
             let args = [&args[..], more, &[path.to_str().unwrap()]].concat();
