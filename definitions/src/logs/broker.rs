@@ -185,7 +185,7 @@ impl Broker<'_> {
         match running.f {
             "send" => {
                 (line["key"], line["offset"], line["value"]) =
-                    (first[1].clone(), first[2][0].clone(), first[2][1].clone())
+                    (first[1].clone(), first[2][0].clone(), first[2][1].clone());
             }
             "poll" if is_unknown => {}
             "poll" => line["value"] = first[1].clone(),

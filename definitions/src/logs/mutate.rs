@@ -15,7 +15,7 @@ pub fn mutate(random: &mut Random, lines: &mut Vec<Value>) {
             1 if line["type"].is_null() => line["type"] = json!("fail"),
             // The end of an acknowledged append comes with its tail.
             1 if line["f"] != "append" && line["f"] != "tail" && !line["end"].is_null() => {
-                line["type"] = json!("ok")
+                line["type"] = json!("ok");
             }
             2 => {
                 // Operations of one process must not overlap.

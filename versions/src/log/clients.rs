@@ -53,7 +53,7 @@ impl Client {
                 self.polled.clear();
             }
             Position::Rebalanced(partitions) => {
-                self.polled.retain(|partition, _| !partitions.contains(partition))
+                self.polled.retain(|partition, _| !partitions.contains(partition));
             }
             Position::Kept => {}
         }

@@ -12,7 +12,7 @@ use super::sources::{Cell, Sources};
 use crate::history::{Function, History, KeyId, MicroOp, OpId, Outcome, Value};
 use crate::minimise::blocks::{Blocks, is_container, is_lost};
 use crate::model::Model;
-use crate::problem::interval;
+use crate::problem::{interval, levels};
 use crate::sort;
 use crate::spec::SpecKind;
 use rustc_hash::FxHashSet;
@@ -148,7 +148,7 @@ impl<'a> Removal<'a> {
         let has_unrecorded = operations.iter().any(is_unrecorded);
         let is_open = |&op: &OpId| is_lost(history, op) || has_unrecorded && blocks.any_stays(&[op]);
         let mut open = sort::sorted(operations.iter().copied().filter(is_open), |op| history.start(op));
-        if !matches!(model, Model::Linearizable | Model::Strict) || history.has_levels() {
+        if !matches!(model, Model::Linearizable | Model::Strict) || levels::count(history, model) {
             return open;
         }
 

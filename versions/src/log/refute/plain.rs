@@ -220,7 +220,7 @@ impl<'l> Plain<'l> {
                 }
                 Position::Sought(_) => (*is_subscribed, *positions) = (false, BTreeMap::new()),
                 Position::Subscribed | Position::Joined(_) => {
-                    (*is_subscribed, *positions) = (true, BTreeMap::new())
+                    (*is_subscribed, *positions) = (true, BTreeMap::new());
                 }
             }
             positions.retain(|partition, _| !moved.contains(partition));

@@ -80,7 +80,8 @@ pub(super) fn check(case: &Case<'_>, suspect: Option<OpId>) -> Result<(), Fault>
     match open {
         Some(how_far) => Err(Fault::Unverified(how_far)),
         None if case.has_levels() || history.has_latest() || has_leases => Err(Fault::Unverified(
-            "there is an order, but it was not held to weaker levels, crashes and leases".into(),
+            "the data type by itself allows an order; weaker levels, crashes and leases were not checked"
+                .into(),
         )),
         None => refuted(format!("the history is consistent with {model}")),
     }

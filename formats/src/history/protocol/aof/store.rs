@@ -49,7 +49,7 @@ impl Store {
             ("SELECT", [database]) if database == "0" => return Ok(()),
             (name @ ("MULTI" | "EXEC"), []) => self.is_in_multi = name == "MULTI",
             ("SET" | "SETNX", [key, value, more @ ..]) if more.iter().all(is_condition) => {
-                self.set(key, value, line)
+                self.set(key, value, line);
             }
             ("MSET" | "MSETNX", _) if rest.len() % 2 == 0 => {
                 rest.chunks(2).for_each(|pair| self.set(&pair[0], &pair[1], line));
@@ -118,15 +118,15 @@ impl Store {
         let mut transaction = 1;
         for (number, (change, line)) in self.changes.iter().enumerate() {
             let by = (Field::Transaction, Token::Int(transaction));
-            let Change::Update { key, old, new } = *change else {
+            if let Change::Update { key, old, new } = *change {
+                let (old, new) = (self.text(old, false), self.text(new, last[key].contains(&number)));
+                let key = (Field::Key, Token::Text(&self.keys[key].name));
+                let (old, new) = ((Field::Old, token(old.as_deref())), (Field::Value, token(new.as_deref())));
+                take(&Row::of(&[(Field::F, Token::Text("update")), by, key, old, new]), *line);
+            } else {
                 take(&Row::of(&[(Field::F, Token::Text("commit")), by]), *line);
                 transaction += 1;
-                continue;
-            };
-            let (old, new) = (self.text(old, false), self.text(new, last[key].contains(&number)));
-            let key = (Field::Key, Token::Text(&self.keys[key].name));
-            let (old, new) = ((Field::Old, token(old.as_deref())), (Field::Value, token(new.as_deref())));
-            take(&Row::of(&[(Field::F, Token::Text("update")), by, key, old, new]), *line);
+            }
         }
     }
 
