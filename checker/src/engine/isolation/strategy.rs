@@ -18,6 +18,11 @@ const PATIENCE: u64 = 1 << 22;
 /// The steps that the search for a serial order gets after that: a few tenths of a second.
 pub(super) const FLOOR: u64 = 1 << 26;
 
+/// With sums and more transactions than this, the beam search needs all its patience. So the search for a serial order comes first,
+/// with only as many steps as a plain search makes in some tens of milliseconds.
+const LONG: usize = 1 << 10;
+const SHORT_FLOOR: u64 = 1 << 22;
+
 /// The complete search. It has two rows, and cannot be left out.
 const SEARCH: &str = "search-of-transactions";
 
@@ -50,7 +55,7 @@ const TABLE: &[Row] = &[
     Row { name: "transactions-in-time", premises: &[NO_SUMS, REPEATED, WEAK, GAVE_UP],   decide: by_statements },
     // Most hard histories are consistent, and an incomplete search finds their order much sooner.
     Row { name: "local-search",         premises: &[NO_SUMS, REPEATED],                  decide: guess_briefly },
-    Row { name: "beam-search",          premises: &[SUMS],                               decide: guess_briefly },
+    Row { name: "beam-search",          premises: &[SUMS, FEW],                          decide: guess_briefly },
     // What is easy for a plain search must not wait until they give up. The rows of the complete search share their steps with it.
     Row { name: "serial-order",         premises: &[OPEN, GAVE_UP],                      decide: serial_order },
     Row { name: "local-search",         premises: &[NO_SUMS, REPEATED],                  decide: guess_at_length },
@@ -71,6 +76,8 @@ const REPEATED: Premise =
     Premise { holds: |asked, _| asked.trial.is_ambiguous(), otherwise: "each read names its write" };
 const SUMS: Premise = Premise { holds: |asked, _| asked.has_sums(), otherwise: "there are no counters" };
 const NO_SUMS: Premise = Premise { holds: |asked, _| !asked.has_sums(), otherwise: "there are counters" };
+const FEW: Premise =
+    Premise { holds: |asked, _| !asked.is_long_bank(), otherwise: "there are many transactions" };
 const TIMED: Premise =
     Premise { holds: |asked, _| asked.history.is_timed(), otherwise: "there are no times" };
 const NO_LISTS: Premise =
@@ -102,6 +109,10 @@ impl Question<'_> {
         self.bridge.transactions.has_counters()
     }
 
+    fn is_long_bank(&self) -> bool {
+        self.has_sums() && self.history.len() > LONG
+    }
+
     fn search(&self, work: Option<u64>, memory: Option<&dyn Memory>) -> Verdict {
         let meter = self.meter;
         self.trial.judge(self.level, Limits { work, stop: Some(&|| meter.check().is_err()), memory })
@@ -121,8 +132,9 @@ fn by_statements(asked: &Question<'_>) -> Verdict {
 
 fn serial_order(asked: &Question<'_>) -> Verdict {
     let stop = || asked.meter.check().is_err();
+    let steps = if asked.is_long_bank() { SHORT_FLOOR } else { FLOOR };
     // In tests this would decide small histories before any other procedure runs.
-    let work = Some(if cfg!(test) { 0 } else { FLOOR });
+    let work = Some(if cfg!(test) { 0 } else { steps });
     asked.trial.search(asked.level, Limits { work, stop: Some(&stop), memory: None })
 }
 
