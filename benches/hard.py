@@ -125,7 +125,6 @@ PROCEDURES = [
     ("saturation", "causal", "-n 20000 -p 20 -k 20 -m causal"),
     ("write-orders", "processor", "-n 1000 -p 5 -k 5 --values 5 -m processor"),
     ("assumed-sources", "causal", "-n 1000 -p 5 -k 5 --values 5 -m causal"),
-    ("serial-order", "serializable", "bank 25 5"),
     ("transactions-in-time", STRICT, f"-n 1000 -p 10 -k 10 --values 5 -m {STRICT} {STALE}"),
 ]
 

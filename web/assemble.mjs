@@ -3,7 +3,7 @@ import { execFileSync } from "node:child_process";
 import { copyFileSync, cpSync, mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
-import { gzipSync } from "node:zlib";
+import zopfli from "@gfx/zopfli";
 
 const here = dirname(fileURLToPath(import.meta.url));
 const root = dirname(here);
@@ -120,7 +120,8 @@ cpSync(join(shim, "dist"), join(page, "wasi"), { recursive: true, filter: (path)
 for (const license of readdirSync(shim).filter((name) => name.startsWith("LICENSE"))) {
   copyFileSync(join(shim, license), join(page, "wasi", license));
 }
-const compressed = gzipSync(readFileSync(program), { level: 9 });
+// Zopfli writes ordinary gzip, and takes a minute to make it 5 % smaller than zlib does.
+const compressed = await zopfli.gzipAsync(readFileSync(program), { numiterations: 1 });
 writeFileSync(join(page, "tribunal.wasm.gz"), compressed);
 writeFileSync(join(page, "lists.json"), JSON.stringify({ version, size: compressed.length, models, specs, examples }));
 console.log(`web/dist: the program takes ${(compressed.length / 1e6).toFixed(1)} MB compressed`);
