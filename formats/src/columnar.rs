@@ -35,16 +35,6 @@ pub fn file_of(format: Format) -> &'static str {
     if format == Format::Parquet { "a file of Parquet" } else { "a file of Arrow" }
 }
 
-/// Whether these bytes begin a Parquet file.
-pub(crate) fn is_parquet(head: &[u8]) -> bool {
-    head.starts_with(b"PAR1")
-}
-
-/// Whether these bytes begin an Arrow file.
-pub(crate) fn is_arrow(head: &[u8]) -> bool {
-    head.starts_with(b"ARROW1\0\0")
-}
-
 /// Reads the one history of a file.
 ///
 /// # Errors

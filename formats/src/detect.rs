@@ -8,12 +8,13 @@ mod unknown;
 use crate::edn::Lexer;
 use crate::error::FormatError;
 use crate::format::Format;
-use crate::input::Input;
+use crate::input::{Input, LIMIT, binary};
 use crate::json::Token;
 use crate::names::Member;
 use crate::native::Cell;
+use crate::research::{chronos, polylin, violin};
 use crate::scan::Stop;
-use crate::{columnar, etcd_log, fptlin, logs, notation, objects, porcupine, schedule, sheet, table};
+use crate::{etcd_log, fptlin, logs, notation, objects, porcupine, schedule, sheet, table};
 use memchr::memmem;
 
 /// How much of the input is looked at.
@@ -28,15 +29,13 @@ type Test = fn(&[u8], &str) -> bool;
 /// The first row whose test the head passes decides.
 const TABLE: &[(Format, Test)] = &[
     (Format::Log, |head, _| logs::begins(head)),
+    (Format::Violin, |head, _| violin::begins(head)),
+    (Format::PolyLin, |head, _| polylin::begins(head)),
+    (Format::Chronos, |head, _| chronos::begins(head)),
     (Format::Notation, |head, _| schedule::is_schedule(head)),
     (Format::Table, |head, _| fptlin::begins(head)),
     (Format::Native, is_plain),
-    (Format::Parquet, |head, _| columnar::is_parquet(head)),
-    (Format::Arrow, |head, _| columnar::is_arrow(head)),
-    (Format::Dbcop, |head, _| {
-        sheet::is_dbcop(head) || sheet::is_dbcop_json(head) || sheet::is_dbcop_text(head)
-    }),
-    (Format::Cobra, |head, _| sheet::is_cobra(head)),
+    (Format::Dbcop, |head, _| sheet::is_dbcop_json(head) || sheet::is_dbcop_text(head)),
     (Format::Awdit, |head, _| is_text(head, sheet::is_awdit)),
     (Format::Plume, |head, _| is_text(head, sheet::is_plume)),
     (Format::Kv, is_kv),
@@ -56,16 +55,33 @@ const TABLE: &[(Format, Test)] = &[
 /// # Errors
 /// If the input cannot be read, or no format fits it.
 pub(crate) fn detect(input: &mut Input<'_>, name: &str) -> Result<Format, FormatError> {
+    if let Some(format) = binary::format(input.peek(HEAD)?) {
+        return Ok(format);
+    }
+    let is_other_edn = is_long_map_without_event(input)?;
     let head = skip_blank(input.peek(HEAD)?);
     if head.is_empty() {
         return Ok(Format::Native);
     }
     let extension = extension(name);
-    if head.starts_with(b"```") || unknown::is_packed(head) {
+    if head.starts_with(b"```") || unknown::is_packed(head) || is_other_edn {
         return Err(unknown::error(name, extension, head));
     }
     let fits = TABLE.iter().find(|(_, fits)| fits(head, extension));
     fits.map(|&(format, _)| format).ok_or_else(|| unknown::error(name, extension, head))
+}
+
+/// Whether the input begins with an EDN map that is longer than the head and is no event, such as the results of a checker.
+fn is_long_map_without_event(input: &mut Input<'_>) -> Result<bool, FormatError> {
+    let mut length = HEAD;
+    loop {
+        let head = input.peek(length)?;
+        let may_be_cut = head.len() == length && length < LIMIT / 2 && skip_blank(head).starts_with(b"{:");
+        match first_event(skip_blank(head)) {
+            Err(Stop::Incomplete) if may_be_cut => length *= 2,
+            event => return Ok(length > HEAD && event == Ok(false)),
+        }
+    }
 }
 
 /// The last extension of a name, ignoring an extension for compression. It only counts in lower case.

@@ -51,6 +51,12 @@ pub enum Format {
     RaftLog,
     /// Redis' append-only file.
     RedisAof,
+    /// The logs of calls and returns that Violin and LiMo read.
+    Violin,
+    /// PolyLin's histories.
+    PolyLin,
+    /// The transactions with timestamps that Chronos reads.
+    Chronos,
 }
 
 impl Format {
@@ -77,6 +83,9 @@ impl Format {
         Self::ShiViz,
         Self::RaftLog,
         Self::RedisAof,
+        Self::Violin,
+        Self::PolyLin,
+        Self::Chronos,
     ];
 
     /// The name on the command line.
@@ -104,6 +113,9 @@ impl Format {
             Self::ShiViz => "shiviz",
             Self::RaftLog => "raft-log",
             Self::RedisAof => "redis-aof",
+            Self::Violin => "violin",
+            Self::PolyLin => "polylin",
+            Self::Chronos => "chronos",
         }
     }
 
@@ -145,6 +157,13 @@ impl Format {
             Self::ShiViz => "events with vector clocks, as GoVector writes them and ShiViz reads them",
             Self::RaftLog => "the messages of etcd (8e9e05c5 became leader at term 2)",
             Self::RedisAof => "Redis' append-only file, with a last line such as recovered A=1 B=2",
+            Self::Violin => {
+                "queues and stacks as Violin, Scal and LiMo publish them ([1] call push(7), [1] return)"
+            }
+            Self::PolyLin => "PolyLin's histories (# stack, then push 7 1 2)",
+            Self::Chronos => {
+                "Chronos' transactions with timestamps ([{\"tid\":1,\"sid\":1,\"sts\":…,\"cts\":…,\"ops\":…}])"
+            }
             Self::Kv => "porcupine's key-value text files ({:process 0, :type :invoke, :f :get, …})",
             Self::Awdit => "AWDIT's texts of transactions (r 1 2, w 1 3, -----, =====)",
             Self::Plume => "transactions as Plume, PolySI and IsoVista write them (r(1,2,0,5))",

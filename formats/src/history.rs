@@ -11,6 +11,8 @@ pub mod notation;
 pub(crate) mod objects;
 pub(crate) mod porcupine;
 pub(crate) mod protocol;
+pub(crate) mod research;
 pub(crate) mod schedule;
+pub(crate) mod sections;
 pub(crate) mod sheet;
 pub(crate) mod table;

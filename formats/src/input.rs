@@ -4,17 +4,21 @@
 //! So a file of any size costs no more memory than its longest line. Mapping the file instead would save one copy, but every
 //! touched page would count as used memory.
 
+pub(crate) mod binary;
 mod decompress;
 mod encoding;
 mod file;
 mod kept;
+mod line;
 mod part;
 mod rest;
+mod section;
 
 pub use decompress::open as decompressed;
 pub use encoding::TextStream;
 pub(crate) use encoding::not_utf8;
 pub(crate) use kept::Kept;
+pub(crate) use line::{Line, LineEnd};
 pub(crate) use part::Part;
 
 use crate::error::{ErrorKind, FormatError};
@@ -71,30 +75,8 @@ pub(crate) struct Input<'r> {
     line_start: u64,
     /// No more bytes will come.
     exhausted: bool,
-}
-
-/// One line of the input, without its end.
-#[derive(Clone, Copy, Debug)]
-pub(crate) struct Line<'a> {
-    /// The bytes, without `\n` or `\r\n`. If the line is too long, only its beginning.
-    pub(crate) bytes: &'a [u8],
-    /// The 1-based number.
-    pub(crate) number: u64,
-    /// The offset of the first byte in the decompressed input.
-    pub(crate) offset: u64,
-    /// How it ends.
-    pub(crate) end: LineEnd,
-}
-
-/// How a line ends.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum LineEnd {
-    /// With a line feed, as it should.
-    Newline,
-    /// With the input: perhaps it is torn.
-    Input,
-    /// It is longer than [`LIMIT`]; the rest was ignored.
-    TooLong,
+    /// It begins like a [binary] format, so its bytes stay as they are.
+    is_binary: bool,
 }
 
 impl<'r> Input<'r> {
@@ -116,13 +98,12 @@ impl<'r> Input<'r> {
         Whole::of(file, go_on).is_some()
     }
 
-    fn begin(reader: impl Read + 'r, file: &'r str, whole: Option<Whole<'r>>) -> Result<Self, FormatError> {
-        let (reader, packed) =
-            decompress::open_either(reader).map_err(|error| FormatError::io(file, 0, &error))?;
-        let mut input = Self {
+    /// An input that has read nothing yet, and takes the bytes of `reader` as text in UTF-8.
+    fn empty(reader: Box<dyn Read + 'r>, file: &'r str) -> Self {
+        Self {
             reader,
             file,
-            whole: whole.filter(|_| !packed),
+            whole: None,
             buffer: SPARE.take(),
             start: 0,
             end: 0,
@@ -131,7 +112,19 @@ impl<'r> Input<'r> {
             line: 1,
             line_start: 0,
             exhausted: false,
-        };
+            is_binary: false,
+        }
+    }
+
+    fn begin(reader: impl Read + 'r, file: &'r str, whole: Option<Whole<'r>>) -> Result<Self, FormatError> {
+        let (reader, packed) =
+            decompress::open_either(reader).map_err(|error| FormatError::io(file, 0, &error))?;
+        let mut input = Self::empty(reader, file);
+        input.whole = whole.filter(|_| !packed);
+        input.peek(HEAD)?;
+        if input.is_binary {
+            return Ok(input);
+        }
         let head = input.peek(HEAD)?;
         if head.starts_with(BOM) {
             input.start += BOM.len();
@@ -158,6 +151,11 @@ impl<'r> Input<'r> {
         (self.start, self.end, self.exhausted, self.whole) = (0, 0, false, None);
         self.reader = Box::new(Utf16::new(reader, units));
         self.more().map(|_| ())
+    }
+
+    /// Whether the input is in a [binary] format.
+    pub(crate) fn is_binary(&self) -> bool {
+        self.is_binary
     }
 
     /// The bytes that are there and not consumed.
@@ -204,6 +202,10 @@ impl<'r> Input<'r> {
                 Ok(read) => {
                     let from = self.end - open - self.start;
                     self.end += read;
+                    self.is_binary |= self.offset == 0 && binary::format(self.bytes()).is_some();
+                    if self.is_binary {
+                        return Ok(true);
+                    }
                     let begins = self.offset > 0 && self.offset == self.line_start;
                     open = encoding::blank_marks(&mut self.buffer[self.start..self.end], from, begins);
                     if open == 0 || self.end == self.buffer.len() {
@@ -364,26 +366,6 @@ impl Drop for Input<'_> {
         if (1..=2 * CHUNK).contains(&self.buffer.len()) {
             SPARE.set(std::mem::take(&mut self.buffer));
         }
-    }
-}
-
-impl<'a> Line<'a> {
-    /// The line as text.
-    ///
-    /// # Errors
-    /// If it is too long, or not UTF-8: then with the column of the first bad byte.
-    pub(crate) fn text(&self, file: &str) -> Result<&'a str, FormatError> {
-        if self.end == LineEnd::TooLong {
-            let what = format!("a line of more than {} MiB", LIMIT >> 20);
-            return Err(
-                FormatError::new(file, self.number, 0, &what, "one operation a line").kind(ErrorKind::Limit)
-            );
-        }
-        std::str::from_utf8(self.bytes).map_err(|error| {
-            let at = error.valid_up_to();
-            let place = Position { line: self.number, column: at as u64 + 1 };
-            not_utf8(file, place, &self.bytes[at..])
-        })
     }
 }
 

@@ -42,11 +42,13 @@ use history::{
     etcd_log, etcd_report, fptlin, jepsen, kv, logs, native, objects, porcupine, protocol, schedule, sheet,
     table,
 };
+use history::{research, sections};
 use language::{clock, meaning, names, order, stamps, usage};
 
 pub use error::{ErrorKind, FormatError, WriteError};
 pub use format::{EventOrder, Format, NilRead, ReadOptions};
 pub use history::notation;
+pub use history::protocol::govector_files;
 pub use input::{TextStream, decompressed};
 pub use lines::{Ids, Lines};
 pub use names::returns_value;

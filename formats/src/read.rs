@@ -5,6 +5,8 @@ use crate::etcd_report;
 use crate::format::{Format, ReadOptions};
 use crate::input::{self, Input};
 use crate::recording::{Heed, Recording, Sink, Source};
+use crate::research::{chronos, polylin, violin};
+use crate::sections;
 use crate::{
     columnar, detect, etcd_log, fptlin, jepsen, kv, logs, native, notation, objects, porcupine, protocol,
     schedule, sheet, table, usage,
@@ -25,7 +27,8 @@ pub fn is_report(folder: &Path) -> bool {
     etcd_report::is_report(folder) || sheet::is_cobra_folder(folder)
 }
 
-/// Reads all histories of a file, or the one of a folder that is a [report](crate::is_report).
+/// Reads all histories of a file, or the one of a folder that is a [report](crate::is_report) or holds GoVector's
+/// logs.
 ///
 /// # Errors
 /// If the file cannot be opened, read or decompressed, or no format fits it. A malformed history is not an error here, but a
@@ -40,6 +43,9 @@ pub fn read_path(
     }
     if sheet::is_cobra_folder(path) {
         return sheet::read_cobra_folder(path, options, sink);
+    }
+    if let hosts @ [_, ..] = &protocol::govector_files(path)[..] {
+        return protocol::read_govector(path, hosts, options, sink);
     }
     let name = path.to_string_lossy();
     let file = File::open(path).map_err(|error| FormatError::io(&name, 0, &error))?;
@@ -192,7 +198,10 @@ fn read_input(
 ) -> Result<(), FormatError> {
     let sink: Sink<'_> = &mut |recording: Recording| sink(recording.noted(options));
     // People who quote a part of a log mark where they left something out.
-    while is_gap(input.peek(HEAD)?.trim_ascii_start().split(|&byte| byte == b'\n').next().unwrap_or_default())
+    while !input.is_binary()
+        && is_gap(
+            input.peek(HEAD)?.trim_ascii_start().split(|&byte| byte == b'\n').next().unwrap_or_default(),
+        )
     {
         input.next_line()?;
     }
@@ -209,6 +218,9 @@ fn read_input(
         format
     };
     let source = Source { words, ..Source::new(name, format, options) };
+    if sections::are_several(format, input.peek(detect::HEAD)?, options) {
+        return sections::read(&mut input, &source, sink);
+    }
     if logs::are_logs(format, input.peek(detect::HEAD)?) {
         return logs::read(&mut input, &source, sink);
     }
@@ -242,6 +254,9 @@ fn read_input(
             protocol::read(&mut input, &source, sink)
         }
         Format::Log => logs::read(&mut input, &source, sink),
+        Format::Violin => violin::read(&mut input, &source, sink),
+        Format::PolyLin => polylin::read(&mut input, &source, sink),
+        Format::Chronos => chronos::read(&mut input, &source, sink),
     }
 }
 

@@ -44,6 +44,9 @@ const SEEDS: &[&[u8]] = seeds![
     "shiviz.log",
     "raft.log",
     "redis.aof",
+    "violin.log",
+    "polylin.log",
+    "chronos.json",
 ];
 
 #[test]

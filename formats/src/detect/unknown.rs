@@ -86,6 +86,11 @@ const KNOWN: &[(Test, &str, &str)] = &[
         "a text in UTF-32",
         "save it as UTF-8",
     ),
+    (
+        |head| head.starts_with(b"REDIS00"),
+        "a snapshot of Redis",
+        "record an append-only file that was never rewritten, or set aof-use-rdb-preamble to no",
+    ),
     (|head| head.starts_with(b"SQLite format 3\0"), "a database", "export the operations as CSV"),
     (
         |head| head.starts_with(b"\x80\x04") || head.starts_with(b"\x80\x05"),

@@ -11,10 +11,8 @@ mod dbcop_text;
 mod plume;
 
 pub(crate) use awdit::{is_awdit, read as read_awdit};
-pub(crate) use cobra::{
-    is_cobra, is_folder as is_cobra_folder, read as read_cobra, read_folder as read_cobra_folder,
-};
-pub(crate) use dbcop::{is_dbcop, read as read_dbcop};
+pub(crate) use cobra::{is_folder as is_cobra_folder, read as read_cobra, read_folder as read_cobra_folder};
+pub(crate) use dbcop::read as read_dbcop;
 pub(crate) use dbcop_json::is_dbcop as is_dbcop_json;
 pub(crate) use dbcop_text::is_dbcop as is_dbcop_text;
 pub(crate) use plume::{is_plume, read as read_plume};

@@ -29,7 +29,9 @@ pub fn open<'r>(reader: impl Read + 'r) -> io::Result<Box<dyn Read + 'r>> {
 pub(super) fn open_either<'r>(mut reader: impl Read + 'r) -> io::Result<(Box<dyn Read + 'r>, bool)> {
     let mut head = Vec::new();
     reader.by_ref().take(ZSTD.len() as u64).read_to_end(&mut head)?;
-    let (gzip, zstd) = (head.starts_with(GZIP), head.starts_with(ZSTD) || is_skippable(&head));
+    // gzip has no method 0, but a binary file may begin with the number 35615.
+    let (gzip, zstd) =
+        (head.starts_with(GZIP) && head.get(2) != Some(&0), head.starts_with(ZSTD) || is_skippable(&head));
     let whole = Cursor::new(head).chain(reader);
     let reader: Box<dyn Read + 'r> = match (gzip, zstd) {
         (true, _) => Box::new(Gzip(MultiGzDecoder::new(BufReader::new(whole)))),

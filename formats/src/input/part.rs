@@ -39,6 +39,7 @@ impl Part<'_> {
             line,
             line_start: self.offset,
             exhausted: false,
+            is_binary: false,
         };
         match &mut self.text {
             Text::Read(buffer, lines) => {

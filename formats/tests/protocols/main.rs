@@ -3,7 +3,9 @@
 mod clocks;
 mod counts;
 mod logs;
+mod redis;
 mod timestamps;
+mod variants;
 
 use proptest::prelude::*;
 use tribunal_checker::certificate::verify::{Verification, VerifyOptions, verify};
@@ -15,13 +17,22 @@ use tribunal_formats::{ReadOptions, certificate, read_bytes};
 
 fn config() -> ProptestConfig {
     let cases = std::env::var("TRIBUNAL_CASES").map_or(300, |cases| cases.parse().expect("a number"));
-    ProptestConfig { failure_persistence: None, ..ProptestConfig::with_cases(cases) }
+    let rng_seed = proptest::test_runner::RngSeed::Fixed(1);
+    ProptestConfig { failure_persistence: None, rng_seed, ..ProptestConfig::with_cases(cases) }
 }
 
 fn read(text: &str) -> Result<History, String> {
     let recording =
         read_bytes(text.as_bytes(), "test", &ReadOptions::new()).and_then(|mut all| all.remove(0).history);
     recording.map_err(|error| error.to_string())
+}
+
+/// Whether a log keeps the invariants that are checked by default.
+fn is_consistent(bytes: &[u8]) -> Result<bool, String> {
+    let history = read_bytes(bytes, "test", &ReadOptions::new()).and_then(|mut all| all.remove(0).history);
+    let judgement =
+        check(&history.map_err(|error| error.to_string())?, Model::Linearizable, &Options::default());
+    Ok(matches!(judgement.map_err(|error| error.to_string())?.verdict, Verdict::Consistent(_)))
 }
 
 /// Whether a text satisfies a model. The evidence goes through JSON and must not be refuted. The evidence for a promise must be

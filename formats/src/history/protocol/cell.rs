@@ -15,7 +15,7 @@ pub(super) fn name(token: Token<'_>) -> Option<Cow<'_, str>> {
     }
 }
 
-/// A value as JSON, in one spelling.
+/// A value as JSON, in one spelling. A data frame writes `7.0` for 7 in a column with gaps.
 pub(super) fn value(token: Token<'_>) -> Option<String> {
     Some(match token {
         Token::Absent => return None,
@@ -23,8 +23,20 @@ pub(super) fn value(token: Token<'_>) -> Option<String> {
         Token::Bool(bool) => bool.to_string(),
         Token::Int(int) => int.to_string(),
         Token::Text(text) => Datum::text(text).to_string(),
-        Token::Raw(raw) => json::datum(raw).map_or_else(|_| raw.into(), |datum| datum.to_string()),
+        Token::Raw(raw) => match integral(raw) {
+            Some(int) => int.to_string(),
+            None => json::datum(raw).map_or_else(|_| raw.into(), |datum| datum.to_string()),
+        },
     })
+}
+
+/// The integer that a number such as `7.0` or `1.2E+01` is exactly.
+fn integral(number: &str) -> Option<i64> {
+    let (digits, exponent) = number.split_once(['e', 'E']).unwrap_or((number, "0"));
+    let (whole, fraction) = digits.split_once('.').unwrap_or((digits, ""));
+    let fraction = fraction.trim_end_matches('0');
+    let zeros = exponent.parse::<u32>().ok()?.checked_sub(u32::try_from(fraction.len()).ok()?)?;
+    format!("{whole}{fraction}").parse::<i64>().ok()?.checked_mul(10_i64.checked_pow(zeros)?)
 }
 
 /// The elements of a list; anything else is a list of one.

@@ -150,9 +150,11 @@ impl Open {
         if row.has(Field::Tribunal) {
             return self.header(row);
         }
-        if row.has(Field::Outcome)
-            && !matches!(row.get(Field::Outcome), Token::Bool(true) | Token::Text("ok"))
-        {
+        let is_ok = |outcome| {
+            outcome == Token::Bool(true)
+                || matches!(outcome, Token::Text(text) if text.eq_ignore_ascii_case("ok"))
+        };
+        if row.has(Field::Outcome) && !is_ok(row.get(Field::Outcome)) {
             return Err("only events that did happen: leave out what failed");
         }
         let action = self.action(row)?;

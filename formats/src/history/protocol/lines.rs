@@ -2,11 +2,11 @@
 
 use super::draft::Draft;
 use super::row::{Field, Row};
+use super::table;
 use crate::error::FormatError;
 use crate::input::Input;
 use crate::json::{Scanner, Token};
 use crate::objects;
-use csv::{ReaderBuilder, StringRecord};
 use memchr::memchr;
 use tribunal_checker::spec::SpecKind;
 use tribunal_protocols::Action;
@@ -46,11 +46,11 @@ fn tells(row: &Row<'_>) -> Option<bool> {
     }
 }
 
-/// Whether the first rows are events of a protocol.
-pub(super) fn begins(mut head: &[u8]) -> bool {
+/// Whether the first rows are events of a protocol; `None` if they do not show it.
+pub(crate) fn shows_events(mut head: &[u8]) -> Option<bool> {
     let mut told = None;
     if !matches!(head, [b'{' | b'[', ..]) {
-        _ = table(head, &mut |row, _| {
+        _ = table::rows(head, &mut |row, _| {
             told = tells(row);
             told.is_none()
         });
@@ -62,31 +62,14 @@ pub(super) fn begins(mut head: &[u8]) -> bool {
         _ = row.scan(&mut Scanner::new(std::str::from_utf8(&head[..length]).unwrap_or_default()));
         (told, head) = (tells(&row), &head[length..]);
     }
-    told == Some(true)
+    told
 }
 
 pub(super) fn read(input: &mut Input<'_>, draft: &mut Draft<'_, '_>) -> Result<(), FormatError> {
     if matches!(input.peek(CHUNK)?.trim_ascii_start(), [] | [b'{' | b'[', ..]) {
         return json(input, draft);
     }
-    let bytes = input.rest()?;
-    let read = table(&bytes, &mut |row, record| {
-        let place = record.position().map_or((0, 0), |place| (place.line(), place.byte()));
-        // The reader stops between the two bytes that end a line.
-        let text = &bytes[place.1 as usize..];
-        let before =
-            text.iter().take_while(|byte| byte.is_ascii_whitespace()).filter(|&&byte| byte == b'\n').count();
-        draft.take(row, place.0 + before as u64, text.trim_ascii_start());
-        true
-    });
-    if let Err(line) = read {
-        let text = bytes.split(|&byte| byte == b'\n').nth(line as usize - 1).unwrap_or_default();
-        draft.refuse(
-            line,
-            text,
-            "events as JSON, or a table in UTF-8 with a cell for each column of its first row",
-        );
-    }
+    table::read(&input.rest()?, draft);
     Ok(())
 }
 
@@ -124,26 +107,6 @@ fn json(input: &mut Input<'_>, draft: &mut Draft<'_, '_>) -> Result<(), FormatEr
             _ if is_torn => draft.note(format!("line {line} is cut off, and was left out")),
             Some(Err(no_text)) => draft.fail(no_text),
             _ => draft.fail(error),
-        }
-    }
-    Ok(())
-}
-
-/// Passes on the rows of a table as long as they are wanted. The error is the number of a line that is not a row.
-fn table(bytes: &[u8], take: &mut dyn FnMut(&Row<'_>, &StringRecord) -> bool) -> Result<(), u64> {
-    let first = bytes.trim_ascii_start().split(|&byte| byte == b'\n').next().unwrap_or_default();
-    let separator = *first.iter().find(|byte| b",;\t|".contains(byte)).ok_or(1_u64)?;
-    let mut reader = ReaderBuilder::new().delimiter(separator).flexible(true).from_reader(bytes);
-    let line = |error: csv::Error| error.position().map_or(1, csv::Position::line);
-    let (names, mut record) = (reader.headers().map_err(line)?.clone(), StringRecord::new());
-    while reader.read_record(&mut record).map_err(line)? {
-        if record.iter().skip(names.len()).any(|cell| !cell.trim().is_empty()) {
-            return Err(record.position().map_or(1, csv::Position::line));
-        }
-        let mut row = Row::default();
-        names.iter().zip(&record).for_each(|(name, cell)| row.put(name.trim(), Token::of_cell(cell)));
-        if !record.as_slice().trim().is_empty() && record != names && !take(&row, &record) {
-            break;
         }
     }
     Ok(())

@@ -18,16 +18,21 @@ fn change(line: &str) -> Option<(&str, &str, i64)> {
     Some((member, role, term.split(|c: char| !c.is_ascii_digit()).next()?.parse().ok()?))
 }
 
-/// The `ts` of JSON, or the date and the time at the start of a line.
+/// The `ts` of JSON, or the first time before the message, if possible one with a date. Docker, syslog and loggers put other words in front.
 fn time(line: &str) -> Option<String> {
     if let Some((_, rest)) = line.split_once("\"ts\":") {
         return rest.split([',', '}']).next().map(|time| time.trim_matches([' ', '"']).into());
     }
-    let mut words = line.trim_start_matches("raft").split_whitespace();
-    let day = words.next()?.replace('/', "-");
-    [format!("{day} {}", words.next()?), day]
-        .into_iter()
-        .find(|time| matches!(Typed::parse(time), Some(Typed::Date(_))))
+    let (before, _) = line.split_once(" became ")?;
+    let words: Vec<&str> = before.split([' ', '\t', '"', '[', ']']).filter(|word| !word.is_empty()).collect();
+    let time_at = |at: usize| {
+        // The date may touch the logger's name, or the end of a colour.
+        let day = words[at].rsplit(['m', '=', '|']).next()?.trim_start_matches("raft").replace('/', "-");
+        let is_time = |time: &String| matches!(Typed::parse(time), Some(Typed::Date(_)));
+        [format!("{day} {}", words.get(at + 1).unwrap_or(&"")), day].into_iter().find(is_time)
+    };
+    let times = || (0..words.len()).filter_map(time_at);
+    times().find(|time| time.contains('-') && time.contains(':')).or_else(|| times().next())
 }
 
 pub(super) fn begins(head: &[u8]) -> bool {

@@ -70,7 +70,7 @@ impl Field {
     }
 
     #[cold]
-    fn called(name: &str) -> Option<Self> {
+    pub(super) fn called(name: &str) -> Option<Self> {
         Self::exactly(&plain(name)).or_else(|| match Member::called(name)? {
             Member::Outcome | Member::Ok => Some(Self::Outcome),
             member => Self::exactly(member.name()),

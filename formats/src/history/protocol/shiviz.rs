@@ -1,7 +1,8 @@
 //! The logs of ShiViz and GoVector: events with a host and a vector clock.
 //!
 //! The first line may be a regular expression with the groups `host`, `clock` and `event`. The second may be an expression that
-//! separates executions. Without them, `HOST CLOCK` is on one line and the event on the adjacent line.
+//! separates executions. Without them, `HOST CLOCK` is on one line and the event on the adjacent line, and GoVector's own line
+//! `=== Execution #… ===` separates executions.
 
 use super::draft::Draft;
 use super::row::{Field, Row};
@@ -44,10 +45,64 @@ fn is_expression(line: &str) -> bool {
 
 pub(super) fn begins(head: &[u8]) -> bool {
     let mut lines =
-        head.split(|&byte| byte == b'\n').take(2).filter_map(|line| std::str::from_utf8(line).ok());
-    lines.any(|line| {
+        head.split(|&byte| byte == b'\n').take(3).filter_map(|line| std::str::from_utf8(line).ok());
+    let (first, second, third) = (lines.next(), lines.next(), lines.next());
+    [first, second, third.filter(|_| second.is_some_and(is_execution))].into_iter().flatten().any(|line| {
         is_expression(line) || stamp(line).is_some_and(|(host, clock)| own(host, clock).is_some())
     })
+}
+
+fn is_execution(line: &str) -> bool {
+    line.starts_with("=== Execution #")
+}
+
+/// The executions of a log without expressions, each with the number of its first line. GoVector writes the beginning of one as an
+/// event without a host and a clock.
+fn executions(log: &str) -> Vec<(&str, u64)> {
+    let (mut executions, mut start, mut first) = (Vec::new(), 0, 1);
+    let (mut offset, mut previous) = (0, "");
+    for (line, number) in log.split_inclusive('\n').zip(1..) {
+        if is_execution(line) && previous.trim().bytes().all(|byte| byte.is_ascii_digit()) {
+            executions.push((&log[start..offset - previous.len()], first));
+            (start, first) = (offset + line.len(), number + 1);
+        }
+        (offset, previous) = (offset + line.len(), line);
+    }
+    executions.push((&log[start..], first));
+    if executions.len() > 1 && executions[0].0.trim().is_empty() {
+        executions.remove(0);
+    }
+    executions
+}
+
+/// The host of all events of a log without expressions, if they have the same.
+pub(super) fn only_host(log: &str) -> Option<&str> {
+    let events = executions(log).into_iter().flat_map(|(text, line)| by_lines(text, line, false).0);
+    let mut hosts = events.map(|event| event.host);
+    let first = hosts.next().filter(|_| !log.trim_start().lines().next().is_some_and(is_expression))?;
+    hosts.all(|host| host == first).then_some(first)
+}
+
+/// Takes logs without expressions. Their first executions are one log, their second ones the next, and so on.
+pub(super) fn take_files(logs: &[&str], draft: &mut Draft<'_, '_>) {
+    let files: Vec<_> = logs.iter().map(|log| executions(log)).collect();
+    let count = files.first().map_or(0, Vec::len);
+    if let Some(other) = files.iter().find(|file| file.len() != count) {
+        let found = format!("{count} and {} executions", other.len());
+        return draft.refuse(0, found.as_bytes(), "as many executions in the file of each host");
+    }
+    for number in 0..count {
+        if count > 1 {
+            draft.begin(&(number + 1).to_string());
+        }
+        let (mut found, mut others) = (Vec::new(), 0);
+        for (text, line) in files.iter().map(|file| file[number]) {
+            let (events, unused) = by_lines(text, line, false);
+            found.extend(events);
+            others += unused;
+        }
+        take((found, others), draft);
+    }
 }
 
 pub(super) fn read(input: &mut Input<'_>, draft: &mut Draft<'_, '_>) -> Result<(), FormatError> {
@@ -56,36 +111,42 @@ pub(super) fn read(input: &mut Input<'_>, draft: &mut Draft<'_, '_>) -> Result<(
     let text = if text.contains('\r') { text.replace("\r\n", "\n").into() } else { text };
     let mut lines = text.trim_start().splitn(3, '\n');
     let [first, second, rest] = [(); 3].map(|()| lines.next().unwrap_or_default());
-    let (expression, delimiter, mut log) =
-        if is_expression(first) { (first.trim(), second.trim(), rest) } else { (GOVECTOR, "", &*text) };
+    if !is_expression(first) {
+        take_files(&[&text], draft);
+        return Ok(());
+    }
+    let (expression, delimiter, mut log) = (first.trim(), second.trim(), rest);
     let mut line = 1 + newlines(&text[..text.len() - log.len()]);
+    // Blanks at the end of a line do not hide the beginning of an execution.
+    let tolerant = delimiter
+        .strip_suffix('$')
+        .filter(|start| !start.ends_with('\\'))
+        .map(|start| format!("{start}[ \t]*$"));
     let compiled = |pattern: &str, is_needed: bool| is_needed.then(|| compile(pattern)).transpose();
-    let (events, parts) =
-        match (compiled(expression, expression != GOVECTOR), compiled(delimiter, !delimiter.is_empty())) {
-            (Ok(events), Ok(parts)) if stamp(delimiter).is_none() => (events, parts),
-            (Err(error), _) => {
-                draft.refuse(
-                    1,
-                    first.as_bytes(),
-                    &format!("a regular expression without look-around ({error})"),
-                );
-                return Ok(());
-            }
-            _ => {
-                draft.refuse(
-                    2,
-                    second.as_bytes(),
-                    "an empty line, or a regular expression that parts executions",
-                );
-                return Ok(());
-            }
-        };
+    let (events, parts) = match (
+        compiled(expression, expression != GOVECTOR),
+        compiled(tolerant.as_deref().unwrap_or(delimiter), !delimiter.is_empty()),
+    ) {
+        (Ok(events), Ok(parts)) if stamp(delimiter).is_none() => (events, parts),
+        (Err(error), _) => {
+            draft.refuse(1, first.as_bytes(), &format!("a regular expression without look-around ({error})"));
+            return Ok(());
+        }
+        _ => {
+            draft.refuse(
+                2,
+                second.as_bytes(),
+                "an empty line, or a regular expression that parts executions",
+            );
+            return Ok(());
+        }
+    };
     for number in 1.. {
         let next = parts.as_ref().and_then(|parts| parts.captures(log)).filter(|next| !next[0].is_empty());
         let end = next.as_ref().and_then(|next| next.get(0)).map_or(log.len()..log.len(), |all| all.range());
         let found = match &events {
             Some(events) => by_expression(&log[..end.start], line, events),
-            None => by_lines(&log[..end.start], line, is_expression(first)),
+            None => by_lines(&log[..end.start], line, true),
         };
         take(found, draft);
         let Some(next) = next else { break };

@@ -17,7 +17,7 @@ fn records(line: &str) -> impl Iterator<Item = &str> {
 }
 
 /// The words of a record. A text in quotes is one word.
-fn words(record: &str) -> Vec<&str> {
+pub(super) fn words(record: &str) -> Vec<&str> {
     let mut is_quoted = false;
     let parts = move |c: char| {
         is_quoted ^= c == '"';

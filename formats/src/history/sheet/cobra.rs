@@ -14,7 +14,7 @@
 use super::Sheet;
 use crate::error::FormatError;
 use crate::format::{Format, ReadOptions};
-use crate::input::Input;
+use crate::input::{Input, binary};
 use crate::recording::{Sink, Source};
 use std::fs::{self, File};
 use std::path::{Path, PathBuf};
@@ -24,18 +24,6 @@ use tribunal_checker::history::Outcome;
 const INITIAL: [u64; 2] = [0xbebe_ebee, 0xdead_beef];
 /// Numbers of the writes with which Cobra cuts its logs. They belong to no client's transaction.
 const MARKS: [u64; 2] = [0x2333_2333, 0x6666_6666];
-
-/// How long the entries about transactions are.
-fn length(head: &[u8]) -> Option<usize> {
-    let tag = |at: usize| matches!(head.get(at), Some(b'R' | b'W' | b'C'));
-    (head.first() == Some(&b'S')).then_some(())?;
-    [9, 17].into_iter().find(|&length| tag(length))
-}
-
-/// Whether the bytes begin like such a log.
-pub(crate) fn is_cobra(head: &[u8]) -> bool {
-    length(head).is_some() && head[1..9].contains(&0)
-}
 
 /// The logs of a folder with their numbers.
 fn logs(folder: &Path) -> Vec<(u64, PathBuf)> {
@@ -53,7 +41,7 @@ pub(crate) fn is_folder(folder: &Path) -> bool {
     use std::io::Read;
     let mut head = [0; 18];
     let mut begins = |path: &PathBuf| File::open(path).and_then(|mut file| file.read(&mut head)).is_ok();
-    logs(folder).first().is_some_and(|(_, path)| begins(path)) && is_cobra(&head)
+    logs(folder).first().is_some_and(|(_, path)| begins(path)) && binary::format(&head) == Some(Format::Cobra)
 }
 
 /// Reads a folder of logs as one history.
@@ -83,7 +71,7 @@ pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -
 
 fn add(input: &mut Input<'_>, name: &str, session: i64, sheet: &mut Sheet) -> Result<(), FormatError> {
     let mut at = 0_u64;
-    let transaction = length(input.peek(18)?).unwrap_or(9);
+    let transaction = binary::cobra_entry(input.peek(18)?).unwrap_or(9);
     let error = |at: u64, found: &str, expected: &str| FormatError::new(name, 1, at + 1, found, expected);
     while let Some(&tag) = input.peek(1)?.first() {
         let length = match tag {

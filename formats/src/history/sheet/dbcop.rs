@@ -7,22 +7,9 @@
 use super::Sheet;
 use crate::detect::HEAD;
 use crate::error::FormatError;
-use crate::input::Input;
+use crate::input::{Input, binary::DBCOP_STRING};
 use crate::recording::{Sink, Source};
 use tribunal_checker::history::Outcome;
-
-/// The maximum length of a text in the header.
-const TEXT: u64 = 1 << 16;
-
-/// Whether the bytes begin like such a file: small numbers, then a text.
-pub(crate) fn is_dbcop(head: &[u8]) -> bool {
-    let number = |at: usize| {
-        head.get(at * 8..at * 8 + 8).and_then(|bytes| bytes.try_into().ok()).map(u64::from_le_bytes)
-    };
-    let small = |at| number(at).is_some_and(|number| number < 1 << 40);
-    // A text file has no zero among its first bytes.
-    (1..5).all(small) && number(5).is_some_and(|length| length < TEXT) && head[8..40].contains(&0)
-}
 
 struct Bytes<'a, 'r> {
     input: &'a mut Input<'r>,
@@ -56,7 +43,7 @@ impl Bytes<'_, '_> {
 pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -> Result<(), FormatError> {
     let head = input.peek(HEAD)?.trim_ascii_start();
     let (is_json, is_text) = (super::is_dbcop_json(head), super::is_dbcop_text(head));
-    if is_json || is_text {
+    if (is_json || is_text) && !input.is_binary() {
         while input.more()? {}
         let read = if is_json { super::dbcop_json::read } else { super::dbcop_text::read };
         return read(input.bytes(), source, sink);
@@ -68,7 +55,7 @@ pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -
     }
     for _ in 0..3 {
         let length = bytes.number(&mut scratch)?;
-        if length > TEXT {
+        if length > DBCOP_STRING {
             let found = format!("a text of {length} bytes");
             return Err(FormatError::new(
                 source.name,
