@@ -16,6 +16,8 @@ mod config;
 mod exits;
 #[path = "cli/input/files.rs"]
 mod files;
+#[path = "cli/input/folders.rs"]
+mod folders;
 #[path = "cli/forms.rs"]
 mod forms;
 #[path = "cli/generate.rs"]

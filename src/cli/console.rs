@@ -70,11 +70,22 @@ impl Console<'_> {
 
     /// Shows how far the work on these inputs is, if somebody watches.
     pub(super) fn progress(&self, paths: &[PathBuf], output: &OutputArgs) -> Progress {
+        self.progress_below(paths, inputs::FolderArgs::default(), output)
+    }
+
+    /// Like `progress`, for a command that may read subfolders.
+    pub(super) fn progress_below(
+        &self,
+        paths: &[PathBuf],
+        folders: inputs::FolderArgs,
+        output: &OutputArgs,
+    ) -> Progress {
         let host = self.host.as_ref().and_then(|host| host.progress.clone()).map(Screen::Host);
         let screen = host.or_else(|| self.stderr.is_terminal().then_some(Screen::Terminal));
         let (paths, output) = (paths.to_vec(), output.clone());
         let lengths = move || {
-            let inputs = inputs::expand(&paths, &output).filter(|input| !matches!(input, Input::End(_)));
+            let inputs =
+                inputs::expand(&paths, folders, &output).filter(|input| !matches!(input, Input::End(_)));
             inputs.map(|input| input.length()).collect()
         };
         Progress::new(&self.meter, screen, Box::new(lengths))

@@ -1,11 +1,13 @@
 //! The inputs that a command line names: files, folders, standard input.
 
 mod folder;
+mod listing;
 mod read;
 mod timer;
 
 use super::Failure;
 use super::args::OutputArgs;
+use clap::Args;
 pub(super) use folder::Folder;
 pub(super) use read::{read, read_within};
 use std::ops::ControlFlow;
@@ -13,6 +15,14 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 pub(super) use timer::Timer;
 use tribunal_formats::{ReadOptions, Recording, is_report, read_path};
+
+// How the folders among the inputs are read.
+#[derive(Args, Clone, Copy, Default, Debug)]
+pub(super) struct FolderArgs {
+    /// Read the subfolders of folders, too
+    #[arg(long, help_heading = "Reading")]
+    recursive: bool,
+}
 
 /// One input.
 #[derive(Clone, Debug)]
@@ -69,8 +79,17 @@ pub(super) fn check(paths: &[PathBuf]) -> Result<(), Failure> {
 /// Refuses to overwrite an input with results, because the recording would be lost. A file in a folder of histories may hold the
 /// last run's results. It counts as an input if it holds a history. Otherwise [`expand`] leaves it out.
 pub(super) fn spare(paths: &[PathBuf], output: &OutputArgs) -> Result<(), Failure> {
+    spare_below(paths, FolderArgs::default(), output)
+}
+
+/// Like [`spare`], for a command that may read subfolders.
+pub(super) fn spare_below(
+    paths: &[PathBuf],
+    folders: FolderArgs,
+    output: &OutputArgs,
+) -> Result<(), Failure> {
     let Some(output) = output.output.as_deref() else { return Ok(()) };
-    if is_named(output, paths) || is_listed(output, paths) && holds_a_history(output) {
+    if is_named(output, paths) || is_listed(output, paths, folders) && holds_a_history(output) {
         let output = output.display();
         let what = format!("{output} is an input, and the results would take its place: name another file");
         return Err(Failure::Usage(what));
@@ -85,10 +104,10 @@ pub(super) fn is_named(file: &Path, paths: &[PathBuf]) -> bool {
 }
 
 /// Whether a file that exists stands in a folder that is named as an input.
-fn is_listed(file: &Path, paths: &[PathBuf]) -> bool {
+fn is_listed(file: &Path, paths: &[PathBuf], folders: FolderArgs) -> bool {
     let Ok(file) = file.canonicalize() else { return false };
-    file.parent()
-        .is_some_and(|folder| paths.iter().any(|path| path.canonicalize().is_ok_and(|path| path == folder)))
+    let mut above = file.ancestors().skip(1).take(if folders.recursive { usize::MAX } else { 1 });
+    above.any(|folder| paths.iter().any(|path| path.canonicalize().is_ok_and(|path| path == folder)))
 }
 
 fn holds_a_history(file: &Path) -> bool {
@@ -100,9 +119,13 @@ fn holds_a_history(file: &Path) -> bool {
     found
 }
 
-/// The inputs that paths name. A folder is replaced by its files (see [`folder`]) and an end marker, and is listed when its turn
+/// The inputs that paths name. A folder is replaced by its files (see [`listing`]) and an end marker, and is listed when its turn
 /// comes. A folder that is one history stays one input. Files that the command writes are left out.
-pub(super) fn expand(paths: &[PathBuf], output: &OutputArgs) -> impl Iterator<Item = Input> {
+pub(super) fn expand(
+    paths: &[PathBuf],
+    folders: FolderArgs,
+    output: &OutputArgs,
+) -> impl Iterator<Item = Input> {
     let written: Vec<PathBuf> =
         output.output.iter().chain(&output.beside).filter_map(|path| whole(path)).collect();
     paths.iter().flat_map(move |path| {
@@ -116,7 +139,7 @@ pub(super) fn expand(paths: &[PathBuf], output: &OutputArgs) -> impl Iterator<It
         if is_report(path) {
             return vec![Input::Report(path.clone())];
         }
-        let (folder, files) = Folder::open(path, &written);
+        let (folder, files) = Folder::open(path, &written, folders.recursive);
         let folder = Arc::new(folder);
         let reports = folder.reports().iter().cloned().map(Input::Report);
         let listed = files.into_iter().map(|(path, length)| Input::Listed(path, length, Arc::clone(&folder)));

@@ -14,7 +14,7 @@ use super::args::OutputArgs;
 use super::caught;
 use super::desk::Desk;
 use super::host::Stdin;
-use super::inputs::{self, Folder, Input, Timer};
+use super::inputs::{self, Folder, FolderArgs, Input, Timer};
 use super::progress::Meter;
 use super::watchdog::Watchdog;
 pub(super) use crew::threads;
@@ -97,6 +97,7 @@ pub(super) enum Fault {
 pub(super) struct Reading {
     /// Files, folders, `-`.
     pub(super) histories: Arc<[PathBuf]>,
+    pub(super) listing: FolderArgs,
     /// Where results go: no input.
     pub(super) output: OutputArgs,
     pub(super) stdin: Stdin,
@@ -127,7 +128,8 @@ pub(super) fn in_order<T: Send + 'static>(
     idle: &mut dyn FnMut(),
 ) -> io::Result<()> {
     let watchdog = Arc::clone(&reading.watchdog);
-    let (histories, output) = (Arc::clone(&reading.histories), reading.output.clone());
+    let (histories, listing, output) =
+        (Arc::clone(&reading.histories), reading.listing, reading.output.clone());
     let buffer = ReorderBuffer::new(2 * reading.threads * SMALL_FILES);
     let Ok(crew) = Crew::new(&reading, buffer, work) else {
         return in_turn(reading, work, emit);
@@ -154,7 +156,7 @@ pub(super) fn in_order<T: Send + 'static>(
                     && since.is_some_and(|since| since.elapsed() > GRACE)
                 {
                     // The reader is stuck: it is left behind.
-                    let unread = inputs::expand(&histories, &output).skip(read);
+                    let unread = inputs::expand(&histories, listing, &output).skip(read);
                     let unread = unread.filter(|input| !matches!(input, Input::End(_))).map(|input| {
                         let stop = over.unwrap_or(Stop::Interrupted);
                         work(ReadHistory {
@@ -182,7 +184,7 @@ fn in_turn<T>(
 ) -> io::Result<()> {
     let mut stdin = Some(reading.stdin);
     let mut result = Ok(());
-    for input in inputs::expand(&reading.histories, &reading.output) {
+    for input in inputs::expand(&reading.histories, reading.listing, &reading.output) {
         let mut tell = |history| {
             result = emit(vec![work(history)]);
             if result.is_ok() { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
@@ -210,7 +212,7 @@ fn produce<T: Send + 'static>(reading: Reading, crew: &Arc<Crew<T>>, work: &Work
     let budget = Arc::new(Budget::default());
     let mut stdin = Some(reading.stdin);
     let mut ending = None;
-    let mut inputs = inputs::expand(&reading.histories, &reading.output).peekable();
+    let mut inputs = inputs::expand(&reading.histories, reading.listing, &reading.output).peekable();
     while let Some(input) = inputs.next() {
         if let Input::Listed(.., folder) | Input::End(folder) = &input {
             ending.get_or_insert_with(|| Arc::new(Ending::new(folder, buffer, work)));

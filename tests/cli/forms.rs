@@ -157,7 +157,7 @@ fn all_forms_say_the_same() {
         ("good.jsonl", CONSISTENT),
         ("bad.jsonl", VIOLATED),
         ("untimed.jsonl", UNTIMED),
-        ("junk.jsonl", "{]\n"),
+        ("junk.txt", "{]\n"),
         ("empty.jsonl", ""),
         ("writes.jsonl", WRITES),
         ("unread.jsonl", UNREAD),

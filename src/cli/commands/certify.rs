@@ -47,6 +47,9 @@ pub(in crate::cli) struct CertifyArgs {
     read: ReadArgs,
 
     #[command(flatten)]
+    folders: inputs::FolderArgs,
+
+    #[command(flatten)]
     limits: LimitArgs,
 
     /// Form of the results
@@ -67,11 +70,15 @@ pub(super) fn run(args: &CertifyArgs, console: &mut Console<'_>) -> Result<Exit,
     if args.history == "-" && args.certificate == "-" && stdin.histories.is_empty() {
         return Err(Failure::Usage("`-` (standard input) can be read only once".into()));
     }
-    inputs::spare(&[split(&args.history).0.into(), args.certificate.as_str().into()], &args.output)?;
+    inputs::spare_below(
+        &[split(&args.history).0.into(), args.certificate.as_str().into()],
+        args.folders,
+        &args.output,
+    )?;
     let claims = claims(&certificate_text(&args.certificate, &mut stdin.bytes)?)
         .map_err(|message| Failure::Usage(format!("{}: {message}", args.certificate)))?;
     let watchdog = console.watch_over(args.limits.memory, watchdog::SOON);
-    let progress = console.progress(&[split(&args.history).0.into()], &args.output);
+    let progress = console.progress_below(&[split(&args.history).0.into()], args.folders, &args.output);
     let mut output = Output::open(&args.output, &mut *console.stdout)?;
     let look = Look::detect(output.terminal);
     let mut session = Session { args, claims, watchdog, found: false };
@@ -135,7 +142,8 @@ impl Session<'_> {
         let wanted = |recording: &Recording| {
             name.as_ref().is_none_or(|name| recording.name.strip_prefix(&path) == Some(&format!("#{name}")))
         };
-        let inputs: Vec<Input> = inputs::expand(&[path.clone().into()], &self.args.output).collect();
+        let inputs: Vec<Input> =
+            inputs::expand(&[path.clone().into()], self.args.folders, &self.args.output).collect();
         let error = |error| Verification::error(&self.args.history, self.args.model, error);
         let limits = (&Arc::clone(&self.watchdog), self.args.limits.timeout);
         let (remarks, unread) =

@@ -73,6 +73,9 @@ pub(in crate::cli) struct TrialArgs {
     read: ReadArgs,
 
     #[command(flatten)]
+    folders: inputs::FolderArgs,
+
+    #[command(flatten)]
     limits: LimitArgs,
 
     /// Time for the whole run [default: none]
@@ -152,7 +155,7 @@ pub(super) fn try_all(
     console: &mut Console<'_>,
 ) -> Result<Exit, Failure> {
     inputs::check(&histories)?;
-    inputs::spare(&histories, &args.output)?;
+    inputs::spare_below(&histories, args.folders, &args.output)?;
     args.output.beside.clone_from(&args.checkpoint);
     if let Some(Certificates::Folder(folder)) = &args.certificates {
         std::fs::create_dir_all(folder)
@@ -165,7 +168,7 @@ pub(super) fn try_all(
     let watchdog = console.watch_over(args.limits.memory, watchdog::LATE);
     pace.end().into_iter().for_each(|end| watchdog.end_at(end));
     let stdin = console.take_input();
-    let progress = console.progress(&histories, &args.output);
+    let progress = console.progress_below(&histories, args.folders, &args.output);
     let sources = judge::Sources::new(&stdin.lines, &histories);
     let mut output = Output::open(&args.output, &mut *console.stdout)?;
     let look = Look::detect(output.terminal);
@@ -173,6 +176,7 @@ pub(super) fn try_all(
     let folders = Folders::default();
     let reading = Reading {
         histories: histories.into(),
+        listing: args.folders,
         output: args.output.clone(),
         folders: Arc::clone(&folders),
         stdin,
@@ -256,7 +260,7 @@ pub(super) fn try_all(
     let strangers = checkpoint.as_ref().and_then(Checkpoint::remark);
     refused.iter().chain(&strangers).for_each(|refused| console.warn(refused));
     for folder in folders.lock().unwrap_or_else(PoisonError::into_inner).iter() {
-        folder.remark().iter().for_each(|remark| console.warn(remark));
+        folder.remarks().iter().for_each(|remark| console.warn(remark));
     }
     Ok(tally.conclude(unknown_passes, &mut |warning| console.warn(warning)))
 }

@@ -21,6 +21,9 @@ pub(in crate::cli) struct ConvertArgs {
     #[command(flatten)]
     read: ReadArgs,
 
+    #[command(flatten)]
+    folders: inputs::FolderArgs,
+
     /// Format to write
     #[arg(
         long, value_name = "FORMAT", default_value = "jsonl", help_heading = "Output",
@@ -38,11 +41,11 @@ pub(super) fn run(args: &ConvertArgs, console: &mut Console<'_>) -> Result<Exit,
     let in_place =
         args.output.output.as_ref().is_some_and(|output| inputs::is_named(output, &args.histories));
     if !in_place {
-        inputs::spare(&args.histories, &args.output)?;
+        inputs::spare_below(&args.histories, args.folders, &args.output)?;
     }
-    let inputs: Vec<Input> = inputs::expand(&args.histories, &args.output).collect();
+    let inputs: Vec<Input> = inputs::expand(&args.histories, args.folders, &args.output).collect();
     let stdin = console.take_input();
-    let progress = console.progress(&args.histories, &args.output);
+    let progress = console.progress_below(&args.histories, args.folders, &args.output);
     let mut output = Output::open(&args.output, &mut *console.stdout)?;
     // The progress line would appear between the lines of the history.
     let progress = (!output.terminal).then_some(progress);

@@ -46,6 +46,9 @@ pub(in crate::cli) struct ShrinkArgs {
     read: ReadArgs,
 
     #[command(flatten)]
+    folders: inputs::FolderArgs,
+
+    #[command(flatten)]
     limits: LimitArgs,
 
     /// Format to write [default: hist where it can hold the result, else jsonl]
@@ -65,13 +68,17 @@ pub(in crate::cli) struct ShrinkArgs {
 /// Runs `shrink`. The findings go to standard error, and the part itself goes to the output.
 pub(super) fn run(args: &ShrinkArgs, console: &mut Console<'_>) -> Result<Exit, Failure> {
     let own = std::slice::from_ref(&args.history);
-    inputs::spare(own, &args.output)?;
+    inputs::spare_below(own, args.folders, &args.output)?;
     for export in &args.exports {
-        inputs::spare(own, &OutputArgs { output: Some(export.path().to_owned()), beside: None })?;
+        inputs::spare_below(
+            own,
+            args.folders,
+            &OutputArgs { output: Some(export.path().to_owned()), beside: None },
+        )?;
     }
     let stdin = console.take_input();
     let watchdog = console.watch_over(args.limits.memory, watchdog::SOON);
-    let progress = console.progress(own, &args.output);
+    let progress = console.progress_below(own, args.folders, &args.output);
     let lines = if args.history.is_file() {
         Arc::new(tribunal_formats::Lines::of_file(args.history.clone()))
     } else {
@@ -90,7 +97,7 @@ pub(super) fn run(args: &ShrinkArgs, console: &mut Console<'_>) -> Result<Exit, 
     };
     let mut failed = None;
     let options = args.read.options().threads(args.limits.threads());
-    let read: Vec<Input> = inputs::expand(own, &args.output).collect();
+    let read: Vec<Input> = inputs::expand(own, args.folders, &args.output).collect();
     let watchdog = Arc::clone(&session.watchdog);
     let (folders, unread) =
         inputs::read_within(&read, stdin, &options, (&watchdog, args.limits.timeout), &mut |recording| {

@@ -1,17 +1,13 @@
-//! A folder that stands for the histories in it.
+//! A folder that stands for the histories in it, and what its files turn out to be.
 //!
-//! Its files are read in the order of their names, without hidden files and subfolders. Only a file that is named directly must
-//! be a history. In a folder, other files are ignored and mentioned once, unless the folder has no history at all. Jepsen leaves
-//! one history in up to three forms: `history.edn`, `history.txt` and `jepsen.log`. The first of them is read.
+//! A file that is named directly must be a history, and so must a file of JSON Lines. Other files and subfolders are ignored and
+//! mentioned once, unless the folder has no history at all.
 
-use super::look;
+use super::listing::{Files, Listing};
 use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, MutexGuard, PoisonError};
-use tribunal_formats::{ErrorKind, FormatError, is_report};
-
-/// The forms in which Jepsen leaves a history, the best first.
-const FORMS: [&str; 3] = ["history.edn", "history.txt", "jepsen.log"];
+use tribunal_formats::{ErrorKind, FormatError};
 
 /// A message names at most this many files.
 const SHOWN: usize = 5;
@@ -20,91 +16,33 @@ const SHOWN: usize = 5;
 #[derive(Debug)]
 pub(in crate::cli) struct Folder {
     path: PathBuf,
-    /// The form of Jepsen's history that is read, and the names of those that are left out.
-    form: Option<(PathBuf, Vec<String>)>,
-    /// Folders in it that are one history each.
-    reports: Vec<PathBuf>,
-    /// Other folders in it.
-    inner: Vec<String>,
+    /// Without its files.
+    listing: Listing,
     seen: Mutex<Seen>,
 }
 
 /// What was found so far.
 #[derive(Default, Debug)]
 struct Seen {
-    /// Why the folder could not be listed.
-    unlisted: Option<String>,
     /// One of the files is a history, or should be.
     history: bool,
-    /// Files that are not histories.
-    others: Vec<(String, FormatError)>,
+    /// Files that are not histories, each with advice if there is any.
+    others: Vec<(PathBuf, Option<String>)>,
 }
-
-/// Files and their lengths.
-type Files = Vec<(PathBuf, Option<u64>)>;
 
 impl Folder {
     /// Lists a folder and returns the files that may be histories. Files that the command writes are left out.
-    pub(super) fn open(path: &Path, written: &[PathBuf]) -> (Self, Files) {
-        let mut folder = Self {
-            path: path.into(),
-            form: None,
-            reports: Vec::new(),
-            inner: Vec::new(),
-            seen: Mutex::default(),
-        };
-        let files = folder.list(written).unwrap_or_else(|error| {
-            folder.seen().unlisted = Some(error.to_string());
-            Vec::new()
-        });
-        (folder, files)
+    pub(super) fn open(path: &Path, written: &[PathBuf], is_recursive: bool) -> (Self, Files) {
+        let mut listing = Listing::of(path, written, is_recursive);
+        let files = std::mem::take(&mut listing.files);
+        let others = listing.others.drain(..).map(|path| (path, None)).collect();
+        let seen = Seen { history: !listing.reports.is_empty(), others };
+        (Self { path: path.into(), listing, seen: Mutex::new(seen) }, files)
     }
 
-    fn list(&mut self, written: &[PathBuf]) -> io::Result<Files> {
-        let mut files = Vec::new();
-        let here = self.path.canonicalize().ok();
-        let written = written.iter().filter(|file| here.is_some() && file.parent() == here.as_deref());
-        let written: Vec<_> = written.filter_map(|file| file.file_name()).collect();
-        for entry in std::fs::read_dir(&self.path)? {
-            let entry = entry?;
-            let name = entry.file_name().to_string_lossy().into_owned();
-            if name.starts_with('.') {
-                continue;
-            }
-            let path = entry.path();
-            match look(&path) {
-                (true, _) if is_report(&path) => self.reports.push(path),
-                (true, _) => self.inner.push(name),
-                _ if path.file_name().is_some_and(|name| written.contains(&name)) => {}
-                (false, length) => files.push((path, length)),
-            }
-        }
-        files.sort();
-        self.inner.sort();
-        self.reports.sort();
-        self.seen().history |= !self.reports.is_empty();
-        self.choose(&mut files);
-        Ok(files)
-    }
-
-    /// Leaves out all forms of Jepsen's history but one: the first that holds something.
-    fn choose(&mut self, files: &mut Files) {
-        let place = |files: &Files, form: &str| files.iter().position(|(path, _)| path.ends_with(form));
-        let there: Vec<usize> = FORMS.iter().filter_map(|form| place(files, form)).collect();
-        let Some(&best) = there.iter().find(|&&at| files[at].1 != Some(0)).or(there.first()) else { return };
-        let kept = files[best].0.clone();
-        let mut left_out: Vec<usize> = there.into_iter().filter(|&at| at != best).collect();
-        let names = left_out.iter().map(|&at| name_of(&files[at].0)).collect();
-        left_out.sort_unstable();
-        for at in left_out.into_iter().rev() {
-            files.remove(at);
-        }
-        self.form = Some((kept, names));
-    }
-
-    /// The folders in it that are one history each.
+    /// The folders that are one history each.
     pub(super) fn reports(&self) -> &[PathBuf] {
-        &self.reports
+        &self.listing.reports
     }
 
     fn seen(&self) -> MutexGuard<'_, Seen> {
@@ -119,8 +57,8 @@ impl Folder {
     /// A note for the verdict on this file.
     pub(in crate::cli) fn note(&self, file: &Path) -> Option<String> {
         let (form, others) =
-            self.form.as_ref().filter(|(form, others)| form == file && !others.is_empty())?;
-        let (form, others) = (name_of(form), others.join(" and "));
+            self.listing.forms.iter().find(|(form, others)| form == file && !others.is_empty())?;
+        let (form, others) = (form.file_name()?.display(), others.join(" and "));
         Some(format!("read from {form}; {others} beside it should tell the same history"))
     }
 
@@ -136,8 +74,8 @@ impl Folder {
         read: Result<(), FormatError>,
     ) -> Result<(), FormatError> {
         match read {
-            Err(error) if error.kind == ErrorKind::UnknownFormat => {
-                self.seen().others.push((name_of(file), error));
+            Err(error) if error.kind == ErrorKind::UnknownFormat && !is_json_lines(file) => {
+                self.seen().others.push((file.into(), error.help));
                 Ok(())
             }
             Err(error) => {
@@ -148,55 +86,63 @@ impl Folder {
         }
     }
 
-    /// Why the folder has nothing to check, once all its files were read.
+    /// Why the folder could not be listed or has nothing to check, once all its files were read.
     pub(in crate::cli) fn fault(&self) -> Option<FormatError> {
         let seen = self.seen();
-        let name = self.name();
-        if let Some(why) = &seen.unlisted {
-            return Some(FormatError::io(&name, 0, &io::Error::other(why.clone())));
-        }
-        if seen.history {
-            return None;
+        let error = |why: String| FormatError::io(&self.name(), 0, &io::Error::other(why));
+        if self.listing.error.is_some() || seen.history {
+            return self.listing.error.clone().map(error);
         }
         let found = match &seen.others[..] {
             [] => "the folder holds no files".to_owned(),
-            others => format!("the folder holds no history, but {}", list(others)),
+            others => {
+                format!("the folder holds no history, but {}", self.list(others.iter().map(|other| &other.0)))
+            }
         };
+
         // The error of the best candidate helps most, such as Jepsen's own store.
-        let help = seen.others.iter().min_by_key(|(name, _)| (!name.ends_with(".jepsen"), name.clone()));
-        let help = help.and_then(|(name, error)| error.help.as_ref().map(|help| format!("{name}: {help}")));
-        let inner = self.inner.iter().find(|name| *name == "latest").or(self.inner.last());
-        let inner = inner.map(|inner| {
-            let path = self.path.join(inner);
-            format!("folders inside it are named by themselves, such as {}", path.display())
-        });
-        let why = [Some(found), inner, help].into_iter().flatten().collect::<Vec<_>>().join("; ");
-        Some(FormatError::io(&name, 0, &io::Error::other(why)))
+        let best =
+            seen.others.iter().min_by_key(|(path, _)| (path.extension() != Some("jepsen".as_ref()), path));
+        let help = best.and_then(|(path, help)| Some(format!("{}: {}", self.list([path]), help.as_ref()?)));
+        let skipped = &self.listing.skipped;
+        let inner = skipped.iter().find(|path| path.ends_with("latest")).or(skipped.last());
+        let inner =
+            inner.map(|path| format!("name a subfolder, such as {}, or add --recursive", path.display()));
+        Some(error([Some(found), inner, help].into_iter().flatten().collect::<Vec<_>>().join("; ")))
     }
 
-    /// A remark that names the ignored files, if other files are histories.
-    pub(in crate::cli) fn remark(&self) -> Option<String> {
-        let seen = self.seen();
-        let others = Some(&seen.others).filter(|others| seen.history && !others.is_empty())?;
-        let plural = if others.len() == 1 {
-            "a file that is no history was"
-        } else {
-            "files that are no histories were"
+    /// Remarks that name the ignored files and subfolders, if other files are histories.
+    pub(in crate::cli) fn remarks(&self) -> Vec<String> {
+        let (seen, skipped) = (self.seen(), &self.listing.skipped);
+        let files = match seen.others.len() {
+            0 => None,
+            1 => Some("a file that is no history was ignored"),
+            _ => Some("files that are no histories were ignored"),
         };
-        Some(format!("{}: {plural} ignored: {}", self.name(), list(others)))
+        let files =
+            files.map(|what| format!("{what}: {}", self.list(seen.others.iter().map(|other| &other.0))));
+        let folders = (!skipped.is_empty())
+            .then(|| format!("subfolders are read only with --recursive: {}", self.list(skipped)));
+        let remarks = files.into_iter().chain(folders).filter(|_| seen.history);
+        remarks.map(|remark| format!("{}: {remark}", self.name())).collect()
+    }
+
+    /// The first few of these paths, from this folder on.
+    fn list<'a>(&self, paths: impl IntoIterator<Item = &'a PathBuf>) -> String {
+        let name =
+            |path: &PathBuf| path.strip_prefix(&self.path).unwrap_or(path).to_string_lossy().into_owned();
+        let mut names: Vec<String> = paths.into_iter().map(name).collect();
+        names.sort_unstable();
+        let more = names.len().saturating_sub(SHOWN);
+        names.truncate(SHOWN);
+        let more = if more > 0 { format!(" and {more} more") } else { String::new() };
+        names.join(", ") + &more
     }
 }
 
-fn name_of(path: &Path) -> String {
-    path.file_name().unwrap_or_default().to_string_lossy().into_owned()
-}
-
-/// The names of files, the first few of them.
-fn list(others: &[(String, FormatError)]) -> String {
-    let mut names: Vec<&str> = others.iter().map(|(name, _)| name.as_str()).collect();
-    names.sort_unstable();
-    let more = names.len().saturating_sub(SHOWN);
-    names.truncate(SHOWN);
-    let more = if more > 0 { format!(" and {more} more") } else { String::new() };
-    names.join(", ") + &more
+/// Whether a file's name says JSON Lines, perhaps compressed.
+fn is_json_lines(file: &Path) -> bool {
+    let name = file.file_name().unwrap_or_default().to_string_lossy().to_lowercase();
+    let plain = [".gz", ".zst", ".xz", ".bz2"].iter().find_map(|end| name.strip_suffix(end)).unwrap_or(&name);
+    plain.ends_with(".jsonl") || plain.ends_with(".ndjson")
 }

@@ -142,6 +142,6 @@ fn items(
 fn remarks(inputs: &[Input]) -> Vec<String> {
     inputs
         .iter()
-        .filter_map(|input| if let Input::End(folder) = input { folder.remark() } else { None })
+        .flat_map(|input| if let Input::End(folder) = input { folder.remarks() } else { Vec::new() })
         .collect()
 }
