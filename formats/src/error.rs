@@ -47,6 +47,10 @@ pub enum ErrorKind {
     UnknownFormat,
     /// A call does not fit the data type that the whole history was found to be of.
     Call,
+    /// A field that could change a verdict has no known meaning. A [mapping](crate::Mapping) can give it one.
+    Unexplained,
+    /// The mapping is wrong. The position is in its file.
+    Mapping,
 }
 
 impl FormatError {
@@ -74,7 +78,11 @@ impl FormatError {
     /// Changes the kind to [call](ErrorKind::Call). The error of a malformed history keeps its kind, because the kind holds its
     /// message.
     pub(crate) fn of_call(self) -> Self {
-        if matches!(self.kind, ErrorKind::History(_)) { self } else { self.kind(ErrorKind::Call) }
+        if matches!(self.kind, ErrorKind::History(_) | ErrorKind::Unexplained) {
+            self
+        } else {
+            self.kind(ErrorKind::Call)
+        }
     }
 
     /// An error from the history builder. `line` is the line of the operation.

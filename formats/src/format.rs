@@ -1,7 +1,10 @@
 //! The formats by name, and the options of reading.
 
+use crate::mapping::Mapping;
+use crate::usage::Survey;
 use std::fmt;
 use std::num::NonZero;
+use std::sync::Arc;
 use tribunal_checker::spec::SpecKind;
 use tribunal_checker::spec::named::Definition;
 
@@ -225,6 +228,14 @@ pub struct ReadOptions {
     pub types: Vec<(String, &'static Definition)>,
     /// How many threads may parse; all cores where absent. The histories are the same at any number.
     pub threads: Option<NonZero<usize>>,
+    /// What the user says about fields, functions and results.
+    pub(crate) mapping: Mapping,
+    /// The mapping [rewrites](Mapping::rewrites) records.
+    pub(crate) is_mapped: bool,
+    /// A field that is not used is an error.
+    pub(crate) is_strict: bool,
+    /// Where a reading leaves what it has found out.
+    pub(crate) survey: Option<Arc<Survey>>,
 }
 
 impl ReadOptions {
@@ -246,6 +257,31 @@ impl ReadOptions {
     pub fn threads(mut self, threads: usize) -> Self {
         self.threads = NonZero::new(threads);
         self
+    }
+
+    /// Says what fields, functions and results mean. The mapping's `spec` and `keyed` hold unless these options have them already.
+    #[must_use]
+    pub fn mapping(mut self, mapping: Mapping) -> Self {
+        self.spec = self.spec.or_else(|| mapping.spec.clone());
+        self.keyed = self.keyed.or(mapping.keyed);
+        Self { is_mapped: mapping.rewrites(), mapping, ..self }
+    }
+
+    /// Makes each field that a history does not use an error, and not a warning.
+    #[must_use]
+    pub fn strict(mut self, is_strict: bool) -> Self {
+        self.is_strict = is_strict;
+        self
+    }
+
+    /// Whether records are changed before they are read, in a format that does not take `[key value]` apart by itself.
+    pub(crate) fn rewrites(&self) -> bool {
+        self.is_mapped || self.keyed == Some(true)
+    }
+
+    /// Whether the reading is only for the names of fields and functions.
+    pub(crate) fn surveys_names(&self) -> bool {
+        self.survey.as_ref().is_some_and(|survey| survey.is_of_names)
     }
 
     /// The data type of that name, if its calls are identified by name and are declared.

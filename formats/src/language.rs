@@ -2,6 +2,8 @@
 //! for times, and one for the order of events.
 
 pub(crate) mod clock;
+pub(crate) mod ledger;
+pub(crate) mod mapping;
 pub(crate) mod meaning;
 pub(crate) mod names;
 pub(crate) mod order;

@@ -43,17 +43,21 @@ use history::{
     table,
 };
 use history::{research, sections};
-use language::{clock, meaning, names, order, stamps, usage};
+use language::{clock, ledger, mapping, meaning, names, order, stamps, usage};
 
 pub use error::{ErrorKind, FormatError, WriteError};
 pub use format::{EventOrder, Format, NilRead, ReadOptions};
 pub use history::notation;
 pub use history::protocol::govector_files;
 pub use input::{TextStream, decompressed};
+#[doc(hidden)]
+pub use ledger::{Suspect, suspects};
 pub use lines::{Ids, Lines};
+pub use mapping::Mapping;
 pub use names::returns_value;
 pub use native::{Followed, Follower, columns, native_order};
-pub use read::{is_report, read_bytes, read_counted, read_file, read_path, read_stream};
+pub use read::{inspect, is_report, read_bytes, read_counted, read_file, read_path, read_stream};
 pub use recording::Recording;
+pub use usage::{Inspection, Term};
 pub use value::parse_value;
 pub use write::write;

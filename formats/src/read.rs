@@ -1,5 +1,9 @@
 //! Reading: from a path, a stream or bytes to the histories they hold.
 
+mod mapped;
+
+pub use mapped::inspect;
+
 use crate::error::FormatError;
 use crate::etcd_report;
 use crate::format::{Format, ReadOptions};
@@ -117,6 +121,10 @@ pub fn read_stream(
     options: &ReadOptions,
     sink: &mut dyn FnMut(Recording) -> ControlFlow<()>,
 ) -> Result<(), FormatError> {
+    // A stream may be too long to be read twice.
+    if options.is_mapped {
+        return read_input(Input::new(reader, name)?, Heed::Together, name, options, sink);
+    }
     let is_whole = Cell::new(true);
     let mut kept = input::Kept::new(reader, &is_whole);
     let open = first(Input::new(&mut kept, name)?, name, options, &|| is_whole.get(), sink)?;
@@ -145,17 +153,10 @@ fn first(
     let met = AtomicBool::new(false);
     let (mut before, mut open) = (0, None);
     let read = read_input(input, Heed::First(&met), name, options, &mut |recording| {
-        let by_rows = matches!(
-            recording.format,
-            Format::Native
-                | Format::Table
-                | Format::Porcupine
-                | Format::JepsenEdn
-                | Format::JepsenJson
-                | Format::JepsenLog
-        );
+        let by_rows =
+            mapped::has_records(recording.format) && !mapped::needs_records(recording.format, options);
         let is_odd = || met.load(Ordering::Relaxed) || usage::could_tell_more(&recording.history);
-        if by_rows && !options.takes_any_call() && is_odd() && can_repeat() {
+        if by_rows && (options.is_mapped || !options.takes_any_call()) && is_odd() && can_repeat() {
             open = Some(Open { before, by_line: recording });
             return ControlFlow::Break(());
         }
@@ -196,7 +197,8 @@ fn read_input(
     options: &ReadOptions,
     sink: Sink<'_>,
 ) -> Result<(), FormatError> {
-    let sink: Sink<'_> = &mut |recording: Recording| sink(recording.noted(options));
+    options.mapping.confirm(options)?;
+    let sink: Sink<'_> = &mut |recording: Recording| sink(mapped::noted(recording.noted(options), options));
     // People who quote a part of a log mark where they left something out.
     while !input.is_binary()
         && is_gap(
@@ -207,7 +209,10 @@ fn read_input(
     }
     // The events of a protocol are JSON Lines, or a table, too.
     let may_be_protocol = matches!(options.format, None | Some(Format::Native | Format::Table));
-    let found = if may_be_protocol { protocol::detect(input.peek(detect::HEAD)?, options) } else { None };
+    let found = match mapped::detect(&mut input, name, options)? {
+        None if may_be_protocol => protocol::detect(input.peek(detect::HEAD)?, options),
+        found => found,
+    };
     let format = match found.or(options.format) {
         Some(format) => format,
         None => detect::detect(&mut input, name)?,
@@ -217,6 +222,7 @@ fn read_input(
     } else {
         format
     };
+    let words = if mapped::needs_records(format, options) { Heed::Together } else { words };
     let source = Source { words, ..Source::new(name, format, options) };
     if sections::are_several(format, input.peek(detect::HEAD)?, options) {
         return sections::read(&mut input, &source, sink);
@@ -225,7 +231,8 @@ fn read_input(
         return logs::read(&mut input, &source, sink);
     }
     if format == Format::JepsenEdn && objects::edn::are_operations(input.peek(HEAD)?) {
-        return objects::edn::read(&mut input, &source, sink);
+        let words = if options.rewrites() { Heed::Together } else { words };
+        return objects::edn::read(&mut input, &Source { words, ..source }, sink);
     }
     match format {
         Format::Native if objects::are_spread(input.peek(HEAD)?) => objects::read(&mut input, &source, sink),

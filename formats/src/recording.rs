@@ -34,6 +34,9 @@ impl Recording {
     /// in the words of that line.
     pub(crate) fn or_by_line(self, by_line: Option<Self>) -> Self {
         let is_better = |by_line: &Self| match (&self.history, &by_line.history) {
+            (Err(error), Err(first)) if [&error.kind, &first.kind].contains(&&ErrorKind::Unexplained) => {
+                false
+            }
             // The lines were understood, which the first reading did not manage.
             (Err(FormatError { kind: ErrorKind::History(_), .. }), Err(first)) => {
                 matches!(first.kind, ErrorKind::History(_))
@@ -85,10 +88,23 @@ impl<'a> Source<'a> {
             met.store(true, Ordering::Relaxed);
         }
     }
+
+    /// Whether its events are Jepsen's, which specifies more than the other formats.
+    pub(crate) fn is_jepsen(&self) -> bool {
+        matches!(
+            self.format,
+            Format::JepsenEdn | Format::JepsenJson | Format::JepsenLog | Format::EtcdLog | Format::Kv
+        )
+    }
+
+    /// The name of a history in results; `name` is its name inside this source, or empty.
+    pub(crate) fn name_of(&self, name: &str) -> String {
+        if name.is_empty() { self.name.into() } else { format!("{}#{name}", self.name) }
+    }
+
     /// A recording of this source; `name` is the history's name inside it, or empty.
     pub(crate) fn recording(&self, name: &str, history: Result<History, FormatError>) -> Recording {
-        let name = if name.is_empty() { self.name.into() } else { format!("{}#{name}", self.name) };
-        Recording { name, format: self.format, history, notes: Vec::new() }
+        Recording { name: self.name_of(name), format: self.format, history, notes: Vec::new() }
     }
 
     /// Finishes a history. The options override its header.

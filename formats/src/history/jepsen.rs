@@ -6,6 +6,7 @@
 //! history's columns. The scanners build no trees; a value that is rare in histories goes through a full reader.
 //! [`crate::etcd_log`] and [`crate::kv`] use the same mapper with other [`Rules`].
 
+mod account;
 mod ahead;
 mod backwards;
 mod custom;
@@ -17,7 +18,6 @@ mod keys;
 mod kind;
 mod layout;
 mod mapper;
-mod nameless;
 mod operation;
 mod plain;
 mod shapes;
@@ -28,6 +28,7 @@ mod write;
 
 pub(crate) use event::{Event, Form, Name};
 pub(crate) use json::flat;
+pub(crate) use keys::{Evidence, evidence};
 pub(crate) use mapper::{Mapper, Rules};
 pub(crate) use plain::Glance;
 pub(crate) use stream::fault;

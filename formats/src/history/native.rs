@@ -65,8 +65,7 @@ impl<'s, 'k> Reader<'s, 'k> {
     /// Processes all remaining lines of an input.
     fn lines(&mut self, input: &mut Input<'_>) -> Result<ControlFlow<()>, FormatError> {
         loop {
-            let (length, lines) =
-                self.draft.plain(input.bytes(), input.place().line, &mut self.scratch.layouts);
+            let (length, lines) = self.draft.plain(input.bytes(), input.place().line, &mut self.scratch);
             input.pass_lines(length, lines);
             let Some(line) = input.next_line()? else { return Ok(ControlFlow::Continue(())) };
             if self.line(&line).is_break() {

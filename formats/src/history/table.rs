@@ -14,6 +14,7 @@
 use crate::error::{ErrorKind, FormatError, found};
 use crate::input::{Input, LIMIT, Position, not_utf8};
 use crate::json::Token;
+use crate::mapping::Mapping;
 use crate::names::{Member, Verb, nearly};
 use crate::native::{Cell, Rows};
 use crate::recording::{Sink, Source};
@@ -46,9 +47,16 @@ pub(crate) struct Header {
 
 /// Finds the header: the first line whose cells name a function and another member.
 pub(crate) fn header(head: &[u8]) -> Option<Header> {
+    header_by(head, &Mapping::default())
+}
+
+/// Like [`header`], with the names that a mapping gives.
+pub(crate) fn header_by(head: &[u8], mapping: &Mapping) -> Option<Header> {
     let (mut offset, mut above) = (0, 0);
     for line in head.split_inclusive(|&byte| byte == b'\n' || byte == b'\r').take(ABOVE) {
-        if let Some(&separator) = SEPARATORS.iter().find(|&&separator| names_members(line, separator)) {
+        if let Some(&separator) =
+            SEPARATORS.iter().find(|&&separator| names_members(line, separator, mapping))
+        {
             return Some(Header { separator, offset, above });
         }
         offset += line.len();
@@ -79,13 +87,13 @@ pub(crate) fn is_headless(head: &[u8]) -> bool {
     })
 }
 
-fn names_members(line: &[u8], separator: u8) -> bool {
+fn names_members(line: &[u8], separator: u8, mapping: &Mapping) -> bool {
     if memchr(separator, line).is_none() {
         return false;
     }
     let names = line.split(|&byte| byte == separator).filter_map(|name| std::str::from_utf8(name).ok());
     let members: Vec<Member> =
-        names.filter_map(|name| Member::called(name.trim().trim_matches('"'))).collect();
+        names.filter_map(|name| mapping.member_of(name.trim().trim_matches('"'))).collect();
     members.contains(&Member::F) && members.iter().any(|&member| member != Member::F)
 }
 
@@ -95,7 +103,7 @@ fn names_members(line: &[u8], separator: u8) -> bool {
 /// If the input cannot be read.
 pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -> Result<(), FormatError> {
     let head = input.peek(CHUNK)?;
-    let Some(header) = header(head) else {
+    let Some(header) = header_by(head, &source.options.mapping) else {
         let error =
             FormatError::new(source.name, 1, 0, &found(head), "a header that names columns").help(HELP);
         _ = sink(source.recording("", Err(error)));
@@ -107,7 +115,7 @@ pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -
         let plural = if header.above == 1 { "line" } else { "lines" };
         rows.note(format!("{} {plural} above the header of the table ignored", header.above));
     }
-    match operations(input, source.name, header.separator, &mut rows) {
+    match operations(input, source, header.separator, &mut rows) {
         Err(error) if matches!(error.kind, ErrorKind::Io(_)) => return Err(error),
         Err(error) => rows.reject(error),
         Ok(()) => {}
@@ -120,16 +128,17 @@ pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -
 /// Reads from the header on.
 fn operations(
     input: &mut Input<'_>,
-    file: &str,
+    source: &Source<'_>,
     separator: u8,
     rows: &mut Rows<'_>,
 ) -> Result<(), FormatError> {
+    let (file, mapping) = (source.name, &source.options.mapping);
     let (first_line, first_offset) = (input.place().line, input.offset());
     let raw = Raw { input, kept: Vec::new(), from: 0, error: None };
     let mut reader =
         ReaderBuilder::new().delimiter(separator).has_headers(false).flexible(true).from_reader(raw);
     let (mut names, mut record, mut bytes) = (Vec::<String>::new(), ByteRecord::new(), Vec::new());
-    let mut others = 0_u64;
+    let (mut others, mut kinds, mut numbers) = (0_u64, Vec::new(), Numbers::default());
     loop {
         let begin = reader.position().clone();
         let there = reader.read_byte_record(&mut record);
@@ -165,7 +174,12 @@ fn operations(
         let fields = record.iter().map(|field| std::str::from_utf8(field).unwrap_or_default());
         if names.is_empty() {
             names.extend(fields.map(|name| name.trim().to_owned()));
-            if !names.iter().any(|name| Member::called(name) == Some(Member::Process)) {
+            let kind = |name: &&String| {
+                use Member::{Event, F, History, Tribunal, Type};
+                matches!(mapping.member_of(name), Some(F | Type | Event | History | Tribunal))
+            };
+            kinds = names.iter().filter(kind).cloned().collect();
+            if !names.iter().any(|name| mapping.member_of(name) == Some(Member::Process)) {
                 let near = nearly(Member::Process, names.iter().map(String::as_str));
                 let help = near.unwrap_or_else(|| {
                     "operations of one client never overlap: a column tells whose each is".into()
@@ -189,10 +203,8 @@ fn operations(
                     .help("spreadsheets keep 15 digits of a number; export the table again without one"));
             }
             // Units below the header, and sums below the last row.
-            let says = |member| cells.iter().any(|cell| Member::called(cell.name) == Some(member));
-            let is_row = [Member::F, Member::Type, Member::Event, Member::History, Member::Tribunal]
-                .into_iter()
-                .any(says);
+            let is_row = cells.iter().any(|cell| kinds.iter().any(|kind| kind == cell.name));
+            numbers.add(&cells, source);
             if !is_row && !cells.is_empty() {
                 others += 1;
             } else if !cells.is_empty() {
@@ -201,6 +213,34 @@ fn operations(
         }
         if rows.is_wrong() {
             return Ok(());
+        }
+    }
+}
+
+/// Finds integers that are written both as `7` and as `7.0`, as pandas does in a column with gaps.
+#[derive(Default)]
+struct Numbers {
+    /// The columns that were seen with such a float.
+    floats: Vec<String>,
+}
+
+impl Numbers {
+    fn add(&mut self, cells: &[Cell<'_>], source: &Source<'_>) {
+        for cell in
+            cells.iter().filter(|cell| matches!(cell.value, Token::Raw(number) if number.ends_with(".0")))
+        {
+            if self.floats.iter().all(|name| name != cell.name) {
+                self.floats.push(cell.name.into());
+                let is_exact = |member| {
+                    matches!(
+                        member,
+                        Member::Start | Member::End | Member::Time | Member::Key | Member::Process
+                    )
+                };
+                if source.options.mapping.member_of(cell.name).is_some_and(|member| !is_exact(member)) {
+                    source.doubt();
+                }
+            }
         }
     }
 }

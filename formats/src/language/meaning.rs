@@ -112,6 +112,11 @@ pub(crate) fn is_steps(tape: &Tape, bytes: &[u8], value: Node) -> bool {
     })
 }
 
+/// Whether a name is that of a micro-operation.
+pub(crate) fn is_step(name: &str) -> bool {
+    step_kind(name.as_bytes()).is_some()
+}
+
 impl Words<'_> {
     /// Expands the operation into `micros`. `is_call` means that its results are not known yet, whatever the line says.
     pub(crate) fn spell(
@@ -193,7 +198,9 @@ impl Words<'_> {
             (Function::Inc, value) => {
                 let amount = self.amount(value, builder)?;
                 micros.push(Micro::new(function, key, amount));
-                if let Some(result) = self.event.node(Name::Result).filter(|_| !is_call) {
+                let is_sum =
+                    |result: &Node| !is_call && !matches!(event.tape().token(*result), Token::Bool(_));
+                if let Some(result) = self.event.node(Name::Result).filter(is_sum) {
                     spelled.returned = self.sum(result, amount, builder)?;
                 }
             }

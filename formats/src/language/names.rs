@@ -128,6 +128,11 @@ members! {
 }
 
 impl Member {
+    /// False for the members of headers, crashes and logs.
+    pub(crate) fn is_of_operation(self) -> bool {
+        self < Self::Event
+    }
+
     /// True for members that calls and answers have in lists of events.
     pub(crate) fn is_of_event(self) -> bool {
         use Member::{
@@ -227,6 +232,18 @@ impl Verb {
         }
     }
 
+    /// Its standard name.
+    pub(crate) fn name(self) -> &'static str {
+        match self {
+            Self::Is(function) => function.name(),
+            Self::Decrement => "decrement",
+            Self::FetchAdd => "fetch-add",
+            Self::PutIfAbsent => "put-if-absent",
+            Self::Drain => "drain",
+            Self::Delete => "delete",
+        }
+    }
+
     /// The function whose value has the shape of this one's.
     pub(crate) fn shape(self) -> Function {
         if self == Self::PutIfAbsent { Function::Write } else { self.function() }
@@ -235,6 +252,9 @@ impl Verb {
     /// The function that people call by this name.
     #[cold]
     pub(crate) fn called(name: &str) -> Option<Self> {
+        if let Some(function) = Function::from_name(name) {
+            return Some(Self::Is(function));
+        }
         let name = plain(name);
         Some(match &*name {
             "decrement" | "decr" | "dec" | "decrementandget" => Self::Decrement,
@@ -359,34 +379,4 @@ pub(crate) fn plain(name: &str) -> String {
 }
 
 #[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn capitals_and_joints_do_not_count() {
-        for name in ["ClientId", "client_id", "client-id", "Client ID", "CLIENT", "Process", "worker"] {
-            assert_eq!(Member::called(name), Some(Member::Process), "{name}");
-        }
-        for (name, verb) in [
-            ("GET", Verb::Is(Function::Read)),
-            ("Put", Verb::Is(Function::Put)),
-            ("compare-and-set", Verb::Is(Function::Cas)),
-            ("UNLOCK", Verb::Is(Function::Release)),
-            ("del", Verb::Delete),
-        ] {
-            assert_eq!(Verb::called(name), Some(verb), "{name}");
-        }
-        assert_eq!((outcome("OK"), outcome("Timed out")), (Some(Outcome::Ok), Some(Outcome::Info)));
-        assert_eq!((Verb::called("shuffle"), outcome("200"), Member::called("shard")), (None, None, None));
-    }
-
-    #[test]
-    fn names_as_written_are_found_both_ways() {
-        for &member in Member::ALL {
-            assert_eq!(Member::from_name(member.name()), Some(member));
-        }
-        for &function in Function::ALL {
-            assert_eq!(Verb::called(function.name()), Some(Verb::Is(function)));
-        }
-    }
-}
+mod tests;

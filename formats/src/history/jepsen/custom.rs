@@ -6,29 +6,11 @@ use crate::error::FormatError;
 use tribunal_checker::history::{
     Function, OpId, Operation, Outcome, ProcessId, Response, Value, custom_call,
 };
-use tribunal_checker::spec::named::{Call, Definition, record_answer, record_call};
 
 impl Mapper<'_> {
     /// Whether the calls of the history are of such a type.
     pub(super) fn is_custom(&self) -> bool {
-        self.source.options.takes_any_call() || self.definition().is_some()
-    }
-
-    /// The type whose calls are known by name, after the events were translated to its names.
-    fn definition(&self) -> Option<&'static Definition> {
-        self.source.options.definition(self.builder.spec())
-    }
-
-    fn named_call(&self, name: Value) -> Option<&'static Call> {
-        self.definition()?.call(&self.builder.values().plain(name))
-    }
-
-    /// Records when the effect of such a call may expire, and which consistency it requested.
-    fn with_details(&mut self, event: &Event<'_>, op: OpId) -> OpId {
-        if self.definition().is_some() {
-            self.beside(event, op);
-        }
-        op
+        self.source.options.takes_any_call()
     }
 
     /// Appends a call of any name.
@@ -48,20 +30,13 @@ impl Mapper<'_> {
                 None => argument = intern(field.node),
             }
         }
-        let named = self.named_call(name);
-        let micros = match self.definition().zip(named) {
-            Some((of, call)) => record_call(of, call, key, argument, &mut self.builder)
-                .map_err(|expected| self.error(event, 0, expected))?,
-            None => custom_call(self.builder.key(Value::NULL), [name, key, argument, Value::ABSENT]),
-        };
+        let micros = custom_call(self.builder.key(Value::NULL), [name, key, argument, Value::ABSENT]);
         let call = Operation {
-            shared: named.is_some_and(Call::looks),
             start: Some(time),
             line: event.place.line,
             ..Operation::new(process, Function::Call, &micros)
         };
-        let op = self.builder.invoke(&call).map_err(|error| self.refused(event, error))?;
-        Ok(self.with_details(event, op))
+        self.builder.invoke(&call).map_err(|error| self.refused(event, error))
     }
 
     /// Answers the call that the process has in flight.
@@ -84,24 +59,17 @@ impl Mapper<'_> {
             let node = pair.map_or(field.node, |[_, value]| value);
             event.tape().intern(event.bytes, node, &mut self.builder)
         });
-        let result = result.unwrap_or(Value::ABSENT);
-        let (result, answer) = match self.named_call(name).filter(|_| outcome == Outcome::Ok) {
-            Some(call) => record_answer(call, result, &self.builder)
-                .map_err(|expected| self.error(event, 0, expected))?,
-            None => (result, None),
-        };
-        let values = [None, None, None, Some(result)];
+        let values = [None, None, None, Some(result.unwrap_or(Value::ABSENT))];
         let response = Response {
             process,
             function: None,
             outcome,
-            answer,
+            answer: None,
             values: &values,
             time,
             line: event.place.line,
         };
-        let op = self.builder.respond(&response).map_err(|error| self.refused(event, error))?;
-        Ok(self.with_details(event, op))
+        self.builder.respond(&response).map_err(|error| self.refused(event, error))
     }
 
     /// The value of a member; null where it is not there.

@@ -126,13 +126,13 @@ fn event(bytes: &[u8], whole: bool, form: &mut Form, layout: &mut Layout) -> Res
             }
             _ => {
                 lexer.pass(1)?;
-                b""
+                &bytes[start..lexer.at]
             }
         };
         if lexer.form()? == b'}' {
             return Err(Stop::Bad(lexer.at, "a value for the name before it"));
         }
-        let field = form.named(name);
+        let field = if byte == b':' { form.named(name) } else { None };
         layout.push(bytes, before, lexer.at, field);
         if let Some(name) = field {
             let (node, at) = (form.tape.next(), lexer.at);
@@ -141,8 +141,9 @@ fn event(bytes: &[u8], whole: bool, form: &mut Form, layout: &mut Layout) -> Res
                 return Err(Stop::Bad(start, "each name once in an event"));
             }
         } else {
+            let at = lexer.at;
             lexer.pass(1)?;
-            form.set_extra(start, lexer.at);
+            form.set_extra(name, start, at..lexer.at);
         }
     }
 }

@@ -6,6 +6,7 @@ use crate::names::{Called, Means};
 use crate::scan::{Node, Tape};
 use bitvec::order::Lsb0;
 use bitvec::view::BitView;
+use std::ops::Range;
 
 pub(crate) use crate::names::Member as Name;
 
@@ -33,8 +34,10 @@ pub(crate) struct Form {
     lent: Names,
     /// From the first unknown field to the end of the last.
     extra: Option<(usize, usize)>,
-    /// The unknown fields, as rows of `called`.
-    strangers: Vec<u32>,
+    /// The unknown fields: the row of each name in `called`, and where its value begins.
+    pub(super) left: Vec<(u32, usize)>,
+    /// The rows of the names under which fields were given.
+    lent_names: Vec<(Name, u32)>,
     /// The meanings found for names that are not tribunal's own.
     pub(crate) called: Called,
     /// The form is known to have no line break.
@@ -49,7 +52,8 @@ impl Default for Form {
             has: Names::default(),
             lent: Names::default(),
             extra: None,
-            strangers: Vec::new(),
+            left: Vec::new(),
+            lent_names: Vec::new(),
             called: Called::default(),
             on_one_line: false,
         }
@@ -64,7 +68,8 @@ impl Form {
         self.has = Names::default();
         self.lent = Names::default();
         self.extra = None;
-        self.strangers.clear();
+        self.left.clear();
+        self.lent_names.clear();
         self.on_one_line = false;
     }
 
@@ -82,15 +87,17 @@ impl Form {
     }
 
     /// The field for a name. This is tribunal's own name, or another name for a field that is still free. Returns `None` for
-    /// remarks and for unknown names. Unknown names are remembered.
+    /// unknown names.
     #[inline]
     pub(super) fn named(&mut self, name: &[u8]) -> Option<Name> {
         let name = std::str::from_utf8(name).ok()?;
-        // A version is remembered as unknown, because it may make a write conditional.
-        if let Some(name) = Name::from_name(name).filter(|&name| name != Name::Version) {
+        if let Some(name) = Name::from_name(name) {
             // A field's own name has priority, wherever it appears.
             if self.lent.view_bits::<Lsb0>()[name as usize] {
                 self.has.view_bits_mut::<Lsb0>().set(name as usize, false);
+                let at = self.fields[name as usize].at;
+                let displaced = self.lent_names.extract_if(.., |lent| lent.0 == name);
+                self.left.extend(displaced.map(|(_, row)| (row, at)));
             }
             return Some(name).filter(|name| name.is_of_event());
         }
@@ -100,30 +107,32 @@ impl Form {
     #[cold]
     fn called(&mut self, name: &str) -> Option<Name> {
         match self.called.look_up(name) {
-            (Means::Member(field), _) if field.is_of_event() && self.field(field).is_none() => {
+            (Means::Member(field), row) if field.is_of_event() && self.field(field).is_none() => {
                 self.lent.view_bits_mut::<Lsb0>().set(field as usize, true);
+                self.lent_names.push((field, row));
                 Some(field)
             }
-            (Means::Remark, _) => None,
-            (_, row) => {
-                self.strangers.push(row);
-                None
-            }
+            _ => None,
         }
     }
 
-    /// The names of the unknown fields.
-    pub(super) fn strangers(&self) -> impl Iterator<Item = &str> {
-        self.strangers.iter().map(|&row| self.called.name(row))
+    /// What a field was called.
+    pub(super) fn name(&self, field: Name) -> &str {
+        self.lent_names
+            .iter()
+            .find(|lent| lent.0 == field)
+            .map_or(field.name(), |lent| self.called.name(lent.1))
     }
 
     /// Whether there are unknown fields.
     pub(super) fn has_extra(&self) -> bool {
-        self.extra.is_some()
+        !self.left.is_empty()
     }
 
-    /// Records the position of an unknown field.
-    pub(super) fn set_extra(&mut self, start: usize, end: usize) {
+    /// Records an unknown field, which begins at `start`.
+    pub(super) fn set_extra(&mut self, name: &[u8], start: usize, value: Range<usize>) {
+        let (row, end) = (self.called.look_up(&String::from_utf8_lossy(name)).1, value.end);
+        self.left.push((row, value.start));
         self.extra = Some((self.extra.map_or(start, |(first, _)| first), end));
     }
 }

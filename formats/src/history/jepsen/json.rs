@@ -88,7 +88,7 @@ fn event(text: &str, form: &mut Form) -> Result<(), Stop> {
                 return Err(Stop::Bad(start, "each name once in an event"));
             }
         } else {
-            form.set_extra(start, scanner.at());
+            form.set_extra(name.as_bytes(), start, at..scanner.at());
         }
         if scanner.take(b'}') {
             return scanner.finish().map_err(|fault| stop(fault, 0));

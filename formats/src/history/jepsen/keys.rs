@@ -19,7 +19,7 @@ use tribunal_checker::history::Function;
 
 /// What a call says about all values of its history.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Evidence {
+pub(crate) enum Evidence {
     /// Values have no keys.
     Plain,
     /// Values are `[key value]`.
@@ -29,7 +29,7 @@ pub(super) enum Evidence {
 }
 
 /// What a call of that function with that value says.
-pub(super) fn evidence(tape: &Tape, bytes: &[u8], function: Function, value: Option<Node>) -> Evidence {
+pub(crate) fn evidence(tape: &Tape, bytes: &[u8], function: Function, value: Option<Node>) -> Evidence {
     let Some(node) = value else { return Evidence::Plain };
     if matches!(tape.token(node), Token::List(Kind::Tuple, _)) {
         return Evidence::Keyed;

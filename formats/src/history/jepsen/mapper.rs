@@ -10,18 +10,16 @@ use super::event::{Event, Field, Held, Name};
 use super::keys::{Evidence, evidence};
 use super::kind::function;
 pub(super) use super::kind::{Kind, outcome};
-use super::nameless::Nameless;
 use crate::error::FormatError;
 use crate::format::NilRead;
+use crate::ledger::Ledger;
 use crate::meaning::is_steps;
-use crate::names::{self, Strangers, Verb};
+use crate::names::{self, Verb};
 use crate::order::{self, Backwards};
 use crate::recording::{Heed, Source};
 use crate::scan::Token;
-use crate::usage::{self, Usage};
-use tribunal_checker::history::{
-    Datum, EventKind, Function, History, HistoryBuilder, HistoryError, Micro, Value,
-};
+use crate::usage::{Nameless, Usage, may_spell_nothing};
+use tribunal_checker::history::{EventKind, Function, History, HistoryBuilder, HistoryError, Micro, Value};
 use tribunal_checker::spec::SpecKind;
 
 /// The differences between formats of events.
@@ -50,12 +48,11 @@ pub(crate) struct Mapper<'a> {
     /// The events, if the first client event is an answer, and whether they have been sorted since.
     pub(super) backwards: Option<Backwards<Held>>,
     pub(super) is_sorted: bool,
-    /// All events, if their words are interpreted together, and then the initial values of keys.
+    /// All events, if their words are interpreted together.
     pub(super) told: Option<Box<Usage>>,
-    pub(super) begins_with: Vec<(Datum, Datum)>,
     /// Answers to an acquire that say more than that it was taken.
     pub(super) fences: u64,
-    pub(super) strangers: Strangers,
+    pub(super) ledger: Ledger,
     /// Scratch: the micro-operations of the event.
     pub(super) micros: Vec<Micro>,
     /// Scratch: the results of the event.
@@ -109,10 +106,10 @@ impl<'a> Mapper<'a> {
             nameless: Nameless::default(),
             backwards: None,
             is_sorted: false,
-            told: (is_named || matches!(source.words, Heed::Together) && !rules.plain).then(Box::default),
-            begins_with: Vec::new(),
+            told: (is_named || matches!(source.words, Heed::Together) && !rules.plain)
+                .then(|| Box::new(Usage::new(&source.options.mapping))),
             fences: 0,
-            strangers: Strangers::default(),
+            ledger: Ledger::default(),
             micros: Vec::new(),
             values: Vec::new(),
             notes: Vec::new(),
@@ -136,7 +133,8 @@ impl<'a> Mapper<'a> {
     #[inline]
     pub(crate) fn event(&mut self, event: &Event<'_>) -> Result<(), FormatError> {
         if self.told.is_some() {
-            return self.tell(event);
+            self.tell(event);
+            return Ok(());
         }
         if (self.builder.is_empty() || self.backwards.is_some()) && self.hold(event)? {
             return Ok(());
@@ -155,19 +153,39 @@ impl<'a> Mapper<'a> {
 
     /// Records a remark at the current time.
     pub(crate) fn remark(&mut self, bytes: &[u8], time: Option<i64>, index: Option<i64>) {
-        self.builder.mark_beside(time, index);
         let text = String::from_utf8_lossy(bytes);
+        if let Some(told) = &mut self.told {
+            return told.add_remark(&text);
+        }
+        self.builder.mark_beside(time, index);
         self.builder.push_event(EventKind::Annotation(text.into()), Some(self.time));
         self.time += 1;
     }
 
     /// Ends the history.
     pub(crate) fn finish(mut self) -> (Result<History, FormatError>, Vec<String>) {
-        let released = self.retell().and_then(|()| self.release());
+        if let Some(records) = self.told.take() {
+            return self.retell(records);
+        }
+        let released = self.release();
         self.assume_keyed();
-        if let Err(error) = released.and_then(|()| self.decide(Keys::Keyed)) {
+        let decided = released.and_then(|()| self.decide(Keys::Keyed));
+        if let Err(error) = decided.and_then(|()| self.ledger.close(self.source, false)) {
             return (Err(error), self.notes);
         }
+        self.note_nil_reads();
+        self.notes.extend(order::fences(self.fences));
+        self.notes.extend(self.ledger.warnings());
+        self.notes.extend(order::settle(&mut self.builder, self.source.options.order));
+        self.notes.extend(order::drains(&mut self.builder, self.source.options));
+        let history = self.source.finish(self.builder);
+        if may_spell_nothing(&history) {
+            self.source.doubt();
+        }
+        (history, self.notes)
+    }
+
+    pub(super) fn note_nil_reads(&mut self) {
         if self.nil_reads > 0 && self.source.options.nil_read.is_none() && !self.rules.plain {
             let reads = match self.nil_reads {
                 1 => "a read".into(),
@@ -177,12 +195,6 @@ impl<'a> Mapper<'a> {
                 "{reads} returned nil: read as the initial value, null (--nil-read any: as any value)"
             ));
         }
-        self.notes.extend(order::fences(self.fences));
-        self.notes.extend(std::mem::take(&mut self.strangers).into_note());
-        self.notes.extend(order::settle(&mut self.builder, self.source.options.order));
-        self.notes.extend(order::drains(&mut self.builder, self.source.options));
-        usage::begin(&mut self.builder, self.begins_with);
-        (self.source.finish(self.builder), self.notes)
     }
 
     /// Appends an event while it is still unknown whether values are keyed.
@@ -262,19 +274,7 @@ impl<'a> Mapper<'a> {
             Kind::Invoke => self.call(event, client.verb, process, time),
             kind => self.response(event, client.verb, process, outcome(kind), time),
         }?;
-        let writes = matches!(client.verb, Verb::Is(Function::Write | Function::Put));
-        for name in crate::stamps::of_event(&mut self.builder, op, &|name| {
-            Some(event.tape().datum(event.bytes, event.node(name)?))
-        }) {
-            self.strangers.note(name.name(), 1);
-            self.source.doubt();
-        }
-        for name in event.form.strangers() {
-            self.strangers.note(name, 1);
-            if usage::is_word(name) || name == usage::FINAL || writes && usage::is_version(name) {
-                self.source.doubt();
-            }
-        }
+        self.account(event, client, op)?;
         if let Some((offset, length)) = event.extra() {
             self.builder.push_extra(op, offset, length);
         }

@@ -2,10 +2,10 @@
 
 use super::event::{Event, Field, Name};
 use super::keys::{Evidence, evidence};
-use super::mapper::{Keys, Mapper, clock};
+use super::mapper::{Keys, Mapper};
 use crate::error::FormatError;
 use crate::meaning::{Beside, Fault, Parts, Words, record_drained, triple};
-use crate::names::{self, Verb};
+use crate::names::Verb;
 use crate::scan::Token;
 use tribunal_checker::history::{Function, OpId, Operation, Outcome, ProcessId, Response, Value};
 
@@ -34,7 +34,6 @@ impl Mapper<'_> {
         };
         let op = self.builder.invoke(&call).map_err(|error| self.refused(event, error))?;
         spelled.record(op, &self.micros, &mut self.builder);
-        self.beside(event, op);
         Ok(op)
     }
 
@@ -84,26 +83,11 @@ impl Mapper<'_> {
         };
         let op = self.builder.respond(&response).map_err(|error| self.refused(event, error))?;
         beside.record(op, &mut self.builder);
-        self.beside(event, op);
+        if beside == Beside::Unexplained {
+            self.source.doubt();
+            self.unused(event, op, Name::Value, false)?;
+        }
         Ok(op)
-    }
-
-    /// Records which consistency an operation requested, and when its effect may expire.
-    pub(super) fn beside(&mut self, event: &Event<'_>, op: OpId) {
-        if let Some(field) = event.field(Name::Level) {
-            let text = event.text(field).and_then(|text| std::str::from_utf8(text).ok());
-            match text.and_then(names::level) {
-                Some(level) => level.into_iter().for_each(|level| self.builder.set_level(op, level)),
-                None => self.strangers.note(Name::Level.name(), 1),
-            }
-        }
-        let leased = matches!(
-            self.builder.function(op),
-            Function::Acquire | Function::Dequeue | Function::Write | Function::Call
-        );
-        if let Some(until) = clock(event, Name::Until).filter(|_| leased) {
-            self.builder.set_until(op, until);
-        }
     }
 
     /// Splits the value of a call, and checks it against the decision about keys.

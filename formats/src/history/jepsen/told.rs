@@ -1,26 +1,24 @@
 //! Events that are held back until the last one is read, because their words are interpreted together: see
 //! [`usage`](crate::usage).
 
-use super::dialect::{Dialect, Step};
-use super::event::{Event, Form, Name};
-use super::json::Events;
-use super::mapper::{Keys, Mapper};
+use super::event::{Event, Name};
+use super::mapper::Mapper;
 use crate::edn::Lexer;
 use crate::error::FormatError;
 use crate::format::Format;
-use crate::input::Position;
-use crate::json;
+use crate::native::Rows;
 use crate::objects;
+use crate::recording::Recording;
 use crate::scan::Stop;
-use crate::usage;
-use tribunal_checker::history::Datum;
+use crate::usage::{self, Usage};
+use tribunal_checker::history::{Datum, Function, History, MicroOp, Outcome, Value};
 
 /// A member: its name, its value and its position.
 type Said = (String, Datum, usize);
 
 impl Mapper<'_> {
     /// Holds an event.
-    pub(super) fn tell(&mut self, event: &Event<'_>) -> Result<(), FormatError> {
+    pub(super) fn tell(&mut self, event: &Event<'_>) {
         let said = match self.source.format {
             Format::JepsenEdn => in_edn(event.bytes).ok(),
             Format::JepsenJson => in_json(event.bytes),
@@ -31,45 +29,21 @@ impl Mapper<'_> {
         if let Some(told) = &mut self.told {
             told.add_said(event.place.line, event.offset, &text, said);
         }
-        Ok(())
     }
 
-    /// Appends the held events, translated to tribunal's words.
-    pub(super) fn retell(&mut self) -> Result<(), FormatError> {
-        let Some(told) = self.told.take() else { return Ok(()) };
-        let retold =
-            told.retell(self.source.options, None, false).map_err(|((line, found, expected), kind)| {
-                FormatError::new(self.source.name, line, 0, &found, expected).kind(kind)
-            })?;
-        self.notes.extend(retold.notes);
-        if let Some(kind) = &retold.kind {
-            self.builder.set_spec(kind);
-            self.keys = Keys::Plain { forced: true };
+    /// The history of the held events, which the reader of all formats builds.
+    pub(super) fn retell(mut self, records: Box<Usage>) -> (Result<History, FormatError>, Vec<String>) {
+        let Recording { history, notes, .. } = Rows::of_records(self.source, records).finish();
+        self.notes.extend(notes);
+        if let Ok(history) = &history {
+            let reads = history
+                .ops()
+                .filter(|&op| history.outcome(op) == Outcome::Ok && history.function(op) != Function::Cas);
+            let is_nil = |micro: &MicroOp| micro.function == Function::Read && micro.value == Value::NULL;
+            self.nil_reads = reads.flat_map(|op| history.micros(op)).filter(is_nil).count() as u64;
+            self.note_nil_reads();
         }
-        let mut form = Form::default();
-        for row in &retold.rows {
-            let members = row.cells().map(|(name, value, _)| format!("{}:{value}", Datum::text(name)));
-            let text = format!("{{{}}}", members.collect::<Vec<_>>().join(","));
-            if let Ok(Step::Event(start, end)) =
-                Events::default().step(text.as_bytes(), true, false, &mut form)
-            {
-                let place = Position { line: row.line, column: 1 };
-                let bytes = &text.as_bytes()[start..end];
-                self.event(&Event { bytes, form: &form, place, offset: row.offset }).map_err(
-                    |mut error| {
-                        // The column would refer to the rewritten line.
-                        error.column = 0;
-                        if retold.kind.is_some() {
-                            error.of_call()
-                        } else {
-                            usage::nearer(error, retold.near.as_ref())
-                        }
-                    },
-                )?;
-            }
-        }
-        self.begins_with = retold.initial_of;
-        Ok(())
+        (history, self.notes)
     }
 }
 
@@ -90,14 +64,10 @@ fn in_edn(bytes: &[u8]) -> Result<Vec<Said>, Stop> {
 /// All members of an object.
 fn in_json(bytes: &[u8]) -> Option<Vec<Said>> {
     let cells = objects::members(std::str::from_utf8(bytes).ok()?).ok()?;
-    let value = |token| match token {
-        json::Token::Raw(raw) => json::datum(raw).ok(),
-        json::Token::Text(text) => Some(Datum::text(text)),
-        json::Token::Int(int) => Some(Datum::Int(int)),
-        json::Token::Bool(bool) => Some(Datum::Bool(bool)),
-        json::Token::Null | json::Token::Absent => Some(Datum::Null),
-    };
-    cells.into_iter().map(|cell| Some((cell.name.to_owned(), value(cell.value)?, cell.at))).collect()
+    cells
+        .into_iter()
+        .map(|cell| Some((cell.name.to_owned(), usage::datum(cell.value).ok()?, cell.at)))
+        .collect()
 }
 
 /// The members on a log line: the fields, and perhaps an error after them.

@@ -21,16 +21,21 @@
 //! # Ok::<(), tribunal_formats::FormatError>(())
 //! ```
 
+mod passes;
+
+pub use passes::{Pass, read};
+
 use super::custom::is_custom;
 use super::line::{Draft, Scratch};
 use super::operation::{outcome, verb};
 use super::plain::FIELDS;
 use super::row::{Field, Row};
 use super::scan;
-use crate::error::{ErrorKind, FormatError, found, shorten};
+use crate::error::{ErrorKind, FormatError, found};
 use crate::format::{Format, NilRead, ReadOptions};
 use crate::input::{Line, LineEnd};
 use crate::json::Token;
+use crate::ledger;
 use crate::names::{Means, Verb};
 use crate::recording::{Recording, Source};
 use crate::table::typed;
@@ -95,10 +100,14 @@ pub struct Heading {
     /// The columns that hold members, first those with tribunal's own names. Each has its member and the index of its name among
     /// the names that were looked up.
     members: Vec<(usize, Field, u32)>,
-    /// Their positions, for errors.
+    /// The other columns that are not remarks: the index of each name, and whether any value there may change a verdict.
+    others: Vec<(usize, u32, bool)>,
+    /// The positions of the members, for errors.
     places: Vec<(Field, usize)>,
     /// The columns of the [members of plain rows](FIELDS), where there are no others.
     plain: Option<[Option<usize>; FIELDS.len()]>,
+    /// The member of each column by the mapping, once a row has become a record.
+    mapped: Option<Vec<Option<Field>>>,
     scratch: Scratch,
 }
 
@@ -125,7 +134,14 @@ impl Heading {
         let plain =
             FIELDS.map(|field| members.iter().find(|member| member.1 == field).map(|member| member.0));
         let plain = Some(plain).filter(|plain| plain.iter().flatten().count() == members.len());
-        Self { names, members, places, plain, scratch }
+        let is_other = |&(column, name): &(usize, &String)| {
+            members.iter().all(|member| member.0 != column) && !ledger::is_ignored(name)
+        };
+        let other = |(column, name): (usize, &String)| {
+            (column, scratch.found.called.look_up(name).1, ledger::may_matter(name))
+        };
+        let others = names.iter().enumerate().filter(is_other).map(other).collect();
+        Self { names, members, others, places, plain, mapped: None, scratch }
     }
 
     /// The member that a column holds, by tribunal's own name. `None` if the column is not used, and then its cells may be
@@ -139,15 +155,9 @@ impl Heading {
         self.members.iter().any(|member| member.1 == field)
     }
 
-    /// A note about the unknown columns.
-    fn note(&self) -> Option<String> {
-        let is_strange = |name: &&String| {
-            Field::from_name(name).or_else(|| Field::called(name)).is_none() && !crate::names::is_remark(name)
-        };
-        let names: Vec<String> =
-            self.names.iter().filter(is_strange).map(|name| format!("\"{}\"", shorten(name))).collect();
-        (!names.is_empty())
-            .then(|| format!("columns that mean nothing here were ignored: {}", names.join(", ")))
+    /// The columns that may be left out whatever they hold, as a reader does that asks for [`member`](Self::member) only.
+    fn unread(&self) -> impl Iterator<Item = &str> {
+        self.others.iter().filter(|other| !other.2).map(|other| &*self.names[other.0])
     }
 }
 
@@ -186,16 +196,28 @@ impl<'s> Table<'s> {
     /// a wrong row, all rows are ignored.
     #[inline]
     pub fn push(&mut self, heading: &mut Heading, number: u64, cells: &[Cell<'_>]) {
-        let Heading { members, places, plain, scratch, .. } = heading;
         if self.draft.is_wrong() {
             return;
         }
+        if self.draft.makes_record(false) {
+            return self.record(heading, number, cells);
+        }
+        let Heading { members, others, places, plain, scratch, .. } = heading;
+        let is_said = |other: &&(usize, u32, bool)| match cells[other.0] {
+            Cell::Missing => false,
+            Cell::Bool(false) => true,
+            Cell::Json(json) => other.2 || json.contains('{'),
+            _ => other.2,
+        };
+        let mut said = others.iter().filter(is_said).peekable();
         let cell = |column: Option<usize>| column.map_or(Cell::Missing, |column| cells[column]);
-        if plain.is_some_and(|plain| self.draft.push_cells(plain.map(cell), number)) {
+        if said.peek().is_none() && plain.is_some_and(|plain| self.draft.push_cells(plain.map(cell), number))
+        {
             return;
         }
         let tokens = |column: usize| cells[column].token();
         let mut row = Row::of_columns(self.source.name, number, members, places, tokens, &mut scratch.found);
+        row.left.extend(said.map(|&(column, name, _)| (name, tokens(column))));
         if row.has(Field::Type) || !row.has(Field::F) {
             return self.line(heading, number, cells);
         }
@@ -244,8 +266,9 @@ impl<'s> Table<'s> {
         let is_known = heading.members.iter().any(|&(column, field, _)| {
             field == Field::Type && matches!(cells[column], Cell::Text("ok" | "invoke" | ":ok" | ":invoke"))
         });
-        for &(column, field, _) in &heading.members {
-            let is_null = field == Field::Value && !has_answer && is_known && heading.has(Field::Value);
+        let members = heading.members.iter().map(|member| (member.0, Some(member.1)));
+        for (column, field) in members.chain(heading.others.iter().map(|other| (other.0, None))) {
+            let is_null = field == Some(Field::Value) && !has_answer && is_known && heading.has(Field::Value);
             if cells[column].token() == Token::Absent && !is_null {
                 continue;
             }
@@ -285,13 +308,19 @@ impl<'s> Table<'s> {
     /// The history or its first error, with notes for the user.
     #[must_use]
     pub fn finish(mut self, heading: &Heading) -> Recording {
-        if !heading.has(Field::F) {
+        let options = self.source.options;
+        if let Err(error) = options.mapping.confirm(options) {
+            self.draft.reject(error);
+        }
+        if !heading.names.iter().any(|name| options.mapping.member_of(name) == Some(Field::F)) {
             let names = heading.names.join(", ");
             let names = if names.is_empty() { "no column".into() } else { format!("the columns {names}") };
             let error = FormatError::new(self.source.name, 0, 0, &names, "one that tells the function, `f`");
             self.draft.reject(error.kind(ErrorKind::Content).help(HELP));
         }
-        heading.note().into_iter().for_each(|note| self.draft.note(note));
+        if !self.draft.makes_record(false) {
+            self.draft.unread_columns(heading.unread());
+        }
         self.draft.finish()
     }
 }

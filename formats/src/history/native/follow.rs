@@ -1,6 +1,6 @@
 //! Event lines as they come: a history that is read while it is recorded.
 
-use super::line::{Draft, Scratch};
+use super::line::{Draft, Scratch, no_event};
 use super::row::Field;
 use super::turns::{Held, Turn, Turns};
 use super::{duplicate, kept, name, scan};
@@ -131,6 +131,9 @@ impl<'s> Follower<'s> {
     /// until one begins a new history.
     pub fn line(&mut self, bytes: &[u8], whole: bool) -> Result<Followed, FormatError> {
         self.begin()?;
+        if self.number == 1 {
+            self.source.options.mapping.confirm(self.source.options)?;
+        }
         let (number, offset) = (self.number, self.offset);
         self.number += 1;
         self.offset += bytes.len() as u64 + 1;
@@ -191,11 +194,9 @@ impl<'s> Follower<'s> {
             self.next = Some(next);
             return Ok(Followed::History);
         }
-        if row.has(Field::F) && !row.has(Field::Type) || row.has(Field::Log) {
-            let expected = "a call or an answer: \"invoke\", \"ok\", \"fail\" or \"info\"";
-            return Err(row.missing(Field::Type, expected).help(
-                "only events come in the order of time; for a file of operations use check, because convert makes no events of them",
-            ));
+        let is_operation = row.has(Field::F) && !row.has(Field::Type) && !self.source.options.is_mapped;
+        if is_operation || row.has(Field::Log) {
+            return Err(no_event(&row));
         }
         let header = row.has(Field::Tribunal);
         if let Some(kept) = self.kept.as_mut().filter(|_| header || keeps) {

@@ -24,6 +24,9 @@ pub(super) fn read(source: Source<'_>, name: &str, lines: &[Held]) -> Recording 
         }
         draft.finish().noted(source.options)
     };
+    if source.options.rewrites() {
+        return read(Heed::Together);
+    }
     let met = AtomicBool::new(false);
     let by_line = read(Heed::First(&met));
     let is_odd = met.load(Ordering::Relaxed) || could_tell_more(&by_line.history);

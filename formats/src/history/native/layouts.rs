@@ -8,7 +8,7 @@ use crate::jepsen::Glance;
 use crate::json::Scanner;
 use crate::scan::Known;
 pub(super) use call::{Any, PlainCall};
-pub(super) use simple::Simple;
+pub(super) use simple::{Simple, skip};
 use simple::{simple, text};
 use tribunal_checker::history::{Function, HistoryBuilder, Micro, Outcome, Value};
 

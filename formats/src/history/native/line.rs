@@ -1,5 +1,6 @@
 //! What a line is (header, operation, call, answer, crash, annotation, log), and the history that it becomes part of.
 
+mod account;
 mod backwards;
 mod beside;
 mod details;
@@ -8,17 +9,20 @@ mod finish;
 mod time;
 mod told;
 
+pub(super) use event::no_event;
+
 use super::custom;
 use super::ids::Ids;
 use super::layouts::Layouts;
 use super::operation::{Phase, outcome, parts};
+use super::plain::Mapped;
 use super::row::{Field, Found, Row};
 use crate::clock::Unit;
 use crate::error::FormatError;
 use crate::format::NilRead;
 use crate::header::Header;
 use crate::jepsen::Form;
-use crate::names::Strangers;
+use crate::ledger::Ledger;
 use crate::order::{Backwards, Clock};
 use crate::recording::{Heed, Source};
 use crate::usage::Usage;
@@ -31,6 +35,7 @@ use tribunal_checker::spec::named::Definition;
 #[derive(Default, Debug)]
 pub(super) struct Scratch {
     pub(super) layouts: Layouts,
+    pub(super) mapped: Mapped,
     /// The members of the line that an operation does not store.
     pub(super) found: Found,
     micros: Vec<Micro>,
@@ -63,6 +68,8 @@ pub(super) struct Draft<'s> {
     backwards: Option<Backwards<backwards::Held>>,
     /// All lines, if their words are interpreted together.
     told: Option<Box<Usage>>,
+    /// Makes the records, if the mapping is applied to each line by itself.
+    alone: Option<Box<Usage>>,
     is_sorted: bool,
     /// Answers to an acquire that say more than that it was taken.
     fences: u64,
@@ -70,7 +77,7 @@ pub(super) struct Draft<'s> {
     begun: bool,
     error: Option<FormatError>,
     notes: Vec<String>,
-    strangers: Strangers,
+    ledger: Ledger,
     /// The operation of the last line, if it was a call or an answer, and whether it was an answer.
     last: Option<(OpId, bool)>,
 }
@@ -84,6 +91,8 @@ impl<'s> Draft<'s> {
     /// Like `new`, but reuses the memory of an empty builder.
     pub(super) fn within(source: Source<'s>, name: &str, mut builder: HistoryBuilder) -> Self {
         builder.set_name(name);
+        let is_together = matches!(source.words, Heed::Together);
+        let usage = || Box::new(Usage::new(&source.options.mapping));
         Self {
             source,
             name: name.into(),
@@ -94,14 +103,15 @@ impl<'s> Draft<'s> {
             unit: Unit::default(),
             followed: None,
             backwards: None,
-            told: matches!(source.words, Heed::Together).then(Box::default),
+            told: is_together.then(usage),
+            alone: (!is_together && source.options.rewrites()).then(usage),
             is_sorted: false,
             fences: 0,
             ids: Ids::default(),
             begun: !name.is_empty(),
             error: None,
             notes: Vec::new(),
-            strangers: Strangers::default(),
+            ledger: Ledger::default(),
             last: None,
         }
     }
@@ -137,6 +147,7 @@ impl<'s> Draft<'s> {
 
     /// Takes the notes for the reader of the verdict.
     pub(super) fn take_notes(&mut self) -> Vec<String> {
+        self.notes.extend(std::mem::take(&mut self.ledger).warnings());
         std::mem::take(&mut self.notes)
     }
 
@@ -195,9 +206,15 @@ impl<'s> Draft<'s> {
             return;
         }
         self.begun = true;
-        if self.told.as_ref().is_some_and(|told| !told.is_empty() || !row.has(Field::Tribunal)) {
-            return self.tell(row);
+        if self.makes_record(row.has(Field::Tribunal)) {
+            return self.tell(row, scratch);
         }
+        self.take_standard(row, scratch);
+    }
+
+    /// Processes a line whose members need no mapping.
+    #[inline]
+    fn take_standard(&mut self, row: &Row<'_>, scratch: &mut Scratch) {
         let taken = if row.has(Field::Type) {
             self.event(row, scratch)
         } else if row.has(Field::F) {
@@ -212,6 +229,9 @@ impl<'s> Draft<'s> {
 
     #[inline]
     fn operation(&mut self, row: &Row<'_>, scratch: &mut Scratch) -> Result<(), FormatError> {
+        if self.followed.is_some() {
+            return Err(no_event(row));
+        }
         self.style(row, Style::Operations)?;
         let spec = spec(&self.source, self.header.as_ref());
         let Scratch { micros, form, .. } = scratch;
@@ -269,7 +289,10 @@ impl<'s> Draft<'s> {
     /// The built-in type of named calls, if the next of them may take the fast path.
     #[inline]
     pub(super) fn takes_plain_calls(&self) -> Option<&'static Definition> {
-        let fits = self.told.is_none() && self.error.is_none() && self.style == Some(Style::Operations);
+        let fits = self.told.is_none()
+            && self.alone.is_none()
+            && self.error.is_none()
+            && self.style == Some(Style::Operations);
         fits.then(|| self.definition())?.filter(|definition| !definition.is_own)
     }
 

@@ -78,9 +78,7 @@ pub(super) fn verb(row: &Row<'_>) -> Result<Verb, FormatError> {
 fn has_steps(row: &Row<'_>) -> bool {
     let mut tape = Tape::default();
     let value = tape.next();
-    row.has(Field::F)
-        && flat(row.get(Field::Value), row.text, &mut tape).is_ok()
-        && is_steps(&tape, row.text.as_bytes(), value)
+    flat(row.get(Field::Value), row.text, &mut tape).is_ok() && is_steps(&tape, row.text.as_bytes(), value)
 }
 
 #[cold]

@@ -336,15 +336,16 @@ fn parse<'s>(
     scratch: &mut Scratch,
 ) -> Option<Parsed<'s>> {
     loop {
-        let (length, plain) = piece.plain(input.bytes(), input.place().line, &mut scratch.layouts);
+        let (length, plain) = piece.plain(input.bytes(), input.place().line, scratch);
         input.pass_lines(length, plain);
         let Some(line) = input.next_line().ok()? else { break };
         let Some(row) = scan(&line, source, scratch).ok()? else { continue };
-        if !row.has(Field::F) || row.has(Field::Type) {
+        let is_operation = row.has(Field::F) || piece.is_mapped() && row.misplaced().next().is_none();
+        if !is_operation || row.has(Field::Type) {
             return None;
         }
         piece.take(&row, scratch);
-        if piece.is_wrong() {
+        if piece.is_wrong() || piece.has_events() {
             return None;
         }
     }

@@ -16,20 +16,26 @@
 mod call;
 mod cells;
 mod event;
+mod mapped;
 
-use super::layouts::{Layouts, Plain, Simple, Step};
-use super::line::Draft;
+use super::layouts::{Plain, Simple, Step};
+use super::line::{Draft, Scratch};
 pub(super) use cells::FIELDS;
+pub(super) use mapped::Mapped;
 use tribunal_checker::history::{Function, Operation};
 
 impl Draft<'_> {
     /// Processes the plain lines at the start of `bytes`, the first of which has the number `first`. Returns the number of bytes
     /// and lines.
     #[inline]
-    pub(super) fn plain(&mut self, bytes: &[u8], first: u64, layouts: &mut Layouts) -> (usize, u64) {
+    pub(super) fn plain(&mut self, bytes: &[u8], first: u64, scratch: &mut Scratch) -> (usize, u64) {
         #[cfg(test)]
         if tests::LONG_WAY.get() {
             return (0, 0);
+        }
+        let Scratch { layouts, mapped, .. } = scratch;
+        if self.is_mapped() {
+            return if self.takes_plain() { self.plain_mapped(bytes, first, mapped) } else { (0, 0) };
         }
         if let Some(definition) = self.takes_plain_calls() {
             return self.plain_calls(definition, bytes, first, layouts);
@@ -37,11 +43,7 @@ impl Draft<'_> {
         let (mut at, mut line) = (0, first);
         if self.takes_plain() {
             while let Some((length, plain)) = layouts.read::<Plain<'_>>(&bytes[at..]) {
-                let is_taken = match plain.step {
-                    Step::Whole => !self.has_events() && self.push_plain(&plain, line),
-                    _ => self.has_events() && self.push_event(&plain, line),
-                };
-                if !is_taken {
+                if !self.push(&plain, line) {
                     break;
                 }
                 at += length;
@@ -49,6 +51,15 @@ impl Draft<'_> {
             }
         }
         (at, line - first)
+    }
+
+    /// Appends an operation, a call or an answer. Returns false if it must take the general path.
+    #[inline(always)]
+    fn push(&mut self, plain: &Plain<'_>, line: u64) -> bool {
+        match plain.step {
+            Step::Whole => !self.has_events() && self.push_plain(plain, line),
+            _ => self.has_events() && self.push_event(plain, line),
+        }
     }
 
     /// Whether the process has a name, and any times are in the unit in which they were written.

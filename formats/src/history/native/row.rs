@@ -1,8 +1,11 @@
 //! One line of a native history, scanned: its members by name, and errors that point at them.
 
-use crate::error::{ErrorKind, FormatError, found};
+mod errors;
+
+use crate::error::FormatError;
 use crate::json::{Fault, Scanner, Token};
-use crate::names::{self, Called, Means};
+use crate::names::{Called, Means};
+use crate::usage::Told;
 use std::borrow::Cow;
 use std::ops::Range;
 use tribunal_checker::history::{HistoryBuilder, Value};
@@ -22,9 +25,27 @@ fn is_stored(field: Field) -> bool {
 #[derive(Default, Debug)]
 pub(super) struct Found {
     /// These members of the last line, with their byte ranges.
-    pub(super) beside: Vec<(Range<usize>, Means)>,
+    pub(super) beside: Vec<Range<usize>>,
+    /// Its members that have other names than tribunal's, each with the row of its name.
+    pub(super) lent: Vec<(Field, u32)>,
+    /// What its function was called, if a mapping may have renamed it.
+    pub(super) recorded: String,
     /// Names that are not tribunal's own.
     pub(super) called: Called,
+}
+
+impl Found {
+    #[inline]
+    fn clear(&mut self) {
+        self.beside.clear();
+        self.lent.clear();
+        self.recorded.clear();
+    }
+
+    /// What a member of the last line was called.
+    pub(super) fn name(&self, field: Field) -> &str {
+        self.lent.iter().find(|lent| lent.0 == field).map_or(field.name(), |lent| self.called.name(lent.1))
+    }
 }
 
 /// A name and the quote that closes it, as the first bytes of a little-endian word, and which bytes those are.
@@ -78,6 +99,8 @@ pub(super) struct Row<'a> {
     tokens: [Token<'a>; COMMON],
     /// The other members, if there are any. They are rare, so this list is rarely searched.
     rare: Vec<(Field, Token<'a>)>,
+    /// The members that stand for none of tribunal's, each with the row of its name.
+    pub(super) left: Vec<(u32, Token<'a>)>,
     /// Another outcome than `outcome`, under another name.
     rival: Option<Token<'a>>,
     /// The positions of the members' values in the text, if it is not JSON.
@@ -100,7 +123,17 @@ impl<'a> Row<'a> {
     #[inline]
     fn new(file: &'a str, line: u64, offset: u64, text: &'a str) -> Self {
         let tokens = [Token::Absent; COMMON];
-        Self { file, line, offset, text, tokens, rare: Vec::new(), rival: None, places: Cow::Borrowed(&[]) }
+        Self {
+            file,
+            line,
+            offset,
+            text,
+            tokens,
+            rare: Vec::new(),
+            left: Vec::new(),
+            rival: None,
+            places: Cow::Borrowed(&[]),
+        }
     }
 
     /// Scans a line; `found` gets the members that an operation does not store.
@@ -113,7 +146,7 @@ impl<'a> Row<'a> {
         found: &mut Found,
     ) -> Result<Self, Fault> {
         let mut row = Self::new(file, line, offset, text);
-        found.beside.clear();
+        found.clear();
         let (mut scanner, mut strange) = (Scanner::new(text), false);
         scanner.expect(b'{', "a JSON object")?;
         if !scanner.take(b'}') {
@@ -134,11 +167,11 @@ impl<'a> Row<'a> {
                     Some(field) if is_stored(field) => row.tokens[field as usize] = token,
                     Some(field) => {
                         row.rare.push((field, token));
-                        found.beside.push((start..scanner.at(), Means::Member(field)));
+                        found.beside.push(start..scanner.at());
                     }
                     None => {
                         strange = true;
-                        found.beside.push((start..scanner.at(), Means::Remark));
+                        found.beside.push(start..scanner.at());
                     }
                 }
                 if scanner.take(b'}') {
@@ -164,7 +197,7 @@ impl<'a> Row<'a> {
         found: &mut Found,
     ) -> Self {
         let mut row = Self::new(file, line, offset, text);
-        found.beside.clear();
+        found.clear();
         // A member with tribunal's own name has priority over one with another name for it.
         for own in [true, false] {
             for cell in cells.iter().filter(|cell| cell.value != Token::Absent) {
@@ -176,10 +209,35 @@ impl<'a> Row<'a> {
                 match field.map_or(means, Means::Member) {
                     Means::Member(field) if row.adopt(field, cell.value) => {
                         row.places.to_mut().push((field, cell.at));
+                        found.lent.extend((!own).then_some((field, name)));
                     }
-                    Means::Member(_) => found.beside.push((cell.at..cell.at, Means::Nothing(name))),
-                    means => found.beside.push((cell.at..cell.at, means)),
+                    _ => row.left.push((name, cell.value)),
                 }
+            }
+        }
+        row
+    }
+
+    /// Makes a row from cells whose meanings are settled.
+    pub(super) fn of_record(
+        file: &'a str,
+        record: &'a Told,
+        cells: impl Iterator<Item = (Option<Field>, Cell<'a>)>,
+        found: &mut Found,
+    ) -> Self {
+        let mut row = Self::new(file, record.line, record.offset, &record.text);
+        found.clear();
+        for (field, cell) in cells {
+            match field.filter(|&field| !row.has(field) && row.adopt(field, cell.value)) {
+                Some(field) => {
+                    row.places.to_mut().push((field, cell.at));
+                    if cell.name != field.name()
+                        && !matches!(field, Field::Process | Field::F | Field::Start | Field::End)
+                    {
+                        found.lent.push((field, found.called.look_up(cell.name).1));
+                    }
+                }
+                None => row.left.push((found.called.look_up(cell.name).1, cell.value)),
             }
         }
         row
@@ -197,11 +255,13 @@ impl<'a> Row<'a> {
         found: &mut Found,
     ) -> Self {
         let mut row = Self { places: Cow::Borrowed(places), ..Self::new(file, line, 0, "") };
-        found.beside.clear();
+        found.clear();
         for &(column, field, name) in columns {
             let token = tokens(column);
-            if !matches!(token, Token::Absent) && !row.adopt(field, token) {
-                found.beside.push((0..0, Means::Nothing(name)));
+            match token {
+                Token::Absent => {}
+                _ if row.adopt(field, token) => found.lent.push((field, name)),
+                _ => row.left.push((name, token)),
             }
         }
         row
@@ -216,19 +276,22 @@ impl<'a> Row<'a> {
     #[cold]
     fn adopt_all(&mut self, found: &mut Found) {
         let mut beside = std::mem::take(&mut found.beside);
-        beside.retain_mut(|(range, means)| {
-            if *means != Means::Remark {
-                return true;
-            }
+        beside.retain(|range| {
             let mut scanner = Scanner::new(&self.text[range.clone()]);
             let (Ok(name), Ok(token)) = (scanner.name(), scanner.token()) else { return true };
-            let (called, row) = found.called.look_up(name);
-            *means = match called {
-                Means::Member(field) if self.adopt(field, token) => return false,
-                Means::Member(_) => Means::Nothing(row),
-                means => means,
-            };
-            true
+            if Field::from_name(name).is_some() {
+                return true;
+            }
+            match found.called.look_up(name) {
+                (Means::Member(field), row) if self.adopt(field, token) => {
+                    found.lent.push((field, row));
+                    false
+                }
+                (_, row) => {
+                    self.left.push((row, token));
+                    true
+                }
+            }
         });
         found.beside = beside;
     }
@@ -251,6 +314,11 @@ impl<'a> Row<'a> {
     /// False for a row of cells.
     pub(super) fn is_json(&self) -> bool {
         self.places.is_empty()
+    }
+
+    /// The members that describe no operation.
+    pub(super) fn misplaced(&self) -> impl Iterator<Item = Field> {
+        self.rare.iter().map(|rare| rare.0).filter(|field| !field.is_of_operation())
     }
 
     /// Another outcome than the one under `outcome`.
@@ -320,71 +388,5 @@ impl<'a> Row<'a> {
             Token::Int(int) => Ok(Some(int)),
             _ => Err(self.wrong(field, "an integer of at most 64 bits")),
         }
-    }
-
-    /// The error of a member whose value is not what it should be.
-    #[cold]
-    pub(super) fn wrong(&self, field: Field, expected: impl Into<String>) -> FormatError {
-        let at = self.locate(field);
-        let column = at as u64 + 1;
-        FormatError::new(
-            self.file,
-            self.line,
-            column,
-            &found(self.text.get(at..).unwrap_or("").as_bytes()),
-            expected,
-        )
-        .kind(ErrorKind::Content)
-    }
-
-    /// The error for a missing member. It mentions a member whose name is nearly right.
-    #[cold]
-    pub(super) fn missing(&self, field: Field, expected: impl Into<String>) -> FormatError {
-        let what = format!("no \"{}\"", field.name());
-        let error = FormatError::new(self.file, self.line, 1, &what, expected).kind(ErrorKind::Content);
-        let mut scanner = Scanner::new(self.text);
-        scanner.take(b'{');
-        let names = std::iter::from_fn(|| {
-            let name = scanner.name().ok()?;
-            scanner.token().ok()?;
-            scanner.take(b',');
-            Some(name)
-        });
-        match names::nearly(field, names) {
-            Some(help) => error.help(help),
-            None => error,
-        }
-    }
-
-    /// The error of a member that a second scan found to be wrong inside.
-    #[cold]
-    pub(super) fn fault(&self, field: Field, fault: Fault) -> FormatError {
-        let at = self.locate(field);
-        fault.error(self.file, self.line, at, self.text.get(at..).unwrap_or(""))
-    }
-
-    /// Where a member's value starts.
-    fn locate(&self, field: Field) -> usize {
-        if let Some(&(_, at)) = self.places.iter().find(|(placed, _)| *placed == field) {
-            return at;
-        }
-        let find = |is: &dyn Fn(&str) -> bool| {
-            let mut scanner = Scanner::new(self.text);
-            scanner.take(b'{');
-            while let Ok(name) = scanner.name() {
-                scanner.peek();
-                let at = scanner.at();
-                if is(name) {
-                    return Some(at);
-                }
-                if scanner.token().is_err() || !scanner.take(b',') {
-                    break;
-                }
-            }
-            None
-        };
-        find(&|name| name == field.name())
-            .or_else(|| find(&|name| Field::called(name) == Some(field)))
-            .unwrap_or(0)
     }
 }

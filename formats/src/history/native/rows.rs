@@ -16,9 +16,10 @@
 //! ```
 
 use super::line::{Draft, Scratch};
-use super::row::{Cell, Row};
+use super::row::{Cell, Field, Row};
 use crate::error::FormatError;
 use crate::recording::{Recording, Source};
+use crate::usage::Usage;
 
 /// A history that is read row by row.
 #[derive(Debug)]
@@ -34,10 +35,18 @@ impl<'s> Rows<'s> {
         Self { source: *source, draft: Draft::new(*source, name), scratch: Scratch::default() }
     }
 
+    /// The history of the records that a scanner has made.
+    pub(crate) fn of_records(source: &Source<'s>, records: Box<Usage>) -> Self {
+        let mut rows = Self::new(source, "");
+        rows.draft.adopt(records);
+        rows
+    }
+
     /// Adds the next row. Its text is at `offset` of the input, in this 1-based line. After an error, rows are skipped.
     pub(crate) fn take(&mut self, line: u64, offset: u64, text: &str, cells: &[Cell<'_>]) {
-        if self.draft.holds(cells) && !self.draft.is_wrong() {
-            self.draft.tell_cells(line, offset, text, cells, false);
+        let is_header = cells.iter().any(|cell| cell.name == Field::Tribunal.name());
+        if self.draft.makes_record(is_header) && !self.draft.is_wrong() {
+            self.draft.tell_cells((line, offset), text, cells, &mut self.scratch);
         } else if !self.draft.is_wrong() {
             let row = Row::of(self.source.name, line, offset, text, cells, &mut self.scratch.found);
             self.draft.take(&row, &mut self.scratch);

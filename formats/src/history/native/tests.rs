@@ -276,13 +276,10 @@ fn errors_say_where_and_what() {
             "{\"process\":0,\"f\":\"read\",\"start\":5,\"end\":99999999999999999999}",
             "2:41: found `99999999999999999999}`",
         ),
+        ("{\"process\":0,\"f\":\"inc\",\"value\":1,\"ok\":[]}", "2:39: found `[]}`, expected true or false"),
         (
-            "{\"process\":0,\"f\":\"inc\",\"value\":1,\"ok\":false}",
-            "2:39: found `false}`, expected no \"ok\" with inc",
-        ),
-        (
-            "{\"process\":0,\"f\":\"read\",\"outcome\":\"maybe\"}",
-            "2:35: found `\"maybe\"}`, expected \"ok\", \"fail\"",
+            "{\"process\":9,\"f\":\"read\",\"value\":1,\"outcome\":\"maybe\",\"start\":5,\"end\":6}",
+            "2: found `\"outcome\":\"maybe\"` on an operation `read`",
         ),
         (
             "{\"process\":9,\"f\":\"read\",\"start\":5,\"end\":4}",

@@ -32,6 +32,8 @@ pub(crate) enum Beside {
     Sum(Value),
     /// Something that no data type checks.
     Unjudged,
+    /// A value that may be a result.
+    Unexplained,
 }
 
 impl Beside {
@@ -41,7 +43,7 @@ impl Beside {
             Self::Returned(value) => builder.set_returned(op, value),
             Self::Amount(answer) => builder.set_amount_answered(op, answer),
             Self::Sum(sum) => builder.set_sum(op, sum),
-            Self::Nothing | Self::Unjudged => {}
+            Self::Nothing | Self::Unjudged | Self::Unexplained => {}
         }
     }
 }
@@ -116,6 +118,10 @@ impl Words<'_> {
             return Ok(Beside::Nothing);
         }
         let nothing = is_nothing(self.parts.value) && self.parts.swap.is_none();
+        let is_bit = |value| matches!(tape.token(value), Token::Bool(_));
+        if function.is_sync() && self.parts.value.is_some_and(is_bit) {
+            return Ok(Beside::Unexplained);
+        }
         if function.is_sync() {
             let called = builder.micro(call, 0);
             let lock = match self.parts.key {
@@ -139,7 +145,9 @@ impl Words<'_> {
             return Ok(Beside::Nothing);
         }
         if matches!(self.verb, Verb::Delete | Verb::PutIfAbsent) {
-            return Ok(Beside::Nothing);
+            let said = self.parts.value.map(|value| self.intern(value, builder));
+            let is_repeated = nothing || said == builder.micros(call).last().map(|micro| micro.value);
+            return Ok(if is_repeated { Beside::Nothing } else { Beside::Unexplained });
         }
         let count = builder.micro_count(call);
         let key = (count > 0).then(|| builder.micro(call, 0).key()).flatten();
@@ -177,6 +185,9 @@ impl Words<'_> {
         call: OpId,
         builder: &mut HistoryBuilder,
     ) -> Result<Beside, Fault> {
+        if matches!(self.event.tape().token(answer), Token::Bool(_)) {
+            return Ok(if is_result { Beside::Nothing } else { Beside::Unexplained });
+        }
         let amount = builder.micro(call, 0).value;
         let answered = self.sum(answer, amount, builder)?;
         // An answer to a decrement repeats the amount without its sign.

@@ -188,7 +188,6 @@ fn what_would_change_a_verdict_is_asked_about() {
         ),
         (r#"{"process":1,"f":"enque","value":1}"#, "the nearest is `enqueue` (queue, bag"),
         ("{:process 1 :type :invoke :f :transfer :value {:from 1 :to 2}}", "a transfer such as"),
-        (r#"{"type":"invoke","process":1,"f":"read","value":["cup",null]}"#, "--input-format jepsen-json"),
         ("{:process 1 :type :invoke :f :shuffle}", "leave these operations out"),
     ] {
         let error = error(line);
@@ -200,11 +199,17 @@ fn what_would_change_a_verdict_is_asked_about() {
 fn members_that_nobody_understands_are_named_once() {
     let text = "{\"process\":1,\"f\":\"write\",\"value\":1,\"shard\":3,\"error\":null}\n".repeat(3);
     let notes = read(&text, &ReadOptions::new()).notes;
-    assert_eq!(notes, ["members that mean nothing here were ignored: \"shard\" (on 3 lines)"]);
+    assert!(
+        matches!(&notes[..], [note] if note.contains("does not use \"shard\" (on 3 lines);")),
+        "{notes:?}"
+    );
     let text =
         "{:process 1 :type :invoke :f :read :shard 3 :error nil} {:process 1 :type :ok :f :read :value 1}";
     let notes = read(text, &ReadOptions::new()).notes;
-    assert_eq!(notes, ["members that mean nothing here were ignored: \"shard\" (on 1 line)"]);
+    assert!(
+        matches!(&notes[..], [note] if note.contains("does not use \"shard\" (on 1 line);")),
+        "{notes:?}"
+    );
 }
 
 /// Two clients' logs, one after the other. The second client ran first.

@@ -1,43 +1,44 @@
 //! Members whose names are not tribunal's own. The meaning of each is looked up once, and unknown members are counted.
 
-use super::{Member, is_remark};
+use super::Member;
+use rustc_hash::FxHashMap;
 
 /// The meaning of a member whose name is not tribunal's own.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Means {
     /// A member, under another name.
     Member(Member),
-    /// A remark.
-    Remark,
-    /// An unknown member, with the row of its name.
-    Nothing(u32),
+    /// An unknown member.
+    Nothing,
 }
 
 /// What names were found to mean, so that each is looked up once.
 #[derive(Clone, Default, Debug)]
-pub(crate) struct Called(Vec<(Box<str>, Means)>);
+pub(crate) struct Called {
+    rows: Vec<(Box<str>, Means)>,
+    by_name: FxHashMap<Box<str>, u32>,
+}
 
 impl Called {
     /// What people mean by a name, and its row.
     #[cold]
     pub(crate) fn look_up(&mut self, name: &str) -> (Means, u32) {
-        let index = |row| u32::try_from(row).unwrap_or(u32::MAX);
-        if let Some(row) = self.0.iter().position(|(known, _)| **known == *name) {
-            return (self.0[row].1, index(row));
+        if let Some(&row) = self.by_name.get(name) {
+            return (self.rows[row as usize].1, row);
         }
-        let row = index(self.0.len());
+        let row = u32::try_from(self.rows.len()).unwrap_or(u32::MAX);
         let means = match Member::called(name) {
             Some(member) => Means::Member(member),
-            None if is_remark(name) => Means::Remark,
-            None => Means::Nothing(row),
+            None => Means::Nothing,
         };
-        self.0.push((name.into(), means));
+        self.rows.push((name.into(), means));
+        self.by_name.insert(name.into(), row);
         (means, row)
     }
 
     /// The name of a row.
     pub(crate) fn name(&self, row: u32) -> &str {
-        self.0.get(row as usize).map_or("", |(name, _)| name)
+        self.rows.get(row as usize).map_or("", |(name, _)| name)
     }
 }
 
@@ -53,11 +54,6 @@ impl Strangers {
             Some((_, count)) => *count += lines,
             None => self.0.push((name.into(), lines)),
         }
-    }
-
-    /// Adds the counts of `other`.
-    pub(crate) fn absorb(&mut self, other: &Self) {
-        other.0.iter().for_each(|(name, lines)| self.note(name, *lines));
     }
 
     /// A note about them for the reader of the verdict.

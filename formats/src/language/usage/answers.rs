@@ -1,365 +1,305 @@
-//! Checks the answers of calls against what their functions may answer.
+//! Infers the rules that say what statuses, errors and results mean. Each function here only looks at the records, and returns rules.
 //!
-//! | answer | of | is |
+//! | recorded | on | rule |
 //! | --- | --- | --- |
-//! | what was there before | a write, a delete | read and replaced at one moment: a cas that matched |
-//! | what was found | a cas, a put-if-absent | the value that it expected: it was done; another one: a read of that |
-//! | no | what puts something in, a write | refused, it had no effect |
-//! | no, 0, `conflict`, 412 | a cas, put-if-absent, acquire, add, remove | `"ok":false` |
-//! | nothing, in any word | what reads or takes out | `null` |
-//! | an error beside no value | what reads or takes out | nobody knows what it would have been |
+//! | 412, `conflict` | a cas, put-if-absent, acquire, add, remove | `ok = false` |
+//! | 404, nothing in any word | what reads or takes out | `result = "none"` |
+//! | 5xx, `timeout`; an error beside no result | any function; what reads or takes out | `outcome = "info"` |
+//! | yes and no in any word, 1 and 0 | what may be refused | `ok` |
+//! | values that were written | a write, a delete, a cas, a put-if-absent | `result = "previous"` |
+//! | an object around the value | any function | `take` |
+//!
+//! What no rule explains is left over, and the [ledger](crate::ledger) decides about it.
 
-mod answered;
-mod notes;
-mod reply;
+mod results;
 pub(super) mod words;
 
-pub(super) use words::yes_or_no;
+pub(super) use results::of_results;
+pub(super) use words::{is_error, yes_or_no};
+
+use super::{Op, Said, Told};
+use crate::ledger::is_blank_error;
+use crate::mapping::{Effect, Meaning, Rule, Test};
+use crate::names::{self, Member, Verb};
+use std::collections::{BTreeMap, BTreeSet};
+use tribunal_checker::history::{Datum, Function, Outcome};
+use tribunal_checker::spec::{Answer, answers};
+use words::{Tells, error_tells, status, tells};
 
 /// Whether a text describes the outcome of a call.
 pub(super) fn tells_of(text: &str) -> bool {
     tells(text).is_some()
 }
 
-use super::{Op, Told};
-use crate::names::{self, Member, Verb};
-use answered::{Answered, answered, put_there};
-use notes::Notes;
-use reply::{Reply, answer_place, reply};
-use std::collections::BTreeSet;
-use tribunal_checker::history::{Datum, Function, Outcome};
-use tribunal_checker::spec::{Answer, SpecKind, answers};
-use words::{Tells, status, tells};
+/// Whether appends could have built a string, because one of the strings that were passed begins it.
+pub(super) fn is_built_of(value: &Datum, is_passed: &dyn Fn(&Datum) -> bool) -> bool {
+    let Datum::Text(text) = value else { return false };
+    tells(text).is_some()
+        && text.char_indices().skip(1).take(64).any(|(at, _)| is_passed(&Datum::text(&text[..at])))
+}
 
-/// Checks all answers against their functions.
-pub(super) fn settle(
-    rows: &mut [Told],
+/// Rules as they are found. Those that differ only in a value become one, so their number does not grow with the history.
+#[derive(Default)]
+struct Rules<'r> {
+    /// By function, outcome, field and effect. A rule without values is for any value, and comes last.
+    found: BTreeMap<(bool, &'r str, &'static str, &'r str, Effect), BTreeSet<Datum>>,
+}
+
+impl<'r> Rules<'r> {
+    /// Says what a field of a response means where it has this value, or any value.
+    fn add(&mut self, row: &'r Told, said: &'r Said, value: Option<&Datum>, then: Effect) {
+        let outcome = row.outcome().unwrap_or(Outcome::Ok).name();
+        let key = (value.is_none(), row.function().unwrap_or_default(), outcome, &*said.name, then);
+        let values = self.found.entry(key).or_default();
+        values.extend(value.filter(|value| !values.contains(value)).cloned());
+    }
+
+    fn finish(self) -> Vec<Rule> {
+        let rule = |((_, function, outcome, field, then), values): (
+            (bool, &str, &str, &str, Effect),
+            BTreeSet<Datum>,
+        )| {
+            let mut when = vec![("f".into(), Test::is(Datum::text(function)))];
+            if field != Member::Outcome.name() {
+                when.push((Member::Outcome.name().into(), Test::is(Datum::text(outcome))));
+            }
+            when.push((
+                field.into(),
+                if values.is_empty() { Test::Present(true) } else { Test::OneOf(values) },
+            ));
+            Rule { when, then }
+        };
+        self.found.into_iter().map(rule).collect()
+    }
+}
+
+fn outcome(outcome: Outcome) -> Effect {
+    Effect { outcome: Some(outcome.name()), ..Effect::default() }
+}
+
+fn ok(yes: bool) -> Effect {
+    Effect { ok: Some(yes), ..Effect::default() }
+}
+
+fn means(meaning: Meaning) -> Effect {
+    Effect { result: Some(meaning), ..Effect::default() }
+}
+
+fn may(verb: Verb, answer: Answer) -> bool {
+    answers(verb.function()).contains(&answer) && verb != Verb::Drain
+}
+
+/// The responses of operations with a known function: the invocation, the response, and the function.
+fn responses<'r>(
+    rows: &'r [Told],
+    ops: &'r [Op],
+) -> impl Iterator<Item = (&'r Told, &'r Told, Verb)> + Clone {
+    ops.iter().filter_map(|op| {
+        let call = &rows[op.call];
+        let verb = if super::keys::has_steps(call) { Verb::Is(Function::Txn) } else { call.verb()? };
+        Some((call, &rows[op.answer?], verb))
+    })
+}
+
+/// The rules for statuses and errors. With `trusts_failures`, a read that failed stays failed whatever its error says.
+pub(super) fn of_outcomes(
+    rows: &[Told],
     ops: &[Op],
-    spec: Option<&str>,
+    trusts_failures: bool,
     notes: &mut Vec<String>,
-) -> Result<(), (u64, String, String)> {
-    let is_bounded = spec == Some(SpecKind::BoundedQueue.name());
-    let known = put_there(rows, ops);
-    let by_name = answered(rows, ops, &known);
-    let mut told = Notes::default();
-    for op in ops {
-        let Some(name) = rows[op.call].function().map(str::to_owned) else { continue };
-        let Some(verb) = Verb::called(&name) else { continue };
-        let Some(answer) = op.answer else { continue };
-        if verb.function() == Function::Txn || rows[answer].event() == Some(Some(Outcome::Info)) {
-            continue;
+) -> Vec<Rule> {
+    let mut rules = Rules::default();
+    let (mut has_codes, mut lost) = (false, 0);
+    for (_, row, verb) in responses(rows, ops).filter(|(_, row, _)| row.outcome() != Some(Outcome::Info)) {
+        let (failed, reads) = (row.outcome() == Some(Outcome::Fail), may(verb, Answer::Value));
+        let effect = |told: Tells, is_status: bool| match told {
+            Tells::Nothing if reads && failed && trusts_failures => None,
+            Tells::Nothing if reads => Some(Effect { result: Some(Meaning::None), ..outcome(Outcome::Ok) }),
+            Tells::No if may(verb, Answer::Done) => {
+                let result = row.get(Member::Result).map(|_| Meaning::Ignored);
+                Some(Effect { ok: Some(false), result, ..outcome(Outcome::Ok) })
+            }
+            _ if failed => is_status.then(|| outcome(Outcome::Fail)),
+            // A transaction that is reported as a conflict may have committed.
+            Tells::No | Tells::Nothing => {
+                (is_status && verb.function() != Function::Txn).then(|| outcome(Outcome::Fail))
+            }
+            Tells::Lost => Some(outcome(Outcome::Info)),
+            Tells::Done => is_status.then(|| outcome(Outcome::Ok)),
+        };
+
+        if let Some((said, told)) =
+            row.field(Member::Outcome).and_then(|said| Some((said, coded(&said.value)?)))
+        {
+            has_codes |= matches!(said.value, Datum::Int(_));
+            effect(told, true).into_iter().for_each(|then| rules.add(row, said, Some(&said.value), then));
+            if told != Tells::Done {
+                continue;
+            }
         }
-        let nothing = Answered::default();
-        let all = by_name.get(&name).unwrap_or(&nothing);
-        let refused = told.refused;
-        one(rows, *op, verb, all, &known, &mut told);
-        // A refusal by a bounded queue shows that it was full.
-        if is_bounded && told.refused > refused {
-            told.refused = refused;
-            rows[answer_place(*op)].set(Member::Ok, Datum::Bool(false));
-            outcome(rows, *op, Outcome::Ok);
+
+        let is_one =
+            |said: &&Said| said.member.is_none() && is_error(&said.name) && !is_blank_error(&said.value);
+        let Some(said) = row.said.iter().find(is_one) else { continue };
+        let has_value = row.some(Member::Value).is_some();
+        let is_declared = row.get(Member::Type).or(row.get(Member::Outcome)).is_some();
+        let is_open = failed || !has_value || !reads && !is_declared;
+        let told = error_tells(&said.value).filter(|_| is_open);
+        match told.and_then(|(word, told)| Some((word, effect(told, false)?))) {
+            Some((word, then)) => {
+                lost += u64::from(then == outcome(Outcome::Info));
+                rules.add(row, said, Some(word), then);
+            }
+            None if reads && !failed && !has_value && row.some(Member::Result).is_none() => {
+                lost += 1;
+                rules.add(row, said, Some(&said.value), outcome(Outcome::Info));
+            }
+            None => {}
         }
     }
-    same_numbers(rows, ops, &known, notes);
-    told.tell(notes);
-    unanswered(rows, ops)
+
+    if has_codes {
+        notes.push("outcomes were read as HTTP status codes: 2xx is ok; 404 and 410 found nothing; 408, 499 and 5xx are unknown; other 4xx were refused".into());
+    }
+    match lost {
+        0 => {}
+        1 => notes.push("1 operation has an error in the place of a result: it is not known".into()),
+        _ => notes.push(format!("{lost} operations have an error in the place of a result: it is not known")),
+    }
+    rules.finish()
 }
 
-pub(super) fn outcome(rows: &mut [Told], op: Op, outcome: Outcome) {
-    let at = answer_place(op);
-    let is_event = rows[at].get(Member::Type).is_some();
-    rows[at].set(if is_event { Member::Type } else { Member::Outcome }, Datum::text(outcome.name()));
-}
-
-/// Turns an operation into another one, with a value for the call, a value for the answer, and its yes or no.
-fn become_one(
-    rows: &mut [Told],
-    op: Op,
-    function: &str,
-    argument: Option<Datum>,
-    result: Option<Datum>,
-    ok: Option<bool>,
-) {
-    let answer = answer_place(op);
-    for at in [op.call, answer] {
-        for member in [Member::Value, Member::Result, Member::Ok, Member::Old, Member::New] {
-            rows[at].leave_out(member);
-        }
-        if rows[at].get(Member::F).is_some() {
-            rows[at].set(Member::F, Datum::text(function));
-        }
-    }
-    if let Some(argument) = argument {
-        rows[op.call].set(Member::Value, argument);
-    }
-    if let Some(result) = result {
-        rows[answer].set(Member::Value, result);
-    }
-    if let Some(ok) = ok {
-        rows[answer].set(Member::Ok, Datum::Bool(ok));
-    }
-}
-
-/// Checks one answer against its function.
-fn one(rows: &mut [Told], op: Op, verb: Verb, all: &Answered, known: &BTreeSet<Datum>, notes: &mut Notes) {
-    let (function, at) = (verb.function(), answer_place(op));
-    let may = |answer| answers(function).contains(&answer) && verb != Verb::Drain;
-    let reads = may(Answer::Value);
-    let is_event = rows[at].get(Member::Type).is_some();
-    let failed = if is_event {
-        rows[at].event() == Some(Some(Outcome::Fail))
-    } else {
-        matches!(rows[at].get(Member::Outcome), Some(Datum::Text(text)) if names::outcome(text) == Some(Outcome::Fail))
-    };
-    // What a status or an error says.
-    let coded = match rows[at].get(Member::Outcome) {
-        Some(Datum::Int(code)) => status(*code),
-        Some(Datum::Text(text)) if names::outcome(text).is_none() => {
+/// What a status says that is not the name of an outcome.
+fn coded(value: &Datum) -> Option<Tells> {
+    match value {
+        Datum::Int(code) => status(*code),
+        Datum::Text(text) if names::outcome(text).is_none() => {
             text.parse().ok().and_then(status).or_else(|| tells(text))
         }
         _ => None,
-    };
-    if coded.is_some() {
-        notes.statuses += u64::from(matches!(rows[at].get(Member::Outcome), Some(Datum::Int(_))));
-        rows[at].leave_out(Member::Outcome);
     }
-    let error = rows[at].said.iter().find(|said| is_error(&said.name) && said.value != Datum::Null);
-    let error = error.map(|said| match &said.value {
-        Datum::Text(text) => tells(text),
-        Datum::List(words) => {
-            words.iter().find_map(|word| if let Datum::Text(word) = word { tells(word) } else { None })
-        }
-        _ => None,
-    });
-    let said = coded.or(error.flatten().filter(|_| failed || rows[at].some(Member::Value).is_none()));
-    match said {
-        Some(Tells::Nothing) if reads => {
-            rows[at].leave_out(Member::Result);
-            rows[at].set(Member::Value, Datum::Null);
-            return outcome(rows, op, Outcome::Ok);
-        }
-        Some(Tells::No) if may(Answer::Done) => {
-            rows[at].leave_out(Member::Result);
-            rows[at].set(Member::Ok, Datum::Bool(false));
-            return outcome(rows, op, Outcome::Ok);
-        }
-        Some(Tells::No | Tells::Nothing) if coded.is_some() => return outcome(rows, op, Outcome::Fail),
-        Some(Tells::Lost) if !failed => return outcome(rows, op, Outcome::Info),
-        _ if failed => return,
-        _ => {}
-    }
-    if error.is_some()
-        && reads
-        && rows[at].some(Member::Value).is_none()
-        && rows[at].some(Member::Result).is_none()
-    {
-        notes.lost += 1;
-        return outcome(rows, op, Outcome::Info);
-    }
-    let answered = match reply(rows, op, known) {
-        Some(reply) => reply,
-        // Whether there was a value, or whether it was taken in.
-        None if rows[at].get(Member::Ok) == Some(&Datum::Bool(false)) && (reads || may(Answer::Refused)) => {
-            Reply::Tells(Tells::No)
-        }
-        None => {
-            let is_said = rows[at].get(Member::Ok).is_some_and(|ok| yes_or_no(ok).is_some());
-            if (reads || may(Answer::Refused)) && is_said {
-                rows[at].leave_out(Member::Ok);
-            }
-            return;
-        }
-    };
-    hold(rows, op, verb, answered, all, notes);
 }
 
-/// Interprets a reply that is known to be an answer.
-fn hold(rows: &mut [Told], op: Op, verb: Verb, answered: Reply, all: &Answered, notes: &mut Notes) {
-    let (function, at) = (verb.function(), answer_place(op));
-    let may = |answer| answers(function).contains(&answer);
-    let argument = rows[op.call].get(Member::Value).cloned();
-    // Numbers may stand for yes and no where nothing else is answered.
-    let bit = |value: &Datum| yes_or_no(value).filter(|_| !all.known || matches!(value, Datum::Bool(_)));
-    if may(Answer::Value) {
-        let value = match answered {
-            Reply::Value(value) => value,
-            Reply::Tells(Tells::Nothing | Tells::No) => {
-                let said = rows[at].get(Member::Result).or(rows[at].get(Member::Value));
-                if let Some(Datum::Text(text)) = said {
-                    notes.nothing.insert(text.chars().take(40).collect());
-                }
-                Datum::Null
-            }
-            Reply::Tells(_) => return,
-        };
-        let is_said = rows[at].get(Member::Result).is_none() && rows[at].get(Member::Value) == Some(&value);
-        if !is_said || rows[at].get(Member::Ok).is_some() {
-            rows[at].leave_out(Member::Result);
-            rows[at].leave_out(Member::Ok);
-            rows[at].set(Member::Value, value);
-        }
-        return;
+/// The field with the result of a successful operation, if it has one.
+fn reply<'r>(call: &Told, row: &'r Told, verb: Verb) -> Option<&'r Said> {
+    let function = verb.function();
+    let (result, value) = (row.field(Member::Result), row.field(Member::Value));
+    if row.outcome() != Some(Outcome::Ok) || row.meaning.is_some_and(|meaning| meaning != Meaning::Value) {
+        return None;
     }
-    let has_swap = verb == Verb::Is(Function::Cas);
-    let said = match &answered {
-        Reply::Tells(Tells::Done) => Some(true),
-        Reply::Tells(Tells::No) => Some(false),
-        Reply::Value(value) => bit(value),
-        Reply::Tells(_) => None,
-    };
-    if may(Answer::Refused) && verb != Verb::Delete && !all.known {
-        if said == Some(false) && matches!(answered, Reply::Tells(_) | Reply::Value(Datum::Bool(_))) {
-            notes.refused += 1;
-            rows[at].leave_out(Member::Ok);
-            rows[at].leave_out(Member::Result);
-            if at != op.call {
-                rows[at].leave_out(Member::Value);
-            }
-            return outcome(rows, op, Outcome::Fail);
-        }
-        rows[at].leave_out(Member::Ok);
-        if let Reply::Value(value) = &answered
-            && !matches!(value, Datum::Bool(_))
-            && argument.as_ref() != Some(value)
+    match (result, value) {
+        // Two results that differ are an error.
+        (Some(result), Some(value))
+            if function.returns_value() && ![&Datum::Null, &result.value].contains(&&value.value) =>
         {
-            *notes.ignored.entry(rows[op.call].function().unwrap_or_default().to_owned()).or_default() += 1;
+            None
         }
-        rows[at].leave_out(Member::Result);
-        return;
-    }
-    match answered {
-        // The previous value, or nothing.
-        answered if may(Answer::Before) => {
-            let before = match answered {
-                Reply::Value(value) if verb == Verb::Delete && bit(&value).is_some() => {
-                    if bit(&value) == Some(false) {
-                        become_one(rows, op, "read", None, Some(Datum::Null), None);
-                    } else {
-                        rows[at].leave_out(Member::Result);
-                    }
-                    return;
-                }
-                Reply::Value(value) => value,
-                Reply::Tells(Tells::Nothing) if all.known => Datum::Null,
-                Reply::Tells(Tells::No) if verb == Verb::Delete => Datum::Null,
-                Reply::Tells(_) => return rows[at].leave_out(Member::Result),
-            };
-            notes.before += 1;
-            let new = if verb == Verb::Delete { Datum::Null } else { argument.unwrap_or(Datum::Null) };
-            match (&before, verb) {
-                (Datum::Null, Verb::Delete) => become_one(rows, op, "read", None, Some(Datum::Null), None),
-                _ => become_one(rows, op, "cas", Some(Datum::List(vec![before, new])), None, Some(true)),
-            }
+        (Some(result), _) => Some(result),
+        (None, value) if function.returns_value() => value,
+        (None, Some(value)) if row.event().is_none() => {
+            let is_answer = matches!(&value.value, Datum::Bool(_))
+                || matches!(&value.value, Datum::Text(text) if tells_of(text));
+            (function.is_sync() && is_answer).then_some(value)
         }
-        // It found what it expected, or something else.
-        Reply::Value(value) if may(Answer::Found) && bit(&value).is_none() => {
-            let expected = match (&argument, rows[op.call].get(Member::Old)) {
-                (_, Some(old)) => Some(old.clone()),
-                (Some(Datum::List(parts)), None) if has_swap => {
-                    parts.get(parts.len().saturating_sub(2)).cloned()
-                }
-                _ => None,
-            };
-            notes.before += 1;
-            let refused = rows[at].get(Member::Ok) == Some(&Datum::Bool(false));
-            match expected {
-                Some(old) if old == value && !refused => {
-                    rows[at].leave_out(Member::Result);
-                    rows[at].set(Member::Ok, Datum::Bool(true));
-                }
-                _ => become_one(rows, op, "read", None, Some(value), None),
-            }
+        // A response repeats the argument of its invocation, or says something else.
+        (None, value) => {
+            let differs =
+                |value: &&Said| value.value != Datum::Null && Some(&value.value) != call.get(Member::Value);
+            value.filter(differs).filter(|_| !matches!(function, Function::Txn | Function::Echo))
         }
-        Reply::Tells(Tells::Nothing) if may(Answer::Found) => {
-            rows[at].leave_out(Member::Result);
-            // Java's `putIfAbsent` returns nothing if it wrote.
-            if verb == Verb::PutIfAbsent && all.known {
-                rows[at].set(Member::Ok, Datum::Bool(true));
-            } else if has_swap && all.known {
-                become_one(rows, op, "read", None, Some(Datum::Null), None);
-            }
-        }
-        Reply::Tells(Tells::Nothing)
-            if function == Function::Acquire && rows[at].get(Member::Result).is_some() && all.strange =>
-        {
-            // Redis' SET NX returns nothing if another client has the lock.
-            rows[at].leave_out(Member::Result);
-            rows[at].set(Member::Ok, Datum::Bool(false));
-        }
-        _ if may(Answer::Done) => {
-            if let Some(yes) = said {
-                rows[at].leave_out(Member::Result);
-                if at != op.call || function.is_sync() {
-                    rows[at].leave_out(Member::Value);
-                }
-                rows[at].set(Member::Ok, Datum::Bool(yes));
-            }
-        }
-        _ => {}
     }
 }
 
-/// Whether a remark says what went wrong.
-pub(crate) fn is_error(name: &str) -> bool {
-    ["error", "err", "exception", "reason", "cause", "errormessage", "error_message"]
-        .iter()
-        .any(|error| name.eq_ignore_ascii_case(error))
-}
-
-/// Some clients answer with texts although numbers were written. If all answers are like that, they are read as numbers.
-fn same_numbers(rows: &mut [Told], ops: &[Op], known: &BTreeSet<Datum>, notes: &mut Vec<String>) {
-    if known.is_empty()
-        || !known.iter().all(|value| matches!(value, Datum::Int(_) | Datum::Float(_) | Datum::Null))
-    {
-        return;
-    }
-    let reads = |op: &&Op| {
-        let verb = rows[op.call].function().and_then(Verb::called);
-        verb.is_some_and(|verb| verb.function().returns_value() && verb != Verb::Drain)
-    };
-    let found: Vec<usize> = ops.iter().filter(reads).filter_map(|op| op.answer).collect();
-    let number = |value: &Datum| match value {
-        Datum::Text(text) => known
-            .iter()
-            .find(|known| known.to_string() == **text)
-            .cloned()
-            .or_else(|| text.parse().ok().map(Datum::Int)),
-        _ => None,
-    };
-    let values: Vec<&Datum> = found.iter().filter_map(|&at| rows[at].some(Member::Value)).collect();
-    if values.is_empty() || !values.iter().all(|value| number(value).is_some()) {
-        return;
-    }
-    for at in found {
-        if let Some(value) = rows[at].some(Member::Value).and_then(number) {
-            rows[at].set(Member::Value, value);
-        }
-    }
-    notes.push("numbers were written and texts of them were read: these count as the same".into());
-}
-
-/// Fails at the first member that says yes or no about a call that may be refused, and is not a known answer.
-fn unanswered(rows: &[Told], ops: &[Op]) -> Result<(), (u64, String, String)> {
-    for op in ops {
-        let (call, Some(answer)) = (&rows[op.call], op.answer) else { continue };
-        let answer = &rows[answer];
-        let Some(verb) = call.function().and_then(Verb::called) else { continue };
-        if !answers(verb.function()).contains(&Answer::Done) || answer.get(Member::Ok).is_some() {
+/// All values that were written anywhere.
+fn written<'r>(rows: &'r [Told], ops: &[Op]) -> BTreeSet<&'r Datum> {
+    let mut known = BTreeSet::new();
+    for row in ops.iter().map(|op| &rows[op.call]) {
+        let Some(verb) = row.verb() else { continue };
+        let function = verb.function();
+        if function.returns_value() || function.is_sync() || function == Function::Inc {
             continue;
         }
-        let strange = answer.said.iter().find(|said| {
-            said.member.is_none() && said.value == Datum::Bool(false) && !names::is_remark(&said.name)
-        });
-        if let Some(said) = strange {
-            let name = call.function().unwrap_or_default();
-            return Err((
-                answer.line,
-                format!("`\"{}\":false` on a {name}", &*said.name),
-                format!(
-                    "no such member: is it the answer? Then call it \"ok\" (a {name} that was refused); a remark is called \"note\""
-                ),
-            ));
+        for value in
+            [Member::Value, Member::Old, Member::New].into_iter().filter_map(|member| row.some(member))
+        {
+            match value {
+                Datum::List(two) if verb == Verb::Is(Function::Cas) => known.extend(two),
+                value => _ = known.insert(value),
+            }
         }
     }
-    Ok(())
+    known
+}
+
+/// The rules for results that are objects, as the clients of databases return them.
+pub(super) fn of_objects(rows: &[Told], ops: &[Op]) -> Vec<Rule> {
+    let replies =
+        responses(rows, ops).filter_map(|(call, row, verb)| Some((row, reply(call, row, verb)?, verb)));
+    let mut objects = replies.filter(|(_, said, _)| matches!(said.value, Datum::Map(_))).peekable();
+    if objects.peek().is_none() {
+        return Vec::new();
+    }
+
+    let known = written(rows, ops);
+    let writes_objects = known.iter().any(|value| matches!(value, Datum::Map(_)));
+    let mut rules = Rules::default();
+    for (row, said, verb) in
+        objects.filter(|(_, said, verb)| !known.contains(&said.value) && verb.function() != Function::Echo)
+    {
+        let Datum::Map(fields) = &said.value else { continue };
+        let field = |names: &[&str]| {
+            fields.iter().find(|(name, _)| names.contains(&&*name.trim_start_matches('_').to_lowercase()))
+        };
+        let is_nothing = matches!(field(&["type"]), Some((_, Datum::Text(kind))) if tells(kind) == Some(Tells::Nothing))
+            || matches!(field(&["found", "exists"]), Some((_, Datum::Bool(false))));
+        let inner = field(&["value", "val", "v", "current", "actual", "previous", "prev", "existing"]);
+        let done = field(&["ok", "success", "applied", "acquired", "swapped", "succeeded"]);
+
+        match (inner, done.and_then(|done| yes_or_no(&done.1))) {
+            _ if is_nothing && (may(verb, Answer::Value) || verb == Verb::Delete) => {
+                rules.add(row, said, Some(&said.value), means(Meaning::None));
+            }
+            (Some((name, _)), _) if !writes_objects => {
+                rules.add(row, said, None, Effect { take: Some(name.clone()), ..Effect::default() });
+            }
+            (None, Some(false)) if may(verb, Answer::Value) => {
+                rules.add(row, said, Some(&said.value), means(Meaning::None))
+            }
+            (None, Some(yes)) if !may(verb, Answer::Value) && verb.function() != Function::Txn => {
+                rules.add(row, said, Some(&said.value), ok(yes));
+            }
+            _ => {}
+        }
+    }
+    rules.finish()
+}
+
+/// The rules for Redis' blocking pops, which return the name of the list with the value.
+pub(super) fn of_blocking_pops(rows: &[Told]) -> Vec<Rule> {
+    let mut rules = Rules::default();
+    let pops = |row: &&Told| {
+        row.recorded().is_some_and(|name| ["blpop", "brpop"].iter().any(|pop| name.eq_ignore_ascii_case(pop)))
+    };
+    for row in rows.iter().filter(pops).filter(|row| row.outcome() == Some(Outcome::Ok)) {
+        if let Some(said) = row.field(Member::Result).or(row.field(Member::Value))
+            && matches!(&said.value, Datum::List(two) if two.len() == 2 && row.get(Member::Key) == two.first())
+        {
+            rules.add(row, said, None, Effect { take: Some("1".into()), ..Effect::default() });
+        }
+    }
+    rules.finish()
+}
+
+/// Whether numbers were written, and all reads return them as strings.
+pub(super) fn quotes_numbers(rows: &[Told], ops: &[Op]) -> bool {
+    let reads = responses(rows, ops).filter(|&(_, _, verb)| may(verb, Answer::Value));
+    let mut read =
+        reads.filter_map(|(_, row, _)| row.some(Member::Result).or(row.some(Member::Value))).peekable();
+    if read.peek().is_none() || !read.all(|value| super::results::number(value).is_some()) {
+        return false;
+    }
+    let known = written(rows, ops);
+    let counts = || rows.iter().any(|row| row.verb().map(Verb::function) == Some(Function::Inc));
+    known.iter().all(|value| matches!(value, Datum::Int(_) | Datum::Float(_) | Datum::Null))
+        && (!known.is_empty() || counts())
 }

@@ -5,11 +5,24 @@ use super::{Op, Told};
 use crate::names::{Member, Verb};
 use tribunal_checker::history::{Datum, Function};
 
+/// Gives responses the function of their invocation: where they name none, and where a rule has renamed only the invocation.
+pub(super) fn share_functions(rows: &mut [Told], ops: &[Op]) {
+    for &Op { call, answer } in ops {
+        let Some(answer) = answer.filter(|&answer| rows[answer].function() != rows[call].function()) else {
+            continue;
+        };
+        let is_same = rows[answer].recorded().is_none_or(|name| Some(name) == rows[call].recorded());
+        if let Some(function) = rows[call].function().filter(|_| is_same).map(str::to_owned) {
+            rows[answer].rename(&function);
+        }
+    }
+}
+
 /// Completes calls with the information in their answers.
 pub(super) fn complete(rows: &mut [Told], ops: &[Op]) {
     for &Op { call, answer } in ops {
         let Some(answer) = answer.filter(|&answer| answer != call) else { continue };
-        let verb = rows[call].function().or(rows[answer].function()).and_then(Verb::called);
+        let verb = rows[call].verb();
         let Some(function) = verb.map(Verb::function).filter(|&function| function != Function::Txn) else {
             continue;
         };

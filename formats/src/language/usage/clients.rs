@@ -1,16 +1,13 @@
 //! Finds the clients if some or all lines do not name one.
 
+use super::Nameless;
 use super::Told;
 use crate::names::{Member, Verb};
 use std::collections::BTreeMap;
-use tribunal_checker::history::{Datum, Outcome};
+use tribunal_checker::history::{Datum, Function, Outcome};
 
-/// Finds the clients of operations that name none, and turns events without a client into marks.
-pub(super) fn settle(rows: &mut [Told], may_be_nameless: bool, notes: &mut Vec<String>) {
-    marks(rows);
-    if !may_be_nameless {
-        return;
-    }
+/// Finds the clients of porcupine's operations, which often name none.
+pub(super) fn of_operations(rows: &mut [Told], notes: &mut Vec<String>) {
     let operations =
         || rows.iter().filter(|row| row.get(Member::F).is_some() && row.get(Member::Type).is_none());
     let mut by_client: BTreeMap<Option<&Datum>, Vec<(&Datum, &Datum)>> = BTreeMap::new();
@@ -32,16 +29,45 @@ pub(super) fn settle(rows: &mut [Told], may_be_nameless: bool, notes: &mut Vec<S
     notes.push("no line says which client called: each operation is one of its own".into());
 }
 
-/// An event without a client, such as a phase of a test, is a remark.
-fn marks(rows: &mut [Told]) {
-    for row in rows.iter_mut().filter(|row| row.get(Member::Process).is_none()) {
-        let is_mark = row.event() == Some(Some(Outcome::Info))
-            && row.function().is_none_or(|name| Verb::called(name).is_none());
-        if is_mark {
-            let text = row.text.clone();
-            row.said.retain(|said| matches!(said.member, Some(Member::Time | Member::Index)));
-            row.set(Member::Event, Datum::text("annotation"));
-            row.set(Member::Text, Datum::text(&text));
+/// Gives each of Jepsen's invocations a process of its own, if no event names one.
+pub(super) fn of_events(rows: &mut [Told]) {
+    let mut nameless = Nameless::default();
+    for row in rows.iter_mut() {
+        let (Some(event), Some(verb)) = (row.event(), row.verb()) else { continue };
+        let is_named = row.get(Member::Process).is_some();
+        nameless.is_over |= is_named;
+        if !is_named && (!nameless.is_over || verb.function() == Function::Txn) {
+            row.set(Member::Process, Datum::Int(nameless.process(event.is_none(), verb.function())));
         }
     }
+}
+
+/// Leaves of the events of the nemesis, and of those without a client, only their place in time. They decide nothing.
+pub(super) fn set_aside(rows: &mut [Told]) {
+    for row in rows {
+        let is_mark = row.get(Member::Process).is_none()
+            && row.event() == Some(Some(Outcome::Info))
+            && row.function().is_none_or(|name| Verb::called(name).is_none());
+        let is_nemesis = matches!(row.get(Member::Process), Some(Datum::Text(name)) if **name == *NEMESIS);
+        if is_mark || is_nemesis && row.get(Member::Type).is_some() {
+            annotate(row);
+        }
+    }
+}
+
+/// In Jepsen's histories, a process with a name is a client only where it calls a function of a data type.
+pub(super) fn set_aside_others(rows: &mut [Told]) {
+    let is_named = |row: &Told| matches!(row.get(Member::Process), Some(Datum::Text(_)));
+    let is_other =
+        |row: &Told| row.get(Member::Type).is_some() && row.verb().is_none() && !super::keys::has_steps(row);
+    rows.iter_mut().filter(|row| is_named(row) && is_other(row)).for_each(annotate);
+}
+
+const NEMESIS: &str = "nemesis";
+
+pub(super) fn annotate(row: &mut Told) {
+    row.said.retain(|said| matches!(said.member, Some(Member::Time | Member::Index)));
+    row.set(Member::Process, Datum::text(NEMESIS));
+    row.set(Member::Type, Datum::text(Outcome::Info.name()));
+    row.called = None;
 }

@@ -47,10 +47,15 @@ const NOTHING: &[&str] = &[
 /// This many operations of a register are a sample for the rest.
 const FIRST: usize = 1 << 14;
 
+/// The results of this many operations are compared with all spellings of all words.
+const FEW: usize = 1 << 8;
+
 /// Whether a history, or its error, could change if its words were interpreted together.
 pub(crate) fn could_tell_more(history: &Result<History, FormatError>) -> bool {
     match history {
-        Err(error) => matches!(error.kind, ErrorKind::Content | ErrorKind::History(_)),
+        Err(error) => {
+            matches!(error.kind, ErrorKind::Content | ErrorKind::History(_) | ErrorKind::Unexplained)
+        }
         Ok(history) => {
             let keys_expire = || {
                 history.lock_count() > 0 && history.has(Function::Expire) && !history.has(Function::Acquire)
@@ -60,6 +65,7 @@ pub(crate) fn could_tell_more(history: &Result<History, FormatError>) -> bool {
                 || is_of_elements(history)
                 || reads_texts(history)
                 || reads_lists(history)
+                || returns_bits(history)
         }
     }
 }
@@ -75,6 +81,22 @@ fn says_nothing(history: &History) -> bool {
     let takes = [Function::Dequeue, Function::Pop, Function::Poll];
     let limit = if takes.iter().any(|&function| history.has(function)) { usize::MAX } else { FIRST };
     history.ops().take(limit).any(|op| history.micros(op).len() == 1 && says(op))
+}
+
+/// Like [`says_nothing`], for the first few results and all spellings. It is not asked of a history with a header, whose strings may be
+/// values that tribunal wrote.
+pub(crate) fn may_spell_nothing(history: &Result<History, FormatError>) -> bool {
+    let Ok(history) = history else { return false };
+    let reads = history.ops().take(FEW).filter(|&op| history.function(op).returns_value());
+    let mut results = reads.filter_map(|op| history.values().get(history.micro(op).value));
+    results.any(|value| matches!(value, Datum::Text(_)) && super::finds_nothing(&value))
+}
+
+/// Whether increments or acquires returned 0, and perhaps 1. These may be no and yes, or sums and fences.
+fn returns_bits(history: &History) -> bool {
+    let returned = || history.ops().take(FEW).map(|op| history.returned(op)).filter(|value| value.is_known());
+    returned().all(|value| matches!(value.as_small_int(), Some(0 | 1)))
+        && returned().any(|value| value.as_small_int() == Some(0))
 }
 
 /// Whether elements are added and removed, and no call returned anything. It may then be a queue.
@@ -111,7 +133,7 @@ fn reads_texts(history: &History) -> bool {
                 && if reads {
                     function == Function::Read
                 } else {
-                    matches!(function, Function::Write | Function::Put)
+                    matches!(function, Function::Write | Function::Put | Function::Inc)
                 }
         };
         let value = |op| history.values().get(history.micro(op).value).filter(|value| *value != Datum::Null);

@@ -1,6 +1,7 @@
 //! Finds the container that functions belong to: `put` and `take` belong to a queue, `put` and `get` to a store.
 
-use super::{Op, Told};
+use super::{Op, Said, Told};
+use crate::mapping::Mapping;
 use crate::names::{Member, Verb};
 use std::collections::{BTreeMap, BTreeSet};
 use tribunal_checker::history::{Datum, Function};
@@ -81,23 +82,48 @@ pub(super) fn gives_back(name: &str) -> bool {
     ["get", "swap", "exchange", "xchg", "fetch"].iter().any(|word| name.contains(word))
 }
 
-/// Gives functions the names that tribunal has for them.
-pub(super) fn settle(rows: &mut [Told], ops: &[Op], spec: Option<&str>, notes: &mut Vec<String>) {
-    let names: BTreeSet<String> = ops.iter().filter_map(|op| rows[op.call].function()).map(plain).collect();
+/// The standard names of the functions that the mapping has not renamed. `in_company` lets the other functions decide, too.
+pub(super) fn infer(
+    rows: &[Told],
+    ops: &[Op],
+    spec: Option<&str>,
+    in_company: bool,
+    notes: &mut Vec<String>,
+) -> Mapping {
+    let all: BTreeSet<&str> = ops.iter().filter_map(|op| rows[op.call].function()).collect();
     let answered =
-        || ops.iter().any(|op| op.answer.is_some_and(|answer| rows[answer].get(Member::Ok).is_some()));
-    let meant = meanings(&names, spec, &answered);
-    if meant.is_empty() {
-        return;
+        || ops.iter().any(|op| op.answer.is_some_and(|answer| says_yes_or_no(&rows[op.call], &rows[answer])));
+    let mut meant = BTreeMap::new();
+    if in_company {
+        meant = meanings(&all.iter().map(|name| plain(name)).collect(), spec, &answered);
     }
-    for row in rows.iter_mut() {
-        if let Some(&name) = row.function().and_then(|name| meant.get(&plain(name))) {
-            row.gives_back |= row.function().is_some_and(gives_back);
-            row.set(Member::F, Datum::text(name));
+
+    let mut mapping = Mapping::default();
+    let mut taken = BTreeSet::new();
+    let open: BTreeSet<&str> =
+        rows.iter().filter(|row| row.called.is_none()).filter_map(Told::function).collect();
+    for name in open {
+        let by_company = meant.get(&plain(name)).copied();
+        taken.extend(by_company.map(|meant| format!("{} as {meant}", plain(name))));
+        if let Some(standard) = by_company.or(Verb::called(name).map(Verb::name)).filter(|&to| to != name) {
+            mapping.functions.insert(name.into(), standard.into());
         }
     }
-    let taken: Vec<String> = meant.iter().map(|(name, meant)| format!("{name} as {meant}")).collect();
-    notes.push(format!("functions were read by what the others are: {}", taken.join(", ")));
+    if !taken.is_empty() {
+        let taken: Vec<String> = taken.into_iter().collect();
+        notes.push(format!("functions were read by what the others are: {}", taken.join(", ")));
+    }
+    mapping
+}
+
+/// Whether a response says yes or no. To the removal of a given element, any result but that element does.
+fn says_yes_or_no(call: &Told, answer: &Told) -> bool {
+    let element = call.some(Member::Value).filter(|_| call.verb() == Some(Verb::Is(Function::Remove)));
+    let says = |said: &Said| match said.member {
+        Some(Member::Result) => Some(&said.value) != element,
+        member => member.is_none() && matches!(said.value, Datum::Bool(_)),
+    };
+    answer.get(Member::Ok).is_some() || element.is_some() && answer.said.iter().any(says)
 }
 
 /// Whether these functions are left to the data types of [`SpecKind::ALL`].

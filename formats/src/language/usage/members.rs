@@ -1,9 +1,11 @@
-//! Members with other names: times in any unit, members that identify objects, and the yes or no of an answer.
+//! Infers what fields with other names are: times in any unit, fields that identify objects, and the yes or no of a response.
 
 mod words;
 
 use super::Told;
+use super::answers::yes_or_no;
 use crate::clock::Typed;
+use crate::mapping::{DURATION, Effect, Mapping, Meaning, Rule, Test};
 use crate::names::{Member, Verb};
 use rustc_hash::FxHashSet;
 use std::collections::{BTreeMap, BTreeSet};
@@ -16,169 +18,198 @@ pub(crate) fn is_word(name: &str) -> bool {
     word(name).is_some_and(|word| !matches!(word, Word::Lasts(_)))
 }
 
-/// Gives members tribunal's names. Those named in `arguments` are arguments of the user's data type, and stay as they are.
-pub(super) fn settle(rows: &mut [Told], arguments: &[&str], notes: &mut Vec<String>) {
-    // Without a commit, `start_ts` is a word for a time. So is a `clock` that is not a vector.
+/// Without a commit, `start_ts` is no timestamp of a transaction. Nor is a `clock` a vector clock unless it is an object, or
+/// `"returned":true` an end.
+pub(super) fn release_stamps(rows: &mut [Told]) {
     let has_commits = rows.iter().any(|row| row.get(Member::CommitTs).is_some());
-    for said in rows.iter_mut().flat_map(|row| &mut row.said) {
+    for said in rows.iter_mut().flat_map(|row| &mut row.said).filter(|said| !said.is_placed) {
         let is_vector = matches!(said.value, Datum::Map(_));
         said.member.take_if(|member| {
-            *member == Member::StartTs && !has_commits || *member == Member::Clock && !is_vector
+            let is_no_time = matches!(said.value, Datum::Bool(_) | Datum::List(_) | Datum::Map(_))
+                && *said.name != *member.name();
+            *member == Member::StartTs && !has_commits
+                || *member == Member::Clock && !is_vector
+                || matches!(member, Member::Start | Member::End) && is_no_time
         });
     }
-    let strange = rows.iter().filter(|row| row.is_operation()).flat_map(|row| &row.said);
-    let strange: FxHashSet<&str> =
-        strange.filter(|said| said.member.is_none()).map(|said| &*said.name).collect();
-    let strange: BTreeSet<Box<str>> = strange.into_iter().map(Box::from).collect();
-    let (mut objects, mut lasts) = (Vec::new(), None);
-    for name in strange.into_iter().filter(|name| !arguments.contains(&&*super::functions::plain(name))) {
-        match word(&name) {
-            Some(Word::Clock(member, _)) => clock(rows, &name, member),
-            Some(Word::Lasts(unit)) => lasts = lasts.or(Some((name, unit))),
-            Some(Word::Object) => objects.push(name),
-            Some(Word::Done(yes)) => done(rows, &name, yes),
-            Some(Word::Found) => found(rows, &name),
-            None => {}
-        }
-    }
-    tell_objects_apart(rows, &objects, notes);
-    if let Some((name, unit)) = lasts {
-        end(rows, &name, unit, notes);
-    }
-    from_zero(rows, notes);
 }
 
-/// Uses a column as the times of events, or of operations.
-fn clock(rows: &mut [Told], name: &str, member: Member) {
-    let operations = || rows.iter().filter(|row| row.is_operation());
-    let events = operations().any(|row| row.get(Member::Type).is_some());
-    let fits = events == (member == Member::Time);
-    if !fits || operations().any(|row| row.get(member).is_some()) {
-        return;
+/// The standard fields that are known under other names.
+pub(super) fn synonyms(rows: &[Told]) -> Mapping {
+    let mut seen = FxHashSet::default();
+    let mut names: Vec<(Member, &str)> = (rows.iter().flat_map(|row| &row.said))
+        .filter(|said| !said.is_placed)
+        .filter_map(|said| Some((said.member?, &*said.name)))
+        .filter(|&name| seen.insert(name))
+        .collect();
+    names.sort_by_key(|&(member, name)| (member, name != member.name()));
+
+    let mut mapping = Mapping::default();
+    let has_other = |of: Member| names.iter().any(|&(member, name)| member == of && name != of.name());
+    for &(member, name) in names.iter().filter(|name| has_other(name.0)) {
+        mapping.add_field(member.name(), name);
     }
+    mapping
+}
+
+/// The meanings of the fields that `known` leaves open. Those named in `arguments` are arguments of the user's data type.
+pub(super) fn infer(rows: &[Told], known: &Mapping, arguments: &[&str], notes: &mut Vec<String>) -> Mapping {
+    let open =
+        operations(rows).flat_map(|row| &row.said).filter(|said| said.member.is_none() && !said.is_placed);
+    let open: FxHashSet<&str> = open.map(|said| &*said.name).collect();
+    let open: BTreeSet<&str> = open.into_iter().collect();
+
+    let mut mapping = Mapping::default();
+    let (mut objects, mut lasts) = (Vec::new(), None);
+    for name in open.into_iter().filter(|name| !arguments.contains(&&*super::functions::plain(name))) {
+        match word(name) {
+            Some(Word::Clock(member, _))
+                if mapping.paths(member).is_empty() && is_clock(rows, name, member) =>
+            {
+                mapping.add_field(member.name(), name);
+            }
+            Some(Word::Lasts(unit)) => lasts = lasts.or(Some((name, unit))),
+            Some(Word::Object) => objects.push(name),
+            Some(Word::Done(yes)) => done(rows, name, yes, &mut mapping),
+            Some(Word::Found) => found(rows, name, &mut mapping),
+            Some(Word::Clock(..)) | None => {}
+        }
+    }
+
+    let is_placed = |member| {
+        rows.iter().flat_map(|row| &row.said).any(|said| said.is_placed && said.member == Some(member))
+    };
+    if !objects.is_empty() && !is_placed(Member::Key) && !is_placed(Member::Lock) {
+        tell_objects_apart(rows, &objects, known, &mut mapping, notes);
+    }
+    if let Some((name, unit)) = lasts {
+        duration(rows, name, unit, &mut mapping, notes);
+    }
+    mapping
+}
+
+fn operations(rows: &[Told]) -> impl Iterator<Item = &Told> + Clone {
+    rows.iter().filter(|row| row.is_operation())
+}
+
+/// The value of the field with this original name.
+fn value<'r>(row: &'r Told, name: &str) -> Option<&'r Datum> {
+    row.said.iter().find(|said| *said.name == *name).map(|said| &said.value)
+}
+
+/// Whether a field can be the time of events, or the start or end of operations.
+fn is_clock(rows: &[Told], name: &str, member: Member) -> bool {
+    let events = operations(rows).any(|row| row.get(Member::Type).is_some());
     let is_time = |value: &Datum| match value {
         Datum::Int(_) | Datum::Float(_) => true,
         Datum::Text(text) => Typed::parse(text).is_some(),
         _ => false,
     };
-    let values = operations().flat_map(|row| &row.said).filter(|said| *said.name == *name);
-    if !values.clone().all(|said| is_time(&said.value)) {
+    events == (member == Member::Time)
+        && operations(rows).all(|row| row.get(member).is_none() && value(row, name).is_none_or(is_time))
+}
+
+/// Takes a field for the yes or no of operations. Of a transaction, it may be about any of its steps.
+fn done(rows: &[Told], name: &str, yes: bool, mapping: &mut Mapping) {
+    if rows.iter().any(super::keys::has_steps) {
         return;
     }
-    for row in rows.iter_mut().filter(|row| row.is_operation()) {
-        if let Some(said) = row.said.iter_mut().find(|said| *said.name == *name) {
-            said.member = Some(member);
-            row.is_text = false;
+    let values: BTreeSet<&Datum> = rows.iter().filter_map(|row| value(row, name)).collect();
+    for ok in [true, false] {
+        let meant = values.iter().filter(|value| yes_or_no(value) == Some(ok == yes));
+        let meant: BTreeSet<Datum> = meant.map(|&value| value.clone()).collect();
+        if !meant.is_empty() {
+            let then = Effect { ok: Some(ok), ..Effect::default() };
+            mapping.rules.push(Rule { when: vec![(name.into(), Test::OneOf(meant))], then });
         }
     }
 }
 
-/// Uses a column as the yes or no of functions that have one.
-fn done(rows: &mut [Told], name: &str, yes: bool) {
-    for row in rows.iter_mut().filter(|row| row.get(Member::Ok).is_none()) {
-        let Some(said) = row.said.iter_mut().find(|said| *said.name == *name) else { continue };
-        if let Some(answer) = super::answers::yes_or_no(&said.value) {
-            (said.member, said.value) = (Some(Member::Ok), Datum::Bool(answer == yes));
-            row.is_text = false;
-        }
-    }
-}
-
-/// Uses a column as the value that modifying calls found. `found` itself may only say whether there was a value.
-fn found(rows: &mut [Told], name: &str) {
-    for row in rows.iter_mut().filter(|row| row.get(Member::Result).is_none()) {
-        let Some(at) = row.said.iter().position(|said| *said.name == *name) else { continue };
-        if let Datum::Bool(there) = row.said[at].value {
-            if !there {
-                row.set(Member::Value, Datum::Null);
-            }
+/// Takes a field for the value that an operation found. As a yes or no, it says whether there was one.
+fn found(rows: &[Told], name: &str, mapping: &mut Mapping) {
+    let mut bits: BTreeMap<(&str, bool), Effect> = BTreeMap::new();
+    let mut has_values = false;
+    for row in rows.iter().filter(|row| row.get(Member::Result).is_none()) {
+        let (Some(&Datum::Bool(there)), Some(function)) = (value(row, name), row.function()) else {
+            has_values |= value(row, name).is_some();
             continue;
-        }
-        row.said[at].member = Some(Member::Result);
-        row.is_text = false;
+        };
+        let effect = match Verb::called(function) {
+            Some(Verb::Delete | Verb::Is(Function::Remove | Function::Contains)) => {
+                Effect { ok: Some(there), ..Effect::default() }
+            }
+            Some(verb) if !verb.function().returns_value() => continue,
+            _ => Effect {
+                result: Some(if there { Meaning::Value } else { Meaning::None }),
+                ..Effect::default()
+            },
+        };
+        bits.insert((function, there), effect);
+    }
+
+    if has_values && bits.is_empty() {
+        // A field that is known to hold results keeps its place.
+        mapping.add_field(Member::Result.name(), Member::Result.name());
+        let results = rows.iter().filter_map(|row| row.field(Member::Result));
+        let names: BTreeSet<&str> = results.map(|said| &*said.name).collect();
+        names.into_iter().chain([name]).for_each(|name| mapping.add_field(Member::Result.name(), name));
+    }
+    for ((function, there), then) in bits {
+        let when =
+            vec![("f".into(), Test::is(Datum::text(function))), (name.into(), Test::is(Datum::Bool(there)))];
+        mapping.rules.push(Rule { when, then });
     }
 }
 
-/// The value of the member with this original name.
-fn value(row: &Told, name: &str) -> Option<Datum> {
-    row.said.iter().find(|said| *said.name == *name).map(|said| said.value.clone())
-}
-
-/// Makes the members that identify an object a part of its key.
-fn tell_objects_apart(rows: &mut [Told], names: &[Box<str>], notes: &mut Vec<String>) {
+/// Makes the fields that identify an object a part of its key.
+fn tell_objects_apart(
+    rows: &[Told],
+    names: &[&str],
+    known: &Mapping,
+    mapping: &mut Mapping,
+    notes: &mut Vec<String>,
+) {
     let varies = |name: &&str| {
-        let mut functions: BTreeMap<Option<Datum>, BTreeSet<Option<&str>>> = BTreeMap::new();
-        for row in rows.iter().filter(|row| row.is_operation()) {
+        let mut functions: BTreeMap<Option<&Datum>, BTreeSet<Option<&str>>> = BTreeMap::new();
+        for row in operations(rows) {
             functions.entry(value(row, name)).or_default().insert(row.function());
         }
         // A member that depends on the function identifies functions, not objects.
         functions.len() > 1 && functions.values().any(|functions| functions.len() > 1)
     };
-    let names: Vec<&str> = names.iter().map(|name| &**name).filter(varies).collect();
+    let names: Vec<&str> = names.iter().copied().filter(varies).collect();
     if names.is_empty() {
         return;
     }
-    for row in rows.iter_mut().filter(|row| row.is_operation()) {
-        let mut parts: Vec<Datum> = names.iter().filter_map(|name| value(row, name)).collect();
-        let is_lock = row.function().and_then(Verb::called).is_some_and(|verb| {
-            matches!(verb.function(), Function::Acquire | Function::Release | Function::Sync)
-        });
-        let member = if is_lock { Member::Lock } else { Member::Key };
-        parts.extend(row.get(member).cloned());
-        let Some(key) = (if parts.len() > 1 { Some(Datum::List(parts)) } else { parts.pop() }) else {
-            continue;
-        };
-        row.said.retain(|said| names.iter().all(|name| **name != *said.name));
-        row.set(member, key);
+
+    for member in [Member::Lock, Member::Key] {
+        let is_there = rows.iter().any(|row| row.get(member).is_some());
+        let mut own: Vec<&str> = known.paths(member).iter().map(|path| &**path).collect();
+        own.extend((is_there && own.is_empty()).then(|| member.name()));
+        if is_there || member == Member::Key {
+            names.iter().chain(&own).for_each(|name| mapping.add_field(member.name(), name));
+        }
     }
     let names: Vec<String> = names.iter().map(|name| format!("\"{name}\"")).collect();
     notes.push(format!("{} tells objects apart", names.join(" with ")));
 }
 
-/// Finds the end of operations that say when they began and how long they took.
-fn end(rows: &mut [Told], name: &str, unit: Option<i64>, notes: &mut Vec<String>) {
-    let operations = || rows.iter().filter(|row| row.get(Member::F).is_some());
-    if operations().any(|row| row.get(Member::End).is_some() || row.get(Member::Type).is_some()) {
-        return;
-    }
-    let started = |row: &Told| row.said.iter().find(|said| said.member == Some(Member::Start)).cloned();
-    let Some(first) = operations().find_map(started) else { return };
-    let own = match word(&first.name) {
-        Some(Word::Clock(_, unit)) => unit,
-        _ => None,
-    };
-    let number = |value: &Datum| match value {
-        Datum::Int(number) => Some(Typed::Whole(*number)),
-        other => Typed::parse(other.to_string().trim_matches('"')),
-    };
-    let lasts = unit.unwrap_or(own.unwrap_or(1));
-    // In nanoseconds, as dates are.
-    let nanos = |typed: Typed, unit: i64| match typed {
-        Typed::Date(time) => Some(time),
-        Typed::Whole(whole) => whole.checked_mul(unit),
-        Typed::Fraction(whole, part) => whole
-            .checked_mul(unit)?
-            .checked_add(i64::try_from(i128::from(part) * i128::from(unit) / 1_000_000_000).ok()?),
-    };
-    for row in rows.iter_mut().filter(|row| row.get(Member::F).is_some()) {
-        let Some(start) = row.get(Member::Start).and_then(number) else { continue };
-        let Some(took) =
-            row.said.iter().find(|said| *said.name == *name).and_then(|said| number(&said.value))
-        else {
-            continue;
-        };
-        let unit = own.unwrap_or(if matches!(start, Typed::Fraction(..)) { 1_000_000_000 } else { lasts });
-        if let (Some(start), Some(took)) = (nanos(start, unit), nanos(took, lasts)) {
-            row.set(Member::Start, Datum::Int(start));
-            row.set(Member::End, Datum::Int(start.saturating_add(took)));
-            row.said.retain(|said| *said.name != *name);
-        }
-    }
+/// Takes a field for the duration of operations that have a start and no end.
+fn duration(rows: &[Told], name: &str, unit: Option<i64>, mapping: &mut Mapping, notes: &mut Vec<String>) {
+    let has_ends =
+        operations(rows).any(|row| row.get(Member::End).is_some() || row.get(Member::Type).is_some());
+    let recorded = || operations(rows).find_map(|row| row.field(Member::Start)).map(|said| &*said.name);
+    let start = mapping.paths(Member::Start).first().map(|path| &**path).or_else(recorded);
+    let Some(start) = start.filter(|_| !has_ends && mapping.paths(Member::End).is_empty()) else { return };
+
+    let own = if let Some(Word::Clock(_, unit)) = word(start) { unit } else { None };
+    mapping.units = [own, unit];
+    mapping.add_field(DURATION, name);
     notes.push(format!("operations ended \"{name}\" after their start; times are in nanoseconds"));
 }
 
 /// Clocks may start anywhere. Java's `nanoTime` may be negative.
-fn from_zero(rows: &mut [Told], notes: &mut Vec<String>) {
+pub(super) fn from_zero(rows: &mut [Told], notes: &mut Vec<String>) {
     const TIMES: [Member; 3] = [Member::Start, Member::End, Member::Time];
     let times = rows.iter().flat_map(|row| TIMES.iter().filter_map(|&member| row.get(member)));
     let least = times.filter_map(|time| if let Datum::Int(time) = time { Some(*time) } else { None }).min();
@@ -191,4 +222,9 @@ fn from_zero(rows: &mut [Told], notes: &mut Vec<String>) {
         }
     }
     notes.push(format!("times count from {least}, the earliest"));
+}
+
+/// Whether a name that is not a member's name suggests a time or a duration.
+pub(super) fn is_time(name: &str) -> bool {
+    name == DURATION || matches!(word(name), Some(Word::Clock(..) | Word::Lasts(_)))
 }

@@ -8,10 +8,12 @@
 //! | --- | --- |
 //! | `types` | the types that a history may be of: built-in ones, and the user's |
 //! | `heard` | collects what the lines of an operation say |
+//! | `deletes` | whether the results of deletes need a type that checks them |
 //! | `errors` | what errors and codes say |
 //! | `versions` | finds conditional writes, and which version a member is |
 //! | `fit` | reads an operation as one call of a type |
 
+mod deletes;
 mod errors;
 mod fit;
 mod heard;
@@ -19,12 +21,13 @@ mod members;
 mod types;
 mod versions;
 
-pub(crate) use members::is_version;
+pub(crate) use members::{is_expected_version, is_version};
 pub(crate) use types::nearer;
-pub(super) use types::{claim_members, near, own_types};
+pub(super) use types::{claim_members, is_client, near, own_types};
 
 use super::{Op, Told, functions};
 use crate::header::Header;
+use crate::mapping::Mapping;
 use crate::names::Member;
 use heard::Heard;
 use rustc_hash::FxHashMap;
@@ -48,6 +51,7 @@ pub(super) fn settle(
     own: &[Type<'_>],
     spec: Option<&str>,
     header: Option<&Header>,
+    mapping: &mut Mapping,
     notes: &mut Vec<String>,
 ) -> Result<Option<String>, Wrong> {
     let named = spec.and_then(SpecKind::named);
@@ -77,7 +81,7 @@ pub(super) fn settle(
         }
     };
     let is_new = is_asked
-        || spec.is_none() && ops.iter().any(says_more)
+        || spec.is_none() && (ops.iter().any(says_more) || deletes::contradict(rows, &ops))
         || !own.is_empty()
         || !functions::have_a_type(&words, spec) && !ops.iter().any(|op| heard::has_steps(&rows[op.call]));
     let may_be_versioned = kinds.iter().any(Type::has_versions)
@@ -85,10 +89,12 @@ pub(super) fn settle(
     if kinds.is_empty() || !is_new && !may_be_versioned {
         return Ok(None);
     }
-    let mut heard = heard::all(rows, &ops, &words, &own.iter().map(|own| own.definition).collect::<Vec<_>>());
+    versions::choose_field(rows);
+    let definitions: Vec<_> = own.iter().map(|own| own.definition).collect();
+    let mut heard = heard::all(rows, &ops, &words, &definitions, mapping.keyed.is_none());
     let is_sure = kinds.iter().all(Type::has_versions) && is_new;
     match may_be_versioned
-        .then(|| versions::settle(&mut heard, is_sure, has_header, notes))
+        .then(|| versions::settle(&mut heard, is_sure, has_header, &mut mapping.expects_version, notes))
         .transpose()?
         .flatten()
     {
@@ -121,6 +127,7 @@ pub(super) fn settle(
         let renamed: Vec<String> = renamed.iter().map(|(word, name)| format!("{word} as {name}")).collect();
         notes.push(format!("functions were read as those of {kind}: {}", renamed.join(", ")));
     }
+    mapping.spec = Some(kind.name.into());
     Ok(Some(kind.name.into()))
 }
 

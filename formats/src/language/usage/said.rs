@@ -17,12 +17,16 @@ pub(super) struct Said {
     pub(super) member: Option<Member>,
     pub(super) value: Datum,
     pub(super) at: usize,
+    /// Its meaning is settled, so nothing is inferred from its name.
+    pub(super) is_placed: bool,
+    /// Another field has the meaning that its name suggests.
+    pub(super) is_spare: bool,
 }
 
 impl Said {
     /// A member under tribunal's name.
     pub(super) fn new(member: Member, value: Datum, at: usize) -> Self {
-        Self { name: Name::Ours(member), member: Some(member), value, at }
+        Self { name: Name::Ours(member), member: Some(member), value, at, is_placed: false, is_spare: false }
     }
 }
 
@@ -49,6 +53,8 @@ impl Deref for Name {
 pub(super) struct Layouts {
     recent: Vec<Vec<Said>>,
     others: FxHashMap<Arc<str>, Option<Member>>,
+    /// Only tribunal's own names stand for members.
+    pub(super) is_exact: bool,
 }
 
 impl Layouts {
@@ -72,9 +78,17 @@ impl Layouts {
             Some(member) => Said::new(member, Datum::Null, 0),
             None => {
                 let known = self.others.get_key_value(name).map(|(name, member)| (name.clone(), *member));
-                let (name, member) = known.unwrap_or_else(|| (name.into(), Member::called(name)));
+                let called = || Member::called(name).filter(|_| !self.is_exact);
+                let (name, member) = known.unwrap_or_else(|| (name.into(), called()));
                 self.others.insert(name.clone(), member);
-                Said { name: Name::Other(name), member, value: Datum::Null, at: 0 }
+                Said {
+                    name: Name::Other(name),
+                    member,
+                    value: Datum::Null,
+                    at: 0,
+                    is_placed: false,
+                    is_spare: false,
+                }
             }
         };
         let mut said: Vec<Said> = names.map(said).collect();

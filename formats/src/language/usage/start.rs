@@ -7,6 +7,10 @@ use tribunal_checker::history::{Datum, Function, HistoryBuilder, Outcome};
 
 /// Puts the missing calls in front; true if there are any.
 pub(super) fn complete(rows: &mut Vec<Told>, notes: &mut Vec<String>) -> bool {
+    // A history of transactions may record only their ends.
+    if rows.iter().all(|row| row.event() != Some(None)) && rows.iter().any(super::keys::has_steps) {
+        return false;
+    }
     let (mut open, mut known, mut missing) = (BTreeSet::new(), BTreeSet::new(), Vec::new());
     for row in rows.iter() {
         let process = row.get(Member::Process).cloned();
@@ -37,23 +41,14 @@ pub(super) fn complete(rows: &mut Vec<Told>, notes: &mut Vec<String>) -> bool {
         ints.min()
     };
     let (index, time) = (first(Member::Index), first(Member::Time));
-    let is_keyed = is_keyed(rows);
     for (place, call) in missing.iter_mut().enumerate() {
         call.set(Member::Type, Datum::text("invoke"));
-        let returns =
-            call.function().and_then(Verb::called).is_some_and(|verb| verb.function().returns_value());
-        match call.get(Member::Value) {
-            // The call of a read names its key.
-            Some(Datum::List(two)) if returns && is_keyed && two.len() == 2 => {
-                let key = two[0].clone();
-                call.set(Member::Value, Datum::List(vec![key, Datum::Null]));
-            }
-            _ if returns => call.leave_out(Member::Value),
-            _ => {}
+        if call.verb().is_some_and(|verb| verb.function().returns_value()) {
+            call.leave_out(Member::Value);
         }
-        for member in [Member::Result, Member::Ok] {
-            call.leave_out(member);
-        }
+        call.said.retain(|said| {
+            !matches!(said.member, None | Some(Member::Result | Member::Ok | Member::Outcome))
+        });
         if let Some(index) = index {
             call.set(Member::Index, Datum::Int(index - (count - place) as i64));
         }
@@ -68,7 +63,8 @@ pub(super) fn complete(rows: &mut Vec<Told>, notes: &mut Vec<String>) -> bool {
     true
 }
 
-/// A list may have the newest event first. The first event is then an answer, and is newer than the last.
+/// A list may have the newest event first. The first event is then an answer, and is newer than the last. A list in no
+/// order at all is sorted, too.
 pub(super) fn newest_last(rows: &mut [Told], notes: &mut Vec<String>) {
     let events = || rows.iter().filter(|row| row.get(Member::Type).is_some());
     let place = |row: &Told| match row.get(Member::Index).or(row.get(Member::Time)) {
@@ -76,8 +72,13 @@ pub(super) fn newest_last(rows: &mut [Told], notes: &mut Vec<String>) {
         _ => None,
     };
     let (Some(first), Some(last)) = (events().next(), events().next_back()) else { return };
+    let earliest = events().min_by_key(|row| place(row));
+    let is_shuffled =
+        first.get(Member::Index).is_some() && earliest.is_some_and(|row| row.event() == Some(None));
+    let has_only_ends = events().all(|row| row.event() != Some(None));
+    let is_of_client = first.function().is_some();
     if matches!(first.event(), Some(Some(_)))
-        && place(first) > place(last)
+        && (place(first) > place(last) || is_of_client && (is_shuffled || has_only_ends))
         && events().all(|row| place(row).is_some())
     {
         let by = if first.get(Member::Index).is_some() { "index" } else { "time" };
@@ -87,54 +88,41 @@ pub(super) fn newest_last(rows: &mut [Told], notes: &mut Vec<String>) {
     }
 }
 
-/// Whether values are pairs with a key, as Jepsen's independent keys are. Calls of reads show this, because they have no other
-/// argument.
-fn is_keyed(rows: &[Told]) -> bool {
-    rows.iter().any(|row| {
-        row.event() == Some(None)
-            && matches!(row.get(Member::Value), Some(Datum::List(two)) if two.len() == 2 && two[1] == Datum::Null)
-    })
-}
-
-/// The key and the value of a line.
-fn on_key(row: &Told, is_keyed: bool) -> Option<(Datum, Datum)> {
-    match row.get(Member::Value)?.clone() {
-        Datum::List(mut two) if is_keyed && two.len() == 2 => {
-            let value = two.pop()?;
-            Some((two.pop()?, value))
-        }
-        value => Some((row.get(Member::Key).cloned().unwrap_or(Datum::Null), value)),
-    }
-}
-
 /// The values of keys before the first line. This is the result of a key's first read, if no operation can have written it by
 /// then. Any other value that no operation wrote comes from a call that is not shown, so reads of it are not checked.
 pub(super) fn held(rows: &mut [Told], ops: &[Op]) -> Vec<(Datum, Datum)> {
     let mut ends: Vec<(usize, Op)> = ops.iter().filter_map(|op| Some((op.answer?, *op))).collect();
     ends.sort_by_key(|end| end.0);
-    let (mut held, mut strange, is_keyed) = (BTreeMap::new(), Vec::new(), is_keyed(rows));
     // The initial balances of accounts are found with their transfers.
     if rows.iter().any(|row| row.function() == Some("transfer")) {
         return Vec::new();
     }
-    for (end, op) in ends {
-        let (call, answer) = (&rows[op.call], &rows[end]);
-        let is_read = call.function().and_then(Verb::called) == Some(Verb::Is(Function::Read));
-        let is_done = matches!(answer.event(), None | Some(Some(Outcome::Ok)));
-        let named = answer.get(Member::Key).or(call.get(Member::Key)).cloned();
-        let Some((key, value)) = on_key(answer, is_keyed).filter(|_| is_read && is_done) else { continue };
-        let key = if is_keyed { key } else { named.unwrap_or(key) };
-        let writes = |row: &Told| {
-            let verb = row.function().and_then(Verb::called);
-            verb.is_some_and(|verb| !verb.function().returns_value())
-                && on_key(row, is_keyed).is_some_and(|(of, put)| of == key && mentions(&put, &value))
-        };
-        if !rows[..end].iter().any(writes) && *held.entry(key).or_insert(value.clone()) != value {
-            strange.push(op);
+
+    let key_of = |row: &Told| row.get(Member::Key).cloned();
+    let mut first_write: BTreeMap<(Datum, &Datum), usize> = BTreeMap::new();
+    for (at, row) in rows.iter().enumerate() {
+        let writes = row.verb().is_some_and(|verb| !verb.function().returns_value());
+        let Some(put) = row.get(Member::Value).filter(|_| writes) else { continue };
+        let parts = if let Datum::List(parts) = put { &parts[..] } else { &[] };
+        for value in parts.iter().chain([put]) {
+            first_write.entry((key_of(row).unwrap_or(Datum::Null), value)).or_insert(at);
         }
     }
-    for op in strange {
-        super::answers::outcome(rows, op, Outcome::Info);
+
+    let (mut held, mut strange) = (BTreeMap::new(), Vec::new());
+    for (end, op) in ends {
+        let (call, answer) = (&rows[op.call], &rows[end]);
+        let is_read = call.verb() == Some(Verb::Is(Function::Read));
+        let is_done = matches!(answer.event(), None | Some(Some(Outcome::Ok)));
+        let Some(value) = answer.get(Member::Value).filter(|_| is_read && is_done) else { continue };
+        let key = key_of(answer).or_else(|| key_of(call)).unwrap_or(Datum::Null);
+        let is_written = first_write.get(&(key.clone(), value)).is_some_and(|&at| at < end);
+        if !is_written && held.entry(key).or_insert_with(|| value.clone()) != value {
+            strange.push(end);
+        }
+    }
+    for end in strange {
+        rows[end].set_outcome(Outcome::Info.name());
     }
     held.into_iter().filter(|(_, value)| *value != Datum::Null).collect()
 }
@@ -148,9 +136,4 @@ pub(crate) fn begin(builder: &mut HistoryBuilder, held: Vec<(Datum, Datum)>) {
             builder.set_initial_of(key, value);
         }
     }
-}
-
-/// Whether `put` is `value`, or a list that contains it.
-fn mentions(put: &Datum, value: &Datum) -> bool {
-    put == value || matches!(put, Datum::List(parts) if parts.contains(value))
 }

@@ -83,6 +83,7 @@ const USUAL: &[(&str, &str, &str)] = &[
     (PUT, r#""f":"enqueue","value":4,"accepted":false"#, r#""f":"enqueue","value":4,"outcome":"fail""#),
     (PUT, r#""f":"enqueue","value":4,"ok":true"#, r#""f":"enqueue","value":4"#),
     (PUT, r#""f":"enqueue","value":4,"result":17"#, r#""f":"enqueue","value":4"#),
+    (r#""f":"inc""#, r#""f":"inc","value":2,"ok":false"#, r#""f":"inc","value":2,"outcome":"fail""#),
     // Nothing there.
     (PUT, r#""f":"dequeue","value":"EmptyException""#, r#""f":"dequeue","value":null"#),
     (PUT, r#""f":"dequeue","value":"java.util.NoSuchElementException""#, r#""f":"dequeue","value":null"#),
@@ -186,10 +187,15 @@ fn a_text_that_counts_as_nothing_is_named() {
 }
 
 #[test]
-fn what_could_be_an_answer_is_asked_about() {
-    let text = told(&[WROTE, r#""f":"cas","value":[5,6],"result":true,"worked":false"#], false);
-    assert!(read(&text).history.is_ok(), "the answer is known");
-    let text = told(&[WROTE, r#""f":"cas","value":[5,6],"worked":false"#], false);
-    let error = read(&text).history.unwrap_err().to_string();
-    assert!(error.contains("\"worked\"") && error.contains("\"ok\""), "{error}");
+fn what_could_be_an_answer_marks_its_operation() {
+    let marked = |fields: &str| {
+        let Recording { history, notes, .. } = read(&told(&[WROTE, fields], false));
+        assert!(notes.iter().any(|note| note.contains("\"worked\"")), "{notes:?}");
+        crate::suspects(&history.unwrap(), &notes)
+            .iter()
+            .map(|suspect| suspect.operations.len())
+            .sum::<usize>()
+    };
+    assert_eq!(marked(r#""f":"cas","value":[5,6],"result":true,"worked":false"#), 0, "the answer is known");
+    assert_eq!(marked(r#""f":"cas","value":[5,6],"worked":false"#), 1);
 }

@@ -6,6 +6,7 @@
 //! | bank | balances as a list | a map from accounts, which are numbered |
 //! | RabbitMQ's queue | `:drain`, answered by a dequeue each time | dequeues, until the queue was empty |
 //! | MongoDB's causal register | `:read-init` | a read of what is there at first |
+//! | Elle's closed predicates | `:init {k v}` | the initial values |
 //! | Maelstrom's sets and counters | `:final? true` on the last reads | others are not final: their clients read once more, and nobody knows what |
 
 use super::Told;
@@ -14,24 +15,39 @@ use std::collections::{BTreeMap, BTreeSet};
 use tribunal_checker::history::{Datum, Outcome};
 
 /// Gives the functions of such workloads their usual names. Returns the initial values of keys, if the workload has them.
-pub(super) fn settle(rows: &mut Vec<Told>, notes: &mut Vec<String>) -> Vec<(Datum, Datum)> {
+pub(super) fn settle(rows: &mut Vec<Told>) -> Vec<(Datum, Datum)> {
     drains(rows);
     let mut begun_with = Vec::new();
     for row in rows.iter_mut().filter(|row| row.function() == Some("read-init")) {
-        if let (Some(Some(Outcome::Ok)), Some(Datum::List(two))) = (row.event(), row.get(Member::Value))
-            && let [key, value] = &two[..]
-        {
-            begun_with.push((key.clone(), value.clone()));
+        if row.event() == Some(Some(Outcome::Ok)) {
+            begun_with.extend(row.get(Member::Key).cloned().zip(row.get(Member::Value).cloned()));
         }
-        row.set(Member::F, Datum::text("read"));
+        row.rename("read");
     }
-    let names: BTreeSet<String> = rows.iter().filter_map(|row| row.function().map(str::to_owned)).collect();
-    if names.contains("transfer") {
+    if rows.iter().any(|row| row.function() == Some("transfer")) {
         balances(rows);
     }
-    elements(rows, &names, notes);
     finals(rows);
     begun_with
+}
+
+/// Takes out the operation with which a test of transactions installs its first rows, and returns these. It must succeed before any
+/// other operation begins.
+pub(super) fn initial_rows(rows: &mut Vec<Told>) -> Vec<(Box<str>, Datum)> {
+    let is_init = |row: &Told| row.function() == Some("init");
+    if !rows.iter().any(is_init) || !rows.iter().any(super::keys::has_steps) {
+        return Vec::new();
+    }
+    let first = rows.iter().filter(|row| row.function().is_some()).take_while(|row| is_init(row));
+    let installed = first.clone().filter(|row| row.outcome() == Some(Outcome::Ok)).last();
+    let is_alone = first.count() == rows.iter().filter(|row| is_init(row)).count();
+    let Some(Datum::Map(values)) =
+        installed.filter(|_| is_alone).and_then(|row| row.get(Member::Value)).cloned()
+    else {
+        return Vec::new();
+    };
+    rows.retain(|row| !is_init(row));
+    values
 }
 
 /// The name of the mark that a read is final.
@@ -59,6 +75,7 @@ fn finals(rows: &mut Vec<Told>) {
             let mut row = rows[at].clone();
             row.set(Member::Type, Datum::text(kind));
             row.leave_out(Member::Value);
+            row.said.retain(|said| said.member.is_some());
             if let Some(index) = &mut index {
                 *index += 1;
                 row.set(Member::Index, Datum::Int(*index));
@@ -92,37 +109,23 @@ fn balances(rows: &mut [Told]) {
     }
 }
 
-/// Reads that return lists of values that were written one by one belong to a set.
-fn elements(rows: &mut [Told], names: &BTreeSet<String>, notes: &mut Vec<String>) {
-    if !names.contains("write") || names.iter().any(|name| !matches!(&**name, "write" | "read")) {
-        return;
+/// Whether reads return lists of the values that were written one by one. These are then the elements of a set.
+pub(super) fn has_elements(rows: &[Told]) -> bool {
+    if rows.iter().filter_map(Told::function).any(|name| !matches!(name, "write" | "read")) {
+        return false;
     }
-    // With independent keys, both are inside a pair.
-    let pair = |value: &Datum| match value {
-        Datum::List(two) if two.len() == 2 => Some((two[0].clone(), two[1].clone())),
-        _ => None,
+    let values = |function, outcome| {
+        rows.iter().filter(move |row| is_of(row, function, outcome)).filter_map(|row| row.some(Member::Value))
     };
-    let calls = || rows.iter().filter(|row| is_of(row, "write", None));
-    let is_keyed = calls().all(|row| row.get(Member::Value).is_some_and(|value| pair(value).is_some()));
-    let inner = |value: &Datum| if is_keyed { pair(value).map(|two| two.1) } else { Some(value.clone()) };
-    let written: BTreeSet<Datum> = calls().filter_map(|row| inner(row.get(Member::Value)?)).collect();
-    let mut reads = rows.iter().filter(|row| is_of(row, "read", Some(Outcome::Ok)));
-    let of_elements = |row: &Told| match row.get(Member::Value).and_then(inner) {
-        Some(Datum::List(found)) => found.iter().all(|one| written.contains(one)),
-        Some(Datum::Null) | None => true,
-        _ => false,
-    };
-    let lists = rows.iter().any(|row| {
-        is_of(row, "read", Some(Outcome::Ok))
-            && matches!(row.get(Member::Value).and_then(inner), Some(Datum::List(_)))
-    });
-    if !lists || written.iter().any(|one| matches!(one, Datum::List(_))) || !reads.all(of_elements) {
-        return;
-    }
-    for row in rows.iter_mut().filter(|row| row.function() == Some("write")) {
-        row.set(Member::F, Datum::text("add"));
-    }
-    notes.push("reads return all that was written: written values are elements of a set".into());
+    let is_list = |value: &Datum| matches!(value, Datum::List(_));
+    let written: BTreeSet<&Datum> = values("write", None).collect();
+    let of_elements =
+        |read: &Datum| matches!(read, Datum::List(found) if found.iter().all(|one| written.contains(one)));
+    let reads = || values("read", Some(Outcome::Ok));
+    !written.is_empty()
+        && !written.iter().any(|one| is_list(one))
+        && reads().any(is_list)
+        && reads().all(of_elements)
 }
 
 /// A drain that is answered by one dequeue after the other, and at last by a word for nothing.

@@ -58,7 +58,11 @@ fn columns_say_what_lines_say() {
 {"process":7,"f":"dequeue","start":41,"outcome":"info"}"#,
     );
     assert_eq!(lines(&recording.history.unwrap()), expected);
-    assert_eq!(recording.notes, ["columns that mean nothing here were ignored: \"rack\""]);
+    assert!(
+        matches!(&recording.notes[..], [note] if note.ends_with("ignore = [\"rack\"]")),
+        "{:?}",
+        recording.notes
+    );
 }
 
 #[test]

@@ -1,6 +1,7 @@
 //! Values that are read eight bytes at a time: small numbers, short words, and texts without escapes.
 
 use crate::jepsen::Glance;
+use crate::json::Scanner;
 use tribunal_checker::history::{HistoryBuilder, Value};
 
 /// A value as written.
@@ -73,4 +74,18 @@ pub(super) fn text<'a>(glance: &mut Glance<'a>) -> Option<&'a str> {
         glance.at += 1;
         return text;
     }
+}
+
+/// Passes over any value that ends on its line.
+#[inline]
+pub(in crate::history::native) fn skip(glance: &mut Glance<'_>) -> Option<()> {
+    let (start, bytes) = (glance.at, glance.bytes);
+    if simple(glance).is_some() && matches!(bytes.get(glance.at), Some(b',' | b'}')) {
+        return Some(());
+    }
+    let rest = &bytes[start..];
+    let mut scanner = Scanner::new(std::str::from_utf8(&rest[..memchr::memchr2(b'\n', b'\r', rest)?]).ok()?);
+    scanner.token().ok()?;
+    glance.at = start + scanner.at();
+    Some(())
 }

@@ -3,12 +3,10 @@
 use super::super::row::{Field, Found, Row};
 use super::{Draft, Scratch};
 use crate::error::FormatError;
-use crate::json::{Scanner, Token};
-use crate::names::{self, Means};
-use crate::{stamps, usage};
+use crate::json::Token;
+use crate::{ledger, names, stamps, usage};
 use std::ops::Range;
-use tribunal_checker::history::{Function, OpId, OperationLevel};
-use tribunal_checker::spec::{Answer, answers};
+use tribunal_checker::history::{Datum, Function, OpId, OperationLevel};
 
 impl Draft<'_> {
     /// Replica, hint and unknown members.
@@ -18,12 +16,12 @@ impl Draft<'_> {
             self.lease(row, op)?;
         }
         if row.has(Field::Level) {
-            self.level(row, op)?;
+            self.level(row, op, &scratch.found)?;
         }
         for field in stamps::MEMBERS.into_iter().filter(|&field| row.has(field)) {
             let is_set = self.followed.is_none() && stamps::set(&mut self.builder, op, field, row.get(field));
             if !is_set {
-                self.strangers.note(field.name(), 1);
+                self.unused(row, op, field, &scratch.found)?;
             }
             // It may be a word for a time.
             if !is_set
@@ -58,8 +56,9 @@ impl Draft<'_> {
             self.source.doubt();
         }
         if !scratch.found.beside.is_empty() {
-            self.beside_operation(row, op, &scratch.found);
+            self.keep_extras(row, op, &scratch.found);
         }
+        self.account(row, op, &scratch.found)?;
         let says_more = row.has(Field::Result) || matches!(row.get(Field::Value), Token::Bool(_));
         if says_more && self.is_unusual(row, op) {
             self.source.doubt();
@@ -81,14 +80,9 @@ impl Draft<'_> {
         if definition.is_own {
             return true;
         }
-        let is_open = |(range, means): &(Range<usize>, Means)| match means {
-            Means::Member(_) => false,
-            Means::Remark => row
-                .text
-                .get(range.clone())
-                .and_then(|text| Scanner::new(text).name().ok())
-                .is_none_or(usage::is_error),
-            Means::Nothing(_) => true,
+        let is_open = |&(name, _): &(u32, Token<'_>)| {
+            let name = found.called.name(name);
+            !ledger::is_ignored(name) && !self.source.options.mapping.ignores(name) || usage::is_error(name)
         };
         let may_be_result = || {
             let call = row.string(Field::F).ok().flatten().and_then(|name| definition.call(&name));
@@ -101,7 +95,7 @@ impl Draft<'_> {
                 && matches!(row.get(Field::Result), Token::Bool(_))
                 && row.get(Field::F) == Token::Text("replace")
         };
-        found.beside.iter().any(is_open)
+        row.left.iter().any(is_open)
             || may_be_cas()
             || row.has(Field::Value)
                 && !row.has(Field::Result)
@@ -127,7 +121,7 @@ impl Draft<'_> {
 
     /// The consistency that an operation requested.
     #[cold]
-    fn level(&mut self, row: &Row<'_>, op: OpId) -> Result<(), FormatError> {
+    fn level(&mut self, row: &Row<'_>, op: OpId, found: &Found) -> Result<(), FormatError> {
         let text = row.get(Field::Level).text().ok().flatten();
         match text.and_then(|text| names::level(&text)) {
             Some(Some(level)) if level != OperationLevel::Linearizable && self.followed.is_some() => {
@@ -139,9 +133,15 @@ impl Draft<'_> {
                     "`tribunal check` takes operations of different levels when the history is whole",
                 ));
             }
-            Some(Some(level)) => self.builder.set_level(op, level),
+            Some(Some(level)) => {
+                self.builder.set_level(op, level);
+                if self.builder.function(op) == Function::Txn {
+                    let level = usage::datum(row.get(Field::Level)).unwrap_or(Datum::Null);
+                    self.ledger.level(found.name(Field::Level), &level, row.line);
+                }
+            }
             Some(None) => {}
-            None => self.strangers.note(Field::Level.name(), 1),
+            None => self.unused(row, op, Field::Level, found)?,
         }
         Ok(())
     }
@@ -171,29 +171,10 @@ impl Draft<'_> {
         Ok(())
     }
 
-    /// Keeps the members that no operation stores, and counts the unknown ones.
-    fn beside_operation(&mut self, row: &Row<'_>, op: OpId, found: &Found) {
+    /// Keeps the positions of the members that no operation stores.
+    fn keep_extras(&mut self, row: &Row<'_>, op: OpId, found: &Found) {
         let mut joined: Option<Range<usize>> = None;
-        for (range, means) in &found.beside {
-            if let Means::Nothing(name) = *means {
-                let name = found.called.name(name);
-                self.strangers.note(name, 1);
-                // It may say that the call was refused.
-                let says_no = || {
-                    row.text.get(range.clone()).is_some_and(|text| text.ends_with("false"))
-                        && answers(self.builder.function(op)).contains(&Answer::Done)
-                };
-                if usage::is_word(name) || says_no() || self.may_be_conditional(op) && usage::is_version(name)
-                {
-                    self.source.doubt();
-                }
-            }
-            if *means == Means::Remark && row.get(Field::Value) == Token::Null && !range.is_empty() {
-                self.heed_error(&row.text[range.clone()]);
-            }
-            if range.is_empty() {
-                continue;
-            }
+        for range in &found.beside {
             match &mut joined {
                 Some(last) if row.text[last.end..range.start].trim_ascii() == "," => last.end = range.end,
                 _ => {
@@ -205,16 +186,6 @@ impl Draft<'_> {
         }
         if let Some(done) = joined {
             self.extra(row, op, done);
-        }
-    }
-
-    /// An error without a value may be the answer, or may say that there is no answer.
-    #[cold]
-    fn heed_error(&self, remark: &str) {
-        let mut scanner = Scanner::new(remark);
-        let name = scanner.name().unwrap_or_default();
-        if usage::is_error(name) && !matches!(scanner.token(), Err(_) | Ok(Token::Null)) {
-            self.source.doubt();
         }
     }
 

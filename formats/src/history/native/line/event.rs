@@ -51,14 +51,13 @@ impl Draft<'_> {
             return Err(error.help("`tribunal check` takes them when the history is whole"));
         }
         let op = match outcome {
-            None => {
-                let spec = spec(&self.source, self.header.as_ref());
-                let Scratch { micros, form, .. } = scratch;
-                let parts =
-                    parts(row, Phase::Call, self.source.options, spec, &mut self.builder, micros, form)?;
-                self.call(row, parts, time, scratch)?
+            None => self.call(row, time, scratch)?,
+            Some(outcome) => {
+                if self.source.is_jepsen() {
+                    self.call_if_missing(row, time, scratch)?;
+                }
+                self.answer(row, outcome, time, scratch)?
             }
-            Some(outcome) => self.answer(row, outcome, time, scratch)?,
         };
         self.last = Some((op, outcome.is_some()));
         if self.followed.is_some() {
@@ -76,18 +75,30 @@ impl Draft<'_> {
         Ok(())
     }
 
-    fn call(
+    /// Jepsen's histories of transactions may record only their ends.
+    fn call_if_missing(
         &mut self,
         row: &Row<'_>,
-        Parts { process, spelled, answer }: Parts,
         time: i64,
-        scratch: &Scratch,
-    ) -> Result<OpId, FormatError> {
+        scratch: &mut Scratch,
+    ) -> Result<(), FormatError> {
+        let process = process(row, &mut self.builder)?;
+        if self.builder.in_flight(process).is_none() && verb(row) == Ok(Verb::Is(Function::Txn)) {
+            self.call(row, time, scratch)?;
+        }
+        Ok(())
+    }
+
+    fn call(&mut self, row: &Row<'_>, time: i64, scratch: &mut Scratch) -> Result<OpId, FormatError> {
+        let spec = spec(&self.source, self.header.as_ref());
+        let Scratch { micros, form, .. } = scratch;
+        let Parts { process, spelled, answer } =
+            parts(row, Phase::Call, self.source.options, spec, &mut self.builder, micros, form)?;
         if spelled.function.returns_value() && is_keyed(row.get(Field::Value)) {
             let expected = format!("no value with the call of a {}", spelled.function);
-            return Err(row.wrong(Field::Value, expected).help(
-                "where values are [key,value] pairs of independent keys, read the history with --input-format jepsen-json",
-            ));
+            return Err(row
+                .wrong(Field::Value, expected)
+                .help("where values are [key,value] pairs of independent keys, say --keyed yes"));
         }
         let operation = Operation {
             answer,
@@ -157,6 +168,11 @@ impl Draft<'_> {
             false => refused(row, error),
         })?;
         beside.record(op, &mut self.builder);
+        self.last = Some((op, true));
+        if beside == Beside::Unexplained {
+            self.source.doubt();
+            self.unused(row, op, Field::Value, &scratch.found)?;
+        }
         Ok(op)
     }
 
@@ -298,4 +314,13 @@ fn is_keyed(value: Token<'_>) -> bool {
 #[cold]
 fn called(kind: Token<'_>) -> Option<Option<Outcome>> {
     names::event_type(&kind.text().ok()??)
+}
+
+/// The error for a line that is no event, in a history that is checked as it comes.
+#[cold]
+pub(in crate::history::native) fn no_event(row: &Row<'_>) -> FormatError {
+    let expected = "a call or an answer: \"invoke\", \"ok\", \"fail\" or \"info\"";
+    row.missing(Field::Type, expected).help(
+        "only events come in the order of time; for a file of operations use check, because convert makes no events of them",
+    )
 }

@@ -1,10 +1,12 @@
 //! The end of a history, and histories that are put together from parts.
 
 use super::{Draft, Style};
+use crate::error::{ErrorKind, FormatError};
 use crate::input::Line;
-use crate::order;
 use crate::recording::Recording;
-use tribunal_checker::history::{History, HistoryBuilder};
+use crate::{order, usage};
+use tribunal_checker::history::{Function, History, HistoryBuilder, OpId, Outcome};
+use tribunal_checker::spec::SpecKind;
 
 impl Draft<'_> {
     /// The history, or its first error.
@@ -13,6 +15,11 @@ impl Draft<'_> {
         let begins_with = self.retell();
         let is_named = is_retold && self.definition().is_some();
         self.release();
+        if let Err(error) =
+            self.ledger.close(&self.source, self.header.is_some()).and_then(|()| self.has_room())
+        {
+            self.reject(error);
+        }
         let history = match self.error.take() {
             Some(error) => Err(error),
             None => {
@@ -33,11 +40,37 @@ impl Draft<'_> {
                 if is_excerpt { history.map(History::as_excerpt) } else { history }
             }
         };
+        if self.header.is_none() && usage::may_spell_nothing(&history) {
+            self.source.doubt();
+        }
         // The kind keeps this error from being replaced by that of the first reading, which knew no such function.
         let history = history.map_err(|error| if is_named { error.of_call() } else { error });
         self.notes.extend(order::fences(self.fences));
-        self.notes.extend(self.strangers.into_note());
+        self.notes.extend(self.ledger.warnings());
         Recording { notes: self.notes, ..self.source.recording(&self.name, history) }
+    }
+
+    /// A queue without room that accepts a value hands it from one operation to another, which no data type does.
+    fn has_room(&self) -> Result<(), FormatError> {
+        let capacity = self.header.as_ref().and_then(|header| header.initial?.as_small_int());
+        let is_bounded = self.declared() == Some(SpecKind::BoundedQueue.name());
+        let builder = &self.builder;
+        let is_accepted = |op: OpId| {
+            builder.function(op) == Function::Enqueue
+                && builder.outcome(op) == Outcome::Ok
+                && builder.answer(op) != Some(false)
+        };
+        if !is_bounded || capacity != Some(0) || !(0..builder.len()).map(OpId::from_index).any(is_accepted) {
+            return Ok(());
+        }
+        let error = FormatError::new(
+            self.source.name,
+            0,
+            0,
+            "a queue of capacity 0 that accepts values",
+            "a capacity of 1 or more",
+        );
+        Err(error.kind(ErrorKind::Call).help("an unbuffered channel hands values over, which no data type checks; without \"capacity\", their order is checked"))
     }
 
     /// Appends operations that were read elsewhere, as if their lines had been read here after that many other lines. Returns
@@ -60,7 +93,7 @@ impl Draft<'_> {
             return None;
         }
         self.ids.absorb(piece.ids, lines);
-        self.strangers.absorb(&piece.strangers);
+        self.ledger.absorb(&self.source, piece.ledger, lines);
         self.style = self.style.or(piece.style);
         self.begun |= piece.begun;
         Some(piece.builder)

@@ -1,61 +1,80 @@
-//! Lines that are held back until the last one is read, because their words are interpreted together: see
+//! Lines that become records, because a mapping is applied to them or their words are interpreted together: see
 //! [`usage`](crate::usage).
 
-use super::super::row::{Cell, Field, Row};
-use super::super::scan;
+use super::super::row::{Cell, Row};
 use super::{Draft, Scratch};
-use crate::error::FormatError;
-use crate::format::Format;
-use crate::input::{Line, LineEnd};
 use crate::json::Token;
 use crate::objects::members;
-use crate::usage::{self, Told};
+use crate::usage::{self, Told, Usage};
 use std::fmt::Write;
 use tribunal_checker::history::Datum;
 
 impl Draft<'_> {
-    /// Holds a line of JSON.
-    pub(super) fn tell(&mut self, row: &Row<'_>) {
+    /// Whether the next line becomes a record. A header before all others does not.
+    #[inline]
+    pub(in crate::history::native) fn makes_record(&self, is_header: bool) -> bool {
+        self.told.as_ref().or(self.alone.as_ref()).is_some_and(|usage| !is_header || !usage.is_empty())
+    }
+
+    /// Makes a record of a line of JSON.
+    pub(super) fn tell(&mut self, row: &Row<'_>, scratch: &mut Scratch) {
         match members(row.text) {
-            Ok(cells) => self.tell_cells(row.line, row.offset, row.text, &cells, true),
+            Ok(cells) => self.tell_cells((row.line, row.offset), row.text, &cells, scratch),
             Err(fault) => self.reject(fault.error(self.source.name, row.line, 0, row.text)),
         }
     }
 
-    /// Whether rows are held back, including this one.
-    pub(in crate::history::native) fn holds(&self, cells: &[Cell<'_>]) -> bool {
-        self.told.as_ref().is_some_and(|told| !told.is_empty())
-            || self.told.is_some() && !cells.iter().any(|cell| cell.name == Field::Tribunal.name())
-    }
-
-    /// Holds a row.
+    /// Makes a record of a row. It is held back until the last one is read, or else processed at once.
     pub(in crate::history::native) fn tell_cells(
         &mut self,
-        line: u64,
-        offset: u64,
+        (line, offset): (u64, u64),
         text: &str,
         cells: &[Cell<'_>],
-        is_text: bool,
+        scratch: &mut Scratch,
     ) {
         self.begun = true;
-        let Some(told) = &mut self.told else { return };
-        if let Err(fault) = told.add(line, offset, text, cells, is_text) {
-            self.reject(fault.error(self.source.name, line, 0, text));
+        let Some(usage) = self.told.as_mut().or(self.alone.as_mut()) else { return };
+        match (usage.record(line, offset, text, cells), &mut self.told) {
+            (Err(fault), _) => self.reject(fault.error(self.source.name, line, 0, text)),
+            (Ok(record), Some(told)) => told.add(record),
+            (Ok(mut record), None) => match usage::map_alone(&mut record, &self.source) {
+                Ok(()) => self.take_mapped(&record, scratch),
+                Err(error) => self.reject(error),
+            },
         }
     }
 
-    /// Processes the held lines, translated to tribunal's words. Returns the initial values of keys, if they can be inferred.
+    /// Processes a record that the mapping explains by itself, and lets the fast path learn from it.
+    fn take_mapped(&mut self, record: &Told, scratch: &mut Scratch) {
+        let (options, warnings) = (self.source.options, self.ledger.count());
+        self.take_record(record, scratch, &mut String::new());
+
+        let is_simple = options.mapping.is_complete
+            && options.keyed != Some(true)
+            && options.mapping.quoted_numbers != Some(true);
+        if is_simple && self.error.is_none() && self.ledger.count() == warnings && self.followed.is_none() {
+            scratch.mapped.learn(record, &options.mapping);
+        }
+    }
+
+    /// Whether a mapping is applied to each line by itself.
+    #[inline]
+    pub(in crate::history::native) fn is_mapped(&self) -> bool {
+        self.alone.is_some()
+    }
+
+    /// Takes over the records that the scanner of another format has made.
+    pub(in crate::history::native) fn adopt(&mut self, records: Box<Usage>) {
+        (self.told, self.alone) = (Some(records), None);
+    }
+
+    /// Processes the held records in their standard form. Returns the initial values of keys, if they can be inferred.
     pub(super) fn retell(&mut self) -> Vec<(Datum, Datum)> {
         let Some(told) = self.told.take().filter(|_| self.error.is_none()) else { return Vec::new() };
-        let retold = match told.retell(
-            self.source.options,
-            self.header.as_ref(),
-            self.source.format == Format::Porcupine,
-        ) {
+        let retold = match told.retell(&self.source, self.header.as_ref(), &self.name) {
             Ok(retold) => retold,
-            Err(((line, found, expected), kind)) => {
-                let error = FormatError::new(self.source.name, line, 0, &found, expected);
-                self.reject(error.kind(kind));
+            Err(error) => {
+                self.reject(error);
                 return Vec::new();
             }
         };
@@ -63,40 +82,36 @@ impl Draft<'_> {
         if let Some(kind) = retold.kind {
             self.header.get_or_insert_default().spec = Some(kind);
         }
+        for (key, value) in retold.installed {
+            let value = self.builder.datum(&value);
+            self.header.get_or_insert_default().initial_of.push((key.into(), value));
+        }
+
         let (mut scratch, mut json) = (Scratch::default(), String::new());
         for row in retold.rows {
             if self.error.is_some() {
                 break;
             }
-            self.take_told(&row, &mut scratch, &mut json);
+            self.take_record(&row, &mut scratch, &mut json);
         }
         self.error = self.error.take().map(|error| usage::nearer(error, retold.near.as_ref()));
         retold.initial_of
     }
 
-    /// `json` is a buffer for the values, one on each line.
-    fn take_told(&mut self, told: &Told, scratch: &mut Scratch, json: &mut String) {
-        let (source, number, offset) = (self.source, told.line, told.offset);
-        if told.is_text {
-            let line = Line { bytes: told.text.as_bytes(), number, offset, end: LineEnd::Newline };
-            return match scan(&line, &source, scratch) {
-                Ok(Some(row)) => self.take(&row, scratch),
-                Ok(None) => {}
-                Err(fault) => self.reject(*fault.error),
-            };
-        }
+    /// `json` is a buffer for the values that are no scalars, one on each line.
+    fn take_record(&mut self, record: &Told, scratch: &mut Scratch, json: &mut String) {
         json.clear();
-        for (_, value, _) in told.cells().filter(|cell| !matches!(cell.1, Datum::Int(_))) {
+        for (_, _, value, _) in record.fields().filter(|field| scalar(field.2).is_none()) {
             _ = writeln!(json, "{value}");
         }
-        let mut texts = json.lines();
-        let cell = |(name, value, at)| match value {
-            &Datum::Int(int) => Cell { name, value: Token::Int(int), at },
-            _ => Cell { name, value: usage::token(texts.next().unwrap_or_default()), at },
-        };
-        let cells: Vec<Cell<'_>> = told.cells().map(cell).collect();
-        let row = Row::of(source.name, number, offset, &told.text, &cells, &mut scratch.found);
-        self.take(&row, scratch);
+        let mut texts = json.split('\n');
+        let cells = record.fields().map(|(member, name, value, at)| {
+            let value = scalar(value).unwrap_or_else(|| usage::token(texts.next().unwrap_or_default()));
+            (member, Cell { name, value, at })
+        });
+        let row = Row::of_record(self.source.name, record, cells, &mut scratch.found);
+        scratch.found.recorded.extend(record.recorded());
+        self.take_standard(&row, scratch);
     }
 
     /// Sets the initial values of the keys, unless the header does.
@@ -109,5 +124,15 @@ impl Draft<'_> {
             return;
         }
         usage::begin(&mut self.builder, held);
+    }
+}
+
+fn scalar(value: &Datum) -> Option<Token<'_>> {
+    match value {
+        Datum::Null => Some(Token::Null),
+        Datum::Bool(bool) => Some(Token::Bool(*bool)),
+        Datum::Int(int) => Some(Token::Int(*int)),
+        Datum::Text(text) => Some(Token::Text(text)),
+        _ => None,
     }
 }

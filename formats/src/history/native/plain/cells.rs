@@ -26,7 +26,7 @@ impl Draft<'_> {
     /// Appends an operation with one cell for each of the [`FIELDS`]. Returns false if it must take the general path.
     #[inline]
     pub(in crate::history::native) fn push_cells(&mut self, cells: [Cell<'_>; 7], row: u64) -> bool {
-        let is_plain = self.takes_plain() && !self.has_events();
+        let is_plain = self.takes_plain() && !self.is_mapped() && !self.has_events();
         is_plain && Plain::of(cells).is_some_and(|plain| self.push_plain(&plain, row))
     }
 }

@@ -4,6 +4,7 @@ use super::super::line::Scratch;
 use super::super::scan;
 use super::*;
 use crate::history::native::layouts::Layout;
+use crate::history::native::layouts::Layouts;
 use crate::input::{Line, LineEnd};
 use crate::recording::Source;
 use crate::{Format, ReadOptions, read_bytes};
@@ -98,7 +99,7 @@ fn plain_events_are_read_so() {
         draft.take(&row, &mut scratch);
     }
     let text = [&EVENTS[..6]; 3].concat().join("\n") + "\n                    ";
-    assert_eq!(draft.plain(text.as_bytes(), 7, &mut scratch.layouts).1, 18);
+    assert_eq!(draft.plain(text.as_bytes(), 7, &mut scratch).1, 18);
 }
 
 #[test]
@@ -111,7 +112,7 @@ fn plain_calls_are_read_so() {
         let row = scan(&first, &source, &mut scratch).ok().flatten().unwrap();
         draft.take(&row, &mut scratch);
         let text = format!("{line}\n{line}\n                    ");
-        assert_eq!(draft.plain(text.as_bytes(), 2, &mut scratch.layouts).1, 2, "{line}");
+        assert_eq!(draft.plain(text.as_bytes(), 2, &mut scratch).1, 2, "{line}");
     }
 }
 

@@ -88,7 +88,7 @@ const LOST: &[&str] = &[
 
 /// What a text says, without the names that programming languages put around it: `java.util.NoSuchElementException`.
 pub(in crate::language::usage) fn tells(text: &str) -> Option<Tells> {
-    let last = text.split([':', '(', '\n']).next().unwrap_or(text).trim();
+    let last = text.trim_start_matches('(').split([':', '(', '\n']).next().unwrap_or(text).trim();
     let last = last.rsplit(['.', '/']).next().unwrap_or(last);
     let plain: String = last.chars().filter(|c| c.is_alphanumeric()).flat_map(char::to_lowercase).collect();
     let bare = plain.strip_suffix("exception").or_else(|| plain.strip_suffix("error")).unwrap_or(&plain);
@@ -115,6 +115,34 @@ pub(in crate::language::usage) fn status(code: i64) -> Option<Tells> {
         100..=599 => Tells::Lost,
         _ => return None,
     })
+}
+
+/// What an error says: by its text, or by the first text in its list that says something. Returns that text, too.
+pub(in crate::language::usage) fn error_tells(error: &Datum) -> Option<(&Datum, Tells)> {
+    match error {
+        Datum::Text(text) => Some((error, tells(text)?)),
+        Datum::List(words) => {
+            words.iter().filter(|word| matches!(word, Datum::Text(_))).find_map(error_tells)
+        }
+        _ => None,
+    }
+}
+
+/// Whether an error says that nothing was there.
+pub(crate) fn finds_nothing(error: &Datum) -> bool {
+    matches!(error_tells(error), Some((_, Tells::Nothing)))
+}
+
+/// Whether a text says that an operation succeeded.
+pub(crate) fn is_done(text: &str) -> bool {
+    tells(text) == Some(Tells::Done)
+}
+
+/// Whether a field of this name says what went wrong.
+pub(crate) fn is_error(name: &str) -> bool {
+    ["error", "err", "exception", "reason", "cause", "errormessage", "error_message"]
+        .iter()
+        .any(|error| name.eq_ignore_ascii_case(error))
 }
 
 /// The yes or no that a value is.

@@ -1,7 +1,7 @@
 //! What the lines of an operation say, before it is known which call it is.
 
 use super::super::answers::words::Tells;
-use super::super::answers::{is_error, outcome, yes_or_no};
+use super::super::answers::{is_built_of, is_error, yes_or_no};
 use super::super::functions::plain;
 use super::super::{Op, Said, Told};
 use super::errors::{Status, blames_version};
@@ -73,6 +73,7 @@ pub(super) fn all<'a>(
     ops: &[Op],
     words: &'a BTreeSet<String>,
     own: &[&Definition],
+    may_be_keyed: bool,
 ) -> Vec<Heard<'a>> {
     let types: Vec<&Definition> = match own {
         [] => SpecKind::NAMED.iter().filter_map(|kind| kind.definition()).collect(),
@@ -81,10 +82,10 @@ pub(super) fn all<'a>(
     let (mut names, mut spellings) = (FxHashMap::default(), FxHashMap::default());
     // Jepsen's independent keys: each value is `[key value]`, and a call without an argument shows it.
     let values = || ops.iter().filter_map(|op| rows[op.call].some(Member::Value));
-    let is_keyed =
-        ops.iter().all(|op| op.answer != Some(op.call) && rows[op.call].some(Member::Key).is_none())
-            && values().all(|value| matches!(value, Datum::List(two) if two.len() == 2))
-            && values().any(|value| matches!(value, Datum::List(two) if two[1] == Datum::Null));
+    let is_keyed = may_be_keyed
+        && ops.iter().all(|op| op.answer != Some(op.call) && rows[op.call].some(Member::Key).is_none())
+        && values().all(|value| matches!(value, Datum::List(two) if two.len() == 2))
+        && values().any(|value| matches!(value, Datum::List(two) if two[1] == Datum::Null));
     let (mut all, mut statuses) = (Vec::with_capacity(ops.len()), FxHashMap::default());
     for op in ops {
         let (call, is_one_line) = (&rows[op.call], op.answer == Some(op.call));
@@ -118,9 +119,10 @@ pub(super) fn all<'a>(
         let mut codes = Vec::new();
         for (side, row) in lines.into_iter().flatten().enumerate() {
             for (at, said) in row.said.iter().enumerate().filter(|(_, said)| may_be_argument(said)) {
-                let (name, is_key, is_code) = *names.entry(&*said.name).or_insert_with(|| {
-                    let is = |names: &[&str]| names.contains(&&*plain(&said.name));
-                    (known(&said.name, &types), is(KEYS), is(CODES))
+                let role = said.member.filter(|_| said.is_placed).map_or(&*said.name, |member| member.name());
+                let (name, is_key, is_code) = *names.entry(role).or_insert_with(|| {
+                    let is = |names: &[&str]| names.contains(&&*plain(role));
+                    (known(role, &types), is(KEYS), is(CODES))
                 });
                 let Some(name) = name else {
                     if is_code && matches!(said.value, Datum::Int(_)) {
@@ -175,6 +177,7 @@ pub(super) fn all<'a>(
 
 fn may_be_argument(said: &Said) -> bool {
     matches!(said.member, None | Some(Member::Old | Member::New | Member::Mode | Member::Version))
+        && !said.is_spare
 }
 
 /// Finds the answers that are words and not values, because they were never passed to a call that takes a value.
@@ -198,9 +201,14 @@ fn mark_strange(all: &mut [Heard<'_>], types: &[&Definition]) {
         });
         passed.extend(values.filter(|value| matches!(value, Datum::Text(_))).cloned());
     }
+    let appends = all.iter().any(|heard| heard.word == "append");
     for heard in all {
-        heard.is_strange =
-            heard.result.as_ref().or(heard.value.as_ref()).is_some_and(|told| !passed.contains(told));
+        let is_built = |told: &Datum| appends && is_built_of(told, &|part| passed.contains(part));
+        heard.is_strange = heard
+            .result
+            .as_ref()
+            .or(heard.value.as_ref())
+            .is_some_and(|told| !passed.contains(told) && !is_built(told));
     }
 }
 
@@ -286,8 +294,20 @@ impl Heard<'_> {
             use Member::{Key, Lock, Ok, Outcome, Result, Value};
             let row = &mut rows[at];
             taken.iter().rev().for_each(|&place| _ = row.said.remove(place));
+            if row.event() == Some(None) {
+                [Result, Ok, Outcome].into_iter().for_each(|member| row.release(member));
+            } else if row.get(Outcome) == Some(&Datum::Bool(false)) {
+                row.release(Outcome);
+            }
+            if at != op.call
+                && row.function().is_some_and(|name| name != call.name && plain(name) != self.word)
+            {
+                row.release(Member::F);
+            }
             row.said.retain(|said| !matches!(said.member, Some(Key | Lock | Value | Result | Ok | Outcome)));
-            row.set(Member::F, Datum::text(call.name));
+            row.said.retain(|said| !is_error(&said.name));
+            row.said.iter_mut().filter(|said| said.is_spare).for_each(|said| said.member = None);
+            row.rename(call.name);
         }
         for (member, value) in [(Member::Key, self.key.clone()), (Member::Value, Some(argument))] {
             value
@@ -298,7 +318,7 @@ impl Heard<'_> {
         if let Some(at) = op.answer {
             result.into_iter().for_each(|result| rows[at].set(Member::Result, result));
             if became != Outcome::Ok || !self.is_one_line {
-                outcome(rows, op, became);
+                rows[at].set_outcome(became.name());
             }
         }
     }

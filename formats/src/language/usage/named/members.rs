@@ -48,6 +48,11 @@ pub(crate) fn is_version(name: &str) -> bool {
     named(name).is_some() || plain(name) == "ifnonematch"
 }
 
+/// Whether a field of this name is the version that a write expects.
+pub(crate) fn is_expected_version(name: &str) -> bool {
+    named(name).is_some_and(|name| EXPECTED.contains(&name))
+}
+
 /// Which argument of a call a member of this name is.
 pub(super) fn place(call: &Call, name: &str) -> Option<usize> {
     call.parameters.iter().position(|of| {

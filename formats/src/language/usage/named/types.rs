@@ -61,7 +61,7 @@ impl fmt::Display for Type<'_> {
     }
 }
 
-pub(super) fn is_client(row: &Told) -> bool {
+pub(in crate::language::usage) fn is_client(row: &Told) -> bool {
     !matches!(row.get(Member::Process), Some(Datum::Text(name)) if **name == *"nemesis")
 }
 
@@ -160,7 +160,7 @@ pub(in crate::language::usage) fn claim_members(
     }
     let mut claimed = FxHashMap::default();
     for row in rows.iter_mut().filter(|row| !names.is_empty() && row.is_operation()) {
-        for said in row.said.iter_mut().filter(|said| said.member.is_some()) {
+        for said in row.said.iter_mut().filter(|said| said.member.is_some() && !said.is_placed) {
             if *claimed
                 .entry(said.name.clone())
                 .or_insert_with(|| names.contains(&&*functions::plain(&said.name)))

@@ -5,6 +5,7 @@
 
 use super::super::answers::words::Tells;
 use super::super::answers::{is_error, yes_or_no};
+use super::super::said::Name;
 use super::super::{Said, Told};
 use super::Wrong;
 use super::errors::{blames_version, error, error_blames_version, word};
@@ -22,6 +23,28 @@ pub(super) fn occur(rows: &[Told]) -> bool {
         .flat_map(|row| &row.said)
         .filter(|said| matches!(said.member, None | Some(Member::Version)));
     said.map(|said| &*said.name).collect::<FxHashSet<_>>().into_iter().any(is_version)
+}
+
+/// Where records have two fields that could be the version, chooses the one that most records have, or else the later one. The other
+/// is left over.
+pub(super) fn choose_field(rows: &mut [Told]) {
+    let mut is_either: FxHashMap<Name, bool> = FxHashMap::default();
+    let mut counts: FxHashMap<Name, usize> = FxHashMap::default();
+    for said in rows.iter().flat_map(|row| &row.said).filter(|said| said.value != Datum::Null) {
+        let is_one = || named(&said.name).is_some_and(|name| EITHER.contains(&name));
+        if *is_either.entry(said.name.clone()).or_insert_with(is_one) {
+            *counts.entry(said.name.clone()).or_default() += if said.is_placed { rows.len() } else { 1 };
+        }
+    }
+
+    for row in rows.iter_mut().filter(|_| counts.len() > 1) {
+        let versions = row.said.iter().enumerate().filter(|(_, said)| said.value != Datum::Null);
+        let best = versions.filter_map(|(at, said)| Some((counts.get(&said.name)?, at))).max();
+        for (at, said) in row.said.iter_mut().enumerate().filter(|(_, said)| counts.contains_key(&said.name))
+        {
+            said.is_spare = best.is_some_and(|best| best.1 != at);
+        }
+    }
 }
 
 /// Whether a line names the version that it expects, or is refused for its version.
@@ -92,6 +115,7 @@ pub(super) fn settle(
     all: &mut [Heard<'_>],
     is_sure: bool,
     has_header: bool,
+    expects_version: &mut Option<bool>,
     notes: &mut Vec<String>,
 ) -> Result<Option<SpecKind>, Wrong> {
     let used = |all: &[Heard<'_>]| -> FxHashSet<&str> {
@@ -111,8 +135,9 @@ pub(super) fn settle(
         return Ok(None);
     }
     let [same, next, other] = compare(all, if is_explicit { EXPECTED } else { EITHER });
-    let mut is_expected = false;
-    if let Some(first) = writes().find(|op| !is_explicit && find(&op.members, EITHER).is_some()) {
+    let mut is_expected = *expects_version == Some(true);
+    let is_open = !is_explicit && expects_version.is_none();
+    if let Some(first) = writes().find(|op| is_open && find(&op.members, EITHER).is_some()) {
         let is_blamed = writes().any(|op| op.blames_version);
         let is_wanted =
             is_sure || is_blamed || writes().any(|op| is_refused(op) && find(&op.members, EITHER).is_some());
@@ -138,7 +163,7 @@ pub(super) fn settle(
                 names_both
                     || next > same
                     || starts_at_zero && is_counted
-                    || has(&["resourceversion"]) && replaces_a_read(all)
+                    || has(&["resourceversion", "rev", "etag"]) && replaces_a_read(all)
             }
         };
         if is_expected {
@@ -151,10 +176,12 @@ pub(super) fn settle(
                 "a name that tells which: \"expected_version\" or \"new_version\"".into(),
             ));
         }
+        *expects_version = Some(is_expected).filter(|&is_expected| is_expected || is_sure);
     }
     if !is_sure && !is_explicit && !is_expected {
         return Ok(None);
     }
+    no_word_is_a_tag(all)?;
     let is_text = |(name, value): &(&str, Datum)| {
         matches!(value, Datum::Text(text) if text.parse::<i64>().is_err()) && is_version(name)
     };
@@ -167,17 +194,45 @@ pub(super) fn settle(
         for (name, value) in std::mem::take(&mut op.members) {
             let is_either = EITHER.contains(&name);
             match name {
+                // memcached and Couchbase call the tag that a read finds by the name of the condition.
+                "cas" if reads(op) && !matches!(value, Datum::Null | Datum::Int(0)) => {
+                    op.version = Some(value)
+                }
                 _ if is_either && value == Datum::Null || EXPECTED.contains(&name) && reads(op) => {}
                 _ if EXPECTED.contains(&name) || is_either && expects => op.members.push(("expected", value)),
                 _ if is_either || TOLD.contains(&name) => op.version = Some(value),
                 _ => op.members.push((name, value)),
             }
         }
+        if let Some(at) = op.answer_members.iter().position(|(name, _)| *name == "cas") {
+            op.version = Some(op.answer_members.remove(at).1);
+        }
         let told = find(&op.answer_members, TOLD).or(find(&op.answer_members, EITHER)).cloned();
         op.version = told.or(op.version.take()).filter(|version| *version != Datum::Null);
         op.answer_members.retain(|(name, _)| !TOLD.contains(name) && !EITHER.contains(name));
     }
     Ok(Some(if is_tagged { SpecKind::TaggedRegister } else { SpecKind::VersionedRegister }))
+}
+
+/// A string that a write returns is its new tag. But a word that is seen nowhere as a tag is more likely a status.
+fn no_word_is_a_tag(all: &[Heard<'_>]) -> Result<(), Wrong> {
+    let named = all.iter().flat_map(|op| op.members.iter().chain(&op.answer_members)).map(|member| &member.1);
+    let tags: FxHashSet<&Datum> = all.iter().filter_map(|op| Some(shown(op)?.1)).chain(named).collect();
+    let is_status = |result: &&Datum| {
+        let is_word = matches!(result, Datum::Text(text) if text.len() > 3 && text.bytes().all(|byte| !byte.is_ascii_digit()) && !text.bytes().all(|byte| byte.is_ascii_hexdigit()));
+        is_word && word(result).is_none() && !tags.contains(result)
+    };
+    let status =
+        all.iter().filter(|op| !reads(op)).find_map(|op| Some((op, op.result.as_ref().filter(is_status)?)));
+    status.map_or(Ok(()), |(op, result)| {
+        let rule = |outcome| format!("rules = [{{ when = {{ result = {result} }}, {outcome} }}]");
+        let expected = format!(
+            "a tag that some read shows; add to [read] in tribunal.toml or --mapping FILE, if it means done: {}; if refused: {}",
+            rule("ok = true"),
+            rule("ok = false")
+        );
+        Err((op.line, format!("{} with the result {result}", op.word), expected))
+    })
 }
 
 /// Whether a write that was done names a version that a read showed.

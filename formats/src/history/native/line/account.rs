@@ -1,0 +1,101 @@
+//! Passes the members of a line that its operation did not take to the [ledger](crate::ledger).
+
+use super::super::operation::{outcome, verb};
+use super::super::row::{Field, Found, Row};
+use super::Draft;
+use crate::error::FormatError;
+use crate::json::Token;
+use crate::ledger::{Record, Seen, is_taken};
+use crate::names::Verb;
+use crate::usage;
+use tribunal_checker::history::{Datum, Function, OpId, Outcome};
+use tribunal_checker::spec::{Answer, answers};
+
+impl Draft<'_> {
+    /// Accounts for all members of a line.
+    #[inline]
+    pub(super) fn account(&mut self, row: &Row<'_>, op: OpId, found: &Found) -> Result<(), FormatError> {
+        let function = self.builder.function(op);
+        let verb = match function {
+            Function::Write | Function::Cas => verb(row).unwrap_or(Verb::Is(function)),
+            _ => Verb::Is(function),
+        };
+        let event = self.last.filter(|_| row.has(Field::Type)).map(|(_, is_answer)| !is_answer);
+        for field in
+            crate::ledger::OPTIONAL.into_iter().filter(|&field| row.has(field)).chain(row.misplaced())
+        {
+            let seen = seen(row.get(field));
+            let is_answer = field == Field::Result
+                && event != Some(true)
+                && seen == Seen::Bool
+                && !row.has(Field::Ok)
+                && answers(function).contains(&Answer::Done);
+            if !is_taken(verb, event, field, seen, |field| row.has(field)) && !is_answer {
+                self.unused(row, op, field, found)?;
+            }
+            self.ledger.has_results |= field == Field::Result && function.returns_value();
+        }
+        row.left
+            .iter()
+            .try_for_each(|&(name, value)| self.left_over(row, op, found.called.name(name), value, found))
+    }
+
+    /// Accounts for one of tribunal's members that means nothing on this line.
+    #[cold]
+    pub(super) fn unused(
+        &mut self,
+        row: &Row<'_>,
+        op: OpId,
+        field: Field,
+        found: &Found,
+    ) -> Result<(), FormatError> {
+        self.left_over(row, op, found.name(field), row.get(field), found)
+    }
+
+    /// Accounts for the columns of a table whose cells were not read.
+    pub(in crate::history::native) fn unread_columns<'n>(
+        &mut self,
+        mut names: impl Iterator<Item = &'n str>,
+    ) {
+        let rows = self.builder.len() as u64;
+        if let Err(error) = names.try_for_each(|name| self.ledger.column(&self.source, name, rows)) {
+            self.reject(error);
+        }
+    }
+
+    fn left_over(
+        &mut self,
+        row: &Row<'_>,
+        op: OpId,
+        name: &str,
+        value: Token<'_>,
+        found: &Found,
+    ) -> Result<(), FormatError> {
+        let function = match row.get(Field::F) {
+            _ if !found.recorded.is_empty() => &found.recorded,
+            Token::Text(function) => function,
+            _ => self.builder.function(op).name(),
+        };
+        let is_call = row.has(Field::Type) && self.last.is_some_and(|(_, is_answer)| !is_answer);
+        // A put-if-absent without its yes or no has an unknown outcome in the history.
+        let succeeded = match row.has(Field::Type) {
+            true => !is_call && self.builder.outcome(op) == Outcome::Ok,
+            false => outcome(row) == Ok(Outcome::Ok),
+        };
+        let record =
+            Record { op, function, line: row.line, is_call, succeeded, has_until: row.has(Field::Until) };
+        let value = || usage::datum(value).unwrap_or(Datum::Null);
+        self.ledger.left_over(&self.source, &mut self.builder, record, name, &value)
+    }
+}
+
+fn seen(token: Token<'_>) -> Seen {
+    match token {
+        Token::Absent | Token::Null => Seen::Null,
+        Token::Bool(_) => Seen::Bool,
+        Token::Int(_) => Seen::Int,
+        Token::Raw(raw) if raw.starts_with('[') => Seen::List,
+        Token::Raw(raw) if raw.starts_with('{') && raw.contains("\"fence\"") => Seen::Int,
+        _ => Seen::Other,
+    }
+}

@@ -1,0 +1,274 @@
+//! Accounts for the fields that a reader did not take. [`Ledger::left_over`] decides about each of them, in every format:
+//!
+//! | left over | outcome |
+//! | --- | --- |
+//! | the mapping ignores it, or it is a [remark](crate::names::is_remark) | nothing |
+//! | a result that says only that the operation succeeded | nothing |
+//! | any other result or error of a successful operation | an error; a warning if it can only be an identifier |
+//! | a condition on an operation that changes state; levels that differ between transactions | an error |
+//! | `false` on an operation that changes state; an error beside a result; an expiry | a warning; the operation is a [`Suspect`] |
+//! | anything else | a warning |
+//!
+//! Under [`strict`](ReadOptions::strict) each warning is an error. Each message ends with the entries of a mapping that settle it.
+
+mod advice;
+mod fields;
+mod suspects;
+
+pub(crate) use advice::{Question, question};
+pub(crate) use fields::{OPTIONAL, Seen, is_blank_error, is_ignored, is_taken, may_matter};
+pub use suspects::{Suspect, suspects};
+
+use crate::error::{FormatError, shorten};
+use crate::names::{Member, Verb};
+use crate::recording::Source;
+use crate::usage;
+use fields::{Class, class, condition_in, has_false, is_expiry, is_identifier, says_done};
+use rustc_hash::FxHashMap;
+use tribunal_checker::history::{Datum, Function, HistoryBuilder, OpId, Outcome};
+
+/// At most this many fields are named in one warning.
+const SHOWN: usize = 8;
+
+/// The record that a field was left over in.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Record<'a> {
+    pub(crate) op: OpId,
+    /// Its function, as it was recorded.
+    pub(crate) function: &'a str,
+    pub(crate) line: u64,
+    /// It is an invocation, so it has no result.
+    pub(crate) is_call: bool,
+    /// It says that its operation succeeded.
+    pub(crate) succeeded: bool,
+    /// It says when the effect of its operation ends.
+    pub(crate) has_until: bool,
+}
+
+/// What is known about the fields of one name.
+#[derive(Clone, Debug)]
+struct Entry {
+    name: Box<str>,
+    class: Class,
+    /// The name may get a meaning from the whole history.
+    is_word: bool,
+    /// On how many lines it was not used.
+    lines: u64,
+    /// The warning, if it may explain a violation.
+    suspicion: Option<String>,
+}
+
+/// The fields of a history that were left over.
+#[derive(Clone, Default, Debug)]
+pub(crate) struct Ledger {
+    entries: Vec<Entry>,
+    by_name: FxHashMap<Box<str>, usize>,
+    count: u64,
+    /// The isolation levels that transactions name: the first, and the first other one.
+    levels: Vec<(Box<str>, Datum, u64)>,
+    /// An operation without a result has null in the field for results.
+    has_null_results: bool,
+    /// Other operations have their results in that field, so its nulls are no surprise.
+    pub(crate) has_results: bool,
+}
+
+impl Ledger {
+    /// Decides about a field that the reader did not take. `value` is asked for only if the name does not decide.
+    ///
+    /// # Errors
+    /// If the field could change a verdict, or if the options are strict.
+    #[cold]
+    pub(crate) fn left_over(
+        &mut self,
+        source: &Source<'_>,
+        builder: &mut HistoryBuilder,
+        record: Record<'_>,
+        name: &str,
+        value: &dyn Fn() -> Datum,
+    ) -> Result<(), FormatError> {
+        let at = self.entry(source, name);
+        let Entry { class, is_word, .. } = self.entries[at];
+        let Record { op, line, function, succeeded, .. } = record;
+        if class == Class::Ignored || class == Class::Error && !succeeded {
+            // A read may fail because nothing was there, which is a result.
+            let is_read = builder.function(op).returns_value() && builder.outcome(op) == Outcome::Fail;
+            if class == Class::Error && is_read && usage::finds_nothing(&value()) {
+                source.doubt();
+            }
+            return Ok(());
+        }
+
+        let value = value();
+        let changes = changes_state(builder, op);
+        let writes = matches!(builder.function(op), Function::Write | Function::Put);
+        let is_version = matches!(class, Class::Version | Class::Condition) && usage::is_version(name);
+        if is_word || class == Class::Result && value != Datum::Null || is_version && writes {
+            source.doubt();
+        }
+        self.has_null_results |= class == Class::Result && value == Datum::Null && succeeded;
+        let ask =
+            |path: &str, value: &Datum, about| Err(question(source.name, line, function, path, value, about));
+
+        let is_known = has_result(builder, op);
+        let mut says_no = changes && !is_known && class != Class::Condition && has_false(&value, class);
+        match class {
+            Class::Error if is_blank_error(&value) || builder.answer(op) == Some(false) => return Ok(()),
+            // Clients report the errors of attempts that they repeated.
+            Class::Error if is_known || matches!(value, Datum::List(_)) => {
+                source.doubt();
+                says_no = true;
+            }
+            Class::Error => return ask(name, &value, Question::Error),
+            Class::Result if !succeeded && (!record.is_call || value == Datum::Null) => return Ok(()),
+            // To a delete, yes says that there was a value.
+            Class::Result if Verb::called(function) == Some(Verb::Delete) && value == Datum::Bool(true) => {}
+            Class::Result if says_done(name, &value) => return Ok(()),
+            Class::Result
+                if succeeded
+                    && (!is_known && !is_identifier(name, &value) || name == Member::Outcome.name()) =>
+            {
+                return ask(name, &value, Question::Result);
+            }
+            Class::Result => says_no |= Member::called(name) == Some(Member::Outcome),
+            Class::Level if builder.function(op) == Function::Txn => self.level(name, &value, line),
+            Class::Amount if is_amount(builder, op, &value) => return ask(name, &value, Question::Amount),
+            _ => {}
+        }
+
+        let mut suspicion = (says_no && succeeded).then_some(Question::Result);
+        let may_apply = changes && builder.outcome(op) != Outcome::Fail;
+        match may_apply.then(|| condition_in(name, class, &value)).flatten() {
+            // To leave an expiry out asks more of the system, so a pass holds.
+            Some((path, _)) if is_expiry(&path) => {
+                suspicion = (!record.has_until).then_some(Question::Expiry)
+            }
+            Some((path, condition)) => return ask(&path, condition, Question::Condition),
+            None if suspicion.is_none() && source.options.mapping.tests(name) => return Ok(()),
+            None => {}
+        }
+        if source.options.is_strict {
+            return ask(name, &value, suspicion.unwrap_or(Question::Unused));
+        }
+
+        self.count += 1;
+        let entry = &mut self.entries[at];
+        entry.lines += 1;
+        if let Some(about) = suspicion {
+            entry.suspicion.get_or_insert_with(|| suspects::warning(function, name, &value, about));
+            suspects::mark(builder, op, name);
+        }
+        Ok(())
+    }
+
+    /// Decides about a column whose cells were not looked at, because they cannot [matter](may_matter).
+    pub(crate) fn column(&mut self, source: &Source<'_>, name: &str, rows: u64) -> Result<(), FormatError> {
+        let at = self.entry(source, name);
+        match self.entries[at].class {
+            Class::Ignored => {}
+            _ if source.options.is_strict => return Err(advice::unused_column(source.name, name)),
+            _ => self.entries[at].lines = rows,
+        }
+        Ok(())
+    }
+
+    fn entry(&mut self, source: &Source<'_>, name: &str) -> usize {
+        if let Some(&at) = self.by_name.get(name) {
+            return at;
+        }
+        let class = if source.options.mapping.ignores(name) { Class::Ignored } else { class(name) };
+        let is_word = usage::is_word(name) || name == usage::FINAL;
+        self.by_name.insert(name.into(), self.entries.len());
+        self.entries.push(Entry { name: name.into(), class, is_word, lines: 0, suspicion: None });
+        self.entries.len() - 1
+    }
+
+    /// Notes the level that a transaction names, whether the reader took it or not.
+    #[cold]
+    pub(crate) fn level(&mut self, name: &str, value: &Datum, line: u64) {
+        if self.levels.len() < 2 && *value != Datum::Null && self.levels.iter().all(|level| level.1 != *value)
+        {
+            self.levels.push((name.into(), value.clone(), line));
+        }
+    }
+
+    /// Adds the entries of a later part of the history, which begins after that many lines.
+    pub(crate) fn absorb(&mut self, source: &Source<'_>, other: Self, lines: u64) {
+        for entry in other.entries {
+            let at = self.entry(source, &entry.name);
+            let own = &mut self.entries[at];
+            own.lines += entry.lines;
+            own.suspicion = own.suspicion.take().or(entry.suspicion);
+        }
+        self.has_null_results |= other.has_null_results;
+        self.has_results |= other.has_results;
+        other.levels.iter().for_each(|(name, value, line)| self.level(name, value, line + lines));
+    }
+
+    /// Makes sure that the transactions do not ask for different isolation levels, which no model could honour.
+    pub(crate) fn close(&self, source: &Source<'_>, has_header: bool) -> Result<(), FormatError> {
+        if self.has_null_results && !self.has_results && !has_header {
+            source.doubt();
+        }
+        let is_left = |name: &str| self.by_name.get(name).is_some_and(|&at| self.entries[at].lines > 0);
+        match &self.levels[..] {
+            [_, (name, value, line)] if is_left(name) => {
+                Err(question(source.name, *line, "txn", name, value, Question::Levels))
+            }
+            _ => Ok(()),
+        }
+    }
+
+    /// On how many lines fields were warned about.
+    pub(crate) fn count(&self) -> u64 {
+        self.count
+    }
+
+    /// The warnings for the reader of the verdict.
+    pub(crate) fn warnings(&self) -> Vec<String> {
+        let left = || self.entries.iter().filter(|entry| entry.lines > 0);
+        let mut warnings: Vec<String> =
+            left().filter_map(|entry| entry.suspicion.clone()).take(SHOWN).collect();
+
+        let others: Vec<&Entry> = left().filter(|entry| entry.suspicion.is_none()).collect();
+        let shown = &others[..others.len().min(SHOWN)];
+        let counted = |entry: &&Entry| {
+            let plural = if entry.lines == 1 { "" } else { "s" };
+            format!("\"{}\" (on {} line{plural})", shorten(&entry.name), entry.lines)
+        };
+        if !shown.is_empty() {
+            let names: Vec<String> = shown.iter().map(counted).collect();
+            let more = others.len() - shown.len();
+            let more = if more > 0 { format!(" and {more} more") } else { String::new() };
+            let advice = advice::ignoring(shown.iter().map(|entry| &*entry.name));
+            warnings.push(format!("warning: the check does not use {}{more}; {advice}", names.join(", ")));
+        }
+        warnings
+    }
+}
+
+/// Whether an operation may change its object.
+fn changes_state(builder: &HistoryBuilder, op: OpId) -> bool {
+    match builder.function(op) {
+        Function::Read | Function::Contains | Function::Keys | Function::Echo => false,
+        Function::Txn => builder.micros(op).any(|micro| micro.function != Function::Read),
+        Function::Call => !builder.is_shared(op),
+        _ => true,
+    }
+}
+
+/// Whether the history has what an operation returned, so that no other field is needed to tell how it went.
+fn has_result(builder: &HistoryBuilder, op: OpId) -> bool {
+    let function = builder.function(op);
+    let last = builder.micros(op).last().map(|micro| micro.value);
+    builder.answer(op).is_some()
+        || builder.returned(op).is_known()
+        || (function.returns_value() || function == Function::Call)
+            && last.is_some_and(|value| value.is_known())
+}
+
+/// Whether a number could be what an increment adds, in place of the 1 that it adds by default.
+fn is_amount(builder: &HistoryBuilder, op: OpId, value: &Datum) -> bool {
+    builder.function(op) == Function::Inc
+        && matches!(builder.micro(op, 0).value.as_small_int(), Some(-1 | 1))
+        && matches!(value, Datum::Int(amount) if amount.unsigned_abs() != 1)
+}

@@ -1,0 +1,272 @@
+//! What the fields, functions and results of a recording mean, as data.
+//!
+//! Users write a mapping in TOML ([`parse`]), and inference adds to it what they left open ([`crate::usage`]). [`print`] writes
+//! it out again. Nothing here reads a history: [`crate::usage`] applies a mapping to records.
+
+mod parse;
+mod print;
+
+pub(crate) use print::{inline_key, inline_rule};
+
+use crate::error::FormatError;
+use crate::format::ReadOptions;
+use crate::names::{self, Member, Verb};
+use std::collections::{BTreeMap, BTreeSet};
+use tribunal_checker::history::Datum;
+use tribunal_checker::spec::SpecKind;
+use tribunal_checker::spec::named::Definition;
+
+/// Says which field of a record is what, which function is which, and what results mean.
+///
+/// Its text is the `[read]` table of `tribunal.toml`, and [`Display`](std::fmt::Display) writes that table.
+///
+/// # Examples
+/// ```
+/// use tribunal_formats::{Mapping, ReadOptions, read_bytes};
+///
+/// let mapping = Mapping::from_toml(
+///     r#"
+///     fields = { process = "who", f = "did", value = "request.body" }
+///     functions = { STOW = "write" }
+///     rules = [{ when = { code = [503] }, outcome = "info" }]
+///     "#,
+///     "mapping.toml",
+/// )?;
+/// let text = br#"{"who":0,"did":"STOW","request":{"body":7},"code":503}"#;
+/// let recordings = read_bytes(text, "a.jsonl", &ReadOptions::new().mapping(mapping))?;
+/// assert_eq!(recordings[0].history.as_ref().unwrap().len(), 1);
+/// # Ok::<(), tribunal_formats::FormatError>(())
+/// ```
+#[derive(Clone, Default, PartialEq, Eq, Debug)]
+pub struct Mapping {
+    /// Where each standard field, or argument of a data type, is in a record.
+    pub(crate) fields: Vec<Place>,
+    /// The nanoseconds in a unit of `start` and of `duration`, where the end is computed from these.
+    pub(crate) units: [Option<i64>; 2],
+    /// The standard name of each recorded function.
+    pub(crate) functions: BTreeMap<Box<str>, Box<str>>,
+    /// Fields that mean nothing, by their paths.
+    pub(crate) ignore: Vec<Box<str>>,
+    /// All that match a record apply, in this order. Of two that set the same thing, the first wins.
+    pub(crate) rules: Vec<Rule>,
+    /// The data type.
+    pub(crate) spec: Option<String>,
+    /// Values are `[key value]` pairs.
+    pub(crate) keyed: Option<bool>,
+    /// Reads return numbers as strings.
+    pub(crate) quoted_numbers: Option<bool>,
+    /// The version on a write is the one that it expects, not the one that it makes.
+    pub(crate) expects_version: Option<bool>,
+    /// Nothing is inferred.
+    pub(crate) is_complete: bool,
+    /// Names that only a data type of the user's could have, with the error if none has them.
+    pub(crate) unconfirmed: Vec<(Box<str>, FormatError)>,
+}
+
+/// Where a standard field is.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub(crate) struct Place {
+    /// The standard name.
+    pub(crate) role: Box<str>,
+    /// The field of that name, if it is not [`DURATION`] or an argument of a data type.
+    pub(crate) member: Option<Member>,
+    /// A key or a lock consists of all of these that a record has. Any other field is the first that it has.
+    pub(crate) paths: Vec<Box<str>>,
+}
+
+/// The role of the field that says how long an operation took.
+pub(crate) const DURATION: &str = "duration";
+
+/// What records with certain values mean.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub(crate) struct Rule {
+    /// Paths of fields, and what all of them must hold.
+    pub(crate) when: Vec<(Box<str>, Test)>,
+    pub(crate) then: Effect,
+}
+
+/// What a field must hold for a rule to apply.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub(crate) enum Test {
+    /// One of these values.
+    OneOf(BTreeSet<Datum>),
+    /// A value whose text has this in it.
+    Contains(Box<str>),
+    /// Any value, or with `false` none.
+    Present(bool),
+}
+
+/// What a rule says about a record.
+#[derive(Clone, Default, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub(crate) struct Effect {
+    /// Its function.
+    pub(crate) f: Option<Box<str>>,
+    /// Its type of event.
+    pub(crate) event: Option<&'static str>,
+    /// Its outcome.
+    pub(crate) outcome: Option<&'static str>,
+    /// Its yes or no.
+    pub(crate) ok: Option<bool>,
+    /// What its result is.
+    pub(crate) result: Option<Meaning>,
+    /// Where in the recorded result the real one is.
+    pub(crate) take: Option<Box<str>>,
+}
+
+/// What a result is.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub(crate) enum Meaning {
+    /// What the function returns by its definition: a value, a sum, a fence.
+    Value,
+    /// The value that was there before the operation.
+    Previous,
+    /// Nothing was there.
+    None,
+    /// It says nothing about the object.
+    Ignored,
+}
+
+impl Meaning {
+    const ALL: [Self; 4] = [Self::Value, Self::Previous, Self::None, Self::Ignored];
+
+    fn name(self) -> &'static str {
+        match self {
+            Self::Value => "value",
+            Self::Previous => "previous",
+            Self::None => "none",
+            Self::Ignored => "ignored",
+        }
+    }
+}
+
+impl Test {
+    /// Exactly this value.
+    pub(crate) fn is(value: Datum) -> Self {
+        Self::OneOf(BTreeSet::from([value]))
+    }
+
+    /// Whether a field passes; `None` if the record does not have it.
+    pub(crate) fn accepts(&self, value: Option<&Datum>) -> bool {
+        match (self, value) {
+            (Self::Present(wanted), value) => *wanted == value.is_some(),
+            (_, None) => false,
+            (Self::OneOf(values), Some(value)) => values.contains(value),
+            (Self::Contains(part), Some(Datum::Text(text))) => text.contains(&**part),
+            (Self::Contains(part), Some(value)) => value.to_string().contains(&**part),
+        }
+    }
+}
+
+impl Mapping {
+    /// Reads a mapping: a TOML document with a `[read]` table, or the entries of that table by themselves. `file` appears in errors.
+    ///
+    /// # Errors
+    /// If the text is not TOML, or not a mapping. The error has the line and the column.
+    pub fn from_toml(text: &str, file: &str) -> Result<Self, FormatError> {
+        parse::mapping(text, file)
+    }
+
+    /// Adds a place where a standard field may be, after those that it has.
+    pub(crate) fn add_field(&mut self, role: &str, path: &str) {
+        match self.fields.iter_mut().find(|place| *place.role == *role) {
+            Some(place) if place.paths.iter().any(|known| **known == *path) => {}
+            Some(place) => place.paths.push(path.into()),
+            None => {
+                let member = Member::from_name(role);
+                self.fields.push(Place { role: role.into(), member, paths: vec![path.into()] });
+            }
+        }
+    }
+
+    /// Where the mapping says that a field is.
+    pub(crate) fn paths(&self, member: Member) -> &[Box<str>] {
+        self.fields.iter().find(|place| place.member == Some(member)).map_or(&[], |place| &place.paths)
+    }
+
+    /// The standard field that a field of this name is, or has inside it.
+    pub(crate) fn member_of(&self, name: &str) -> Option<Member> {
+        let has = |place: &&Place| place.paths.iter().any(|path| is_within(path, name));
+        match self.fields.iter().find(has) {
+            Some(place) => place.member,
+            None if self.is_complete => Member::from_name(name),
+            None => Member::from_name(name).or_else(|| Member::called(name)),
+        }
+    }
+
+    /// Whether a field of this name means nothing.
+    pub(crate) fn ignores(&self, name: &str) -> bool {
+        self.ignore.iter().any(|path| **path == *name)
+    }
+
+    /// Whether a rule looks at a field of this name, or into it.
+    pub(crate) fn tests(&self, name: &str) -> bool {
+        self.rules.iter().flat_map(|rule| &rule.when).any(|(path, _)| is_within(path, name))
+    }
+
+    /// All paths that it names.
+    pub(crate) fn all_paths(&self) -> impl Iterator<Item = &str> {
+        let tested = self.rules.iter().flat_map(|rule| &rule.when).map(|(path, _)| path);
+        self.fields
+            .iter()
+            .flat_map(|place| &place.paths)
+            .chain(&self.ignore)
+            .chain(tested)
+            .map(|path| &**path)
+    }
+
+    /// Whether it changes a record, and does more than silence warnings.
+    pub(crate) fn rewrites(&self) -> bool {
+        let hides =
+            |path: &str| path.contains('.') || Member::from_name(path).or(Member::called(path)).is_some();
+        !(self.fields.is_empty() && self.functions.is_empty() && self.rules.is_empty())
+            || self.is_complete
+            || self.quoted_numbers.or(self.expects_version).is_some()
+            || self.ignore.iter().any(|path| hides(path))
+    }
+
+    /// Makes sure that the names which no built-in data type has belong to one of the user's.
+    pub(crate) fn confirm(&self, options: &ReadOptions) -> Result<(), FormatError> {
+        let is_known = |name: &str| {
+            options.takes_any_call()
+                || options.types.iter().any(|(own, definition)| own == name || declares(definition, name))
+        };
+        match self.unconfirmed.iter().find(|(name, _)| !is_known(name)) {
+            // A report puts the name of the history before the position of an error, so that goes into its text.
+            Some((_, error)) => {
+                let found = format!(
+                    "{} in the mapping at {}:{}:{}",
+                    error.found, error.file, error.line, error.column
+                );
+                Err(FormatError { line: 0, column: 0, found, ..error.clone() })
+            }
+            None => Ok(()),
+        }
+    }
+}
+
+/// Whether a path is this field, or leads into it.
+pub(crate) fn is_within(path: &str, name: &str) -> bool {
+    path.strip_prefix(name).is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))
+}
+
+/// Whether a data type has a function or an argument of this name.
+fn declares(definition: &Definition, name: &str) -> bool {
+    let word = names::plain(name);
+    let has_argument = |also: &str, own: &str| also.split_whitespace().chain([own]).any(|of| of == word);
+    (definition.dialect)(&word, &|_| false).is_some()
+        || definition.calls().any(|call| {
+            call.name == name
+                || call.is_called(&word)
+                || call.parameters.iter().any(|parameter| has_argument(parameter.also, parameter.name))
+        })
+}
+
+/// Whether a built-in data type has a function or an argument of this name.
+fn is_built_in(name: &str) -> bool {
+    SpecKind::NAMED.iter().filter_map(|kind| kind.definition()).any(|definition| declares(definition, name))
+}
+
+/// Whether a built-in data type has a function of this name.
+fn is_function(name: &str) -> bool {
+    Verb::called(name).is_some() || is_built_in(name)
+}

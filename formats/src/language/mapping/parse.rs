@@ -1,0 +1,257 @@
+//! Reads a mapping from TOML. Every error has the position of the entry that is wrong.
+
+use super::{DURATION, Effect, Mapping, Meaning, Rule, Test, is_built_in, is_function};
+use crate::error::{ErrorKind, FormatError, shorten};
+use crate::json;
+use crate::names::Member;
+use std::collections::BTreeSet;
+use toml::Spanned;
+use toml::de::{DeTable, DeValue};
+use tribunal_checker::history::Datum;
+use tribunal_checker::spec::SpecKind;
+
+type Item<'a> = Spanned<DeValue<'a>>;
+
+/// The units of time, with their nanoseconds.
+pub(super) const UNITS: [(&str, i64); 4] =
+    [("ns", 1), ("us", 1_000), ("ms", 1_000_000), ("s", 1_000_000_000)];
+
+/// The roles of fields that are not stored with an operation under their own name.
+const ROLES: [&str; 4] = [DURATION, "error", "expected_version", "new_version"];
+
+const KEYS: &str =
+    "fields, functions, ignore, rules, spec, keyed, units, quoted_numbers, write_version or infer";
+const EFFECTS: &str = "when, outcome, ok, result, take, f or type";
+
+pub(super) fn mapping(text: &str, file: &str) -> Result<Mapping, FormatError> {
+    let mut parser = Parser { text, file, mapping: Mapping::default() };
+    let document = DeTable::parse(text).map_err(|error| {
+        let at = error.span().map_or(0, |span| span.start);
+        parser.error(at, "text that is not TOML", error.message().trim_end())
+    })?;
+
+    let document = document.get_ref();
+    let read = document.iter().find(|(key, _)| key.get_ref() == "read");
+    let table = read.map_or(Ok(document), |(_, item)| parser.table(item))?;
+    for (key, item) in table {
+        parser.entry(key.get_ref(), key.span().start, item)?;
+    }
+    Ok(parser.mapping)
+}
+
+struct Parser<'a> {
+    text: &'a str,
+    file: &'a str,
+    mapping: Mapping,
+}
+
+impl Parser<'_> {
+    fn entry(&mut self, key: &str, at: usize, item: &Item<'_>) -> Result<(), FormatError> {
+        match key {
+            "fields" => {
+                for (role, paths) in self.table(item)? {
+                    self.field(role.get_ref(), role.span().start, paths)?;
+                }
+            }
+            "functions" => {
+                for (recorded, meant) in self.table(item)? {
+                    let meant = self.function(meant)?;
+                    self.mapping.functions.insert((&**recorded.get_ref()).into(), meant);
+                }
+            }
+            "ignore" => self.mapping.ignore = self.paths(item)?,
+            "rules" => {
+                let rules = item.get_ref().as_array().ok_or_else(|| self.wrong(item, "a list of rules"))?;
+                for rule in rules {
+                    let rule = self.rule(rule)?;
+                    self.mapping.rules.push(rule);
+                }
+            }
+            "spec" => {
+                let name = self.string(item)?;
+                if SpecKind::from_name(name).is_none() {
+                    let error = self.wrong(item, "a data type that `tribunal specs` lists");
+                    self.mapping.unconfirmed.push((name.into(), error));
+                }
+                self.mapping.spec = Some(name.into());
+            }
+            "units" => self.units(item)?,
+            "keyed" => self.mapping.keyed = Some(self.bool(item)?),
+            "quoted_numbers" => self.mapping.quoted_numbers = Some(self.bool(item)?),
+            "write_version" => {
+                self.mapping.expects_version = Some(self.word(item, &["expected", "new"])? == "expected");
+            }
+            "infer" => self.mapping.is_complete = !self.bool(item)?,
+            _ => return Err(self.error(at, &format!("`{}`", shorten(key)), KEYS)),
+        }
+        Ok(())
+    }
+
+    fn field(&mut self, role: &str, at: usize, item: &Item<'_>) -> Result<(), FormatError> {
+        let is_standard =
+            Member::from_name(role).is_some_and(Member::is_of_operation) || ROLES.contains(&role);
+        if !is_standard && (Member::called(role).is_some() || !is_built_in(role)) {
+            let standard = Member::ALL.iter().filter(|member| member.is_of_operation());
+            let names: Vec<&str> = standard.map(|member| member.name()).chain(ROLES).collect();
+            let expected =
+                format!("a standard field ({}), or an argument of the data type", names.join(", "));
+            let error = self.error(at, &format!("`{}`", shorten(role)), &expected);
+            let error = error.help("the standard name comes first: process = \"client\"");
+            self.mapping.unconfirmed.push((role.into(), error));
+        }
+
+        let paths = self.paths(item)?;
+        if paths.is_empty() {
+            return Err(self.wrong(item, "the name of a field"));
+        }
+        paths.iter().for_each(|path| self.mapping.add_field(role, path));
+        Ok(())
+    }
+
+    fn function(&mut self, item: &Item<'_>) -> Result<Box<str>, FormatError> {
+        let name = self.string(item)?;
+        if !is_function(name) {
+            let error = self.wrong(item, "a function of a data type; see `tribunal specs`");
+            let error = error.help("the recorded name comes first: LPUSH = \"enqueue\"");
+            self.mapping.unconfirmed.push((name.into(), error));
+        }
+        Ok(name.into())
+    }
+
+    fn units(&mut self, item: &Item<'_>) -> Result<(), FormatError> {
+        for (key, unit) in self.table(item)? {
+            let Some(place) = ["start", DURATION].iter().position(|of| key.get_ref() == of) else {
+                return Err(self.error(
+                    key.span().start,
+                    &format!("`{}`", key.get_ref()),
+                    "start or duration",
+                ));
+            };
+            let name = self.word(unit, &UNITS.map(|unit| unit.0))?;
+            self.mapping.units[place] = UNITS.iter().find(|unit| unit.0 == name).map(|unit| unit.1);
+        }
+        Ok(())
+    }
+
+    fn rule(&mut self, rule: &Item<'_>) -> Result<Rule, FormatError> {
+        let (mut when, mut then) = (Vec::new(), Effect::default());
+        for (key, item) in self.table(rule)? {
+            match &**key.get_ref() {
+                "when" => self.conditions("", item, &mut when)?,
+                "f" => then.f = Some(self.function(item)?),
+                "type" => then.event = Some(self.word(item, &["invoke", "ok", "fail", "info"])?),
+                "outcome" => then.outcome = Some(self.word(item, &["ok", "fail", "info"])?),
+                "ok" => then.ok = Some(self.bool(item)?),
+                "take" => then.take = Some(self.string(item)?.into()),
+                "result" => {
+                    let name = self.word(item, &Meaning::ALL.map(Meaning::name))?;
+                    then.result = Meaning::ALL.into_iter().find(|meaning| meaning.name() == name);
+                }
+                other => return Err(self.error(key.span().start, &format!("`{}`", shorten(other)), EFFECTS)),
+            }
+        }
+
+        let at = rule.span().start;
+        if when.is_empty() {
+            return Err(self.error(at, "a rule without a condition", "one such as when = { status = 503 }"));
+        }
+        if then == Effect::default() {
+            return Err(self.error(at, "a rule that says nothing", "outcome, ok, result, take, f or type"));
+        }
+        Ok(Rule { when, then })
+    }
+
+    /// The conditions in a table. A table that is no test holds conditions on the fields of an object.
+    fn conditions(
+        &self,
+        parent: &str,
+        item: &Item<'_>,
+        when: &mut Vec<(Box<str>, Test)>,
+    ) -> Result<(), FormatError> {
+        for (name, item) in self.table(item)? {
+            let path = format!("{parent}{}", name.get_ref());
+            match self.test(item)? {
+                Some(test) => when.push((path.into(), test)),
+                None => self.conditions(&format!("{path}."), item, when)?,
+            }
+        }
+        Ok(())
+    }
+
+    fn test(&self, item: &Item<'_>) -> Result<Option<Test>, FormatError> {
+        Ok(Some(match (item.get_ref(), only_entry(item)) {
+            (_, Some(("contains", part))) => Test::Contains(self.string(part)?.into()),
+            (_, Some(("present", wanted))) => Test::Present(self.bool(wanted)?),
+            (_, Some(("json", _))) => Test::is(self.value(item)?),
+            (DeValue::Table(table), _) if !table.is_empty() => return Ok(None),
+            (DeValue::Array(items), _) if !items.is_empty() => {
+                Test::OneOf(items.iter().map(|item| self.value(item)).collect::<Result<BTreeSet<_>, _>>()?)
+            }
+            _ => Test::is(self.value(item)?),
+        }))
+    }
+
+    fn value(&self, item: &Item<'_>) -> Result<Datum, FormatError> {
+        let value = match (item.get_ref(), only_entry(item)) {
+            (DeValue::String(text), _) => Some(Datum::text(text)),
+            (DeValue::Boolean(bool), _) => Some(Datum::Bool(*bool)),
+            (DeValue::Integer(int), _) => i64::from_str_radix(int.as_str(), int.radix()).ok().map(Datum::Int),
+            (DeValue::Float(float), _) => {
+                float.as_str().parse().ok().filter(|float: &f64| float.is_finite()).map(Datum::Float)
+            }
+            (_, Some(("json", text))) => {
+                let text = self.string(text)?;
+                serde_json::from_str::<serde::de::IgnoredAny>(text).ok().and_then(|_| json::datum(text).ok())
+            }
+            _ => None,
+        };
+        value.ok_or_else(|| {
+            self.wrong(item, "a string, a number, true, false, or any JSON as { json = \"null\" }")
+        })
+    }
+
+    /// One path, or a list of them.
+    fn paths(&self, item: &Item<'_>) -> Result<Vec<Box<str>>, FormatError> {
+        match item.get_ref().as_array() {
+            Some(items) => items.iter().map(|item| self.string(item).map(Box::from)).collect(),
+            None => Ok(vec![self.string(item)?.into()]),
+        }
+    }
+
+    fn table<'t, 'i>(&self, item: &'t Item<'i>) -> Result<&'t DeTable<'i>, FormatError> {
+        item.get_ref().as_table().ok_or_else(|| self.wrong(item, "a table, such as { name = \"value\" }"))
+    }
+
+    fn string<'t>(&self, item: &'t Item<'_>) -> Result<&'t str, FormatError> {
+        let text = item.get_ref().as_str().filter(|text| !text.is_empty());
+        text.ok_or_else(|| self.wrong(item, "a string that is not empty"))
+    }
+
+    fn bool(&self, item: &Item<'_>) -> Result<bool, FormatError> {
+        item.get_ref().as_bool().ok_or_else(|| self.wrong(item, "true or false"))
+    }
+
+    fn word(&self, item: &Item<'_>, words: &[&'static str]) -> Result<&'static str, FormatError> {
+        let word = words.iter().find(|word| item.get_ref().as_str() == Some(word));
+        word.copied().ok_or_else(|| self.wrong(item, &format!("one of \"{}\"", words.join("\", \""))))
+    }
+
+    fn wrong(&self, item: &Item<'_>, expected: &str) -> FormatError {
+        let found = format!("`{}`", shorten(self.text.get(item.span()).unwrap_or_default()));
+        self.error(item.span().start, &found, expected)
+    }
+
+    fn error(&self, at: usize, found: &str, expected: &str) -> FormatError {
+        let before = &self.text.as_bytes()[..at.min(self.text.len())];
+        let line = 1 + memchr::memchr_iter(b'\n', before).count();
+        let column = 1 + before.len() - memchr::memrchr(b'\n', before).map_or(0, |end| end + 1);
+        let error = FormatError::new(self.file, line as u64, column as u64, "", expected);
+        FormatError { found: found.into(), ..error }.kind(ErrorKind::Mapping)
+    }
+}
+
+/// The entry of a table that has exactly one.
+fn only_entry<'t, 'i>(item: &'t Item<'i>) -> Option<(&'t str, &'t Item<'i>)> {
+    let table = item.get_ref().as_table().filter(|table| table.len() == 1)?;
+    table.iter().next().map(|(key, item)| (&**key.get_ref(), item))
+}

@@ -1,0 +1,355 @@
+//! Applies a mapping to one record: its fields, then its function, then the rules.
+
+use super::said::Name;
+use super::{Said, Told};
+use crate::clock::Typed;
+use crate::mapping::{DURATION, Effect, Mapping, Meaning, Place, Rule, Test};
+use crate::names::{self, Member, Verb};
+use tribunal_checker::history::Datum;
+
+/// Gives fields their standard meaning, and drops the ignored ones that no rule looks at.
+pub(super) fn fields(row: &mut Told, mapping: &Mapping) {
+    // A lock takes its parts first, because a key may share them.
+    let is_lock = |place: &&Place| place.member == Some(Member::Lock);
+    for place in
+        mapping.fields.iter().filter(is_lock).chain(mapping.fields.iter().filter(|place| !is_lock(place)))
+    {
+        match place.member {
+            Some(member @ (Member::Key | Member::Lock)) if place.paths.len() > 1 => {
+                compose(row, member, &place.paths)
+            }
+            _ => _ = place.paths.iter().any(|path| assign(row, place, path)),
+        }
+    }
+    if mapping.fields.iter().any(|place| *place.role == *DURATION) {
+        end(row, mapping.units);
+    }
+    ignore(row, mapping.ignore.iter().filter(|path| !mapping.tests(path)));
+}
+
+/// Gives the function its standard name, unless it was renamed before.
+pub(super) fn function(row: &mut Told, mapping: &Mapping) {
+    let meant = match row.get(Member::F) {
+        _ if row.called.is_some() || mapping.functions.is_empty() => None,
+        Some(Datum::Text(name)) => mapping.functions.get(name),
+        code => code.and_then(|code| mapping.functions.get(&*code.to_string())),
+    };
+    meant.into_iter().for_each(|meant| row.rename(meant));
+}
+
+/// Applies the rules that match, and drops the ignored fields that they have looked at.
+pub(super) fn rules(row: &mut Told, mapping: &Mapping) {
+    for rule in &mapping.rules {
+        if rule.when.iter().all(|(path, test)| holds(row, tested(row, path, mapping), test)) {
+            follow(row, rule, mapping);
+        }
+    }
+    ignore(row, mapping.ignore.iter().filter(|path| mapping.tests(path)));
+}
+
+/// The field in which a path begins, and the rest of the path.
+fn locate<'p>(row: &Told, path: &'p str) -> Option<(usize, Option<&'p str>)> {
+    let whole = row.said.iter().position(|said| *said.name == *path).map(|at| (at, None));
+    let inner =
+        |(at, said): (usize, &Said)| Some((at, Some(path.strip_prefix(&*said.name)?.strip_prefix('.')?)));
+    whole.or_else(|| row.said.iter().enumerate().find_map(inner))
+}
+
+/// The first step of a path inside a value, and the rest of the path. An item of a list is named by its index.
+fn step<'p>(value: &Datum, path: &'p str) -> Option<(usize, Option<&'p str>)> {
+    let (first, rest) = path.split_once('.').map_or((path, None), |(first, rest)| (first, Some(rest)));
+    match value {
+        Datum::Map(fields) => {
+            let named = |name: &str| fields.iter().position(|field| *field.0 == *name);
+            named(path).map(|at| (at, None)).or_else(|| Some((named(first)?, rest)))
+        }
+        Datum::List(items) => first.parse().ok().filter(|&at| at < items.len()).map(|at| (at, rest)),
+        _ => None,
+    }
+}
+
+fn inside<'v>(mut value: &'v Datum, mut path: Option<&str>) -> Option<&'v Datum> {
+    while let Some(rest) = path {
+        let at;
+        (at, path) = step(value, rest)?;
+        value = match value {
+            Datum::Map(fields) => &fields[at].1,
+            Datum::List(items) => &items[at],
+            _ => return None,
+        };
+    }
+    Some(value)
+}
+
+/// Takes a value out of an object. In a list it leaves null, so that the other items keep their index.
+fn take_inside(value: &mut Datum, path: &str) -> Option<Datum> {
+    let (at, rest) = step(value, path)?;
+    match (value, rest) {
+        (Datum::Map(fields), None) => Some(fields.remove(at).1),
+        (Datum::Map(fields), Some(rest)) => {
+            let taken = take_inside(&mut fields[at].1, rest)?;
+            if is_emptied(&fields[at].1) {
+                fields.remove(at);
+            }
+            Some(taken)
+        }
+        (Datum::List(items), None) => Some(std::mem::replace(&mut items[at], Datum::Null)),
+        (Datum::List(items), Some(rest)) => take_inside(&mut items[at], rest),
+        _ => None,
+    }
+}
+
+fn is_emptied(value: &Datum) -> bool {
+    match value {
+        Datum::Map(fields) => fields.is_empty(),
+        Datum::List(items) => items.iter().all(|item| *item == Datum::Null || is_emptied(item)),
+        _ => false,
+    }
+}
+
+/// Takes the value at a path out of a record, with its position.
+fn take(row: &mut Told, path: &str) -> Option<(Datum, usize)> {
+    let (at, rest) = locate(row, path)?;
+    let said = &mut row.said[at];
+    let Some(rest) = rest else {
+        let said = row.said.remove(at);
+        return Some((said.value, said.at));
+    };
+    let taken = take_inside(&mut said.value, rest).map(|value| (value, said.at));
+    if is_emptied(&said.value) {
+        row.said.remove(at);
+    }
+    taken
+}
+
+/// An object that the mapping takes apart is not itself the field that its name suggests.
+fn open(row: &mut Told, path: &str) {
+    if let Some((at, Some(_))) = locate(row, path)
+        && matches!(row.said[at].value, Datum::Map(_) | Datum::List(_))
+    {
+        (row.said[at].member, row.said[at].is_placed) = (None, true);
+    }
+}
+
+/// Makes the field at a path the standard one. Returns false if the record does not have it.
+fn assign(row: &mut Told, place: &Place, path: &str) -> bool {
+    open(row, path);
+    let at = match locate(row, path) {
+        None => return false,
+        Some((at, None)) => at,
+        Some(_) => {
+            let Some((value, at)) = take(row, path) else { return false };
+            row.said.push(Said {
+                name: Name::Other(path.into()),
+                member: None,
+                ..Said::new(Member::Value, value, at)
+            });
+            row.said.len() - 1
+        }
+    };
+    match place.member {
+        Some(member) => row.release(member),
+        None => row.said[at].name = Name::Other((*place.role).into()),
+    }
+    (row.said[at].member, row.said[at].is_placed) = (place.member, true);
+    true
+}
+
+/// Makes a key of several fields. A record has a lock only if it has the last of them.
+fn compose(row: &mut Told, member: Member, paths: &[Box<str>]) {
+    let has =
+        |path: &str| locate(row, path).is_some_and(|(at, rest)| inside(&row.said[at].value, rest).is_some());
+    if member == Member::Lock && !paths.last().is_some_and(|last| has(last)) {
+        return;
+    }
+    paths.iter().for_each(|path| open(row, path));
+    let (mut parts, places): (Vec<Datum>, Vec<usize>) =
+        paths.iter().filter_map(|path| take(row, path)).unzip();
+    let Some(key) = (if parts.len() > 1 { Some(Datum::List(parts)) } else { parts.pop() }) else { return };
+    row.release(member);
+    row.said.push(Said { is_placed: true, ..Said::new(member, key, places[0]) });
+}
+
+/// Computes the end of an operation from its start and its duration. Both become nanoseconds, as dates are.
+fn end(row: &mut Told, [start_unit, unit]: [Option<i64>; 2]) {
+    let number = |value: &Datum| match value {
+        Datum::Int(number) => Some(Typed::Whole(*number)),
+        other => Typed::parse(other.to_string().trim_matches('"')),
+    };
+    let nanoseconds = |typed: Typed, unit: i64| match typed {
+        Typed::Date(time) => Some(time),
+        Typed::Whole(whole) => whole.checked_mul(unit),
+        Typed::Fraction(whole, part) => whole
+            .checked_mul(unit)?
+            .checked_add(i64::try_from(i128::from(part) * i128::from(unit) / 1_000_000_000).ok()?),
+    };
+    let Some(start) = row.get(Member::Start).and_then(number) else { return };
+    let unit = unit.or(start_unit).unwrap_or(1);
+    let start_unit =
+        start_unit.unwrap_or(if matches!(start, Typed::Fraction(..)) { 1_000_000_000 } else { unit });
+    let Some(start) = nanoseconds(start, start_unit) else { return };
+
+    row.set(Member::Start, Datum::Int(start));
+    if let Some(took) = take(row, DURATION).and_then(|(took, _)| nanoseconds(number(&took)?, unit)) {
+        row.set(Member::End, Datum::Int(start.saturating_add(took)));
+    }
+}
+
+fn ignore<'p>(row: &mut Told, paths: impl Iterator<Item = &'p Box<str>>) {
+    for path in paths {
+        let is_used = |(at, _): (usize, _)| row.said[at].is_placed && row.said[at].member.is_some();
+        if !locate(row, path).is_some_and(is_used) {
+            take(row, path);
+        }
+    }
+}
+
+/// What a rule looks at.
+#[derive(Clone, Copy)]
+enum Tested<'p> {
+    /// The function, under any of its names.
+    Function,
+    /// The outcome, or the field that has it.
+    Outcome,
+    Field(usize, Option<&'p str>),
+    Missing,
+}
+
+/// A rule names a field as it was recorded, or by its standard name.
+fn tested<'p>(row: &Told, path: &'p str, mapping: &Mapping) -> Tested<'p> {
+    let by_role = || {
+        let (first, rest) = path.split_once('.').map_or((path, None), |(first, rest)| (first, Some(rest)));
+        let member = Member::from_name(first);
+        let at = row.said.iter().position(|said| said.member.is_some() && said.member == member);
+        let renamed = mapping
+            .fields
+            .iter()
+            .find(|place| place.member.is_none() && place.paths.iter().any(|of| **of == *path));
+        at.map(|at| (at, rest)).or_else(|| Some((locate(row, &renamed?.role)?.0, None)))
+    };
+    match (path, || locate(row, path).or_else(by_role)) {
+        ("f", _) => Tested::Function,
+        ("outcome", _) => Tested::Outcome,
+        (_, find) => match find() {
+            Some((at, None)) if row.said[at].member == Some(Member::F) => Tested::Function,
+            Some((at, rest)) => Tested::Field(at, rest),
+            None => Tested::Missing,
+        },
+    }
+}
+
+fn holds(row: &Told, tested: Tested<'_>, test: &Test) -> bool {
+    let accepts = |name: &str| test.accepts(Some(&Datum::text(name)));
+    match tested {
+        Tested::Function => {
+            test.accepts(row.get(Member::F))
+                || row.called.as_ref().is_some_and(|called| test.accepts(Some(called)))
+                || row.called.is_none()
+                    && row
+                        .verb()
+                        .is_some_and(|verb| Some(verb.name()) != row.function() && accepts(verb.name()))
+        }
+        Tested::Outcome => {
+            row.outcome().is_some_and(|outcome| accepts(outcome.name()))
+                || row.get(Member::Outcome).is_some_and(|said| test.accepts(Some(said)))
+        }
+        Tested::Field(at, rest) => {
+            let (value, member) = (inside(&row.said[at].value, rest), row.said[at].member);
+            // Jepsen's errors are lists that begin with a keyword.
+            let in_list = matches!((value, test), (Some(Datum::List(items)), Test::OneOf(_))
+                if member.is_none() && items.iter().any(|item| test.accepts(Some(item))));
+            test.accepts(value) || in_list
+        }
+        Tested::Missing => test.accepts(None),
+    }
+}
+
+/// Does what a rule says.
+fn follow(row: &mut Told, Rule { when, then }: &Rule, mapping: &Mapping) {
+    let mut name = None;
+    for (path, _) in when {
+        name = use_up(row, tested(row, path, mapping), then).or(name);
+    }
+
+    then.f.iter().for_each(|function| row.rename(function));
+    then.event.iter().for_each(|event| row.set(Member::Type, Datum::text(event)));
+    if row.event() == Some(None) {
+        return;
+    }
+    if let Some(outcome) = then.outcome.filter(|_| !row.is_decided) {
+        row.set_outcome(outcome);
+        // A status that says "done" leaves room for an error that says more.
+        row.is_decided = outcome != "ok";
+    }
+    if let Some(ok) = then.ok.filter(|_| !matches!(row.get(Member::Ok), Some(Datum::Bool(_)))) {
+        row.leave_out(Member::Ok);
+        let said = Said::new(Member::Ok, Datum::Bool(ok), 0);
+        row.said.push(Said { name: name.unwrap_or(Name::Ours(Member::Ok)), ..said });
+    }
+    if let Some(path) = &then.take {
+        let member = if row.get(Member::Result).is_some() { Member::Result } else { Member::Value };
+        let inner = row.get(member).and_then(|result| inside(result, Some(path))).cloned();
+        inner.into_iter().for_each(|inner| row.set(member, inner));
+    }
+    if let Some(meaning) = then.result.filter(|_| row.meaning.is_none_or(|meaning| meaning == Meaning::Value))
+    {
+        row.meaning = Some(meaning);
+        mean(row, meaning);
+    }
+}
+
+fn mean(row: &mut Told, meaning: Meaning) {
+    let reads = row.verb().map(|verb| verb.function().returns_value());
+    let is_in_value = reads.unwrap_or(row.get(Member::Result).is_none());
+    match meaning {
+        Meaning::Value | Meaning::Previous => return,
+        Meaning::None => row.set(Member::Result, Datum::Null),
+        Meaning::Ignored => row.leave_out(Member::Result),
+    }
+    if is_in_value && (meaning == Meaning::None || reads == Some(true)) {
+        row.leave_out(Member::Value);
+    }
+}
+
+/// Takes a field that a rule has explained out of its record, unless the operation needs it. Returns its name.
+fn use_up(row: &mut Told, tested: Tested<'_>, then: &Effect) -> Option<Name> {
+    let (at, rest) = match tested {
+        Tested::Field(at, rest) => (at, rest),
+        Tested::Outcome => (row.said.iter().position(|said| said.member == Some(Member::Outcome))?, None),
+        Tested::Function | Tested::Missing => return None,
+    };
+    let function = row.verb().map(Verb::function);
+    let (reads, locks) =
+        (function.is_some_and(|of| of.returns_value()), function.is_some_and(|of| of.is_sync()));
+    let is_response = matches!(row.event(), Some(Some(_)));
+    let keeps_result = then.take.is_some() || matches!(then.result, Some(Meaning::Value | Meaning::Previous));
+    let explains = then.outcome.is_some() || then.ok.is_some() || then.result.is_some() && !keeps_result;
+
+    let said = &row.said[at];
+    let is_used_up = match said.member {
+        None if then.result == Some(Meaning::Previous)
+            && rest.is_none()
+            && row.get(Member::Result).is_none() =>
+        {
+            row.said[at].member = Some(Member::Result);
+            return None;
+        }
+        None => true,
+        Some(Member::Outcome) => {
+            explains && !matches!(&said.value, Datum::Text(word) if names::outcome(word).is_some())
+        }
+        Some(Member::Ok) => explains,
+        Some(Member::Result) => explains && !keeps_result && (!reads || rest.is_some()),
+        Some(Member::Value) => {
+            explains && !keeps_result && !reads && rest.is_none() && (is_response || locks)
+        }
+        Some(Member::Old | Member::New | Member::Level | Member::Version | Member::Mode) => then.f.is_some(),
+        Some(_) => false,
+    };
+    let name = said.name.clone();
+    if is_used_up {
+        let path = rest.map_or_else(|| name.to_string(), |rest| format!("{}.{rest}", &*name));
+        take(row, &path);
+    }
+    is_used_up.then_some(name)
+}

@@ -1,0 +1,156 @@
+//! Values that are `[key value]` pairs, as `jepsen.independent` writes them, and values that are the steps of a transaction.
+
+use super::{Told, token};
+use crate::error::{ErrorKind, FormatError, shorten};
+use crate::jepsen::{Evidence, evidence, flat};
+use crate::meaning::is_step;
+use crate::names::{Member, Verb};
+use crate::recording::Source;
+use crate::scan::Tape;
+use tribunal_checker::history::{Datum, Function, Outcome};
+
+/// Whether a value is a list of micro-operations, as far as its first item shows.
+fn is_steps(value: &Datum) -> bool {
+    let Datum::List(steps) = value else { return false };
+    matches!(steps.first(), Some(Datum::List(step))
+        if matches!(&step[..], [Datum::Text(name), _] | [Datum::Text(name), _, _] if is_step(name)))
+}
+
+/// Whether the value of a record is the steps of a transaction, with a key beside them or without.
+pub(super) fn has_steps(row: &Told) -> bool {
+    row.get(Member::Value).is_some_and(|value| {
+        is_steps(value) || matches!(value, Datum::List(two) if two.len() == 2 && is_steps(&two[1]))
+    })
+}
+
+/// Whether the values are pairs, if an invocation shows it; see [`evidence`]. Outside Jepsen's formats, only the invocation of a read
+/// can, because it has no other argument.
+///
+/// # Errors
+/// If some of Jepsen's invocations have a key, and the first that shows it has none.
+pub(super) fn infer(
+    rows: &[Told],
+    source: &Source<'_>,
+    notes: &mut Vec<String>,
+) -> Result<bool, FormatError> {
+    let mut calls = rows.iter().filter(|row| row.event() == Some(None)).peekable();
+    if !source.is_jepsen() {
+        let reads = |row: &&Told| row.verb().is_some_and(|verb| verb.function().returns_value());
+        return Ok(calls.find(reads).is_some_and(|row| shown(row) == Evidence::Keyed));
+    }
+    let has_calls = calls.peek().is_some();
+    match calls.by_ref().map(shown).find(|&shown| shown != Evidence::Either) {
+        Some(Evidence::Plain) => match calls.find(|row| shown(row) == Evidence::Keyed) {
+            Some(row) => {
+                let error = FormatError::new(
+                    source.name,
+                    row.line,
+                    0,
+                    "a value with a key",
+                    "none, as in the calls before it",
+                );
+                Err(error.kind(ErrorKind::Content).help("--keyed no takes pairs as values"))
+            }
+            None => Ok(false),
+        },
+        None if has_calls => {
+            notes.push("every value is a pair: read as [key value] of independent keys".into());
+            Ok(true)
+        }
+        shown => Ok(shown.is_some()),
+    }
+}
+
+fn shown(row: &Told) -> Evidence {
+    let is_named = row.get(Member::Key).or(row.get(Member::Lock)).is_some();
+    let Some(value) = row
+        .get(Member::Value)
+        .filter(|value| !is_named && matches!(value, Datum::List(_)) && !is_steps(value))
+    else {
+        return Evidence::Plain;
+    };
+    let (text, mut tape) = (value.to_string(), Tape::default());
+    let node = tape.next();
+    let function = row.verb().map_or(Function::Write, Verb::shape);
+    match flat(token(&text), &text, &mut tape) {
+        Ok(()) => evidence(&tape, text.as_bytes(), function, Some(node)),
+        Err(_) => Evidence::Plain,
+    }
+}
+
+/// Takes the key out of the value of a record.
+///
+/// # Errors
+/// If the record needs a pair, and has none.
+pub(super) fn split(row: &mut Told, file: &str) -> Result<(), FormatError> {
+    if row.function().is_none() || row.get(Member::Key).or(row.get(Member::Lock)).is_some() {
+        return Ok(());
+    }
+    let function = row.verb().map(Verb::function);
+    let (key, value) = match row.get(Member::Value) {
+        Some(Datum::List(items)) => match (&items[..], function) {
+            // Adya's G2 names its pair of rows itself.
+            ([_, Datum::List(ids)], Some(Function::Insert))
+                if ids.len() == 2 && ids.contains(&Datum::Null) =>
+            {
+                return Ok(());
+            }
+            ([key, Datum::List(steps)], _) if function == Some(Function::Txn) || is_steps(&items[1]) => {
+                let steps = steps.iter().map(|step| within(key, step)).collect();
+                row.set(Member::Value, Datum::List(steps));
+                return Ok(());
+            }
+            ([key, value], _) => (key.clone(), value.clone()),
+            // The values of a cas, and the content of a set, may follow the key.
+            ([key, _, _], Some(Function::Cas)) | ([key, _, _, ..], Some(Function::Read)) => {
+                (key.clone(), Datum::List(items[1..].to_vec()))
+            }
+            _ => return without_pair(row, file),
+        },
+        _ => return without_pair(row, file),
+    };
+    row.set(Member::Key, key);
+    row.set(Member::Value, value);
+    Ok(())
+}
+
+/// A step whose key is made one of the outer key's.
+fn within(outer: &Datum, step: &Datum) -> Datum {
+    let mut step = step.clone();
+    if let Datum::List(parts) = &mut step
+        && let [Datum::Text(name), key, ..] = &mut parts[..]
+        && !matches!(&**name, "rp" | "scan" | "index" | "count" | "cursor" | "fetch")
+    {
+        *key = Datum::List(vec![outer.clone(), key.clone()]);
+    }
+    step
+}
+
+/// A response may leave out everything except the result of a read.
+fn without_pair(row: &Told, file: &str) -> Result<(), FormatError> {
+    let reads = row.verb().is_some_and(|verb| verb.function().returns_value());
+    let value = row.get(Member::Value);
+    match row.event() {
+        Some(Some(outcome)) if outcome != Outcome::Ok || !reads || value.is_none() => Ok(()),
+        _ => {
+            let found = value.map_or("no value".into(), |value| format!("`{}`", shorten(&value.to_string())));
+            let error = FormatError::new(file, row.line, 0, &found, "a value that is [key value]");
+            Err(error
+                .kind(ErrorKind::Content)
+                .help("with --keyed yes, or keys in other values, all values have a key"))
+        }
+    }
+}
+
+/// In the response of a transaction, Jepsen's `[:r k]` means `[:r k nil]`.
+pub(super) fn fill_in_nil(row: &mut Told) {
+    let value = row.said.iter_mut().find(|said| said.member == Some(Member::Value));
+    let Some(Datum::List(steps)) = value.map(|said| &mut said.value) else { return };
+    for step in steps {
+        if let Datum::List(parts) = step
+            && matches!(&parts[..], [Datum::Text(name), _] if matches!(&**name, "r" | "read" | "rp" | "scan" | "index" | "count" | "cursor" | "fetch"))
+        {
+            parts.push(Datum::Null);
+        }
+    }
+}

@@ -1,0 +1,159 @@
+//! A record of any format: its fields with their values and positions.
+
+use super::said::Said;
+use crate::mapping::Meaning;
+use crate::names::{self, Member, Verb, event_type};
+use tribunal_checker::history::{Datum, Function, Outcome};
+
+/// A line, and what it says.
+#[derive(Clone, Debug)]
+pub(crate) struct Told {
+    pub(crate) line: u64,
+    pub(crate) offset: u64,
+    /// The text that contains the members.
+    pub(crate) text: Box<str>,
+    pub(super) said: Vec<Said>,
+    /// Its function as it was recorded, if that was renamed.
+    pub(super) called: Option<Datum>,
+    /// What a rule said that its result is.
+    pub(super) meaning: Option<Meaning>,
+    /// A rule has said that it failed, or may have.
+    pub(super) is_decided: bool,
+}
+
+/// What a record with only the plainest fields says apart from its data.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Standard {
+    pub(crate) function: Function,
+    /// As [`Told::event`].
+    pub(crate) event: Option<Option<Outcome>>,
+    pub(crate) outcome: Outcome,
+    pub(crate) meaning: Option<Meaning>,
+    /// It has an argument or a result.
+    pub(crate) has_value: bool,
+}
+
+impl Told {
+    pub(super) fn new(line: u64, offset: u64, text: &str, said: Vec<Said>) -> Self {
+        Self { line, offset, text: text.into(), said, called: None, meaning: None, is_decided: false }
+    }
+
+    /// The field that stands for a member.
+    pub(super) fn field(&self, member: Member) -> Option<&Said> {
+        self.said.iter().find(|said| said.member == Some(member))
+    }
+
+    /// The value of a member.
+    pub(super) fn get(&self, member: Member) -> Option<&Datum> {
+        self.field(member).map(|said| &said.value)
+    }
+
+    /// The value of a member, unless it is null.
+    pub(super) fn some(&self, member: Member) -> Option<&Datum> {
+        self.get(member).filter(|value| **value != Datum::Null)
+    }
+
+    /// Changes the value of a member.
+    pub(super) fn set(&mut self, member: Member, value: Datum) {
+        match self.said.iter_mut().find(|said| said.member == Some(member)) {
+            Some(said) => said.value = value,
+            None => {
+                let at = self.said.first().map_or(0, |said| said.at);
+                self.said.push(Said::new(member, value, at));
+            }
+        }
+    }
+
+    /// Takes a member out, because its meaning has gone into the others.
+    pub(super) fn leave_out(&mut self, member: Member) {
+        self.said.retain(|said| said.member != Some(member));
+    }
+
+    /// Lets a field no longer stand for its member. It is then left over.
+    pub(super) fn release(&mut self, member: Member) {
+        self.said.iter_mut().for_each(|said| _ = said.member.take_if(|own| *own == member));
+    }
+
+    /// Whether it is a call, an answer, or an operation.
+    pub(super) fn is_operation(&self) -> bool {
+        self.get(Member::F).is_some() || self.get(Member::Type).is_some()
+    }
+
+    /// For a call or an answer: `None` for a call, otherwise the outcome.
+    pub(super) fn event(&self) -> Option<Option<Outcome>> {
+        match self.get(Member::Type)? {
+            Datum::Text(name) => match &**name {
+                "invoke" => Some(None),
+                "ok" => Some(Some(Outcome::Ok)),
+                name => event_type(name),
+            },
+            _ => None,
+        }
+    }
+
+    /// Its outcome, as far as standard words say it; `None` for an invocation.
+    pub(super) fn outcome(&self) -> Option<Outcome> {
+        let named =
+            if let Some(Datum::Text(word)) = self.get(Member::Outcome) { names::outcome(word) } else { None };
+        match self.event() {
+            None | Some(Some(Outcome::Ok)) => named.or(Some(Outcome::Ok)),
+            Some(outcome) => outcome,
+        }
+    }
+
+    pub(super) fn set_outcome(&mut self, outcome: &str) {
+        let member = if self.get(Member::Type).is_some() { Member::Type } else { Member::Outcome };
+        self.leave_out(Member::Outcome);
+        self.set(member, Datum::text(outcome));
+    }
+
+    /// What its function is called.
+    pub(super) fn function(&self) -> Option<&str> {
+        if let Some(Datum::Text(name)) = self.get(Member::F) { Some(name) } else { None }
+    }
+
+    pub(super) fn verb(&self) -> Option<Verb> {
+        Verb::called(self.function()?)
+    }
+
+    /// What its function was called in the recording.
+    pub(crate) fn recorded(&self) -> Option<&str> {
+        if let Some(Datum::Text(name)) = &self.called { Some(name) } else { self.function() }
+    }
+
+    /// Gives its function another name.
+    pub(super) fn rename(&mut self, function: &str) {
+        if self.called.is_none() {
+            self.called = self.get(Member::F).cloned();
+        }
+        self.set(Member::F, Datum::text(function));
+    }
+
+    /// What it says apart from its data, if it has only the plainest fields.
+    pub(crate) fn standard(&self) -> Option<Standard> {
+        use Member::{End, F, Index, Key, Process, Start, Time, Type, Value};
+        let function = Function::from_name(self.function()?)?;
+        let (reads, event) = (function.returns_value(), self.event());
+        let is_plain = |said: &Said| match said.member {
+            None | Some(Process | F | Key | Value) => true,
+            Some(Start | End | Member::Outcome) => event.is_none(),
+            Some(Type | Time | Index) => event.is_some(),
+            Some(Member::Result) => reads || said.value == Datum::Null,
+            Some(_) => false,
+        };
+        let has_value = self.get(Value).is_some() || reads && self.get(Member::Result).is_some();
+        let outcome = self.outcome().unwrap_or(Outcome::Info);
+        self.said.iter().all(is_plain).then_some(Standard {
+            function,
+            event,
+            outcome,
+            meaning: self.meaning,
+            has_value,
+        })
+    }
+
+    /// Its fields: the member that each stands for, its recorded name, its value and its position.
+    pub(crate) fn fields(&self) -> impl Iterator<Item = (Option<Member>, &str, &Datum, usize)> + Clone {
+        self.said.iter().map(|said| (said.member, &*said.name, &said.value, said.at))
+    }
+}

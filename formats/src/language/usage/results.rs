@@ -1,0 +1,280 @@
+//! Turns operations with results in standard words into operations that a history can hold. Nothing is inferred here.
+//!
+//! | result | of | becomes |
+//! | --- | --- | --- |
+//! | no, and no value | what reads or takes out | a read of nothing |
+//! | no | what puts something in, an increment, a transfer | a failure; of a bounded queue: it was full |
+//! | no, or nothing | a delete | a read of nothing |
+//! | the previous value | a write, a delete | a cas that matched |
+//! | the previous value | a cas, a put-if-absent | it matched, if that is the expected value; else a read of that value |
+
+use super::{Op, Told};
+use crate::json;
+use crate::mapping::Meaning;
+use crate::names::{self, Member, Verb};
+use tribunal_checker::history::{Datum, Function, Outcome};
+use tribunal_checker::spec::{Answer, SpecKind, answers};
+
+/// Gives all results their standard form.
+pub(super) fn settle(rows: &mut [Told], ops: &[Op], spec: Option<&str>, notes: &mut Vec<String>) {
+    let is_bounded = spec == Some(SpecKind::BoundedQueue.name());
+    let (mut refused, mut previous) = (0, 0);
+    for &op in ops {
+        let (Some(at), Some(verb)) = (op.answer, rows[op.call].verb()) else { continue };
+        let function = if super::keys::has_steps(&rows[op.call]) { Function::Txn } else { verb.function() };
+        let may = |answer| answers(function).contains(&answer);
+        let is_no = rows[at].get(Member::Ok) == Some(&Datum::Bool(false));
+        let has_no_place = !may(Answer::Done) && !(is_bounded && function == Function::Enqueue);
+        let argument = rows[op.call].get(Member::Value).cloned();
+        let row = &mut rows[at];
+
+        if row.outcome() != Some(Outcome::Ok) {
+            // A row of a data frame, which has no text, has null for any missing cell.
+            if row.text.is_empty() && may(Answer::Value) && row.some(Member::Value).is_none() {
+                row.leave_out(Member::Value);
+            }
+            if has_no_place || row.meaning.is_some() {
+                row.leave_out(Member::Ok);
+            }
+        } else if may(Answer::Value) && verb != Verb::Drain {
+            read(row, is_no);
+        } else if function == Function::Txn || function == Function::Echo || function == Function::Sync {
+            row.release(Member::Ok);
+        } else if is_no && verb == Verb::Delete {
+            previous += 1;
+            become_one(rows, op, "read", None, Some(Datum::Null));
+        } else if is_no && has_no_place {
+            refused += 1;
+            row.leave_out(Member::Ok);
+            row.set_outcome(Outcome::Fail.name());
+        } else if let Some(found) =
+            found(row, argument.as_ref()).filter(|_| may(Answer::Before) || may(Answer::Found))
+        {
+            previous += 1;
+            with_previous(rows, op, verb, found);
+        } else {
+            if argument.is_some()
+                && row.get(Member::Result) == argument.as_ref()
+                && !may(Answer::Sum)
+                && !function.is_sync()
+            {
+                row.leave_out(Member::Result);
+            }
+            // A write with a condition says by its success that the condition held.
+            let is_write = |verb: Verb| matches!(verb, Verb::Is(Function::Write | Function::Put));
+            if verb == Verb::PutIfAbsent
+                && row.get(Member::Ok).is_none()
+                && row.recorded().and_then(Verb::called).is_some_and(is_write)
+            {
+                row.set(Member::Ok, Datum::Bool(true));
+            }
+            if has_no_place && row.get(Member::Ok) == Some(&Datum::Bool(true)) {
+                // That a delete found a value is not checked.
+                let is_named = row.field(Member::Ok).is_some_and(|said| super::is_word(&said.name));
+                if verb == Verb::Delete && is_named {
+                    row.release(Member::Ok)
+                } else {
+                    row.leave_out(Member::Ok)
+                }
+            }
+        }
+    }
+
+    let count = |count: u64| if count == 1 { "1 operation".into() } else { format!("{count} operations") };
+    if previous > 0 {
+        notes.push(format!(
+            "{} answered what was there, which counts as read at that moment",
+            count(previous)
+        ));
+    }
+    if refused > 0 {
+        let were = if refused == 1 { "was" } else { "were" };
+        notes.push(format!("{} {were} refused and had no effect", count(refused)));
+    }
+}
+
+/// Like [`settle`], for a record that is read by itself. Returns false for a response that would change the function of its invocation.
+pub(super) fn settle_alone(row: &mut Told, spec: Option<&str>) -> bool {
+    let reads = row.verb().is_some_and(|verb| verb.function().returns_value());
+    let found_none = row.verb() == Some(Verb::Delete) && row.get(Member::Ok) == Some(&Datum::Bool(false));
+    let has_previous = !reads && matches!(row.meaning, Some(Meaning::Previous | Meaning::None));
+    match row.event() {
+        Some(Some(Outcome::Ok)) if found_none || has_previous => return false,
+        Some(None) => {}
+        _ => settle(std::slice::from_mut(row), &[Op { call: 0, answer: Some(0) }], spec, &mut Vec::new()),
+    }
+    true
+}
+
+/// Leaves the outcome of each record in one field. An outcome in words that no rule explains is left over.
+pub(super) fn outcomes(rows: &mut [Told]) {
+    for row in rows.iter_mut().filter(|row| row.is_operation()) {
+        let named = match row.get(Member::Outcome) {
+            None => continue,
+            Some(Datum::Null | Datum::Bool(true)) => Some(Outcome::Ok),
+            Some(Datum::Text(text)) => names::outcome(text),
+            Some(_) => None,
+        };
+        match (row.event(), named) {
+            (None, Some(_)) => {}
+            (Some(Some(Outcome::Ok)), Some(outcome)) => row.set_outcome(outcome.name()),
+            _ => row.release(Member::Outcome),
+        }
+    }
+}
+
+/// Whether a record names an outcome, and another one in a second field.
+pub(super) fn has_two_outcomes(row: &Told) -> bool {
+    let named = |value: &Datum| if let Datum::Text(word) = value { names::outcome(word) } else { None };
+    let Some(outcome) = row.get(Member::Outcome).and_then(named).filter(|_| !row.is_decided) else {
+        return false;
+    };
+    let mut rivals = row
+        .said
+        .iter()
+        .filter(|said| said.member.is_none() && named(&said.value).is_some_and(|other| other != outcome));
+    rivals.any(|said| Member::called(&said.name) == Some(Member::Outcome))
+}
+
+fn read(row: &mut Told, is_no: bool) {
+    if matches!(row.get(Member::Ok), Some(Datum::Bool(_))) {
+        row.leave_out(Member::Ok);
+    }
+    match (row.get(Member::Result), row.some(Member::Value)) {
+        (Some(result), value) if value.is_none_or(|value| value == result) => {
+            let result = result.clone();
+            row.leave_out(Member::Result);
+            row.set(Member::Value, result);
+        }
+        (None, None) if is_no => row.set(Member::Value, Datum::Null),
+        _ => {}
+    }
+}
+
+/// The previous value that a response reports.
+fn found(row: &Told, argument: Option<&Datum>) -> Option<Datum> {
+    let in_value =
+        || row.some(Member::Value).filter(|value| row.event().is_some() && Some(*value) != argument);
+    let is_reported = matches!(row.meaning, Some(Meaning::Previous | Meaning::None));
+    row.get(Member::Result).or_else(in_value).filter(|_| is_reported).cloned()
+}
+
+fn with_previous(rows: &mut [Told], op: Op, verb: Verb, found: Datum) {
+    let (call, at) = (&rows[op.call], op.answer.unwrap_or(op.call));
+    let argument = call.get(Member::Value).cloned().unwrap_or(Datum::Null);
+    let (expected, new) = match (verb, &argument, call.get(Member::Old)) {
+        (Verb::Delete, ..) if found == Datum::Null => return become_one(rows, op, "read", None, Some(found)),
+        (Verb::Delete, ..) => {
+            return become_one(rows, op, "cas", Some(Datum::List(vec![found, Datum::Null])), None);
+        }
+        (Verb::PutIfAbsent, ..) => (Some(&Datum::Null), Some(&argument)),
+        (Verb::Is(Function::Cas), _, Some(old)) => (Some(old), call.get(Member::New).or(Some(&argument))),
+        (Verb::Is(Function::Cas), Datum::List(parts), None) => {
+            (parts.get(parts.len().saturating_sub(2)), parts.last())
+        }
+        (Verb::Is(Function::Cas), ..) => (None, None),
+        _ => return become_one(rows, op, "cas", Some(Datum::List(vec![found, argument])), None),
+    };
+
+    let matched = match rows[at].get(Member::Ok) {
+        Some(Datum::Bool(false)) => false,
+        // Some stores report the value after the operation.
+        Some(Datum::Bool(true)) => expected == Some(&found) || new == Some(&found),
+        _ => expected == Some(&found),
+    };
+    if !matched {
+        return become_one(rows, op, "read", None, Some(found));
+    }
+    rows[at].leave_out(Member::Result);
+    if at != op.call {
+        rows[at].leave_out(Member::Value);
+    }
+    rows[at].set(Member::Ok, Datum::Bool(true));
+}
+
+/// Turns an operation into a read with this result, or into a cas with this argument that matched.
+fn become_one(rows: &mut [Told], op: Op, function: &str, argument: Option<Datum>, result: Option<Datum>) {
+    let answer = op.answer.unwrap_or(op.call);
+    for at in [op.call, answer] {
+        for member in [Member::Value, Member::Result, Member::Ok] {
+            rows[at].leave_out(member);
+        }
+        let is_cas = rows[at].function() == Some("cas");
+        for member in [Member::Old, Member::New] {
+            if is_cas { rows[at].leave_out(member) } else { rows[at].release(member) }
+        }
+        rows[at].rename(function);
+        rows[at].meaning = Some(Meaning::Previous);
+    }
+    if let Some(argument) = argument {
+        rows[op.call].set(Member::Value, argument);
+        rows[answer].set(Member::Ok, Datum::Bool(true));
+    }
+    result.into_iter().for_each(|result| rows[answer].set(Member::Value, result));
+}
+
+/// The number that a string spells.
+pub(super) fn number(value: &Datum) -> Option<Datum> {
+    let Datum::Text(text) = value else { return None };
+    let is_float = || text.parse::<f64>().is_ok_and(f64::is_finite);
+    let float = || {
+        json::datum(text)
+            .ok()
+            .filter(|number| matches!(number, Datum::Float(_)) && number.to_string() == **text)
+    };
+    text.parse().ok().map(Datum::Int).or_else(|| is_float().then(float)?)
+}
+
+/// Replaces the strings that reads returned with the numbers that they spell, also in lists and in the steps of transactions.
+pub(super) fn unquote(rows: &mut [Told]) {
+    let unquoted = |value: &Datum| number(value);
+    for row in rows.iter_mut().filter(|row| row.outcome() == Some(Outcome::Ok)) {
+        let (has_steps, function) = (super::keys::has_steps(row), row.verb().map(Verb::function));
+        for said in &mut row.said {
+            match (said.member, &mut said.value) {
+                (Some(Member::Value | Member::Result), Datum::List(steps)) if has_steps => {
+                    let is_read = |step: &&mut Vec<Datum>| matches!(&step[..], [Datum::Text(name), _, _] if matches!(&**name, "r" | "read"));
+                    let steps = steps
+                        .iter_mut()
+                        .filter_map(|step| if let Datum::List(step) = step { Some(step) } else { None });
+                    steps.filter(is_read).for_each(|step| replace(&mut step[2], &unquoted));
+                }
+                (Some(Member::Value), value) if function.is_some_and(Function::returns_value) => {
+                    replace(value, &unquoted)
+                }
+                (Some(Member::Result), value) => replace(value, &unquoted),
+                _ => {}
+            }
+        }
+    }
+}
+
+/// In a table, a column of integers with a gap is often written as `7.0`. Where other cells have `7`, both are the integer.
+pub(super) fn whole_floats(rows: &mut [Told]) {
+    let whole = |value: &Datum| match value {
+        Datum::Float(float) if float.fract() == 0.0 && float.abs() < 9e15 => Some(Datum::Int(*float as i64)),
+        _ => None,
+    };
+    let is_data = |member| matches!(member, Some(Member::Value | Member::Result | Member::Old | Member::New));
+    let data = rows.iter().flat_map(|row| &row.said).filter(|said| is_data(said.member));
+    let has_ints = data.map(|said| &said.value).any(|value| matches!(value, Datum::Int(_) | Datum::List(_)));
+    for said in rows.iter_mut().flat_map(|row| &mut row.said) {
+        let is_kept = matches!(
+            said.member,
+            Some(Member::Start | Member::End | Member::Time | Member::Until | Member::Key)
+        );
+        let is_time = said.member.is_none() && super::members::is_time(&said.name);
+        if !is_kept && !is_time && (has_ints || !is_data(said.member)) {
+            replace(&mut said.value, &whole);
+        }
+    }
+}
+
+/// Replaces a value, or the values inside it. The parsers limit their depth.
+fn replace(value: &mut Datum, by: &dyn Fn(&Datum) -> Option<Datum>) {
+    match value {
+        Datum::List(items) => items.iter_mut().for_each(|item| replace(item, by)),
+        Datum::Map(fields) => fields.iter_mut().for_each(|(_, value)| replace(value, by)),
+        _ => by(value).into_iter().for_each(|new| *value = new),
+    }
+}

@@ -1,0 +1,328 @@
+//! The order of the steps that give records their standard form.
+
+use super::{
+    Op, Told, answers, apply, calls, clients, functions, keys, members, named, pairs, results, start,
+    workloads,
+};
+use crate::error::{ErrorKind, FormatError};
+use crate::format::Format;
+use crate::header::Header;
+use crate::ledger::{Question, question};
+use crate::mapping::{Mapping, Rule, inline_key};
+use crate::names::{Member, Verb};
+use crate::recording::Source;
+use tribunal_checker::history::{Datum, Function, Outcome};
+use tribunal_checker::spec::SpecKind;
+
+/// The records of a history, and what was found out about them.
+pub(crate) struct Retold {
+    pub(crate) rows: Vec<Told>,
+    pub(crate) notes: Vec<String>,
+    /// The initial values of keys, if the history is part of a longer one.
+    pub(crate) initial_of: Vec<(Datum, Datum)>,
+    /// The initial values that the test itself installed, by the names of their keys.
+    pub(crate) installed: Vec<(Box<str>, Datum)>,
+    /// The name of its data type, if the calls of that type are identified by name.
+    pub(crate) kind: Option<String>,
+    /// If such a type has most of the history's functions, the first function that it lacks.
+    pub(crate) near: Option<named::Wrong>,
+    /// The user's mapping, and what was inferred so far.
+    pub(super) mapping: Mapping,
+    /// Words that are not standard get a meaning from the whole history.
+    infers: bool,
+}
+
+impl Retold {
+    pub(super) fn new(rows: Vec<Told>, source: &Source<'_>) -> Self {
+        let options = source.options;
+        let mapping = Mapping { keyed: options.keyed, ..options.mapping.clone() };
+        let infers = !mapping.is_complete && !options.surveys_names() && !options.takes_any_call();
+        let (notes, initial_of, installed) = Default::default();
+        Self { rows, notes, initial_of, installed, kind: None, near: None, mapping, infers }
+    }
+
+    pub(super) fn standardize(
+        &mut self,
+        source: &Source<'_>,
+        header: Option<&Header>,
+    ) -> Result<(), FormatError> {
+        let spec = source.options.spec.as_deref().or_else(|| header?.spec.as_deref());
+        let of_call = |(line, found, expected): named::Wrong| {
+            FormatError::new(source.name, line, 0, &found, expected).kind(ErrorKind::Call)
+        };
+
+        self.apply_given(source)?;
+        let own = named::own_types(&self.rows, source.options, spec);
+        let arguments = named::claim_members(&mut self.rows, &own).map_err(of_call)?;
+        self.infer_fields(&arguments);
+        self.find_operations(source);
+
+        let ops = pairs(&self.rows);
+        calls::share_functions(&mut self.rows, &ops);
+        self.amounts_are_known(source, &ops)?;
+        if !source.options.takes_any_call() && (spec.is_some() || !self.mapping.is_complete) {
+            let Self { rows, mapping, notes, .. } = self;
+            self.kind = named::settle(rows, &ops, &own, spec, header, mapping, notes).map_err(of_call)?;
+        }
+        if self.kind.is_none() && !source.options.takes_any_call() {
+            self.near = spec.is_none().then(|| named::near(&self.rows, source.options)).flatten();
+            self.of_plain_type(source, header, spec)?;
+        }
+
+        if let Some(row) = self.rows.iter().find(|row| results::has_two_outcomes(row)) {
+            let error = FormatError::new(source.name, row.line, 0, "two outcomes that differ", "one");
+            return Err(error
+                .kind(ErrorKind::Content)
+                .help("leave the wrong one out, or ignore it in the mapping"));
+        }
+        results::outcomes(&mut self.rows);
+        if source.is_jepsen() {
+            self.of_jepsen(spec);
+        }
+        Ok(())
+    }
+
+    /// Applies the user's mapping.
+    fn apply_given(&mut self, source: &Source<'_>) -> Result<(), FormatError> {
+        let given = &source.options.mapping;
+        for row in &mut self.rows {
+            apply::fields(row, given);
+            apply::function(row, given);
+            if row.get(Member::F).is_none() && keys::has_steps(row) {
+                row.rename(Function::Txn.name());
+            }
+        }
+        if source.format == Format::Table {
+            results::whole_floats(&mut self.rows);
+        }
+        clients::set_aside(&mut self.rows);
+
+        if !given.rules.is_empty() {
+            let ops = pairs(&self.rows);
+            calls::share_functions(&mut self.rows, &ops);
+        }
+        if self.mapping.keyed == Some(true) {
+            self.split_keys(source)?;
+        }
+        self.rows.iter_mut().for_each(|row| apply::rules(row, given));
+        Ok(())
+    }
+
+    /// Applies a part of a mapping that was inferred, and adds it to the whole.
+    fn adopt(&mut self, inferred: Mapping) {
+        if inferred == Mapping::default() {
+            return;
+        }
+        for row in &mut self.rows {
+            apply::fields(row, &inferred);
+            apply::function(row, &inferred);
+            apply::rules(row, &inferred);
+        }
+        for place in inferred.fields {
+            self.mapping.fields.retain(|known| known.role != place.role);
+            self.mapping.fields.push(place);
+        }
+        self.mapping.units = [0, 1].map(|at| self.mapping.units[at].or(inferred.units[at]));
+        self.mapping.functions.extend(inferred.functions);
+        self.mapping.rules.extend(inferred.rules);
+    }
+
+    fn adopt_rules(&mut self, rules: Vec<Rule>) {
+        self.adopt(Mapping { rules, ..Mapping::default() });
+    }
+
+    fn infer_fields(&mut self, arguments: &[&str]) {
+        members::release_stamps(&mut self.rows);
+        for place in members::synonyms(&self.rows).fields {
+            place.paths.iter().for_each(|path| self.mapping.add_field(&place.role, path));
+        }
+        if self.infers {
+            let inferred = members::infer(&self.rows, &self.mapping, arguments, &mut self.notes);
+            self.adopt(inferred);
+            self.adopt_rules(answers::of_blocking_pops(&self.rows));
+        }
+    }
+
+    /// Gives each record a client, and puts the records in order.
+    fn find_operations(&mut self, source: &Source<'_>) {
+        if source.format == Format::Porcupine {
+            clients::of_operations(&mut self.rows, &mut self.notes);
+        }
+        if source.is_jepsen() {
+            clients::of_events(&mut self.rows);
+        }
+        members::from_zero(&mut self.rows, &mut self.notes);
+        start::newest_last(&mut self.rows, &mut self.notes);
+    }
+
+    fn split_keys(&mut self, source: &Source<'_>) -> Result<(), FormatError> {
+        self.rows.iter_mut().try_for_each(|row| keys::split(row, source.name))
+    }
+
+    /// A function such as `incrby` has an amount. Adding 1 in its place would be a guess.
+    fn amounts_are_known(&self, source: &Source<'_>, ops: &[Op]) -> Result<(), FormatError> {
+        let needs_amount = |row: &&Told| {
+            let ends = |name: &str| {
+                name.get(name.len().saturating_sub(2)..).is_some_and(|end| end.eq_ignore_ascii_case("by"))
+            };
+            row.get(Member::Value).is_none() && row.recorded().is_some_and(ends)
+        };
+        for row in ops.iter().map(|op| &self.rows[op.call]).filter(needs_amount) {
+            let mut numbers =
+                row.said.iter().filter(|said| said.member.is_none() && matches!(said.value, Datum::Int(_)));
+            let is_argument = |name: &str| ["amount", "by", "delta"].contains(&&*functions::plain(name));
+            if let Some(said) =
+                numbers.clone().next().filter(|_| !numbers.any(|said| is_argument(&said.name)))
+            {
+                let function = row.recorded().unwrap_or_default();
+                return Err(question(
+                    source.name,
+                    row.line,
+                    function,
+                    &said.name,
+                    &said.value,
+                    Question::Amount,
+                ));
+            }
+        }
+        Ok(())
+    }
+
+    /// The steps for a data type whose functions are those of [`Function`].
+    fn of_plain_type(
+        &mut self,
+        source: &Source<'_>,
+        header: Option<&Header>,
+        spec: Option<&str>,
+    ) -> Result<(), FormatError> {
+        if self.mapping.keyed.is_none()
+            && !self.mapping.is_complete
+            && keys::infer(&self.rows, source, &mut self.notes)?
+        {
+            self.mapping.keyed = Some(true);
+            self.split_keys(source)?;
+        }
+        self.installed = workloads::initial_rows(&mut self.rows);
+        let begun_with = workloads::settle(&mut self.rows);
+        let is_part = start::complete(&mut self.rows, &mut self.notes);
+        let ops = pairs(&self.rows);
+        calls::complete(&mut self.rows, &ops);
+
+        self.infer_functions(source, &ops, header, spec)?;
+        if self.infers {
+            self.infer_results(source, &ops, header.is_some())?;
+        }
+        if self.mapping.quoted_numbers == Some(true) {
+            results::unquote(&mut self.rows);
+        }
+        results::settle(&mut self.rows, &ops, spec, &mut self.notes);
+
+        if is_part {
+            self.begin_in_the_middle(&ops);
+        }
+        self.initial_of.extend(begun_with);
+        Ok(())
+    }
+
+    fn infer_functions(
+        &mut self,
+        source: &Source<'_>,
+        ops: &[Op],
+        header: Option<&Header>,
+        spec: Option<&str>,
+    ) -> Result<(), FormatError> {
+        // A history with a header and only tribunal's names means exactly what these names say.
+        let is_ours = |row: &Told| row.function().is_none_or(|name| Function::from_name(name).is_some());
+        let in_company = self.infers && !(header.is_some() && self.rows.iter().all(is_ours));
+        let mut inferred = functions::infer(&self.rows, ops, spec, in_company, &mut self.notes);
+        if self.infers
+            && spec.is_none_or(|spec| spec == SpecKind::Set.name())
+            && workloads::has_elements(&self.rows)
+        {
+            inferred.functions.insert("write".into(), "add".into());
+            self.notes.push("reads return all that was written: written values are elements of a set".into());
+        }
+
+        let unmapped =
+            self.rows.iter().find_map(|row| Some((row, inferred.functions.get_key_value(row.function()?)?)));
+        if let Some((row, (name, meant))) = unmapped.filter(|_| self.mapping.is_complete) {
+            let expected = "a standard function, because the mapping has infer = false";
+            let error = FormatError::new(source.name, row.line, 0, &format!("`{name}`"), expected);
+            let help = format!("add to [read.functions]: {} = \"{meant}\"", inline_key(name));
+            return Err(error.kind(ErrorKind::Unexplained).help(help));
+        }
+        self.adopt(inferred);
+        Ok(())
+    }
+
+    fn infer_results(
+        &mut self,
+        source: &Source<'_>,
+        ops: &[Op],
+        has_header: bool,
+    ) -> Result<(), FormatError> {
+        // In Jepsen's and Maelstrom's workloads of independent keys, `:fail` is all that counts.
+        let trusts_failures = self.mapping.keyed == Some(true);
+        let rules = answers::of_outcomes(&self.rows, ops, trusts_failures, &mut self.notes);
+        self.adopt_rules(rules);
+        self.adopt_rules(answers::of_objects(&self.rows, ops));
+        let rules = answers::of_results(&self.rows, ops, source, has_header, &mut self.notes)?;
+        self.adopt_rules(rules);
+
+        if self.mapping.quoted_numbers.is_none() && answers::quotes_numbers(&self.rows, ops) {
+            self.mapping.quoted_numbers = Some(true);
+            self.notes
+                .push("numbers were written and texts of them were read: these count as the same".into());
+        }
+        Ok(())
+    }
+
+    /// Finds the values from before the first line.
+    fn begin_in_the_middle(&mut self, ops: &[Op]) {
+        self.initial_of = start::held(&mut self.rows, ops);
+        let held = self.initial_of.iter().take(4).map(|(key, value)| match key {
+            Datum::Null => value.to_string(),
+            key => format!("{key}: {value}"),
+        });
+        let held = held.collect::<Vec<_>>().join(", ");
+        if !held.is_empty() {
+            self.notes.push(format!(
+                "the history begins in the middle: what was read first was there before ({held})"
+            ));
+        }
+    }
+
+    /// What Jepsen's formats specify beyond the others.
+    fn of_jepsen(&mut self, spec: Option<&str>) {
+        if self.kind.is_none() && spec != Some(SpecKind::Custom.name()) {
+            clients::set_aside_others(&mut self.rows);
+        }
+        for row in self.rows.iter_mut().filter(|row| row.get(Member::Type).is_some()) {
+            // Tests add any fields to their events, also with the names that whole operations use.
+            for said in row.said.iter_mut().filter(|said| !said.is_placed) {
+                let is_name = matches!(said.value, Datum::Int(_) | Datum::Text(_));
+                said.member.take_if(|member| *member == Member::Process && !is_name);
+                let is_clock = matches!(said.member, Some(Member::Time | Member::Index));
+                said.member.take_if(|member| {
+                    !member.is_of_event() || is_clock && !matches!(said.value, Datum::Int(_))
+                });
+            }
+            if self.kind.is_some() {
+                continue;
+            }
+            // Jepsen's bank uses transactions. Accounts are keys, and other operations may write them too.
+            if row.function() == Some("transfer") && spec != Some(SpecKind::Bank.name()) {
+                row.rename(Function::Txn.name());
+            }
+            if row.event() == Some(None)
+                && row.verb().map(Verb::function).is_some_and(Function::returns_value)
+                && !keys::has_steps(row)
+            {
+                row.leave_out(Member::Value);
+            }
+            if row.outcome() == Some(Outcome::Ok) && keys::has_steps(row) {
+                keys::fill_in_nil(row);
+            }
+        }
+    }
+}

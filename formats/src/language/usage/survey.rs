@@ -1,0 +1,171 @@
+//! How the fields and functions of a history were understood, for people who want to see it.
+
+use super::Told;
+use crate::ledger;
+use crate::mapping::Mapping;
+use crate::names::Member;
+use crate::recording::Recording;
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::{Mutex, PoisonError};
+
+/// How a history was read.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Inspection {
+    /// The history, or its error, as any other reading gives it.
+    pub recording: Recording,
+    /// The mapping that was given, with all that was inferred. `None` if the format has no named fields.
+    pub mapping: Option<Mapping>,
+    /// The fields of its records.
+    pub fields: Vec<Term>,
+    /// The functions of its operations.
+    pub functions: Vec<Term>,
+}
+
+/// A name in a recording, and what it means.
+#[derive(Clone, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub struct Term {
+    /// The name as it was recorded.
+    pub name: String,
+    /// Its standard name, or a few words about it.
+    pub meaning: String,
+    /// How many records have it.
+    pub records: u64,
+    /// The line of the first of them.
+    pub line: u64,
+    /// Its value there, for a field; that record, for a function.
+    pub example: String,
+}
+
+/// What a reading found out about one history.
+#[derive(Clone, Debug)]
+pub(crate) struct Found {
+    mapping: Mapping,
+    fields: Vec<Term>,
+    functions: Vec<Term>,
+}
+
+/// Collects what a reading finds out, by the names of the histories.
+#[derive(Default, Debug)]
+pub(crate) struct Survey {
+    /// All histories are read as records, and only the names of fields and functions are inferred.
+    pub(crate) is_of_names: bool,
+    found: Mutex<BTreeMap<String, Found>>,
+}
+
+impl Survey {
+    pub(crate) fn of_names() -> Self {
+        Self { is_of_names: true, ..Self::default() }
+    }
+
+    pub(crate) fn add(&self, history: String, found: Found) {
+        self.found.lock().unwrap_or_else(PoisonError::into_inner).insert(history, found);
+    }
+
+    pub(crate) fn take(&self, history: &str) -> Option<Found> {
+        self.found.lock().unwrap_or_else(PoisonError::into_inner).remove(history)
+    }
+}
+
+impl Inspection {
+    pub(crate) fn new(recording: Recording, found: Option<Found>) -> Self {
+        match found {
+            Some(Found { mapping, fields, functions }) => {
+                Self { recording, mapping: Some(mapping), fields, functions }
+            }
+            None => Self { recording, mapping: None, fields: Vec::new(), functions: Vec::new() },
+        }
+    }
+}
+
+impl From<Recording> for Inspection {
+    fn from(recording: Recording) -> Self {
+        Self::new(recording, None)
+    }
+}
+
+/// Counts a name, and keeps the order in which names first appear.
+#[derive(Default)]
+struct Terms {
+    terms: Vec<Term>,
+    by_name: BTreeMap<String, usize>,
+}
+
+impl Terms {
+    fn count(&mut self, name: &str, line: u64, example: impl FnOnce() -> String) -> usize {
+        let at = self.by_name.get(name).copied().unwrap_or_else(|| {
+            self.by_name.insert(name.into(), self.terms.len());
+            self.terms.push(Term {
+                name: name.into(),
+                meaning: String::new(),
+                records: 0,
+                line,
+                example: example(),
+            });
+            self.terms.len() - 1
+        });
+        self.terms[at].records += 1;
+        at
+    }
+}
+
+/// The fields of records as they were scanned.
+pub(super) fn fields(rows: &[Told]) -> Vec<Term> {
+    let mut fields = Terms::default();
+    for row in rows {
+        row.said.iter().for_each(|said| _ = fields.count(&said.name, row.line, || said.value.to_string()));
+    }
+    fields.terms
+}
+
+impl Found {
+    /// `rows` are the records after the mapping was applied.
+    pub(super) fn new(mut mapping: Mapping, mut fields: Vec<Term>, rows: &[Told]) -> Self {
+        let mut functions = Terms::default();
+        let mut meant: BTreeMap<usize, BTreeSet<&str>> = BTreeMap::new();
+        for row in rows.iter().filter(|row| !matches!(row.event(), Some(Some(_)))) {
+            let Some(name) = row.called.as_ref().or(row.get(Member::F)) else { continue };
+            let name = row.recorded().map_or_else(|| name.to_string(), str::to_owned);
+            let at = functions.count(&name, row.line, || row.text.trim().into());
+            meant.entry(at).or_default().extend(row.function());
+        }
+        for (at, names) in meant {
+            functions.terms[at].meaning = names.into_iter().collect::<Vec<_>>().join(" or ");
+        }
+
+        let left = rows.iter().flat_map(|row| &row.said).filter(|said| said.member.is_none());
+        let left: BTreeSet<&str> = left.map(|said| &*said.name).collect();
+        for field in &mut fields {
+            field.meaning = meaning(&field.name, &mapping, left.contains(&*field.name));
+        }
+        mapping.is_complete = true;
+        Self { mapping, fields, functions: functions.terms }
+    }
+}
+
+fn meaning(name: &str, mapping: &Mapping, is_left: bool) -> String {
+    let mut meanings = Vec::new();
+    for place in &mapping.fields {
+        for rest in place.paths.iter().filter_map(|path| path.strip_prefix(name)) {
+            match rest {
+                "" => meanings.push(place.role.to_string()),
+                _ if rest.starts_with('.') => meanings.push(format!("{rest} is {}", place.role)),
+                _ => {}
+            }
+        }
+    }
+    if meanings.is_empty() && !is_left && !mapping.ignores(name) {
+        meanings.extend(Member::from_name(name).map(|member| member.name().into()));
+    }
+    if mapping.tests(name) && !matches!(name, "f" | "outcome") {
+        meanings.push("see the rules".into());
+    }
+    match meanings.is_empty() {
+        false => meanings.join(", "),
+        true if mapping.ignores(name) || ledger::is_ignored(name) => "ignored".into(),
+        true if super::is_error(name) => "error".into(),
+        true if is_left => "NOT USED".into(),
+        true => "read by the data type".into(),
+    }
+}

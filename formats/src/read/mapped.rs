@@ -1,0 +1,133 @@
+//! Reading with a mapping: which formats it applies to, how it shows the format, and how to see what was inferred.
+
+use super::read_bytes;
+use crate::edn::Lexer;
+use crate::error::FormatError;
+use crate::format::{Format, ReadOptions};
+use crate::input::Input;
+use crate::mapping::Mapping;
+use crate::names::Member;
+use crate::recording::Recording;
+use crate::usage::{Inspection, Survey};
+use crate::{detect, objects, table};
+use std::sync::Arc;
+
+/// Whether the records of a format have named fields, so that a mapping applies.
+pub(super) fn has_records(format: Format) -> bool {
+    use Format::{JepsenEdn, JepsenJson, JepsenLog, Native, Porcupine, Table};
+    matches!(format, Native | Table | Porcupine | JepsenEdn | JepsenJson | JepsenLog)
+}
+
+/// Whether an input is read as records from the start. With a complete mapping, lines and rows are tried one by one first.
+pub(super) fn needs_records(format: Format, options: &ReadOptions) -> bool {
+    match format {
+        _ if options.surveys_names() => has_records(format),
+        Format::Native | Format::Table => options.rewrites() && !options.mapping.is_complete,
+        Format::Porcupine => options.rewrites(),
+        _ => options.is_mapped && has_records(format),
+    }
+}
+
+/// Says so if a mapping had no effect on a recording.
+pub(super) fn noted(mut recording: Recording, options: &ReadOptions) -> Recording {
+    let format = recording.format;
+    if options.is_mapped && !has_records(format) && !matches!(format, Format::Parquet | Format::Arrow) {
+        recording.notes.push(format!("warning: the mapping does not apply to the format {format}"));
+    }
+    recording
+}
+
+/// The format of an input whose first record has a field that the mapping names, where the standard names do not show it.
+pub(super) fn detect(
+    input: &mut Input<'_>,
+    name: &str,
+    options: &ReadOptions,
+) -> Result<Option<Format>, FormatError> {
+    if options.mapping.fields.is_empty() {
+        return Ok(None);
+    }
+    let Some((syntax, has_function)) = first_record(input.peek(detect::HEAD)?, &options.mapping) else {
+        return Ok(None);
+    };
+    Ok(match (options.format, detect::detect(input, name)) {
+        (Some(asked), _) => has_function.then_some(asked),
+        (None, Ok(found @ (Format::JepsenJson | Format::JepsenLog))) => has_function.then_some(found),
+        (None, Ok(_)) => has_function.then_some(syntax),
+        (None, Err(_)) => Some(syntax),
+    })
+}
+
+/// The syntax of the first record, if it has a field that the mapping names, and whether that is its function.
+fn first_record(head: &[u8], mapping: &Mapping) -> Option<(Format, bool)> {
+    let head = head.trim_ascii_start();
+    let body = head.strip_prefix(b"[").or(head.strip_prefix(b"(")).map_or(head, <[u8]>::trim_ascii_start);
+    let text = String::from_utf8_lossy(body);
+    let (syntax, names): (Format, Vec<&str>) = match body {
+        [b'{', rest @ ..] if rest.trim_ascii_start().starts_with(b":") => (Format::JepsenEdn, keywords(body)),
+        [b'{', ..] => (Format::Native, objects::members_so_far(&text).iter().map(|cell| cell.name).collect()),
+        _ => return table::header_by(head, mapping).map(|_| (Format::Table, table::header(head).is_none())),
+    };
+
+    let is_named = |name: &&&str| {
+        mapping.fields.iter().flat_map(|place| &place.paths).any(|path| crate::mapping::is_within(path, name))
+    };
+    let mut members = names.iter().filter(is_named).peekable();
+    members.peek()?;
+    let is_function =
+        |name: &&str| mapping.paths(Member::F).iter().any(|path| crate::mapping::is_within(path, name));
+    Some((syntax, members.any(is_function)))
+}
+
+/// The keys of the map of EDN that these bytes begin with.
+fn keywords(map: &[u8]) -> Vec<&str> {
+    let (mut lexer, mut names) = (Lexer::new(map, false), Vec::new());
+    lexer.at = 1;
+    while let (Ok(b':'), Ok((start, end))) = (lexer.form(), lexer.keyword()) {
+        names.extend(std::str::from_utf8(&map[start..end]));
+        if lexer.form().is_err() || lexer.pass(1).is_err() {
+            break;
+        }
+    }
+    names
+}
+
+/// Reads all histories in `bytes` as [`read_bytes`] does, and tells how their fields and functions were understood.
+///
+/// # Errors
+/// As [`read_bytes`].
+///
+/// # Examples
+/// ```
+/// use tribunal_formats::{ReadOptions, inspect};
+///
+/// let found = inspect(br#"{"client":0,"op":"SET","value":1}"#, "a.jsonl", &ReadOptions::new())?;
+/// let mapping = found[0].mapping.as_ref().unwrap().to_string();
+/// assert!(mapping.contains("process = \"client\"") && mapping.contains("SET = \"write\""));
+/// # Ok::<(), tribunal_formats::FormatError>(())
+/// ```
+pub fn inspect(bytes: &[u8], name: &str, options: &ReadOptions) -> Result<Vec<Inspection>, FormatError> {
+    let read = |survey: Survey| {
+        let survey = Arc::new(survey);
+        let options = ReadOptions { survey: Some(Arc::clone(&survey)), ..options.clone() };
+        read_bytes(bytes, name, &options).map(|recordings| (recordings, survey))
+    };
+    let (recordings, survey) = read(Survey::default())?;
+    let mut found: Vec<_> = recordings.iter().map(|recording| survey.take(&recording.name)).collect();
+
+    // A history whose lines were enough by themselves has no records yet.
+    if recordings
+        .iter()
+        .zip(&found)
+        .any(|(recording, found)| found.is_none() && has_records(recording.format))
+    {
+        let (_, names) = read(Survey::of_names())?;
+        for (recording, found) in recordings.iter().zip(&mut found) {
+            *found = found.take().or_else(|| names.take(&recording.name));
+        }
+    }
+    Ok(recordings
+        .into_iter()
+        .zip(found)
+        .map(|(recording, found)| Inspection::new(recording, found))
+        .collect())
+}
