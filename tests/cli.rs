@@ -26,6 +26,8 @@ mod generate;
 mod limits;
 #[path = "cli/listings.rs"]
 mod listings;
+#[path = "cli/input/mapping.rs"]
+mod mapping;
 #[path = "cli/monitor.rs"]
 mod monitor;
 #[path = "cli/outputs.rs"]

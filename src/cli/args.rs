@@ -1,5 +1,8 @@
 //! The options that several subcommands share.
 
+mod bank;
+mod mapping;
+
 use super::data_type::{DataType, DataTypeParser, Listed, ListedParser};
 use super::units;
 use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
@@ -8,17 +11,19 @@ use clap::{Arg, Args, Command, ValueEnum};
 use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
 use std::ffi::OsStr;
+use std::fmt;
 use std::num::NonZeroUsize;
 use std::path::PathBuf;
+use std::sync::Arc;
 use std::time::Duration;
 use tribunal_checker::history::{Datum, History};
 use tribunal_checker::model::Model;
 use tribunal_checker::protocols::Promise;
 use tribunal_checker::spec::{SpecKind, infer};
-use tribunal_formats::{EventOrder, Format, NilRead, ReadOptions, parse_value};
+use tribunal_formats::{EventOrder, Format, Mapping, NilRead, ReadOptions, parse_value};
 
 // How histories are read.
-#[derive(Args, Clone, Debug)]
+#[derive(Args, Clone)]
 #[command(next_help_heading = "Reading")]
 pub(super) struct ReadArgs {
     /// Data type, or a file that defines one: my-type.rhai [default: the header's, else found from the functions]
@@ -45,7 +50,7 @@ pub(super) struct ReadArgs {
     #[arg(long, value_name = "MEANING")]
     nil_read: Option<NilReadArg>,
 
-    /// Whether values in Jepsen's formats are `[key value]` pairs of independent keys [default: found from the calls]
+    /// Whether values are `[key value]` pairs of independent keys [default: found from the calls]
     #[arg(long, value_name = "WHETHER")]
     keyed: Option<KeyedArg>,
 
@@ -57,6 +62,53 @@ pub(super) struct ReadArgs {
     /// Format of the histories [default: found from their content]
     #[arg(long, value_name = "FORMAT", value_parser = format_parser(|_| true))]
     input_format: Option<Format>,
+
+    /// What the fields, functions and results of the histories mean: a TOML file with a [read] table, such as `tribunal inspect --format
+    /// toml` prints [default: that of tribunal.toml]
+    #[arg(long, value_name = "FILE", value_parser = mapping::of_file)]
+    mapping: Option<Arc<Mapping>>,
+
+    /// The text of such a file, for programs that embed this one.
+    #[arg(long, hide = true, value_name = "TOML", value_parser = mapping::of_text, conflicts_with = "mapping")]
+    mapping_text: Option<Arc<Mapping>>,
+
+    /// Refuse a history with a field that the check does not use, instead of warning
+    #[arg(long)]
+    strict: bool,
+}
+
+// A checkpoint knows its run by this text. So options that are not given must not change it.
+impl fmt::Debug for ReadArgs {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Self {
+            spec,
+            types,
+            initial,
+            initial_of,
+            excerpt,
+            nil_read,
+            keyed,
+            order,
+            input_format,
+            mapping,
+            mapping_text,
+            strict,
+        } = self;
+        let mut all = f.debug_struct("ReadArgs");
+        all.field("spec", spec)
+            .field("types", types)
+            .field("initial", initial)
+            .field("initial_of", initial_of);
+        all.field("excerpt", excerpt).field("nil_read", nil_read).field("keyed", keyed).field("order", order);
+        all.field("input_format", input_format);
+        if let Some(mapping) = mapping.as_ref().or(mapping_text.as_ref()) {
+            all.field("mapping", &mapping.to_string());
+        }
+        if *strict {
+            all.field("strict", strict);
+        }
+        all.finish()
+    }
 }
 
 /// The meanings of a read of nil.
@@ -100,13 +152,14 @@ impl ReadArgs {
             OrderArg::None => None,
         });
         self.spec.iter().for_each(|of| of.ask_for(&mut options));
-        options.spec = self.spec().map(|spec| spec.name().to_owned());
+        options.spec = self.asked().map(|spec| spec.name().to_owned());
         options.types.extend(self.listed().filter_map(|(name, of)| Some((name.to_owned(), of.declared()?))));
         options.nil_read = self.nil_read.map(|meaning| match meaning {
             NilReadArg::Initial => NilRead::Initial,
             NilReadArg::Any => NilRead::Any,
         });
-        options
+        let mapping = self.mapping.as_deref().or(self.mapping_text.as_deref());
+        options.mapping(mapping.cloned().unwrap_or_default()).strict(self.strict)
     }
 
     /// The definitions of `--types`, each once, by name. Of files with the same name, the later ones go by their paths.
@@ -118,8 +171,13 @@ impl ReadArgs {
         })
     }
 
-    /// The data type that was asked for.
+    /// The data type that histories are checked as. A bank says so itself, because isolation levels take it as [transactions](clocked).
     pub(super) fn spec(&self) -> Option<SpecKind> {
+        self.asked().filter(|&spec| spec != SpecKind::Bank)
+    }
+
+    /// The data type that was asked for.
+    fn asked(&self) -> Option<SpecKind> {
         match (self.spec.as_ref().map(DataType::kind), self.order) {
             (Some(SpecKind::Queue), Some(OrderArg::None)) => Some(SpecKind::Bag),
             (Some(SpecKind::PriorityQueue), Some(OrderArg::None)) => Some(SpecKind::PriorityBag),
@@ -176,8 +234,13 @@ fn has_pairs(history: &History) -> bool {
 }
 
 /// The history with the times that a model uses. Models that measure time use the recorded clock, if there is one besides the
-/// order of events.
+/// order of events. To an isolation level, the transfers of a bank are transactions.
 pub(super) fn clocked(history: &History, model: Model, settle: i64) -> Cow<'_, History> {
+    if let Model::Isolation(_) = model
+        && let Some(transactions) = bank::as_transactions(history)
+    {
+        return Cow::Owned(transactions);
+    }
     let measured = matches!(model, Model::DeltaAtomic(_)) || (model == Model::Eventual && settle > 0);
     match measured && history.has_clock() {
         true => Cow::Owned(history.by_clock()),

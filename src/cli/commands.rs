@@ -7,6 +7,7 @@ mod convert;
 mod corpus;
 mod formats;
 mod generate;
+mod inspect;
 mod man;
 mod merge;
 mod models;
@@ -35,6 +36,8 @@ pub(super) enum Command {
     Certify(certify::CertifyArgs),
     /// Find the smallest part of a violated history that shows the violation
     Shrink(shrink::ShrinkArgs),
+    /// Show how histories are understood, without checking them, or print their mapping
+    Inspect(inspect::InspectArgs),
     /// Rewrite histories in another format
     Convert(convert::ConvertArgs),
     /// Check the litmus histories that come with the program, and compare with the expected verdicts
@@ -71,6 +74,7 @@ pub(super) fn run(
         Command::Profile(args) => profile::run(args, console),
         Command::Certify(args) => certify::run(&args, console),
         Command::Shrink(args) => shrink::run(&args, console),
+        Command::Inspect(args) => inspect::run(&args, console),
         Command::Convert(args) => convert::run(&args, console),
         Command::Corpus(args) => corpus::run(&args, console),
         Command::Generate(args) => generate::run(&args, console),

@@ -2,7 +2,8 @@
 //!
 //! The file has a table for each command, with a key for each long option. Its entries become arguments in front of the command
 //! line's arguments, but only for options that the command line does not set. So both mean the same and are checked by the same
-//! code. `types` may stand before all tables. It then holds for each command that has this option.
+//! code. `types` may stand before all tables. It then holds for each command that has this option. So does the
+//! table `[read]`, a [`Mapping`].
 
 use super::Failure;
 use clap::error::ErrorKind;
@@ -11,12 +12,17 @@ use clap::{Arg, ArgAction, ArgMatches, Command};
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 use toml::de::{DeTable, DeValue};
+use tribunal_formats::Mapping;
 
 /// The file that is read where none is named.
 const FILE: &str = "tribunal.toml";
 
 /// The option that may be given once for all commands.
 const TYPES: &str = "types";
+
+/// The table that is a mapping, and the option that replaces it.
+const READ: &str = "read";
+const MAPPING: &str = "mapping";
 
 /// The id of `--config` among the arguments.
 const OPTION: &str = "config_file";
@@ -62,7 +68,9 @@ fn is_configurable(command: &Command) -> bool {
 /// The long options that a file can set.
 fn options(command: &Command) -> impl Iterator<Item = (&str, &Arg)> {
     let named = command.get_arguments().filter_map(|arg| Some((arg.get_long()?, arg)));
-    named.filter(|(_, arg)| !["help", "version", "color", OPTION].contains(&arg.get_id().as_str()))
+    named.filter(|(_, arg)| {
+        !["help", "version", "color", "mapping_text", OPTION].contains(&arg.get_id().as_str())
+    })
 }
 
 /// Where the arguments of the command begin.
@@ -91,7 +99,7 @@ impl Reader<'_> {
         let table = DeTable::parse(self.text).map_err(|error| {
             self.at(error.span().map_or(0, |span| span.start), error.message().trim_end())
         })?;
-        let mut added = Vec::new();
+        let (mut added, mut mapping) = (Vec::new(), None);
         for (name, value) in table.get_ref() {
             let at = name.span().start;
             let name: &str = name.get_ref();
@@ -104,12 +112,19 @@ impl Reader<'_> {
                 }
                 continue;
             }
+            if name == READ {
+                Mapping::from_toml(self.text, &self.file).map_err(|error| error.to_string())?;
+                mapping = options(command)
+                    .any(|(long, _)| long == MAPPING)
+                    .then(|| format!("--{MAPPING}={}", self.file));
+                continue;
+            }
             let of = self.program.find_subcommand(name).filter(|command| is_configurable(command));
             let (Some(of), DeValue::Table(entries)) = (of, value.get_ref()) else {
                 let known = self.program.get_subcommands().filter(|command| is_configurable(command));
                 let known: Vec<&str> = known.map(Command::get_name).collect();
                 let what = format!(
-                    "found `{name}`, expected a table for a command, such as [check]; commands are {}",
+                    "found `{name}`, expected a table for a command, such as [check]; commands are {}; [read] holds a mapping",
                     known.join(", ")
                 );
                 return Err(self.at(at, &what));
@@ -135,6 +150,11 @@ impl Reader<'_> {
         let has_checkpoint = given.try_contains_id("checkpoint").unwrap_or(false)
             || added.iter().any(|argument| is(argument, "--checkpoint="));
         added.retain(|argument| has_checkpoint || !is(argument, "--every="));
+
+        let has_mapping =
+            [MAPPING, "mapping_text"].iter().any(|id| given.try_contains_id(id).unwrap_or(false))
+                || added.iter().any(|argument| is(argument, "--mapping="));
+        added.extend(mapping.filter(|_| !has_mapping).map(OsString::from));
         Ok(added)
     }
 

@@ -91,7 +91,11 @@ fn told_once(notes: impl Iterator<Item = String>, look: &Look) -> String {
             told.push(note);
         }
     }
-    told.iter().map(|note| paragraph(&format!("note: {}", clean(note)), "  ", look, Role::Faint)).collect()
+    let shown = |note: &String| match note.starts_with("warning: ") {
+        true => paragraph(&clean(note), "  ", look, Role::Doubt),
+        false => paragraph(&format!("note: {}", clean(note)), "  ", look, Role::Faint),
+    };
+    told.iter().map(shown).collect()
 }
 
 /// Whether it is properly labelled, if that was asked.

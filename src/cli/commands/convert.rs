@@ -51,6 +51,7 @@ pub(super) fn run(args: &ConvertArgs, console: &mut Console<'_>) -> Result<Exit,
     let progress = (!output.terminal).then_some(progress);
     let several = inputs.iter().filter(|input| !matches!(input, Input::End(_))).count() > 1;
     let (mut complaints, mut any, mut failed) = (Vec::new(), false, None);
+    let mut warnings = Vec::new();
     let remarks = inputs::read(&inputs, stdin, &args.read.options(), &mut |recording| {
         let recording = match recording {
             Ok(recording) => recording,
@@ -60,6 +61,9 @@ pub(super) fn run(args: &ConvertArgs, console: &mut Console<'_>) -> Result<Exit,
             }
         };
         let name = recording.name.clone();
+        // The fields that these are about are not written.
+        let unused = recording.notes.iter().filter_map(|note| note.strip_prefix("warning: "));
+        warnings.extend(unused.map(|warning| format!("{name}: {warning}")));
         let converted = caught(|| convert(recording, args, several, &mut output));
         match converted.unwrap_or_else(|fault| Err(Trouble::Input(format!("{name}: {fault}")))) {
             Ok(()) => any = true,
@@ -83,8 +87,8 @@ pub(super) fn run(args: &ConvertArgs, console: &mut Console<'_>) -> Result<Exit,
         let path = args.output.output.as_ref();
         complaints.extend(path.map(|path| format!("{} was not written", path.display())));
     }
-    for remark in remarks {
-        console.warn(&remark);
+    for remark in warnings.iter().chain(&remarks) {
+        console.warn(remark);
     }
     for complaint in complaints {
         console.complain(&complaint);

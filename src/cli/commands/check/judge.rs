@@ -3,6 +3,7 @@
 mod answers;
 mod evidence;
 mod profile;
+mod refusals;
 mod sources;
 mod substance;
 
@@ -284,6 +285,9 @@ impl Judge {
             Err(fault) => outcome.answer = error(fault),
         }
         substance::without_pretence(&mut outcome, case.history);
+        if let Some(question) = self.question_about(&outcome, case) {
+            outcome.answer = question;
+        }
         self.minimise(&mut outcome, case);
         outcome
     }

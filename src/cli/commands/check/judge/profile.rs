@@ -22,7 +22,12 @@ impl Judge {
                     let outcome = self.outcome(case, entry.model);
                     self.entry(outcome, entry, &profile, case)
                 };
-                return self.explained(profile.entries.iter().map(entry).collect(), case);
+                let outcomes: Vec<Outcome> = profile.entries.iter().map(entry).collect();
+                let mut weakest = outcomes.iter().filter(|outcome| profile.weakest.contains(&outcome.model));
+                match weakest.find_map(|outcome| self.question_about(outcome, case)) {
+                    Some(question) => question,
+                    None => return self.explained(outcomes, case),
+                }
             }
             Ok(Err(error)) => inapplicable(&error),
             Err(fault) => error(fault),

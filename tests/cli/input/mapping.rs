@@ -1,0 +1,185 @@
+//! Mappings, fields that are not used, and `inspect`.
+
+#[path = "mapping/forms.rs"]
+mod forms;
+#[path = "mapping/properties.rs"]
+mod properties;
+
+use crate::support::{Ran, folder, run_in};
+
+/// Operations one after the other, each with these fields.
+fn lines(operations: &[&str]) -> String {
+    let line =
+        |(at, fields)| format!("{{\"process\":{at},{fields},\"start\":{},\"end\":{}}}\n", 2 * at, 2 * at + 1);
+    operations.iter().enumerate().map(line).collect()
+}
+
+fn run(history: &str, mapping: &str, args: &[&str]) -> Ran {
+    let folder = folder(&[("run", history), ("tribunal.toml", mapping)]);
+    run_in(folder.path(), &[args, &["run"]].concat())
+}
+
+/// All that a run printed, without its line breaks.
+fn said(ran: &Ran) -> String {
+    format!("{} {}", ran.out, ran.err).split_whitespace().collect::<Vec<_>>().join(" ")
+}
+
+const WROTE: &str = r#""f":"write","value":1"#;
+const READ_1: &str = r#""f":"read","value":1"#;
+const READ_2: &str = r#""f":"read","value":2"#;
+
+#[test]
+fn each_entry_that_an_error_offers_settles_it() {
+    for second in [
+        r#""result":"NOT_STORED""#,
+        r#""error":"shard moved""#,
+        r#""status":"throttled""#,
+        r#""reply":{"took":false}"#,
+        r#""options":{"headers":{"if-none-match":"*"}}"#,
+        r#""landed":false"#,
+    ] {
+        let history = lines(&[WROTE, &format!(r#""f":"write","value":2,{second}"#), READ_1]);
+        let ran = run(&history, "", &["check", "--format", "jsonl"]);
+        let message = crate::support::objects(&ran.out)[0]["error"]["message"].as_str().map(str::to_owned);
+        let message = message.unwrap_or_else(|| panic!("{second}: {}", ran.out));
+
+        let entries: Vec<&str> = message
+            .split("if ")
+            .skip(1)
+            .filter_map(|case| Some(case.split_once(": ")?.1.trim_end_matches("; ")))
+            .collect();
+        assert!(ran.code == 2 && entries.len() > 1, "{message}");
+        let codes: Vec<i32> =
+            entries.iter().map(|entry| run(&history, &format!("[read]\n{entry}"), &["check"]).code).collect();
+        assert!(!codes.contains(&2) && codes.last() == Some(&1), "{codes:?}: {message}");
+    }
+}
+
+#[test]
+fn an_unused_field_is_a_warning_and_under_strict_an_error() {
+    for field in [r#""rack":7"#, r#""retry":false"#, r#""result":17"#] {
+        let history = lines(&[WROTE, &format!(r#""f":"write","value":2,{field}"#), READ_2]);
+        let name = field.split(':').next().unwrap();
+        let (lenient, strict) = (run(&history, "", &["check"]), run(&history, "", &["check", "--strict"]));
+        assert_eq!((lenient.code, strict.code), (0, 2), "{field}");
+        assert!(said(&lenient).contains("warning") && said(&lenient).contains(name), "{}", lenient.out);
+        assert!(said(&strict).contains(name), "{}", strict.out);
+        assert_eq!(run(&history, &format!("[read]\nignore = [{name}]"), &["check", "--strict"]).code, 0);
+    }
+    // The violation does not depend on the field.
+    let history = lines(&[WROTE, r#""f":"write","value":3,"retry":false"#, READ_2]);
+    assert_eq!(run(&history, "", &["check"]).code, 1);
+}
+
+const OWN: &str = r#"{"who":0,"step":"ask","did":"STOW","what":1}
+{"who":0,"step":"tell","did":"STOW"}
+{"who":1,"step":"ask","did":"LOOK"}
+{"who":1,"step":"tell","did":"LOOK","what":2}
+"#;
+
+const MAPPING: &str = r#"[read]
+fields = { process = "who", f = "did", value = "what" }
+functions = { STOW = "write", LOOK = "read" }
+rules = [{ when = { step = "ask" }, type = "invoke" }, { when = { step = "tell" }, type = "ok" }]
+"#;
+
+#[test]
+fn every_command_reads_by_the_mapping() {
+    for (args, code) in [
+        (&["check"][..], 1),
+        (&["profile"], 0),
+        (&["shrink"], 1),
+        (&["convert"], 0),
+        (&["monitor"], 1),
+        (&["inspect"], 0),
+    ] {
+        let ran = run(OWN, MAPPING, args);
+        assert_eq!((ran.code, run(OWN, "", args).code), (code, 2), "{args:?}: {}", said(&ran));
+    }
+
+    let folder =
+        folder(&[("run", OWN), ("own.toml", MAPPING), ("tribunal.toml", "[read]\nignore = [\"who\"]")]);
+    let run = |args: &[&str]| run_in(folder.path(), &[args, &["--mapping", "own.toml"]].concat()).code;
+    assert_eq!(run(&["check", "run", "--format", "jsonl", "-o", "result"]), 1);
+    assert_eq!(run(&["certify", "run", "result"]), 0);
+}
+
+#[test]
+fn a_bad_mapping_is_an_error_with_its_line() {
+    for (entry, word) in [
+        ("feilds = {}", "feilds"),
+        ("fields = { client = \"process\" }", "client"),
+        ("functions = { STOW = \"wirte\" }", "wirte"),
+        ("rules = [{ when = { code = 1 }, outcome = \"lost\" }]", "lost"),
+        ("rules = [{ outcome = \"fail\" }]", "condition"),
+        ("rules = [{ when = { code = { json = \"{\" } }, ok = false }]", "JSON"),
+        ("ignore = [3]", "string"),
+        ("spec = \"heap\"", "heap"),
+        ("keyed = ", "tribunal.toml"),
+    ] {
+        let ran = run(&lines(&[WROTE]), &format!("# ours\n[read]\n{entry}\n"), &["check"]);
+        assert!(
+            ran.code == 2 && said(&ran).contains("tribunal.toml:3:") && said(&ran).contains(word),
+            "{entry}: {}",
+            said(&ran)
+        );
+    }
+}
+
+#[test]
+fn inspect_shows_each_field_and_function() {
+    let history = "client,op,val,status,rack,t_start,t_end\n0,SET,1,200,r1,1,5\n1,SET,2,503,r1,2,6\n2,GET,1,200,r2,4,8\n";
+    let ran = run(history, "", &["inspect"]);
+    assert_eq!(ran.code, 0, "{}", ran.err);
+    crate::support::holds(
+        "inspect.txt",
+        &(ran.out + &run(history, "", &["inspect", "--format", "toml"]).out),
+    );
+}
+
+#[test]
+fn workloads_are_read_by_their_specification() {
+    let keyed = "{:type :invoke, :process 0, :f :write, :value [3 9]}\n{:type :ok, :process 0, :f :write, :value [3 9]}\n\
+        {:type :info, :process :nemesis, :f :transfer, :value {:to \"n3\"}}\n\
+        {:type :invoke, :process 1, :f :read, :value [4 nil]}\n{:type :fail, :process 1, :f :read, :value [4 nil], :error [:gone \"not found\"]}\n\
+        {:type :invoke, :process 1, :f :read, :value [3 nil]}\n{:type :ok, :process 1, :f :read, :value [3 9]}\n";
+    let init = "{:type :invoke, :process 0, :f :init, :value {5 2}}\n{:type :ok, :process 0, :f :init, :value {5 2}}\n\
+        {:type :invoke, :process 0, :f :txn, :value [[:r 5 nil]]}\n{:type :ok, :process 0, :f :txn, :value [[:r 5 2]]}\n";
+    let bank = |left: u32| {
+        let read = format!(r#""f":"read","value":{{"a":{left},"b":9}}"#);
+        "{\"tribunal\":1,\"initial\":{\"a\":6,\"b\":6}}\n".to_owned()
+            + &lines(&[r#""f":"transfer","value":{"from":"a","to":"b","amount":3}"#, &read])
+    };
+    let deletes = |writes: &[&str]| {
+        lines(
+            &[
+                &[WROTE, r#""f":"del","result":1"#],
+                writes,
+                &[r#""f":"del","result":1"#, r#""f":"read","value":null"#],
+            ]
+            .concat(),
+        )
+    };
+    let pairs = lines(&[
+        r#""f":"write","value":["a",1]"#,
+        r#""f":"write","value":["b",2]"#,
+        r#""f":"read","value":["a",1]"#,
+    ]);
+    let serializable = &["check", "-m", "serializable"][..];
+    for (history, args, code) in [
+        (keyed.to_owned(), &["check"][..], 0),
+        (keyed.replace(":read, :value [3 9]", ":read, :value [3 8]"), &["check"], 1),
+        (init.into(), serializable, 0),
+        (init.replace("[:r 5 2]", "[:r 5 nil]"), serializable, 1),
+        (bank(3), serializable, 0),
+        (bank(6), serializable, 1),
+        (deletes(&[WROTE]), &["check"], 0),
+        (deletes(&[]), &["check"], 1),
+        (pairs.clone(), &["check", "--keyed", "yes"], 0),
+        (pairs, &["check"], 1),
+        (lines(&[WROTE, READ_1]), &["check", "--keyed", "yes"], 2),
+    ] {
+        let ran = run(&history, "", args);
+        assert_eq!(ran.code, code, "{args:?}\n{history}{}", said(&ran));
+    }
+}
