@@ -3,13 +3,13 @@
 //! One thread finds the history of each row in a part. Then several threads read the rows, each for its own histories.
 
 use crate::cells::{Column, spelled};
-use crate::{Part, Rows};
+use crate::{Part, Rows, needed};
 use arrow_array::{ArrayRef, RecordBatch, RecordBatchOptions, RecordBatchReader, make_array};
 use arrow_data::transform::MutableArrayData;
 use arrow_schema::{ArrowError, Schema, SchemaRef};
 use rustc_hash::FxHashMap;
 use std::sync::Arc;
-use tribunal_formats::columns::{Cell, Heading, Table};
+use tribunal_formats::columns::{self, Cell, Heading, Pass, Table};
 use tribunal_formats::{ErrorKind, FormatError, ReadOptions, Recording};
 
 /// The histories of a table.
@@ -60,31 +60,44 @@ pub fn read_groups_in_parts(
     let schema = batches.schema();
     let names: Vec<&str> = schema.fields().iter().map(|field| field.name().as_str()).collect();
     let apart = by.iter().map(|name| place(&names, name)).collect::<Result<Vec<usize>, _>>()?;
+    let rows = Rows { names: &names, name: NAME };
+    let parts = rows.parts(batches).collect::<Result<Vec<Part>, _>>()?;
+    let (recordings, keys) =
+        columns::read(options, |pass| read_once(rows, &schema, &parts, &apart, pass, options))?;
     let own = Schema::new(apart.iter().map(|&at| schema.field(at).clone()).collect::<Vec<_>>());
-    let own = Arc::new(own);
+    Ok(GroupsInParts { schema: Arc::new(own), keys, recordings })
+}
+
+/// One reading of all parts: the histories, and their values in the columns `apart`.
+fn read_once(
+    rows: Rows<'_>,
+    schema: &Schema,
+    parts: &[Part],
+    apart: &[usize],
+    pass: Pass<'_>,
+    options: &ReadOptions,
+) -> Result<(Vec<Recording>, Vec<RecordBatch>), FormatError> {
+    let names = rows.names;
     // A grouping column does not have to be a member of an operation.
     let heading = || {
         let name = |(at, &name)| if apart.contains(&at) { as_member(name) } else { name };
         Heading::new(names.iter().enumerate().map(name))
     };
-    let columns: Vec<usize> = (0..names.len()).collect();
-    let rows = Rows { names: &names, columns: &columns, name: NAME };
     let mut shares: Vec<Share<'_>> =
         (0..options.parsers().max(1)).map(|_| Share { heading: heading(), tables: Vec::new() }).collect();
-    let counts: Vec<bool> =
-        columns.iter().map(|&at| shares[0].heading.member(at).is_some() || apart.contains(&at)).collect();
-    let mut owners = Owners { apart: &apart, names: &names, ..Owners::default() };
-    for part in rows.parts(batches) {
-        let part = part?;
-        let columns = rows.columns(&part, &counts)?;
-        owners.find(&part, &columns).map_err(|error| broken(&error))?;
+    let mut counts = needed(schema, &shares[0].heading, pass);
+    apart.iter().for_each(|&at| counts[at] = true);
+    let mut owners = Owners { apart, names, ..Owners::default() };
+    for part in parts {
+        let columns = rows.columns(part, &counts)?;
+        owners.find(part, &columns).map_err(|error| broken(&error))?;
         let threads = shares.len();
         for at in owners.before..owners.titles.len() {
-            shares[at % threads].tables.push(Table::new(NAME, options));
+            shares[at % threads].tables.push(pass.table(NAME));
         }
         let take = |(own, share): (usize, &mut Share<'_>)| {
             let is_own = |owner: usize| (owner % threads == own).then_some(owner / threads);
-            share.take(&rows, &part, &columns, owners.found.iter().map(|&owner| is_own(owner)));
+            share.take(&rows, part, &columns, owners.found.iter().map(|&owner| is_own(owner)));
         };
         if part.rows.num_rows() < WORTHWHILE {
             shares.iter_mut().enumerate().for_each(take);
@@ -101,7 +114,7 @@ pub fn read_groups_in_parts(
         let history = recording.history.map_err(|error| FormatError { file: name.clone(), ..error });
         Recording { name: name.into(), history, ..recording }
     });
-    Ok(GroupsInParts { schema: own, keys: owners.firsts, recordings: recordings.collect() })
+    Ok((recordings.collect(), owners.firsts))
 }
 
 fn broken(error: &ArrowError) -> FormatError {
@@ -142,9 +155,9 @@ fn in_parallel<T: Send, R: Send>(items: impl Iterator<Item = T>, act: impl Fn(T)
     })
 }
 
-/// The name of a grouping column if it is the name of a member. Otherwise a name that only identifies a history.
+/// The name of a grouping column if it is the name of a member. Otherwise that of a remark, which needs no meaning.
 fn as_member(name: &str) -> &str {
-    if Heading::new([name]).member(0).is_some() { name } else { "history" }
+    if Heading::new([name]).member(0).is_some() { name } else { "note" }
 }
 
 fn place(names: &[&str], wanted: &str) -> Result<usize, FormatError> {

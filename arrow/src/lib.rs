@@ -29,10 +29,11 @@ pub use files::install;
 pub use groups::read_groups;
 pub use groups::{Groups, GroupsInParts, read_groups_in_parts};
 
-use arrow_array::{RecordBatch, RecordBatchReader};
-use arrow_schema::ArrowError;
+use arrow_array::{RecordBatch, RecordBatchReader, new_empty_array};
+use arrow_schema::{ArrowError, DataType, FieldRef, Schema};
 use cells::Column;
-use tribunal_formats::columns::{Cell, Heading, Table};
+use std::convert::Infallible;
+use tribunal_formats::columns::{self, Cell, Heading, Pass, Table};
 use tribunal_formats::{ErrorKind, FormatError, ReadOptions, Recording};
 
 /// The number of rows in a part. It limits the memory for columns that must be converted.
@@ -43,25 +44,28 @@ const ROWS: usize = 1 << 16;
 pub fn read(batches: impl RecordBatchReader, name: &str, options: &ReadOptions) -> Recording {
     let schema = batches.schema();
     let names: Vec<&str> = schema.fields().iter().map(|field| field.name().as_str()).collect();
-    let columns: Vec<usize> = (0..names.len()).collect();
-    read_some(batches, &names, &columns, (name, options))
+    let rows = Rows { names: &names, name };
+    let parts: Vec<_> = rows.parts(batches).collect();
+    let once =
+        |pass: Pass<'_>| Ok::<_, Infallible>((vec![read_once(rows, &schema, &parts, pass, options)], ()));
+    let Ok((mut recordings, ())) = columns::read(options, once);
+    recordings.remove(0)
 }
 
-/// Reads a table that has only some of the columns in `names`. `columns` lists their indices.
-///
-/// Several threads read one part each. This thread appends their rows after those of its own part.
-fn read_some(
-    batches: impl RecordBatchReader,
-    names: &[&str],
-    columns: &[usize],
-    (name, options): (&str, &ReadOptions),
+/// One reading of all parts. Several threads read one part each. This thread appends their rows after those of its own part.
+fn read_once(
+    rows: Rows<'_>,
+    schema: &Schema,
+    parts: &[Result<Part, FormatError>],
+    pass: Pass<'_>,
+    options: &ReadOptions,
 ) -> Recording {
+    let Rows { names, name } = rows;
     let mut heading = Heading::new(names.iter().copied());
-    let mut table = Table::new(name, options);
-    let rows = Rows { names, columns, name };
-    let counts: Vec<bool> = (0..names.len()).map(|column| heading.member(column).is_some()).collect();
-    let mut parts = rows.parts(batches);
-    let mut threads = options.parsers().max(1);
+    let mut table = pass.table(name);
+    let counts = needed(schema, &heading, pass);
+    let mut parts = parts.iter();
+    let mut threads = if pass.takes_pieces() { options.parsers().max(1) } else { 1 };
     let mut take = || -> Result<(), FormatError> {
         loop {
             let (mut some, mut end) = (Vec::new(), Ok(()));
@@ -70,7 +74,7 @@ fn read_some(
                     Ok(part) => some.push(part),
                     // An error in earlier rows comes first.
                     Err(error) => {
-                        end = Err(error);
+                        end = Err(error.clone());
                         break;
                     }
                 }
@@ -79,13 +83,12 @@ fn read_some(
             table.reserve(first.ahead);
             std::thread::scope(|scope| {
                 let piece = |part: &Part| {
-                    let (mut heading, mut piece) =
-                        (Heading::new(names.iter().copied()), Table::new(name, options));
+                    let (mut heading, mut piece) = (Heading::new(names.iter().copied()), pass.table(name));
                     piece.reserve(part.rows.num_rows());
                     rows.push_all(part, &counts, &mut heading, &mut piece).map(|()| piece)
                 };
                 let others: Vec<_> =
-                    others.iter().map(|part| (part, scope.spawn(move || piece(part)))).collect();
+                    others.iter().map(|&part| (part, scope.spawn(move || piece(part)))).collect();
                 rows.push_all(first, &counts, &mut heading, &mut table)?;
                 for (part, piece) in others {
                     let piece = piece.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic))?;
@@ -105,12 +108,21 @@ fn read_some(
     table.finish(&heading)
 }
 
+/// Which columns a pass reads. One that no member needs is left out if its type has no value in a history.
+fn needed(schema: &Schema, heading: &Heading, pass: Pass<'_>) -> Vec<bool> {
+    let is_needed = |(column, field): (usize, &FieldRef)| {
+        let kind = field.data_type();
+        let is_plain = *kind != DataType::Boolean && !kind.is_nested();
+        heading.member(column).is_some()
+            || pass.needs(heading, column, is_plain) && Column::new(&new_empty_array(kind)).is_ok()
+    };
+    schema.fields().iter().enumerate().map(is_needed).collect()
+}
+
 /// Walks through the rows of a table.
 #[derive(Clone, Copy)]
 struct Rows<'a> {
     names: &'a [&'a str],
-    /// For each column that is present, its index in the names.
-    columns: &'a [usize],
     name: &'a str,
 }
 
@@ -142,9 +154,9 @@ impl Rows<'_> {
 
     /// The used columns of a part, each with its index in the names.
     fn columns<'p>(self, part: &'p Part, counts: &[bool]) -> Result<Vec<(usize, Column<'p>)>, FormatError> {
-        let columns = part.rows.columns().iter().zip(self.columns).filter(|(_, at)| counts[**at]);
+        let columns = part.rows.columns().iter().enumerate().filter(|&(at, _)| counts[at]);
         columns
-            .map(|(array, &at)| Ok((at, Column::new(array).map_err(|what| self.strange(at, &what))?)))
+            .map(|(at, array)| Ok((at, Column::new(array).map_err(|what| self.strange(at, &what))?)))
             .collect()
     }
 

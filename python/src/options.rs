@@ -3,7 +3,7 @@
 use pyo3::exceptions::PyValueError;
 use pyo3::prelude::*;
 use std::collections::HashMap;
-use tribunal::formats::{EventOrder, Format, NilRead, ReadOptions};
+use tribunal::formats::{EventOrder, Format, Mapping, NilRead, ReadOptions};
 
 /// The options of reading, as the command line spells their values.
 pub(crate) type Reading = HashMap<String, String>;
@@ -33,7 +33,11 @@ pub(crate) fn options(mut reading: Reading) -> PyResult<ReadOptions> {
     if let Some(threads) = chosen("threads", take("threads"), "a number", |text| text.parse().ok())? {
         options = options.threads(threads);
     }
-    Ok(options)
+    if let Some(text) = take("mapping") {
+        let mapping = Mapping::from_toml(&text, "mapping");
+        options = options.mapping(mapping.map_err(|error| PyValueError::new_err(error.to_string()))?);
+    }
+    Ok(options.strict(take("strict").is_some()))
 }
 
 fn chosen<T>(

@@ -4,10 +4,13 @@ const $ = (id) => document.getElementById(id);
 const ANSWERS = {
   check: ["The model holds", "Violated", "The input could not be read", "Unknown", "There is nothing to check"],
   profile: ["Checked by all models", "A required model is violated", "The input could not be read", "Unknown", "There is nothing to check"],
+  inspect: ["Read, and not checked", "", "The input could not be read", "", ""],
   quorum: ["Safe", "Unsafe", "The configuration could not be read", "Undecided", ""],
 };
 /** A text longer than this is not shown for editing. */
 const EDITABLE = 300_000;
+/** The file in which the program finds the mapping. */
+const MAPPING = "mapping.toml";
 /** Longer links are cut off by programs that pass them on. */
 const LONGEST_LINK = 60_000;
 
@@ -33,7 +36,9 @@ function request() {
   const files = opened ?? [{ name, bytes: new TextEncoder().encode($("text").value) }];
   // The files of one folder are one recording, or several that belong together.
   const paths = [...new Set(files.map((file) => file.name.split("/")[0]))];
-  return { command, args, files, paths };
+  if (command === "quorum" || !$("mapping").value.trim()) return { command, args, files, paths };
+  const mapping = { name: MAPPING, bytes: new TextEncoder().encode($("mapping").value) };
+  return { command, args: [...args, "--mapping", MAPPING], files: [...files, mapping], paths };
 }
 
 function show() {
@@ -82,11 +87,12 @@ function write(called, text) {
   $("text").value = text;
 }
 
-function choose({ name, text, command = "check", model, spec = "", more = "" }) {
+function choose({ name, text, command = "check", model, spec = "", mapping = "", more = "" }) {
   write(name, text);
   $("command").value = command;
   if (model) $("model").value = model;
   $("spec").value = spec;
+  $("mapping").value = mapping;
   $("more").value = more;
   run();
 }
@@ -137,7 +143,7 @@ async function run() {
   stop();
   show();
   const { command, args, files, paths } = request();
-  const isHtml = command !== "quorum" && !args.includes("--format") && !args.some((arg) => arg.startsWith("--format="));
+  const isHtml = ["check", "profile"].includes(command) && !args.includes("--format") && !args.some((arg) => arg.startsWith("--format="));
   if (isHtml) args.push("--format", "html");
   const own = (worker = new Worker("worker.js", { type: "module" }));
   $("cancel").hidden = false;
@@ -201,6 +207,7 @@ async function link() {
   if (opened) return say("A link can hold one short text, not files", 3);
   const state = {
     name, text: $("text").value, command: $("command").value, model: $("model").value, spec: $("spec").value, more: $("more").value,
+    mapping: $("mapping").value,
   };
   const bytes = new Uint8Array(await through(JSON.stringify(state), new CompressionStream("deflate-raw")).arrayBuffer());
   let binary = "";

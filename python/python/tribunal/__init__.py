@@ -13,7 +13,7 @@
 from tribunal._errors import HistoryError, TribunalError, UsageError
 from tribunal._groups import judge_groups
 from tribunal._history import History
-from tribunal._judge import certify, check, check_all, generate, profile, quorum, shrink
+from tribunal._judge import certify, check, check_all, generate, inspect, profile, quorum, shrink
 from tribunal._recorder import Call, Client, Recorder
 from tribunal._results import Certified, Explanation, Profile, Quorum, Result, Results, Shrunk
 
@@ -36,6 +36,7 @@ __all__ = [
     "check",
     "check_all",
     "generate",
+    "inspect",
     "judge_groups",
     "profile",
     "quorum",

@@ -164,6 +164,12 @@ class Judge(NamedTuple):
         return pyarrow.concat_tables([table, pyarrow.Table.from_arrays(nothing, schema=table.schema)])
 
 
+def refuse_mapping(options: Mapping[str, Any]) -> None:
+    """Only the columns with standard names reach the workers, so a mapping would miss the others."""
+    if options.get("mapping") is not None:
+        raise UsageError("a mapping does not apply on a cluster: give the columns their standard names there")
+
+
 def judged_here(table: Any, columns: Columns, model: str, options: Mapping[str, Any]) -> Trial:
     """Check a small table in this process, in the same way as the workers would."""
     function = table[columns.members["f"]]

@@ -44,6 +44,15 @@ def prepare(
     return Input("-", _native.parse(_lines(source), name, dict(reading)))
 
 
+def as_bytes(source: Source) -> Optional[bytes]:
+    """Return the bytes of a history that is in memory, and ``None`` for a path."""
+    if isinstance(source, (str, os.PathLike)):
+        return source.encode() if isinstance(source, str) and "\n" in source else None
+    if isinstance(source, (bytes, bytearray, memoryview)):
+        return bytes(source)
+    return _lines(source.history() if isinstance(source, Recorder) else source)
+
+
 def is_table(source: Source) -> bool:
     """Return whether the source has columns."""
     is_lazy = type(source).__module__.startswith("polars.") and hasattr(source, "collect")

@@ -10,7 +10,8 @@ from typing import Any, NamedTuple, Optional, Union
 from tribunal import _native, _progress
 from tribunal._errors import HistoryError, UsageError
 from tribunal._history import History, Path
-from tribunal._inputs import Input, Source, is_table, prepare
+from tribunal._inputs import Input, Source, as_bytes, is_table, prepare
+from tribunal._mapping import MappingSource, as_toml
 from tribunal._results import Certified, Profile, Quorum, Result, Results, Shrunk
 
 
@@ -37,6 +38,9 @@ class Options(NamedTuple):
         keyed = options.pop("keyed", None)
         if keyed is not None:
             options["keyed"] = "yes" if keyed else "no"
+        mapping = options.pop("mapping", None)
+        if mapping is not None:
+            options["mapping_text"] = as_toml(mapping)
         args = arguments({**options, "input_format": options.get("format"), "format": None})
         if initial is not UNSET:
             args.append(f"--initial={_value(initial, is_table(source))}")
@@ -44,6 +48,8 @@ class Options(NamedTuple):
         if str(reading["spec"]).endswith(".rhai"):
             # If a file defines the type, the readers must know that it is not a built-in one.
             reading["spec"] = "custom"
+        reading["mapping"] = options.get("mapping_text")
+        reading["strict"] = "yes" if options.get("strict") else None
         if options.get("threads") is not None:
             reading["threads"] = str(options["threads"])
         return cls({name: value for name, value in reading.items() if value is not None}, args)
@@ -122,6 +128,8 @@ def check(
     keyed: Optional[bool] = None,
     order: Optional[str] = None,
     format: Optional[str] = None,  # noqa: A002
+    mapping: Optional[MappingSource] = None,
+    strict: bool = False,
     settle: Union[int, str, None] = None,
     timeout: Union[float, str, None] = None,
     memory: Union[int, str, None] = None,
@@ -134,6 +142,7 @@ def check(
     ``history`` is a path; bytes, or a text of several lines, in any format that the program reads; a list of operations as
     dicts; a ``Recorder``; a data frame, or anything else that speaks Arrow's C stream interface. The options are those of
     ``tribunal check``: ``timeout`` in seconds, ``certificates="inline"`` for the evidence of long histories, too.
+    ``mapping`` says what fields, functions and results mean: the ``[read]`` table of ``tribunal.toml`` as a dict, or a file.
 
     Other threads keep running, and Ctrl-C ends the check.
 
@@ -151,6 +160,8 @@ def check(
             "keyed": keyed,
             "order": order,
             "format": format,
+            "mapping": mapping,
+            "strict": strict,
             "settle": settle,
             "timeout": timeout,
             "memory": memory,
@@ -209,6 +220,19 @@ def profile(history: Source, *, require: Union[str, Sequence[str], None] = None,
         if result.error is not None and result.spec is None:
             raise result.error
     return Profile(results)
+
+
+def inspect(history: Source, *, toml: bool = False, **options: Any) -> str:
+    """Say how a history is understood, without checking it. With ``toml``, return its mapping with all that was inferred.
+
+    The options are those of ``check`` that concern reading. A data frame is not supported.
+    """
+    if is_table(history):
+        raise UsageError("inspect takes a path, bytes or a list of dicts: use frame.to_dict('records')")
+    args = ["inspect", f"--format={'toml' if toml else 'human'}", *Options.of(history, options).args, "--"]
+    data = as_bytes(history)
+    _, text, complaint = call([*args, "-" if data is not None else os.fspath(history)], data=data)
+    return text if toml else text + complaint
 
 
 def shrink(history: Source, model: str = "linearizable", **options: Any) -> Optional[Shrunk]:

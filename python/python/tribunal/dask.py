@@ -12,7 +12,7 @@ from collections.abc import Sequence
 from contextlib import AbstractContextManager, nullcontext, suppress
 from typing import Any, NamedTuple, Union
 
-from tribunal._cluster import PART, SMALL, Columns, Judge, Trial, explained, skewed
+from tribunal._cluster import PART, SMALL, Columns, Judge, Trial, explained, refuse_mapping, skewed
 from tribunal._groups import NUMBERS, TEXTS
 
 
@@ -76,6 +76,7 @@ def _check(df: Any, model: str, by: Union[str, Sequence[str], None], options: di
 
     if isinstance(df, (str, os.PathLike)):
         df = frames.read_parquet(os.fspath(df))
+    refuse_mapping(options)
     columns = Columns.of(list(df.columns), by)
     df = df[columns.used]
     function = columns.members["f"]

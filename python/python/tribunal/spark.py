@@ -16,7 +16,17 @@ from contextlib import suppress
 from functools import reduce
 from typing import Any, Union
 
-from tribunal._cluster import PART, SMALL, Columns, Judge, Trial, explained, judged_here, skewed
+from tribunal._cluster import (
+    PART,
+    SMALL,
+    Columns,
+    Judge,
+    Trial,
+    explained,
+    judged_here,
+    refuse_mapping,
+    skewed,
+)
 from tribunal._groups import NUMBERS, TEXTS
 
 _COUNT = "operations"
@@ -83,6 +93,7 @@ def check(
 
     if isinstance(df, (str, os.PathLike)):
         df = session().read.parquet(os.fspath(df))
+    refuse_mapping(options)
     columns = Columns.of(df.columns, by)
     df = df.select(*columns.used)
     table = _brought(df) if _is_small(df) else None
