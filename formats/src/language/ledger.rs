@@ -25,7 +25,7 @@ use crate::recording::Source;
 use crate::usage;
 use fields::{Class, class, condition_in, has_false, is_expiry, is_identifier, says_done};
 use rustc_hash::FxHashMap;
-use tribunal_checker::history::{Datum, Function, HistoryBuilder, OpId, Outcome};
+use tribunal_checker::history::{Datum, Function, HistoryBuilder, OpId, Outcome, Value};
 
 /// At most this many fields are named in one warning.
 const SHOWN: usize = 8;
@@ -140,7 +140,7 @@ impl Ledger {
         match may_apply.then(|| condition_in(name, class, &value)).flatten() {
             // To leave an expiry out asks more of the system, so a pass holds.
             Some((path, _)) if is_expiry(&path) => {
-                suspicion = (!record.has_until).then_some(Question::Expiry)
+                suspicion = (!record.has_until).then_some(Question::Expiry);
             }
             Some((path, condition)) => return ask(&path, condition, Question::Condition),
             None if suspicion.is_none() && source.options.mapping.tests(name) => return Ok(()),
@@ -262,8 +262,7 @@ fn has_result(builder: &HistoryBuilder, op: OpId) -> bool {
     let last = builder.micros(op).last().map(|micro| micro.value);
     builder.answer(op).is_some()
         || builder.returned(op).is_known()
-        || (function.returns_value() || function == Function::Call)
-            && last.is_some_and(|value| value.is_known())
+        || (function.returns_value() || function == Function::Call) && last.is_some_and(Value::is_known)
 }
 
 /// Whether a number could be what an increment adds, in place of the 1 that it adds by default.

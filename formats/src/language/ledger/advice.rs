@@ -112,7 +112,7 @@ pub(super) fn entries(function: &str, path: &str, value: &Datum, about: Question
             meanings.push(("if it is the expected version", field("expected_version")));
         }
         Question::Expiry if may(Answer::Before) => {
-            meanings.push(("if keys may expire at any time", "spec = \"map\"".into()))
+            meanings.push(("if keys may expire at any time", "spec = \"map\"".into()));
         }
         Question::Amount => meanings.push(("if it is the amount", field("value"))),
         Question::Condition | Question::Expiry | Question::Levels | Question::Unused => {}

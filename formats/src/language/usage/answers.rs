@@ -263,7 +263,7 @@ pub(super) fn of_objects(rows: &[Told], ops: &[Op]) -> Vec<Rule> {
                 rules.add(row, said, None, Effect { take: Some(name.clone()), ..Effect::default() });
             }
             (None, Some(false)) if may(verb, Answer::Value) => {
-                rules.add(row, said, Some(&said.value), means(Meaning::None))
+                rules.add(row, said, Some(&said.value), means(Meaning::None));
             }
             (None, Some(yes)) if !may(verb, Answer::Value) && verb.function() != Function::Txn => {
                 rules.add(row, said, Some(&said.value), ok(yes));

@@ -5,7 +5,7 @@ use super::{Said, Told};
 use crate::clock::Typed;
 use crate::mapping::{DURATION, Effect, Mapping, Meaning, Place, Rule, Test};
 use crate::names::{self, Member, Verb};
-use tribunal_checker::history::Datum;
+use tribunal_checker::history::{Datum, Function};
 
 /// Gives fields their standard meaning, and drops the ignored ones that no rule looks at.
 pub(super) fn fields(row: &mut Told, mapping: &Mapping) {
@@ -16,7 +16,7 @@ pub(super) fn fields(row: &mut Told, mapping: &Mapping) {
     {
         match place.member {
             Some(member @ (Member::Key | Member::Lock)) if place.paths.len() > 1 => {
-                compose(row, member, &place.paths)
+                compose(row, member, &place.paths);
             }
             _ => _ = place.paths.iter().any(|path| assign(row, place, path)),
         }
@@ -320,7 +320,7 @@ fn use_up(row: &mut Told, tested: Tested<'_>, then: &Effect) -> Option<Name> {
     };
     let function = row.verb().map(Verb::function);
     let (reads, locks) =
-        (function.is_some_and(|of| of.returns_value()), function.is_some_and(|of| of.is_sync()));
+        (function.is_some_and(Function::returns_value), function.is_some_and(Function::is_sync));
     let is_response = matches!(row.event(), Some(Some(_)));
     let keeps_result = then.take.is_some() || matches!(then.result, Some(Meaning::Value | Meaning::Previous));
     let explains = then.outcome.is_some() || then.ok.is_some() || then.result.is_some() && !keeps_result;

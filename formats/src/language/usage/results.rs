@@ -24,7 +24,7 @@ pub(super) fn settle(rows: &mut [Told], ops: &[Op], spec: Option<&str>, notes: &
         let function = if super::keys::has_steps(&rows[op.call]) { Function::Txn } else { verb.function() };
         let may = |answer| answers(function).contains(&answer);
         let is_no = rows[at].get(Member::Ok) == Some(&Datum::Bool(false));
-        let has_no_place = !may(Answer::Done) && !(is_bounded && function == Function::Enqueue);
+        let has_no_place = !(may(Answer::Done) || is_bounded && function == Function::Enqueue);
         let argument = rows[op.call].get(Member::Value).cloned();
         let row = &mut rows[at];
 
@@ -72,9 +72,9 @@ pub(super) fn settle(rows: &mut [Told], ops: &[Op], spec: Option<&str>, notes: &
                 // That a delete found a value is not checked.
                 let is_named = row.field(Member::Ok).is_some_and(|said| super::is_word(&said.name));
                 if verb == Verb::Delete && is_named {
-                    row.release(Member::Ok)
+                    row.release(Member::Ok);
                 } else {
-                    row.leave_out(Member::Ok)
+                    row.leave_out(Member::Ok);
                 }
             }
         }
@@ -240,7 +240,7 @@ pub(super) fn unquote(rows: &mut [Told]) {
                     steps.filter(is_read).for_each(|step| replace(&mut step[2], &unquoted));
                 }
                 (Some(Member::Value), value) if function.is_some_and(Function::returns_value) => {
-                    replace(value, &unquoted)
+                    replace(value, &unquoted);
                 }
                 (Some(Member::Result), value) => replace(value, &unquoted),
                 _ => {}

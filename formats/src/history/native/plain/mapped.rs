@@ -23,10 +23,13 @@ const WORDS: usize = 256;
 /// A field for which rules list more values than this takes the general path.
 const LISTED: usize = 16;
 
+/// What the lines of a layout mean, by their words.
+type ByWords = FxHashMap<Box<[u8]>, Standard>;
+
 /// The layouts of the lines so far.
 #[derive(Default, Debug)]
 pub(in crate::history::native) struct Mapped {
-    layouts: Vec<(Layout, FxHashMap<Box<[u8]>, Standard>)>,
+    layouts: Vec<(Layout, ByWords)>,
     /// The words of the last line.
     words: Vec<u8>,
     /// The number of lines since something was learned.

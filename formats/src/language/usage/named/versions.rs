@@ -196,7 +196,7 @@ pub(super) fn settle(
             match name {
                 // memcached and Couchbase call the tag that a read finds by the name of the condition.
                 "cas" if reads(op) && !matches!(value, Datum::Null | Datum::Int(0)) => {
-                    op.version = Some(value)
+                    op.version = Some(value);
                 }
                 _ if is_either && value == Datum::Null || EXPECTED.contains(&name) && reads(op) => {}
                 _ if EXPECTED.contains(&name) || is_either && expects => op.members.push(("expected", value)),
