@@ -11,6 +11,7 @@ mod ids;
 mod kept;
 mod layouts;
 mod line;
+mod mapped;
 mod operation;
 mod parts;
 mod pieces;

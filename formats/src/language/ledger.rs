@@ -113,8 +113,12 @@ impl Ledger {
         let mut says_no = changes && !is_known && class != Class::Condition && has_false(&value, class);
         match class {
             Class::Error if is_blank_error(&value) || builder.answer(op) == Some(false) => return Ok(()),
-            // Clients report the errors of attempts that they repeated.
-            Class::Error if is_known || matches!(value, Datum::List(_)) => {
+            // Clients list the errors of attempts that they repeated.
+            Class::Error if matches!(value, Datum::List(_)) => {
+                source.doubt();
+                says_no = false;
+            }
+            Class::Error if is_known => {
                 source.doubt();
                 says_no = true;
             }

@@ -229,5 +229,17 @@ pub(crate) fn token(json: &str) -> Token<'_> {
     Scanner::new(json).token().unwrap_or_default()
 }
 
+/// The number that a string spells.
+fn spelled_number(value: &Datum) -> Option<Datum> {
+    let Datum::Text(text) = value else { return None };
+    let is_float = || text.parse::<f64>().is_ok_and(f64::is_finite);
+    let float = || {
+        crate::json::datum(text)
+            .ok()
+            .filter(|number| matches!(number, Datum::Float(_)) && number.to_string() == **text)
+    };
+    text.parse().ok().map(Datum::Int).or_else(|| is_float().then(float)?)
+}
+
 #[cfg(test)]
 mod tests;

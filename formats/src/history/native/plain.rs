@@ -16,12 +16,11 @@
 mod call;
 mod cells;
 mod event;
-mod mapped;
 
 use super::layouts::{Plain, Simple, Step};
 use super::line::{Draft, Scratch};
+use super::mapped::Mapped;
 pub(super) use cells::FIELDS;
-pub(super) use mapped::Mapped;
 use tribunal_checker::history::{Function, Operation};
 
 impl Draft<'_> {
@@ -99,6 +98,18 @@ impl Draft<'_> {
             line,
         };
         builder.push(&operation).is_ok()
+    }
+
+    /// Like [`plain`](Self::plain), for mapped lines.
+    fn plain_mapped(&mut self, bytes: &[u8], first: u64, mapped: &mut Mapped) -> (usize, u64) {
+        let (mut at, mut line) = (0, first);
+        while let Some((length, plain)) = mapped.read(&bytes[at..])
+            && self.push(&plain, line)
+        {
+            at += length;
+            line += 1;
+        }
+        (at, line - first)
     }
 }
 

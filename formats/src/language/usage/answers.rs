@@ -295,7 +295,7 @@ pub(super) fn quotes_numbers(rows: &[Told], ops: &[Op]) -> bool {
     let reads = responses(rows, ops).filter(|&(_, _, verb)| may(verb, Answer::Value));
     let mut read =
         reads.filter_map(|(_, row, _)| row.some(Member::Result).or(row.some(Member::Value))).peekable();
-    if read.peek().is_none() || !read.all(|value| super::results::number(value).is_some()) {
+    if read.peek().is_none() || !read.all(|value| super::spelled_number(value).is_some()) {
         return false;
     }
     let known = written(rows, ops);

@@ -9,7 +9,6 @@
 //! | the previous value | a cas, a put-if-absent | it matched, if that is the expected value; else a read of that value |
 
 use super::{Op, Told};
-use crate::json;
 use crate::mapping::Meaning;
 use crate::names::{self, Member, Verb};
 use tribunal_checker::history::{Datum, Function, Outcome};
@@ -213,21 +212,9 @@ fn become_one(rows: &mut [Told], op: Op, function: &str, argument: Option<Datum>
     result.into_iter().for_each(|result| rows[answer].set(Member::Value, result));
 }
 
-/// The number that a string spells.
-pub(super) fn number(value: &Datum) -> Option<Datum> {
-    let Datum::Text(text) = value else { return None };
-    let is_float = || text.parse::<f64>().is_ok_and(f64::is_finite);
-    let float = || {
-        json::datum(text)
-            .ok()
-            .filter(|number| matches!(number, Datum::Float(_)) && number.to_string() == **text)
-    };
-    text.parse().ok().map(Datum::Int).or_else(|| is_float().then(float)?)
-}
-
 /// Replaces the strings that reads returned with the numbers that they spell, also in lists and in the steps of transactions.
 pub(super) fn unquote(rows: &mut [Told]) {
-    let unquoted = |value: &Datum| number(value);
+    let unquoted = super::spelled_number;
     for row in rows.iter_mut().filter(|row| row.outcome() == Some(Outcome::Ok)) {
         let (has_steps, function) = (super::keys::has_steps(row), row.verb().map(Verb::function));
         for said in &mut row.said {

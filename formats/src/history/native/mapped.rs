@@ -1,13 +1,12 @@
 //! The fast path for lines that a complete mapping explains.
 //!
-//! As with [standard lines](super), the text between the values of a line is kept, and the next line is compared with it. A value is
+//! As with [standard lines](super::plain), the text between the values of a line is kept, and the next line is compared with it. A value is
 //! *data* (a process, key, argument, result or time), or a *word* on which the mapping decides: the function, or a field that a rule
 //! tests. Data that a rule lists is a word, too. Lines with the same layout and the same words differ only in their data. So what the
 //! general path made of the first is remembered, and holds for the others.
 
-use crate::history::native::layouts::{Members, Plain, Simple, Step, skip};
-use crate::history::native::line::Draft;
-use crate::history::native::row::Field;
+use super::layouts::{Members, Plain, Simple, Step, skip};
+use super::row::Field;
 use crate::jepsen::Glance;
 use crate::json::Scanner;
 use crate::mapping::{Mapping, Meaning, Test, is_within};
@@ -28,7 +27,7 @@ type ByWords = FxHashMap<Box<[u8]>, Standard>;
 
 /// The layouts of the lines so far.
 #[derive(Default, Debug)]
-pub(in crate::history::native) struct Mapped {
+pub(super) struct Mapped {
     layouts: Vec<(Layout, ByWords)>,
     /// The words of the last line.
     words: Vec<u8>,
@@ -59,23 +58,10 @@ struct Data<'a> {
     is_word: bool,
 }
 
-impl Draft<'_> {
-    /// Like [`plain`](Self::plain), for mapped lines.
-    pub(super) fn plain_mapped(&mut self, bytes: &[u8], first: u64, mapped: &mut Mapped) -> (usize, u64) {
-        let (mut at, mut line) = (0, first);
-        while let Some((length, plain)) = mapped.read(&bytes[at..])
-            && self.push(&plain, line)
-        {
-            at += length;
-            line += 1;
-        }
-        (at, line - first)
-    }
-}
-
 impl Mapped {
+    /// The length of the first line and its operation, if its layout and words are known.
     #[inline]
-    fn read<'a>(&mut self, bytes: &'a [u8]) -> Option<(usize, Plain<'a>)> {
+    pub(super) fn read<'a>(&mut self, bytes: &'a [u8]) -> Option<(usize, Plain<'a>)> {
         let words = &mut self.words;
         let fitting =
             self.layouts.iter().find_map(|(layout, known)| Some((layout.read(bytes, words)?, known)));
@@ -98,7 +84,7 @@ impl Mapped {
     }
 
     /// Remembers what became of a line on the general path, where it needed no warning. If nothing is learned, it soon stops trying.
-    pub(in crate::history::native) fn learn(&mut self, record: &Told, mapping: &Mapping) {
+    pub(super) fn learn(&mut self, record: &Told, mapping: &Mapping) {
         self.in_vain = self.in_vain.saturating_add(1);
         if (self.in_vain <= 64 || self.in_vain.is_power_of_two()) && self.remember(record, mapping).is_some()
         {
