@@ -23,9 +23,10 @@ use crate::verdict::Verdict;
 /// That of a verdict. No certificate is made.
 #[must_use]
 pub fn violates(history: &History, model: Model, spec: SpecKind, options: &Options) -> Option<bool> {
-    violates_briefly(history, model, spec, options)
-        .0
-        .or_else(|| violates_at_length(history, model, spec, options))
+    let meter = Meter::start(&options.limits);
+    let (is_violated, _) = violates_briefly(history, model, spec, options);
+
+    is_violated.or_else(|| violates_at_length(history, model, spec, options, &meter))
 }
 
 /// Whether a history is violated (`None` if a few steps do not decide it), and about how many steps that took.
@@ -61,14 +62,16 @@ pub(crate) fn violates_briefly(
     })
 }
 
-/// Whether a history is violated, by a whole check under the limits.
+/// Whether a history is violated, by a whole check under what `meter` has left of the limits.
 pub(crate) fn violates_at_length(
     history: &History,
     model: Model,
     spec: SpecKind,
     options: &Options,
+    meter: &Meter,
 ) -> Option<bool> {
-    let options = Options { spec: Some(spec), ..options.clone() };
+    meter.check().ok()?;
+    let options = Options { spec: Some(spec), limits: meter.rest_of(&options.limits), ..options.clone() };
     match check(history, model, &options).ok()?.verdict {
         Verdict::Violated(_) => Some(true),
         Verdict::Consistent(_) => Some(false),

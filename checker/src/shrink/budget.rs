@@ -6,6 +6,7 @@
 
 use crate::engine::{Options, violates_at_length, violates_briefly};
 use crate::history::History;
+use crate::limits::Meter;
 use crate::minimise::Reply;
 use crate::model::Model;
 use crate::spec::SpecKind;
@@ -34,6 +35,7 @@ impl Questions {
 
     /// Whether a part is violated, as far as the effort that is left can tell.
     pub(super) fn ask(&mut self, part: &History, options: &Options, effort: u64) -> Reply {
+        let meter = Meter::start(&options.limits);
         let (is_violated, steps) = violates_briefly(part, self.model, self.spec, options);
         let cost = steps / STEPS;
         if is_violated == Some(true) {
@@ -46,7 +48,7 @@ impl Questions {
             return Reply { is_violated, cost };
         }
 
-        let is_violated = violates_at_length(part, self.model, self.spec, options);
+        let is_violated = violates_at_length(part, self.model, self.spec, options, &meter);
         match is_violated {
             Some(true) => _ = self.price.get_or_insert(IN_PROPORTION),
             Some(false) => {}
