@@ -115,7 +115,10 @@ impl Ledger {
             Class::Error if is_blank_error(&value) || builder.answer(op) == Some(false) => return Ok(()),
             // Clients list the errors of attempts that they repeated.
             Class::Error if matches!(value, Datum::List(_)) => {
-                source.doubt();
+                // Jepsen's :ok is final, unless a read has nothing but the errors to show.
+                if !source.is_jepsen() || !is_known && !changes {
+                    source.doubt();
+                }
                 says_no = false;
             }
             Class::Error if is_known => {

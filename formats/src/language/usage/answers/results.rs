@@ -263,6 +263,8 @@ impl<'r> Context<'r> {
         let (zero, count) = (replies.with(&Datum::Int(0)).filter(|_| only_bits), replies.values().count());
         let name = plain(replies.all[0].call.recorded().unwrap_or_default());
         let unclear = match verb {
+            // Under a header, the standard fields of standard functions have their standard meaning.
+            Verb::Is(function) if self.has_header && name == function.name() => None,
             Verb::Is(Function::Inc) if !self.by_function.contains_key(Verb::Decrement.name()) => {
                 let adds =
                     |reply: &Reply<'_>| !matches!(reply.call.get(Member::Value), Some(Datum::Int(..=0)));
