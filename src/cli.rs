@@ -9,6 +9,7 @@ mod args;
 mod commands;
 mod config;
 mod console;
+mod coverage;
 mod data_type;
 mod desk;
 mod exit;
@@ -19,6 +20,7 @@ mod pipeline;
 mod process;
 mod progress;
 mod shard;
+mod signs;
 mod units;
 mod watchdog;
 

@@ -46,6 +46,8 @@ mod scripts;
 mod shards;
 #[path = "cli/shrink.rs"]
 mod shrink;
+#[path = "cli/input/signs.rs"]
+mod signs;
 #[path = "cli/support.rs"]
 mod support;
 #[path = "cli/input/text.rs"]

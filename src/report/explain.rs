@@ -74,10 +74,7 @@ pub(crate) fn explain(
         return story::view::add(history, model, spec, explanation);
     }
     let explanation = explained(history, model, spec, refutation, smallest);
-    near::alike::add(
-        history,
-        near::add(history, model, spec, story::view::add(history, model, spec, explanation)),
-    )
+    near::alike::add(history, near::add(history, spec, story::view::add(history, model, spec, explanation)))
 }
 
 fn explained(

@@ -273,8 +273,9 @@ fn a_part_of_a_history_is_judged_by_what_it_shows() {
                 {\"process\":1,\"f\":\"read\",\"value\":1,\"start\":4,\"end\":5}\n";
     let folder = folder(&[("a.jsonl", text), ("b.jsonl", &text.replace("\"value\":7", "\"value\":null"))]);
     let ran = run_in(folder.path(), &["check", "a.jsonl"]);
-    assert!(ran.code == 1 && ran.out.contains("--excerpt makes the history right"), "{}", ran.out);
-    assert_eq!(run_in(folder.path(), &["check", "--excerpt", "a.jsonl"]).code, 0);
+    assert!(ran.code == 1 && !ran.out.contains("--excerpt"), "{}", ran.out);
+    let ran = run_in(folder.path(), &["check", "--excerpt", "a.jsonl"]);
+    assert!(ran.code == 0 && ran.out.contains("leaves 1 result unchecked"), "{}", ran.out);
     // A stale read is still a violation.
     assert_eq!(run_in(folder.path(), &["check", "--excerpt", "b.jsonl"]).code, 1);
 }

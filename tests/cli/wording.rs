@@ -35,7 +35,11 @@ fn reports_blame_the_right_thing() {
             "P1: {App(l)1} {App(l)2}\nP2: {R(l)[1,2]}\nP3: {R(l)[2,1]}".into(),
             &["neither list is the beginning of the other"],
         ),
-        ("sequential", "P1: W(x)1, R(y)0\nP2: W(y)1; R(x)=0".into(), &["--initial 0 says", "column"]),
+        (
+            "sequential",
+            "P1: W(x)1, R(y)0\nP2: W(y)1; R(x)=0".into(),
+            &["an initial value of 0 would not", "column"],
+        ),
         (
             "sequential",
             format!("P1: W(x){} W(x){} R(x){}", long(1), long(2), long(1)),

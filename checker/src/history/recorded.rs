@@ -68,6 +68,8 @@ pub struct Recorded {
     pub(super) written: Clock,
     /// For operations that a crash ended: the last instant at which they can have taken effect.
     pub(super) latest: FxHashMap<OpId, i64>,
+    /// How many results were left out because the history is an excerpt.
+    pub(super) excused: usize,
     pub(crate) kept: Kept,
 }
 

@@ -4,7 +4,7 @@ use super::Failure;
 use crate::cli::args::{OutputArgs, ReadArgs};
 use crate::cli::console::{Console, Output};
 use crate::cli::exit::Exit;
-use crate::cli::inputs;
+use crate::cli::{coverage, inputs, signs};
 use crate::report::count;
 use crate::text::clean;
 use clap::{Args, ValueEnum};
@@ -128,7 +128,7 @@ fn describe(
     terms("function", functions, text);
 
     let remarks: Vec<String> =
-        recording.notes.iter().cloned().chain(history.iter().flat_map(signs)).collect();
+        recording.notes.iter().cloned().chain(history.iter().flat_map(self::remarks)).collect();
     if !remarks.is_empty() {
         text.push('\n');
     }
@@ -138,13 +138,11 @@ fn describe(
     }
 }
 
-/// What looks like a mistake in the recording, one line each.
-fn signs(history: &History) -> Vec<String> {
-    let is_serial = history.is_timed() && history.process_count() > 1 && overlapping(history) == 0;
-    is_serial
-        .then(|| "no two operations overlap, so nothing concurrent was tested".into())
-        .into_iter()
-        .collect()
+/// What looks like a mistake in the recording, and what a pass would not test, one line each.
+fn remarks(history: &History) -> Vec<String> {
+    let mut remarks = signs::of_history(history, infer(history).ok());
+    remarks.extend(coverage::warnings(history, true));
+    remarks
 }
 
 fn facts(history: &History) -> Vec<(&'static str, String)> {
@@ -167,7 +165,8 @@ fn facts(history: &History) -> Vec<(&'static str, String)> {
         ("clock", clock(history).into()),
     ];
     if history.is_timed() {
-        facts.push(("overlap", format!("{} of {operations} overlap another", overlapping(history))));
+        facts
+            .push(("overlap", format!("{} of {operations} overlap another", coverage::overlapping(history))));
     }
     facts
 }
@@ -181,21 +180,6 @@ fn clock(history: &History) -> &'static str {
         Clock::Dates => "dates",
         _ => "the columns of a figure",
     }
-}
-
-/// How many operations share a moment with another that has ended.
-fn overlapping(history: &History) -> usize {
-    let ended = history.ops().filter(|&op| history.outcome(op) != Outcome::Info);
-    let mut intervals: Vec<(i64, i64)> = ended.map(|op| (history.start(op), history.end(op))).collect();
-    intervals.sort_unstable();
-
-    let (mut latest_end, mut overlapping) = (None, 0);
-    for (at, &(start, end)) in intervals.iter().enumerate() {
-        let overlaps_next = intervals.get(at + 1).is_some_and(|next| next.0 <= end);
-        overlapping += usize::from(overlaps_next || latest_end >= Some(start));
-        latest_end = latest_end.max(Some(end));
-    }
-    overlapping
 }
 
 /// A table of names with their meanings.

@@ -22,6 +22,8 @@ pub(crate) struct Explanation {
     pub(crate) circle: bool,
     /// The operations violate the model by themselves.
     pub(crate) complete: bool,
+    /// The text names a write that nearly explains the wrong result.
+    pub(crate) has_near_miss: bool,
     /// What the object held.
     pub(crate) lane: Option<Lane>,
     /// What the wrong operation should have found.

@@ -1,32 +1,22 @@
 //! Near misses for a value that was read but never written: the same value as a string or in other letters, a write that was
-//! recorded as failed, a write to another key, the initial value of the key. In these cases the recording is usually wrong, not
-//! the store.
+//! recorded as failed, a write to another key. In these cases the recording is usually wrong, not the store.
 
 pub(super) mod alike;
-mod first;
 
 use super::Explanation;
 use crate::report::notation::{value, who, words};
-use tribunal_checker::history::{Datum, Function, History, MicroOp, OpId, Outcome, Value};
-use tribunal_checker::model::Model;
+use tribunal_checker::history::{Datum, Function, History, MicroOp, OpId, Outcome};
 use tribunal_checker::spec::SpecKind;
 
 /// Adds a hint for the user if a wrong operation found a value that nobody wrote.
-pub(super) fn add(
-    history: &History,
-    model: Model,
-    spec: SpecKind,
-    mut explanation: Explanation,
-) -> Explanation {
+pub(super) fn add(history: &History, spec: SpecKind, mut explanation: Explanation) -> Explanation {
     // In stores and logs that number their changes, a value in the picture may be a count.
     let single = !matches!(
         spec,
         SpecKind::AppendList | SpecKind::Set | SpecKind::Counter | SpecKind::VersionedStore | SpecKind::Log
     );
-    let near = || near_miss(history, &explanation.guilty).filter(|_| single);
-    let from_nowhere = explanation.guilty.iter().any(|&guilty| is_from_nowhere(history, guilty));
-    let begins_with = || from_nowhere.then(|| first::advice(history, model, spec))?;
-    if let Some(near) = near().or_else(begins_with) {
+    if let Some(near) = near_miss(history, &explanation.guilty).filter(|_| single) {
+        explanation.has_near_miss = true;
         // Transactions abort all the time, so a wrong record is not the first thing to suspect.
         let is_likely = explanation.names.is_empty() || !near.ends_with("`info`");
         explanation.text = match explanation.headline() {
@@ -116,34 +106,6 @@ fn of_value(history: &History, reader: OpId, found: MicroOp) -> Option<String> {
         return Some(format!("{} wrote it in other letters or with other blanks", words(history, op)));
     }
     None
-}
-
-/// Whether an operation read a value that nobody wrote.
-fn is_from_nowhere(history: &History, reader: OpId) -> bool {
-    history.micros(reader).any(|found| {
-        let is_put = |micro: MicroOp| {
-            !takes(micro.function) && micro.value == found.value && micro.key() == found.key()
-        };
-        // The name of a scan or a count is an object.
-        let is_look = found.key().is_some_and(|key| history.values().is_map(history.key_name(key)));
-        found.function == Function::Read
-            && !is_look
-            && found.value.is_known()
-            && !(history.function(reader) == Function::Txn && has_known_beginning(history, found))
-            && !history.ops().filter(|&op| op != reader).any(|op| history.micros(op).any(is_put))
-    })
-}
-
-/// Whether other initial values cannot be the reason for what a transaction read. Nobody writes a list or a sum as a whole, and
-/// the advice would check the history again for each of them.
-fn has_known_beginning(history: &History, found: MicroOp) -> bool {
-    let steps = || history.ops().flat_map(|op| history.micros(op)).filter(|step| step.key() == found.key());
-    if let Some(Datum::List(elements)) = history.values().get(found.value) {
-        let first = elements.first().map(|first| history.values().find(first));
-        return first.is_none_or(|first| steps().any(|step| Some(step.value) == first));
-    }
-    let initial = found.key().map_or(Value::NULL, |key| history.initial(key));
-    found.value == initial || initial != Value::NULL && steps().any(|step| step.function == Function::Inc)
 }
 
 /// The text without the differences that a reader overlooks.

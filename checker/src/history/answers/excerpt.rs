@@ -1,11 +1,11 @@
 //! Excerpts of longer histories. A value that no operation here wrote was there before, or came from calls that are not shown.
 
-use crate::history::{Datum, Function, History, KeyId, MicroOp, Value};
-use rustc_hash::FxHashSet;
+use crate::history::{Datum, Function, History, KeyId, MicroOp, OpId, Outcome, Value};
+use rustc_hash::{FxHashMap, FxHashSet};
 
 impl History {
     /// The same history as an excerpt of a longer one. A read of a value that no operation here wrote may have returned anything.
-    /// For a list, one such element is enough.
+    /// For a list, one such element is enough. Transfers that are not shown cannot change a total, so reads that disagree on it are kept.
     ///
     /// # Complexity
     /// O(n) for n micro-operations, and the elements of the lists that were read.
@@ -45,17 +45,115 @@ impl History {
                 && micro.key().is_some_and(|key| !is_known(key, micro.value))
         };
         let mut strange = Vec::new();
-        for op in self.ops() {
+        let kept = self.reads_of_other_totals();
+        for op in self.ops().filter(|op| !kept.contains(op)) {
             let first = self.columns.first_micro(op);
             let found = self.micros(op).enumerate().filter(|(_, micro)| is_strange(micro));
             strange.extend(found.map(|(place, _)| first + place));
         }
         if !strange.is_empty() {
             let history = &mut *self;
+            history.excused += strange.len();
             for place in strange {
                 history.columns.micro_value[place] = Value::ABSENT;
             }
         }
         self
     }
+
+    /// How many results [`as_excerpt`](Self::as_excerpt) left unchecked.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn excused_results(&self) -> usize {
+        self.excused
+    }
+
+    /// If the history only passes amounts between accounts: two reads of all accounts whose totals differ, or one whose total is not the
+    /// initial one. Otherwise none.
+    fn reads_of_other_totals(&self) -> Vec<OpId> {
+        let moves_amounts = self.has(Function::Transfer) || self.has(Function::Txn);
+        if !moves_amounts || !self.ops().all(|op| self.keeps_total(op)) {
+            return Vec::new();
+        }
+
+        let mut accounts = vec![false; self.key_count()];
+        let changes =
+            self.ops().flat_map(|op| self.micros(op)).filter(|micro| micro.function == Function::Inc);
+        changes.filter_map(MicroOp::key).for_each(|key| accounts[key.index()] = true);
+        let accounts: Vec<KeyId> =
+            (0..accounts.len()).filter(|&key| accounts[key]).map(KeyId::from_index).collect();
+
+        let mut first_reads = FxHashMap::default();
+        for op in self.ops().filter(|&op| self.outcome(op) == Outcome::Ok) {
+            let Some(Balances { names, total, initial }) = self.balances(op, &accounts) else { continue };
+            if initial.is_some_and(|initial| initial != total) {
+                return vec![op];
+            }
+            let (first, first_total) = *first_reads.entry(names).or_insert((op, total));
+            if first_total != total {
+                return vec![first, op];
+            }
+        }
+        Vec::new()
+    }
+
+    fn keeps_total(&self, op: OpId) -> bool {
+        let change = |micro: MicroOp| match micro.function {
+            Function::Read | Function::Transfer => Some(0),
+            Function::Inc => self.amount(micro.value),
+            _ => None,
+        };
+        self.micros(op).map(change).sum::<Option<i128>>() == Some(0)
+    }
+
+    /// What an operation read of a bank: as one object, or key by key if these include all `accounts` that change.
+    fn balances(&self, op: OpId, accounts: &[KeyId]) -> Option<Balances> {
+        let reads = || self.micros(op).map(|micro| micro.key().filter(|_| micro.function == Function::Read));
+        let mut keys: Vec<KeyId> = reads().collect::<Option<_>>()?;
+
+        if let [key] = keys[..]
+            && let Some(Datum::Map(rows)) = self.values.get(self.micro(op).value)
+            && !self.values.is_map(self.key_name(key))
+        {
+            let initial = match self.values.get(self.initial(key)) {
+                Some(Datum::Map(initial)) if initial.len() == rows.len() => total(&initial),
+                _ => None,
+            };
+            let names =
+                rows.iter().map(|row| Datum::Text(row.0.clone())).chain(self.values.get(self.key_name(key)));
+            return Some(Balances { names: names.collect(), total: total(&rows)?, initial });
+        }
+
+        keys.sort_unstable();
+        let is_each_once = keys.windows(2).all(|two| two[0] != two[1]);
+        if accounts.is_empty() || !is_each_once || accounts.iter().any(|key| keys.binary_search(key).is_err())
+        {
+            return None;
+        }
+        Some(Balances {
+            names: keys.iter().filter_map(|&key| self.values.get(self.key_name(key))).collect(),
+            total: self.micros(op).map(|micro| self.amount(micro.value)).sum::<Option<i128>>()?,
+            initial: keys.iter().map(|&key| self.amount(self.initial(key))).sum(),
+        })
+    }
+
+    fn amount(&self, value: Value) -> Option<i128> {
+        amount(&self.values.get(value)?)
+    }
+}
+
+/// The accounts that one operation read.
+struct Balances {
+    names: Vec<Datum>,
+    total: i128,
+    /// Their initial total, if it is given.
+    initial: Option<i128>,
+}
+
+fn amount(value: &Datum) -> Option<i128> {
+    if let Datum::Int(amount) = value { Some(i128::from(*amount)) } else { None }
+}
+
+fn total(rows: &[(Box<str>, Datum)]) -> Option<i128> {
+    rows.iter().map(|row| amount(&row.1)).sum()
 }

@@ -63,6 +63,7 @@ impl HistoryBuilder {
             orders: self.orders,
             clock: self.marks.times,
             latest: FxHashMap::default(),
+            excused: 0,
             kept: Default::default(),
         };
         if history.columns.start.len() < history.columns.process.len() {

@@ -83,6 +83,7 @@ impl HistoryBuilder {
             orders: held.orders,
             clock: Vec::new(),
             latest: rustc_hash::FxHashMap::default(),
+            excused: 0,
             kept: Default::default(),
             store: None,
             log: None,

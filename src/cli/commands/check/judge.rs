@@ -4,6 +4,7 @@ mod answers;
 mod evidence;
 mod profile;
 mod refusals;
+mod remarks;
 mod sources;
 mod substance;
 
@@ -289,6 +290,7 @@ impl Judge {
             outcome.answer = question;
         }
         self.minimise(&mut outcome, case);
+        remarks::add(std::slice::from_mut(&mut outcome), case.history);
         outcome
     }
 

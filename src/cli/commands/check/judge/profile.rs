@@ -1,7 +1,7 @@
 //! A history checked against all models together.
 
 use super::substance::without_pretence;
-use super::{Case, Judge, error, fill, inapplicable};
+use super::{Case, Judge, error, fill, inapplicable, remarks};
 use crate::cli::caught;
 use crate::report::{Answer, Outcome, Standing};
 use tribunal_checker::certificate::{Certificate, Staleness, Witness};
@@ -49,6 +49,7 @@ impl Judge {
                 outcomes[index].explanation = source.and_then(|source| source.explanation.clone());
             }
         }
+        remarks::add(&mut outcomes, case.history);
         outcomes
     }
 

@@ -1,8 +1,11 @@
 //! Suggests initial values when reads returned values that nobody wrote.
+//!
+//! An option is suggested only if the history is then consistent, and all its results are still checked. So `--excerpt`, which leaves
+//! results out, never is.
 
 use std::collections::{BTreeMap, BTreeSet};
 use tribunal_checker::engine::{Options, check};
-use tribunal_checker::history::{Datum, Function, History, KeyId, OpId, Outcome, Value};
+use tribunal_checker::history::{Datum, Function, History, KeyId, MicroOp, OpId, Outcome, Value};
 use tribunal_checker::limits::Limits;
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecKind;
@@ -14,9 +17,12 @@ const MOST: usize = 4096;
 const TABLES: u64 = 16 << 20;
 
 /// A sentence with the options that make the history consistent, as a user types them, and the assumption that they make.
-pub(super) fn advice(history: &History, model: Model, spec: SpecKind) -> Option<String> {
+pub(super) fn advice(history: &History, model: Model, spec: SpecKind, wrong: &[OpId]) -> Option<String> {
     const HELD: &str = "makes the history right, if the keys held that at first";
     if history.len() > MOST || history.initial_values().next().is_some() {
+        return None;
+    }
+    if !wrong.iter().any(|&op| is_from_nowhere(history, op)) {
         return None;
     }
     let held = held(history);
@@ -34,17 +40,14 @@ pub(super) fn advice(history: &History, model: Model, spec: SpecKind) -> Option<
     {
         return Some(format!("--initial '{value}' {HELD}"));
     }
-    // Textbooks let every variable start at 0.
-    if values.iter().eq([&&Datum::Int(0)])
-        && history.default_initial() == Value::NULL
-        && matches!(spec, SpecKind::Register | SpecKind::MultiRegister)
-    {
-        return Some("--initial 0 says that the keys held 0 at first".into());
-    }
     if named.is_empty() || !right(&history.clone().with_initial_of(named.clone())) {
-        // An excerpt of a log may lack the write. But a sum is never written, so this would excuse every wrong sum.
-        return (!matches!(spec, SpecKind::Counter | SpecKind::Bank) && right(&history.clone().as_excerpt()))
-            .then(|| "--excerpt makes the history right, if it is a part of a longer one".into());
+        // Textbooks let every variable start at 0, and their readers look for the anomaly that is left then.
+        let is_textbook = values.iter().eq([&&Datum::Int(0)])
+            && history.default_initial() == Value::NULL
+            && matches!(spec, SpecKind::Register | SpecKind::MultiRegister);
+        return is_textbook.then(|| {
+            "keys begin as null here; an initial value of 0 would not make the history consistent".into()
+        });
     }
     let key = |key: &Datum| match key {
         Datum::Text(text) => text.clone(),
@@ -75,6 +78,10 @@ fn held(history: &History) -> BTreeMap<KeyId, Datum> {
             let (Some(key), Some(value)) = (micro.key(), history.values().get(micro.value)) else { continue };
             let first = match value {
                 Datum::Null | Datum::Map(_) => continue,
+                _ if held.contains_key(&key) => continue,
+                Datum::Int(sum) if history.has(Function::Inc) => {
+                    Datum::Int(sum.saturating_sub(added_before(history, key, op)))
+                }
                 Datum::List(items) if !put(key, &Datum::List(items.clone()), op) => {
                     let old: Vec<Datum> =
                         items.into_iter().take_while(|item| !put(key, item, OpId(u32::MAX))).collect();
@@ -90,4 +97,44 @@ fn held(history: &History) -> BTreeMap<KeyId, Datum> {
         }
     }
     held
+}
+
+/// What the increments of a key had certainly added when `read` began.
+fn added_before(history: &History, key: KeyId, read: OpId) -> i64 {
+    let is_before = |&op: &OpId| history.outcome(op) == Outcome::Ok && history.end(op) < history.start(read);
+    let steps = history.ops().filter(is_before).flat_map(|op| history.micros(op));
+    let increments = steps.filter(|step| step.function == Function::Inc && step.key() == Some(key));
+
+    increments.filter_map(|step| step.value.as_small_int()).sum()
+}
+
+/// Whether an operation read a value that nobody wrote.
+fn is_from_nowhere(history: &History, reader: OpId) -> bool {
+    history.micros(reader).any(|found| {
+        let is_put = |micro: MicroOp| {
+            !micro.function.returns_value() && micro.value == found.value && micro.key() == found.key()
+        };
+        // The name of a scan or a count is an object.
+        let is_look = found.key().is_some_and(|key| history.values().is_map(history.key_name(key)));
+        found.function == Function::Read
+            && !is_look
+            && found.value.is_known()
+            && !(history.function(reader) == Function::Txn && has_known_beginning(history, found))
+            && !history
+                .ops()
+                .filter(|&op| op != reader && history.outcome(op) != Outcome::Fail)
+                .any(|op| history.micros(op).any(is_put))
+    })
+}
+
+/// Whether other initial values cannot be the reason for what a transaction read. Nobody writes a list or a sum as a whole, and
+/// the advice would check the history again for each of them.
+fn has_known_beginning(history: &History, found: MicroOp) -> bool {
+    let steps = || history.ops().flat_map(|op| history.micros(op)).filter(|step| step.key() == found.key());
+    if let Some(Datum::List(elements)) = history.values().get(found.value) {
+        let first = elements.first().map(|first| history.values().find(first));
+        return first.is_none_or(|first| steps().any(|step| Some(step.value) == first));
+    }
+    let initial = found.key().map_or(Value::NULL, |key| history.initial(key));
+    found.value == initial || initial != Value::NULL && steps().any(|step| step.function == Function::Inc)
 }
