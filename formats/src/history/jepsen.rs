@@ -2,14 +2,12 @@
 //!
 //! An event is a map: `{:process 0, :type :invoke, :f :write, :value 3}`, later `{:process 0, :type :ok, …}`. Reading
 //! is one pass: a scanner of the syntax ([`edn`], [`json`]) finds the next event and puts its values on a flat tape,
-//! [`stream`] feeds it bytes and places errors, and the [`Mapper`] says what the event means and appends it to the
-//! history's columns. The scanners build no trees; a value that is rare in histories goes through a full reader.
+//! [`stream`] feeds it bytes and places errors, and the [`Mapper`] passes it to the reader of all formats
+//! ([`Rows`](crate::native::Rows)). The scanners build no trees; a value that is rare in histories goes through a full reader.
 //! [`crate::etcd_log`] and [`crate::kv`] use the same mapper with other [`Rules`].
 
-mod account;
 mod ahead;
 mod backwards;
-mod custom;
 mod dialect;
 mod edn;
 mod event;
@@ -18,7 +16,7 @@ mod keys;
 mod kind;
 mod layout;
 mod mapper;
-mod operation;
+mod pairs;
 mod plain;
 mod shapes;
 mod steps;

@@ -23,7 +23,7 @@ mod writer;
 
 pub use follow::{Followed, Follower};
 pub(crate) use pieces::read;
-pub(crate) use row::Cell;
+pub(crate) use row::{Cell, Scanned};
 pub(crate) use rows::Rows;
 pub use writer::native_order;
 pub(crate) use writer::write;

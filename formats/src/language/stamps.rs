@@ -3,7 +3,7 @@
 use crate::clock::Typed;
 use crate::json::Token;
 use crate::names::Member;
-use tribunal_checker::history::{Datum, HistoryBuilder, OpId, Timestamp};
+use tribunal_checker::history::{HistoryBuilder, OpId, Timestamp};
 
 /// The members that hold them.
 pub(crate) const MEMBERS: [Member; 3] = [Member::Clock, Member::StartTs, Member::CommitTs];
@@ -33,16 +33,4 @@ pub(crate) fn set(builder: &mut HistoryBuilder, op: OpId, member: Member, token:
     let stamp = builder.stamp_mut(op);
     *(if member == Member::StartTs { &mut stamp.start } else { &mut stamp.commit }) = timestamp;
     timestamp.is_some()
-}
-
-/// Records the logical times of an event. Returns the members that were not understood.
-#[inline]
-pub(crate) fn of_event(
-    builder: &mut HistoryBuilder,
-    op: OpId,
-    get: &impl Fn(Member) -> Option<Datum>,
-) -> impl Iterator<Item = Member> {
-    MEMBERS.into_iter().filter(move |&member| {
-        get(member).is_some_and(|value| !set(builder, op, member, Token::of_cell(&value.to_string())))
-    })
 }

@@ -1,12 +1,16 @@
 //! A scanned event: which fields it has, and where they are.
 
+use crate::edn::Lexer;
 use crate::error::{ErrorKind, FormatError, found};
+use crate::format::Format;
 use crate::input::Position;
+use crate::json::Scanner;
 use crate::names::{Called, Means};
 use crate::scan::{Node, Tape};
 use bitvec::order::Lsb0;
 use bitvec::view::BitView;
 use std::ops::Range;
+use tribunal_checker::history::Datum;
 
 pub(crate) use crate::names::Member as Name;
 
@@ -35,7 +39,7 @@ pub(crate) struct Form {
     /// From the first unknown field to the end of the last.
     extra: Option<(usize, usize)>,
     /// The unknown fields: the row of each name in `called`, and where its value begins.
-    pub(super) left: Vec<(u32, usize)>,
+    left: Vec<(u32, usize)>,
     /// The rows of the names under which fields were given.
     lent_names: Vec<(Name, u32)>,
     /// The meanings found for names that are not tribunal's own.
@@ -79,6 +83,12 @@ impl Form {
         self.has.view_bits::<Lsb0>()[name as usize].then(|| self.fields[name as usize])
     }
 
+    /// The fields that it has, with their values.
+    #[inline]
+    pub(crate) fn fields(&self) -> impl Iterator<Item = (Name, Node)> {
+        self.has.view_bits::<Lsb0>().iter_ones().map(|at| (Name::ALL[at], self.fields[at].node))
+    }
+
     /// Records the value of a field, which begins at `at`; false if it has one already.
     #[inline]
     pub(crate) fn set(&mut self, name: Name, node: Node, at: usize) -> bool {
@@ -117,7 +127,7 @@ impl Form {
     }
 
     /// What a field was called.
-    pub(super) fn name(&self, field: Name) -> &str {
+    pub(crate) fn name(&self, field: Name) -> &str {
         self.lent_names
             .iter()
             .find(|lent| lent.0 == field)
@@ -179,6 +189,25 @@ impl<'a> Event<'a> {
     pub(super) fn extra(&self) -> Option<(u64, u32)> {
         let (start, end) = self.form.extra?;
         Some((self.offset + start as u64, u32::try_from(end - start).ok()?))
+    }
+
+    /// The names of its unknown fields, each with the position of its value.
+    pub(crate) fn unknown_fields(&self) -> impl Iterator<Item = (&'a str, usize)> + use<'a> {
+        let form = self.form;
+        form.left.iter().map(|&(name, at)| (form.called.name(name), at))
+    }
+
+    /// The value that begins at a position. The scanner has passed over it before.
+    pub(crate) fn value_at(&self, at: usize, format: Format) -> Datum {
+        let bytes = &self.bytes[at..];
+        let value = match format {
+            Format::JepsenJson => {
+                let token = std::str::from_utf8(bytes).ok().and_then(|text| Scanner::new(text).token().ok());
+                token.and_then(|token| crate::usage::datum(token).ok())
+            }
+            _ => Lexer::new(bytes, true).datum(1).ok(),
+        };
+        value.unwrap_or(Datum::Null)
     }
 
     /// An error at a byte of the form.

@@ -1,4 +1,4 @@
-//! What an event means: client calls and responses become operations, everything else annotations.
+//! What Jepsen's formats specify about an event: who is a client, and whether values have keys. The reader of all formats does the rest.
 //!
 //! - The position of an event in the list is its time, unless its `:index`, or the clock of all events, says otherwise.
 //! - A client is a process that is an integer, or a name other than `nemesis` whose function is one of a data type.
@@ -12,14 +12,14 @@ use super::kind::function;
 pub(super) use super::kind::{Kind, outcome};
 use crate::error::FormatError;
 use crate::format::NilRead;
-use crate::ledger::Ledger;
 use crate::meaning::is_steps;
 use crate::names::{self, Verb};
-use crate::order::{self, Backwards};
-use crate::recording::{Heed, Source};
+use crate::native::{Rows, Scanned};
+use crate::order::Backwards;
+use crate::recording::{Heed, Recording, Source};
 use crate::scan::Token;
-use crate::usage::{Nameless, Usage, may_spell_nothing};
-use tribunal_checker::history::{EventKind, Function, History, HistoryBuilder, HistoryError, Micro, Value};
+use crate::usage::{Nameless, Usage};
+use tribunal_checker::history::{Function, History, HistoryBuilder, Micro, MicroOp, Outcome, Value};
 use tribunal_checker::spec::SpecKind;
 
 /// The differences between formats of events.
@@ -36,23 +36,16 @@ pub(crate) struct Rules {
 pub(crate) struct Mapper<'a> {
     pub(super) source: &'a Source<'a>,
     pub(super) rules: Rules,
-    pub(super) builder: HistoryBuilder,
+    pub(super) reader: Rows<'a>,
     pub(super) keys: Keys,
     /// `add` adds an amount to a counter.
     pub(super) adds_amounts: bool,
-    /// The number of events so far: the time of the next.
-    pub(super) time: i64,
-    /// Reads of nil that count as reads of the initial value by default.
-    pub(super) nil_reads: u64,
     nameless: Nameless,
     /// The events, if the first client event is an answer, and whether they have been sorted since.
     pub(super) backwards: Option<Backwards<Held>>,
     pub(super) is_sorted: bool,
     /// All events, if their words are interpreted together.
     pub(super) told: Option<Box<Usage>>,
-    /// Answers to an acquire that say more than that it was taken.
-    pub(super) fences: u64,
-    pub(super) ledger: Ledger,
     /// Scratch: the micro-operations of the event.
     pub(super) micros: Vec<Micro>,
     /// Scratch: the results of the event.
@@ -98,18 +91,14 @@ impl<'a> Mapper<'a> {
         Self {
             source,
             rules,
-            builder: HistoryBuilder::new(),
+            reader: Rows::of_events(source),
             keys,
             adds_amounts: source.options.spec.as_deref() == Some("counter"),
-            time: 0,
-            nil_reads: 0,
             nameless: Nameless::default(),
             backwards: None,
             is_sorted: false,
             told: (is_named || matches!(source.words, Heed::Together) && !rules.plain)
                 .then(|| Box::new(Usage::new(&source.options.mapping))),
-            fences: 0,
-            ledger: Ledger::default(),
             micros: Vec::new(),
             values: Vec::new(),
             notes: Vec::new(),
@@ -118,7 +107,7 @@ impl<'a> Mapper<'a> {
 
     /// The history so far, so that its format can change settings.
     pub(crate) fn builder(&mut self) -> &mut HistoryBuilder {
-        &mut self.builder
+        self.reader.open().0
     }
 
     /// Adds a remark about the recording.
@@ -136,7 +125,7 @@ impl<'a> Mapper<'a> {
             self.tell(event);
             return Ok(());
         }
-        if (self.builder.is_empty() || self.backwards.is_some()) && self.hold(event)? {
+        if (!self.reader.has_operations() || self.backwards.is_some()) && self.hold(event)? {
             return Ok(());
         }
         match self.keys {
@@ -157,44 +146,27 @@ impl<'a> Mapper<'a> {
         if let Some(told) = &mut self.told {
             return told.add_remark(&text);
         }
-        self.builder.mark_beside(time, index);
-        self.builder.push_event(EventKind::Annotation(text.into()), Some(self.time));
-        self.time += 1;
+        self.reader.annotate(&text, time, index);
     }
 
     /// Ends the history.
     pub(crate) fn finish(mut self) -> (Result<History, FormatError>, Vec<String>) {
         if let Some(records) = self.told.take() {
-            return self.retell(records);
+            self.reader = Rows::of_records(self.source, records);
+        } else {
+            let released = self.release();
+            self.assume_keyed();
+            if let Err(error) = released.and_then(|()| self.decide(Keys::Keyed)) {
+                return (Err(error), self.notes);
+            }
         }
-        let released = self.release();
-        self.assume_keyed();
-        let decided = released.and_then(|()| self.decide(Keys::Keyed));
-        if let Err(error) = decided.and_then(|()| self.ledger.close(self.source, false)) {
-            return (Err(error), self.notes);
-        }
-        self.note_nil_reads();
-        self.notes.extend(order::fences(self.fences));
-        self.notes.extend(self.ledger.warnings());
-        self.notes.extend(order::settle(&mut self.builder, self.source.options.order));
-        self.notes.extend(order::drains(&mut self.builder, self.source.options));
-        let history = self.source.finish(self.builder);
-        if may_spell_nothing(&history) {
-            self.source.doubt();
-        }
-        (history, self.notes)
-    }
 
-    pub(super) fn note_nil_reads(&mut self) {
-        if self.nil_reads > 0 && self.source.options.nil_read.is_none() && !self.rules.plain {
-            let reads = match self.nil_reads {
-                1 => "a read".into(),
-                reads => format!("{reads} reads"),
-            };
-            self.notes.push(format!(
-                "{reads} returned nil: read as the initial value, null (--nil-read any: as any value)"
-            ));
+        let Recording { history, notes, .. } = self.reader.finish();
+        if self.source.options.nil_read.is_none() && !self.rules.plain {
+            self.notes.extend(history.as_ref().ok().and_then(nil_reads));
         }
+        self.notes.extend(notes);
+        (history, self.notes)
     }
 
     /// Appends an event while it is still unknown whether values are keyed.
@@ -251,32 +223,31 @@ impl<'a> Mapper<'a> {
             self.annotate(event);
             return Ok(());
         };
-        let name = match client.process {
-            Some(process) => {
-                self.nameless.is_over = true;
-                event.tape().intern(event.bytes, process.node, &mut self.builder)
-            }
-            None => {
-                let call = self.nameless.process(client.kind == Kind::Invoke, client.verb.function());
-                self.builder.int(call)
-            }
-        };
-        let process = self.builder.process(name);
-        let time = self.tick(event);
-        // A history of transactions may record only their ends.
-        if client.kind != Kind::Invoke
-            && client.verb.function() == Function::Txn
-            && self.builder.in_flight(process).is_none()
-        {
-            self.call(event, client.verb, process, time)?;
+        let function = client.verb.function();
+        self.nameless.is_over |= client.process.is_some();
+        let process =
+            client.process.is_none().then(|| self.nameless.process(client.kind == Kind::Invoke, function));
+
+        let has_pair = || event.node(Name::Value).is_some_and(|value| event.tape().pair(value).is_some());
+        let is_mismatch = self.rules.failed_cas_is_mismatch
+            && (function, client.kind) == (Function::Cas, Kind::Fail)
+            && has_pair();
+        let kind = if is_mismatch { Kind::Ok } else { client.kind };
+        // A failed operation may still report what it found: `:fail :dequeue :error :exhausted`.
+        if kind == Kind::Fail && function.returns_value() && event.extra().is_some() {
+            self.source.doubt();
         }
-        let op = match client.kind {
-            Kind::Invoke => self.call(event, client.verb, process, time),
-            kind => self.response(event, client.verb, process, outcome(kind), time),
-        }?;
-        self.account(event, client, op)?;
-        if let Some((offset, length)) = event.extra() {
-            self.builder.push_extra(op, offset, length);
+
+        let op = self.reader.event(&Scanned {
+            event,
+            outcome: (kind != Kind::Invoke).then(|| outcome(kind)),
+            verb: client.verb,
+            parts: self.parts(event, client)?,
+            process,
+            answer: is_mismatch.then_some(false),
+        })?;
+        if let Some((op, (offset, length))) = op.zip(event.extra()) {
+            self.builder().push_extra(op, offset, length);
         }
         Ok(())
     }
@@ -319,7 +290,7 @@ impl<'a> Mapper<'a> {
 
     /// What a client does: a function under one of its names, or a call whose value is micro-operations.
     fn verb(&self, text: &[u8], event: &Event<'_>) -> Option<Verb> {
-        if self.is_custom() {
+        if self.source.options.takes_any_call() {
             return Some(Verb::Is(Function::Call));
         }
         // Jepsen's bank uses transactions. Accounts are keys, and other operations may write them too.
@@ -333,13 +304,6 @@ impl<'a> Mapper<'a> {
             .ok()
             .and_then(Verb::called)
             .or_else(|| has_steps(event).then_some(Verb::Is(Function::Txn)))
-    }
-
-    /// The position in time of the next event.
-    fn tick(&mut self, event: &Event<'_>) -> i64 {
-        self.builder.mark_event(clock(event, Name::Time), clock(event, Name::Index));
-        self.time += 1;
-        self.time - 1
     }
 
     /// An error at a byte of the event.
@@ -359,20 +323,25 @@ impl<'a> Mapper<'a> {
         self.error(event, field.map_or(0, |field| field.at), expected)
     }
 
-    /// The error for an event that the builder refused.
-    #[cold]
-    pub(super) fn refused(&self, event: &Event<'_>, error: HistoryError) -> FormatError {
-        FormatError::history(self.source.name, event.place.line, error)
-    }
-
     /// What a read of nil returned.
-    pub(super) fn nil_read(&mut self) -> Value {
-        self.nil_reads += 1;
-        match self.source.options.nil_read {
-            Some(NilRead::Any) => Value::ABSENT,
-            Some(NilRead::Initial) | None => Value::NULL,
-        }
+    #[inline]
+    pub(super) fn nil_read(&self) -> Value {
+        if self.source.options.nil_read == Some(NilRead::Any) { Value::ABSENT } else { Value::NULL }
     }
+}
+
+/// The note about reads of nil, which Knossos takes for reads of any value.
+fn nil_reads(history: &History) -> Option<String> {
+    let is_nil = |micro: &MicroOp| micro.function == Function::Read && micro.value == Value::NULL;
+    let reads = history
+        .ops()
+        .filter(|&op| history.outcome(op) == Outcome::Ok && history.function(op) != Function::Cas);
+    let reads = match reads.map(|op| history.micros(op).filter(is_nil).count()).sum() {
+        0_usize => return None,
+        1 => "a read".into(),
+        reads => format!("{reads} reads"),
+    };
+    Some(format!("{reads} returned nil: read as the initial value, null (--nil-read any: as any value)"))
 }
 
 /// The value of a clock, in whole units.

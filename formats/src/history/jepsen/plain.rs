@@ -168,8 +168,10 @@ const TENS: [i64; 9] = [1, 10, 100, 1000, 10_000, 100_000, 1_000_000, 10_000_000
 impl Mapper<'_> {
     /// Whether the answers come before the calls, or this event may be the first to show it.
     #[inline]
-    pub(super) fn may_run_backwards(&self, kind: Kind) -> bool {
-        self.told.is_some() || self.backwards.is_some() || kind != Kind::Invoke && self.builder.is_empty()
+    pub(super) fn may_run_backwards(&mut self, kind: Kind) -> bool {
+        self.told.is_some()
+            || self.backwards.is_some()
+            || kind != Kind::Invoke && !self.reader.has_operations()
     }
 
     /// Appends a plain event from this line. Returns false if it must take the general path.
@@ -191,15 +193,18 @@ impl Mapper<'_> {
             Function::Txn => true,
             _ => function.is_sync(),
         };
-        let is_custom = matches!(self.keys, Keys::Plain { forced: true }) && self.is_custom();
+        let is_custom =
+            matches!(self.keys, Keys::Plain { forced: true }) && self.source.options.takes_any_call();
         if rare || is_custom || self.may_run_backwards(kind) {
             return Ok(false);
         }
-        let process = self.builder.process(event.process);
+        let (file, nil_read) = (self.source.name, self.nil_read());
+        let (builder, time) = self.reader.open();
+        let process = builder.process(event.process);
         // A response names no new key.
         let key = match kind {
-            Kind::Invoke => Some(self.builder.key(key)),
-            _ => self.builder.find_key(key),
+            Kind::Invoke => Some(builder.key(key)),
+            _ => builder.find_key(key),
         };
         let Some(key) = key else { return Ok(false) };
         let one = |value| ([Micro::new(function, key, value); 2], 1);
@@ -212,24 +217,22 @@ impl Mapper<'_> {
             _ => return Ok(false),
         };
         let micros = &micros[..count];
-        let refused = |error| FormatError::history(self.source.name, line, error);
+        let refused = |error| FormatError::history(file, line, error);
         if kind == Kind::Invoke {
-            let call =
-                Operation { start: Some(self.time), line, ..Operation::new(process, function, micros) };
-            self.builder.invoke(&call).map_err(refused)?;
-            self.builder.mark_event(event.time, event.index);
-            self.time += 1;
+            let call = Operation { start: Some(time), line, ..Operation::new(process, function, micros) };
+            builder.invoke(&call).map_err(refused)?;
+            self.reader.mark(event.time, event.index);
             return Ok(true);
         }
-        let Some(op) = self.builder.in_flight(process) else { return Ok(false) };
+        let Some(op) = builder.in_flight(process) else { return Ok(false) };
         let mut result = None;
         if kind == Kind::Ok {
-            let same = |index: usize| self.builder.micro(op, index) == micros[index];
-            if self.builder.micro_count(op) != count || !same(0) || count > 1 && !same(1) {
+            let same = |index: usize| builder.micro(op, index) == micros[index];
+            if builder.micro_count(op) != count || !same(0) || count > 1 && !same(1) {
                 return Ok(false);
             }
             result = match value {
-                Simple::One(Value::NULL) if function == Function::Read => Some(self.nil_read()),
+                Simple::One(Value::NULL) if function == Function::Read => Some(nil_read),
                 Simple::One(value) if function.returns_value() => Some(value),
                 _ => None,
             };
@@ -240,15 +243,14 @@ impl Mapper<'_> {
             outcome: outcome(kind),
             answer: None,
             values: &[result],
-            time: self.time,
+            time,
             line,
         };
-        self.builder.respond(&response).map_err(refused)?;
+        builder.respond(&response).map_err(refused)?;
         if function == Function::Inc && kind == Kind::Ok {
-            self.builder.set_amount_repeated(op);
+            builder.set_amount_repeated(op);
         }
-        self.builder.mark_event(event.time, event.index);
-        self.time += 1;
+        self.reader.mark(event.time, event.index);
         Ok(true)
     }
 }

@@ -7,7 +7,7 @@ use super::mapper::{Keys, Kind, Mapper, outcome};
 use super::plain::{Glance, Plain};
 use crate::error::FormatError;
 use memchr::memchr;
-use tribunal_checker::history::{Function, Micro, OpId, Operation, Response, Value};
+use tribunal_checker::history::{Function, HistoryBuilder, Micro, OpId, Operation, Response, Value};
 
 /// A step of a plain transaction.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -108,12 +108,14 @@ impl Mapper<'_> {
         line: u64,
     ) -> Result<bool, FormatError> {
         let is_plain = event.function == Function::Txn && matches!(self.keys, Keys::Plain { .. });
-        if !is_plain || self.may_run_backwards(event.kind) || self.is_custom() {
+        if !is_plain || self.may_run_backwards(event.kind) || self.source.options.takes_any_call() {
             return Ok(false);
         }
-        let process = self.builder.process(event.process);
-        let refused = |error| FormatError::history(self.source.name, line, error);
-        match (event.kind, self.builder.in_flight(process)) {
+        let (file, nil_read) = (self.source.name, self.nil_read());
+        let (builder, time) = self.reader.open();
+        let process = builder.process(event.process);
+        let refused = |error| FormatError::history(file, line, error);
+        match (event.kind, builder.in_flight(process)) {
             (Kind::Invoke, None) => {
                 self.micros.clear();
                 for step in steps {
@@ -122,18 +124,20 @@ impl Mapper<'_> {
                         &Said::One(value) if value != Value::NULL => value,
                         _ => return Ok(false),
                     };
-                    self.micros.push(Micro::new(step.function, self.builder.key(step.key), value));
+                    self.micros.push(Micro::new(step.function, builder.key(step.key), value));
                 }
                 let call = Operation {
-                    start: Some(self.time),
+                    start: Some(time),
                     line,
                     ..Operation::new(process, Function::Txn, &self.micros)
                 };
-                self.builder.invoke(&call).map_err(refused)?;
+                builder.invoke(&call).map_err(refused)?;
             }
-            (Kind::Ok | Kind::Fail | Kind::Info, Some(op)) if self.builder.function(op) == Function::Txn => {
+            (Kind::Ok | Kind::Fail | Kind::Info, Some(op)) if builder.function(op) == Function::Txn => {
                 self.values.clear();
-                if event.kind == Kind::Ok && !self.plain_results(op, steps, bytes) {
+                if event.kind == Kind::Ok
+                    && plain_results(op, (steps, bytes), nil_read, builder, &mut self.values).is_none()
+                {
                     return Ok(false);
                 }
                 let response = Response {
@@ -142,57 +146,41 @@ impl Mapper<'_> {
                     outcome: outcome(event.kind),
                     answer: None,
                     values: &self.values,
-                    time: self.time,
+                    time,
                     line,
                 };
-                self.builder.respond(&response).map_err(refused)?;
+                builder.respond(&response).map_err(refused)?;
             }
             _ => return Ok(false),
         }
-        self.builder.mark_event(event.time, event.index);
-        self.time += 1;
+        self.reader.mark(event.time, event.index);
         Ok(true)
     }
+}
 
-    /// Puts the values that the steps of an answer read into `values`. Returns false if the steps differ from those of the call,
-    /// or if they read something other than integers.
-    fn plain_results(&mut self, op: OpId, steps: &[Access], bytes: &[u8]) -> bool {
-        self.micros.clear();
-        self.micros.extend(self.builder.micros(op));
-        if self.micros.len() != steps.len() {
-            return false;
-        }
-        let nil_reads = self.nil_reads;
-        let micros = std::mem::take(&mut self.micros);
-        for (step, called) in steps.iter().zip(&micros) {
-            let Some(key) = called.key().filter(|&key| self.builder.key_name(key) == step.key) else { break };
-            if called.function != step.function {
-                break;
+/// Puts the values that the steps of a response read into `values`. `None` if the steps differ from those of the invocation, or if they
+/// read something other than integers.
+fn plain_results(
+    op: OpId,
+    (steps, bytes): (&[Access], &[u8]),
+    nil_read: Value,
+    builder: &mut HistoryBuilder,
+    values: &mut Vec<Option<Value>>,
+) -> Option<()> {
+    (builder.micro_count(op) == steps.len()).then_some(())?;
+    for (at, step) in steps.iter().enumerate() {
+        let called = builder.micro(op, at);
+        let key = called
+            .key()
+            .filter(|&key| builder.key_name(key) == step.key && called.function == step.function)?;
+        values.push(match step.value {
+            _ if step.function != Function::Read => {
+                (step.value == Said::One(called.value)).then_some(None)?
             }
-            let value = match step.value {
-                _ if step.function != Function::Read => {
-                    if step.value != Said::One(called.value) {
-                        break;
-                    }
-                    None
-                }
-                Said::One(Value::NULL) => Some(self.nil_read()),
-                Said::One(value) => Some(value),
-                Said::List(start, end) => {
-                    let Some(list) = self.builder.ints_of(key, &bytes[start as usize..end as usize]) else {
-                        break;
-                    };
-                    Some(list)
-                }
-            };
-            self.values.push(value);
-        }
-        self.micros = micros;
-        let is_plain = self.values.len() == steps.len();
-        if !is_plain {
-            // The general path counts them again.
-            self.nil_reads = nil_reads;
-        }
-        is_plain
+            Said::One(Value::NULL) => Some(nil_read),
+            Said::One(value) => Some(value),
+            Said::List(start, end) => Some(builder.ints_of(key, &bytes[start as usize..end as usize])?),
+        });
     }
+    Some(())
 }

@@ -4,14 +4,11 @@
 use super::event::{Event, Name};
 use super::mapper::Mapper;
 use crate::edn::Lexer;
-use crate::error::FormatError;
 use crate::format::Format;
-use crate::native::Rows;
 use crate::objects;
-use crate::recording::Recording;
 use crate::scan::Stop;
-use crate::usage::{self, Usage};
-use tribunal_checker::history::{Datum, Function, History, MicroOp, Outcome, Value};
+use crate::usage;
+use tribunal_checker::history::Datum;
 
 /// A member: its name, its value and its position.
 type Said = (String, Datum, usize);
@@ -29,21 +26,6 @@ impl Mapper<'_> {
         if let Some(told) = &mut self.told {
             told.add_said(event.place.line, event.offset, &text, said);
         }
-    }
-
-    /// The history of the held events, which the reader of all formats builds.
-    pub(super) fn retell(mut self, records: Box<Usage>) -> (Result<History, FormatError>, Vec<String>) {
-        let Recording { history, notes, .. } = Rows::of_records(self.source, records).finish();
-        self.notes.extend(notes);
-        if let Ok(history) = &history {
-            let reads = history
-                .ops()
-                .filter(|&op| history.outcome(op) == Outcome::Ok && history.function(op) != Function::Cas);
-            let is_nil = |micro: &MicroOp| micro.function == Function::Read && micro.value == Value::NULL;
-            self.nil_reads = reads.flat_map(|op| history.micros(op)).filter(is_nil).count() as u64;
-            self.note_nil_reads();
-        }
-        (history, self.notes)
     }
 }
 

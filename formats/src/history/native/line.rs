@@ -116,6 +116,11 @@ impl<'s> Draft<'s> {
         }
     }
 
+    /// Like `new`, for the events of Jepsen's formats, whose scanners hold back what needs a mapping or another order.
+    pub(super) fn of_events(source: Source<'s>) -> Self {
+        Self { style: Some(Style::Events), told: None, alone: None, is_sorted: true, ..Self::new(source, "") }
+    }
+
     /// Like `new`, for a history that is checked while it is recorded.
     pub(super) fn followed(source: Source<'s>, name: &str) -> Self {
         let mut clock = Clock::default();
@@ -136,6 +141,7 @@ impl<'s> Draft<'s> {
     }
 
     /// The history so far.
+    #[inline]
     pub(super) fn builder(&mut self) -> &mut HistoryBuilder {
         &mut self.builder
     }
@@ -303,6 +309,7 @@ impl<'s> Draft<'s> {
     }
 
     /// The time of the next call or answer, which is its position.
+    #[inline]
     pub(super) fn position(&self) -> i64 {
         self.position
     }

@@ -65,6 +65,9 @@ pub(super) fn parts(
 /// What a line says that the operation does.
 #[inline]
 pub(super) fn verb(row: &Row<'_>) -> Result<Verb, FormatError> {
+    if let Some(scanned) = row.scanned {
+        return Ok(scanned.verb);
+    }
     if let Token::Text(name) = row.get(Field::F)
         && let Some(verb) = Function::from_name(name).map(Verb::Is).or_else(|| Verb::called(name))
     {
@@ -126,7 +129,7 @@ fn plain(
     micros.clear();
     let Verb::Is(function) = verb else { return Ok(None) };
     let rare = [Field::Result, Field::Lock, Field::Mode].into_iter().any(|field| row.has(field));
-    if rare || function.is_sync() || function == Function::Txn {
+    if rare || row.scanned.is_some() || function.is_sync() || function == Function::Txn {
         return Ok(None);
     }
     let spelled = Some(Spelled::plain(function));
@@ -174,8 +177,7 @@ pub(super) fn pair(row: &Row<'_>, builder: &mut HistoryBuilder) -> Result<Option
     Ok(Some([old.value(builder).map_err(fault)?, new.value(builder).map_err(fault)?]))
 }
 
-/// Presents the members of a line as the members of an event.
-#[cold]
+/// Asks what the fields of a row mean.
 pub(super) fn words<T>(
     row: &Row<'_>,
     verb: Verb,
@@ -183,30 +185,14 @@ pub(super) fn words<T>(
     form: &mut Form,
     ask: impl FnOnce(&Words<'_>) -> Result<T, Fault>,
 ) -> Result<T, FormatError> {
-    form.clear();
-    let members = [
-        Field::Key,
-        Field::Value,
-        Field::Result,
-        Field::Old,
-        Field::New,
-        Field::Lock,
-        Field::Mode,
-        Field::Fence,
-        Field::Permits,
-    ];
-    for member in members.into_iter().filter(|&member| row.has(member)) {
-        let node = form.tape.next();
-        flat(row.get(member), row.text, &mut form.tape).map_err(|fault| row.fault(member, fault))?;
-        form.set(member, node, 0);
-    }
-    let event = Event {
-        bytes: row.text.as_bytes(),
-        form,
-        place: Position { line: row.line, column: 1 },
-        offset: row.offset,
+    let (event, parts) = match row.scanned {
+        Some(scanned) => (*scanned.event, scanned.parts),
+        None => {
+            let event = as_event(row, form)?;
+            (event, Said { value: event.node(Field::Value), ..Said::default() })
+        }
     };
-    let parts = Said { value: event.node(Field::Value), ..Said::default() };
+
     ask(&Words { event: &event, verb, parts, spec }).map_err(|Fault { member, expected, help }| {
         let error = if row.has(member) { row.wrong(member, expected) } else { row.missing(member, expected) };
         match help {
@@ -214,6 +200,24 @@ pub(super) fn words<T>(
             None => error,
         }
     })
+}
+
+/// Puts the values of a line on a tape.
+#[cold]
+fn as_event<'a>(row: &Row<'a>, form: &'a mut Form) -> Result<Event<'a>, FormatError> {
+    use Field::{Fence, Key, Lock, Mode, New, Old, Permits, Result, Value};
+
+    form.clear();
+    for member in [Key, Value, Result, Old, New, Lock, Mode, Fence, Permits] {
+        if row.has(member) {
+            let node = form.tape.next();
+            flat(row.get(member), row.text, &mut form.tape).map_err(|fault| row.fault(member, fault))?;
+            form.set(member, node, 0);
+        }
+    }
+
+    let place = Position { line: row.line, column: 1 };
+    Ok(Event { bytes: row.text.as_bytes(), form, place, offset: row.offset })
 }
 
 /// The outcome that a line names, `ok` where it names none.

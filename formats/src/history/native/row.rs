@@ -1,6 +1,9 @@
 //! One line of a native history, scanned: its members by name, and errors that point at them.
 
 mod errors;
+mod scanned;
+
+pub(crate) use scanned::Scanned;
 
 use crate::error::FormatError;
 use crate::json::{Fault, Scanner, Token};
@@ -105,6 +108,8 @@ pub(super) struct Row<'a> {
     rival: Option<Token<'a>>,
     /// The positions of the members' values in the text, if it is not JSON.
     places: Cow<'a, [(Field, usize)]>,
+    /// The event that it stands for, if it is in one of Jepsen's formats. Its text is then empty.
+    pub(super) scanned: Option<&'a Scanned<'a>>,
 }
 
 /// A member of an operation that does not come as a line of JSON.
@@ -133,6 +138,7 @@ impl<'a> Row<'a> {
             left: Vec::new(),
             rival: None,
             places: Cow::Borrowed(&[]),
+            scanned: None,
         }
     }
 
@@ -313,7 +319,7 @@ impl<'a> Row<'a> {
 
     /// False for a row of cells.
     pub(super) fn is_json(&self) -> bool {
-        self.places.is_empty()
+        self.places.is_empty() && self.scanned.is_none()
     }
 
     /// The members that describe no operation.
@@ -359,7 +365,10 @@ impl<'a> Row<'a> {
     /// The handle of a member's value; absent if it is not there.
     #[inline]
     pub(super) fn value(&self, field: Field, builder: &mut HistoryBuilder) -> Result<Value, FormatError> {
-        self.get(field).value(builder).map_err(|fault| self.fault(field, fault))
+        match self.on_tape(field) {
+            Some((scanned, node)) => Ok(scanned.event.tape().intern(scanned.event.bytes, node, builder)),
+            None => self.get(field).value(builder).map_err(|fault| self.fault(field, fault)),
+        }
     }
 
     /// The string of a member, if it is there.

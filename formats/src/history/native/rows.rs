@@ -16,10 +16,11 @@
 //! ```
 
 use super::line::{Draft, Scratch};
-use super::row::{Cell, Field, Row};
+use super::row::{Cell, Field, Row, Scanned};
 use crate::error::FormatError;
 use crate::recording::{Recording, Source};
 use crate::usage::Usage;
+use tribunal_checker::history::{HistoryBuilder, OpId};
 
 /// A history that is read row by row.
 #[derive(Debug)]
@@ -27,12 +28,23 @@ pub(crate) struct Rows<'s> {
     source: Source<'s>,
     draft: Draft<'s>,
     scratch: Scratch,
+    /// A buffer for [`Row::of_event`].
+    json: String,
 }
 
 impl<'s> Rows<'s> {
     /// No row has come yet. `name` is the history's name inside an input of several, or empty.
     pub(crate) fn new(source: &Source<'s>, name: &str) -> Self {
-        Self { source: *source, draft: Draft::new(*source, name), scratch: Scratch::default() }
+        Self::with(source, Draft::new(*source, name))
+    }
+
+    /// No event of Jepsen's has come yet.
+    pub(crate) fn of_events(source: &Source<'s>) -> Self {
+        Self::with(source, Draft::of_events(*source))
+    }
+
+    fn with(source: &Source<'s>, draft: Draft<'s>) -> Self {
+        Self { source: *source, draft, scratch: Scratch::default(), json: String::new() }
     }
 
     /// The history of the records that a scanner has made.
@@ -51,6 +63,39 @@ impl<'s> Rows<'s> {
             let row = Row::of(self.source.name, line, offset, text, cells, &mut self.scratch.found);
             self.draft.take(&row, &mut self.scratch);
         }
+    }
+
+    /// Adds the next event of a client, and returns its operation.
+    ///
+    /// # Errors
+    /// If it does not fit the events before it.
+    pub(crate) fn event(&mut self, scanned: &Scanned<'_>) -> Result<Option<OpId>, FormatError> {
+        let row = Row::of_event(self.source.name, scanned, &mut self.json, &mut self.scratch.found);
+        self.draft.scanned(&row, &mut self.scratch)
+    }
+
+    /// Adds something that is no event of a client.
+    pub(crate) fn annotate(&mut self, text: &str, time: Option<i64>, index: Option<i64>) {
+        self.draft.annotate(text, time, index);
+    }
+
+    /// The history so far, for a fast path, and the position of the next event.
+    #[inline]
+    pub(crate) fn open(&mut self) -> (&mut HistoryBuilder, i64) {
+        let position = self.draft.position();
+        (self.draft.builder(), position)
+    }
+
+    /// Gives the event that a fast path has added its position, and records its time and index.
+    #[inline]
+    pub(crate) fn mark(&mut self, time: Option<i64>, index: Option<i64>) {
+        self.draft.mark_plain(time, index);
+    }
+
+    /// Whether an event has come.
+    #[inline]
+    pub(crate) fn has_operations(&mut self) -> bool {
+        !self.draft.builder().is_empty()
     }
 
     /// Rejects the history. Only the first error is kept.

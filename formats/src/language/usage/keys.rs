@@ -141,16 +141,3 @@ fn without_pair(row: &Told, file: &str) -> Result<(), FormatError> {
         }
     }
 }
-
-/// In the response of a transaction, Jepsen's `[:r k]` means `[:r k nil]`.
-pub(super) fn fill_in_nil(row: &mut Told) {
-    let value = row.said.iter_mut().find(|said| said.member == Some(Member::Value));
-    let Some(Datum::List(steps)) = value.map(|said| &mut said.value) else { return };
-    for step in steps {
-        if let Datum::List(parts) = step
-            && matches!(&parts[..], [Datum::Text(name), _] if matches!(&**name, "r" | "read" | "rp" | "scan" | "index" | "count" | "cursor" | "fetch"))
-        {
-            parts.push(Datum::Null);
-        }
-    }
-}

@@ -11,7 +11,7 @@ use crate::ledger::{Question, question};
 use crate::mapping::{Mapping, Rule, inline_key};
 use crate::names::{Member, Verb};
 use crate::recording::Source;
-use tribunal_checker::history::{Datum, Function, Outcome};
+use tribunal_checker::history::{Datum, Function};
 use tribunal_checker::spec::SpecKind;
 
 /// The records of a history, and what was found out about them.
@@ -319,9 +319,6 @@ impl Retold {
                 && !keys::has_steps(row)
             {
                 row.leave_out(Member::Value);
-            }
-            if row.outcome() == Some(Outcome::Ok) && keys::has_steps(row) {
-                keys::fill_in_nil(row);
             }
         }
     }

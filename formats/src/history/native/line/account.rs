@@ -1,7 +1,7 @@
 //! Passes the members of a line that its operation did not take to the [ledger](crate::ledger).
 
 use super::super::operation::{outcome, verb};
-use super::super::row::{Field, Found, Row};
+use super::super::row::{Field, Found, Row, Scanned};
 use super::Draft;
 use crate::error::FormatError;
 use crate::json::Token;
@@ -35,9 +35,20 @@ impl Draft<'_> {
             }
             self.ledger.has_results |= field == Field::Result && function.returns_value();
         }
-        row.left
-            .iter()
-            .try_for_each(|&(name, value)| self.left_over(row, op, found.called.name(name), value, found))
+        for &(name, value) in &row.left {
+            self.left_over(
+                row,
+                op,
+                found.called.name(name),
+                &|| usage::datum(value).unwrap_or(Datum::Null),
+                found,
+            )?;
+        }
+        let Some(Scanned { event, .. }) = row.scanned else { return Ok(()) };
+        let format = self.source.format;
+        event
+            .unknown_fields()
+            .try_for_each(|(name, at)| self.left_over(row, op, name, &|| event.value_at(at, format), found))
     }
 
     /// Accounts for one of tribunal's members that means nothing on this line.
@@ -49,7 +60,7 @@ impl Draft<'_> {
         field: Field,
         found: &Found,
     ) -> Result<(), FormatError> {
-        self.left_over(row, op, found.name(field), row.get(field), found)
+        self.left_over(row, op, row.name(field, found), &|| row.datum(field), found)
     }
 
     /// Accounts for the columns of a table whose cells were not read.
@@ -68,7 +79,7 @@ impl Draft<'_> {
         row: &Row<'_>,
         op: OpId,
         name: &str,
-        value: Token<'_>,
+        value: &dyn Fn() -> Datum,
         found: &Found,
     ) -> Result<(), FormatError> {
         let function = match row.get(Field::F) {
@@ -84,8 +95,7 @@ impl Draft<'_> {
         };
         let record =
             Record { op, function, line: row.line, is_call, succeeded, has_until: row.has(Field::Until) };
-        let value = || usage::datum(value).unwrap_or(Datum::Null);
-        self.ledger.left_over(&self.source, &mut self.builder, record, name, &value)
+        self.ledger.left_over(&self.source, &mut self.builder, record, name, value)
     }
 }
 

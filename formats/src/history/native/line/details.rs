@@ -137,7 +137,7 @@ impl Draft<'_> {
                 self.builder.set_level(op, level);
                 if self.builder.function(op) == Function::Txn {
                     let level = usage::datum(row.get(Field::Level)).unwrap_or(Datum::Null);
-                    self.ledger.level(found.name(Field::Level), &level, row.line);
+                    self.ledger.level(row.name(Field::Level, found), &level, row.line);
                 }
             }
             Some(None) => {}

@@ -75,6 +75,23 @@ impl Draft<'_> {
         Ok(())
     }
 
+    /// An event of a client that a scanner of Jepsen's formats has parsed. Returns its operation.
+    pub(in crate::history::native) fn scanned(
+        &mut self,
+        row: &Row<'_>,
+        scratch: &mut Scratch,
+    ) -> Result<Option<OpId>, FormatError> {
+        self.event(row, scratch)?;
+        Ok(self.last.map(|(op, _)| op))
+    }
+
+    /// Something that is no event of a client, at the current position.
+    pub(in crate::history::native) fn annotate(&mut self, text: &str, time: Option<i64>, index: Option<i64>) {
+        self.builder.mark_beside(time, index);
+        self.builder.push_event(EventKind::Annotation(text.into()), Some(self.position));
+        self.position += 1;
+    }
+
     /// Jepsen's histories of transactions may record only their ends.
     fn call_if_missing(
         &mut self,
@@ -235,11 +252,12 @@ impl Draft<'_> {
         call: OpId,
         scratch: &mut Scratch,
     ) -> Result<Beside, FormatError> {
-        let function = verb.function();
+        let function = self.builder.function(call);
         let value = row.get(Field::Value);
         let is_plain = !matches!(value, Token::Raw(_)) && !row.has(Field::Result) && !row.has(Field::Lock);
-        let is_plain = is_plain && verb == Verb::Is(function);
+        let is_plain = is_plain && verb == Verb::Is(function) && row.scanned.is_none();
         let repeats = match verb {
+            _ if row.scanned.is_some() => false,
             Verb::Is(Function::Cas) => pair(row, &mut self.builder)?
                 .is_some_and(|pair| pair == [0, 1].map(|i| self.builder.micro(call, i).value)),
             Verb::Is(function) if is_plain && !function.returns_value() && !function.is_sync() => {
@@ -252,7 +270,7 @@ impl Draft<'_> {
             return Ok(if function == Function::Inc { amount() } else { Beside::Nothing });
         }
         let mut beside = Beside::Nothing;
-        if is_plain && function.returns_value() && self.builder.function(call) == function {
+        if is_plain && function.returns_value() {
             let value = row.value(Field::Value, &mut self.builder)?;
             scratch.values.push(Some(value));
         } else if !(is_plain && matches!(value, Token::Absent | Token::Null)) || row.has(Field::Fence) {
@@ -261,6 +279,11 @@ impl Draft<'_> {
             let builder = &mut self.builder;
             beside = words(row, verb, spec, form, |words| words.answer(call, builder, micros, values))?;
             self.fences += u64::from(beside == Beside::Unjudged);
+        }
+        if function == Function::Txn && self.source.is_jepsen() && row.has(Field::Value) {
+            // Jepsen leaves out the nil of `[:r k nil]`.
+            let left_out = scratch.values.iter_mut().filter(|value| **value == Some(Value::ABSENT));
+            left_out.for_each(|value| *value = Some(Value::NULL));
         }
         if self.source.options.nil_read == Some(NilRead::Any) {
             let own = self.builder.micro_count(call);
@@ -290,7 +313,12 @@ impl Draft<'_> {
         if self.followed.is_some() {
             return Ok(());
         }
-        let time = self.time(row, Field::Time)?;
+        let time = match row.get(Field::Time) {
+            // Jepsen's times are integers, and -1 where there is none.
+            Token::Int(time) if row.scanned.is_some() => Some(time),
+            _ if row.scanned.is_some() => None,
+            _ => self.time(row, Field::Time)?,
+        };
         let index = match row.get(Field::Index) {
             Token::Int(index) => Some(index),
             _ => None,

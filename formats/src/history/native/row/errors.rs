@@ -1,6 +1,6 @@
 //! Errors that point at the members of a row.
 
-use super::{Field, Row};
+use super::{Field, Row, Scanned};
 use crate::error::{ErrorKind, FormatError, found};
 use crate::json::{Fault, Scanner};
 use crate::names;
@@ -9,6 +9,9 @@ impl Row<'_> {
     /// The error of a member whose value is not what it should be.
     #[cold]
     pub(in crate::history::native) fn wrong(&self, field: Field, expected: impl Into<String>) -> FormatError {
+        if let Some(Scanned { event, .. }) = self.scanned {
+            return event.error(self.file, event.field(field).map_or(0, |field| field.at), expected);
+        }
         let at = self.locate(field);
         let column = at as u64 + 1;
         FormatError::new(
@@ -28,6 +31,9 @@ impl Row<'_> {
         field: Field,
         expected: impl Into<String>,
     ) -> FormatError {
+        if self.scanned.is_some() {
+            return self.wrong(field, expected);
+        }
         let what = format!("no \"{}\"", field.name());
         let error = FormatError::new(self.file, self.line, 1, &what, expected).kind(ErrorKind::Content);
         let mut scanner = Scanner::new(self.text);
