@@ -21,6 +21,7 @@ mod process;
 mod progress;
 mod shard;
 mod signs;
+mod suspects;
 mod units;
 mod watchdog;
 

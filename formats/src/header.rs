@@ -30,6 +30,15 @@ impl Header {
             builder.set_initial(initial);
             add_rows(builder, initial);
         }
+        let names_no_key = self.initial_of.first().is_some_and(|(name, _)| named(builder, name).is_none());
+        if names_no_key && self.initial.is_none() && builder.has(Function::Transfer) {
+            // A bank is one object, and its accounts are no keys.
+            let balance =
+                |(name, value): &(String, Value)| Some((name.as_str().into(), builder.values().get(*value)?));
+            let balances = Datum::map(self.initial_of.iter().filter_map(balance).collect());
+            let balances = builder.datum(&balances);
+            builder.set_initial(balances);
+        }
         for (name, value) in &self.initial_of {
             let mut key = named(builder, name);
             // A listing or a scan of all rows names keys that no operation touches. The keys in calls of a user-defined type are

@@ -16,7 +16,7 @@ use std::num::NonZeroUsize;
 use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
-use tribunal_checker::history::{Datum, History};
+use tribunal_checker::history::{Datum, History, Value};
 use tribunal_checker::model::Model;
 use tribunal_checker::protocols::Promise;
 use tribunal_checker::spec::{SpecKind, infer};
@@ -193,10 +193,17 @@ impl ReadArgs {
     /// Applies the remaining options to a history that was read.
     pub(super) fn adapt(&self, history: History) -> History {
         let history = match &self.initial {
-            Some(initial) => history.with_initial(initial),
+            Some(initial) => {
+                let initial = as_recorded(initial, &history);
+                history.with_initial(&initial)
+            }
             None => history,
         };
         let history = match &self.initial_of {
+            // A bank is one object, and its accounts are no keys.
+            Some(balances) if bank::is_one(&history) && history.default_initial() == Value::NULL => {
+                history.with_initial(balances)
+            }
             Some(Datum::Map(pairs)) => {
                 // The key is this text, or else the value that the text spells.
                 let of = |(name, value): &(Box<str>, Datum)| {
@@ -233,10 +240,23 @@ fn has_pairs(history: &History) -> bool {
     values.into_iter().any(|value| matches!(history.values().get(value), Some(Datum::List(_))))
 }
 
+/// A value as the reader has stored it: `0.0` is 0 where the floats of a data frame became integers.
+fn as_recorded(value: &Datum, history: &History) -> Datum {
+    match *value {
+        Datum::Float(float)
+            if float.fract() == 0.0 && float.abs() < 9e15 && history.values().find(value).is_none() =>
+        {
+            Datum::Int(float as i64)
+        }
+        _ => value.clone(),
+    }
+}
+
 /// The history with the times that a model uses. Models that measure time use the recorded clock, if there is one besides the
-/// order of events. To an isolation level, the transfers of a bank are transactions.
+/// order of events. The transfers of a bank are transactions to an isolation level, and wherever the first balances are not given.
 pub(super) fn clocked(history: &History, model: Model, settle: i64) -> Cow<'_, History> {
-    if let Model::Isolation(_) = model
+    if (matches!(model, Model::Isolation(_))
+        || history.default_initial() == Value::NULL && history.initial_values().len() == 0)
         && let Some(transactions) = bank::as_transactions(history)
     {
         return Cow::Owned(transactions);

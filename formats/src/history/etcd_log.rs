@@ -28,7 +28,7 @@ const DASH: &[u8] = b" - ";
 /// If the input cannot be read.
 pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -> Result<(), FormatError> {
     let rules = match source.format {
-        Format::EtcdLog => Rules { failed_cas_is_mismatch: true, plain: true },
+        Format::EtcdLog => Rules { failed_cas_is_mismatch: true, plain: true, ..Rules::default() },
         _ => Rules::default(),
     };
     let mut mapper = Mapper::new(source, rules);

@@ -19,10 +19,7 @@ use tribunal_checker::spec::named::Definition;
 /// # Errors
 /// If the input cannot be read.
 pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -> Result<(), FormatError> {
-    let mut mapper = Mapper::new(source, Rules { plain: true, ..Rules::default() });
-    let builder = mapper.builder();
-    let empty = builder.text("");
-    builder.set_initial(empty);
+    let mapper = Mapper::new(source, Rules { plain: true, begins_empty: true, ..Rules::default() });
     read_edn_events(input, source, sink, mapper)
 }
 

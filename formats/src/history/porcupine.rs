@@ -202,7 +202,10 @@ impl Operations {
                     self.read(cell.value);
                     cells.push(Cell { name: Member::Value.name(), ..*cell });
                 }
-                Some(Member::Value | Member::Result) => {}
+                // Go writes a value that was never set as its zero.
+                Some(Member::Value | Member::Result)
+                    if reads || matches!(cell.value, Token::Null | Token::Int(0) | Token::Text("")) => {}
+                Some(Member::Value | Member::Result) => cells.push(Cell { name: "Output.Value", ..*cell }),
                 _ if Status::of(cell).is_some() => {}
                 _ => cells.push(*cell),
             }

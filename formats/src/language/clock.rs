@@ -155,15 +155,16 @@ fn billionths(digits: &str) -> u32 {
         .fold(0, |sum, digit| 10 * sum + u32::from(digit - b'0'))
 }
 
-/// `1.766206800123e9`, as programs print large floats, and spreadsheets.
+/// `1.766206800123e9` or `1.8e-5`, as programs print large and small floats, and spreadsheets.
 fn exponent(text: &str) -> Option<Typed> {
     let (mantissa, power) = text.split_once(['e', 'E'])?;
-    let power: usize = power.strip_prefix('+').unwrap_or(power).parse().ok().filter(|&power| power < 19)?;
+    let power: i8 = power.parse().ok().filter(|power| (-30..19).contains(power))?;
     let (whole, fraction) = mantissa.split_once('.').unwrap_or((mantissa, ""));
     if whole.is_empty() || !whole.bytes().chain(fraction.bytes()).all(|byte| byte.is_ascii_digit()) {
         return None;
     }
-    let digits = format!("{whole}{fraction:0<power$}");
+    let [zeros, power] = [-power, power].map(|count| usize::try_from(count).unwrap_or(0));
+    let digits = format!("{:0<zeros$}{whole}{fraction:0<power$}", "");
     let (whole, fraction) = digits.split_at(whole.len() + power);
     let whole = whole.parse().ok()?;
     Some(if fraction.is_empty() { Typed::Whole(whole) } else { Typed::Fraction(whole, billionths(fraction)) })

@@ -6,7 +6,7 @@
 //! | a result that says only that the operation succeeded | nothing |
 //! | any other result or error of a successful operation | an error; a warning if it can only be an identifier |
 //! | a condition on an operation that changes state; levels that differ between transactions | an error |
-//! | `false` on an operation that changes state; an error beside a result; an expiry | a warning; the operation is a [`Suspect`] |
+//! | a no on an operation that changes state; an error beside a result; an expiry | a warning; the operation is a [`Suspect`] |
 //! | anything else | a warning |
 //!
 //! Under [`strict`](ReadOptions::strict) each warning is an error. Each message ends with the entries of a mapping that settle it.
@@ -15,16 +15,19 @@ mod advice;
 mod fields;
 mod suspects;
 
-pub(crate) use advice::{Question, question};
-pub(crate) use fields::{OPTIONAL, Seen, is_blank_error, is_ignored, is_taken, may_matter};
+pub(crate) use advice::{Question, question, response_rule};
+pub(crate) use fields::{
+    OPTIONAL, Seen, is_blank_error, is_ignored, is_placeholder, is_taken, may_matter, says_done,
+};
 pub use suspects::{Suspect, suspects};
 
 use crate::error::{FormatError, shorten};
 use crate::names::{Member, Verb};
 use crate::recording::Source;
 use crate::usage;
-use fields::{Class, class, condition_in, has_false, is_expiry, is_identifier, says_done};
+use fields::{Class, class, condition_in, is_expiry, is_identifier, no_in};
 use rustc_hash::FxHashMap;
+use std::mem::discriminant;
 use tribunal_checker::history::{Datum, Function, HistoryBuilder, OpId, Outcome, Value};
 
 /// At most this many fields are named in one warning.
@@ -56,6 +59,22 @@ struct Entry {
     lines: u64,
     /// The warning, if it may explain a violation.
     suspicion: Option<String>,
+    integers: Integers,
+}
+
+/// Which integers a field has had. A 0 is a no only in a field that also has a 1, and no other integer.
+#[derive(Clone, Copy, Default, Debug)]
+struct Integers {
+    has_zero: bool,
+    has_one: bool,
+    has_other: bool,
+}
+
+impl Entry {
+    fn suspicion(&self) -> Option<&String> {
+        let Integers { has_zero, has_one, has_other } = self.integers;
+        self.suspicion.as_ref().filter(|_| !has_zero || has_one && !has_other)
+    }
 }
 
 /// The fields of a history that were left over.
@@ -110,7 +129,9 @@ impl Ledger {
             |path: &str, value: &Datum, about| Err(question(source.name, line, function, path, value, about));
 
         let is_known = has_result(builder, op);
-        let mut says_no = changes && !is_known && class != Class::Condition && has_false(&value, class);
+        let may_refuse = changes && !is_known && matches!(class, Class::Result | Class::Other);
+        let no = may_refuse.then(|| no_in(name, &value)).flatten();
+        let mut says_no = no.is_some();
         match class {
             Class::Error if is_blank_error(&value) || builder.answer(op) == Some(false) => return Ok(()),
             // Clients list the errors of attempts that they repeated.
@@ -136,7 +157,13 @@ impl Ledger {
             {
                 return ask(name, &value, Question::Result);
             }
-            Class::Result => says_no |= Member::called(name) == Some(Member::Outcome),
+            Class::Result if succeeded && is_second_result(builder, op, name, &value) => {
+                return ask(name, &value, Question::Result);
+            }
+            Class::Result => {
+                says_no |= Member::called(name) == Some(Member::Outcome)
+                    || may_refuse && matches!(value, Datum::List(_));
+            }
             Class::Level if builder.function(op) == Function::Txn => self.level(name, &value, line),
             Class::Amount if is_amount(builder, op, &value) => return ask(name, &value, Question::Amount),
             _ => {}
@@ -150,24 +177,38 @@ impl Ledger {
                 suspicion = (!record.has_until).then_some(Question::Expiry);
             }
             Some((path, condition)) => return ask(&path, condition, Question::Condition),
-            None if suspicion.is_none() && source.options.mapping.tests(name) => return Ok(()),
+            // The rules list the values of a field that mean something else than success.
+            None if source.options.mapping.tests(name) && is_success(&value, suspicion.is_some()) => {
+                return Ok(());
+            }
             None => {}
         }
         if source.options.is_strict {
-            return ask(name, &value, suspicion.unwrap_or(Question::Unused));
+            return ask(
+                name,
+                &value,
+                suspicion.filter(|_| value != Datum::Int(0)).unwrap_or(Question::Unused),
+            );
         }
 
         self.count += 1;
         let entry = &mut self.entries[at];
         entry.lines += 1;
+        match value {
+            Datum::Int(0) if may_refuse => entry.integers.has_zero = true,
+            Datum::Int(1) if may_refuse => entry.integers.has_one = true,
+            Datum::Int(_) if may_refuse => entry.integers.has_other = true,
+            _ => {}
+        }
         if let Some(about) = suspicion {
-            entry.suspicion.get_or_insert_with(|| suspects::warning(function, name, &value, about));
+            let (path, value) = no.as_ref().map_or((name, &value), |(path, no)| (path, no));
+            entry.suspicion.get_or_insert_with(|| suspects::warning(function, name, (path, value), about));
             suspects::mark(builder, op, name);
         }
         Ok(())
     }
 
-    /// Decides about a column whose cells were not looked at, because they cannot [matter](may_matter).
+    /// Decides about a field of a header, or a column whose cells were not looked at because they cannot [matter](may_matter).
     pub(crate) fn column(&mut self, source: &Source<'_>, name: &str, rows: u64) -> Result<(), FormatError> {
         let at = self.entry(source, name);
         match self.entries[at].class {
@@ -185,14 +226,23 @@ impl Ledger {
         let class = if source.options.mapping.ignores(name) { Class::Ignored } else { class(name) };
         let is_word = usage::is_word(name) || name == usage::FINAL;
         self.by_name.insert(name.into(), self.entries.len());
-        self.entries.push(Entry { name: name.into(), class, is_word, lines: 0, suspicion: None });
+        self.entries.push(Entry {
+            name: name.into(),
+            class,
+            is_word,
+            lines: 0,
+            suspicion: None,
+            integers: Integers::default(),
+        });
         self.entries.len() - 1
     }
 
     /// Notes the level that a transaction names, whether the reader took it or not.
     #[cold]
     pub(crate) fn level(&mut self, name: &str, value: &Datum, line: u64) {
-        if self.levels.len() < 2 && *value != Datum::Null && self.levels.iter().all(|level| level.1 != *value)
+        if self.levels.len() < 2
+            && !is_blank_error(value)
+            && self.levels.iter().all(|level| level.1 != *value)
         {
             self.levels.push((name.into(), value.clone(), line));
         }
@@ -205,6 +255,9 @@ impl Ledger {
             let own = &mut self.entries[at];
             own.lines += entry.lines;
             own.suspicion = own.suspicion.take().or(entry.suspicion);
+            own.integers.has_zero |= entry.integers.has_zero;
+            own.integers.has_one |= entry.integers.has_one;
+            own.integers.has_other |= entry.integers.has_other;
         }
         self.has_null_results |= other.has_null_results;
         self.has_results |= other.has_results;
@@ -234,9 +287,9 @@ impl Ledger {
     pub(crate) fn warnings(&self) -> Vec<String> {
         let left = || self.entries.iter().filter(|entry| entry.lines > 0);
         let mut warnings: Vec<String> =
-            left().filter_map(|entry| entry.suspicion.clone()).take(SHOWN).collect();
+            left().filter_map(|entry| entry.suspicion().cloned()).take(SHOWN).collect();
 
-        let others: Vec<&Entry> = left().filter(|entry| entry.suspicion.is_none()).collect();
+        let others: Vec<&Entry> = left().filter(|entry| entry.suspicion().is_none()).collect();
         let shown = &others[..others.len().min(SHOWN)];
         let counted = |entry: &&Entry| {
             let plural = if entry.lines == 1 { "" } else { "s" };
@@ -267,9 +320,30 @@ fn changes_state(builder: &HistoryBuilder, op: OpId) -> bool {
 fn has_result(builder: &HistoryBuilder, op: OpId) -> bool {
     let function = builder.function(op);
     let last = builder.micros(op).last().map(|micro| micro.value);
-    builder.answer(op).is_some()
+    builder.answer(op).is_some_and(|yes| !yes || function != Function::Call)
         || builder.returned(op).is_known()
-        || (function.returns_value() || function == Function::Call) && last.is_some_and(Value::is_known)
+        || function.returns_value() && last.is_some_and(Value::is_known)
+        // A call by name that returns nothing else is stored with a yes.
+        || function == Function::Call && last.is_some_and(|result| result.is_known() && result != Value::TRUE)
+}
+
+/// Whether a field could be the result of a read just as well as the one that was taken, and differs from it.
+fn is_second_result(builder: &HistoryBuilder, op: OpId, name: &str, value: &Datum) -> bool {
+    let is_rival = |taken: Datum| discriminant(&taken) == discriminant(value) && taken != *value;
+
+    Member::called(name) == Some(Member::Result)
+        && builder.function(op).returns_value()
+        && !is_success(value, false)
+        && builder.values().get(builder.micro(op, 0).value).is_some_and(is_rival)
+}
+
+/// Whether a value is how a status, a flag or an error code says success.
+fn is_success(value: &Datum, is_suspect: bool) -> bool {
+    match value {
+        Datum::Int(0 | 200..=299) => true,
+        Datum::Bool(_) => !is_suspect,
+        value => is_blank_error(value),
+    }
 }
 
 /// Whether a number could be what an increment adds, in place of the 1 that it adds by default.

@@ -321,11 +321,17 @@ pub(crate) fn unknown_function(name: &str) -> (String, String) {
     };
     let named: Vec<_> = SpecKind::NAMED.iter().filter(has_it).map(|kind| kind.name()).collect();
     let help = match &nearest[..] {
-        _ if !named.is_empty() => format!("name a data type that has it with --spec: {}; or define one: `tribunal specs --for HISTORY > my-type.rhai`", named.join(", ")),
+        _ if !named.is_empty() => format!(
+            "name a data type that has it with --spec: {}; or define one: `tribunal specs --for HISTORY > my-type.rhai`",
+            named.join(", ")
+        ),
         [] => {
-            "leave these operations out, or say in a few lines what they do: `tribunal specs --for HISTORY > my-type.rhai`, then \
-             `--spec my-type.rhai`"
-                .into()
+            format!(
+                "leave these operations out, or say in a few lines what they do: `tribunal specs --for HISTORY > my-type.rhai`, then \
+                 `--spec my-type.rhai`; if it is one of these under another name, add to [read] in tribunal.toml or --mapping FILE: \
+                 functions = {{ {} = \"write\" }}",
+                tribunal_checker::history::Datum::text(&crate::error::shorten(name))
+            )
         }
         near => {
             let near = near.iter().map(|&&function| format!("`{function}` ({})", types(function)));

@@ -11,7 +11,7 @@
 //! | --- | --- |
 //! | apply a [`Mapping`] | [`apply`], [`keys`] |
 //! | infer one: these only look at records, and their word lists are frozen | [`members`], [`functions`], [`answers`] |
-//! | standard steps, which guess nothing | [`clients`], [`calls`], [`start`], [`workloads`], [`results`] |
+//! | standard steps, which guess nothing | [`frames`], [`clients`], [`calls`], [`start`], [`workloads`], [`results`] |
 //!
 //! Each part of the inferred mapping is applied before the next is inferred, in the order in which a whole mapping is applied. So that
 //! mapping, read back, gives the same records. A data type whose calls are identified by name has a vocabulary of its own, and [`named`]
@@ -22,6 +22,7 @@ mod apply;
 mod calls;
 mod clients;
 mod doubt;
+mod frames;
 mod functions;
 mod keys;
 mod members;
@@ -35,8 +36,9 @@ mod steps;
 mod survey;
 mod workloads;
 
-pub(crate) use answers::words::{finds_nothing, is_done, is_error};
+pub(crate) use answers::words::{finds_nothing, is_done, is_error, is_no};
 pub(crate) use doubt::{could_tell_more, may_spell_nothing};
+pub(crate) use frames::may_be_altered;
 pub(crate) use members::is_word;
 pub(crate) use named::{is_expected_version, is_version, nearer};
 pub(crate) use nameless::Nameless;

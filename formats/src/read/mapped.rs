@@ -14,8 +14,8 @@ use std::sync::Arc;
 
 /// Whether the records of a format have named fields, so that a mapping applies.
 pub(super) fn has_records(format: Format) -> bool {
-    use Format::{JepsenEdn, JepsenJson, JepsenLog, Native, Porcupine, Table};
-    matches!(format, Native | Table | Porcupine | JepsenEdn | JepsenJson | JepsenLog)
+    use Format::{JepsenEdn, JepsenJson, JepsenLog, Kv, Native, Porcupine, Table};
+    matches!(format, Native | Table | Porcupine | JepsenEdn | JepsenJson | JepsenLog | Kv)
 }
 
 /// Whether an input is read as records from the start. With a complete mapping, lines and rows are tried one by one first.

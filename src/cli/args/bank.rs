@@ -4,11 +4,14 @@ use tribunal_checker::history::{
     Datum, Function, History, HistoryBuilder, KeyId, Micro, NEVER, OpId, Operation, Value,
 };
 
+/// Whether a history is that of one bank.
+pub(super) fn is_one(history: &History) -> bool {
+    history.key_count() == 1 && history.has(Function::Transfer)
+}
+
 /// The same operations, with the same ids, where each transfer is a transaction. `None` if the history is not that of one bank.
 pub(super) fn as_transactions(history: &History) -> Option<History> {
-    let is_one_bank =
-        history.has(Function::Transfer) && history.key_count() == 1 && history.crashes().next().is_none();
-    if !is_one_bank {
+    if !is_one(history) || history.crashes().next().is_some() {
         return None;
     }
 

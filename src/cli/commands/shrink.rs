@@ -7,6 +7,7 @@ use crate::cli::args::{LimitArgs, OutputArgs, ReadArgs, clocked, format_parser, 
 use crate::cli::console::{Console, Output};
 use crate::cli::exit::{Exit, Tally};
 use crate::cli::inputs::{self, Input};
+use crate::cli::suspects;
 use crate::cli::watchdog::{self, Watchdog};
 use crate::minimise::{Numbered, Smallest};
 use crate::report::{Explanation, Look, count, explain, picture, plain};
@@ -164,7 +165,10 @@ impl Session<'_> {
 
     /// Checks a history, and shrinks it if it is violated.
     fn recording(&mut self, recording: Recording, output: &mut Output<'_>) -> Result<(), Failure> {
-        let Recording { name, history, .. } = recording;
+        let Recording { name, history, notes, .. } = recording;
+        for warning in notes.iter().filter(|note| note.starts_with("warning: ")) {
+            self.say(&name, warning);
+        }
         let history = match history {
             Ok(history) => self.args.read.adapt(history),
             Err(error) => {
@@ -190,6 +194,13 @@ impl Session<'_> {
             }
         };
         let Judgement { spec, verdict, .. } = judgement;
+        if matches!(verdict, Verdict::Violated(_))
+            && let Some((question, line)) =
+                suspects::question(&history, &notes, model, &Options { spec: Some(spec), ..check.clone() })
+        {
+            self.error(&format!("{name}:{line}: {question}"));
+            return Ok(());
+        }
         match verdict {
             Verdict::Violated(Refutation::Promise { .. }) => {
                 self.error(&format!("{name}: a broken promise is not shrunk; `tribunal check` shows the few events that break it"));

@@ -2,8 +2,12 @@
 
 #[path = "mapping/forms.rs"]
 mod forms;
+#[path = "mapping/frames.rs"]
+mod frames;
 #[path = "mapping/properties.rs"]
 mod properties;
+#[path = "mapping/verdicts.rs"]
+mod verdicts;
 
 use crate::support::{Ran, folder, run_in};
 

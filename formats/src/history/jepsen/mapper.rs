@@ -11,7 +11,7 @@ use super::keys::{Evidence, evidence};
 use super::kind::function;
 pub(super) use super::kind::{Kind, outcome};
 use crate::error::FormatError;
-use crate::format::NilRead;
+use crate::format::{Format, NilRead};
 use crate::meaning::is_steps;
 use crate::names::{self, Verb};
 use crate::native::{Rows, Scanned};
@@ -19,7 +19,7 @@ use crate::order::Backwards;
 use crate::recording::{Heed, Recording, Source};
 use crate::scan::Token;
 use crate::usage::{Nameless, Usage};
-use tribunal_checker::history::{Function, History, HistoryBuilder, Micro, MicroOp, Outcome, Value};
+use tribunal_checker::history::{Datum, Function, History, HistoryBuilder, Micro, MicroOp, Outcome, Value};
 use tribunal_checker::spec::SpecKind;
 
 /// The differences between formats of events.
@@ -30,6 +30,8 @@ pub(crate) struct Rules {
     pub(crate) failed_cas_is_mismatch: bool,
     /// Values are never `[key value]`, and nil is an ordinary result.
     pub(crate) plain: bool,
+    /// Keys begin as the empty string.
+    pub(crate) begins_empty: bool,
 }
 
 /// Makes a history of events.
@@ -97,7 +99,7 @@ impl<'a> Mapper<'a> {
             nameless: Nameless::default(),
             backwards: None,
             is_sorted: false,
-            told: (is_named || matches!(source.words, Heed::Together) && !rules.plain)
+            told: (is_named || matches!(source.words, Heed::Together) && source.format != Format::EtcdLog)
                 .then(|| Box::new(Usage::new(&source.options.mapping))),
             micros: Vec::new(),
             values: Vec::new(),
@@ -161,7 +163,14 @@ impl<'a> Mapper<'a> {
             }
         }
 
-        let Recording { history, notes, .. } = self.reader.finish();
+        if self.rules.begins_empty {
+            let empty = self.builder().text("");
+            self.builder().set_initial(empty);
+        }
+        let Recording { mut history, notes, .. } = self.reader.finish();
+        if self.rules.begins_empty {
+            history = history.map(unless_reads_say_nil);
+        }
         if self.source.options.nil_read.is_none() && !self.rules.plain {
             self.notes.extend(history.as_ref().ok().and_then(nil_reads));
         }
@@ -327,6 +336,18 @@ impl<'a> Mapper<'a> {
     #[inline]
     pub(super) fn nil_read(&self) -> Value {
         if self.source.options.nil_read == Some(NilRead::Any) { Value::ABSENT } else { Value::NULL }
+    }
+}
+
+/// Keys do not begin as the empty string after all, if reads of missing keys return nil and never that.
+fn unless_reads_say_nil(history: History) -> History {
+    let is_read = |value| {
+        history.ops().any(|op| history.function(op) == Function::Read && history.micro(op).value == value)
+    };
+    if is_read(history.default_initial()) || !is_read(Value::NULL) {
+        history
+    } else {
+        history.with_initial(&Datum::Null)
     }
 }
 

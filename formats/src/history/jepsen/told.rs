@@ -17,7 +17,7 @@ impl Mapper<'_> {
     /// Holds an event.
     pub(super) fn tell(&mut self, event: &Event<'_>) {
         let said = match self.source.format {
-            Format::JepsenEdn => in_edn(event.bytes).ok(),
+            Format::JepsenEdn | Format::Kv => in_edn(event.bytes).ok(),
             Format::JepsenJson => in_json(event.bytes),
             _ => None,
         };

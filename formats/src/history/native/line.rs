@@ -226,7 +226,7 @@ impl<'s> Draft<'s> {
         } else if row.has(Field::F) {
             self.operation(row, scratch)
         } else {
-            self.other(row)
+            self.other(row, &scratch.found)
         };
         if let Err(error) = taken {
             self.reject(error);
@@ -242,6 +242,13 @@ impl<'s> Draft<'s> {
         let spec = spec(&self.source, self.header.as_ref());
         let Scratch { micros, form, .. } = scratch;
         let parts = parts(row, Phase::Whole, self.source.options, spec, &mut self.builder, micros, form)?;
+        if self.nil_read() == Some(NilRead::Any) && parts.spelled.function != Function::Cas {
+            let nil_reads = scratch
+                .micros
+                .iter_mut()
+                .filter(|micro| micro.function == Function::Read && micro.value == Value::NULL);
+            nil_reads.for_each(|micro| micro.value = Value::ABSENT);
+        }
         let (start, end) = self.interval(row)?;
         let mut outcome = outcome(row)?;
         // Only its answer would have said whether it wrote.
@@ -283,7 +290,7 @@ impl<'s> Draft<'s> {
             return false;
         }
         let fits = match self.style {
-            Some(Style::Operations) => true,
+            Some(Style::Operations) => self.nil_read() != Some(NilRead::Any),
             // If events are checked as they come, or the newest comes first, each takes the general path.
             Some(Style::Events) => self.followed.is_none() && self.backwards.is_none(),
             None => false,
@@ -359,13 +366,13 @@ impl<'s> Draft<'s> {
     }
 
     /// Header, crash, annotation or log.
-    fn other(&mut self, row: &Row<'_>) -> Result<(), FormatError> {
+    fn other(&mut self, row: &Row<'_>, found: &Found) -> Result<(), FormatError> {
         if row.has(Field::Event) {
             self.beside(row)
         } else if row.has(Field::Log) {
             self.log(row)
         } else if row.has(Field::Tribunal) {
-            self.header(row)
+            self.header(row, found)
         } else {
             let expected = "an operation (\"process\", \"f\"), a header (\"tribunal\"), an event or a log";
             Err(row.missing(Field::F, expected))

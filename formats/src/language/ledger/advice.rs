@@ -1,8 +1,9 @@
 //! The messages about fields that were left over. Each ends with the entries of a mapping, one for each plausible meaning.
 
+use super::fields::last_part;
 use crate::error::{ErrorKind, FormatError, shorten};
 use crate::mapping::{Effect, Meaning, Rule, Test, inline_key, inline_rule};
-use crate::names::{Member, Verb};
+use crate::names::{self, Member, Verb};
 use tribunal_checker::history::{Datum, Function};
 use tribunal_checker::spec::{Answer, answers};
 
@@ -58,7 +59,7 @@ pub(super) fn unused_column(file: &str, name: &str) -> FormatError {
         file,
         0,
         0,
-        &format!("the column {}", Datum::text(name)),
+        &format!("the field {}", Datum::text(name)),
         "only fields with a meaning (--strict)",
     );
     error.kind(ErrorKind::Unexplained).help(ignoring([name].into_iter()))
@@ -107,11 +108,14 @@ pub(super) fn entries(function: &str, path: &str, value: &Datum, about: Question
             }
         }
         Question::Condition if matches!(verb.map(Verb::function), Some(Function::Write | Function::Put)) => {
-            let if_absent = Effect { f: Some("put-if-absent".into()), ..Effect::default() };
-            meanings.push(("if it writes only a missing key", rule(this(), if_absent)));
-            meanings.push(("if it is the expected version", field("expected_version")));
+            if ["nx", "ifnonematch"].contains(&&*names::plain(last_part(path))) {
+                let if_absent = Effect { f: Some("put-if-absent".into()), ..Effect::default() };
+                meanings.push(("if it writes only a missing key", rule(this(), if_absent)));
+            } else if !matches!(value, Datum::Bool(_)) {
+                meanings.push(("if it is the expected version", field("expected_version")));
+            }
         }
-        Question::Expiry if may(Answer::Before) => {
+        Question::Expiry if may(Answer::Before) && !path.contains('.') => {
             meanings.push(("if keys may expire at any time", "spec = \"map\"".into()));
         }
         Question::Amount => meanings.push(("if it is the amount", field("value"))),
@@ -126,6 +130,13 @@ pub(super) fn entries(function: &str, path: &str, value: &Datum, about: Question
     let meanings: Vec<String> = meanings.iter().map(|(case, entry)| format!("{case}: {entry}")).collect();
     let first = if about == Question::Expiry { "record the time of the end in \"until\", or " } else { "" };
     format!("{first}{PASTE}, {}", meanings.join("; "))
+}
+
+/// The entry that says that events of this type are responses.
+pub(crate) fn response_rule(kind: &Datum) -> String {
+    let when = vec![(Member::Type.name().into(), Test::is(kind.clone()))];
+    let rule = Rule { when, then: Effect { event: Some("ok"), ..Effect::default() } };
+    format!("{PASTE}, if it is a response: {}", inline_rule(&rule))
 }
 
 /// The entry that says that these fields do not matter.

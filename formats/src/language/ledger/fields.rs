@@ -100,7 +100,13 @@ pub(crate) fn may_matter(name: &str) -> bool {
     !matches!(class(name), Class::Ignored | Class::Other) || usage::is_word(name)
 }
 
+/// The last part of a name, because data frames flatten objects into columns such as `options.nx`.
+pub(super) fn last_part(path: &str) -> &str {
+    path.rsplit('.').next().unwrap_or(path)
+}
+
 fn is_condition(name: &str) -> bool {
+    let name = last_part(name);
     name == "_rev"
         || usage::is_expected_version(name)
         || ["nx", "xx", "ifnonematch", "ttl"].contains(&&*names::plain(name))
@@ -109,7 +115,9 @@ fn is_condition(name: &str) -> bool {
 /// A condition in a field, at any depth: its path and its value.
 pub(super) fn condition_in<'v>(name: &str, class: Class, value: &'v Datum) -> Option<(String, &'v Datum)> {
     if class == Class::Condition {
-        return is_set(value).then(|| (name.to_owned(), value));
+        // Redis and others say -1 for a key that never expires.
+        let is_endless = is_expiry(name) && matches!(value, Datum::Int(..0));
+        return (is_set(value) && !is_endless).then(|| (name.to_owned(), value));
     }
     // The parsers limit the depth of a value.
     let inner = |name: &str, value| {
@@ -130,16 +138,19 @@ pub(super) fn condition_in<'v>(name: &str, class: Class, value: &'v Datum) -> Op
 
 /// Whether the path of a condition is that of a time to live.
 pub(super) fn is_expiry(path: &str) -> bool {
-    path.rsplit('.').next().is_some_and(|name| names::plain(name) == "ttl")
+    names::plain(last_part(path)) == "ttl"
 }
 
-/// Whether a field is `false`, or is a result with such a field.
-pub(super) fn has_false(value: &Datum, class: Class) -> bool {
+/// The path and the value of a no in a field, at any depth. A 0 is one only by itself, and only the whole history can tell.
+pub(super) fn no_in<'v>(name: &str, value: &'v Datum) -> Option<(String, &'v Datum)> {
     match value {
-        Datum::Map(fields) if class == Class::Result => {
-            fields.iter().any(|field| field.1 == Datum::Bool(false))
+        // The parsers limit the depth of a value.
+        Datum::Map(fields) => {
+            let mut inner = fields.iter().filter(|field| field.1 != Datum::Int(0));
+            let (path, no) = inner.find_map(|(name, value)| no_in(name, value))?;
+            Some((format!("{name}.{path}"), no))
         }
-        value => *value == Datum::Bool(false),
+        _ => usage::is_no(value).then(|| (name.to_owned(), value)),
     }
 }
 
@@ -152,12 +163,17 @@ fn is_set(value: &Datum) -> bool {
     }
 }
 
+/// Whether a string is what programs and spreadsheets write where a field has no value.
+pub(crate) fn is_placeholder(text: &str) -> bool {
+    let word: String =
+        text.chars().filter(|c| c.is_alphanumeric()).take(8).flat_map(char::to_lowercase).collect();
+    matches!(&*word, "" | "nil" | "none" | "null" | "nan" | "na" | "noerror")
+}
+
 /// Whether a field for errors says that there was none.
 pub(crate) fn is_blank_error(value: &Datum) -> bool {
     match value {
-        Datum::Text(text) => {
-            matches!(&**text, "" | "nil" | "<nil>" | "None" | "null") || usage::is_done(text)
-        }
+        Datum::Text(text) => is_placeholder(text) || usage::is_done(text),
         Datum::List(items) => items.is_empty(),
         Datum::Map(fields) => fields.is_empty(),
         value => !is_set(value),
@@ -165,7 +181,7 @@ pub(crate) fn is_blank_error(value: &Datum) -> bool {
 }
 
 /// Whether a result says no more than that the operation succeeded.
-pub(super) fn says_done(name: &str, value: &Datum) -> bool {
+pub(crate) fn says_done(name: &str, value: &Datum) -> bool {
     match value {
         Datum::Null | Datum::Bool(true) => true,
         Datum::Int(200..=299) => Member::called(name) == Some(Member::Outcome),

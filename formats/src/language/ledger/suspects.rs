@@ -25,9 +25,10 @@ pub struct Suspect<'n> {
     pub is_expiry: bool,
 }
 
-pub(super) fn warning(function: &str, name: &str, value: &Datum, about: Question) -> String {
+/// The warning about the field `name`. The path leads to the value that is suspect.
+pub(super) fn warning(function: &str, name: &str, (path, value): (&str, &Datum), about: Question) -> String {
     let beginning = if about == Question::Expiry { EXPIRED } else { REFUSED };
-    format!("{beginning}{}; {}", Datum::text(name), entries(function, name, value, about))
+    format!("{beginning}{}; {}", Datum::text(name), entries(function, path, value, about))
 }
 
 pub(super) fn mark(builder: &mut HistoryBuilder, op: OpId, name: &str) {

@@ -32,6 +32,17 @@ pub(super) fn mapping(text: &str, file: &str) -> Result<Mapping, FormatError> {
 
     let document = document.get_ref();
     let read = document.iter().find(|(key, _)| key.get_ref() == "read");
+    // Beside [read] there may be the tables of commands, but an entry of a mapping would be lost there.
+    let is_entry = |key: &str| KEYS.split([',', ' ']).any(|entry| entry == key);
+    if let Some((key, _)) = document.iter().find(|(key, _)| read.is_some() && is_entry(key.get_ref())) {
+        let name = key.get_ref();
+        return Err(parser.error(
+            key.span().start,
+            &format!("`{name}` beside [read]"),
+            &format!("`read.{name}`"),
+        ));
+    }
+
     let table = read.map_or(Ok(document), |(_, item)| parser.table(item))?;
     for (key, item) in table {
         parser.entry(key.get_ref(), key.span().start, item)?;
@@ -213,8 +224,16 @@ impl Parser<'_> {
     /// One path, or a list of them.
     fn paths(&self, item: &Item<'_>) -> Result<Vec<Box<str>>, FormatError> {
         match item.get_ref().as_array() {
-            Some(items) => items.iter().map(|item| self.string(item).map(Box::from)).collect(),
-            None => Ok(vec![self.string(item)?.into()]),
+            Some(items) => items.iter().map(|item| self.path(item)).collect(),
+            None => Ok(vec![self.path(item)?]),
+        }
+    }
+
+    fn path(&self, item: &Item<'_>) -> Result<Box<str>, FormatError> {
+        let path = self.string(item)?;
+        match path.contains("..") {
+            true => Err(self.wrong(item, "a name, or a path such as \"request.body\"")),
+            false => Ok(path.into()),
         }
     }
 

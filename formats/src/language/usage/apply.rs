@@ -3,6 +3,7 @@
 use super::said::Name;
 use super::{Said, Told};
 use crate::clock::Typed;
+use crate::ledger::says_done;
 use crate::mapping::{DURATION, Effect, Mapping, Meaning, Place, Rule, Test};
 use crate::names::{self, Member, Verb};
 use tribunal_checker::history::{Datum, Function};
@@ -25,6 +26,24 @@ pub(super) fn fields(row: &mut Told, mapping: &Mapping) {
         end(row, mapping.units);
     }
     ignore(row, mapping.ignore.iter().filter(|path| !mapping.tests(path)));
+}
+
+/// A note for each standard field that the mapping places where no record has anything, as a misspelled name does.
+pub(super) fn unmatched(rows: &[Told], mapping: &Mapping) -> Vec<String> {
+    let is_found = |path: &str| rows.iter().any(|row| has(row, path));
+    let places = mapping
+        .fields
+        .iter()
+        .filter(|place| !rows.is_empty() && !place.paths.iter().any(|path| is_found(path)));
+
+    let note = |place: &Place| {
+        format!("no record has {}, where the mapping has the {}", Datum::text(&place.paths[0]), place.role)
+    };
+    places.map(note).collect()
+}
+
+fn has(row: &Told, path: &str) -> bool {
+    locate(row, path).is_some_and(|(at, rest)| inside(&row.said[at].value, rest).is_some())
 }
 
 /// Gives the function its standard name, unless it was renamed before.
@@ -157,9 +176,7 @@ fn assign(row: &mut Told, place: &Place, path: &str) -> bool {
 
 /// Makes a key of several fields. A record has a lock only if it has the last of them.
 fn compose(row: &mut Told, member: Member, paths: &[Box<str>]) {
-    let has =
-        |path: &str| locate(row, path).is_some_and(|(at, rest)| inside(&row.said[at].value, rest).is_some());
-    if member == Member::Lock && !paths.last().is_some_and(|last| has(last)) {
+    if member == Member::Lock && !paths.last().is_some_and(|last| has(row, last)) {
         return;
     }
     paths.iter().for_each(|path| open(row, path));
@@ -287,14 +304,26 @@ fn follow(row: &mut Told, Rule { when, then }: &Rule, mapping: &Mapping) {
         row.said.push(Said { name: name.unwrap_or(Name::Ours(Member::Ok)), ..said });
     }
     if let Some(path) = &then.take {
-        let member = if row.get(Member::Result).is_some() { Member::Result } else { Member::Value };
-        let inner = row.get(member).and_then(|result| inside(result, Some(path))).cloned();
-        inner.into_iter().for_each(|inner| row.set(member, inner));
+        unwrap(row, path);
     }
     if let Some(meaning) = then.result.filter(|_| row.meaning.is_none_or(|meaning| meaning == Meaning::Value))
     {
         row.meaning = Some(meaning);
         mean(row, meaning);
+    }
+}
+
+/// Replaces the result by the value at a path inside it. What stood beside that value is left over, unless it only confirms it.
+fn unwrap(row: &mut Told, path: &str) {
+    let member = if row.get(Member::Result).is_some() { Member::Result } else { Member::Value };
+    let Some(result) = row.said.iter_mut().find(|said| said.member == Some(member)) else { return };
+    let Some(inner) = take_inside(&mut result.value, path) else { return };
+    let Datum::Map(others) = std::mem::replace(&mut result.value, inner) else { return };
+
+    let outer = result.clone();
+    for (name, value) in others.into_iter().filter(|(name, value)| !says_done(name, value)) {
+        let name = Name::Other(format!("{}.{name}", &*outer.name).into());
+        row.said.push(Said { name, member: None, value, is_placed: true, ..outer });
     }
 }
 

@@ -83,8 +83,22 @@ fn shown(row: &Told) -> Evidence {
 /// # Errors
 /// If the record needs a pair, and has none.
 pub(super) fn split(row: &mut Told, file: &str) -> Result<(), FormatError> {
-    if row.function().is_none() || row.get(Member::Key).or(row.get(Member::Lock)).is_some() {
+    if row.function().is_none() {
         return Ok(());
+    }
+    if let Some(key) = row.some(Member::Key).or(row.some(Member::Lock))
+        && !matches!(row.get(Member::Value), Some(Datum::List(pair)) if pair.first() == Some(key))
+    {
+        let error = FormatError::new(
+            file,
+            row.line,
+            0,
+            "a key in a field of its own",
+            "keys only in [key value] pairs",
+        );
+        return Err(error
+            .kind(ErrorKind::Unexplained)
+            .help("leave out --keyed yes, or add to [read]: ignore = [\"key\"]"));
     }
     let function = row.verb().map(Verb::function);
     let (key, value) = match row.get(Member::Value) {

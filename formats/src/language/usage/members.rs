@@ -10,6 +10,7 @@ use crate::names::{Member, Verb};
 use rustc_hash::FxHashSet;
 use std::collections::{BTreeMap, BTreeSet};
 use tribunal_checker::history::{Datum, Function};
+use tribunal_checker::spec::{Answer, answers};
 use words::{Word, word};
 
 /// Whether a name that is not a member's name may get a meaning from the whole history.
@@ -115,12 +116,31 @@ fn done(rows: &[Told], name: &str, yes: bool, mapping: &mut Mapping) {
         return;
     }
     let values: BTreeSet<&Datum> = rows.iter().filter_map(|row| value(row, name)).collect();
+    // Beside the result of a read, a no is the zero of a field that all records have. It then counts only where a function has a yes or no.
+    let is_beside_result = |row: &Told| {
+        row.verb().is_some_and(|verb| verb.function().returns_value())
+            && row.some(Member::Result).or(row.some(Member::Value)).is_some()
+            && value(row, name).and_then(yes_or_no) == Some(!yes)
+    };
+    let has_answer =
+        |row: &&Told| row.verb().is_some_and(|verb| answers(verb.function()).contains(&Answer::Done));
+    let functions = rows.iter().any(is_beside_result).then(|| {
+        let functions = rows.iter().filter(has_answer).filter_map(|row| row.get(Member::F).cloned());
+        functions.collect::<BTreeSet<Datum>>()
+    });
+    if functions.as_ref().is_some_and(BTreeSet::is_empty) {
+        return;
+    }
+
     for ok in [true, false] {
         let meant = values.iter().filter(|value| yes_or_no(value) == Some(ok == yes));
         let meant: BTreeSet<Datum> = meant.map(|&value| value.clone()).collect();
         if !meant.is_empty() {
             let then = Effect { ok: Some(ok), ..Effect::default() };
-            mapping.rules.push(Rule { when: vec![(name.into(), Test::OneOf(meant))], then });
+            let mut when =
+                Vec::from_iter(functions.clone().map(|functions| ("f".into(), Test::OneOf(functions))));
+            when.push((name.into(), Test::OneOf(meant)));
+            mapping.rules.push(Rule { when, then });
         }
     }
 }

@@ -236,27 +236,6 @@ pub(super) fn unquote(rows: &mut [Told]) {
     }
 }
 
-/// In a table, a column of integers with a gap is often written as `7.0`. Where other cells have `7`, both are the integer.
-pub(super) fn whole_floats(rows: &mut [Told]) {
-    let whole = |value: &Datum| match value {
-        Datum::Float(float) if float.fract() == 0.0 && float.abs() < 9e15 => Some(Datum::Int(*float as i64)),
-        _ => None,
-    };
-    let is_data = |member| matches!(member, Some(Member::Value | Member::Result | Member::Old | Member::New));
-    let data = rows.iter().flat_map(|row| &row.said).filter(|said| is_data(said.member));
-    let has_ints = data.map(|said| &said.value).any(|value| matches!(value, Datum::Int(_) | Datum::List(_)));
-    for said in rows.iter_mut().flat_map(|row| &mut row.said) {
-        let is_kept = matches!(
-            said.member,
-            Some(Member::Start | Member::End | Member::Time | Member::Until | Member::Key)
-        );
-        let is_time = said.member.is_none() && super::members::is_time(&said.name);
-        if !is_kept && !is_time && (has_ints || !is_data(said.member)) {
-            replace(&mut said.value, &whole);
-        }
-    }
-}
-
 /// Replaces a value, or the values inside it. The parsers limit their depth.
 fn replace(value: &mut Datum, by: &dyn Fn(&Datum) -> Option<Datum>) {
     match value {

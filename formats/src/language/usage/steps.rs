@@ -1,7 +1,7 @@
 //! The order of the steps that give records their standard form.
 
 use super::{
-    Op, Told, answers, apply, calls, clients, functions, keys, members, named, pairs, results, start,
+    Op, Told, answers, apply, calls, clients, frames, functions, keys, members, named, pairs, results, start,
     workloads,
 };
 use crate::error::{ErrorKind, FormatError};
@@ -60,6 +60,10 @@ impl Retold {
         let ops = pairs(&self.rows);
         calls::share_functions(&mut self.rows, &ops);
         self.amounts_are_known(source, &ops)?;
+        // Only a map checks what deletes found, and strict options let no result go unchecked.
+        let needs_map =
+            source.options.is_strict && own.is_empty() && named::deletes_have_results(&self.rows, &ops);
+        let spec = spec.or(needs_map.then(|| SpecKind::Map.name()));
         if !source.options.takes_any_call() && (spec.is_some() || !self.mapping.is_complete) {
             let Self { rows, mapping, notes, .. } = self;
             self.kind = named::settle(rows, &ops, &own, spec, header, mapping, notes).map_err(of_call)?;
@@ -85,6 +89,7 @@ impl Retold {
     /// Applies the user's mapping.
     fn apply_given(&mut self, source: &Source<'_>) -> Result<(), FormatError> {
         let given = &source.options.mapping;
+        self.notes.extend(apply::unmatched(&self.rows, given));
         for row in &mut self.rows {
             apply::fields(row, given);
             apply::function(row, given);
@@ -92,9 +97,7 @@ impl Retold {
                 row.rename(Function::Txn.name());
             }
         }
-        if source.format == Format::Table {
-            results::whole_floats(&mut self.rows);
-        }
+        frames::restore(&mut self.rows, source.format);
         clients::set_aside(&mut self.rows);
 
         if !given.rules.is_empty() {
@@ -269,10 +272,13 @@ impl Retold {
         let rules = answers::of_results(&self.rows, ops, source, has_header, &mut self.notes)?;
         self.adopt_rules(rules);
 
-        if self.mapping.quoted_numbers.is_none() && answers::quotes_numbers(&self.rows, ops) {
+        // Those workloads also specify that a read returns what was written.
+        let may_quote = self.mapping.quoted_numbers.is_none() && !(trusts_failures && source.is_jepsen());
+        if may_quote && answers::quotes_numbers(&self.rows, ops) {
             self.mapping.quoted_numbers = Some(true);
-            self.notes
-                .push("numbers were written and texts of them were read: these count as the same".into());
+            self.notes.push(
+                "numbers were written and texts of them were read: these count as the same, unless [read] has quoted_numbers = false".into(),
+            );
         }
         Ok(())
     }

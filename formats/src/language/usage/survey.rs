@@ -3,7 +3,7 @@
 use super::Told;
 use crate::ledger;
 use crate::mapping::Mapping;
-use crate::names::Member;
+use crate::names::{Member, Verb};
 use crate::recording::Recording;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Mutex, PoisonError};
@@ -128,10 +128,16 @@ impl Found {
             let Some(name) = row.called.as_ref().or(row.get(Member::F)) else { continue };
             let name = row.recorded().map_or_else(|| name.to_string(), str::to_owned);
             let at = functions.count(&name, row.line, || row.text.trim().into());
-            meant.entry(at).or_default().extend(row.function());
+            meant.entry(at).or_default().extend(if super::keys::has_steps(row) {
+                Some("txn")
+            } else {
+                row.function()
+            });
         }
         for (at, names) in meant {
-            functions.terms[at].meaning = names.into_iter().collect::<Vec<_>>().join(" or ");
+            let is_known = mapping.spec.is_some() || names.iter().all(|name| Verb::called(name).is_some());
+            functions.terms[at].meaning =
+                if is_known { Vec::from_iter(names).join(" or ") } else { "NOT KNOWN".into() };
         }
 
         let left = rows.iter().flat_map(|row| &row.said).filter(|said| said.member.is_none());

@@ -20,7 +20,8 @@ pub(super) fn settle(rows: &mut Vec<Told>) -> Vec<(Datum, Datum)> {
     let mut begun_with = Vec::new();
     for row in rows.iter_mut().filter(|row| row.function() == Some("read-init")) {
         if row.event() == Some(Some(Outcome::Ok)) {
-            begun_with.extend(row.get(Member::Key).cloned().zip(row.get(Member::Value).cloned()));
+            let key = row.get(Member::Key).cloned().unwrap_or(Datum::Null);
+            begun_with.extend(row.get(Member::Value).map(|value| (key, value.clone())));
         }
         row.rename("read");
     }

@@ -3,7 +3,6 @@
 mod answers;
 mod evidence;
 mod profile;
-mod refusals;
 mod remarks;
 mod sources;
 mod substance;

@@ -15,6 +15,7 @@ use tribunal_checker::history::{History, HistoryBuilder, OpId};
 use tribunal_checker::limits::Stop;
 use tribunal_checker::model::Model;
 use tribunal_formats::FormatError;
+use tribunal_formats::suspects;
 
 /// A history being checked.
 pub(super) struct Trial {
@@ -137,7 +138,7 @@ impl Trial {
                 let stop = self.handle.stopped().filter(|_| stop == Stop::Interrupted).unwrap_or(stop);
                 (self.unknown(stream, stop), None)
             }
-            Ok(Standing::Violated(violation)) => self.violated(judge, stream, violation),
+            Ok(Standing::Violated(violation)) => self.violated(judge, stream, violation, &notes),
             Err(error) => {
                 let text = error.to_string();
                 let message = text.strip_prefix(&format!("line {}: ", self.line)).unwrap_or(&text).to_owned();
@@ -155,6 +156,7 @@ impl Trial {
         judge: &Judge,
         stream: &mut HistoryBuilder,
         violation: Violation,
+        notes: &[String],
     ) -> (Outcome, Option<Arc<History>>) {
         let none = Answer::Violated(Refutation::Core {
             operations: Vec::new(),
@@ -171,12 +173,16 @@ impl Trial {
         ));
         let Some(prefix) = violation.prefix else { return (outcome, None) };
         let (name, desk) = (&self.name, &Desk::default());
-        let checked = judge.check(Case { name, history: &prefix, notes: &[], desk }, self.model);
+        let checked = judge.check(Case { name, history: &prefix, notes, desk }, self.model);
+        if matches!(checked.answer, Answer::Error { .. }) && !suspects(&prefix, notes).is_empty() {
+            return (Outcome { notes: Vec::new(), ..checked }, None);
+        }
         if !matches!(checked.answer, Answer::Violated(_)) {
             // A limit: the violation stands, without evidence.
             return (outcome, None);
         }
-        let mut notes = checked.notes;
+        // The caller adds the notes of the reader.
+        let mut notes = checked.notes[notes.len()..].to_vec();
         notes.append(&mut outcome.notes);
         let (size, elapsed) = (outcome.size, outcome.elapsed);
         (Outcome { notes, size, elapsed, method: outcome.method, ..checked }, Some(prefix))

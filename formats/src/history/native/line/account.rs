@@ -30,8 +30,17 @@ impl Draft<'_> {
                 && seen == Seen::Bool
                 && !row.has(Field::Ok)
                 && answers(function).contains(&Answer::Done);
-            if !is_taken(verb, event, field, seen, |field| row.has(field)) && !is_answer {
+            let is_no_clock = row.scanned.is_some()
+                && matches!(field, Field::Time | Field::Index)
+                && !matches!(seen, Seen::Int | Seen::Null);
+            if is_no_clock || !is_taken(verb, event, field, seen, |field| row.has(field)) && !is_answer {
                 self.unused(row, op, field, found)?;
+            }
+            if self.header.is_none()
+                && field != Field::Time
+                && usage::may_be_altered(row.get(field), self.source.format)
+            {
+                self.source.doubt();
             }
             self.ledger.has_results |= field == Field::Result && function.returns_value();
         }

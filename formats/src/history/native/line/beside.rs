@@ -1,7 +1,7 @@
 //! Lines that are not operations: headers, crashes, annotations, logs of replicas.
 
 use super::super::parts::process;
-use super::super::row::{Field, Row};
+use super::super::row::{Field, Found, Row};
 use super::{Draft, Style};
 use crate::error::FormatError;
 use crate::header::Header;
@@ -68,7 +68,7 @@ impl Draft<'_> {
     }
 
     /// Reads a header, which describes the whole history.
-    pub(super) fn header(&mut self, row: &Row<'_>) -> Result<(), FormatError> {
+    pub(super) fn header(&mut self, row: &Row<'_>, found: &Found) -> Result<(), FormatError> {
         if self.header.is_some() || !self.builder.is_empty() {
             let expected = "the header once, before the operations";
             return Err(row
@@ -103,7 +103,9 @@ impl Draft<'_> {
             _ => row.bool(Field::Versions)? == Some(true),
         };
         self.header = Some(header);
-        Ok(())
+        row.left
+            .iter()
+            .try_for_each(|&(name, _)| self.ledger.column(&self.source, found.called.name(name), 1))
     }
 
     /// Gives a queue this capacity, which is stored as its initial value.

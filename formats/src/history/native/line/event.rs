@@ -9,6 +9,7 @@ use super::{Draft, Scratch, Style, refused, spec};
 use crate::error::FormatError;
 use crate::format::NilRead;
 use crate::json::Token;
+use crate::ledger;
 use crate::meaning::{Beside, record_drained};
 use crate::names::{self, Verb};
 use tribunal_checker::history::{
@@ -26,8 +27,7 @@ impl Draft<'_> {
             Token::Text("ok") => Some(Outcome::Ok),
             Token::Text("fail") => Some(Outcome::Fail),
             Token::Text("info") => Some(Outcome::Info),
-            other => called(other)
-                .ok_or_else(|| row.wrong(Field::Type, "\"invoke\", \"ok\", \"fail\" or \"info\""))?,
+            other => called(other).ok_or_else(|| unknown_type(row))?,
         };
         self.style(row, Style::Events)?;
         let time = self.position;
@@ -337,6 +337,12 @@ fn is_keyed(value: Token<'_>) -> bool {
     let mut elements = value.array();
     let mut next = || elements.as_mut().and_then(|elements| elements.element().ok().flatten());
     matches!((next(), next(), next()), (Some(_), Some(Token::Null), None))
+}
+
+#[cold]
+fn unknown_type(row: &Row<'_>) -> FormatError {
+    let error = row.wrong(Field::Type, "\"invoke\", \"ok\", \"fail\" or \"info\"");
+    error.help(ledger::response_rule(&row.datum(Field::Type)))
 }
 
 #[cold]

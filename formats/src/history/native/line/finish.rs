@@ -2,10 +2,11 @@
 
 use super::{Draft, Style};
 use crate::error::{ErrorKind, FormatError};
+use crate::format::NilRead;
 use crate::input::Line;
 use crate::recording::Recording;
 use crate::{order, usage};
-use tribunal_checker::history::{Function, History, HistoryBuilder, OpId, Outcome};
+use tribunal_checker::history::{Function, History, HistoryBuilder, OpId, Outcome, Value};
 use tribunal_checker::spec::SpecKind;
 
 impl Draft<'_> {
@@ -15,6 +16,7 @@ impl Draft<'_> {
         let begins_with = self.retell();
         let is_named = is_retold && self.definition().is_some();
         self.release();
+        self.note_idle_options();
         if let Err(error) =
             self.ledger.close(&self.source, self.header.is_some()).and_then(|()| self.has_room())
         {
@@ -50,13 +52,29 @@ impl Draft<'_> {
         Recording { notes: self.notes, ..self.source.recording(&self.name, history) }
     }
 
+    /// Names the options that were given, and that mean nothing for this history.
+    fn note_idle_options(&mut self) {
+        let options = self.source.options;
+        if options.order.is_some() && self.style == Some(Style::Operations) {
+            self.notes.push(
+                "warning: --order applies to events; these operations are ordered by their times".into(),
+            );
+        }
+        if options.nil_read == Some(NilRead::Any) && self.is_custom() {
+            self.notes.push("warning: --nil-read any does not apply to this data type; leave out the results that were not recorded".into());
+        }
+    }
+
     /// A queue without room that accepts a value hands it from one operation to another, which no data type does.
     fn has_room(&self) -> Result<(), FormatError> {
         let capacity = self.header.as_ref().and_then(|header| header.initial?.as_small_int());
-        let is_bounded = self.declared() == Some(SpecKind::BoundedQueue.name());
+        let is_bounded =
+            [SpecKind::BoundedQueue, SpecKind::Deque].iter().any(|kind| self.declared() == Some(kind.name()));
         let builder = &self.builder;
         let is_accepted = |op: OpId| {
-            builder.function(op) == Function::Enqueue
+            let has_argument = || builder.micro(op, 2).value != Value::NULL && !builder.is_shared(op);
+            (builder.function(op) == Function::Enqueue
+                || builder.function(op) == Function::Call && has_argument())
                 && builder.outcome(op) == Outcome::Ok
                 && builder.answer(op) != Some(false)
         };

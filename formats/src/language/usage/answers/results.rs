@@ -250,7 +250,9 @@ impl<'r> Context<'r> {
                 replies.values().filter(in_result).take(CONSTANT * CONSTANT).any(is_value)
             }
             verb if may(verb, Answer::Before) => {
-                is_named_previous(replies) && replies.all.iter().all(|reply| reply.said.value == Datum::Null)
+                // Such a result counts even if it fits no write, because that is when it shows a violation.
+                let are_null = replies.all.iter().all(|reply| reply.said.value == Datum::Null);
+                is_named_previous(replies) && (are_null || replies.values().any(is_value))
             }
             _ => false,
         }

@@ -138,6 +138,11 @@ pub(crate) fn is_done(text: &str) -> bool {
     tells(text) == Some(Tells::Done)
 }
 
+/// Whether a value is no, as a word, a boolean or a bit.
+pub(crate) fn is_no(value: &Datum) -> bool {
+    yes_or_no(value) == Some(false)
+}
+
 /// Whether a field of this name says what went wrong.
 pub(crate) fn is_error(name: &str) -> bool {
     ["error", "err", "exception", "reason", "cause", "errormessage", "error_message"]

@@ -29,10 +29,15 @@ struct Changes {
     certain: Vec<[Time; 2]>,
 }
 
+/// Whether some delete says that it found a value.
+pub(in crate::language::usage) fn have_results(rows: &[Told], ops: &[Op]) -> bool {
+    ops.iter().any(|&op| rows[op.call].verb() == Some(Verb::Delete) && found_a_value(rows, op))
+}
+
 /// Whether some delete found a value although no write can have left one.
 pub(super) fn contradict(rows: &[Told], ops: &[Op]) -> bool {
     let is_delete = |op: &Op| rows[op.call].verb() == Some(Verb::Delete);
-    if !ops.iter().any(|op| is_delete(op) && found_a_value(rows, *op)) {
+    if !have_results(rows, ops) {
         return false;
     }
 
@@ -57,8 +62,7 @@ pub(super) fn contradict(rows: &[Told], ops: &[Op]) -> bool {
             false => changes.writes.push(times),
         }
     }
-    // A key without a write may have an initial value.
-    keys.into_values().any(|changes| !changes.writes.is_empty() && !changes.are_matched())
+    keys.into_values().any(|changes| !changes.are_matched())
 }
 
 /// `ok` by itself says only that the request succeeded.

@@ -2,6 +2,7 @@
 
 use super::super::answers::words::{Tells, status, tells};
 use super::super::functions::plain;
+use crate::ledger::is_placeholder;
 use crate::names;
 use tribunal_checker::history::{Datum, Outcome};
 
@@ -87,7 +88,7 @@ impl Status {
     pub(super) fn of(said: &Datum) -> Option<Self> {
         let (code, named) = match said {
             Datum::Null | Datum::Bool(_) | Datum::Int(0) => return None,
-            Datum::Text(text) if matches!(&**text, "" | "nil" | "<nil>" | "None") => return None,
+            Datum::Text(text) if is_placeholder(text) => return None,
             Datum::Text(text) => (text.parse().ok(), names::outcome(text)),
             Datum::Int(code) => (Some(*code), None),
             _ => (None, None),

@@ -304,6 +304,9 @@ impl Heard<'_> {
             {
                 row.release(Member::F);
             }
+            if row.some(Key).is_some() && row.some(Lock).is_some() {
+                row.release(Lock);
+            }
             row.said.retain(|said| !matches!(said.member, Some(Key | Lock | Value | Result | Ok | Outcome)));
             row.said.retain(|said| !is_error(&said.name));
             row.said.iter_mut().filter(|said| said.is_spare).for_each(|said| said.member = None);

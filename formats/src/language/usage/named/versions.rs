@@ -10,7 +10,7 @@ use super::super::{Said, Told};
 use super::Wrong;
 use super::errors::{blames_version, error, error_blames_version, word};
 use super::heard::Heard;
-use super::members::{EITHER, EXPECTED, TAGS, TOLD, is_version, named};
+use super::members::{EITHER, EXPECTED, TAGS, TOLD, is_expected_version, is_version, named};
 use crate::names::Member;
 use rustc_hash::{FxHashMap, FxHashSet};
 use tribunal_checker::history::{Datum, Outcome};
@@ -25,15 +25,23 @@ pub(super) fn occur(rows: &[Told]) -> bool {
     said.map(|said| &*said.name).collect::<FxHashSet<_>>().into_iter().any(is_version)
 }
 
-/// Where records have two fields that could be the version, chooses the one that most records have, or else the later one. The other
-/// is left over.
+/// Where records have two fields that could be the version, chooses the one whose values writes expect, or else the one that most
+/// records have, or else the later one. The other is left over.
 pub(super) fn choose_field(rows: &mut [Told]) {
     let mut is_either: FxHashMap<Name, bool> = FxHashMap::default();
     let mut counts: FxHashMap<Name, usize> = FxHashMap::default();
-    for said in rows.iter().flat_map(|row| &row.said).filter(|said| said.value != Datum::Null) {
+    let all = || rows.iter().flat_map(|row| &row.said).filter(|said| said.value != Datum::Null);
+    let mut is_condition: FxHashMap<&Name, bool> = FxHashMap::default();
+    let conditions = all()
+        .filter(|said| *is_condition.entry(&said.name).or_insert_with(|| is_expected_version(&said.name)));
+    let expected: FxHashSet<&Datum> = conditions.map(|said| &said.value).collect();
+
+    for said in all() {
         let is_one = || named(&said.name).is_some_and(|name| EITHER.contains(&name));
         if *is_either.entry(said.name.clone()).or_insert_with(is_one) {
-            *counts.entry(said.name.clone()).or_default() += if said.is_placed { rows.len() } else { 1 };
+            let weight =
+                if said.is_placed { rows.len() } else { 1 + usize::from(expected.contains(&said.value)) };
+            *counts.entry(said.name.clone()).or_default() += weight;
         }
     }
 
@@ -163,7 +171,9 @@ pub(super) fn settle(
                 names_both
                     || next > same
                     || starts_at_zero && is_counted
-                    || has(&["resourceversion", "rev", "etag"]) && replaces_a_read(all)
+                    || has(&["resourceversion", "rev", "etag"])
+                        && !(same > 0 && is_constant(all))
+                        && replaces_a_read(all)
             }
         };
         if is_expected {
@@ -233,6 +243,12 @@ fn no_word_is_a_tag(all: &[Heard<'_>]) -> Result<(), Wrong> {
         );
         Err((op.line, format!("{} with the result {result}", op.word), expected))
     })
+}
+
+/// Whether every operation has the same version, as if the field were about something else.
+fn is_constant(all: &[Heard<'_>]) -> bool {
+    let mut versions = all.iter().map(|op| find(&op.members, EITHER).or(find(&op.answer_members, EITHER)));
+    versions.next().is_some_and(|first| versions.all(|version| version == first))
 }
 
 /// Whether a write that was done names a version that a read showed.

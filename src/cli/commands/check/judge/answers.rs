@@ -1,10 +1,11 @@
 //! Converts the answers of the engine and the readers to results.
 
-use super::Judge;
+use super::{Case, Judge};
 use crate::cli::desk::Desk;
 use crate::cli::pipeline::Fault;
+use crate::cli::suspects;
 use crate::report::{Answer, Kind, Outcome};
-use tribunal_checker::engine::{CheckError, Judgement};
+use tribunal_checker::engine::{CheckError, Judgement, Options};
 use tribunal_checker::limits::Stop;
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecError;
@@ -41,6 +42,18 @@ impl Judge {
             outcome
         };
         self.models().into_iter().map(outcome).collect()
+    }
+
+    /// The error that replaces a violation, if an unused field may explain it.
+    pub(super) fn question_about(&self, outcome: &Outcome, case: Case<'_>) -> Option<Answer> {
+        if !matches!(outcome.answer, Answer::Violated(_)) {
+            return None;
+        }
+        let (options, _handle) = self.begin(case);
+        let options = Options { spec: outcome.spec, ..options };
+
+        let (message, line) = suspects::question(case.history, case.notes, outcome.model, &options)?;
+        Some(Answer::Error { message, line, column: 0 })
     }
 }
 

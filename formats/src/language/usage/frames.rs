@@ -1,0 +1,189 @@
+//! Undoes what data frames do to the records that pass through them.
+//!
+//! | pandas writes | where | it is |
+//! | --- | --- | --- |
+//! | `7.0` | a column of integers with a gap | `7` |
+//! | `null` | JSON, for each column that a record lacks | no field |
+//! | `['a', True, None]` | CSV, for a list or an object | that list or object |
+
+use super::Told;
+use super::said::{Name, Said};
+use crate::format::Format;
+use crate::json::{self, Token};
+use crate::names::Member;
+use rustc_hash::FxHashSet;
+use tribunal_checker::history::Datum;
+
+/// Whether a value, read by itself, may be one that [`restore`] changes.
+#[inline]
+pub(crate) fn may_be_altered(value: Token<'_>, format: Format) -> bool {
+    match value {
+        Token::Raw(number) => number.ends_with(".0") && has_frames(format),
+        Token::Text(text) => format == Format::Table && is_bracketed(text),
+        _ => false,
+    }
+}
+
+fn has_frames(format: Format) -> bool {
+    matches!(format, Format::Table | Format::Native | Format::JepsenJson)
+}
+
+/// Restores the values of all records.
+pub(super) fn restore(rows: &mut [Told], format: Format) {
+    if !has_frames(format) {
+        return;
+    }
+    if format == Format::Table {
+        for said in rows.iter_mut().flat_map(|row| &mut row.said) {
+            python_literal(&said.value).into_iter().for_each(|value| said.value = value);
+        }
+    }
+    integers(rows, format);
+    missing_cells(rows);
+}
+
+fn integers(rows: &mut [Told], format: Format) {
+    // In JSON, `1` and `1.0` differ. But a frame has one type for a column, so a field with both did not come from one.
+    let all = rows.iter().flat_map(|row| &row.said);
+    let is_integer = |said: &&Said| format != Format::Table && matches!(said.value, Datum::Int(_));
+    let exact: FxHashSet<Name> = all.filter(is_integer).map(|said| said.name.clone()).collect();
+
+    for said in rows.iter_mut().flat_map(|row| &mut row.said) {
+        let Datum::Float(float) = said.value else { continue };
+        let is_time = match said.member {
+            Some(member) => matches!(member, Member::Start | Member::End | Member::Time | Member::Until),
+            None => super::members::is_time(&said.name),
+        };
+        // Above 2^53, a float has lost digits.
+        if float.fract() == 0.0 && float.abs() < 9e15 && !is_time && !exact.contains(&said.name) {
+            said.value = Datum::Int(float as i64);
+        }
+    }
+}
+
+/// Takes out the nulls that cannot be meant: the end of a lease, and the result of a read if reads have theirs in `value`.
+fn missing_cells(rows: &mut [Told]) {
+    let is_read = |row: &Told| row.verb().is_some_and(|verb| verb.function().returns_value());
+    let has_null =
+        |row: &Told| row.get(Member::Result) == Some(&Datum::Null) && row.some(Member::Value).is_some();
+    let is_unused = rows.iter().any(|row| has_null(row) && is_read(row))
+        && !rows.iter().any(|row| row.some(Member::Result).is_some() && is_read(row));
+
+    for row in rows {
+        if is_unused && is_read(row) {
+            row.leave_out(Member::Result);
+        }
+        if row.get(Member::Until) == Some(&Datum::Null) {
+            row.leave_out(Member::Until);
+        }
+    }
+}
+
+fn is_bracketed(text: &str) -> bool {
+    matches!(text.as_bytes(), [b'[', .., b']'] | [b'{', .., b'}'] | [b'(', .., b')'])
+}
+
+/// The list or object that a string spells as Python prints it.
+fn python_literal(value: &Datum) -> Option<Datum> {
+    let Datum::Text(text) = value else { return None };
+    let json = as_json(Some(&**text).filter(|text| is_bracketed(text))?)?;
+
+    serde_json::from_str::<serde::de::IgnoredAny>(&json).ok()?;
+    json::datum(&json).ok()
+}
+
+/// Translates a Python literal word by word. The result may still be no JSON.
+fn as_json(literal: &str) -> Option<String> {
+    let mut json = String::with_capacity(literal.len());
+    let mut rest = literal;
+
+    while let Some(first) = rest.chars().next() {
+        let length = match first {
+            '\'' | '"' => string(rest, first, &mut json)?,
+            '[' | '(' | ']' | ')' | '{' | '}' | ',' | ':' | ' ' => {
+                // A tuple of one ends with a comma.
+                if first == ')' && json.ends_with(',') {
+                    json.pop();
+                }
+                json.push(if first == '(' {
+                    '['
+                } else if first == ')' {
+                    ']'
+                } else {
+                    first
+                });
+                1
+            }
+            _ => word(rest, &mut json)?,
+        };
+        rest = &rest[length..];
+    }
+    Some(json)
+}
+
+/// Appends the string at the start of `text`, and returns its length.
+fn string(text: &str, quote: char, json: &mut String) -> Option<usize> {
+    json.push('"');
+    let mut chars = text.char_indices().skip(1);
+    loop {
+        match chars.next()? {
+            (at, end) if end == quote => {
+                json.push('"');
+                return Some(at + 1);
+            }
+            (_, '\\') => match chars.next()?.1 {
+                '\'' => json.push('\''),
+                'x' => json.push_str("\\u00"),
+                escaped => json.extend(['\\', escaped]),
+            },
+            (_, '"') => json.push_str("\\\""),
+            (_, other) => json.push(other),
+        }
+    }
+}
+
+/// Appends the constant or the number at the start of `text`, and returns its length.
+fn word(text: &str, json: &mut String) -> Option<usize> {
+    let length = text.find([',', ':', ' ', ']', ')', '}'])?;
+    let word = match &text[..length] {
+        "None" => "null",
+        "True" => "true",
+        "False" => "false",
+        number => number,
+    };
+
+    // A dictionary may have numbers as its keys.
+    let quote = if text[length..].starts_with(':') { "\"" } else { "" };
+    json.extend([quote, word, quote]);
+    Some(length)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use proptest::prelude::*;
+
+    #[test]
+    fn python_literals_are_their_values() {
+        for (literal, expected) in [
+            ("['a', True, None, -1.5]", Some(r#"["a",true,null,-1.5]"#)),
+            ("{1: 'it\\'s \"x\"', 'b': (2,)}", Some(r#"{"1":"it's \"x\"","b":[2]}"#)),
+            ("[('r', 'x', [])]", Some(r#"[["r","x",[]]]"#)),
+            ("(nil)", None),
+            ("[a]", None),
+            ("['a]", None),
+            ("[1] [2]", None),
+        ] {
+            let found = python_literal(&Datum::text(literal)).map(|value| value.to_string());
+            assert_eq!(found.as_deref(), expected, "{literal}");
+        }
+    }
+
+    proptest! {
+        #[test]
+        fn any_bracketed_string_is_a_value_or_stays_a_string(inner in "[\\[\\](){}'\"\\\\,: a1éNone-]{0,24}") {
+            let value = python_literal(&Datum::text(&format!("[{inner}]")));
+            prop_assert!(matches!(value, None | Some(Datum::List(_))));
+        }
+    }
+}
