@@ -132,8 +132,16 @@ fn is_etcd_log(head: &[u8], _: &str) -> bool {
 
 /// `0 :invoke :read nil`, perhaps with time, level and logger in front, and other lines before.
 fn is_jepsen_log(head: &[u8], extension: &str) -> bool {
-    matches!(head, [b'0'..=b'9' | b':' | b'A'..=b'Z', ..])
-        && (lines(head).any(etcd_log::is_event) || (extension == "log" && has(first_line(head), " jepsen.")))
+    match head {
+        [b'0'..=b'9' | b':' | b'A'..=b'Z', ..] => {
+            lines(head).any(etcd_log::is_event) || (extension == "log" && has(first_line(head), " jepsen."))
+        }
+        [b'{' | b'#' | b';', ..] | [b'[', b'{', ..] => false,
+        _ => {
+            let has_prefix = etcd_log::is_event(first_line(head)) || has(first_line(head), " jepsen.");
+            has_prefix && lines(head).any(etcd_log::is_event)
+        }
+    }
 }
 
 /// `{:process 0, :type :invoke, :f :get, :key "0", :value nil}`: EDN maps of a fixed shape.

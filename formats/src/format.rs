@@ -234,6 +234,8 @@ pub struct ReadOptions {
     pub(crate) is_mapped: bool,
     /// A field that is not used is an error.
     pub(crate) is_strict: bool,
+    /// A history that cannot be `keyed` is an error.
+    pub(crate) insists_on_keys: bool,
     /// Where a reading leaves what it has found out.
     pub(crate) survey: Option<Arc<Survey>>,
 }
@@ -272,6 +274,13 @@ impl ReadOptions {
     pub fn strict(mut self, is_strict: bool) -> Self {
         self.is_strict = is_strict;
         self
+    }
+
+    /// Makes it an error, and not a warning, if `keyed` is true and a format has no such pairs.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn insist_on_keys(self, insists_on_keys: bool) -> Self {
+        Self { insists_on_keys, ..self }
     }
 
     /// Whether records are changed before they are read, in a format that does not take `[key value]` apart by itself.

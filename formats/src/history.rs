@@ -16,3 +16,4 @@ pub(crate) mod schedule;
 pub(crate) mod sections;
 pub(crate) mod sheet;
 pub(crate) mod table;
+pub(crate) mod unused;

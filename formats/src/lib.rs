@@ -42,7 +42,7 @@ use history::{
     etcd_log, etcd_report, fptlin, jepsen, kv, logs, native, objects, porcupine, protocol, schedule, sheet,
     table,
 };
-use history::{research, sections};
+use history::{research, sections, unused};
 use language::{clock, ledger, mapping, meaning, names, order, stamps, usage};
 
 pub use error::{ErrorKind, FormatError, WriteError};

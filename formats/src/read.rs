@@ -1,10 +1,11 @@
 //! Reading: from a path, a stream or bytes to the histories they hold.
 
 mod mapped;
+mod title;
 
 pub use mapped::inspect;
 
-use crate::error::FormatError;
+use crate::error::{ErrorKind, FormatError};
 use crate::etcd_report;
 use crate::format::{Format, ReadOptions};
 use crate::input::{self, Input};
@@ -42,14 +43,15 @@ pub fn read_path(
     options: &ReadOptions,
     sink: &mut dyn FnMut(Recording) -> ControlFlow<()>,
 ) -> Result<(), FormatError> {
+    let noted: Sink<'_> = &mut |recording| sink(mapped::noted(recording, options));
     if etcd_report::is_report(path) {
-        return etcd_report::read_folder(path, sink);
+        return etcd_report::read_folder(path, noted);
     }
     if sheet::is_cobra_folder(path) {
-        return sheet::read_cobra_folder(path, options, sink);
+        return sheet::read_cobra_folder(path, options, noted);
     }
     if let hosts @ [_, ..] = &protocol::govector_files(path)[..] {
-        return protocol::read_govector(path, hosts, options, sink);
+        return protocol::read_govector(path, hosts, options, noted);
     }
     let name = path.to_string_lossy();
     let file = File::open(path).map_err(|error| FormatError::io(&name, 0, &error))?;
@@ -197,8 +199,7 @@ fn read_input(
     options: &ReadOptions,
     sink: Sink<'_>,
 ) -> Result<(), FormatError> {
-    options.mapping.confirm(options)?;
-    let sink: Sink<'_> = &mut |recording: Recording| sink(mapped::noted(recording.noted(options), options));
+    mapped::confirm(options)?;
     // People who quote a part of a log mark where they left something out.
     while !input.is_binary()
         && is_gap(
@@ -213,9 +214,16 @@ fn read_input(
         None if may_be_protocol => protocol::detect(input.peek(detect::HEAD)?, options),
         found => found,
     };
-    let format = match found.or(options.format) {
-        Some(format) => format,
-        None => detect::detect(&mut input, name)?,
+    let detected = found.or(options.format).map_or_else(|| detect::detect(&mut input, name), Ok);
+    let may_have_title = match &detected {
+        Ok(format) => matches!(format, Format::Notation | Format::Protocol),
+        Err(error) => error.kind == ErrorKind::UnknownFormat,
+    };
+    let titled = if may_have_title { title::skip(&mut input, options.format)? } else { None };
+    let format = titled.as_ref().map_or(detected, |titled| Ok(titled.0))?;
+    let sink: Sink<'_> = &mut |mut recording: Recording| {
+        recording.notes.extend(titled.iter().map(|titled| titled.1.clone()));
+        sink(mapped::noted(recording.noted(options), options))
     };
     let format = if format == Format::Kv && kv::says_more(input.peek(detect::HEAD)?, options) {
         Format::JepsenEdn
@@ -227,9 +235,10 @@ fn read_input(
     if sections::are_several(format, input.peek(detect::HEAD)?, options) {
         return sections::read(&mut input, &source, sink);
     }
-    if logs::are_logs(format, input.peek(detect::HEAD)?) {
+    if logs::are_logs(&source, input.peek(detect::HEAD)?) {
         return logs::read(&mut input, &source, sink);
     }
+    options.mapping.confirm(options)?;
     if format == Format::JepsenEdn && objects::edn::are_operations(input.peek(HEAD)?) {
         let words = if options.rewrites() { Heed::Together } else { words };
         return objects::edn::read(&mut input, &Source { words, ..source }, sink);

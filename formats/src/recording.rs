@@ -33,8 +33,22 @@ impl Recording {
     /// Chooses between this recording of a whole history and the one that was read line by line. An error on a line is reported
     /// in the words of that line.
     pub(crate) fn or_by_line(self, by_line: Option<Self>) -> Self {
+        let is_broken = |error: &FormatError| {
+            matches!(
+                error.kind,
+                ErrorKind::Syntax | ErrorKind::Encoding | ErrorKind::Limit | ErrorKind::Io(_)
+            )
+        };
         let is_better = |by_line: &Self| match (&self.history, &by_line.history) {
             (Err(error), Err(first)) if [&error.kind, &first.kind].contains(&&ErrorKind::Unexplained) => {
+                false
+            }
+            // The first reading stopped at a word, before it came to the broken syntax.
+            (Err(error), Err(first))
+                if is_broken(error)
+                    && !is_broken(first)
+                    && (error.line, error.column) > (first.line, first.column) =>
+            {
                 false
             }
             // The lines were understood, which the first reading did not manage.

@@ -72,7 +72,7 @@ pub(super) struct ReadArgs {
     #[arg(long, hide = true, value_name = "TOML", value_parser = mapping::of_text, conflicts_with = "mapping")]
     mapping_text: Option<Arc<Mapping>>,
 
-    /// Refuse a history with a field that the check does not use, instead of warning
+    /// Refuse unused fields and skipped input, instead of warning
     #[arg(long)]
     strict: bool,
 }
@@ -94,6 +94,7 @@ impl fmt::Debug for ReadArgs {
             mapping_text,
             strict,
         } = self;
+        let keyed = &keyed.map(|keyed| if keyed == KeyedArg::No { keyed } else { KeyedArg::Yes });
         let mut all = f.debug_struct("ReadArgs");
         all.field("spec", spec)
             .field("types", types)
@@ -138,6 +139,9 @@ enum KeyedArg {
     Yes,
     /// They are not: a vector of two is a value like any other
     No,
+    /// What `keyed = "yes"` in a file becomes: it may hold for a folder of mixed formats
+    #[value(hide = true)]
+    WherePossible,
 }
 
 impl ReadArgs {
@@ -145,7 +149,7 @@ impl ReadArgs {
     pub(super) fn options(&self) -> ReadOptions {
         let mut options = ReadOptions::new();
         options.format = self.input_format;
-        options.keyed = self.keyed.map(|keyed| keyed == KeyedArg::Yes);
+        options.keyed = self.keyed.map(|keyed| keyed != KeyedArg::No);
         options.order = self.order.and_then(|order| match order {
             OrderArg::Position => Some(EventOrder::Position),
             OrderArg::Time => Some(EventOrder::Time),
@@ -159,7 +163,12 @@ impl ReadArgs {
             NilReadArg::Any => NilRead::Any,
         });
         let mapping = self.mapping.as_deref().or(self.mapping_text.as_deref());
-        options.mapping(mapping.cloned().unwrap_or_default()).strict(self.strict)
+        let options = options.mapping(mapping.cloned().unwrap_or_default());
+        options.strict(self.strict).insist_on_keys(self.keyed == Some(KeyedArg::Yes))
+    }
+
+    pub(super) fn is_strict(&self) -> bool {
+        self.strict
     }
 
     /// The definitions of `--types`, each once, by name. Of files with the same name, the later ones go by their paths.

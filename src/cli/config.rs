@@ -190,6 +190,7 @@ fn unknown(key: &str, command: &Command) -> String {
 fn arguments(key: &str, option: &Arg, value: &DeValue<'_>) -> Result<Vec<String>, String> {
     let is_flag = matches!(option.get_action(), ArgAction::SetTrue);
     let one = |value: &DeValue<'_>| match value {
+        DeValue::String(text) if key == "keyed" && text == "yes" => Ok("--keyed=where-possible".into()),
         DeValue::String(text) => Ok(format!("--{key}={text}")),
         DeValue::Integer(number) => Ok(format!("--{key}={}", decimal(number.as_str(), number.radix())?)),
         DeValue::Float(number) => Ok(format!("--{key}={}", number.as_str())),

@@ -6,7 +6,7 @@ mod read;
 mod timer;
 
 use super::Failure;
-use super::args::OutputArgs;
+use super::args::{OutputArgs, ReadArgs};
 use clap::Args;
 pub(super) use folder::Folder;
 pub(super) use read::{read, read_within};
@@ -22,6 +22,16 @@ pub(super) struct FolderArgs {
     /// Read the subfolders of folders, too
     #[arg(long, help_heading = "Reading")]
     recursive: bool,
+
+    #[arg(skip)]
+    is_strict: bool,
+}
+
+impl FolderArgs {
+    /// Takes over whether skipped input is an error.
+    pub(super) fn with(self, read: &ReadArgs) -> Self {
+        Self { is_strict: read.is_strict(), ..self }
+    }
 }
 
 /// One input.
@@ -139,7 +149,7 @@ pub(super) fn expand(
         if is_report(path) {
             return vec![Input::Report(path.clone())];
         }
-        let (folder, files) = Folder::open(path, &written, folders.recursive);
+        let (folder, files) = Folder::open(path, &written, folders);
         let folder = Arc::new(folder);
         let reports = folder.reports().iter().cloned().map(Input::Report);
         let listed = files.into_iter().map(|(path, length)| Input::Listed(path, length, Arc::clone(&folder)));

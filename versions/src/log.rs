@@ -173,6 +173,17 @@ pub struct Log {
 }
 
 impl Log {
+    /// The same log, in which these operations had no effect.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_failed(&self, numbers: impl Iterator<Item = usize>) -> Self {
+        let mut log = self.clone();
+        for number in numbers {
+            (log.rows[number].reported, log.rows[number].outcome) = (Outcome::Fail, Outcome::Fail);
+        }
+        log
+    }
+
     /// The number of operations.
     #[must_use]
     pub fn len(&self) -> usize {

@@ -131,6 +131,15 @@ pub struct Stream {
 }
 
 impl Stream {
+    /// The same stream, in which these operations had no effect.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_failed(&self, numbers: impl Iterator<Item = usize>) -> Self {
+        let mut stream = self.clone();
+        numbers.for_each(|number| stream.rows[number].outcome = Outcome::Failed);
+        stream
+    }
+
     /// The number of operations.
     #[must_use]
     pub fn len(&self) -> usize {

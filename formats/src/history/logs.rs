@@ -8,36 +8,98 @@
 //! {"process":0,"f":"append","key":"journal","value":["a","b"],"match":0,"tail":2,"start":10,"end":12}
 //! ```
 //! Each stream is a history of its own and is checked separately.
+//!
+//! [`scan`] makes a [`record`] of each object, row or map. [`jepsen`] and [`streams`] take out the fields that its function uses, and
+//! pass the others to the [ledger](crate::ledger).
 
 mod jepsen;
+mod record;
 mod s2;
+mod scan;
 mod streams;
 #[cfg(test)]
 mod tests;
 
-use crate::error::{ErrorKind, FormatError, found};
+use crate::error::{ErrorKind, FormatError};
 use crate::format::Format;
 use crate::input::Input;
-use crate::json;
-use crate::recording::{Sink, Source};
-use jepsen::{Event, Reader, member};
+use crate::recording::{Heed, Sink, Source};
+use crate::unused::Unused;
+use jepsen::Reader;
 use memchr::memmem;
+use record::{Expected, FIELDS, Record};
+use scan::Found;
 use streams::Streams;
 use tribunal_checker::history::Datum;
-use tribunal_versions::log::Outcome;
+use tribunal_checker::spec::SpecKind;
 
-/// Whether an input in a format is a history of logs.
-pub(crate) fn are_logs(format: Format, head: &[u8]) -> bool {
-    match format {
+/// The functions of logs.
+const OF_LOGS: [&str; 8] = ["send", "poll", "txn", "commit", "committed", "assign", "seek", "subscribe"];
+
+/// The functions of streams.
+const OF_STREAMS: [&str; 3] = ["append", "read", "tail"];
+
+const FUNCTIONS: &str =
+    "an \"f\" that is send, poll, txn, commit, committed, assign, seek, subscribe, append, read or tail";
+
+/// Without a header, the records in this many bytes show a log.
+const SHOWING: usize = 16 << 10;
+
+/// Whether logs or streams have a function or a field of this name.
+pub(crate) fn is_word(name: &str) -> bool {
+    [&OF_LOGS[..], &OF_STREAMS, &FIELDS].iter().any(|words| words.contains(&name))
+}
+
+/// Whether an input that begins with these bytes is a history of logs.
+pub(crate) fn are_logs(source: &Source<'_>, head: &[u8]) -> bool {
+    let has = |words: &[&str]| words.iter().any(|word| memmem::find(head, word.as_bytes()).is_some());
+    let asked = source.options.spec.as_deref().map(|spec| spec == SpecKind::Log.name());
+    match source.format {
         Format::Log => true,
-        Format::JepsenEdn => {
-            [&b"[:send "[..], b"[:poll"].iter().any(|step| memmem::find(head, step).is_some())
-        }
-        Format::JepsenJson => {
-            [&b"[\"send\""[..], b"[\"poll\""].iter().any(|step| memmem::find(head, step).is_some())
+        Format::JepsenEdn if has(&["[:send ", "[:poll"]) => true,
+        Format::JepsenJson if has(&["[\"send\"", "[\"poll\""]) => true,
+        Format::Native | Format::Table | Format::JepsenEdn | Format::JepsenJson | Format::JepsenLog => {
+            asked.unwrap_or_else(|| shows_logs(source, &head[..head.len().min(SHOWING)]))
         }
         _ => false,
     }
+}
+
+/// Whether the first records have what only logs have: their header, a poll of offsets and records, or an operation with a tail.
+fn shows_logs(source: &Source<'_>, head: &[u8]) -> bool {
+    let words = ["\"log\"", "poll", "Poll", "POLL", "tail", "Tail", "TAIL"];
+    let is_mapped = source.options.is_mapped;
+    if !is_mapped && !words.iter().any(|word| memmem::find(head, word.as_bytes()).is_some()) {
+        return false;
+    }
+
+    let is_pair = |record: &Datum| matches!(jepsen::list(record), [Datum::Int(_), _]);
+    let has_records = |records: &Datum| jepsen::list(records).first().is_some_and(is_pair);
+    let (mut shows, mut has_offsets, mut has_polls) = (false, false, false);
+    let mut look = |found: Found<'_>| {
+        let Found::Record(mut record) = found else { return Ok(()) };
+        match record.function().as_deref() {
+            None if record.has("spec") => {
+                shows = *record.get("spec") == Datum::text(SpecKind::Log.name());
+                return Err(String::new());
+            }
+            Some("send") => has_offsets |= record.has("offset"),
+            Some("poll") => {
+                has_polls |=
+                    matches!(record.result(), Datum::Map(of) if of.iter().any(|one| has_records(&one.1)));
+            }
+            Some("append") => shows |= record.has("tail") && matches!(record.get("value"), Datum::List(_)),
+            Some("tail") => shows |= record.has("tail"),
+            Some(f) if !is_word(f) => return Err(String::new()),
+            _ => {}
+        }
+        Ok(())
+    };
+    // The head may end inside a record. Errors are for the reader that gets the input.
+    if let Ok(mut input) = Input::new(head, source.name) {
+        _ = scan::records(&mut input, &Source { words: Heed::Alone, ..*source }, &mut look);
+    }
+    shows || has_offsets && has_polls
 }
 
 /// Whether an input begins like one of these histories: with a header that names logs, or with an event of S2's.
@@ -53,146 +115,61 @@ pub(crate) fn begins(head: &[u8]) -> bool {
 /// # Errors
 /// If the input cannot be read.
 pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -> Result<(), FormatError> {
-    let mut reader = Reader::default();
-    let mut streams = Streams::default();
-    let read = match source.format {
-        Format::JepsenEdn => reader.events(input, source.name),
-        _ => lines(input, source.name, &mut reader, &mut streams),
-    };
-    if let Err(error) = read {
-        _ = sink(source.recording("", Err(error)));
-        return Ok(());
-    }
-    let alone = reader.is_empty() && streams.len() == 1;
-    if !reader.is_empty() || streams.len() == 0 {
-        let history = reader.finish().map_err(|error| FormatError::history(source.name, error.line(), error));
-        if sink(source.recording("", history)).is_break() {
+    let source = &Source { words: Heed::Alone, ..*source };
+    let mut logs = Logs::default();
+    let scanned = scan::records(input, source, &mut |found| match found {
+        Found::Record(record) => logs.take(record, source),
+        Found::Event(event, line) => logs.streams.event(event, line),
+    });
+    let notes = match scanned.and_then(|notes| Ok([notes, logs.unused.warnings(source)?].concat())) {
+        Ok(notes) => notes,
+        Err(error) if matches!(error.kind, ErrorKind::Io(_)) => return Err(error),
+        Err(error) => {
+            _ = sink(source.recording("", Err(error)));
             return Ok(());
         }
-    }
-    for (name, history) in streams.finish() {
-        let history = history.map_err(|error| FormatError::history(source.name, error.line(), error));
-        if sink(source.recording(if alone { "" } else { &name }, history)).is_break() {
-            break;
-        }
-    }
+    };
+
+    let Logs { reader, streams, .. } = logs;
+    let is_alone = reader.is_empty() && streams.len() == 1;
+    let log = (!reader.is_empty() || streams.len() == 0).then(|| reader.finish(source));
+    _ = log.into_iter().chain(streams.finish(source, is_alone)).try_for_each(|mut recording| {
+        recording.notes.extend_from_slice(&notes);
+        sink(recording)
+    });
     Ok(())
 }
 
-/// Reads JSON objects, one a line.
-fn lines(
-    input: &mut Input<'_>,
-    file: &str,
-    reader: &mut Reader,
-    streams: &mut Streams,
-) -> Result<(), FormatError> {
-    while let Some(line) = input.next_line()? {
-        let (number, text) = (line.number, line.text(file)?);
-        // Objects may be in an array, one per line.
-        let text = text.trim().trim_end_matches(',');
-        let text =
-            if text.starts_with("[{") && text.ends_with("}]") { text } else { text.trim_matches(['[', ']']) };
-        if text.is_empty() {
-            continue;
+/// The histories of an input.
+#[derive(Default)]
+struct Logs {
+    reader: Reader,
+    streams: Streams,
+    /// The fields of headers.
+    unused: Unused,
+}
+
+impl Logs {
+    /// Takes an operation, an event or a header.
+    fn take(&mut self, mut record: Record, source: &Source<'_>) -> Expected {
+        if record.is_header() {
+            let others = record.rest().filter(|field| !matches!(field.0, "tribunal" | "spec"));
+            others.for_each(|(name, _)| self.unused.add(name, record.line));
+            return Ok(());
         }
-        let wrong = |expected: String| {
-            FormatError::new(file, number, 0, &found(text.as_bytes()), expected).kind(ErrorKind::Content)
-        };
-        if let Some(event) = s2::event(text) {
-            streams.event(event.map_err(wrong)?, number).map_err(wrong)?;
-            continue;
+        if self.reader.passes_over(&record) {
+            return Ok(());
         }
-        let value = json::datum(text).map_err(|fault| fault.error(file, number, 0, text))?;
-        for object in if let Datum::List(all) = &value { all } else { std::slice::from_ref(&value) } {
-            take(object, number, reader, streams).map_err(wrong)?;
+
+        let f = record.function().ok_or(FUNCTIONS)?;
+        record.take("f");
+        match &*f {
+            f if OF_STREAMS.contains(&f) && !record.is_invocation() => {
+                self.streams.operation(record, f, source)
+            }
+            _ if !record.has("start") => self.reader.event(record, f, source),
+            known if OF_LOGS.contains(&known) => self.reader.whole(record, f, source),
+            other => Err(format!("{FUNCTIONS}, not {other}")),
         }
     }
-    Ok(())
-}
-
-/// Takes an operation, an event or a header.
-fn take(object: &Datum, line: u64, reader: &mut Reader, streams: &mut Streams) -> Result<(), String> {
-    let is_call = *member(object, "type") == Datum::text("invoke");
-    match member(object, "f") {
-        Datum::Null if *member(object, "tribunal") != Datum::Null => Ok(()),
-        Datum::Text(f) if matches!(&**f, "append" | "read" | "tail") && !is_call => {
-            streams.operation(object, f, line)
-        }
-        Datum::Text(_) if *member(object, "start") == Datum::Null => reader.event(object, line),
-        Datum::Text(f) => {
-            let (event, outcome, start, end) = operation(object, f, line)?;
-            reader.operation(&event, outcome, start, end)
-        }
-        _ => {
-            Err("an operation with an \"f\": send, poll, txn, commit, committed, assign, seek, subscribe, append, read or tail"
-                .into())
-        }
-    }
-}
-
-/// The outcome of an operation, from its `type` or its `outcome`.
-fn outcome(object: &Datum) -> Result<Outcome, String> {
-    match [member(object, "type"), member(object, "outcome")].into_iter().max().unwrap_or(&Datum::Null) {
-        Datum::Null => Ok(if *member(object, "end") == Datum::Null { Outcome::Info } else { Outcome::Ok }),
-        Datum::Text(kind) => match &**kind {
-            "ok" => Ok(Outcome::Ok),
-            "fail" => Ok(Outcome::Fail),
-            "info" => Ok(Outcome::Info),
-            other => Err(format!("a type that is ok, fail or info, not {other}")),
-        },
-        _ => Err("a type that is ok, fail or info".into()),
-    }
-}
-
-fn integer(object: &Datum, name: &str) -> Result<Option<i64>, String> {
-    match member(object, name) {
-        Datum::Int(int) => Ok(Some(*int)),
-        Datum::Null => Ok(None),
-        _ => Err(format!("an integer as {name:?}")),
-    }
-}
-
-/// The client and the times. Only an operation that is not `ok` may lack an end, and then its start is returned as the end.
-fn who(object: &Datum, outcome: Outcome) -> Result<(i64, i64, i64), String> {
-    let process = integer(object, "process")?.or(integer(object, "client")?);
-    let start = integer(object, "start")?.ok_or("a \"start\"")?;
-    let end = match (integer(object, "end")?, outcome) {
-        (Some(end), _) if end < start => return Err("an \"end\" that is not before its \"start\"".into()),
-        (Some(end), _) => end,
-        (None, Outcome::Ok) => return Err("an \"end\", or the type info".into()),
-        (None, _) => start,
-    };
-    Ok((process.ok_or("a \"process\": the client's number")?, start, end))
-}
-
-/// An operation on logs, in the form of a Jepsen event.
-fn operation(object: &Datum, f: &str, line: u64) -> Result<(Event, Outcome, i64, i64), String> {
-    let outcome = outcome(object)?;
-    let (process, start, end) = who(object, outcome)?;
-    let value = member(object, "value").clone();
-    let value = match f {
-        "send" if !matches!(member(object, "key"), Datum::Null) => {
-            let record = Datum::List(vec![member(object, "offset").clone(), value]);
-            Datum::List(vec![Datum::List(vec![Datum::text("send"), member(object, "key").clone(), record])])
-        }
-        "poll" if matches!(value, Datum::Map(_) | Datum::Null) => {
-            Datum::List(vec![Datum::List(vec![Datum::text("poll"), value])])
-        }
-        "send" | "poll" | "txn" | "commit" | "committed" | "assign" | "seek" | "subscribe" => value,
-        other => {
-            return Err(format!(
-                "an \"f\" that is send, poll, txn, commit, committed, assign, seek, subscribe, append, read or tail, not {other}"
-            ));
-        }
-    };
-    let event = Event {
-        process,
-        value,
-        f: if f == "seek" { "assign".into() } else { f.into() },
-        rebalanced: member(object, "rebalanced").clone(),
-        group: member(object, "group").clone(),
-        seeks: f == "seek",
-        line,
-    };
-    Ok((event, outcome, start, end))
 }

@@ -71,6 +71,29 @@ pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -
     Ok(())
 }
 
+/// Passes each object to `take` with its line, as long as that returns true. Objects may stand in any number of arrays.
+///
+/// # Errors
+/// If the input is not such objects, or `take` finds one malformed.
+pub(crate) fn each(
+    input: &mut Input<'_>,
+    file: &str,
+    take: &mut dyn FnMut(u64, &str) -> Result<bool, Fault>,
+) -> Result<(), FormatError> {
+    let mut objects = Objects { input, file, last: 0, place: Place::Anywhere };
+    while let Some(object) = objects.next()? {
+        let taken = take(object.line, object.text).map_err(|fault| {
+            let mut error = fault.error(file, object.line, 0, object.text);
+            object.relocate(&mut error);
+            error
+        });
+        if !taken? {
+            break;
+        }
+    }
+    Ok(())
+}
+
 /// The members of an object.
 pub(crate) fn members(text: &str) -> Result<Vec<Cell<'_>>, Fault> {
     let mut cells = Vec::with_capacity(12);
@@ -137,6 +160,8 @@ enum Place {
     Inside(Position),
     /// After the array.
     After,
+    /// Brackets do not matter.
+    Anywhere,
 }
 
 /// Cuts the input into objects.
@@ -158,6 +183,7 @@ impl Objects<'_, '_> {
             self.input.consume(blanks);
             let inside = matches!(self.place, Place::Inside(..));
             match self.input.bytes().first().copied() {
+                Some(b'[' | b']') if self.place == Place::Anywhere => self.input.consume(1),
                 Some(b'[') if self.place == Place::Before => {
                     self.place = Place::Inside(self.input.place());
                     self.input.consume(1);

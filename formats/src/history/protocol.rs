@@ -53,7 +53,12 @@ fn has_events(head: &[u8]) -> bool {
     shows_events(head) == Some(true) || wal::begins(head)
 }
 
-/// Whether it does so behind the prefixes of Docker Compose.
+/// Whether an input begins with a write-ahead log in words.
+pub(crate) fn is_in_words(head: &[u8]) -> bool {
+    wal::begins(head)
+}
+
+/// Whether it begins with events behind the prefixes of Docker Compose.
 fn is_composed(head: &[u8]) -> bool {
     compose::strip(head).is_some_and(|lines| has_events(lines.trim_ascii_start()))
         && !has_events(head.trim_ascii_start())

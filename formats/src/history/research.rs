@@ -6,9 +6,11 @@ pub(crate) mod polylin;
 pub(crate) mod violin;
 
 use crate::error::{ErrorKind, FormatError, found};
+use crate::format::ReadOptions;
 use crate::json::Token;
+use crate::mapping::Mapping;
 use crate::native::{Cell, Rows};
-use crate::recording::{Heed, Sink, Source};
+use crate::recording::{Sink, Source};
 
 /// The fields of a row. Absent ones are left out.
 type Fields<'a> = &'a [(&'static str, Token<'a>)];
@@ -25,7 +27,10 @@ fn deliver(
     sink: Sink<'_>,
     fill: impl FnOnce(&mut Rows<'_>) -> Result<(), FormatError>,
 ) -> Result<(), FormatError> {
-    let mut rows = Rows::new(&Source { words: Heed::Alone, ..*source }, "");
+    // The rows are tribunal's own, so nothing that the user says about records applies to them.
+    let options =
+        ReadOptions { keyed: None, is_mapped: false, mapping: Mapping::default(), ..source.options.clone() };
+    let mut rows = Rows::new(&Source::new(source.name, source.format, &options), "");
     match fill(&mut rows) {
         Err(error) if matches!(error.kind, ErrorKind::Io(_)) => return Err(error),
         Err(error) => rows.reject(error),

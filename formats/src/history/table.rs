@@ -97,25 +97,34 @@ fn names_members(line: &[u8], separator: u8, mapping: &Mapping) -> bool {
     members.contains(&Member::F) && members.iter().any(|&member| member != Member::F)
 }
 
+/// What takes the rows of a table.
+pub(crate) trait Body {
+    /// Takes a row. Returns false if no more are wanted.
+    fn row(&mut self, line: u64, offset: u64, text: &str, cells: &[Cell<'_>]) -> bool;
+
+    /// Takes a remark about lines that are no rows.
+    fn remark(&mut self, note: String);
+}
+
+impl Body for Rows<'_> {
+    #[inline]
+    fn row(&mut self, line: u64, offset: u64, text: &str, cells: &[Cell<'_>]) -> bool {
+        self.take(line, offset, text, cells);
+        !self.is_wrong()
+    }
+
+    fn remark(&mut self, note: String) {
+        self.note(note);
+    }
+}
+
 /// Reads the history that the input holds.
 ///
 /// # Errors
 /// If the input cannot be read.
 pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -> Result<(), FormatError> {
-    let head = input.peek(CHUNK)?;
-    let Some(header) = header_by(head, &source.options.mapping) else {
-        let error =
-            FormatError::new(source.name, 1, 0, &found(head), "a header that names columns").help(HELP);
-        _ = sink(source.recording("", Err(error)));
-        return Ok(());
-    };
-    input.consume(header.offset);
     let mut rows = Rows::new(source, "");
-    if header.above > 0 {
-        let plural = if header.above == 1 { "line" } else { "lines" };
-        rows.note(format!("{} {plural} above the header of the table ignored", header.above));
-    }
-    match operations(input, source, header.separator, &mut rows) {
+    match scan(input, source, &mut rows) {
         Err(error) if matches!(error.kind, ErrorKind::Io(_)) => return Err(error),
         Err(error) => rows.reject(error),
         Ok(()) => {}
@@ -125,13 +134,27 @@ pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -
     Ok(())
 }
 
-/// Reads from the header on.
-fn operations(
+/// Passes on the rows of a table.
+///
+/// # Errors
+/// If it has no header, or is malformed.
+pub(crate) fn scan(
     input: &mut Input<'_>,
     source: &Source<'_>,
-    separator: u8,
-    rows: &mut Rows<'_>,
+    rows: &mut impl Body,
 ) -> Result<(), FormatError> {
+    let head = input.peek(CHUNK)?;
+    let Some(Header { separator, offset, above }) = header_by(head, &source.options.mapping) else {
+        return Err(
+            FormatError::new(source.name, 1, 0, &found(head), "a header that names columns").help(HELP)
+        );
+    };
+    input.consume(offset);
+    if above > 0 {
+        let plural = if above == 1 { "line" } else { "lines" };
+        rows.remark(format!("{above} {plural} above the header of the table ignored"));
+    }
+
     let (file, mapping) = (source.name, &source.options.mapping);
     let (first_line, first_offset) = (input.place().line, input.offset());
     let raw = Raw { input, kept: Vec::new(), from: 0, error: None };
@@ -149,7 +172,7 @@ fn operations(
             Ok(false) => {
                 if others > 0 {
                     let plural = if others == 1 { "row" } else { "rows" };
-                    rows.note(format!("{others} {plural} without a function ignored"));
+                    rows.remark(format!("{others} {plural} without a function ignored"));
                 }
                 return Ok(());
             }
@@ -207,12 +230,11 @@ fn operations(
             numbers.add(&cells, source);
             if !is_row && !cells.is_empty() {
                 others += 1;
-            } else if !cells.is_empty() {
-                rows.take(line, first_offset + begin.byte() + blank as u64, text, &cells);
+            } else if !cells.is_empty()
+                && !rows.row(line, first_offset + begin.byte() + blank as u64, text, &cells)
+            {
+                return Ok(());
             }
-        }
-        if rows.is_wrong() {
-            return Ok(());
         }
     }
 }

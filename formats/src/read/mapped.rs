@@ -2,14 +2,14 @@
 
 use super::read_bytes;
 use crate::edn::Lexer;
-use crate::error::FormatError;
+use crate::error::{ErrorKind, FormatError};
 use crate::format::{Format, ReadOptions};
 use crate::input::Input;
 use crate::mapping::Mapping;
 use crate::names::Member;
 use crate::recording::Recording;
 use crate::usage::{Inspection, Survey};
-use crate::{detect, objects, table};
+use crate::{detect, logs, objects, table};
 use std::sync::Arc;
 
 /// Whether the records of a format have named fields, so that a mapping applies.
@@ -28,11 +28,46 @@ pub(super) fn needs_records(format: Format, options: &ReadOptions) -> bool {
     }
 }
 
-/// Says so if a mapping had no effect on a recording.
+/// Makes sure that the names of a mapping belong to some data type. Those of logs pass until the format is known.
+pub(super) fn confirm(options: &ReadOptions) -> Result<(), FormatError> {
+    if options.mapping.unconfirmed.is_empty() {
+        return Ok(());
+    }
+    let mut mapping = options.mapping.clone();
+    mapping.unconfirmed.retain(|(name, _)| !logs::is_word(name));
+    mapping.confirm(options)
+}
+
+/// Says so if the mapping or `keyed` had no effect on a recording. An option that must be obeyed is an error then.
 pub(super) fn noted(mut recording: Recording, options: &ReadOptions) -> Recording {
-    let format = recording.format;
-    if options.is_mapped && !has_records(format) && !matches!(format, Format::Parquet | Format::Arrow) {
-        recording.notes.push(format!("warning: the mapping does not apply to the format {format}"));
+    let (format, mapping) = (recording.format, &options.mapping);
+    let has_fields = has_records(format) || matches!(format, Format::Parquet | Format::Arrow);
+    let only_ignores = mapping.fields.is_empty() && mapping.functions.is_empty() && mapping.rules.is_empty();
+    match format {
+        _ if !options.is_mapped || has_fields => {}
+        Format::Log => {}
+        Format::Protocol | Format::Chronos if only_ignores => {}
+        Format::Protocol | Format::Chronos => {
+            recording
+                .notes
+                .push(format!("warning: of the mapping, only `ignore` applies to the format {format}"));
+        }
+        _ => recording.notes.push(format!("warning: the mapping does not apply to the format {format}")),
+    }
+
+    let Ok(history) = &recording.history else { return recording };
+    let is_log = history.log().is_some() || history.stream().is_some();
+    if options.keyed == Some(true) && (is_log || !has_fields) {
+        let what = if is_log { "logs and streams".into() } else { format!("the format {format}") };
+        if options.insists_on_keys || options.is_strict {
+            let error =
+                FormatError::new(&recording.name, 0, 0, &what, "[key value] pairs, because of --keyed yes");
+            recording.history = Err(error
+                .kind(ErrorKind::Content)
+                .help("leave the option out: this input names its keys itself"));
+        } else {
+            recording.notes.push(format!("warning: `keyed` does not apply to {what}"));
+        }
     }
     recording
 }

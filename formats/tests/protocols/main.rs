@@ -4,6 +4,7 @@ mod clocks;
 mod counts;
 mod logs;
 mod redis;
+mod skipped;
 mod timestamps;
 mod variants;
 

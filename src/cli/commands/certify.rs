@@ -142,8 +142,12 @@ impl Session<'_> {
         let wanted = |recording: &Recording| {
             name.as_ref().is_none_or(|name| recording.name.strip_prefix(&path) == Some(&format!("#{name}")))
         };
-        let inputs: Vec<Input> =
-            inputs::expand(&[path.clone().into()], self.args.folders, &self.args.output).collect();
+        let inputs: Vec<Input> = inputs::expand(
+            &[path.clone().into()],
+            self.args.folders.with(&self.args.read),
+            &self.args.output,
+        )
+        .collect();
         let error = |error| Verification::error(&self.args.history, self.args.model, error);
         let limits = (&Arc::clone(&self.watchdog), self.args.limits.timeout);
         let (remarks, unread) =

@@ -176,7 +176,7 @@ pub(super) fn try_all(
     let folders = Folders::default();
     let reading = Reading {
         histories: histories.into(),
-        listing: args.folders,
+        listing: args.folders.with(&args.read),
         output: args.output.clone(),
         folders: Arc::clone(&folders),
         stdin,

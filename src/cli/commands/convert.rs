@@ -43,7 +43,8 @@ pub(super) fn run(args: &ConvertArgs, console: &mut Console<'_>) -> Result<Exit,
     if !in_place {
         inputs::spare_below(&args.histories, args.folders, &args.output)?;
     }
-    let inputs: Vec<Input> = inputs::expand(&args.histories, args.folders, &args.output).collect();
+    let inputs: Vec<Input> =
+        inputs::expand(&args.histories, args.folders.with(&args.read), &args.output).collect();
     let stdin = console.take_input();
     let progress = console.progress_below(&args.histories, args.folders, &args.output);
     let mut output = Output::open(&args.output, &mut *console.stdout)?;

@@ -4,17 +4,18 @@ use super::Failure;
 use crate::cli::args::{OutputArgs, ReadArgs};
 use crate::cli::console::{Console, Output};
 use crate::cli::exit::Exit;
+use crate::cli::inputs::Input;
 use crate::cli::{coverage, inputs, signs};
 use crate::report::count;
 use crate::text::clean;
 use clap::{Args, ValueEnum};
 use std::fmt::Write as _;
-use std::io::Read;
+use std::io::{self, Read};
 use std::ops::ControlFlow;
 use std::path::PathBuf;
 use tribunal_checker::history::{Clock, History, Outcome};
 use tribunal_checker::spec::infer;
-use tribunal_formats::{FormatError, Inspection, Term, inspect, read_path};
+use tribunal_formats::{FormatError, Inspection, ReadOptions, Term, inspect, read_path};
 
 /// An example is cut after this many characters.
 const EXAMPLE: usize = 100;
@@ -25,12 +26,15 @@ const TERMS: usize = 60;
 // The arguments of `inspect`.
 #[derive(Args, Debug)]
 pub(in crate::cli) struct InspectArgs {
-    /// A file of histories, `-` for standard input
+    /// A file of histories, a folder, or `-` for standard input
     #[arg(value_name = "HISTORY")]
     history: PathBuf,
 
     #[command(flatten)]
     read: ReadArgs,
+
+    #[command(flatten)]
+    folders: inputs::FolderArgs,
 
     /// What to print
     #[arg(long, value_name = "FORM", default_value = "human", help_heading = "Output")]
@@ -52,11 +56,16 @@ enum Form {
 pub(super) fn run(args: &InspectArgs, console: &mut Console<'_>) -> Result<Exit, Failure> {
     let paths = std::slice::from_ref(&args.history);
     inputs::check(paths)?;
-    inputs::spare(paths, &args.output)?;
-    let mut inspections = match read(args, console) {
-        Ok(inspections) => inspections,
-        Err(error) => return Ok(console.complain(&error.to_string())),
-    };
+    inputs::spare_below(paths, args.folders, &args.output)?;
+    let (options, mut inspections, mut exit) = (args.read.options(), Vec::new(), Exit::Good);
+    for input in inputs::expand(paths, args.folders.with(&args.read), &args.output) {
+        if let Err(error) = read(&input, &options, console, &mut inspections) {
+            exit = console.complain(&error.to_string());
+        }
+    }
+    if inspections.is_empty() && exit != Exit::Good {
+        return Ok(exit);
+    }
 
     let mut text = String::new();
     if args.format == Form::Toml {
@@ -72,26 +81,43 @@ pub(super) fn run(args: &InspectArgs, console: &mut Console<'_>) -> Result<Exit,
     output.print(&text)?;
     output.finish()?;
     let errors = inspections.iter().filter_map(|inspection| inspection.recording.history.as_ref().err());
-    Ok(errors.fold(Exit::Good, |_, error| console.complain(&error.to_string())))
+    Ok(errors.fold(exit, |_, error| console.complain(&error.to_string())))
 }
 
-fn read(args: &InspectArgs, console: &mut Console<'_>) -> Result<Vec<Inspection>, FormatError> {
-    let (name, options) = (args.history.to_string_lossy(), args.read.options());
-    let mut bytes = Vec::new();
-    if args.history.is_dir() {
-        let mut found = Vec::new();
-        read_path(&args.history, &options, &mut |recording| {
+/// Adds the histories of one input to `found`.
+fn read(
+    input: &Input,
+    options: &ReadOptions,
+    console: &mut Console<'_>,
+    found: &mut Vec<Inspection>,
+) -> Result<(), FormatError> {
+    let name = input.name();
+    let of_bytes = |bytes: io::Result<Vec<u8>>| {
+        inspect(&bytes.map_err(|error| FormatError::io(&name, 0, &error))?, &name, options)
+    };
+    match input {
+        Input::Stdin => {
+            let mut bytes = Vec::new();
+            found.extend(of_bytes(console.take_stdin().read_to_end(&mut bytes).map(|_| bytes))?);
+        }
+        Input::File(path, _) => found.extend(of_bytes(std::fs::read(path))?),
+        Input::Listed(path, _, folder) => {
+            let read = of_bytes(std::fs::read(path)).map(|mut own| {
+                own.iter_mut().for_each(|inspection| folder.admit(path, &mut inspection.recording));
+                found.extend(own);
+            });
+            folder.settle(path, read)?;
+        }
+        Input::Report(path) => read_path(path, options, &mut |recording| {
             found.push(Inspection::from(recording));
             ControlFlow::Continue(())
-        })?;
-        return Ok(found);
+        })?,
+        Input::End(folder) => {
+            folder.remarks().iter().for_each(|remark| console.warn(remark));
+            folder.fault().map_or(Ok(()), Err)?;
+        }
     }
-    let read = match &*name {
-        "-" => console.take_stdin().read_to_end(&mut bytes),
-        _ => std::fs::File::open(&args.history).and_then(|mut file| file.read_to_end(&mut bytes)),
-    };
-    read.map_err(|error| FormatError::io(&name, 0, &error))?;
-    inspect(&bytes, &name, &options)
+    Ok(())
 }
 
 /// The mapping of the first history, with its notes as comments. A mapping holds for a whole file.

@@ -98,7 +98,7 @@ pub(super) fn run(args: &ShrinkArgs, console: &mut Console<'_>) -> Result<Exit, 
     };
     let mut failed = None;
     let options = args.read.options().threads(args.limits.threads());
-    let read: Vec<Input> = inputs::expand(own, args.folders, &args.output).collect();
+    let read: Vec<Input> = inputs::expand(own, args.folders.with(&args.read), &args.output).collect();
     let watchdog = Arc::clone(&session.watchdog);
     let (folders, unread) =
         inputs::read_within(&read, stdin, &options, (&watchdog, args.limits.timeout), &mut |recording| {

@@ -1,13 +1,14 @@
 //! A folder that stands for the histories in it, and what its files turn out to be.
 //!
 //! A file that is named directly must be a history, and so must a file of JSON Lines. Other files and subfolders are ignored and
-//! mentioned once, unless the folder has no history at all.
+//! mentioned once, unless the folder has no history at all. Under `--strict` it is an error to skip what may be a history.
 
-use super::listing::{Files, Listing};
+use super::FolderArgs;
+use super::listing::{Files, Listing, extension, may_be_history};
 use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, MutexGuard, PoisonError};
-use tribunal_formats::{ErrorKind, FormatError};
+use tribunal_formats::{ErrorKind, FormatError, Recording};
 
 /// A message names at most this many files.
 const SHOWN: usize = 5;
@@ -19,6 +20,7 @@ pub(in crate::cli) struct Folder {
     /// Without its files.
     listing: Listing,
     seen: Mutex<Seen>,
+    is_strict: bool,
 }
 
 /// What was found so far.
@@ -28,16 +30,18 @@ struct Seen {
     history: bool,
     /// Files that are not histories, each with advice if there is any.
     others: Vec<(PathBuf, Option<String>)>,
+    /// Files without operations.
+    empty: Vec<PathBuf>,
 }
 
 impl Folder {
     /// Lists a folder and returns the files that may be histories. Files that the command writes are left out.
-    pub(super) fn open(path: &Path, written: &[PathBuf], is_recursive: bool) -> (Self, Files) {
-        let mut listing = Listing::of(path, written, is_recursive);
+    pub(super) fn open(path: &Path, written: &[PathBuf], args: FolderArgs) -> (Self, Files) {
+        let mut listing = Listing::of(path, written, args.recursive);
         let files = std::mem::take(&mut listing.files);
         let others = listing.others.drain(..).map(|path| (path, None)).collect();
-        let seen = Seen { history: !listing.reports.is_empty(), others };
-        (Self { path: path.into(), listing, seen: Mutex::new(seen) }, files)
+        let seen = Seen { history: !listing.reports.is_empty(), others, empty: Vec::new() };
+        (Self { path: path.into(), listing, seen: Mutex::new(seen), is_strict: args.is_strict }, files)
     }
 
     /// The folders that are one history each.
@@ -54,8 +58,25 @@ impl Folder {
         self.path.to_string_lossy().into_owned()
     }
 
+    /// Takes a history of one of the files. An empty one must not pass unnoticed among the others.
+    pub(in crate::cli) fn admit(&self, file: &Path, recording: &mut Recording) {
+        self.has_history();
+        recording.notes.extend(self.note(file));
+
+        let is_whole_file = recording.name == file.to_string_lossy();
+        let is_empty =
+            recording.history.as_ref().is_ok_and(|history| history.is_empty() && !history.is_protocol());
+        if is_whole_file && is_empty && self.is_strict {
+            let error =
+                FormatError::new(&recording.name, 0, 0, "no operations", "a history in each file (--strict)");
+            recording.history = Err(error.kind(ErrorKind::Content));
+        } else if is_whole_file && is_empty {
+            self.seen().empty.push(file.into());
+        }
+    }
+
     /// A note for the verdict on this file.
-    pub(in crate::cli) fn note(&self, file: &Path) -> Option<String> {
+    fn note(&self, file: &Path) -> Option<String> {
         let (form, others) =
             self.listing.forms.iter().find(|(form, others)| form == file && !others.is_empty())?;
         let (form, others) = (form.file_name()?.display(), others.join(" and "));
@@ -74,7 +95,7 @@ impl Folder {
         read: Result<(), FormatError>,
     ) -> Result<(), FormatError> {
         match read {
-            Err(error) if error.kind == ErrorKind::UnknownFormat && !is_json_lines(file) => {
+            Err(error) if error.kind == ErrorKind::UnknownFormat && !self.must_be_history(file) => {
                 self.seen().others.push((file.into(), error.help));
                 Ok(())
             }
@@ -86,12 +107,21 @@ impl Folder {
         }
     }
 
-    /// Why the folder could not be listed or has nothing to check, once all its files were read.
+    fn must_be_history(&self, file: &Path) -> bool {
+        matches!(&*extension(file), "jsonl" | "ndjson") || self.is_strict && may_be_history(file)
+    }
+
+    /// Why the folder could not be listed, was not read whole under `--strict`, or has nothing to check, once all its files were read.
     pub(in crate::cli) fn fault(&self) -> Option<FormatError> {
         let seen = self.seen();
         let error = |why: String| FormatError::io(&self.name(), 0, &io::Error::other(why));
         if self.listing.error.is_some() || seen.history {
-            return self.listing.error.clone().map(error);
+            return self
+                .listing
+                .error
+                .clone()
+                .or_else(|| self.subfolders().filter(|_| self.is_strict))
+                .map(error);
         }
         let found = match &seen.others[..] {
             [] => "the folder holds no files".to_owned(),
@@ -113,7 +143,7 @@ impl Folder {
 
     /// Remarks that name the ignored files and subfolders, if other files are histories.
     pub(in crate::cli) fn remarks(&self) -> Vec<String> {
-        let (seen, skipped) = (self.seen(), &self.listing.skipped);
+        let seen = self.seen();
         let files = match seen.others.len() {
             0 => None,
             1 => Some("a file that is no history was ignored"),
@@ -121,10 +151,18 @@ impl Folder {
         };
         let files =
             files.map(|what| format!("{what}: {}", self.list(seen.others.iter().map(|other| &other.0))));
-        let folders = (!skipped.is_empty())
-            .then(|| format!("subfolders are read only with --recursive: {}", self.list(skipped)));
-        let remarks = files.into_iter().chain(folders).filter(|_| seen.history);
+        let empty =
+            (!seen.empty.is_empty()).then(|| format!("files without operations: {}", self.list(&seen.empty)));
+        let folders = self.subfolders().filter(|_| !self.is_strict);
+        let remarks = files.into_iter().chain(empty).chain(folders).filter(|_| seen.history);
         remarks.map(|remark| format!("{}: {remark}", self.name())).collect()
+    }
+
+    /// A remark about the subfolders that were not read.
+    fn subfolders(&self) -> Option<String> {
+        let skipped = &self.listing.skipped;
+        (!skipped.is_empty())
+            .then(|| format!("subfolders are read only with --recursive: {}", self.list(skipped)))
     }
 
     /// The first few of these paths, from this folder on.
@@ -138,11 +176,4 @@ impl Folder {
         let more = if more > 0 { format!(" and {more} more") } else { String::new() };
         names.join(", ") + &more
     }
-}
-
-/// Whether a file's name says JSON Lines, perhaps compressed.
-fn is_json_lines(file: &Path) -> bool {
-    let name = file.file_name().unwrap_or_default().to_string_lossy().to_lowercase();
-    let plain = [".gz", ".zst", ".xz", ".bz2"].iter().find_map(|end| name.strip_suffix(end)).unwrap_or(&name);
-    plain.ends_with(".jsonl") || plain.ends_with(".ndjson")
 }

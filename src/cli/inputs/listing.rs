@@ -16,6 +16,27 @@ const FORMS: [&str; 3] = ["history.edn", "history.txt", "jepsen.log"];
 /// Beside one of these forms, each of these files shows that Jepsen wrote the folder.
 const STORE: [&str; 3] = ["results.edn", "test.jepsen", "test.fressian"];
 
+/// The extensions of the reports and plots that Jepsen's checkers write.
+const PICTURES: [&str; 5] = ["html", "svg", "png", "dot", "gnuplot"];
+
+/// The extensions of files that hold histories.
+const HISTORIES: [&str; 14] = [
+    "jsonl", "ndjson", "json", "edn", "csv", "tsv", "hist", "log", "txt", "wal", "aof", "bincode", "parquet",
+    "arrow",
+];
+
+/// The extension of a file in lower case, without that of its compression.
+pub(super) fn extension(file: &Path) -> String {
+    let name = file.file_name().unwrap_or_default().to_string_lossy().to_lowercase();
+    let plain = [".gz", ".zst", ".xz", ".bz2"].iter().find_map(|end| name.strip_suffix(end)).unwrap_or(&name);
+    plain.rsplit_once('.').map_or("", |(_, extension)| extension).into()
+}
+
+/// Whether the name of a file suggests a history.
+pub(super) fn may_be_history(file: &Path) -> bool {
+    HISTORIES.contains(&&*extension(file))
+}
+
 /// Files and their lengths.
 pub(super) type Files = Vec<(PathBuf, Option<u64>)>;
 
@@ -89,9 +110,12 @@ impl Listing {
         }
         let is_stored = |(path, _): &(PathBuf, _)| STORE.iter().any(|name| path.ends_with(name));
         if self.choose_form(&mut files) && files.iter().any(is_stored) {
-            self.others.extend(files.extract_if(.., |file| is_stored(file)).map(|(path, _)| path));
+            files.retain(|file| !is_stored(file) && !PICTURES.contains(&&*extension(&file.0)));
             inner.retain(|path| is_report(path));
         }
+        // Only its name can tell what an empty file is.
+        let is_other = |(path, length): &mut (PathBuf, _)| *length == Some(0) && !may_be_history(path);
+        self.others.extend(files.extract_if(.., is_other).map(|(path, _)| path));
         self.files.append(&mut files);
         inner.sort();
         Ok(inner)

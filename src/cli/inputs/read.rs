@@ -46,8 +46,7 @@ impl Input {
             Self::File(path, _) => read_file(path, sink),
             Self::Listed(path, _, folder) => {
                 let read = read_file(path, &mut |mut recording| {
-                    folder.has_history();
-                    recording.notes.extend(folder.note(path));
+                    folder.admit(path, &mut recording);
                     sink(recording)
                 });
                 folder.settle(path, read)

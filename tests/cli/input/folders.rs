@@ -103,3 +103,57 @@ fn the_files_of_govector_are_one_log_for_each_execution() {
     let root = tree(&[("run/1.log", client), ("run/2.log", client)]);
     assert_eq!(check(root.path(), &["run"]).0.len(), 2);
 }
+
+#[test]
+fn skipped_input_is_an_error_under_strict() {
+    for (name, text, code) in [
+        ("more/b.jsonl", CONSISTENT, 2),
+        ("b.jsonl", "", 2),
+        ("b.jsonl", "\n{\"tribunal\":1}\n", 2),
+        ("b.csv", "disk full\n", 2),
+        ("README.md", "hello\n", 0),
+        ("plot.png", "", 0),
+    ] {
+        let root = tree(&[("a.jsonl", CONSISTENT), (name, text)]);
+        for command in ["check", "inspect"] {
+            let ran = run_in(root.path(), &[command, "."]);
+            assert!(
+                ran.code == 0 && ran.err.contains(name.split('/').next().unwrap()),
+                "{name}: {}",
+                ran.err
+            );
+            assert_eq!(run_in(root.path(), &[command, "--strict", "."]).code, code, "{command} {name}");
+        }
+    }
+}
+
+#[test]
+fn what_else_jepsen_stores_is_no_surprise() {
+    let others =
+        ["results.edn", "test.jepsen", "timeline.html", "linear.svg", "n1/db.log"].map(|name| (name, "<x>"));
+    let root = tree(&[&others[..], &[("history.edn", EDN), ("rate.png", "")]].concat());
+    let (results, warnings) = check(root.path(), &["--strict", "."]);
+    assert_eq!((results, &*warnings), (vec!["./history.edn consistent".into()], ""));
+
+    let ran = run_in(root.path(), &["inspect", "."]);
+    assert!(ran.code == 0 && ran.out.contains("history.edn"), "{}", ran.err);
+}
+
+#[test]
+fn keyed_is_obeyed_or_refused() {
+    let pairs = EDN.replace("nil", "[1 nil]");
+    let log = "{\"tribunal\":1,\"spec\":\"log\"}\n{\"process\":0,\"f\":\"tail\",\"tail\":0,\"start\":1,\"end\":2}\n";
+    for other in ["P1: W(x)a R(x)a\n", "w(3,1,0,7)\nr(3,1,1,8)\n", log] {
+        let root = tree(&[("runs/a.edn", &pairs), ("runs/b", other)]);
+        let ran = run_in(root.path(), &["inspect", "--keyed", "yes", "runs"]);
+        assert!(
+            ran.code == 2 && ran.err.contains("--keyed yes") && !ran.err.contains("a.edn"),
+            "{}",
+            ran.err
+        );
+
+        std::fs::write(root.path().join("tribunal.toml"), "[inspect]\nkeyed = 'yes'\n").unwrap();
+        let ran = run_in(root.path(), &["inspect", "runs"]);
+        assert!(ran.code == 0 && ran.out.contains("`keyed` does not apply"), "{}{}", ran.out, ran.err);
+    }
+}

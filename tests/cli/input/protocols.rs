@@ -58,3 +58,24 @@ fn commands_that_do_not_take_a_log_say_so() {
         assert!(!said.contains('\u{1b}'), "{line}");
     }
 }
+
+#[test]
+fn a_refusal_that_explains_a_violation_of_a_log_is_a_question() {
+    let stream =
+        [r#""f":"append","value":["a"],"tail":1"#, r#""f":"tail","tail":0"#, r#""f":"tail","tail":5"#];
+    let log = [
+        r#""f":"txn","value":[["send","t",[0,"a"]]]"#,
+        r#""f":"txn","value":[["send","t",[0,"b"]]]"#,
+        r#""f":"poll","value":{"t":[[0,"z"]]}"#,
+    ];
+    for [write, explained, wrong] in [stream, log] {
+        for (second, code) in [(explained, 2), (wrong, 1)] {
+            let text = format!(
+                "{{\"process\":0,{write},\"landed\":false,\"start\":1,\"end\":2}}\n{{\"process\":1,{second},\"start\":3,\"end\":4}}\n"
+            );
+            let folder = crate::support::folder(&[("a.jsonl", &text)]);
+            let ran = crate::support::run_in(folder.path(), &["check", "--spec", "log", "a.jsonl"]);
+            assert!(ran.code == code && (ran.out + &ran.err).contains("landed"), "{text}");
+        }
+    }
+}

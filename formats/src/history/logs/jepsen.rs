@@ -7,29 +7,68 @@
 //! ```
 //! The completion says what an operation did. A call that was never completed may have taken effect.
 
-use crate::edn::Lexer;
-use crate::error::{ErrorKind, FormatError};
-use crate::input::Input;
-use crate::jepsen::fault;
-use crate::scan::Stop;
+use super::record::{Account, Expected, Frame, Record as Fields};
+use super::{FUNCTIONS, OF_LOGS, OF_STREAMS};
+use crate::error::{ErrorKind, FormatError, found};
+use crate::recording::{Recording, Source};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use tribunal_checker::history::{
-    Datum, Function, History, HistoryBuilder, HistoryError, Micro, Operation as Drawn, Outcome as Known,
+    Datum, Function, HistoryBuilder, HistoryError, Micro, Operation as Drawn, Outcome as Known,
 };
 use tribunal_versions::log::{Builder, Group, Operation, Outcome, Partition, Position, Record};
 
+/// The functions of Jepsen's workload that end a client or only inspect the system.
+const IDLE: [&str; 2] = ["crash", "debug-topic-partitions"];
+
 /// A completion, or a call that waits for one.
-pub(super) struct Event {
-    pub(super) process: i64,
-    pub(super) value: Datum,
-    pub(super) f: Box<str>,
-    pub(super) rebalanced: Datum,
+struct Event {
+    process: i64,
+    value: Datum,
+    f: Box<str>,
+    rebalanced: Datum,
     /// The consumer group that it joins.
-    pub(super) group: Datum,
+    group: Datum,
     /// The client seeks to the beginning of all its partitions.
-    pub(super) seeks: bool,
-    pub(super) line: u64,
+    seeks: bool,
+    /// The fields that were not taken.
+    rest: Fields,
+}
+
+impl Event {
+    /// Takes what a function uses of a record, and gives its value the shape that it has in Jepsen's events.
+    fn new(mut record: Fields, f: String, process: i64) -> Expected<Self> {
+        let step = |parts: Vec<Datum>| Datum::List(vec![Datum::List(parts)]);
+        let mut value =
+            if matches!(&*f, "poll" | "committed") { record.result() } else { record.take("value") };
+        match &*f {
+            "send" if record.has("key") => {
+                let offset = record.integer("offset")?.map_or(Datum::Null, Datum::Int);
+                value = step(vec![Datum::text("send"), record.take("key"), Datum::List(vec![offset, value])]);
+            }
+            "poll" if matches!(value, Datum::Map(_) | Datum::Null) => {
+                value = step(vec![Datum::text("poll"), value])
+            }
+            "send" | "poll" | "txn" => lower_steps(&mut value),
+            _ => {}
+        }
+
+        let rebalanced = record.take(if record.has("rebalanced") { "rebalanced" } else { "rebalance-log" });
+        let seeks = record.take("seek-to-beginning?") == Datum::Bool(true) || f == "seek";
+        Ok(Self { process, value, f: f.into(), rebalanced, group: record.take("group"), seeks, rest: record })
+    }
+}
+
+/// Writes the functions of steps in lower case.
+fn lower_steps(steps: &mut Datum) {
+    let Datum::List(steps) = steps else { return };
+    for step in steps {
+        if let Datum::List(parts) = step
+            && let Some(Datum::Text(f)) = parts.first_mut()
+        {
+            f.make_ascii_lowercase();
+        }
+    }
 }
 
 #[derive(Default)]
@@ -42,6 +81,11 @@ pub(super) struct Reader {
     groups: BTreeMap<i64, Group>,
     /// The number of events so far: the clock.
     now: i64,
+    account: Account,
+    /// The first function of an event that logs do not have, and its line.
+    unknown: Option<(Box<str>, u64)>,
+    /// Some event has a function of logs.
+    has_known: bool,
 }
 
 impl Reader {
@@ -50,99 +94,87 @@ impl Reader {
         self.picture.is_empty() && self.calls.is_empty()
     }
 
-    /// Reads EDN.
-    ///
-    /// # Errors
-    /// If it is malformed.
-    pub(super) fn events(&mut self, input: &mut Input<'_>, file: &str) -> Result<(), FormatError> {
-        loop {
-            let whole = input.peek(64 << 10)?.len() < 64 << 10;
-            let mut lexer = Lexer::new(input.bytes(), whole);
-            let stop = match lexer.blank() {
-                None if whole => return Ok(()),
-                None => {
-                    let length = lexer.at;
-                    input.consume(length);
-                    continue;
-                }
-                // The list around the events.
-                Some(b'[' | b']' | b'(' | b')') => {
-                    let length = lexer.at + 1;
-                    input.consume(length);
-                    continue;
-                }
-                Some(_) => {
-                    let at = lexer.at;
-                    match lexer.datum(0) {
-                        Ok(event) => {
-                            let length = lexer.at;
-                            let line = input.locate(at).line;
-                            self.event(&event, line).map_err(|expected| {
-                                let found = crate::error::found(&input.bytes()[at..]);
-                                FormatError::new(file, line, 0, &found, expected).kind(ErrorKind::Content)
-                            })?;
-                            input.consume(length);
-                            continue;
-                        }
-                        Err(stop) => stop,
-                    }
-                }
-            };
-            if stop != Stop::Incomplete || !input.more()? {
-                let at = stop.at().min(input.bytes().len());
-                return Err(fault(file, input.locate(at), &input.bytes()[at..], stop));
+    /// Whether a record is an action of the nemesis, which only advances the clock. The nemesis has a name, clients have numbers.
+    pub(super) fn passes_over(&mut self, record: &Fields) -> bool {
+        let is_of_client = || record.function().is_some_and(|f| super::is_word(&f));
+        let is_other = match record.get("process") {
+            Datum::Int(_) => false,
+            process => {
+                *process == Datum::text("nemesis")
+                    || record.has("type") && !record.has("start") && !is_of_client()
             }
-        }
+        };
+        self.now += i64::from(is_other);
+        is_other
     }
 
     /// Adds a call or its completion. The clock counts these events.
     ///
     /// # Errors
     /// What was expected.
-    pub(super) fn event(&mut self, event: &Datum, line: u64) -> Result<(), String> {
+    pub(super) fn event(&mut self, mut record: Fields, f: String, source: &Source<'_>) -> Expected {
         self.now += 1;
-        let get = |name: &str| member(event, name);
-        // The nemesis has a name, clients have numbers.
-        let Datum::Int(process) = *get("process") else { return Ok(()) };
-        let (Datum::Text(kind), Datum::Text(f)) = (get("type"), get("f")) else {
-            return Err("an event with a :type and an :f".into());
-        };
-        let event = Event {
-            process,
-            value: get("value").clone(),
-            f: f.clone(),
-            rebalanced: get("rebalance-log").clone(),
-            group: get("group").clone(),
-            seeks: *get("seek-to-beginning?") == Datum::Bool(true),
-            line,
-        };
-        let outcome = match &**kind {
-            "invoke" => {
-                self.calls.insert(process, (self.now, event));
-                return Ok(());
+        let process = record.integer("process")?.ok_or("a \"process\": the client's number")?;
+        let is_call = record.is_invocation();
+        if !record.has("type") {
+            return Err("a \"start\", or the \"type\" of an event".into());
+        }
+        let outcome = if is_call { None } else { record.outcome()? };
+        for role in ["type", "time", "index"] {
+            record.take(role);
+        }
+
+        if OF_LOGS.contains(&&*f) {
+            self.has_known = true;
+        } else if !IDLE.contains(&&*f) && !OF_STREAMS.contains(&&*f) {
+            self.unknown.get_or_insert_with(|| (f.as_str().into(), record.line));
+        }
+        let mut event = Event::new(record, f, process)?;
+        let Some(outcome) = outcome else {
+            if let Some((start, call)) = self.calls.insert(process, (self.now, event)) {
+                self.unanswered(start, &call, source);
             }
-            "ok" => Outcome::Ok,
-            "fail" => Outcome::Fail,
-            "info" => Outcome::Info,
-            other => return Err(format!("a :type such as :ok, not :{other}")),
+            return Ok(());
         };
+
         let call = self.calls.remove(&process);
         let start = call.as_ref().map_or(self.now, |call| call.0);
-        let seeks = event.seeks || call.is_some_and(|(_, call)| call.seeks);
-        self.operation(&Event { seeks, ..event }, outcome, start, self.now)
+        if let Some((_, call)) = &call {
+            event.seeks |= call.seeks;
+            if event.group == Datum::Null {
+                event.group = call.group.clone();
+            }
+        }
+        self.operation(&event, outcome, start, self.now)?;
+        if let Some((_, call)) = &call {
+            self.account.add(source, &mut self.picture, (&call.rest, &call.f), true);
+        }
+        self.account.add(source, &mut self.picture, (&event.rest, &event.f), false);
+        Ok(())
     }
 
-    /// Adds an operation with its outcome.
+    /// Adds a call that got no completion, and so may have taken effect.
+    fn unanswered(&mut self, start: i64, call: &Event, source: &Source<'_>) {
+        // Only its steps can be malformed, and then they give no information.
+        if self.operation(call, Outcome::Info, start, start).is_ok() {
+            self.account.add(source, &mut self.picture, (&call.rest, &call.f), true);
+        }
+    }
+
+    /// Adds an operation that has its start and its end in one record.
     ///
     /// # Errors
     /// What was expected.
-    pub(super) fn operation(
-        &mut self,
-        event: &Event,
-        outcome: Outcome,
-        start: i64,
-        end: i64,
-    ) -> Result<(), String> {
+    pub(super) fn whole(&mut self, mut record: Fields, f: String, source: &Source<'_>) -> Expected {
+        let Frame { process, start, end, outcome } = record.frame()?;
+        let event = Event::new(record, f, process)?;
+        self.has_known = true;
+        self.operation(&event, outcome, start, end)?;
+        self.account.add(source, &mut self.picture, (&event.rest, &event.f), false);
+        Ok(())
+    }
+
+    fn operation(&mut self, event: &Event, outcome: Outcome, start: i64, end: i64) -> Expected {
         let (mut sent, mut polled, mut partitions) = (Vec::new(), Vec::new(), Vec::new());
         let mut position = Position::Kept;
         if event.group != Datum::Null {
@@ -150,6 +182,15 @@ impl Reader {
         }
         match &*event.f {
             f @ ("commit" | "committed") => self.offsets(event.process, f, &event.value)?,
+            f @ ("send" | "poll" | "txn" | "assign" | "seek")
+                if outcome == Outcome::Ok && !matches!(event.value, Datum::List(_) | Datum::Null) =>
+            {
+                return Err(match f {
+                    "send" => "the \"key\" of the partition".into(),
+                    "poll" => "offsets and records by partition, such as {\"orders\":[[0,\"a\"]]}".into(),
+                    _ => format!("a list as the \"value\" of {f}"),
+                });
+            }
             "send" | "poll" | "txn" => {
                 for step in list(&event.value) {
                     match list(step) {
@@ -166,7 +207,7 @@ impl Reader {
                     position = Position::Rebalanced(&partitions);
                 }
             }
-            "assign" => {
+            "assign" | "seek" => {
                 partitions = self.partitions(&event.value);
                 position =
                     if event.seeks { Position::Sought(&partitions) } else { Position::Assigned(&partitions) };
@@ -226,7 +267,7 @@ impl Reader {
                 for (partition, records) in of {
                     let partition = self.log.partition(partition);
                     for record in list(records) {
-                        let [offset, value] = list(record) else {
+                        let [offset @ (Datum::Int(_) | Datum::Null), value] = list(record) else {
                             return Err("records such as [272 140]: an offset and what stands there".into());
                         };
                         let offset = if let Datum::Int(offset) = offset { Some(*offset) } else { None };
@@ -285,28 +326,37 @@ impl Reader {
             outcome: known,
             start: Some(start),
             end: Some(end),
-            line: event.line,
+            line: event.rest.line,
             ..Drawn::new(process, function, &micros)
         };
         self.picture.push(&drawn).map(drop)
     }
 
-    /// The history.
-    ///
-    /// # Errors
-    /// If the operations do not form a history.
-    pub(super) fn finish(mut self) -> Result<History, HistoryError> {
-        for (_, (start, event)) in std::mem::take(&mut self.calls) {
-            // Its value was read before, or belongs to a call. Only its steps can be malformed, and then they give no
-            // information.
-            let _ = self.operation(&event, Outcome::Info, start, start);
+    /// The history. Events with an unknown function are left out with a warning, unless nothing else is there.
+    pub(super) fn finish(mut self, source: &Source<'_>) -> Recording {
+        for (_, (start, call)) in std::mem::take(&mut self.calls) {
+            self.unanswered(start, &call, source);
         }
-        Ok(self.picture.finish()?.with_log(Arc::new(self.log.finish())))
+        let history = self.picture.finish().map(|history| history.with_log(Arc::new(self.log.finish())));
+        let mut recording = self.account.close(source, "", history);
+
+        let Some((f, line)) = self.unknown else { return recording };
+        let f = found(f.as_bytes());
+        let advice = "`functions` in the [read] table gives a function its standard name";
+        if source.options.is_strict || !self.has_known {
+            let error = FormatError::new(source.name, line, 0, &f, FUNCTIONS).kind(ErrorKind::Content);
+            recording.history = Err(error.help(advice));
+        } else {
+            recording.notes.push(format!(
+                "warning: the check does not use functions such as {f} (line {line}); {advice}"
+            ));
+        }
+        recording
     }
 }
 
 /// A member of a map; null if it has none of that name.
-pub(super) fn member<'a>(of: &'a Datum, name: &str) -> &'a Datum {
+fn member<'a>(of: &'a Datum, name: &str) -> &'a Datum {
     let Datum::Map(pairs) = of else { return &Datum::Null };
     pairs.iter().find(|pair| *pair.0 == *name).map_or(&Datum::Null, |pair| &pair.1)
 }

@@ -1,12 +1,13 @@
 //! Operations on streams, each stream a history.
 
-use super::jepsen::{list, member, name};
+use super::jepsen::{list, name};
+use super::record::{Account, Expected, Frame, Record};
 use super::s2::{Event, Finish, Moment, Start};
-use super::{integer, outcome, who};
+use crate::recording::{Recording, Source};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use tribunal_checker::history::{
-    Datum, Function, History, HistoryBuilder, HistoryError, Micro, Operation as Drawn, Outcome as Known,
+    Datum, Function, HistoryBuilder, HistoryError, Micro, Operation as Drawn, Outcome as Known,
 };
 use tribunal_versions::log::Outcome as Became;
 use tribunal_versions::stream::{Action, Append, Builder, Operation, Outcome};
@@ -18,6 +19,7 @@ struct Reader {
     /// The numbers of records. Records with equal values have the same number.
     records: BTreeMap<String, u64>,
     picture: HistoryBuilder,
+    account: Account,
 }
 
 impl Reader {
@@ -68,28 +70,36 @@ impl Streams {
         self.readers.len().max(usize::from(!self.begun.is_empty()))
     }
 
-    /// An operation in JSON.
+    /// Adds an operation.
     ///
     /// # Errors
     /// What was expected.
-    pub(super) fn operation(&mut self, object: &Datum, f: &str, line: u64) -> Result<(), String> {
-        let became = outcome(object)?;
-        let (client, call, end) = who(object, became)?;
-        let key = match member(object, "key") {
+    pub(super) fn operation(&mut self, mut record: Record, f: &str, source: &Source<'_>) -> Expected {
+        let Frame { process: client, start: call, end, outcome: became } = record.frame()?;
+        let key = match record.take("key") {
             Datum::Null => String::new(),
-            key => name(key),
+            key => name(&key),
         };
         let reader = self.readers.entry(key.clone()).or_default();
-        let tail = integer(object, "tail")?;
+        let tail = record.integer("tail")?;
+        let value = match f {
+            "append" => record.take("value"),
+            "read" => record.result(),
+            _ => Datum::Null,
+        };
+        if f == "read" && became == Became::Ok && !matches!(value, Datum::List(_) | Datum::Null) {
+            return Err("a \"value\" with the records that were read: [\"a\",\"b\"]".into());
+        }
+
         let known = &mut reader.records;
         let mut number = |record: &Datum| {
             let next = known.len() as u64;
             *known.entry(record.to_string()).or_insert(next)
         };
-        let records: Vec<u64> = list(member(object, "value")).iter().map(&mut number).collect();
-        let mut token = |name: &str| match member(object, name) {
+        let records: Vec<u64> = list(&value).iter().map(&mut number).collect();
+        let mut token = |role: &str| match record.take(role) {
             Datum::Null => None,
-            text => Some(reader.stream.token(super::jepsen::name(text))),
+            text => Some(reader.stream.token(name(&text))),
         };
         let action = match f {
             "append" => {
@@ -97,9 +107,9 @@ impl Streams {
                 if records.is_empty() {
                     return Err("a \"value\" with the records that are appended: [\"a\",\"b\"]".into());
                 }
-                Action::Append(Append { records: &records, expects: integer(object, "match")?, fence, sets })
+                Action::Append(Append { records: &records, expects: record.integer("match")?, fence, sets })
             }
-            "read" => Action::Read(integer(object, "from")?.unwrap_or(0), &records),
+            "read" => Action::Read(record.integer("from")?.unwrap_or(0), &records),
             _ => Action::Tail,
         };
         let outcome = match (became, tail, f) {
@@ -110,8 +120,10 @@ impl Streams {
             (Became::Ok, None, _) => return Err(format!("the \"tail\" after the {f}")),
         };
         reader
-            .push(&Operation { client, call, end, action, outcome }, &key, line)
-            .map_err(|error| error.to_string())
+            .push(&Operation { client, call, end, action, outcome }, &key, record.line)
+            .map_err(|error| error.to_string())?;
+        reader.account.add(source, &mut reader.picture, (&record, f), false);
+        Ok(())
     }
 
     /// An S2 event.
@@ -184,15 +196,15 @@ impl Streams {
         reader.push(&operation, "stream", line).map_err(|error| error.to_string())
     }
 
-    /// The histories, by the names of their streams.
-    pub(super) fn finish(mut self) -> impl Iterator<Item = (String, Result<History, HistoryError>)> {
+    /// The histories. Each has the name of its stream, unless it is alone in its input.
+    pub(super) fn finish(mut self, source: &Source<'_>, is_alone: bool) -> impl Iterator<Item = Recording> {
         for ((client, _), (call, start, line)) in std::mem::take(&mut self.begun) {
             // An operation that never ended may have happened. Nothing else can be wrong with it.
             _ = self.answer(client, &call, (start, start), None, line);
         }
-        self.readers.into_iter().map(|(name, reader)| {
-            let history = reader.picture.finish();
-            (name, history.map(|history| history.with_stream(Arc::new(reader.stream.finish()))))
+        self.readers.into_iter().map(move |(name, Reader { stream, picture, account, .. })| {
+            let history = picture.finish().map(|history| history.with_stream(Arc::new(stream.finish())));
+            account.close(source, if is_alone { "" } else { &name }, history)
         })
     }
 }

@@ -5,8 +5,9 @@ use super::row::{Field, Row};
 use crate::clock::{Timed, Typed, Unit};
 use crate::error::{ErrorKind, FormatError, found};
 use crate::json::Token;
-use crate::names::{Strangers, Verb};
+use crate::names::Verb;
 use crate::recording::{Recording, Sink, Source};
+use crate::unused::Unused;
 use std::collections::BTreeSet;
 use tribunal_checker::history::History;
 use tribunal_protocols::{Action, Event, Log, NONE, Promises};
@@ -35,7 +36,7 @@ struct Open {
     log: Log,
     error: Option<FormatError>,
     notes: Vec<String>,
-    strangers: Strangers,
+    unused: Unused,
     unknown: BTreeSet<String>,
     unit: Unit,
     /// Whether messages have names. The first message decides.
@@ -85,8 +86,11 @@ impl<'a, 's> Draft<'a, 's> {
 
     /// Delivers the log.
     pub(super) fn finish(&mut self) {
-        let Open { name, log, error, mut notes, strangers, unknown, .. } = std::mem::take(&mut self.open);
-        notes.extend(strangers.into_note());
+        let Open { name, log, mut error, mut notes, unused, unknown, .. } = std::mem::take(&mut self.open);
+        match unused.warnings(self.source) {
+            Ok(warnings) => notes.extend(warnings),
+            Err(strict) => error = error.or(Some(strict)),
+        }
         if !unknown.is_empty() {
             notes.push(format!("taken for local events: {}", Vec::from_iter(unknown).join(", ")));
         }
@@ -146,7 +150,7 @@ impl Open {
     }
 
     fn take(&mut self, row: &Row<'_>, line: u32) -> Expected {
-        row.strangers.iter().for_each(|name| self.strangers.note(name, 1));
+        row.strangers.iter().for_each(|name| self.unused.add(name, line.into()));
         if row.has(Field::Tribunal) {
             return self.header(row);
         }

@@ -50,7 +50,7 @@ fn tells(row: &Row<'_>) -> Option<bool> {
 pub(crate) fn shows_events(mut head: &[u8]) -> Option<bool> {
     let mut told = None;
     if !matches!(head, [b'{' | b'[', ..]) {
-        _ = table::rows(head, &mut |row, _| {
+        _ = table::rows(head, &[], &mut |row, _| {
             told = tells(row);
             told.is_none()
         });
@@ -74,6 +74,7 @@ pub(super) fn read(input: &mut Input<'_>, draft: &mut Draft<'_, '_>) -> Result<(
 }
 
 fn json(input: &mut Input<'_>, draft: &mut Draft<'_, '_>) -> Result<(), FormatError> {
+    let ignored = &draft.source.options.mapping.ignore;
     while !draft.is_over && !input.peek(CHUNK)?.is_empty() {
         let (bytes, mut line, mut at) = (input.bytes(), input.place().line, 0);
         let text = std::str::from_utf8(bytes)
@@ -84,7 +85,7 @@ fn json(input: &mut Input<'_>, draft: &mut Draft<'_, '_>) -> Result<(), FormatEr
             while ends.next_if(|&end| end < at).is_some() {
                 line += 1;
             }
-            let (mut scanner, mut row) = (Scanner::new(&text[at..]), Row::default());
+            let (mut scanner, mut row) = (Scanner::new(&text[at..]), Row::ignoring(ignored));
             if let Err(fault) = row.scan(&mut scanner) {
                 break fault;
             }

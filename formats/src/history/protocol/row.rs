@@ -118,9 +118,16 @@ pub(super) struct Row<'a> {
     tokens: [Token<'a>; Field::InitialOf as usize + 1],
     /// The unknown names.
     pub strangers: Vec<&'a str>,
+    /// The names that the mapping ignores.
+    ignored: &'a [Box<str>],
 }
 
 impl<'a> Row<'a> {
+    #[inline]
+    pub(super) fn ignoring(ignored: &'a [Box<str>]) -> Self {
+        Self { ignored, ..Self::default() }
+    }
+
     pub(super) fn of(members: &[(Field, Token<'a>)]) -> Self {
         let mut row = Self::default();
         members.iter().for_each(|&(field, token)| row.tokens[field as usize] = token);
@@ -144,10 +151,10 @@ impl<'a> Row<'a> {
     #[inline(always)]
     pub(super) fn put(&mut self, name: &'a str, token: Token<'a>) {
         match Field::exactly(name).or_else(|| Field::called(name)) {
-            _ if token == Token::Absent => {}
+            _ if token == Token::Absent || self.ignored.iter().any(|ignored| **ignored == *name) => {}
             // The host of a process is a remark.
             Some(field) if !self.has(field) || name == "process" => self.tokens[field as usize] = token,
-            _ if is_remark(name) => {}
+            _ if token == Token::Null || is_remark(name) => {}
             _ => self.strangers.push(name),
         }
     }

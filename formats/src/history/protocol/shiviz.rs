@@ -2,7 +2,7 @@
 //!
 //! The first line may be a regular expression with the groups `host`, `clock` and `event`. The second may be an expression that
 //! separates executions. Without them, `HOST CLOCK` is on one line and the event on the adjacent line, and GoVector's own line
-//! `=== Execution #… ===` separates executions.
+//! `=== Execution #… ===` separates executions. So does any other such title after which the clocks begin again.
 
 use super::draft::Draft;
 use super::row::{Field, Row};
@@ -10,7 +10,7 @@ use crate::error::FormatError;
 use crate::input::Input;
 use crate::json::Token;
 use regex_lite::{Regex, RegexBuilder};
-use rustc_hash::FxHashMap;
+use rustc_hash::{FxHashMap, FxHashSet};
 use std::borrow::Cow;
 
 /// The expression that GoVector's logs come with. It is matched by hand, which is many times faster.
@@ -44,12 +44,47 @@ fn is_expression(line: &str) -> bool {
 }
 
 pub(super) fn begins(head: &[u8]) -> bool {
-    let mut lines =
-        head.split(|&byte| byte == b'\n').take(3).filter_map(|line| std::str::from_utf8(line).ok());
-    let (first, second, third) = (lines.next(), lines.next(), lines.next());
-    [first, second, third.filter(|_| second.is_some_and(is_execution))].into_iter().flatten().any(|line| {
+    let lines = head.split(|&byte| byte == b'\n').take(6).filter_map(|line| std::str::from_utf8(line).ok());
+    lines.filter(|line| !is_title(line) && !line.trim().is_empty()).take(2).any(|line| {
         is_expression(line) || stamp(line).is_some_and(|(host, clock)| own(host, clock).is_some())
     })
+}
+
+fn is_title(line: &str) -> bool {
+    line.trim_start().starts_with("===") && line.trim_end().ends_with("===")
+}
+
+/// Cuts a log at each title after which an event has the host and the count of an earlier one. Between two clocks, a title is an event.
+fn titled((log, first): (&str, u64)) -> Vec<(&str, u64)> {
+    if !log.contains("===") {
+        return vec![(log, first)];
+    }
+    let lines: Vec<&str> = log.split_inclusive('\n').collect();
+    let is_stamp = |at: usize| lines.get(at).is_some_and(|line| stamp(line).is_some());
+    let separates = |at: usize| is_title(lines[at]) && !(at > 0 && is_stamp(at - 1) && is_stamp(at + 1));
+    let offset =
+        |at: usize| lines.get(at).map_or(log.len(), |line| line.as_ptr().addr() - log.as_ptr().addr());
+    let part = |start: usize, end: usize| {
+        let start = start + usize::from(is_title(lines[start]));
+        (&log[offset(start)..offset(end)], first + start as u64)
+    };
+
+    let (mut parts, mut start, mut seen) = (Vec::new(), 0, FxHashSet::default());
+    let numbers: Vec<usize> = (0..lines.len()).collect();
+    for section in numbers.chunk_by(|_, &next| !separates(next)) {
+        let stamps = section.iter().filter_map(|&at| stamp(lines[at]));
+        let counts: Vec<_> = stamps.filter_map(|(host, clock)| Some((host, own(host, clock)?))).collect();
+        if counts.iter().any(|count| seen.contains(count)) {
+            parts.push(part(start, section[0]));
+            (start, seen) = (section[0], FxHashSet::default());
+        }
+        seen.extend(counts);
+    }
+    // The only title of a log may be its first event.
+    let is_event =
+        parts.is_empty() && is_stamp(1) && log.trim_end().lines().next_back().and_then(stamp).is_some();
+    parts.push(if is_event { (log, first) } else { part(start, lines.len()) });
+    parts
 }
 
 fn is_execution(line: &str) -> bool {
@@ -72,7 +107,7 @@ fn executions(log: &str) -> Vec<(&str, u64)> {
     if executions.len() > 1 && executions[0].0.trim().is_empty() {
         executions.remove(0);
     }
-    executions
+    executions.into_iter().flat_map(titled).collect()
 }
 
 /// The host of all events of a log without expressions, if they have the same.
@@ -148,12 +183,22 @@ pub(super) fn read(input: &mut Input<'_>, draft: &mut Draft<'_, '_>) -> Result<(
             Some(events) => by_expression(&log[..end.start], line, events),
             None => by_lines(&log[..end.start], line, true),
         };
+        if parts.is_none() && log.lines().any(is_title) && begins_again(&found.0) {
+            let expected = "an expression on the second line that separates the executions, such as ^=== (?<trace>.*) ===$";
+            draft.refuse(2, b"titles, and clocks that begin again", expected);
+        }
         take(found, draft);
         let Some(next) = next else { break };
         draft.begin(&next.name("trace").map_or(number.to_string(), |name| name.as_str().into()));
         (line, log) = (line + newlines(&log[..end.end]), &log[end.end..]);
     }
     Ok(())
+}
+
+/// Whether some host has two first events.
+fn begins_again(found: &[Found<'_>]) -> bool {
+    let mut hosts = FxHashSet::default();
+    found.iter().any(|event| own(event.host, &event.clock) == Some(1) && !hosts.insert(event.host))
 }
 
 fn newlines(text: &str) -> u64 {

@@ -1,10 +1,13 @@
 //! Events as the rows of a table. The header shows the separator, and may stand below a title.
 
+use super::cell;
 use super::draft::Draft;
 use super::row::{Field, Row};
 use crate::json::Token;
 use csv::{ReaderBuilder, StringRecord};
 use memchr::memchr_iter;
+use rustc_hash::FxHashMap;
+use std::cell::LazyCell;
 
 const SEPARATORS: &[u8] = b",;\t|";
 
@@ -60,7 +63,11 @@ fn is_decoration(row: &Row<'_>, record: &StringRecord) -> bool {
 
 /// Passes on the rows with their offsets, as long as they are wanted. Returns the number of lines that are no rows, or the offset of
 /// a line that is malformed.
-pub(super) fn rows(bytes: &[u8], take: &mut dyn FnMut(&Row<'_>, usize) -> bool) -> Result<usize, usize> {
+pub(super) fn rows(
+    bytes: &[u8],
+    ignore: &[Box<str>],
+    take: &mut dyn FnMut(&Row<'_>, usize) -> bool,
+) -> Result<usize, usize> {
     let (start, separator) = header(bytes).ok_or(0_usize)?;
     let has_words = |line: &&[u8]| line.iter().any(u8::is_ascii_alphanumeric);
     let mut ignored = bytes[..start].split(|&byte| byte == b'\n').filter(has_words).count();
@@ -82,7 +89,7 @@ pub(super) fn rows(bytes: &[u8], take: &mut dyn FnMut(&Row<'_>, usize) -> bool) 
         }
 
         // A column without a name is the index of a data frame.
-        let mut row = Row::default();
+        let mut row = Row::ignoring(ignore);
         for (name, cell) in names.iter().zip(&record).filter(|(name, _)| !name.trim().is_empty()) {
             row.put(name.trim(), token(cell));
         }
@@ -95,6 +102,22 @@ pub(super) fn rows(bytes: &[u8], take: &mut dyn FnMut(&Row<'_>, usize) -> bool) 
     Ok(ignored)
 }
 
+/// How many rows name each process; `None` if no row has an action.
+fn mentions(bytes: &[u8], ignore: &[Box<str>]) -> Option<FxHashMap<String, usize>> {
+    let (mut counts, mut has_actions) = (FxHashMap::default(), false);
+    _ = rows(bytes, ignore, &mut |row, _| {
+        has_actions |= row.has(Field::F) || row.has(Field::Event);
+        for name in [Field::Process, Field::To, Field::From]
+            .into_iter()
+            .filter_map(|field| cell::name(row.get(field)))
+        {
+            *counts.entry(name.into_owned()).or_default() += 1;
+        }
+        true
+    });
+    has_actions.then_some(counts)
+}
+
 pub(super) fn read(bytes: &[u8], draft: &mut Draft<'_, '_>) {
     let (mut counted, mut line) = (0, 1);
     let mut line_at = |offset: usize| {
@@ -102,11 +125,28 @@ pub(super) fn read(bytes: &[u8], draft: &mut Draft<'_, '_>) {
         line
     };
     let line_from = |offset: usize| bytes[offset..].split(|&byte| byte == b'\n').next().unwrap_or_default();
-    let read = rows(bytes, &mut |row, offset| {
-        draft.take(row, line_at(offset), line_from(offset));
+
+    // A sum of clocks has no action where other rows have one, and its label is no process of theirs.
+    let ignore = &draft.source.options.mapping.ignore;
+    let (mentions, mut sums) = (LazyCell::new(|| mentions(bytes, ignore)), 0);
+    let is_sum = |row: &Row<'_>| {
+        let telling = [Field::F, Field::Event, Field::Vector, Field::History, Field::Tribunal];
+        let is_label = |counts: &FxHashMap<String, usize>| {
+            cell::name(row.get(Field::Process)).is_some_and(|name| counts.get(&*name) == Some(&1))
+        };
+        !telling.iter().any(|&field| row.has(field))
+            && row.get(Field::Clock).object().is_none()
+            && mentions.as_ref().is_some_and(is_label)
+    };
+    let read = rows(bytes, ignore, &mut |row, offset| {
+        if is_sum(row) {
+            sums += 1;
+        } else {
+            draft.take(row, line_at(offset), line_from(offset));
+        }
         true
     });
-    match read {
+    match read.map(|ignored| ignored + sums) {
         Ok(0) => {}
         Ok(1) => draft.note("1 line of the table that is no event was ignored".into()),
         Ok(lines) => draft.note(format!("{lines} lines of the table that are no events were ignored")),

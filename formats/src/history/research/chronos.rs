@@ -12,10 +12,10 @@ use crate::input::Input;
 use crate::json::Token;
 use crate::native::Rows;
 use crate::recording::{Sink, Source};
+use crate::unused::Unused;
 use memchr::{memchr_iter, memmem};
 use rustc_hash::FxHashSet;
 use serde_json::{Deserializer, Value, json};
-use std::collections::BTreeSet;
 
 /// On an error: what was expected.
 type Expected<T> = Result<T, String>;
@@ -39,8 +39,10 @@ struct Step {
 struct Trace {
     transactions: Vec<Transaction>,
     ids: FxHashSet<String>,
-    /// The names of fields that the format does not have.
-    unknown: BTreeSet<String>,
+    /// The fields that the format does not have.
+    unused: Unused,
+    /// The line of the transaction that is being read.
+    line: u64,
 }
 
 /// Whether an input is such a history.
@@ -58,6 +60,7 @@ pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -
     deliver(source, sink, |rows| {
         let mut trace = Trace::default();
         elements(&bytes, source.name, &mut |object, line| trace.take(object, line))?;
+        trace.unused.warnings(source)?.into_iter().for_each(|warning| rows.note(warning));
         trace.add_rows(rows);
         Ok(())
     })
@@ -109,11 +112,12 @@ impl Trace {
             return Err(format!("an object with {}", names.join(", ")));
         };
         let fields = names.map(|name| object.remove(name).unwrap_or_default());
-        self.unknown.extend(object.into_iter().map(|(name, _)| name));
+        object.keys().for_each(|name| self.unused.add(name, self.line));
         Ok(fields)
     }
 
     fn take(&mut self, object: Value, line: u64) -> Expected<()> {
+        self.line = line;
         let [id, session, start, commit, steps] = self.fields(object, ["tid", "sid", "sts", "cts", "ops"])?;
         let name = |value: Value| match integer(&value) {
             Some(number) if value.as_str().is_none_or(|text| text == number.to_string()) => Ok(json!(number)),
@@ -174,10 +178,6 @@ impl Trace {
         if starts_at_zero {
             add(rows, 1, &[("tribunal", Token::Int(1)), ("initial", Token::Int(0))]);
             rows.note("keys hold 0 at first, because 0 is read where nobody wrote it, and null never is; --initial sets another value".into());
-        }
-        if !self.unknown.is_empty() {
-            let names: Vec<String> = self.unknown.iter().take(8).map(|name| found(name.as_bytes())).collect();
-            rows.note(format!("unknown fields ignored: {}", names.join(", ")));
         }
 
         for Transaction { line, session, timestamps: [start, commit], steps } in &self.transactions {

@@ -1,0 +1,242 @@
+//! The fields of one record, whatever its syntax, and what each function takes of them.
+
+use crate::error::FormatError;
+use crate::ledger::{self, Ledger};
+use crate::mapping::Mapping;
+use crate::names::{self, Member, plain};
+use crate::recording::{Recording, Source};
+use tribunal_checker::history::{Datum, History, HistoryBuilder, HistoryError, OpId, Outcome as Known};
+use tribunal_versions::log::Outcome;
+
+/// On an error: what was expected.
+pub(super) type Expected<T = ()> = Result<T, String>;
+
+/// Up to here, floats are exact integers.
+const EXACT: f64 = (1_u64 << 53) as f64;
+
+/// The standard fields that logs have.
+const MEMBERS: [Member; 14] = {
+    use Member::{End, F, Fence, Index, Key, Ok, Outcome, Process, Result, Spec, Start, Time, Type, Value};
+    [Process, F, Key, Value, Start, End, Type, Outcome, Ok, Result, Time, Index, Fence, Spec]
+};
+
+/// The fields that only logs and streams have.
+pub(super) const FIELDS: [&str; 9] = [
+    "offset",
+    "group",
+    "rebalanced",
+    "tail",
+    "match",
+    "from",
+    "set_fence",
+    "rebalance-log",
+    "seek-to-beginning?",
+];
+
+/// A field that is not null.
+struct Field {
+    /// Its standard name, if it has one.
+    role: &'static str,
+    /// Its recorded name, if that is another.
+    name: Option<Box<str>>,
+    value: Datum,
+}
+
+/// A record. The reader takes fields out of it, and the ledger gets the rest.
+pub(super) struct Record {
+    pub(super) line: u64,
+    fields: Vec<Field>,
+}
+
+/// Who did an operation, when, and how it went.
+#[derive(Clone, Copy)]
+pub(super) struct Frame {
+    pub(super) process: i64,
+    pub(super) start: i64,
+    pub(super) end: i64,
+    pub(super) outcome: Outcome,
+}
+
+/// The standard name of a field, or an empty string.
+pub(super) fn role(name: &str, mapping: &Mapping) -> &'static str {
+    let standard = |member: Member| MEMBERS.contains(&member).then(|| member.name());
+    let exact = Member::from_name(name).and_then(standard).or(FIELDS.into_iter().find(|&own| own == name));
+    let inferred = || {
+        let word = plain(name);
+        FIELDS.into_iter().find(|own| plain(own) == word).or_else(|| standard(Member::called(name)?))
+    };
+    exact.or_else(|| if mapping.is_complete { None } else { inferred() }).unwrap_or_default()
+}
+
+/// The standard name of a field that a mapping has placed.
+pub(super) fn mapped_role(member: Option<Member>, name: &str, mapping: &Mapping) -> &'static str {
+    match member.filter(|member| MEMBERS.contains(member)) {
+        Some(member) => member.name(),
+        None => Some(role(name, mapping)).filter(|role| FIELDS.contains(role)).unwrap_or_default(),
+    }
+}
+
+/// Gives integers their type back: a data frame writes `7.0` for 7 in a column with gaps. The scanners limit the depth.
+pub(super) fn restore_integers(value: &mut Datum) {
+    match value {
+        Datum::Float(float) if float.fract() == 0.0 && float.abs() <= EXACT => {
+            *value = Datum::Int(*float as i64)
+        }
+        Datum::List(items) => items.iter_mut().for_each(restore_integers),
+        Datum::Map(fields) => fields.iter_mut().for_each(|field| restore_integers(&mut field.1)),
+        _ => {}
+    }
+}
+
+impl Record {
+    pub(super) fn new(line: u64) -> Self {
+        Self { line, fields: Vec::with_capacity(8) }
+    }
+
+    /// Adds a field. Of two with one role, the one with the standard name is taken, or else the first.
+    pub(super) fn add(&mut self, role: &'static str, name: &str, value: Datum) {
+        match value {
+            Datum::Null => {}
+            value if name == role => self.fields.insert(0, Field { role, name: None, value }),
+            value => self.fields.push(Field { role, name: Some(name.into()), value }),
+        }
+    }
+
+    /// The value of a field; null if it has none.
+    pub(super) fn get(&self, role: &str) -> &Datum {
+        self.fields.iter().find(|field| field.role == role).map_or(&Datum::Null, |field| &field.value)
+    }
+
+    pub(super) fn has(&self, role: &str) -> bool {
+        *self.get(role) != Datum::Null
+    }
+
+    /// Takes a field out.
+    pub(super) fn take(&mut self, role: &str) -> Datum {
+        let at = self.fields.iter().position(|field| field.role == role);
+        at.map_or(Datum::Null, |at| self.fields.remove(at).value)
+    }
+
+    /// Takes what a function returned.
+    pub(super) fn result(&mut self) -> Datum {
+        self.take(if self.has("value") { "value" } else { "result" })
+    }
+
+    pub(super) fn integer(&mut self, role: &str) -> Expected<Option<i64>> {
+        match self.take(role) {
+            Datum::Int(int) => Ok(Some(int)),
+            Datum::Null => Ok(None),
+            _ => Err(format!("an integer as {role:?}")),
+        }
+    }
+
+    /// The fields that were not taken, by their recorded names.
+    pub(super) fn rest(&self) -> impl Iterator<Item = (&str, &Datum)> {
+        self.fields.iter().map(|field| (field.name.as_deref().unwrap_or(field.role), &field.value))
+    }
+
+    /// Whether it is the first line of a history.
+    pub(super) fn is_header(&self) -> bool {
+        !self.has("f") && self.rest().any(|field| field.0 == Member::Tribunal.name())
+    }
+
+    /// Its function, in lower case.
+    pub(super) fn function(&self) -> Option<String> {
+        if let Datum::Text(f) = self.get("f") { Some(f.to_ascii_lowercase()) } else { None }
+    }
+
+    pub(super) fn is_invocation(&self) -> bool {
+        matches!(self.get("type"), Datum::Text(kind) if &**kind == "invoke" || names::event_type(kind) == Some(None))
+    }
+
+    /// Takes the outcome, if its `type`, `outcome` or `ok` has one. A word for a failure has priority over one for success.
+    pub(super) fn outcome(&mut self) -> Expected<Option<Outcome>> {
+        let named = |value: &Datum| match value {
+            Datum::Text(word) if &**word == "ok" => Some(Known::Ok),
+            Datum::Text(word) => names::outcome(word),
+            _ => None,
+        };
+        let kind = self.take("type");
+        let mut outcome = named(&kind);
+        if outcome.is_none() && kind != Datum::Null {
+            return Err(format!("a type that is ok, fail or info, not {}", super::jepsen::name(&kind)));
+        }
+
+        let yes_or_no = match self.get("ok") {
+            Datum::Bool(ok) => Some(if *ok { Known::Ok } else { Known::Fail }),
+            _ => None,
+        };
+        for (role, said) in [("outcome", named(self.get("outcome"))), ("ok", yes_or_no)] {
+            // No, beside an error, may be a timeout.
+            let is_unclear = role == "ok" && said == Some(Known::Fail) && self.has_error();
+            if said.is_some() && !is_unclear && (outcome == said || matches!(outcome, None | Some(Known::Ok)))
+            {
+                outcome = said;
+                self.take(role);
+            }
+        }
+        Ok(outcome.map(|outcome| match outcome {
+            Known::Ok => Outcome::Ok,
+            Known::Fail => Outcome::Fail,
+            Known::Info => Outcome::Info,
+        }))
+    }
+
+    fn has_error(&self) -> bool {
+        self.rest().any(|(name, value)| crate::usage::is_error(name) && !ledger::is_blank_error(value))
+    }
+
+    /// Takes the client, the outcome and the times of a whole operation. One that is not `ok` may lack an end, and then ends at its
+    /// start.
+    pub(super) fn frame(&mut self) -> Expected<Frame> {
+        let outcome = self.outcome()?.unwrap_or(if self.has("end") { Outcome::Ok } else { Outcome::Info });
+        let process = self.integer("process")?;
+        let start = self.integer("start")?.ok_or("a \"start\"")?;
+        let end = match (self.integer("end")?, outcome) {
+            (Some(end), _) if end < start => return Err("an \"end\" that is not before its \"start\"".into()),
+            (Some(end), _) => end,
+            (None, Outcome::Ok) => return Err("an \"end\", or the type info".into()),
+            (None, _) => start,
+        };
+        Ok(Frame { process: process.ok_or("a \"process\": the client's number")?, start, end, outcome })
+    }
+}
+
+/// The fields of one history that were left over.
+#[derive(Default)]
+pub(super) struct Account {
+    ledger: Ledger,
+    /// The first field that cannot be left over.
+    error: Option<FormatError>,
+}
+
+impl Account {
+    /// Decides about the rest of a record, whose operation is the last one of `picture`.
+    pub(super) fn add(
+        &mut self,
+        source: &Source<'_>,
+        picture: &mut HistoryBuilder,
+        (record, function): (&Record, &str),
+        is_call: bool,
+    ) {
+        let op = OpId::from_index(picture.len() - 1);
+        let succeeded = !is_call && picture.outcome(op) == Known::Ok;
+        let of = ledger::Record { op, function, line: record.line, is_call, succeeded, has_until: false };
+        for (name, value) in record.rest() {
+            if self.error.is_none() {
+                self.error = self.ledger.left_over(source, picture, of, name, &|| value.clone()).err();
+            }
+        }
+    }
+
+    /// The recording of a history, with the warnings or the error about its fields.
+    pub(super) fn close(
+        self,
+        source: &Source<'_>,
+        name: &str,
+        history: Result<History, HistoryError>,
+    ) -> Recording {
+        let history = history.map_err(|error| FormatError::history(source.name, error.line(), error));
+        Recording { notes: self.ledger.warnings(), ..source.recording(name, self.error.map_or(history, Err)) }
+    }
+}

@@ -1,0 +1,166 @@
+//! Cuts an input into records with the common scanners, and applies the user's mapping to each.
+
+use super::record::{Expected, Record, mapped_role, restore_integers, role};
+use super::s2;
+use crate::edn::Lexer;
+use crate::error::{ErrorKind, FormatError, found};
+use crate::format::Format;
+use crate::input::Input;
+use crate::jepsen::fault;
+use crate::json::{Fault, Token};
+use crate::native::Cell;
+use crate::recording::Source;
+use crate::scan::Stop;
+use crate::usage::{self, FieldMapper};
+use crate::{etcd_log, objects, table};
+use tribunal_checker::history::Datum;
+
+/// This many bytes are requested at once.
+const AHEAD: usize = 64 << 10;
+
+/// What a scanner finds.
+pub(super) enum Found<'a> {
+    Record(Record),
+    /// An event of S2's tests, and its line.
+    Event(s2::Event<'a>, u64),
+}
+
+struct Scan<'a> {
+    source: &'a Source<'a>,
+    /// Absent if the mapping changes no record.
+    mapper: Option<FieldMapper<'a>>,
+    take: &'a mut dyn FnMut(Found<'_>) -> Expected,
+    notes: Vec<String>,
+    error: Option<FormatError>,
+}
+
+/// Passes on all records of an input, and returns notes about its other lines.
+///
+/// # Errors
+/// If the input is malformed, or `take` refuses a record.
+pub(super) fn records(
+    input: &mut Input<'_>,
+    source: &Source<'_>,
+    take: &mut dyn FnMut(Found<'_>) -> Expected,
+) -> Result<Vec<String>, FormatError> {
+    let mapping = &source.options.mapping;
+    let mapper = (source.options.is_mapped || !mapping.ignore.is_empty()).then(|| FieldMapper::new(mapping));
+    let mut scan = Scan { source, mapper, take, notes: Vec::new(), error: None };
+
+    let is_json = matches!(input.peek(AHEAD)?.trim_ascii_start(), [] | [b'{' | b'[', ..]);
+    match source.format {
+        Format::JepsenEdn => scan.edn(input),
+        Format::JepsenLog => scan.lines(input),
+        _ if is_json => objects::each(input, source.name, &mut |line, text| scan.object(line, text)),
+        _ => table::scan(input, source, &mut scan),
+    }?;
+    scan.error.map_or(Ok(scan.notes), Err)
+}
+
+impl Scan<'_> {
+    /// Keeps the error of a record with this text. Returns whether there was none.
+    fn settle(&mut self, line: u64, text: &[u8], taken: Expected) -> bool {
+        let wrong = |expected| FormatError::new(self.source.name, line, 0, &found(text), expected);
+        self.error = taken.err().map(|expected| wrong(expected).kind(ErrorKind::Content));
+        self.error.is_none()
+    }
+
+    fn fields(&mut self, line: u64, text: &[u8], mut fields: Vec<(&str, Datum)>) -> bool {
+        fields.iter_mut().for_each(|field| restore_integers(&mut field.1));
+        let (mapping, mut record) = (&self.source.options.mapping, Record::new(line));
+        match &mut self.mapper {
+            None => fields.into_iter().for_each(|(name, value)| record.add(role(name, mapping), name, value)),
+            Some(mapper) => {
+                for (member, name, value, _) in mapper.map(fields).fields() {
+                    record.add(mapped_role(member, name, mapping), name, value.clone());
+                }
+            }
+        }
+
+        let taken = (self.take)(Found::Record(record));
+        self.settle(line, text, taken)
+    }
+
+    fn cells(&mut self, line: u64, text: &str, cells: &[Cell<'_>]) -> Result<bool, Fault> {
+        let mut fields = Vec::with_capacity(cells.len());
+        // A data frame has NaN in a gap.
+        for cell in cells.iter().filter(|cell| cell.value != Token::Raw("NaN") || cell.name == "value") {
+            let value =
+                usage::datum(cell.value).map_err(|fault| Fault { at: fault.at + cell.at, ..fault })?;
+            fields.push((cell.name, value));
+        }
+        Ok(self.fields(line, text.as_bytes(), fields))
+    }
+
+    fn object(&mut self, line: u64, text: &str) -> Result<bool, Fault> {
+        let Some(event) = s2::event(text) else { return self.cells(line, text, &objects::members(text)?) };
+        let taken = event.and_then(|event| (self.take)(Found::Event(event, line)));
+        Ok(self.settle(line, text.as_bytes(), taken))
+    }
+
+    fn map(&mut self, line: u64, text: &[u8], map: Datum) -> bool {
+        let Datum::Map(pairs) = map else {
+            return self.settle(line, text, Err("an event: a map with a :type and an :f".into()));
+        };
+        let (names, values): (Vec<_>, Vec<_>) = pairs.into_iter().unzip();
+        self.fields(line, text, names.iter().map(|name| &**name).zip(values).collect())
+    }
+
+    fn edn(&mut self, input: &mut Input<'_>) -> Result<(), FormatError> {
+        while self.error.is_none() {
+            let whole = input.peek(AHEAD)?.len() < AHEAD;
+            let mut lexer = Lexer::new(input.bytes(), whole);
+            let (first, at) = (lexer.blank(), lexer.at);
+            let length = match first {
+                None if whole => break,
+                None => Ok(at),
+                // The list around the events.
+                Some(b'[' | b']' | b'(' | b')') => Ok(at + 1),
+                Some(_) => lexer.datum(0).map(|event| {
+                    self.map(input.locate(at).line, &input.bytes()[at..], event);
+                    lexer.at
+                }),
+            };
+            match length {
+                Ok(length) => input.consume(length),
+                Err(Stop::Incomplete) if input.more()? => {}
+                Err(stop) => {
+                    let at = stop.at().min(input.bytes().len());
+                    return Err(fault(self.source.name, input.locate(at), &input.bytes()[at..], stop));
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Reads Jepsen's `history.txt` or `jepsen.log`.
+    fn lines(&mut self, input: &mut Input<'_>) -> Result<(), FormatError> {
+        let others = etcd_log::events(input, self.source, &mut |bytes, place, _| {
+            if bytes.starts_with(b":nemesis") {
+                return Ok(());
+            }
+            let mut lexer = Lexer::new(bytes, true);
+            let field = |name| lexer.form().and_then(|_| lexer.datum(0)).map(|value| (name, value));
+            match ["process", "type", "f", "value"].into_iter().map(field).collect() {
+                Ok(fields) => self.fields(place.line, bytes, fields),
+                Err(_) => self.settle(place.line, bytes, Err(etcd_log::EXPECTED.into())),
+            };
+            self.error.take().map_or(Ok(()), Err)
+        })?;
+        self.notes.extend(others);
+        Ok(())
+    }
+}
+
+impl table::Body for Scan<'_> {
+    fn row(&mut self, line: u64, _: u64, text: &str, cells: &[Cell<'_>]) -> bool {
+        self.cells(line, text, cells).unwrap_or_else(|fault| {
+            self.error = Some(fault.error(self.source.name, line, 0, text));
+            false
+        })
+    }
+
+    fn remark(&mut self, note: String) {
+        self.notes.push(note);
+    }
+}

@@ -1,0 +1,32 @@
+//! Applies the user's mapping to the records of a reader that has functions and fields of its own. Nothing is inferred.
+
+use super::said::Layouts;
+use super::{Told, apply};
+use crate::mapping::Mapping;
+use tribunal_checker::history::Datum;
+
+/// Maps records one by one.
+pub(crate) struct FieldMapper<'m> {
+    mapping: &'m Mapping,
+    layouts: Layouts,
+}
+
+impl<'m> FieldMapper<'m> {
+    pub(crate) fn new(mapping: &'m Mapping) -> Self {
+        let mut layouts = Layouts::default();
+        layouts.is_exact = mapping.is_complete;
+        Self { mapping, layouts }
+    }
+
+    /// The record with these fields, as the mapping leaves it.
+    pub(crate) fn map(&mut self, fields: Vec<(&str, Datum)>) -> Told {
+        let mut said = self.layouts.members(fields.iter().map(|field| field.0));
+        said.iter_mut().zip(fields).for_each(|(said, field)| said.value = field.1);
+
+        let mut row = Told::new(0, 0, "", said);
+        apply::fields(&mut row, self.mapping);
+        apply::function(&mut row, self.mapping);
+        apply::rules(&mut row, self.mapping);
+        row
+    }
+}
