@@ -62,9 +62,16 @@ fn edn(records: &[Record]) -> String {
     records.iter().map(|record| format!("{{{}}}\n", record.iter().map(field).collect::<String>())).collect()
 }
 
-fn syntaxes(records: &[Record]) -> [String; 5] {
+fn syntaxes(records: &[Record]) -> [String; 6] {
     let array = serde_json::to_string_pretty(records).unwrap();
-    [HEADER.to_owned() + &lines(records), lines(records), array, table(records), edn(records)]
+    [
+        HEADER.to_owned() + &lines(records),
+        lines(records),
+        array,
+        table(records),
+        table(records).replace("\"\"t\"\"", "'t'"),
+        edn(records),
+    ]
 }
 
 fn read(text: &str, mapping: &str, is_strict: bool) -> Recording {
@@ -184,5 +191,14 @@ fn a_record_that_cannot_be_used_is_an_error() {
     ] {
         let error = read(&format!("{HEADER}{{\"process\":0,{rest}}}\n"), "", false).history.unwrap_err();
         assert!(error.line == 2 && error.to_string().contains(expected), "{error}");
+    }
+}
+
+#[test]
+fn a_log_that_shows_late_is_not_accused_as_a_queue() {
+    for text in [lines(&history(2_000, false, false)), table(&history(2_000, false, false))] {
+        let error = read(&text, "", false).history.unwrap_err();
+        assert!(error.to_string().contains("--spec log"), "{error}");
+        assert!(is_consistent(&text, "spec = 'log'"));
     }
 }

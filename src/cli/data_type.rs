@@ -119,11 +119,11 @@ const EXTENSION: &str = "rhai";
 impl DataTypeParser {
     fn names() -> PossibleValuesParser {
         PossibleValuesParser::new(
-            SpecKind::ALL
-                .iter()
-                .chain(SpecKind::NAMED)
-                .map(|spec| spec.name())
-                .chain(["cas-register", "protocol"]),
+            SpecKind::ALL.iter().chain(SpecKind::NAMED).map(|spec| spec.name()).chain([
+                "cas-register",
+                "protocol",
+                "log",
+            ]),
         )
     }
 }

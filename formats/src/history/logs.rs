@@ -27,10 +27,10 @@ use crate::recording::{Heed, Sink, Source};
 use crate::unused::Unused;
 use jepsen::Reader;
 use memchr::memmem;
-use record::{Expected, FIELDS, Record};
+use record::{Expected, FIELDS, Record, list};
 use scan::Found;
 use streams::Streams;
-use tribunal_checker::history::Datum;
+use tribunal_checker::history::{Datum, Function, History};
 use tribunal_checker::spec::SpecKind;
 
 /// The functions of logs.
@@ -65,6 +65,23 @@ pub(crate) fn are_logs(source: &Source<'_>, head: &[u8]) -> bool {
     }
 }
 
+/// Whether a value is what a poll returns: offsets and records by partition.
+fn is_poll(value: &Datum) -> bool {
+    let has_records = |records: &Datum| matches!(list(records).first().map(list), Some([Datum::Int(_), _]));
+    matches!(value, Datum::Map(partitions) if partitions.iter().any(|partition| has_records(&partition.1)))
+}
+
+/// The line of a poll with offsets and records in a history that was read as a queue, because its first records showed no log.
+pub(crate) fn late_poll(history: &History) -> Option<u64> {
+    let values = history.values();
+    let results =
+        history.ops().filter(|&op| matches!(history.function(op), Function::Dequeue | Function::Poll));
+    let maps = results.filter(|&op| values.is_map(history.micro(op).value));
+    let mut polls =
+        maps.filter(|&op| values.get(history.micro(op).value).is_some_and(|value| is_poll(&value)));
+    polls.next().map(|op| history.line(op))
+}
+
 /// Whether the first records have what only logs have: their header, a poll of offsets and records, or an operation with a tail.
 fn shows_logs(source: &Source<'_>, head: &[u8]) -> bool {
     let words = ["\"log\"", "poll", "Poll", "POLL", "tail", "Tail", "TAIL"];
@@ -73,9 +90,7 @@ fn shows_logs(source: &Source<'_>, head: &[u8]) -> bool {
         return false;
     }
 
-    let is_pair = |record: &Datum| matches!(jepsen::list(record), [Datum::Int(_), _]);
-    let has_records = |records: &Datum| jepsen::list(records).first().is_some_and(is_pair);
-    let (mut shows, mut has_offsets, mut has_polls) = (false, false, false);
+    let (mut shows, mut has_sends, mut has_polls) = (false, false, false);
     let mut look = |found: Found<'_>| {
         let Found::Record(mut record) = found else { return Ok(()) };
         match record.function().as_deref() {
@@ -83,11 +98,10 @@ fn shows_logs(source: &Source<'_>, head: &[u8]) -> bool {
                 shows = *record.get("spec") == Datum::text(SpecKind::Log.name());
                 return Err(String::new());
             }
-            Some("send") => has_offsets |= record.has("offset"),
-            Some("poll") => {
-                has_polls |=
-                    matches!(record.result(), Datum::Map(of) if of.iter().any(|one| has_records(&one.1)));
+            Some("send") => {
+                has_sends |= record.has("offset") || record.has("key") && !is_poll(record.get("value"))
             }
+            Some("poll") => has_polls |= is_poll(&record.result()),
             Some("append") => shows |= record.has("tail") && matches!(record.get("value"), Datum::List(_)),
             Some("tail") => shows |= record.has("tail"),
             Some(f) if !is_word(f) => return Err(String::new()),
@@ -99,7 +113,7 @@ fn shows_logs(source: &Source<'_>, head: &[u8]) -> bool {
     if let Ok(mut input) = Input::new(head, source.name) {
         _ = scan::records(&mut input, &Source { words: Heed::Alone, ..*source }, &mut look);
     }
-    shows || has_offsets && has_polls
+    shows || has_sends && has_polls
 }
 
 /// Whether an input begins like one of these histories: with a header that names logs, or with an event of S2's.

@@ -11,6 +11,8 @@
 //! (1 row)                          |       0 | write |     1 |
 //! ```
 
+pub(crate) mod python;
+
 use crate::error::{ErrorKind, FormatError, found};
 use crate::input::{Input, LIMIT, Position, not_utf8};
 use crate::json::Token;

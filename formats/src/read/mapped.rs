@@ -38,7 +38,8 @@ pub(super) fn confirm(options: &ReadOptions) -> Result<(), FormatError> {
     mapping.confirm(options)
 }
 
-/// Says so if the mapping or `keyed` had no effect on a recording. An option that must be obeyed is an error then.
+/// Says so if the mapping or `keyed` had no effect on a recording. An option that must be obeyed is an error then, and so is a log
+/// that was taken for a queue.
 pub(super) fn noted(mut recording: Recording, options: &ReadOptions) -> Recording {
     let (format, mapping) = (recording.format, &options.mapping);
     let has_fields = has_records(format) || matches!(format, Format::Parquet | Format::Arrow);
@@ -56,6 +57,14 @@ pub(super) fn noted(mut recording: Recording, options: &ReadOptions) -> Recordin
     }
 
     let Ok(history) = &recording.history else { return recording };
+    let has_offsets =
+        options.spec.is_none() && recording.notes.iter().any(|note| note.contains("\"offset\""));
+    if let Some(line) = has_offsets.then(|| logs::late_poll(history)).flatten() {
+        let error = FormatError::new(&recording.name, line, 0, "offsets and records", "an item of a queue");
+        let help = "add --spec log, or else name the data type with --spec";
+        return Recording { history: Err(error.kind(ErrorKind::Content).help(help)), ..recording };
+    }
+
     let is_log = history.log().is_some() || history.stream().is_some();
     if options.keyed == Some(true) && (is_log || !has_fields) {
         let what = if is_log { "logs and streams".into() } else { format!("the format {format}") };

@@ -45,7 +45,7 @@ fn of_a_jepsen_test_the_best_form_is_read() {
         let results = objects(&ran.out);
         assert_eq!((ran.code, results.len()), (0, 1), "{}{}", ran.out, ran.err);
         assert_eq!((&results[0]["verdict"], &results[0]["operations"]), (&"consistent".into(), &2.into()));
-        assert_eq!(ran.err.matches("results.edn, test.jepsen").count(), 1, "{}", ran.err);
+        assert_eq!(ran.err, "");
         (results[0]["history"].as_str().unwrap().to_owned(), results[0]["notes"].to_string())
     };
     let (name, notes) = check();

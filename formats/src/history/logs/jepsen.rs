@@ -7,7 +7,7 @@
 //! ```
 //! The completion says what an operation did. A call that was never completed may have taken effect.
 
-use super::record::{Account, Expected, Frame, Record as Fields};
+use super::record::{Account, Expected, Frame, Record as Fields, list, name};
 use super::{FUNCTIONS, OF_LOGS, OF_STREAMS};
 use crate::error::{ErrorKind, FormatError, found};
 use crate::recording::{Recording, Source};
@@ -359,13 +359,4 @@ impl Reader {
 fn member<'a>(of: &'a Datum, name: &str) -> &'a Datum {
     let Datum::Map(pairs) = of else { return &Datum::Null };
     pairs.iter().find(|pair| *pair.0 == *name).map_or(&Datum::Null, |pair| &pair.1)
-}
-
-pub(super) fn list(datum: &Datum) -> &[Datum] {
-    if let Datum::List(items) = datum { items } else { &[] }
-}
-
-/// A partition's name, as a key of a map.
-pub(super) fn name(partition: &Datum) -> String {
-    if let Datum::Text(text) = partition { text.to_string() } else { partition.to_string() }
 }

@@ -88,6 +88,15 @@ pub(super) fn restore_integers(value: &mut Datum) {
     }
 }
 
+pub(super) fn list(datum: &Datum) -> &[Datum] {
+    if let Datum::List(items) = datum { items } else { &[] }
+}
+
+/// A partition's name, as a key of a map.
+pub(super) fn name(partition: &Datum) -> String {
+    if let Datum::Text(text) = partition { text.to_string() } else { partition.to_string() }
+}
+
 impl Record {
     pub(super) fn new(line: u64) -> Self {
         Self { line, fields: Vec::with_capacity(8) }
@@ -159,7 +168,7 @@ impl Record {
         let kind = self.take("type");
         let mut outcome = named(&kind);
         if outcome.is_none() && kind != Datum::Null {
-            return Err(format!("a type that is ok, fail or info, not {}", super::jepsen::name(&kind)));
+            return Err(format!("a type that is ok, fail or info, not {}", name(&kind)));
         }
 
         let yes_or_no = match self.get("ok") {

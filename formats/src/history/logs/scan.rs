@@ -154,7 +154,15 @@ impl Scan<'_> {
 
 impl table::Body for Scan<'_> {
     fn row(&mut self, line: u64, _: u64, text: &str, cells: &[Cell<'_>]) -> bool {
-        self.cells(line, text, cells).unwrap_or_else(|fault| {
+        let as_json = |cell: &Cell<'_>| {
+            if let Token::Text(text) = cell.value { table::python::as_json(text) } else { None }
+        };
+        let converted: Vec<Option<String>> = cells.iter().map(as_json).collect();
+        let cells = cells
+            .iter()
+            .zip(&converted)
+            .map(|(cell, json)| Cell { value: json.as_deref().map_or(cell.value, Token::Raw), ..*cell });
+        self.cells(line, text, &cells.collect::<Vec<_>>()).unwrap_or_else(|fault| {
             self.error = Some(fault.error(self.source.name, line, 0, text));
             false
         })

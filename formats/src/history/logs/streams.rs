@@ -1,7 +1,6 @@
 //! Operations on streams, each stream a history.
 
-use super::jepsen::{list, name};
-use super::record::{Account, Expected, Frame, Record};
+use super::record::{Account, Expected, Frame, Record, list, name};
 use super::s2::{Event, Finish, Moment, Start};
 use crate::recording::{Recording, Source};
 use std::collections::BTreeMap;

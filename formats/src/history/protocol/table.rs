@@ -4,6 +4,7 @@ use super::cell;
 use super::draft::Draft;
 use super::row::{Field, Row};
 use crate::json::Token;
+use crate::table::python::as_json;
 use csv::{ReaderBuilder, StringRecord};
 use memchr::memchr_iter;
 use rustc_hash::FxHashMap;
@@ -86,6 +87,12 @@ pub(super) fn rows(
         }
         if record.as_slice().trim().is_empty() || record == names {
             continue;
+        }
+
+        if record.iter().any(|cell| as_json(cell).is_some()) {
+            let position = record.position().cloned();
+            record = record.iter().map(|cell| as_json(cell).unwrap_or_else(|| cell.into())).collect();
+            record.set_position(position);
         }
 
         // A column without a name is the index of a data frame.
