@@ -196,7 +196,9 @@ fn a_record_that_cannot_be_used_is_an_error() {
 
 #[test]
 fn a_log_that_shows_late_is_not_accused_as_a_queue() {
-    for text in [lines(&history(2_000, false, false)), table(&history(2_000, false, false))] {
+    let (many, mut long) = (history(2_000, false, false), history(1, false, false));
+    long[0].insert("note".into(), json!("x".repeat(20_000)));
+    for text in [lines(&many), table(&many), lines(&long), table(&long)] {
         let error = read(&text, "", false).history.unwrap_err();
         assert!(error.to_string().contains("--spec log"), "{error}");
         assert!(is_consistent(&text, "spec = 'log'"));

@@ -62,7 +62,7 @@ pub(super) fn noted(mut recording: Recording, options: &ReadOptions) -> Recordin
     if let Some(line) = has_offsets.then(|| logs::late_poll(history)).flatten() {
         let error = FormatError::new(&recording.name, line, 0, "offsets and records", "an item of a queue");
         let help = "add --spec log, or else name the data type with --spec";
-        return Recording { history: Err(error.kind(ErrorKind::Content).help(help)), ..recording };
+        return Recording { history: Err(error.kind(ErrorKind::Call).help(help)), ..recording };
     }
 
     let is_log = history.log().is_some() || history.stream().is_some();
