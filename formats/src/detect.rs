@@ -245,6 +245,9 @@ fn is_line(members: &[Cell<'_>]) -> bool {
     let own = |name| members.iter().any(|cell| cell.name == name);
     let beside = matches!(member(members, Member::Event), Some(Token::Text("crash" | "annotation")));
     let operation = has(Member::F) && (has(Member::Process) || has(Member::Start) || has(Member::Key));
+    let has_steps =
+        matches!(member(members, Member::Value), Some(Token::Raw(value)) if value.starts_with("[[\""));
+    let operation = operation || has_steps && has(Member::Process);
     let history = members
         .iter()
         .any(|cell| cell.name == "history" && cell.value.array().is_none() && cell.value != Token::Absent);

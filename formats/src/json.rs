@@ -3,6 +3,7 @@
 //! [`Scanner::token`] returns scalars at once. It skips anything nested (or escaped) and returns it as [`Token::Raw`], which the
 //! caller can scan again. Nesting is limited to [`DEPTH`], and a scanner never recurses deeper.
 
+pub(crate) mod python;
 mod scanner;
 
 pub(crate) use scanner::{Fault, Scanner};

@@ -46,7 +46,7 @@ pub(super) struct ReadArgs {
     #[arg(long)]
     excerpt: bool,
 
-    /// What Jepsen's `:ok :read nil` means: the initial value, or a result that was not recorded
+    /// What a read of null means: the initial value, or a result that was not recorded
     #[arg(long, value_name = "MEANING")]
     nil_read: Option<NilReadArg>,
 

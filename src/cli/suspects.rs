@@ -54,12 +54,8 @@ fn may_find_expired(history: &History) -> Vec<OpId> {
 }
 
 fn holds_without(history: &History, left_out: &[OpId], model: Model, options: &Options) -> bool {
-    let mut is_kept = vec![true; history.len()];
-    left_out.iter().for_each(|op| is_kept[op.index()] = false);
-    let kept: Vec<OpId> = history.ops().filter(|op| is_kept[op.index()]).collect();
-
     let judged = caught(|| {
-        let rest = history.subset(&kept, &[]);
+        let rest = without(history, left_out);
         // Without its transfers, a bank is no transactions any more.
         let is_of_type =
             |spec: &SpecKind| *spec != SpecKind::MultiRegister || !history.has(Function::Transfer);
@@ -67,4 +63,20 @@ fn holds_without(history: &History, left_out: &[OpId], model: Model, options: &O
         engine::answer(&clocked(&rest, model, options.settle), model, &options)
     });
     matches!(judged, Ok(Ok(judgement)) if matches!(judgement.verdict, Verdict::Consistent(_)))
+}
+
+fn without(history: &History, left_out: &[OpId]) -> History {
+    // The operations on a log or a stream only stand for its records, so a subset of them would lose these.
+    let numbers = left_out.iter().map(|op| op.index());
+    if let Some(log) = history.log() {
+        return history.clone().with_log(log.with_failed(numbers).into());
+    }
+    if let Some(stream) = history.stream() {
+        return history.clone().with_stream(stream.with_failed(numbers).into());
+    }
+
+    let mut is_kept = vec![true; history.len()];
+    numbers.for_each(|op| is_kept[op] = false);
+    let kept: Vec<OpId> = history.ops().filter(|op| is_kept[op.index()]).collect();
+    history.subset(&kept, &[])
 }

@@ -99,7 +99,7 @@ fn shows_logs(source: &Source<'_>, head: &[u8]) -> bool {
                 return Err(String::new());
             }
             Some("send") => {
-                has_sends |= record.has("offset") || record.has("key") && !is_poll(record.get("value"))
+                has_sends |= record.has("offset") || record.has("key") && !is_poll(record.get("value"));
             }
             Some("poll") => has_polls |= is_poll(&record.result()),
             Some("append") => shows |= record.has("tail") && matches!(record.get("value"), Datum::List(_)),

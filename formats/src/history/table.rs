@@ -11,8 +11,6 @@
 //! (1 row)                          |       0 | write |     1 |
 //! ```
 
-pub(crate) mod python;
-
 use crate::error::{ErrorKind, FormatError, found};
 use crate::input::{Input, LIMIT, Position, not_utf8};
 use crate::json::Token;
@@ -54,10 +52,12 @@ pub(crate) fn header(head: &[u8]) -> Option<Header> {
 
 /// Like [`header`], with the names that a mapping gives.
 pub(crate) fn header_by(head: &[u8], mapping: &Mapping) -> Option<Header> {
+    // Transactions need no function, because their values show what they are.
+    let has_steps = head.windows(2).any(|two| two == b"[[");
     let (mut offset, mut above) = (0, 0);
     for line in head.split_inclusive(|&byte| byte == b'\n' || byte == b'\r').take(ABOVE) {
         if let Some(&separator) =
-            SEPARATORS.iter().find(|&&separator| names_members(line, separator, mapping))
+            SEPARATORS.iter().find(|&&separator| names_members(line, separator, mapping, has_steps))
         {
             return Some(Header { separator, offset, above });
         }
@@ -89,7 +89,7 @@ pub(crate) fn is_headless(head: &[u8]) -> bool {
     })
 }
 
-fn names_members(line: &[u8], separator: u8, mapping: &Mapping) -> bool {
+fn names_members(line: &[u8], separator: u8, mapping: &Mapping, has_steps: bool) -> bool {
     if memchr(separator, line).is_none() {
         return false;
     }
@@ -97,6 +97,7 @@ fn names_members(line: &[u8], separator: u8, mapping: &Mapping) -> bool {
     let members: Vec<Member> =
         names.filter_map(|name| mapping.member_of(name.trim().trim_matches('"'))).collect();
     members.contains(&Member::F) && members.iter().any(|&member| member != Member::F)
+        || has_steps && members.contains(&Member::Process) && members.contains(&Member::Value)
 }
 
 /// What takes the rows of a table.
@@ -204,6 +205,11 @@ pub(crate) fn scan(
                 matches!(mapping.member_of(name), Some(F | Type | Event | History | Tribunal))
             };
             kinds = names.iter().filter(kind).cloned().collect();
+            if kinds.is_empty() {
+                kinds.extend(
+                    names.iter().find(|name| mapping.member_of(name) == Some(Member::Value)).cloned(),
+                );
+            }
             if !names.iter().any(|name| mapping.member_of(name) == Some(Member::Process)) {
                 let near = nearly(Member::Process, names.iter().map(String::as_str));
                 let help = near.unwrap_or_else(|| {

@@ -8,7 +8,7 @@ mod near;
 mod unknown;
 
 pub(crate) use near::nearly;
-pub(crate) use unknown::{Called, Means, Strangers};
+pub(crate) use unknown::{Called, Means};
 
 use near::distance;
 use rustc_hash::FxHashMap;

@@ -18,11 +18,11 @@ pub(super) fn has_records(format: Format) -> bool {
     matches!(format, Native | Table | Porcupine | JepsenEdn | JepsenJson | JepsenLog | Kv)
 }
 
-/// Whether an input is read as records from the start. With a complete mapping, lines and rows are tried one by one first.
+/// Whether an input is read as records from the start. Lines and rows are tried one by one first, also with a mapping.
 pub(super) fn needs_records(format: Format, options: &ReadOptions) -> bool {
     match format {
         _ if options.surveys_names() => has_records(format),
-        Format::Native | Format::Table => options.rewrites() && !options.mapping.is_complete,
+        Format::Native | Format::Table => options.keyed == Some(true) && !options.mapping.is_complete,
         Format::Porcupine => options.rewrites(),
         _ => options.is_mapped && has_records(format),
     }

@@ -13,7 +13,7 @@ use std::fmt::Write as _;
 use std::io::{self, Read};
 use std::ops::ControlFlow;
 use std::path::PathBuf;
-use tribunal_checker::history::{Clock, History, Outcome};
+use tribunal_checker::history::{Clock, Datum, History, Outcome};
 use tribunal_checker::spec::infer;
 use tribunal_formats::{FormatError, Inspection, ReadOptions, Term, inspect, read_path};
 
@@ -131,6 +131,14 @@ fn mapping(inspections: &mut Vec<Inspection>, console: &mut Console<'_>) -> Opti
     let mut text = format!("# How tribunal reads {}.\n", clean(&first.recording.name).replace('\n', " "));
     for note in &first.recording.notes {
         _ = writeln!(text, "# {}", clean(note).replace('\n', " "));
+    }
+    for function in first.functions.iter().filter(|function| function.meaning == Term::UNKNOWN) {
+        let name = Datum::text(&function.name).to_string();
+        _ = writeln!(
+            text,
+            "# Give this function its standard name in [read.functions]: {} = \"write\"",
+            clean(&name)
+        );
     }
     _ = write!(text, "\n{}", first.mapping.as_ref()?);
     inspections.truncate(1);

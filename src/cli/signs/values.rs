@@ -182,7 +182,7 @@ impl<'h> Index<'h> {
                     }
                 }
                 (Function::Inc | Function::Transfer, Some(key)) => {
-                    self.changes[key.index()].is_computed = true
+                    self.changes[key.index()].is_computed = true;
                 }
                 (Function::Append | Function::Add, Some(key)) => {
                     self.changes[key.index()].has_elements = true;
@@ -329,5 +329,5 @@ fn is_scalar(value: &Datum) -> bool {
 }
 
 fn shown(value: &Datum) -> String {
-    embed(&value.to_string(), 24).into()
+    embed(&value.to_string(), 24)
 }

@@ -36,16 +36,18 @@ fn observed_write(records: &[Value]) -> usize {
     (records.len() / 2..records.len()).find(|&at| is_observed(&records[at])).expect("a write that is read")
 }
 
-fn fail_a_write(records: &mut Vec<Value>) {
-    let write = observed_write(records);
+fn fail_a_write(mut records: Vec<Value>) -> Vec<Value> {
+    let write = observed_write(&records);
     records[write]["outcome"] = json!("fail");
+    records
 }
 
-fn leave_out_a_write(records: &mut Vec<Value>) {
-    records.remove(observed_write(records));
+fn leave_out_a_write(mut records: Vec<Value>) -> Vec<Value> {
+    records.remove(observed_write(&records));
+    records
 }
 
-fn return_rows(records: &mut Vec<Value>) {
+fn return_rows(mut records: Vec<Value>) -> Vec<Value> {
     for read in records.iter_mut().filter(|record| is_read(record) && !record["value"].is_null()) {
         let row = |value: &Value| json!([value]);
         read["value"] = match &read["value"] {
@@ -53,20 +55,22 @@ fn return_rows(records: &mut Vec<Value>) {
             value => row(value),
         };
     }
+    records
 }
 
-fn delay_one_clock(records: &mut Vec<Value>) {
-    let process = records[observed_write(records)]["process"].clone();
+fn delay_one_clock(mut records: Vec<Value>) -> Vec<Value> {
+    let process = records[observed_write(&records)]["process"].clone();
     for record in records.iter_mut().filter(|record| record["process"] == process) {
         for time in ["start", "end"] {
             record[time] = json!(record[time].as_i64().expect("a time") + 1_000_000);
         }
     }
+    records
 }
 
 #[test]
 fn an_injected_mistake_is_named_by_check_and_by_inspect() {
-    type Inject = fn(&mut Vec<Value>);
+    type Inject = fn(Vec<Value>) -> Vec<Value>;
     let mistakes: [(Inject, &str); 4] = [
         (fail_a_write, "record its outcome as `info`"),
         (leave_out_a_write, "timed out were left out"),
@@ -81,8 +85,7 @@ fn an_injected_mistake_is_named_by_check_and_by_inspect() {
             assert!(!clean.out.contains("note:"), "{spec} {seed}: {}", clean.out);
 
             for (inject, sentence) in mistakes {
-                let mut records = records.clone();
-                inject(&mut records);
+                let records = inject(records.clone());
                 let checked = run(&["check"], &records);
                 let inspected = run(&["inspect"], &records);
 

@@ -47,7 +47,7 @@ impl Event {
                 value = step(vec![Datum::text("send"), record.take("key"), Datum::List(vec![offset, value])]);
             }
             "poll" if matches!(value, Datum::Map(_) | Datum::Null) => {
-                value = step(vec![Datum::text("poll"), value])
+                value = step(vec![Datum::text("poll"), value]);
             }
             "send" | "poll" | "txn" => lower_steps(&mut value),
             _ => {}

@@ -80,7 +80,7 @@ pub(super) fn mapped_role(member: Option<Member>, name: &str, mapping: &Mapping)
 pub(super) fn restore_integers(value: &mut Datum) {
     match value {
         Datum::Float(float) if float.fract() == 0.0 && float.abs() <= EXACT => {
-            *value = Datum::Int(*float as i64)
+            *value = Datum::Int(*float as i64);
         }
         Datum::List(items) => items.iter_mut().for_each(restore_integers),
         Datum::Map(fields) => fields.iter_mut().for_each(|field| restore_integers(&mut field.1)),

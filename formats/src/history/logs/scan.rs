@@ -155,7 +155,7 @@ impl Scan<'_> {
 impl table::Body for Scan<'_> {
     fn row(&mut self, line: u64, _: u64, text: &str, cells: &[Cell<'_>]) -> bool {
         let as_json = |cell: &Cell<'_>| {
-            if let Token::Text(text) = cell.value { table::python::as_json(text) } else { None }
+            if let Token::Text(text) = cell.value { crate::json::python::as_json(text) } else { None }
         };
         let converted: Vec<Option<String>> = cells.iter().map(as_json).collect();
         let cells = cells

@@ -1,4 +1,4 @@
-//! The fast path for lines that a complete mapping explains.
+//! The fast path for lines that a mapping explains.
 //!
 //! As with [standard lines](super::plain), the text between the values of a line is kept, and the next line is compared with it. A value is
 //! *data* (a process, key, argument, result or time), or a *word* on which the mapping decides: the function, or a field that a rule
@@ -232,7 +232,7 @@ fn leaves(
 fn role(path: &str, mapping: &Mapping) -> Option<(Role, Option<Field>)> {
     let mut places = mapping.fields.iter().filter(|place| place.paths.iter().any(|of| **of == *path));
     let field = match (places.next(), places.next()) {
-        (None, _) => Field::from_name(path).filter(|_| !mapping.ignores(path)),
+        (None, _) => mapping.member_of(path).filter(|_| !mapping.ignores(path)),
         (Some(place), None)
             if place.paths.len() == 1 || !matches!(place.member, Some(Field::Key | Field::Lock)) =>
         {

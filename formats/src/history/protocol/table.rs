@@ -4,7 +4,7 @@ use super::cell;
 use super::draft::Draft;
 use super::row::{Field, Row};
 use crate::json::Token;
-use crate::table::python::as_json;
+use crate::json::python::as_json;
 use csv::{ReaderBuilder, StringRecord};
 use memchr::memchr_iter;
 use rustc_hash::FxHashMap;

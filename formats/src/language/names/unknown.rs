@@ -1,4 +1,4 @@
-//! Members whose names are not tribunal's own. The meaning of each is looked up once, and unknown members are counted.
+//! Members whose names are not tribunal's own. The meaning of each is looked up once.
 
 use super::Member;
 use rustc_hash::FxHashMap;
@@ -41,40 +41,3 @@ impl Called {
         self.rows.get(row as usize).map_or("", |(name, _)| name)
     }
 }
-
-/// Unknown members: the name of each, and on how many lines it appeared.
-#[derive(Clone, Default, Debug)]
-pub(crate) struct Strangers(Vec<(Box<str>, u64)>);
-
-impl Strangers {
-    /// Counts a member on this many more lines.
-    #[cold]
-    pub(crate) fn note(&mut self, name: &str, lines: u64) {
-        match self.0.iter_mut().find(|(known, _)| **known == *name) {
-            Some((_, count)) => *count += lines,
-            None => self.0.push((name.into(), lines)),
-        }
-    }
-
-    /// A note about them for the reader of the verdict.
-    pub(crate) fn into_note(self) -> Option<String> {
-        let shown: Vec<_> = self
-            .0
-            .iter()
-            .take(SHOWN)
-            .map(|(name, lines)| {
-                let plural = if *lines == 1 { "" } else { "s" };
-                format!("\"{}\" (on {lines} line{plural})", crate::error::shorten(name))
-            })
-            .collect();
-        let more = match self.0.len().saturating_sub(SHOWN) {
-            0 => String::new(),
-            more => format!(" and {more} more"),
-        };
-        (!shown.is_empty())
-            .then(|| format!("members that mean nothing here were ignored: {}{more}", shown.join(", ")))
-    }
-}
-
-/// At most this many unknown members are named.
-const SHOWN: usize = 8;

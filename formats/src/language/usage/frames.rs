@@ -9,7 +9,7 @@
 use super::Told;
 use super::said::{Name, Said};
 use crate::format::Format;
-use crate::json::{self, Token};
+use crate::json::{self, Token, python};
 use crate::names::Member;
 use rustc_hash::FxHashSet;
 use tribunal_checker::history::Datum;
@@ -19,7 +19,7 @@ use tribunal_checker::history::Datum;
 pub(crate) fn may_be_altered(value: Token<'_>, format: Format) -> bool {
     match value {
         Token::Raw(number) => number.ends_with(".0") && has_frames(format),
-        Token::Text(text) => format == Format::Table && is_bracketed(text),
+        Token::Text(text) => format == Format::Table && python::is_bracketed(text),
         _ => false,
     }
 }
@@ -79,111 +79,8 @@ fn missing_cells(rows: &mut [Told]) {
     }
 }
 
-fn is_bracketed(text: &str) -> bool {
-    matches!(text.as_bytes(), [b'[', .., b']'] | [b'{', .., b'}'] | [b'(', .., b')'])
-}
-
 /// The list or object that a string spells as Python prints it.
 fn python_literal(value: &Datum) -> Option<Datum> {
     let Datum::Text(text) = value else { return None };
-    let json = as_json(Some(&**text).filter(|text| is_bracketed(text))?)?;
-
-    serde_json::from_str::<serde::de::IgnoredAny>(&json).ok()?;
-    json::datum(&json).ok()
-}
-
-/// Translates a Python literal word by word. The result may still be no JSON.
-fn as_json(literal: &str) -> Option<String> {
-    let mut json = String::with_capacity(literal.len());
-    let mut rest = literal;
-
-    while let Some(first) = rest.chars().next() {
-        let length = match first {
-            '\'' | '"' => string(rest, first, &mut json)?,
-            '[' | '(' | ']' | ')' | '{' | '}' | ',' | ':' | ' ' => {
-                // A tuple of one ends with a comma.
-                if first == ')' && json.ends_with(',') {
-                    json.pop();
-                }
-                json.push(if first == '(' {
-                    '['
-                } else if first == ')' {
-                    ']'
-                } else {
-                    first
-                });
-                1
-            }
-            _ => word(rest, &mut json)?,
-        };
-        rest = &rest[length..];
-    }
-    Some(json)
-}
-
-/// Appends the string at the start of `text`, and returns its length.
-fn string(text: &str, quote: char, json: &mut String) -> Option<usize> {
-    json.push('"');
-    let mut chars = text.char_indices().skip(1);
-    loop {
-        match chars.next()? {
-            (at, end) if end == quote => {
-                json.push('"');
-                return Some(at + 1);
-            }
-            (_, '\\') => match chars.next()?.1 {
-                '\'' => json.push('\''),
-                'x' => json.push_str("\\u00"),
-                escaped => json.extend(['\\', escaped]),
-            },
-            (_, '"') => json.push_str("\\\""),
-            (_, other) => json.push(other),
-        }
-    }
-}
-
-/// Appends the constant or the number at the start of `text`, and returns its length.
-fn word(text: &str, json: &mut String) -> Option<usize> {
-    let length = text.find([',', ':', ' ', ']', ')', '}'])?;
-    let word = match &text[..length] {
-        "None" => "null",
-        "True" => "true",
-        "False" => "false",
-        number => number,
-    };
-
-    // A dictionary may have numbers as its keys.
-    let quote = if text[length..].starts_with(':') { "\"" } else { "" };
-    json.extend([quote, word, quote]);
-    Some(length)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use proptest::prelude::*;
-
-    #[test]
-    fn python_literals_are_their_values() {
-        for (literal, expected) in [
-            ("['a', True, None, -1.5]", Some(r#"["a",true,null,-1.5]"#)),
-            ("{1: 'it\\'s \"x\"', 'b': (2,)}", Some(r#"{"1":"it's \"x\"","b":[2]}"#)),
-            ("[('r', 'x', [])]", Some(r#"[["r","x",[]]]"#)),
-            ("(nil)", None),
-            ("[a]", None),
-            ("['a]", None),
-            ("[1] [2]", None),
-        ] {
-            let found = python_literal(&Datum::text(literal)).map(|value| value.to_string());
-            assert_eq!(found.as_deref(), expected, "{literal}");
-        }
-    }
-
-    proptest! {
-        #[test]
-        fn any_bracketed_string_is_a_value_or_stays_a_string(inner in "[\\[\\](){}'\"\\\\,: a1éNone-]{0,24}") {
-            let value = python_literal(&Datum::text(&format!("[{inner}]")));
-            prop_assert!(matches!(value, None | Some(Datum::List(_))));
-        }
-    }
+    json::datum(&python::as_json(text)?).ok()
 }

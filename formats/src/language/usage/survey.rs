@@ -68,6 +68,12 @@ impl Survey {
     }
 }
 
+impl Term {
+    /// The meaning of a function that no data type has.
+    #[doc(hidden)]
+    pub const UNKNOWN: &str = "NOT KNOWN";
+}
+
 impl Inspection {
     pub(crate) fn new(recording: Recording, found: Option<Found>) -> Self {
         match found {
@@ -137,7 +143,7 @@ impl Found {
         for (at, names) in meant {
             let is_known = mapping.spec.is_some() || names.iter().all(|name| Verb::called(name).is_some());
             functions.terms[at].meaning =
-                if is_known { Vec::from_iter(names).join(" or ") } else { "NOT KNOWN".into() };
+                if is_known { Vec::from_iter(names).join(" or ") } else { Term::UNKNOWN.into() };
         }
 
         let left = rows.iter().flat_map(|row| &row.said).filter(|said| said.member.is_none());

@@ -239,10 +239,10 @@ fn the_inferred_mapping_reads_the_same_history_with_nothing_inferred() {
     assert!(compared > 600, "{compared}");
 }
 
-/// Long files take the fast path for mapped lines, in pieces; an array of the same records does not.
+/// Long files take the fast path for mapped lines, in pieces; the same records in EDN do not.
 #[test]
 fn mapped_lines_are_read_alike_on_the_fast_path() {
-    let mapping = r#"infer = false
+    let mapping = r#"
         fields = { process = "who", f = "did", key = "request.k", value = "request.v", result = "reply", start = "t0", end = "t1" }
         functions = { S = "write", G = "read", C = "cas" }
         ignore = ["span"]
@@ -276,12 +276,13 @@ fn mapped_lines_are_read_alike_on_the_fast_path() {
         record.as_object().expect("a record").clone()
     };
     let records: Vec<Record> = (0..4_000).map(record).collect();
-    let options = ReadOptions::new().mapping(Mapping::from_toml(mapping, "mapping").expect("a mapping"));
-    let expected = history(&records, Form::Array, &options);
-    for threads in [1, 3] {
-        assert!(
-            history(&records, Form::Lines, &options.clone().threads(threads)) == expected,
-            "{threads} threads"
-        );
+    for infer in [false, true] {
+        let mapping = Mapping::from_toml(&format!("infer = {infer}{mapping}"), "mapping").expect("a mapping");
+        let options = ReadOptions::new().mapping(mapping);
+        let expected = history(&records, Form::Edn, &options);
+        for threads in [1, 3] {
+            let found = history(&records, Form::Lines, &options.clone().threads(threads));
+            assert!(found == expected, "infer = {infer}, {threads} threads");
+        }
     }
 }

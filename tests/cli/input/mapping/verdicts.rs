@@ -15,8 +15,8 @@ fn assert_exit(code: i32, args: &[&str], operations: Value) {
         );
         record
     };
-    let operations: Vec<Record> =
-        operations.as_array().expect("a list").iter().enumerate().map(timed).collect();
+    let Value::Array(operations) = operations else { panic!("a list") };
+    let operations: Vec<Record> = operations.iter().enumerate().map(timed).collect();
 
     for (form, as_events) in FORMS.into_iter().filter(|form| form.0 != Form::Frame) {
         let mut records = operations.clone();

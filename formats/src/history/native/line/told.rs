@@ -49,9 +49,7 @@ impl Draft<'_> {
         let (options, warnings) = (self.source.options, self.ledger.count());
         self.take_record(record, scratch, &mut String::new());
 
-        let is_simple = options.mapping.is_complete
-            && options.keyed != Some(true)
-            && options.mapping.quoted_numbers != Some(true);
+        let is_simple = options.keyed != Some(true) && options.mapping.quoted_numbers != Some(true);
         if is_simple && self.error.is_none() && self.ledger.count() == warnings && self.followed.is_none() {
             scratch.mapped.learn(record, &options.mapping);
         }

@@ -1,0 +1,115 @@
+"""Times `tribunal check` on the same operations in several forms: python3 benches/reading.py PROGRAM [OTHER_PROGRAM].
+
+The check itself is a small part of each time. A second program, such as an earlier release, runs in turn with the first.
+"""
+
+import json
+import statistics
+import subprocess
+import sys
+import tempfile
+import time
+from collections.abc import Callable, Iterator
+from pathlib import Path
+from typing import Any
+
+OPERATIONS = 100_000
+RUNS = 15
+
+Operation = dict[str, Any]
+
+MAPPING = """
+fields = { process = "who", f = "cmd", key = "request.k", value = "request.v", result = "reply", start = "t0", end = "t1" }
+functions = { STOW = "write", FETCH = "read" }
+ignore = ["span"]
+rules = [{ when = { code = 503 }, outcome = "info" }]
+"""
+
+
+def standard(operations: list[Operation]) -> Iterator[str]:
+    return (json.dumps(operation, separators=(",", ":")) for operation in operations)
+
+
+def table(operations: list[Operation]) -> Iterator[str]:
+    columns = ["process", "f", "key", "value", "start", "end"]
+    yield ",".join(columns)
+    for operation in operations:
+        yield ",".join("null" if operation[name] is None else str(operation[name]) for name in columns)
+
+
+def own_names(operations: list[Operation]) -> Iterator[str]:
+    for number, operation in enumerate(operations):
+        record = {"who": operation["process"], "cmd": "FETCH", "request": {"k": operation["key"]}}
+        if operation["f"] == "write":
+            record["cmd"] = "STOW"
+            record["request"]["v"] = operation["value"]
+        else:
+            record["reply"] = operation["value"]
+        record |= {"code": 200, "span": number, "t0": operation["start"], "t1": operation["end"]}
+        yield json.dumps(record, separators=(",", ":"))
+
+
+def jepsen(operations: list[Operation], more: str = "") -> Iterator[str]:
+    """Events of independent keys, with `more` at the end of each."""
+    keys: dict[str, int] = {}
+    events = sorted((op[side], side == "end", at) for at, op in enumerate(operations) for side in ("start", "end"))
+    for index, (instant, is_response, at) in enumerate(events):
+        operation = operations[at]
+        is_open = operation["value"] is None or (operation["f"] == "read" and not is_response)
+        pair = f"[{keys.setdefault(operation['key'], len(keys))} {'nil' if is_open else operation['value']}]"
+        kind = "ok" if is_response else "invoke"
+        yield (
+            f"{{:index {index}, :time {instant}, :type :{kind}, :process {operation['process']}, "
+            f":f :{operation['f']}, :value {pair}{more}}}"
+        )
+
+
+# Each row: its name, its lines, and its mapping.
+ROWS: list[tuple[str, Callable[[list[Operation]], Iterator[str]], str | None]] = [
+    ("JSON Lines", standard, None),
+    ("JSON Lines with a mapping", own_names, MAPPING),
+    ("the same with infer = false", own_names, MAPPING + "infer = false\n"),
+    ("CSV", table, None),
+    ("EDN", jepsen, None),
+    ("EDN with a node in each event", lambda operations: jepsen(operations, ', :node "n1"'), None),
+]
+
+
+def generated(program: str) -> list[Operation]:
+    command = [program, "generate", "-n", str(OPERATIONS), "-p", "10", "--keys", "10"]
+    lines = subprocess.run(command, capture_output=True, text=True, check=True).stdout.splitlines()
+    return [record for record in map(json.loads, lines) if "f" in record]
+
+
+def milliseconds(command: list[str]) -> float | None:
+    """How long a command takes; None if it does not find the history consistent."""
+    begin = time.perf_counter()
+    code = subprocess.run(command, capture_output=True, check=False).returncode
+    return (time.perf_counter() - begin) * 1e3 if code == 0 else None
+
+
+def median(times: list[float | None]) -> str:
+    known = [value for value in times if value is not None]
+    return f"{statistics.median(known):9.1f}" if len(known) == len(times) else "  refused"
+
+
+def main(programs: list[str]) -> None:
+    operations = generated(programs[0])
+    print(f"{OPERATIONS:,} operations; milliseconds, the median of {RUNS} runs of each program")
+
+    with tempfile.TemporaryDirectory() as folder:
+        history = Path(folder, "history")
+        mapping = Path(folder, "mapping.toml")
+        for name, lines, entries in ROWS:
+            history.write_text("".join(line + "\n" for line in lines(operations)))
+            mapping.write_text(entries or "")
+            arguments = ["check", *(["--mapping", str(mapping)] if entries else []), str(history)]
+
+            runs = [[milliseconds([program, *arguments]) for program in programs] for _ in range(RUNS)]
+            print(f"{name:32}", *(median(list(times)) for times in zip(*runs)))
+
+
+if __name__ == "__main__":
+    if len(sys.argv) < 2:
+        sys.exit(__doc__)
+    main(sys.argv[1:])
