@@ -52,7 +52,9 @@ def own_names(operations: list[Operation]) -> Iterator[str]:
 def jepsen(operations: list[Operation], more: str = "") -> Iterator[str]:
     """Events of independent keys, with `more` at the end of each."""
     keys: dict[str, int] = {}
-    events = sorted((op[side], side == "end", at) for at, op in enumerate(operations) for side in ("start", "end"))
+    events = sorted(
+        (op[side], side == "end", at) for at, op in enumerate(operations) for side in ("start", "end")
+    )
     for index, (instant, is_response, at) in enumerate(events):
         operation = operations[at]
         is_open = operation["value"] is None or (operation["f"] == "read" and not is_response)

@@ -262,10 +262,12 @@ fn as_recorded(value: &Datum, history: &History) -> Datum {
 }
 
 /// The history with the times that a model uses. Models that measure time use the recorded clock, if there is one besides the
-/// order of events. The transfers of a bank are transactions to an isolation level, and wherever the first balances are not given.
+/// order of events. The transfers of a bank are transactions to an isolation level, and where neither the data type nor the first balances are given.
 pub(super) fn clocked(history: &History, model: Model, settle: i64) -> Cow<'_, History> {
-    if (matches!(model, Model::Isolation(_))
-        || history.default_initial() == Value::NULL && history.initial_values().len() == 0)
+    let is_open = history.declared_spec().is_none()
+        && history.default_initial() == Value::NULL
+        && history.initial_values().len() == 0;
+    if (is_open || matches!(model, Model::Isolation(_)))
         && let Some(transactions) = bank::as_transactions(history)
     {
         return Cow::Owned(transactions);

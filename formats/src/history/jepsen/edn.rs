@@ -2,7 +2,7 @@
 
 use super::dialect::{Dialect, Step};
 use super::event::Form;
-use super::layout::Layout;
+use super::layout::{Layout, Named};
 use super::plain::Plain;
 use super::shapes::Shapes;
 use super::steps::Access;
@@ -114,7 +114,7 @@ fn event(bytes: &[u8], whole: bool, form: &mut Form, layout: &mut Layout) -> Res
         let start = lexer.at;
         let name: &[u8] = match byte {
             b'}' => {
-                match form.has_extra() {
+                match form.has_lent() {
                     false => layout.close(bytes, before, start + 1),
                     true => layout.clear(),
                 }
@@ -133,9 +133,9 @@ fn event(bytes: &[u8], whole: bool, form: &mut Form, layout: &mut Layout) -> Res
             return Err(Stop::Bad(lexer.at, "a value for the name before it"));
         }
         let field = if byte == b':' { form.named(name) } else { None };
-        layout.push(bytes, before, lexer.at, field);
         if let Some(name) = field {
             let (node, at) = (form.tape.next(), lexer.at);
+            layout.push(bytes, before, at, Named::Known(name));
             lexer.flat(&mut form.tape, 1)?;
             if !form.set(name, node, at) {
                 return Err(Stop::Bad(start, "each name once in an event"));
@@ -143,7 +143,8 @@ fn event(bytes: &[u8], whole: bool, form: &mut Form, layout: &mut Layout) -> Res
         } else {
             let at = lexer.at;
             lexer.pass(1)?;
-            form.set_extra(name, start, at..lexer.at);
+            let row = form.set_extra(name, start, at..lexer.at);
+            layout.push(bytes, before, at, Named::Unknown(row, start - before));
         }
     }
 }

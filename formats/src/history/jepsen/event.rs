@@ -86,7 +86,14 @@ impl Form {
     /// The fields that it has, with their values.
     #[inline]
     pub(crate) fn fields(&self) -> impl Iterator<Item = (Name, Node)> {
-        self.has.view_bits::<Lsb0>().iter_ones().map(|at| (Name::ALL[at], self.fields[at].node))
+        // The iterator of a bit slice would cost as much as the rest of the row.
+        let [low, high] = self.has.map(u64::from);
+        let mut left = high << u32::BITS | low;
+        std::iter::from_fn(move || {
+            let at = (left != 0).then(|| left.trailing_zeros() as usize)?;
+            left &= left - 1;
+            Some((Name::ALL[at], self.fields[at].node))
+        })
     }
 
     /// Records the value of a field, which begins at `at`; false if it has one already.
@@ -134,16 +141,23 @@ impl Form {
             .map_or(field.name(), |lent| self.called.name(lent.1))
     }
 
-    /// Whether there are unknown fields.
-    pub(super) fn has_extra(&self) -> bool {
-        !self.left.is_empty()
+    /// Whether fields were given under other names. What these mean depends on the other fields of the event.
+    pub(super) fn has_lent(&self) -> bool {
+        self.lent != Names::default()
     }
 
-    /// Records an unknown field, which begins at `start`.
-    pub(super) fn set_extra(&mut self, name: &[u8], start: usize, value: Range<usize>) {
-        let (row, end) = (self.called.look_up(&String::from_utf8_lossy(name)).1, value.end);
+    /// Records an unknown field, which begins at `start`, and returns the row of its name.
+    pub(super) fn set_extra(&mut self, name: &[u8], start: usize, value: Range<usize>) -> u32 {
+        let row = self.called.look_up(&String::from_utf8_lossy(name)).1;
+        self.set_unknown(row, start, value);
+        row
+    }
+
+    /// Like `set_extra`, for a name that was looked up before.
+    #[inline]
+    pub(super) fn set_unknown(&mut self, row: u32, start: usize, value: Range<usize>) {
         self.left.push((row, value.start));
-        self.extra = Some((self.extra.map_or(start, |(first, _)| first), end));
+        self.extra = Some((self.extra.map_or(start, |(first, _)| first), value.end));
     }
 }
 

@@ -33,7 +33,22 @@ pub(super) struct Layout {
 #[derive(Clone, Copy, Debug)]
 struct Part {
     text: Known,
-    name: Option<Name>,
+    field: Named,
+}
+
+/// What the name of a field was found to be.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum Named {
+    Known(Name),
+    /// The row of the name in the form, and where the name begins in the text before the value.
+    Unknown(u32, usize),
+}
+
+impl Part {
+    #[inline]
+    fn name(&self) -> Option<Name> {
+        if let Named::Known(name) = self.field { Some(name) } else { None }
+    }
 }
 
 /// `None` if the text is too long, or has more than names, colons, commas, blanks and the last bracket. Other bytes could change
@@ -52,12 +67,12 @@ impl Layout {
     }
 
     /// Adds a field. Its name begins somewhere after `from`, and its value begins at `to`.
-    pub(super) fn push(&mut self, bytes: &[u8], from: usize, to: usize, name: Option<Name>) {
+    pub(super) fn push(&mut self, bytes: &[u8], from: usize, to: usize, field: Named) {
         // The name must end before the value begins. Otherwise another value could continue the name.
         let text = bytes[from..to].last().filter(|last| last.is_ascii_whitespace());
         match text.and_then(|_| known(&bytes[from..to])) {
-            Some(text) => self.parts.push(Part { text, name }),
-            None => self.parts.push(Part { text: Known::default(), name }),
+            Some(text) => self.parts.push(Part { text, field }),
+            None => self.parts.push(Part { text: Known::default(), field }),
         }
     }
 
@@ -69,10 +84,11 @@ impl Layout {
             None => self.clear(),
         }
         let clocks = [Name::Time, Name::Index];
-        let names = self.parts.iter().filter_map(|part| part.name).filter(|name| !clocks.contains(name));
+        let names = self.parts.iter().filter_map(Part::name).filter(|name| !clocks.contains(name));
         let fields = names.clone().filter(|name| PLAIN.contains(name)).count();
         let texts = self.parts.iter().skip(1).map(|part| part.text).chain([self.end]);
         self.is_plain = (fields, names.count()) == (PLAIN.len(), PLAIN.len())
+            && self.parts.iter().all(|part| part.name().is_some())
             && texts.into_iter().all(|text| ends_atom(text.first()));
     }
 
@@ -98,7 +114,7 @@ impl Layout {
                 return None;
             }
             glance.at += part.text.len();
-            match part.name {
+            match part.name() {
                 Some(Name::Process) => event.process = glance.number()?,
                 Some(Name::Type) => event.kind = glance.kind()?,
                 Some(Name::F) if glance.is_txn() => event.function = Function::Txn,
@@ -118,7 +134,7 @@ impl Layout {
 
     /// The fields in their order, each with the length of the text before its value.
     pub(super) fn values(&self) -> impl Iterator<Item = (Name, usize)> {
-        self.parts.iter().filter_map(|part| Some((part.name?, part.text.len())))
+        self.parts.iter().filter_map(|part| Some((part.name()?, part.text.len())))
     }
 
     /// Reads the event at the start of `bytes` and returns its length, or `None` if it has another layout or is malformed.
@@ -134,9 +150,10 @@ impl Layout {
             if !part.text.stands(bytes, lexer.at) {
                 return None;
             }
+            let before = lexer.at;
             lexer.at += part.text.len();
-            match part.name {
-                Some(name) => {
+            match part.field {
+                Named::Known(name) => {
                     let (node, from) = (form.tape.next(), lexer.at);
                     let mut at = from;
                     if !lexer.short(&mut form.tape) {
@@ -147,10 +164,12 @@ impl Layout {
                     }
                     form.set(name, node, at);
                 }
-                None => {
+                Named::Unknown(row, offset) => {
+                    lexer.form().ok()?;
                     let at = lexer.at;
                     lexer.pass(1).ok()?;
-                    on_one_line &= memchr(b'\n', &bytes[at..lexer.at]).is_none();
+                    on_one_line &= memchr(b'\n', &bytes[before..lexer.at]).is_none();
+                    form.set_unknown(row, before + offset, at..lexer.at);
                 }
             }
         }
@@ -163,7 +182,9 @@ impl Layout {
 mod tests {
     use super::super::dialect::{Dialect, Step};
     use super::super::edn::Edn;
+    use super::super::event::Event;
     use super::*;
+    use crate::input::Position;
     use proptest::prelude::*;
 
     const EVENTS: [&str; 6] = [
@@ -187,7 +208,9 @@ mod tests {
         assert!(!on_one_line || !text[start..end].contains(&b'\n'));
         let names =
             [Name::Type, Name::Process, Name::F, Name::Value, Name::Key, Name::Lock, Name::Mode, Name::Ok];
-        format!("{step:?} {:?} {:?} {}", form.tape, names.map(|name| form.field(name)), form.has_extra())
+        let event = Event { bytes: text, form: &form, place: Position { line: 1, column: 1 }, offset: 0 };
+        let unknown = (event.unknown_fields().collect::<Vec<_>>(), event.extra());
+        format!("{step:?} {:?} {:?} {:?}", form.tape, names.map(|name| form.field(name)), unknown)
     }
 
     /// An event with a layout that no other event has.
@@ -200,7 +223,7 @@ mod tests {
         assert_eq!(layout.read(EVENTS[0].as_bytes(), &mut form), None);
         let fields = [(1, 10, Name::Process), (11, 19, Name::Type), (26, 31, Name::F), (37, 46, Name::Value)];
         for (from, to, name) in fields {
-            layout.push(EVENTS[0].as_bytes(), from, to, Some(name));
+            layout.push(EVENTS[0].as_bytes(), from, to, Named::Known(name));
         }
         layout.close(EVENTS[0].as_bytes(), 47, 48);
         let next = format!("{}\n{}", EVENTS[1], EVENTS[0]);
