@@ -27,10 +27,12 @@ rules = [{ when = { code = 503 }, outcome = "info" }]
 
 
 def standard(operations: list[Operation]) -> Iterator[str]:
+    """Lines as tribunal writes them."""
     return (json.dumps(operation, separators=(",", ":")) for operation in operations)
 
 
 def table(operations: list[Operation]) -> Iterator[str]:
+    """The rows of a CSV file."""
     columns = ["process", "f", "key", "value", "start", "end"]
     yield ",".join(columns)
     for operation in operations:
@@ -38,6 +40,7 @@ def table(operations: list[Operation]) -> Iterator[str]:
 
 
 def own_names(operations: list[Operation]) -> Iterator[str]:
+    """Lines that need the mapping."""
     for number, operation in enumerate(operations):
         record = {"who": operation["process"], "cmd": "FETCH", "request": {"k": operation["key"]}}
         if operation["f"] == "write":
@@ -78,6 +81,7 @@ ROWS: list[tuple[str, Callable[[list[Operation]], Iterator[str]], str | None]] =
 
 
 def generated(program: str) -> list[Operation]:
+    """A consistent history of registers."""
     command = [program, "generate", "-n", str(OPERATIONS), "-p", "10", "--keys", "10"]
     lines = subprocess.run(command, capture_output=True, text=True, check=True).stdout.splitlines()
     return [record for record in map(json.loads, lines) if "f" in record]
@@ -91,11 +95,13 @@ def milliseconds(command: list[str]) -> float | None:
 
 
 def median(times: list[float | None]) -> str:
+    """A cell of the table."""
     known = [value for value in times if value is not None]
     return f"{statistics.median(known):9.1f}" if len(known) == len(times) else "  refused"
 
 
 def main(programs: list[str]) -> None:
+    """Prints the table."""
     operations = generated(programs[0])
     print(f"{OPERATIONS:,} operations; milliseconds, the median of {RUNS} runs of each program")
 
@@ -108,7 +114,7 @@ def main(programs: list[str]) -> None:
             arguments = ["check", *(["--mapping", str(mapping)] if entries else []), str(history)]
 
             runs = [[milliseconds([program, *arguments]) for program in programs] for _ in range(RUNS)]
-            print(f"{name:32}", *(median(list(times)) for times in zip(*runs)))
+            print(f"{name:32}", *(median(list(times)) for times in zip(*runs, strict=True)))
 
 
 if __name__ == "__main__":

@@ -1,7 +1,10 @@
 //! The options that several subcommands share.
 
 mod bank;
+mod clocked;
 mod mapping;
+
+pub(super) use clocked::clocked;
 
 use super::data_type::{DataType, DataTypeParser, Listed, ListedParser};
 use super::units;
@@ -9,7 +12,6 @@ use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 use clap::error::ErrorKind;
 use clap::{Arg, Args, Command, ValueEnum};
 use serde::{Deserialize, Serialize};
-use std::borrow::Cow;
 use std::ffi::OsStr;
 use std::fmt;
 use std::num::NonZeroUsize;
@@ -258,24 +260,6 @@ fn as_recorded(value: &Datum, history: &History) -> Datum {
             Datum::Int(float as i64)
         }
         _ => value.clone(),
-    }
-}
-
-/// The history with the times that a model uses. Models that measure time use the recorded clock, if there is one besides the
-/// order of events. The transfers of a bank are transactions to an isolation level, and where neither the data type nor the first balances are given.
-pub(super) fn clocked(history: &History, model: Model, settle: i64) -> Cow<'_, History> {
-    let is_open = history.declared_spec().is_none()
-        && history.default_initial() == Value::NULL
-        && history.initial_values().len() == 0;
-    if (is_open || matches!(model, Model::Isolation(_)))
-        && let Some(transactions) = bank::as_transactions(history)
-    {
-        return Cow::Owned(transactions);
-    }
-    let measured = matches!(model, Model::DeltaAtomic(_)) || (model == Model::Eventual && settle > 0);
-    match measured && history.has_clock() {
-        true => Cow::Owned(history.by_clock()),
-        false => Cow::Borrowed(history),
     }
 }
 

@@ -198,8 +198,9 @@ impl Words<'_> {
             (Function::Inc, value) => {
                 let amount = self.amount(value, builder)?;
                 micros.push(Micro::new(function, key, amount));
-                let is_sum =
-                    |result: &Node| !is_call && !matches!(event.tape().token(*result), Token::Bool(_));
+                let is_sum = |result: &Node| {
+                    !is_call && !matches!(event.tape().token(*result), Token::Bool(_) | Token::Nil)
+                };
                 if let Some(result) = self.event.node(Name::Result).filter(is_sum) {
                     spelled.returned = self.sum(result, amount, builder)?;
                 }

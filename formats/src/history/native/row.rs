@@ -1,16 +1,17 @@
 //! One line of a native history, scanned: its members by name, and errors that point at them.
 
 mod errors;
+mod found;
 mod scanned;
 
+pub(super) use found::Found;
 pub(crate) use scanned::Scanned;
 
 use crate::error::FormatError;
 use crate::json::{Fault, Scanner, Token};
-use crate::names::{Called, Means};
+use crate::names::Means;
 use crate::usage::Told;
 use std::borrow::Cow;
-use std::ops::Range;
 use tribunal_checker::history::{HistoryBuilder, Value};
 
 pub(super) use crate::names::Member as Field;
@@ -22,33 +23,6 @@ const COMMON: usize = Field::Index as usize + 1;
 #[inline]
 fn is_stored(field: Field) -> bool {
     (field as usize) < COMMON
-}
-
-/// Members of a line that an operation does not store, and what their names were found to mean.
-#[derive(Default, Debug)]
-pub(super) struct Found {
-    /// These members of the last line, with their byte ranges.
-    pub(super) beside: Vec<Range<usize>>,
-    /// Its members that have other names than tribunal's, each with the row of its name.
-    pub(super) lent: Vec<(Field, u32)>,
-    /// What its function was called, if a mapping may have renamed it.
-    pub(super) recorded: String,
-    /// Names that are not tribunal's own.
-    pub(super) called: Called,
-}
-
-impl Found {
-    #[inline]
-    fn clear(&mut self) {
-        self.beside.clear();
-        self.lent.clear();
-        self.recorded.clear();
-    }
-
-    /// What a member of the last line was called.
-    pub(super) fn name(&self, field: Field) -> &str {
-        self.lent.iter().find(|lent| lent.0 == field).map_or(field.name(), |lent| self.called.name(lent.1))
-    }
 }
 
 /// A name and the quote that closes it, as the first bytes of a little-endian word, and which bytes those are.

@@ -146,7 +146,7 @@ pub(super) fn no_in<'v>(name: &str, value: &'v Datum) -> Option<(String, &'v Dat
     match value {
         // The parsers limit the depth of a value.
         Datum::Map(fields) => {
-            let mut inner = fields.iter().filter(|field| field.1 != Datum::Int(0));
+            let mut inner = fields.iter().filter(|field| field.1 != Datum::Int(0) && !is_condition(&field.0));
             let (path, no) = inner.find_map(|(name, value)| no_in(name, value))?;
             Some((format!("{name}.{path}"), no))
         }

@@ -17,6 +17,14 @@ use tribunal_checker::spec::{Answer, SpecKind, answers};
 /// Gives all results their standard form.
 pub(super) fn settle(rows: &mut [Told], ops: &[Op], spec: Option<&str>, notes: &mut Vec<String>) {
     let is_bounded = spec == Some(SpecKind::BoundedQueue.name());
+    // Where a read says no beside its result, that is only the zero of a field that all records have.
+    let is_beside_result = |row: &Told| {
+        row.get(Member::Ok) == Some(&Datum::Bool(false))
+            && row.verb().is_some_and(|verb| verb.function().returns_value())
+            && row.some(Member::Result).or(row.some(Member::Value)).is_some_and(|found| !is_zero(found))
+    };
+    let no_is_idle = rows.iter().any(is_beside_result);
+
     let (mut refused, mut previous) = (0, 0);
     for &op in ops {
         let (Some(at), Some(verb)) = (op.answer, rows[op.call].verb()) else { continue };
@@ -37,7 +45,9 @@ pub(super) fn settle(rows: &mut [Told], ops: &[Op], spec: Option<&str>, notes: &
             }
         } else if may(Answer::Value) && verb != Verb::Drain {
             read(row, is_no);
-        } else if function == Function::Txn || function == Function::Echo || function == Function::Sync {
+        } else if matches!(function, Function::Txn | Function::Echo | Function::Sync)
+            || is_no && has_no_place && no_is_idle
+        {
             row.release(Member::Ok);
         } else if is_no && verb == Verb::Delete {
             previous += 1;
@@ -90,6 +100,11 @@ pub(super) fn settle(rows: &mut [Told], ops: &[Op], spec: Option<&str>, notes: &
         let were = if refused == 1 { "was" } else { "were" };
         notes.push(format!("{} {were} refused and had no effect", count(refused)));
     }
+}
+
+/// Whether a value is what Go returns beside a no.
+fn is_zero(value: &Datum) -> bool {
+    matches!(value, Datum::Int(0) | Datum::Bool(false)) || *value == Datum::text("")
 }
 
 /// Like [`settle`], for a record that is read by itself. Returns false for a response that would change the function of its invocation.

@@ -76,6 +76,17 @@ fn floats_and_python_literals_are_read_as_the_clean_records() {
 }
 
 #[test]
+fn an_empty_cell_for_a_result_is_named() {
+    let text = b"process,f,value\n0,write,1\n0,read,\n0,read,NULL\n";
+    let notes = read_bytes(text, "run.csv", &ReadOptions::new()).expect("a format").remove(0).notes;
+
+    assert!(
+        notes[0].starts_with("warning: an empty cell") && notes[0].contains("(line 3, 1 in all)"),
+        "{notes:?}"
+    );
+}
+
+#[test]
 fn one_field_of_json_keeps_a_float_apart_from_its_integer() {
     let text = br#"{"process":0,"f":"write","value":1}
 {"process":0,"f":"read","value":1.0}"#;

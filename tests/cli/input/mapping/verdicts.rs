@@ -109,6 +109,15 @@ fn a_field_that_every_record_has_for_nothing_changes_no_verdict() {
 }
 
 #[test]
+fn a_no_beside_the_result_of_a_read_accuses_nobody() {
+    assert_exit(
+        2,
+        &["check"],
+        json!([{"f": "write", "value": 1, "ok": false}, {"f": "read", "value": 1, "ok": false}]),
+    );
+}
+
+#[test]
 fn a_bank_is_a_bank_with_its_balances_given_in_any_way() {
     let transfer = json!({"f": "transfer", "value": {"from": "a", "to": "b", "amount": 3}});
     let read = |a, b| json!({"f": "read", "value": {"a": a, "b": b}});

@@ -2,7 +2,7 @@
 
 use super::{Draft, Style};
 use crate::error::{ErrorKind, FormatError};
-use crate::format::NilRead;
+use crate::format::{Format, NilRead};
 use crate::input::Line;
 use crate::recording::Recording;
 use crate::{order, usage};
@@ -47,6 +47,9 @@ impl Draft<'_> {
         }
         // The kind keeps this error from being replaced by that of the first reading, which knew no such function.
         let history = history.map_err(|error| if is_named { error.of_call() } else { error });
+        if self.source.format == Format::Table && self.source.options.nil_read.is_none() {
+            self.notes.extend(history.as_ref().ok().and_then(empty_results));
+        }
         self.notes.extend(order::fences(self.fences));
         self.notes.extend(self.ledger.warnings());
         Recording { notes: self.notes, ..self.source.recording(&self.name, history) }
@@ -133,6 +136,25 @@ impl Draft<'_> {
         ));
         true
     }
+}
+
+/// The warning about reads with an empty cell, which is also how pandas writes null.
+fn empty_results(history: &History) -> Option<String> {
+    let is_read = |op: OpId| {
+        history.function(op).returns_value() || history.function(op) == Function::Call && history.shared(op)
+    };
+    let is_empty = |&op: &OpId| {
+        history.outcome(op) == Outcome::Ok
+            && is_read(op)
+            && history.micros(op).last().is_some_and(|result| !result.value.is_known())
+    };
+
+    let mut empty = history.ops().filter(is_empty);
+    let line = history.line(empty.next()?);
+    Some(format!(
+        "warning: an empty cell is a result that was not recorded, and is not checked (line {line}, {} in all); where nothing was there, write NULL",
+        1 + empty.count()
+    ))
 }
 
 /// A note about versions that the header does not claim.
