@@ -6,6 +6,7 @@
 
 mod counters;
 mod initial;
+mod order;
 mod timing;
 mod values;
 
@@ -77,7 +78,9 @@ impl Signs {
 #[cfg(feature = "check")]
 pub(super) fn of_history(history: &History, spec: Option<SpecKind>) -> Vec<String> {
     let operations: Vec<OpId> = history.ops().collect();
-    Signs::of(history, spec, &operations).0.into_iter().map(|sign| sign.sentence).collect()
+    let signs = Signs::of(history, spec, &operations).0.into_iter().map(|sign| sign.sentence);
+
+    order::against_times(history, &operations).into_iter().chain(signs).collect()
 }
 
 /// The sentence about the mistake that a violation has the signature of, if there is one.
@@ -87,6 +90,12 @@ pub(super) fn of_violation(
     spec: SpecKind,
     explanation: &Explanation,
 ) -> Option<String> {
+    // If the order itself is in doubt, every other sign may only follow from that.
+    if model.needs_times()
+        && let Some(sentence) = order::against_times(history, &explanation.operations)
+    {
+        return Some(sentence);
+    }
     if explanation.has_near_miss {
         return None;
     }

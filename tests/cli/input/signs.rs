@@ -98,6 +98,42 @@ fn an_injected_mistake_is_named_by_check_and_by_inspect() {
     }
 }
 
+/// The events of a harness that writes an invocation together with its response, when the operation ends.
+fn written_late(mut records: Vec<Value>) -> Vec<Value> {
+    records.retain(|record| record.get("f").is_some());
+    records.sort_by_key(|record| record["end"].as_i64());
+
+    let events = |record: &Value| {
+        let argument = if is_read(record) { &Value::Null } else { &record["value"] };
+        [("invoke", "start", argument), ("ok", "end", &record["value"])].map(|(kind, time, value)| {
+            json!({"type": kind, "process": record["process"], "f": record["f"], "value": value, "time": record[time]})
+        })
+    };
+    records.iter().flat_map(events).collect()
+}
+
+#[test]
+fn a_violation_that_only_the_order_of_events_causes_names_the_times() {
+    let mut violated = 0;
+    for spec in ["register", "queue", "stack"] {
+        for seed in 1..=5 {
+            let events = written_late(correct(spec, seed));
+            assert_eq!(run(&["check", "--order", "time"], &events).code, 0, "{spec} {seed}");
+
+            let checked = run(&["check"], &events);
+            violated += usize::from(checked.code == 1);
+            assert!(
+                checked.code == 0 || checked.out.contains("--order time"),
+                "{spec} {seed}: {}",
+                checked.out
+            );
+            assert!(run(&["inspect"], &events).out.contains("--order time"), "{spec} {seed}");
+        }
+    }
+
+    assert!(violated >= 5, "{violated}");
+}
+
 /// Operations of these clients, one after the other. Each takes one unit of time and has ten to itself.
 fn serial(operations: Value) -> Vec<Value> {
     let Value::Array(mut records) = operations else { panic!("a list") };
