@@ -100,7 +100,8 @@ fn explained(
         let refuted = torn.as_ref().unwrap_or(refuted);
         let (told, names) = isolation::tell(history, model, refuted);
         let shown = nearest(&told.named, told.guilty.first().copied());
-        let told = Explanation { names, ..made(told, shown, false, &|op| op) };
+        let anomaly = Some(refuted.0.anomaly.to_string());
+        let told = Explanation { names, anomaly, ..made(told, shown, false, &|op| op) };
         return story::transactions::add(history, &refuted.0, told);
     }
     if let Some(steps) = &smallest.steps {

@@ -172,8 +172,10 @@ pub fn profile_by(
         (Model::Protocol(stronger), Model::Protocol(weaker)) => stronger.imply(weaker),
         _ => lattice.implies(stronger, weaker),
     };
-    let implied_by_holding = |model: &Model| holding.iter().any(|&other| implies(other, *model));
-    let implies_breaking = |model: &Model| breaking.iter().any(|&other| implies(*model, other));
+    // On some histories two models mean the same. Then neither hides the other.
+    let is_stronger = |stronger, weaker| implies(stronger, weaker) && !implies(weaker, stronger);
+    let implied_by_holding = |model: &Model| holding.iter().any(|&other| is_stronger(other, *model));
+    let implies_breaking = |model: &Model| breaking.iter().any(|&other| is_stronger(*model, other));
     let strongest = holding.iter().copied().filter(|model| !implied_by_holding(model)).collect();
     let weakest = breaking.iter().copied().filter(|model| !implies_breaking(model)).collect();
     Ok(Profile { entries, strongest, weakest })

@@ -15,6 +15,8 @@ mod monitor;
 mod profile;
 #[cfg(feature = "quorum")]
 mod quorum;
+#[cfg(all(feature = "run", not(target_family = "wasm")))]
+mod run;
 mod shrink;
 mod specs;
 
@@ -32,6 +34,9 @@ pub(crate) enum Command {
     Check(check::CheckArgs),
     /// Check histories against every model that applies: the strongest that hold, the weakest that are violated
     Profile(profile::ProfileArgs),
+    /// Run a workload against a database or an adapter program, with faults, and check the history
+    #[cfg(all(feature = "run", not(target_family = "wasm")))]
+    Run(Box<run::RunArgs>),
     /// Check certificates again, with code that shares nothing with the engine
     Certify(certify::CertifyArgs),
     /// Find the smallest part of a violated history that shows the violation
@@ -72,6 +77,8 @@ pub(crate) fn run(
     match command {
         Command::Check(args) => check::run(args, console),
         Command::Profile(args) => profile::run(args, console),
+        #[cfg(all(feature = "run", not(target_family = "wasm")))]
+        Command::Run(args) => run::run(*args, console),
         Command::Certify(args) => certify::run(&args, console),
         Command::Shrink(args) => shrink::run(&args, console),
         Command::Inspect(args) => inspect::run(&args, console),

@@ -121,6 +121,12 @@ impl Console<'_> {
         self.say("warning", Role::Doubt, message);
     }
 
+    /// Prints a line that is neither a result nor a problem.
+    #[cfg(all(feature = "run", not(target_family = "wasm")))]
+    pub(crate) fn tell(&mut self, message: &str) {
+        let _ = writeln!(self.stderr, "{}", clean_lines(message));
+    }
+
     fn say(&mut self, what: &str, role: Role, message: &str) {
         let look = Look::detect(self.stderr.is_terminal());
         // If standard error fails too, there is no way to report it.

@@ -29,7 +29,9 @@ impl Renderer {
         match self.format {
             ReportFormat::Human => match history {
                 Some(history) if outcomes.iter().any(|outcome| outcome.standing.is_some()) => {
-                    vec![Piece::Text(profile::human(outcomes, history, &self.look, self.quiet))]
+                    let mut text = profile::human(outcomes, history, &self.look, self.quiet);
+                    text.extend(self.walks.then(|| profile::counterexample(outcomes, history, &self.look)));
+                    vec![Piece::Text(text)]
                 }
                 _ => {
                     let told = outcomes.iter().filter(|outcome| self.tells(outcome.verdict()));

@@ -1,6 +1,6 @@
 //! A profile for people: the lattice with a mark at each model, and a summary.
 
-use super::human::{facts, notes, paragraph, told};
+use super::human::{facts, notes, paragraph, picture, told};
 use super::lattice::{Lines, draw};
 use super::levels::draw_levels;
 use super::look::{Look, Role, plain_width};
@@ -9,7 +9,7 @@ use super::{Answer, NOTHING, Outcome, VACUOUS};
 use crate::text::clean;
 use std::collections::BTreeMap;
 use std::time::Duration;
-use tribunal_explain::Lattice;
+use tribunal_explain::{Explanation, Lattice};
 use tribunal_history::history::History;
 use tribunal_history::model::{Guarantees, Model};
 
@@ -134,6 +134,25 @@ fn legend(outcomes: &[Outcome], look: &Look) -> String {
     format!("  {}\n\n", meanings.into_values().collect::<Vec<_>>().join(gap))
 }
 
+/// The explanations of the weakest violated models, each once, with the names of the models that share it.
+fn weakest_violations(outcomes: &[Outcome]) -> Vec<(String, &Explanation)> {
+    let mut violations: Vec<(String, &Explanation)> = Vec::new();
+    for outcome in outcomes.iter().filter(|outcome| outcome.standing.is_some_and(|standing| standing.weakest)) {
+        let Some(explanation) = &outcome.explanation else { continue };
+        match violations.iter_mut().find(|(_, earlier)| earlier.summary == explanation.summary) {
+            Some((models, _)) => *models += &format!(", {}", outcome.model),
+            None => violations.push((outcome.model.to_string(), explanation)),
+        }
+    }
+    violations
+}
+
+/// The first of the weakest violations, as `check` shows it.
+pub(crate) fn counterexample(outcomes: &[Outcome], history: &History, look: &Look) -> String {
+    let Some((models, explanation)) = weakest_violations(outcomes).into_iter().next() else { return String::new() };
+    format!("{models}: {}\n{}", look.paint(Role::Bad, "VIOLATED"), picture(history, explanation, look))
+}
+
 /// A sentence about a profile, with its depth and what it is.
 pub(crate) type Remark = (usize, Role, String);
 
@@ -164,10 +183,9 @@ pub(crate) fn remarks(outcomes: &[Outcome]) -> Vec<Remark> {
     if !weakest.is_empty() {
         say(format!("weakest that are violated: {}", weakest.join(", ")), 0, Role::Bad);
     }
-    for outcome in outcomes.iter().filter(|outcome| standing(outcome).weakest) {
-        if let Some(explanation) = &outcome.explanation {
-            say(format!("{}: {}.", outcome.model, explanation.summary), 1, Role::Plain);
-        }
+    for (models, explanation) in weakest_violations(outcomes) {
+        let anomaly = explanation.anomaly.as_ref().map_or_else(String::new, |anomaly| format!("{anomaly}. "));
+        say(format!("{models}: {anomaly}{}.", explanation.summary), 1, Role::Plain);
     }
     let vacuous = those(&|outcome| outcome.vacuous);
     if !vacuous.is_empty() {

@@ -13,6 +13,8 @@ use tribunal_checker::protocols::figure::Figure;
 pub struct Explanation {
     /// One sentence, without its full stop.
     pub summary: String,
+    /// The name of the anomaly, for transactions: `G2-item (write skew)`.
+    pub anomaly: Option<String>,
     /// Further sentences, without their full stops. Reports put the diagram between the summary and them.
     pub details: Vec<String>,
     /// The operations that matter, at most `SHOWN`, in the order of the input.

@@ -100,6 +100,16 @@ pub(crate) struct TrialArgs {
     )]
     every: Duration,
 
+    #[command(flatten)]
+    results: ResultArgs,
+
+    #[command(flatten)]
+    procedures: ProcedureArgs,
+}
+
+// How results are shown, and where.
+#[derive(Args, Debug)]
+pub(crate) struct ResultArgs {
     /// Form of the results
     #[arg(long, value_name = "FORM", default_value = "human", help_heading = "Output")]
     format: ReportFormat,
@@ -110,7 +120,7 @@ pub(crate) struct TrialArgs {
 
     /// Walk through the steps that lead to each violation, with what the object held after each
     #[arg(long, help_heading = "Output")]
-    explain: bool,
+    pub(super) explain: bool,
 
     /// Where certificates go: `none`, `inline` in json and jsonl results, or a folder for one file each
     /// [default: inline up to 1,000 operations; beyond that those of violations, where they are small]
@@ -119,9 +129,22 @@ pub(crate) struct TrialArgs {
 
     #[command(flatten)]
     output: OutputArgs,
+}
 
-    #[command(flatten)]
-    procedures: ProcedureArgs,
+#[cfg(all(feature = "run", not(target_family = "wasm")))]
+impl TrialArgs {
+    /// The arguments for a history that this program has just recorded. It needs no options for reading.
+    pub(super) fn of_recorded(
+        unknown: UnknownArg,
+        require_ops: usize,
+        limits: LimitArgs,
+        results: ResultArgs,
+    ) -> Result<Self, Failure> {
+        let none = Self::augment_args(clap::Command::new("check")).try_get_matches_from(["check"]);
+        let defaults: Result<Self, _> = none.and_then(|none| clap::FromArgMatches::from_arg_matches(&none));
+        let defaults = defaults.map_err(|error| Failure::Usage(error.to_string()))?;
+        Ok(Self { unknown, require_ops, limits, results, ..defaults })
+    }
 }
 
 /// Where certificates go.
@@ -143,10 +166,8 @@ impl From<&str> for Certificates {
 }
 
 /// Runs `check`.
-pub(super) fn run(mut args: CheckArgs, console: &mut Console<'_>) -> Result<Exit, Failure> {
-    let mut seen = Vec::new();
-    args.models.retain(|&model| !seen.contains(&model) && (seen.push(model), true).1);
-    try_all(args.histories, Question::Models(args.models), args.trial, console)
+pub(super) fn run(args: CheckArgs, console: &mut Console<'_>) -> Result<Exit, Failure> {
+    try_all(args.histories, Question::of_models(args.models), args.trial, console)
 }
 
 /// Checks histories and reports the results.
@@ -157,9 +178,9 @@ pub(super) fn try_all(
     console: &mut Console<'_>,
 ) -> Result<Exit, Failure> {
     inputs::check(&histories)?;
-    inputs::spare_below(&histories, args.folders, &args.output)?;
-    args.output.beside.clone_from(&args.checkpoint);
-    if let Some(Certificates::Folder(folder)) = &args.certificates {
+    inputs::spare_below(&histories, args.folders, &args.results.output)?;
+    args.results.output.beside.clone_from(&args.checkpoint);
+    if let Some(Certificates::Folder(folder)) = &args.results.certificates {
         std::fs::create_dir_all(folder)
             .map_err(|error| Failure::Usage(format!("cannot make {}: {error}", folder.display())))?;
     }
@@ -170,16 +191,16 @@ pub(super) fn try_all(
     let watchdog = console.watch_over(args.limits.memory, watchdog::LATE);
     pace.end().into_iter().for_each(|end| watchdog.end_at(end));
     let stdin = console.take_input();
-    let progress = console.progress_below(&histories, args.folders, &args.output);
+    let progress = console.progress_below(&histories, args.folders, &args.results.output);
     let sources = judge::Sources::new(&stdin.lines, &histories);
-    let mut output = Output::open(&args.output, &mut *console.stdout)?;
+    let mut output = Output::open(&args.results.output, &mut *console.stdout)?;
     let look = Look::detect(output.terminal);
     let threads = args.limits.threads();
     let folders = Folders::default();
     let reading = Reading {
         histories: histories.into(),
         listing: args.folders.with(&args.read),
-        output: args.output.clone(),
+        output: args.results.output.clone(),
         folders: Arc::clone(&folders),
         stdin,
         options: args.read.options().threads(threads),
@@ -189,14 +210,14 @@ pub(super) fn try_all(
     };
     let unknown_passes = args.unknown == UnknownArg::Warn;
     let renderer =
-        Renderer { format: args.format, look, unknown_passes, quiet: args.quiet, walks: args.explain };
+        Renderer { format: args.results.format, look, unknown_passes, quiet: args.results.quiet, walks: args.results.explain };
     let required = match &question {
         Question::Models(_) => None,
         Question::Profile { required } => Some(required.iter().map(Model::to_string).collect()),
     };
     let (mut checkpoint, mut earlier, mut refused) = (None, None, None);
     if let Some(path) = &args.checkpoint {
-        let options = (&question, args.settle, &args.read, renderer, &args.certificates, args.require_ops);
+        let options = (&question, args.settle, &args.read, renderer, &args.results.certificates, args.require_ops);
         let (opened, found, warning) = Checkpoint::open(path, args.every, format!("{options:?}"))?;
         (checkpoint, earlier, refused) = (Some(opened), Some(found), warning);
     }
@@ -209,7 +230,7 @@ pub(super) fn try_all(
         earlier,
         watchdog,
         renderer,
-        certificates: args.certificates,
+        certificates: args.results.certificates,
         require_ops: args.require_ops,
         shard: args.shard,
         procedures: args.procedures,
@@ -237,7 +258,7 @@ pub(super) fn try_all(
         tally: Tally::default(),
         progress,
         closing,
-        format: args.format,
+        format: args.results.format,
         histories: 0,
         waiting: Waiting::default(),
         checkpoint,

@@ -103,9 +103,10 @@ impl Draft<'_> {
             _ => row.bool(Field::Versions)? == Some(true),
         };
         self.header = Some(header);
-        row.left
-            .iter()
-            .try_for_each(|&(name, _)| self.ledger.column(&self.source, found.called.name(name), 1))
+
+        // `run` says how the history was recorded.
+        let left = row.left.iter().map(|&(name, _)| found.called.name(name));
+        left.filter(|&name| name != "run").try_for_each(|name| self.ledger.column(&self.source, name, 1))
     }
 
     /// Gives a queue this capacity, which is stored as its initial value.

@@ -54,6 +54,15 @@ pub(crate) enum Question {
     },
 }
 
+impl Question {
+    /// These models, each once.
+    pub(crate) fn of_models(mut models: Vec<Model>) -> Self {
+        let mut seen = Vec::new();
+        models.retain(|&model| !seen.contains(&model) && (seen.push(model), true).1);
+        Self::Models(models)
+    }
+}
+
 /// How histories are checked.
 pub(crate) struct Judge {
     pub(super) question: Question,

@@ -1,0 +1,117 @@
+//! Clients of real databases for `tribunal run`. It has no stable API.
+//!
+//! A driver is one file that knows how to do an operation and which errors are definite, and one line in [`DRIVERS`]. It never
+//! retries, and it touches only the table or the prefix that [`Options::namespace`] names.
+
+mod address;
+#[cfg(feature = "etcd")]
+mod etcd;
+#[cfg(any(feature = "etcd", feature = "s3"))]
+mod http;
+#[cfg(feature = "mysql")]
+mod mysql;
+#[cfg(feature = "postgres")]
+mod postgres;
+#[cfg(feature = "redis")]
+mod redis;
+#[cfg(feature = "s3")]
+mod s3;
+#[cfg(any(feature = "postgres", feature = "mysql", feature = "sqlite"))]
+mod sql;
+#[cfg(feature = "sqlite")]
+mod sqlite;
+
+pub use address::Address;
+
+use tribunal_runner::{Client, Error, Workload};
+use url::Url;
+
+/// The drivers of this build.
+pub const DRIVERS: &[Driver] = &[
+    #[cfg(feature = "postgres")]
+    postgres::DRIVER,
+    #[cfg(feature = "mysql")]
+    mysql::DRIVER,
+    #[cfg(feature = "sqlite")]
+    sqlite::DRIVER,
+    #[cfg(feature = "redis")]
+    redis::DRIVER,
+    #[cfg(feature = "etcd")]
+    etcd::DRIVER,
+    #[cfg(feature = "s3")]
+    s3::DRIVER,
+];
+
+/// One kind of store.
+#[derive(Debug)]
+pub struct Driver {
+    /// Its name in messages.
+    pub name: &'static str,
+    /// The workloads that it can run. The first is its default.
+    pub workloads: &'static [Workload],
+    /// The isolation levels that it can be asked for.
+    pub isolations: &'static [Isolation],
+    /// Whether it takes [`Options::init`].
+    pub has_sql: bool,
+    schemes: &'static [&'static str],
+    /// The port of a URL without one; `None` if the store is not a server.
+    port: Option<u16>,
+    /// The environment variables that hold its passwords.
+    secret_variables: &'static [&'static str],
+    /// Puts what the environment says about the server into the URL.
+    complete: fn(Url) -> Result<Url, String>,
+    connect: Connect,
+}
+
+type Connect = fn(&Url, &Options) -> Result<Box<dyn Client>, Error>;
+
+/// What all connections of a run have in common.
+#[derive(Clone, Debug)]
+pub struct Options {
+    /// The name of the run's table, and the prefix of its keys: lower-case letters, digits and `_`.
+    pub namespace: String,
+    /// The isolation level, if it is not the server's default.
+    pub isolation: Option<Isolation>,
+    /// SQL statements for each new connection.
+    pub init: Vec<String>,
+}
+
+/// An isolation level, as the store calls it.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[expect(missing_docs, reason = "the names are those of SQL")]
+pub enum Isolation {
+    ReadUncommitted,
+    ReadCommitted,
+    RepeatableRead,
+    Serializable,
+    /// etcd's default.
+    Linearizable,
+}
+
+impl Isolation {
+    /// All levels.
+    pub const ALL: &[Self] =
+        &[Self::ReadUncommitted, Self::ReadCommitted, Self::RepeatableRead, Self::Serializable, Self::Linearizable];
+
+    /// The levels of SQL.
+    pub const SQL: &[Self] = Self::ALL.split_at(4).0;
+
+    /// Its name on the command line.
+    #[must_use]
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::ReadUncommitted => "read-uncommitted",
+            Self::ReadCommitted => "read-committed",
+            Self::RepeatableRead => "repeatable-read",
+            Self::Serializable => "serializable",
+            Self::Linearizable => "linearizable",
+        }
+    }
+}
+
+/// Chooses the cryptography of TLS for clients that leave that to the program.
+#[cfg(any(feature = "redis", feature = "etcd", feature = "s3"))]
+#[expect(deprecated, reason = "the other provider adds minutes to a build, for post-quantum algorithms")]
+fn prepare_tls() {
+    _ = rustls::crypto::ring::default_provider().install_default();
+}

@@ -1,0 +1,36 @@
+//! Runs a workload against a system, and records the history. It checks nothing, and has no stable API.
+//!
+//! | part | knows |
+//! | --- | --- |
+//! | [`Workload`] | which operations to make, with unique values and rotating keys, and what to read at the end |
+//! | [`Client`] | how to do one operation, and which errors are definite |
+//! | `faults` | how to break the system, and how to heal it |
+//!
+//! The parts do not know each other. `run` owns the clock, the names of processes, timeouts and the recording.
+
+#[cfg(feature = "run")]
+pub mod adapter;
+mod client;
+#[cfg(feature = "run")]
+pub mod faults;
+#[cfg(feature = "run")]
+mod history;
+pub mod json;
+mod memory;
+mod operation;
+#[cfg(feature = "run")]
+mod process;
+#[cfg(feature = "run")]
+pub mod run;
+#[cfg(feature = "run")]
+mod secrets;
+mod workload;
+
+pub use client::{Client, Error, Node};
+#[cfg(feature = "run")]
+pub use history::Counts;
+pub use memory::Memory;
+pub use operation::{ACCOUNTS, Key, OPENING_BALANCE, Operation, Response, Step, Tag};
+#[cfg(feature = "run")]
+pub use secrets::Secrets;
+pub use workload::{Generator, Session, Workload};

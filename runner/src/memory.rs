@@ -1,0 +1,99 @@
+//! A correct store in memory. It tells what a client that runs alone must see, and it is the store of the benchmark.
+
+use crate::{ACCOUNTS, Client, Error, Key, Node, OPENING_BALANCE, Operation, Response, Step, Tag};
+use std::collections::{HashMap, VecDeque};
+use std::sync::{Arc, Mutex, PoisonError};
+
+/// The state of all keys.
+#[derive(Default, Debug)]
+pub struct Memory {
+    values: HashMap<Key, i64>,
+    lists: HashMap<Key, VecDeque<i64>>,
+    tags: HashMap<Key, Tag>,
+}
+
+impl Memory {
+    /// Does one operation.
+    ///
+    /// # Errors
+    /// If a transfer would overdraw an account.
+    pub fn apply(&mut self, operation: &Operation) -> Result<Response, Error> {
+        Ok(match *operation {
+            Operation::Read(key) => self.step(Step::Read(key)),
+            Operation::Write(key, value) => self.step(Step::Write(key, value)),
+            Operation::Cas { key, old, new } => self.replace(key, Some(old), Some(new)),
+            Operation::Transaction(ref steps) => Response::Steps(steps.iter().map(|&step| self.step(step)).collect()),
+            Operation::OpenBank(key) => {
+                self.lists.insert(key, vec![OPENING_BALANCE; ACCOUNTS.into()].into());
+                Response::Done
+            }
+            Operation::Transfer { key, from, to, amount } => {
+                let balances = self.lists.get_mut(&key).filter(|balances| balances[from.into()] >= amount);
+                let balances = balances.ok_or_else(|| Error::Refused("insufficient funds".into()))?;
+                balances[from.into()] -= amount;
+                balances[to.into()] += amount;
+                Response::Done
+            }
+            Operation::ReadBank(key) | Operation::ReadSet(key) => self.step(Step::ReadList(key)),
+            Operation::Add(key, value) | Operation::Enqueue(key, value) => self.step(Step::Append(key, value)),
+            Operation::Increment(key, amount) => {
+                let sum = self.values.entry(key).or_default();
+                *sum += amount;
+                Response::Value(Some(*sum))
+            }
+            Operation::ReadCounter(key) => Response::Value(Some(self.values.get(&key).copied().unwrap_or(0))),
+            Operation::Dequeue(key) => Response::Value(self.lists.get_mut(&key).and_then(VecDeque::pop_front)),
+            Operation::Acquire { key, owner } => self.replace(key, None, Some(owner)),
+            Operation::Release { key, owner } => self.replace(key, Some(owner), None),
+            Operation::ReadTagged(key) => {
+                Response::Tagged(self.values.get(&key).copied().zip(self.tags.get(&key).cloned()))
+            }
+            Operation::WriteIf { key, ref expected, .. } if self.tags.get(&key) != expected.as_ref() => {
+                Response::Applied(false)
+            }
+            Operation::WriteIf { key, value, .. } => {
+                self.values.insert(key, value);
+                self.tags.insert(key, value.into());
+                Response::Written(Some(value.into()))
+            }
+        })
+    }
+
+    /// Takes the tag that another store has chosen for the value of a key.
+    pub fn rename_tag(&mut self, key: Key, tag: &Tag) {
+        self.tags.entry(key).and_modify(|own| own.clone_from(tag));
+    }
+
+    fn step(&mut self, step: Step) -> Response {
+        match step {
+            Step::Read(key) => return Response::Value(self.values.get(&key).copied()),
+            Step::ReadList(key) => return Response::Values(self.lists.get(&key).into_iter().flatten().copied().collect()),
+            Step::Write(key, value) => _ = self.values.insert(key, value),
+            Step::Append(key, value) => self.lists.entry(key).or_default().push_back(value),
+        }
+        Response::Done
+    }
+
+    fn replace(&mut self, key: Key, old: Option<i64>, new: Option<i64>) -> Response {
+        if self.values.get(&key).copied() != old {
+            return Response::Applied(false);
+        }
+
+        match new {
+            Some(value) => self.values.insert(key, value),
+            None => self.values.remove(&key),
+        };
+        Response::Applied(true)
+    }
+}
+
+impl Node for Arc<Mutex<Memory>> {
+    fn name(&self) -> String {
+        "memory".into()
+    }
+
+    fn connect(&self) -> Result<Box<dyn Client>, Error> {
+        let store = Arc::clone(self);
+        Ok(Box::new(move |operation: &Operation| store.lock().unwrap_or_else(PoisonError::into_inner).apply(operation)))
+    }
+}

@@ -1,0 +1,101 @@
+//! A process that the run started, together with all processes that it starts in turn. No other process gets a signal.
+
+#[cfg(unix)]
+mod tree;
+
+use std::io;
+use std::process::{Child, Command, ExitStatus};
+use std::thread::sleep;
+use std::time::{Duration, Instant};
+
+const POLL: Duration = Duration::from_millis(5);
+
+/// Dropping it kills it.
+#[derive(Debug)]
+pub(crate) struct Process {
+    child: Child,
+    /// Once the process has been waited for, its id may belong to another.
+    status: Option<ExitStatus>,
+}
+
+/// A command line for the system's shell.
+pub(crate) fn shell(line: &str) -> Command {
+    let (program, flag) = if cfg!(windows) { ("cmd", "/C") } else { ("sh", "-c") };
+    let mut command = Command::new(program);
+    command.args([flag, line]);
+    command
+}
+
+impl Process {
+    /// Starts a process in a group of its own, so that Ctrl-C reaches only the runner.
+    pub(crate) fn start(command: &mut Command) -> io::Result<Self> {
+        #[cfg(unix)]
+        std::os::unix::process::CommandExt::process_group(command, 0);
+        Ok(Self { child: command.spawn()?, status: None })
+    }
+
+    /// Its pipes.
+    pub(crate) fn child(&mut self) -> &mut Child {
+        &mut self.child
+    }
+
+    /// Waits for the process itself. What it has started in the background goes on.
+    pub(crate) fn wait_leaving_others(&mut self, limit: Duration) -> Option<ExitStatus> {
+        let deadline = Instant::now() + limit;
+        while self.status.is_none() {
+            self.status = self.child.try_wait().ok().flatten();
+            if self.status.is_some() || Instant::now() >= deadline {
+                break;
+            }
+            sleep(POLL);
+        }
+        self.status
+    }
+
+    /// Waits for the process. If it ends, the rest of its group is killed.
+    pub(crate) fn wait(&mut self, limit: Duration) -> Option<ExitStatus> {
+        if self.status.is_none() && self.wait_leaving_others(limit).is_some() {
+            #[cfg(unix)]
+            tree::Tree::group(&self.child).kill();
+        }
+        self.status
+    }
+
+    /// Kills all processes at once, as a crash would.
+    pub(crate) fn kill(&mut self) {
+        if self.status.is_none() {
+            #[cfg(unix)]
+            tree::Tree::stop(&self.child).kill();
+            _ = self.child.kill();
+            self.status = self.child.wait().ok();
+        }
+    }
+
+    /// Asks the processes to end, and kills those that are left after `limit`.
+    pub(crate) fn terminate(&mut self, limit: Duration) {
+        #[cfg(unix)]
+        if self.status.is_none() {
+            tree::Tree::stop(&self.child).terminate(limit);
+        }
+        #[cfg(not(unix))]
+        let _ = limit;
+        self.kill();
+    }
+
+    /// Stops the processes until the result is dropped.
+    #[cfg(unix)]
+    pub(crate) fn pause(&self) -> Option<impl Drop + use<>> {
+        self.status.is_none().then(|| tree::Tree::stop(&self.child))
+    }
+
+    #[cfg(not(unix))]
+    pub(crate) fn pause(&self) -> Option<()> {
+        None
+    }
+}
+
+impl Drop for Process {
+    fn drop(&mut self) {
+        self.kill();
+    }
+}

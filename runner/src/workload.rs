@@ -1,0 +1,352 @@
+//! Which operations a run makes.
+//!
+//! Every written value is unique, so that a read names its write. A key is retired after a few dozen operations, so that lists
+//! stay short and few operations of unknown outcome meet on one key.
+
+use crate::{ACCOUNTS, Key, Operation, Response, Step, Tag};
+use fastrand::Rng;
+use std::collections::HashMap;
+
+/// The number of operations after which a key is retired. In transactions, only writes count.
+const USES: u32 = 48;
+
+/// The most steps in a transaction.
+const STEPS: usize = 4;
+
+/// A kind of test.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Workload {
+    /// Reads, writes and compare-and-set.
+    Register,
+    /// Transactions that append to lists and read them.
+    ListAppend,
+    /// Transactions that write and read registers.
+    RwRegister,
+    /// Transfers between accounts, and reads of all balances.
+    Bank,
+    /// Adds to sets, and reads of whole sets.
+    Set,
+    /// Increments and reads.
+    Counter,
+    /// Enqueues and dequeues, first in, first out.
+    Queue,
+    /// Attempts to take a lock, and releases.
+    Lock,
+    /// Writes on the condition of a version or an ETag.
+    ConditionalWrite,
+}
+
+impl Workload {
+    /// All workloads.
+    pub const ALL: &[Self] = &[
+        Self::Register,
+        Self::ListAppend,
+        Self::RwRegister,
+        Self::Bank,
+        Self::Set,
+        Self::Counter,
+        Self::Queue,
+        Self::Lock,
+        Self::ConditionalWrite,
+    ];
+
+    /// Its name on the command line.
+    #[must_use]
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Register => "register",
+            Self::ListAppend => "list-append",
+            Self::RwRegister => "rw-register",
+            Self::Bank => "bank",
+            Self::Set => "set",
+            Self::Counter => "counter",
+            Self::Queue => "queue",
+            Self::Lock => "lock",
+            Self::ConditionalWrite => "conditional-write",
+        }
+    }
+
+    /// The data type of its histories.
+    #[must_use]
+    pub fn spec(self) -> &'static str {
+        match self {
+            Self::ListAppend | Self::RwRegister => "multi-register",
+            Self::Lock => "mutex",
+            Self::ConditionalWrite => "tagged-register",
+            Self::Register | Self::Bank | Self::Set | Self::Counter | Self::Queue => self.name(),
+        }
+    }
+}
+
+/// What one process remembers between its operations.
+#[derive(Debug)]
+pub struct Session {
+    process: i64,
+    held: Option<Key>,
+    /// The tag that it saw last for each active key; `None` if the key was missing.
+    tags: HashMap<Key, Option<Tag>>,
+}
+
+impl Session {
+    /// The session of a new process.
+    #[must_use]
+    pub fn new(process: i64) -> Self {
+        Self { process, held: None, tags: HashMap::new() }
+    }
+
+    /// The name of the process.
+    #[must_use]
+    pub fn process(&self) -> i64 {
+        self.process
+    }
+
+    /// Takes note of an operation that completed.
+    pub fn observe(&mut self, operation: &Operation, response: &Response) {
+        match (operation, response) {
+            (Operation::Acquire { key, .. }, Response::Applied(true)) => self.held = Some(*key),
+            (Operation::Release { .. }, _) => self.held = None,
+            (Operation::ReadTagged(key), Response::Tagged(found)) => {
+                self.tags.insert(*key, found.as_ref().map(|(_, tag)| tag.clone()));
+            }
+            (Operation::WriteIf { key, .. }, Response::Written(Some(tag))) => {
+                self.tags.insert(*key, Some(tag.clone()));
+            }
+            (Operation::WriteIf { key, .. }, _) => _ = self.tags.remove(key),
+            _ => {}
+        }
+    }
+}
+
+/// A key that operations go to.
+#[derive(Clone, Copy, Debug)]
+struct ActiveKey {
+    key: Key,
+    uses: u32,
+    /// The value of the last write that was generated for it.
+    last_written: Option<i64>,
+}
+
+/// Makes the operations of all clients. The seed decides their sequence; only locks and conditional writes also depend on responses.
+#[derive(Debug)]
+pub struct Generator {
+    workload: Workload,
+    random: Rng,
+    active: Vec<ActiveKey>,
+    keys: u32,
+    values: i64,
+}
+
+impl Generator {
+    /// A generator that works on `active_keys` keys at a time. A bank is always one key.
+    #[must_use]
+    pub fn new(workload: Workload, active_keys: usize, seed: u64) -> Self {
+        let mut generator = Self { workload, random: Rng::with_seed(seed), active: Vec::new(), keys: 0, values: 0 };
+
+        let count = if workload == Workload::Bank { 1 } else { active_keys.max(1) };
+        generator.active = (0..count).map(|_| generator.new_key()).collect();
+        generator
+    }
+
+    /// The number of keys so far.
+    #[must_use]
+    pub fn keys(&self) -> u32 {
+        self.keys
+    }
+
+    /// The operation that must succeed before all others.
+    #[must_use]
+    pub fn opening(&self) -> Option<Operation> {
+        (self.workload == Workload::Bank).then_some(Operation::OpenBank(Key(0)))
+    }
+
+    /// Moves on to keys that nobody has used. Returns false for a bank, which cannot.
+    pub fn retire_keys(&mut self) -> bool {
+        if self.workload == Workload::Bank {
+            return false;
+        }
+        self.active = (0..self.active.len()).map(|_| self.new_key()).collect();
+        true
+    }
+
+    /// The next operation of a process.
+    pub fn next(&mut self, session: &mut Session) -> Operation {
+        let reads = self.random.bool();
+
+        match self.workload {
+            Workload::Register => self.register(reads),
+            Workload::ListAppend => self.transaction(Step::ReadList, Step::Append),
+            Workload::RwRegister => self.transaction(Step::Read, Step::Write),
+            Workload::Bank if reads => Operation::ReadBank(Key(0)),
+            Workload::Bank => self.transfer(),
+            Workload::Set if reads => Operation::ReadSet(self.use_key()),
+            Workload::Set => Operation::Add(self.use_key(), self.new_value()),
+            Workload::Counter if reads => Operation::ReadCounter(self.use_key()),
+            Workload::Counter => Operation::Increment(self.use_key(), self.new_value()),
+            Workload::Queue if reads => Operation::Dequeue(self.use_key()),
+            Workload::Queue => Operation::Enqueue(self.use_key(), self.new_value()),
+            Workload::Lock => match session.held {
+                Some(key) => Operation::Release { key, owner: session.process },
+                None => Operation::Acquire { key: self.use_key(), owner: session.process },
+            },
+            Workload::ConditionalWrite => self.conditional_write(session),
+        }
+    }
+
+    /// An operation that shows the final state of a key.
+    #[must_use]
+    pub fn final_read(&self, key: Key, session: &Session) -> Operation {
+        match self.workload {
+            Workload::Register => Operation::Read(key),
+            Workload::ListAppend => Operation::Transaction(vec![Step::ReadList(key)]),
+            Workload::RwRegister => Operation::Transaction(vec![Step::Read(key)]),
+            Workload::Bank => Operation::ReadBank(key),
+            Workload::Set => Operation::ReadSet(key),
+            Workload::Counter => Operation::ReadCounter(key),
+            Workload::Queue => Operation::Dequeue(key),
+            // A lock that is not reentrant cannot be tried by its holder.
+            Workload::Lock if session.held == Some(key) => Operation::Release { key, owner: session.process },
+            Workload::Lock => Operation::Acquire { key, owner: session.process },
+            Workload::ConditionalWrite => Operation::ReadTagged(key),
+        }
+    }
+
+    /// Whether a final read must be repeated, after it has completed this often: a queue is read until it is empty.
+    #[must_use]
+    pub fn reads_again(&self, response: &Response, times: u32) -> bool {
+        self.workload == Workload::Queue && *response != Response::Value(None) && times <= USES
+    }
+
+    fn register(&mut self, reads: bool) -> Operation {
+        let slot = self.use_slot();
+        let key = self.active[slot].key;
+        if reads {
+            return Operation::Read(key);
+        }
+
+        let new = self.new_value();
+        match self.active[slot].last_written.replace(new) {
+            Some(old) if self.random.bool() => Operation::Cas { key, old, new },
+            _ => Operation::Write(key, new),
+        }
+    }
+
+    /// Writes go to distinct keys in ascending order. Otherwise PostgreSQL spends most of a run waiting for its deadlock detector.
+    fn transaction(&mut self, read: fn(Key) -> Step, write: fn(Key, i64) -> Step) -> Operation {
+        let length = self.random.usize(1..=STEPS);
+        let mut written: Vec<Key> = Vec::new();
+        let mut reads = Vec::new();
+        for _ in 0..length {
+            if self.random.bool() {
+                written.push(self.use_key());
+            } else {
+                reads.push(read(self.active[self.random.usize(..self.active.len())].key));
+            }
+        }
+        written.sort_unstable_by_key(|key| key.0);
+        written.dedup();
+
+        let mut steps: Vec<Step> = written.into_iter().map(|key| write(key, self.new_value())).collect();
+        for step in reads {
+            steps.insert(self.random.usize(..=steps.len()), step);
+        }
+        Operation::Transaction(steps)
+    }
+
+    fn transfer(&mut self) -> Operation {
+        let from = self.random.u8(..ACCOUNTS);
+        let to = (from + self.random.u8(1..ACCOUNTS)) % ACCOUNTS;
+        Operation::Transfer { key: Key(0), from, to, amount: self.random.i64(1..=9) }
+    }
+
+    fn conditional_write(&mut self, session: &mut Session) -> Operation {
+        let key = self.use_key();
+        session.tags.retain(|known, _| self.active.iter().any(|active| active.key == *known));
+
+        match session.tags.get(&key) {
+            Some(tag) if self.random.u8(..4) > 0 => {
+                Operation::WriteIf { key, value: self.new_value(), expected: tag.clone() }
+            }
+            _ => Operation::ReadTagged(key),
+        }
+    }
+
+    fn use_key(&mut self) -> Key {
+        let slot = self.use_slot();
+        self.active[slot].key
+    }
+
+    fn use_slot(&mut self) -> usize {
+        let slot = self.random.usize(..self.active.len());
+        if self.active[slot].uses == USES {
+            self.active[slot] = self.new_key();
+        }
+        self.active[slot].uses += 1;
+        slot
+    }
+
+    fn new_key(&mut self) -> ActiveKey {
+        self.keys += 1;
+        ActiveKey { key: Key(self.keys - 1), uses: 0, last_written: None }
+    }
+
+    fn new_value(&mut self) -> i64 {
+        self.values += 1;
+        self.values
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::Memory;
+    use std::collections::HashSet;
+
+    fn operations(workload: Workload, seed: u64) -> Vec<Operation> {
+        let mut generator = Generator::new(workload, 3, seed);
+        let mut session = Session::new(0);
+        let mut store = Memory::default();
+
+        let mut next = || {
+            let operation = generator.next(&mut session);
+            store.apply(&operation).iter().for_each(|response| session.observe(&operation, response));
+            operation
+        };
+        (0..2_000).map(|_| next()).collect()
+    }
+
+    fn writes(operation: &Operation) -> Vec<(Key, i64)> {
+        match *operation {
+            Operation::Transaction(ref steps) => {
+                steps.iter().filter_map(|step| Some((step.key(), step.written()?))).collect()
+            }
+            Operation::Write(key, value)
+            | Operation::Cas { key, new: value, .. }
+            | Operation::Add(key, value)
+            | Operation::Increment(key, value)
+            | Operation::Enqueue(key, value)
+            | Operation::WriteIf { key, value, .. } => vec![(key, value)],
+            _ => Vec::new(),
+        }
+    }
+
+    #[test]
+    fn the_seed_decides_the_operations() {
+        for &workload in Workload::ALL {
+            assert_eq!(operations(workload, 1), operations(workload, 1));
+            assert_ne!(operations(workload, 1), operations(workload, 2));
+        }
+    }
+
+    #[test]
+    fn values_are_unique_and_keys_rotate() {
+        for &workload in Workload::ALL.iter().filter(|&&one| one != Workload::Bank && one != Workload::Lock) {
+            let writes: Vec<(Key, i64)> = operations(workload, 3).iter().flat_map(writes).collect();
+            let values: HashSet<i64> = writes.iter().map(|write| write.1).collect();
+            assert!(writes.len() > 500 && values.len() == writes.len(), "{workload:?}");
+
+            let mut per_key: HashMap<Key, u32> = HashMap::new();
+            writes.iter().for_each(|write| *per_key.entry(write.0).or_default() += 1);
+            assert!(per_key.values().all(|&count| count <= USES), "{workload:?}");
+        }
+    }
+}

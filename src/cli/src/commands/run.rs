@@ -1,0 +1,117 @@
+//! `tribunal run`: records a history of a running system, and checks it.
+
+mod args;
+mod display;
+mod file;
+mod system;
+
+pub(super) use args::RunArgs;
+
+use super::Failure;
+use super::check::{Question, TrialArgs, try_all};
+use crate::console::Console;
+use crate::exit::Exit;
+use display::Display;
+use file::HistoryFile;
+use std::path::Path;
+use std::sync::Arc;
+use std::sync::atomic::AtomicBool;
+use std::time::Duration;
+use system::Plan;
+use tribunal_runner::run::Summary;
+
+/// The default time limit of each model's check, if the run is shorter.
+const CHECK_TIME: Duration = Duration::from_secs(10);
+
+/// Runs `run`.
+pub(super) fn run(args: RunArgs, console: &mut Console<'_>) -> Result<Exit, Failure> {
+    let Plan { settings, system, namespace } = Plan::of(&args).map_err(Failure::Usage)?;
+    let path = args.history.clone().unwrap_or_else(|| format!("{namespace}.jsonl").into());
+    let file = HistoryFile::open(&path).map_err(Failure::Usage)?;
+
+    let interrupt = console.host.as_ref().map_or_else(signals, |host| Arc::clone(&host.interrupt));
+    let mut display = Display::new(console.stderr.is_terminal(), settings.duration);
+    let summary =
+        tribunal_runner::run::run(&settings, system, Box::new(file), &interrupt, &mut |status| display.show(status));
+    drop(display);
+
+    display::summary(&summary, &settings, console);
+    if let Some(error) = &summary.left_behind {
+        console.warn(&format!("cannot remove the table or the keys named {namespace}: {error}"));
+    } else if args.keep && summary.counts.total() > 0 {
+        console.tell(&format!("kept: the table or the keys named {namespace}"));
+    }
+    if let Some(error) = &summary.error {
+        if summary.counts.total() > 0 && summary.is_history_whole {
+            console.tell(&format!("history so far: {}", path.display()));
+        }
+        return Err(Failure::Usage(error.clone()));
+    }
+    if summary.counts.total() == 0 {
+        console.warn("the run was interrupted before its first operation");
+        return Ok(Exit::Unknown);
+    }
+
+    console.tell(&format!("history: {}; to check it again: {}\n", path.display(), check_command(&args, &path)));
+    let exit = check(args, &path, settings.duration, console)?;
+    Ok(qualify(exit, &summary, console))
+}
+
+fn check(mut args: RunArgs, history: &Path, duration: Duration, console: &mut Console<'_>) -> Result<Exit, Failure> {
+    args.limits.timeout.get_or_insert(duration.max(CHECK_TIME));
+
+    let question = if args.models.is_empty() {
+        args.results.explain = true;
+        Question::Profile { required: Vec::new() }
+    } else {
+        Question::of_models(args.models)
+    };
+    let trial = TrialArgs::of_recorded(args.unknown, args.require_ops, args.limits, args.results)?;
+    try_all(vec![history.into()], question, trial, console)
+}
+
+/// A violation stands however the run went. A pass does not.
+fn qualify(exit: Exit, summary: &Summary, console: &mut Console<'_>) -> Exit {
+    if summary.was_interrupted {
+        console.warn("the run was interrupted, so its final reads are missing");
+    }
+    for doubt in &summary.doubts {
+        console.warn(&format!("this run is no pass: {doubt}"));
+    }
+
+    match exit {
+        Exit::Good if summary.was_interrupted => Exit::Unknown,
+        Exit::Good if !summary.doubts.is_empty() => Exit::Empty,
+        other => other,
+    }
+}
+
+fn check_command(args: &RunArgs, history: &Path) -> String {
+    let path = history.to_string_lossy();
+    let path = if path.starts_with('-') { format!("./{path}") } else { path.into_owned() };
+    let is_plain = path.chars().all(|c| c.is_alphanumeric() || "/._-".contains(c));
+    let path = if is_plain { path } else { format!("'{}'", path.replace('\'', r"'\''")) };
+
+    let models: Vec<String> = args.models.iter().map(ToString::to_string).collect();
+    if models.is_empty() {
+        format!("tribunal profile --explain {path}")
+    } else {
+        format!("tribunal check -m {} {path}", models.join(","))
+    }
+}
+
+/// A flag that signals raise. Unlike in other commands, a second signal does not end the process: faults must be healed first.
+fn signals() -> Arc<AtomicBool> {
+    let flag = Arc::new(AtomicBool::new(false));
+
+    #[cfg(unix)]
+    {
+        use signal_hook::consts::{SIGHUP, SIGINT, SIGQUIT, SIGTERM, SIGXFSZ};
+        for signal in [SIGINT, SIGTERM, SIGHUP, SIGQUIT] {
+            _ = signal_hook::flag::register(signal, Arc::clone(&flag));
+        }
+        // A limit on the size of files then gives an error, as a full disk does.
+        _ = signal_hook::flag::register(SIGXFSZ, Arc::default());
+    }
+    flag
+}

@@ -1,0 +1,147 @@
+//! The options of `run`.
+
+use crate::args::{LimitArgs, UnknownArg, model_parser};
+use crate::commands::check::ResultArgs;
+use crate::units;
+use clap::Args;
+use clap::builder::{PossibleValuesParser, TypedValueParser};
+use std::ffi::OsString;
+use std::num::NonZeroU32;
+use std::path::PathBuf;
+use std::time::Duration;
+use tribunal_checker::model::Model;
+use tribunal_drivers::Isolation;
+use tribunal_runner::Workload;
+use tribunal_runner::faults::Fault;
+
+const EXAMPLES: &str = "\
+Examples:
+  tribunal run sqlite:test.db
+  tribunal run postgres://localhost/test --isolation repeatable-read
+  tribunal run redis://127.0.0.1:7000 --start 'redis-server --port 7000' --fault kill,pause -m linearizable
+  tribunal run --workload queue -- python3 adapter.py";
+
+/// The longest duration. Times are added to the clock, which must not overflow.
+const LONGEST: Duration = Duration::from_secs(365 * 24 * 3600);
+
+// The arguments of `run`.
+#[derive(Args, Debug)]
+#[command(after_help = EXAMPLES, mut_arg("timeout", |timeout| timeout.help("Time for checking each model [default: the duration, at least 10s]")))]
+pub(crate) struct RunArgs {
+    /// The store: postgres://, mysql://, sqlite:FILE, redis://, etcd:// or s3://. Clients are spread over several URLs
+    #[arg(value_name = "URL")]
+    pub(super) urls: Vec<String>,
+
+    /// For any other store: a program that reads requests and prints replies, one JSON object a line
+    #[arg(last = true, value_name = "ADAPTER")]
+    pub(super) adapter: Vec<OsString>,
+
+    /// Exit with 1 if one of these models is violated [default: name the strongest that hold]
+    #[arg(
+        short, long = "model", value_name = "MODEL", value_delimiter = ',', value_parser = model_parser(),
+        hide_possible_values = true
+    )]
+    pub(super) models: Vec<Model>,
+
+    /// Which operations [default: list-append for SQL, conditional-write for S3, else register]
+    #[arg(long, value_name = "NAME", value_parser = named(Workload::ALL, Workload::name))]
+    pub(super) workload: Option<Workload>,
+
+    /// The isolation level to ask the store for [default: the store's]
+    #[arg(long, value_name = "LEVEL", value_parser = named(Isolation::ALL, Isolation::name), ignore_case = true)]
+    pub(super) isolation: Option<Isolation>,
+
+    /// Concurrent clients
+    #[arg(long, value_name = "N", default_value_t = 8, value_parser = clap::value_parser!(u16).range(1..=1000))]
+    pub(super) clients: u16,
+
+    /// How long the clients run [default: 5s, and 5s more for each kind of fault]
+    #[arg(long, value_name = "TIME", value_parser = duration)]
+    pub(super) duration: Option<Duration>,
+
+    /// Keys in use at a time; fewer give more conflicts
+    #[arg(long, value_name = "N", default_value_t = 6, value_parser = clap::value_parser!(u16).range(1..))]
+    pub(super) keys: u16,
+
+    /// The most operations a second [default: no limit]
+    #[arg(long, value_name = "N")]
+    pub(super) rate: Option<NonZeroU32>,
+
+    /// Decides the sequences of operations and faults [default: random]
+    #[arg(long, value_name = "N")]
+    pub(super) seed: Option<u64>,
+
+    /// After this time the outcome of an operation is unknown
+    #[arg(long, value_name = "TIME", default_value = "1s", value_parser = duration)]
+    pub(super) op_timeout: Duration,
+
+    /// Send read-only operations to this replica; may be repeated
+    #[arg(long, value_name = "URL")]
+    pub(super) read_url: Vec<String>,
+
+    /// A statement for each new connection, such as 'SET synchronous_commit = off'; may be repeated
+    #[arg(long, value_name = "SQL")]
+    pub(super) init_sql: Vec<String>,
+
+    /// Where the history goes [default: a new file in the working directory]
+    #[arg(long, value_name = "FILE")]
+    pub(super) history: Option<PathBuf>,
+
+    /// Leave the run's table or keys in the store
+    #[arg(long)]
+    pub(super) keep: bool,
+
+    /// Go on even if an adapter returns a wrong result to a client that runs alone
+    #[arg(long)]
+    pub(super) skip_warm_up: bool,
+
+    /// A shell command that runs a server in the foreground; repeat it for a cluster
+    #[arg(long, value_name = "COMMAND", help_heading = "Faults")]
+    pub(super) start: Vec<String>,
+
+    /// Faults, separated by commas. kill and pause act on the servers of --start, the others on a relay before each URL
+    #[arg(
+        long, value_name = "KIND", value_delimiter = ',', value_parser = named(Fault::NAMED, Fault::name),
+        help_heading = "Faults"
+    )]
+    pub(super) fault: Vec<Fault>,
+
+    /// A shell command that breaks the system
+    #[arg(long, value_name = "COMMAND", requires = "heal_command", help_heading = "Faults")]
+    pub(super) fault_command: Option<String>,
+
+    /// The shell command that undoes it
+    #[arg(long, value_name = "COMMAND", requires = "fault_command", help_heading = "Faults")]
+    pub(super) heal_command: Option<String>,
+
+    /// The average length of a fault, and of the time between two [default: 1.5s, less in a short run]
+    #[arg(long, value_name = "TIME", value_parser = duration, help_heading = "Faults")]
+    pub(super) fault_interval: Option<Duration>,
+
+    /// What an unknown verdict means for the exit code: 3, or a warning
+    #[arg(long, value_name = "MEANING", default_value = "fail", help_heading = "Limits")]
+    pub(super) unknown: UnknownArg,
+
+    /// Exit with 4 if the history has fewer operations than this
+    #[arg(long, value_name = "N", default_value_t = 0, hide_default_value = true, help_heading = "Limits")]
+    pub(super) require_ops: usize,
+
+    #[command(flatten)]
+    pub(super) limits: LimitArgs,
+
+    #[command(flatten)]
+    pub(super) results: ResultArgs,
+}
+
+/// One of `all`, by its name.
+fn named<T: Copy + Send + Sync + 'static>(
+    all: &'static [T],
+    name: fn(T) -> &'static str,
+) -> impl TypedValueParser<Value = T> {
+    let find = move |text: String| all.iter().copied().find(|&one| name(one).eq_ignore_ascii_case(&text)).ok_or("unknown");
+    PossibleValuesParser::new(all.iter().map(|&one| name(one))).try_map(find)
+}
+
+fn duration(text: &str) -> Result<Duration, String> {
+    Some(units::duration(text)?).filter(|&duration| duration <= LONGEST).ok_or_else(|| "the limit is a year".into())
+}

@@ -1,0 +1,101 @@
+//! Adapter programs: the examples, and one that misbehaves.
+
+use crate::support::{Lab, ROOT, WORKLOADS, is_running, program};
+use std::process::Command;
+
+/// A lab with the adapter of these tests.
+pub(crate) fn adapter(fault: &str) -> Option<Lab> {
+    program("python3")?;
+    let mut lab = Lab::new();
+    lab.share(&["--clients", "3", "--", "python3", "-S", &format!("{ROOT}/tests/run/adapter.py"), fault]);
+    Some(lab)
+}
+
+#[track_caller]
+fn assert_all_ended(lab: &Lab) {
+    for file in std::fs::read_dir(lab.path().join("store")).unwrap() {
+        let name = file.unwrap().file_name().into_string().unwrap();
+        assert!(!name.strip_prefix("pid-").is_some_and(is_running), "{name}");
+    }
+}
+
+#[test]
+fn every_workload_runs_through_an_adapter() {
+    let Some(lab) = adapter("none") else { return };
+    lab.passes_each(&WORKLOADS, "");
+    assert_all_ended(&lab);
+}
+
+#[test]
+fn the_examples_pass() {
+    let example = |name: &str| format!("{ROOT}/examples/adapters/{name}");
+    let lab = Lab::new();
+    let words = |workload: &str| format!("--workload {workload} --clients 3 -m linearizable --");
+
+    if program("python3").is_some() {
+        lab.passes(&words("register"), &["python3", &example("register.py"), "store.db"]);
+    }
+    if program("node").is_some() {
+        lab.passes(&words("set"), &["node", &example("set.mjs"), "."]);
+    }
+    if program("go").is_some() {
+        assert!(Command::new("go").args(["build", &example("lock.go")]).current_dir(lab.path()).status().unwrap().success());
+        lab.passes(&words("lock"), &["./lock", "."]);
+    }
+}
+
+#[test]
+fn a_stale_cache_is_found() {
+    let Some(lab) = adapter("caches") else { return };
+    lab.finds("-m linearizable", &[], "should be").assert(1, "to check it again: tribunal check -m linearizable history.jsonl");
+    lab.check("").assert(1, "VIOLATED");
+}
+
+#[test]
+fn an_adapter_that_dies_hangs_or_babbles_is_replaced() {
+    for (fault, reason) in [("dies", "exit status: 3"), ("hangs", "timed out"), ("babbles", "debug: done")] {
+        let Some(lab) = adapter(fault) else { return };
+        let ran = lab.passes("-m linearizable --op-timeout 300ms", &[]);
+        assert!(ran.count("info") > 0 && ran.history.contains(reason), "{fault}: {}", ran.text);
+        assert_all_ended(&lab);
+
+        // A process makes no operation after one of unknown outcome.
+        let lines = ran.lines();
+        for (index, line) in lines.iter().enumerate().filter(|(_, line)| line["outcome"] == "info") {
+            assert!(lines[index + 1..].iter().all(|later| later["process"] != line["process"]));
+        }
+    }
+}
+
+#[test]
+fn a_wrong_adapter_is_blamed_instead_of_the_store() {
+    for (fault, message) in [
+        ("strings", "not a string"),
+        ("always-matches", "the adapter is probably wrong"),
+        ("repeats", "print one line for each request"),
+    ] {
+        let Some(lab) = adapter(fault) else { return };
+        let ran = lab.until("-m linearizable --keys 1 --seed 2 --workload register", &[], |ran| ran.code == 2);
+        ran.assert(2, message);
+        assert_all_ended(&lab);
+    }
+}
+
+#[test]
+fn a_program_that_is_no_adapter_is_an_error() {
+    let lab = Lab::new();
+    lab.run("-- no-such-program").assert(2, "cannot connect to the adapter `no-such-program`");
+    lab.run("-- false").assert(2, "ended without a reply");
+    lab.run("-- cat").assert(2, "expected \"outcome\"");
+    lab.run("--op-timeout 100ms -- sleep 600").assert(2, "timed out");
+    lab.run("-- cat /dev/zero").assert(2, "the adapter");
+}
+
+#[test]
+fn a_run_that_proves_nothing_is_no_pass() {
+    let Some(lab) = adapter("cannot-read") else { return };
+    let ran = lab.until("-m linearizable --workload counter", &[], |ran| ran.code == 4);
+    ran.assert(4, "no `read` completed");
+
+    Lab::new().run("sqlite:test.db -m serializable --clients 1").assert(4, "no completed operation overlapped");
+}

@@ -1,0 +1,136 @@
+//! A run touches only what is its own, heals and cleans up however it ends, and shows no password.
+
+use crate::servers::{self, shell};
+use crate::support::{Lab, is_running, port, program, wait_for};
+use std::net::TcpListener;
+use std::process::Stdio;
+
+const FAULT: [&str; 4] = ["--fault-command", "touch broken", "--heal-command", "rm broken && touch healed"];
+
+/// A server that writes the ids of its two processes to a file. The second one leaves the process group, if it can.
+const SERVER: [&str; 2] = ["--start", "$(command -v setsid) sleep 600 & echo $$ $! >> ids; wait"];
+
+#[track_caller]
+fn assert_healed_and_ended(lab: &Lab) {
+    assert!(lab.path().join("healed").exists() && !lab.path().join("broken").exists());
+    let ids = std::fs::read_to_string(lab.path().join("ids")).unwrap();
+    assert!(!ids.is_empty() && !ids.split_whitespace().any(is_running), "{ids}");
+}
+
+#[test]
+fn a_signal_heals_cleans_up_and_keeps_the_history() {
+    for signal in ["INT", "TERM", "HUP"] {
+        let lab = Lab::new();
+        let words = "sqlite:test.db -m serializable --duration 1h --fault-interval 1s";
+        let mut command = lab.command(words, &[&FAULT[..], &SERVER].concat());
+        let run = command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
+
+        wait_for("the fault", || lab.path().join("broken").exists());
+        shell(&format!("kill -{signal} {}", run.id()));
+        lab.ran(&run.wait_with_output().unwrap()).assert(3, "interrupted");
+
+        assert_healed_and_ended(&lab);
+        lab.check("-m strict-serializable").assert(0, "consistent");
+    }
+}
+
+#[test]
+#[cfg(target_os = "linux")]
+fn a_full_disk_ends_the_run_in_good_order() {
+    let lab = Lab::new();
+    let words = "sqlite:test.db --history /dev/full --duration 1h --fault-interval 10ms --rate 200";
+    lab.run_with(words, &[&FAULT[..], &SERVER].concat()).assert(2, "cannot write the history");
+    assert_healed_and_ended(&lab);
+}
+
+#[test]
+fn a_fault_command_that_fails_is_healed() {
+    let lab = Lab::new();
+    let commands = ["--fault-command", "touch broken; exit 7", FAULT[2], FAULT[3], SERVER[0], SERVER[1]];
+    let words = "sqlite:test.db --duration 1h --fault-interval 100ms";
+    lab.run_with(words, &commands).assert(2, "the fault command failed (exit status: 7)");
+    assert_healed_and_ended(&lab);
+}
+
+#[test]
+fn kills_reach_every_process_of_a_server_and_faults_are_on_the_page() {
+    let lab = Lab::new();
+    let words = "sqlite:test.db -m serializable --duration 3s --fault kill,pause --format html -o page.html";
+    let ran = lab.until(words, &[&FAULT[..], &SERVER].concat(), |ran| ran.code != 4);
+    ran.assert(0, "faults");
+    assert_healed_and_ended(&lab);
+
+    let page = std::fs::read_to_string(lab.path().join("page.html")).unwrap();
+    assert!(page.contains("fault command"));
+}
+
+#[test]
+fn a_pause_that_no_client_notices_gets_a_warning() {
+    let words = "sqlite:test.db -m serializable --clients 2 --workload register --duration 6s --op-timeout 700ms --fault-interval 2s";
+    let lab = Lab::new();
+    let ran = lab.until(words, &["--fault", "pause", SERVER[0], SERVER[1]], |ran| ran.text.contains("warning"));
+    assert!(ran.text.contains("no operation timed out during a pause"), "{}", ran.text);
+}
+
+#[test]
+fn a_server_that_cannot_be_used_is_an_error_and_the_old_history_stays() {
+    let lab = Lab::new();
+    std::fs::write(lab.path().join("old.jsonl"), "old").unwrap();
+
+    for scheme in ["postgres", "mysql", "redis", "etcd"] {
+        let ran = lab.run(&format!("{scheme}://user:hunter2@127.0.0.1:{}/0 --history old.jsonl", port()));
+        ran.assert(2, &format!("cannot connect to {scheme}://user@127.0.0.1"));
+        assert!(!ran.text.contains("hunter2"));
+    }
+    assert_eq!(std::fs::read_to_string(lab.path().join("old.jsonl")).unwrap(), "old");
+
+    let silent = TcpListener::bind("127.0.0.1:0").unwrap();
+    lab.run(&format!("postgres://{}/test", silent.local_addr().unwrap())).assert(2, "no response within");
+
+    let ran = lab.run_with(&format!("redis://127.0.0.1:{}", port()), &["--start", "echo bad option; exit 1"]);
+    ran.assert(2, "ended by itself (exit status: 1) bad option");
+    lab.run("sqlite:test.db --fault kill").assert(2, "needs --start");
+}
+
+#[test]
+fn redis_keeps_the_keys_of_others_and_its_password() {
+    let lab = Lab::new();
+    let Some(server) = servers::redis(&lab, "--requirepass hunter2 --user reader on '>hunter3' '~*' +@read +@connection") else {
+        return;
+    };
+    let _running = server.start();
+    let redis = |command: &str| shell(&format!("redis-cli -p {} -a hunter2 {command}", server.port));
+    let url = |user: &str| server.url.replace("//", &format!("//{user}@"));
+    redis("mset k0 theirs tribunal theirs");
+
+    let ran = lab.passes(&format!("{} -m linearizable --seed 7", url(":hunter2")), &[]);
+    assert!(!ran.text.contains("hunter") && !ran.history.contains("hunter"));
+    assert_eq!(ran.lines()[0]["run"]["seed"], 7);
+    assert_eq!((redis("dbsize"), redis("get k0")), ("2\n".into(), "theirs\n".into()));
+
+    lab.run(&url(":hunter4")).assert(2, "uthentication");
+    lab.run(&url("reader:hunter3")).assert(2, "permission");
+
+    lab.passes(&format!("{} -m linearizable --keep", url(":hunter2")), &[]).assert(0, "kept");
+    assert_ne!(redis("dbsize"), "2\n");
+}
+
+#[test]
+fn postgresql_keeps_the_tables_of_others_and_names_a_missing_right() {
+    let lab = Lab::new();
+    let Some((server, psql)) = servers::postgres(&lab).zip(program("psql")) else { return };
+    let _running = server.start();
+    let psql = format!("{} -At {}", psql.display(), server.url);
+    let sql = |statement: &str| shell(&format!("{psql} -c \"{statement}\""));
+    wait_for("PostgreSQL", || shell(&format!("{psql} -c 'SELECT 1' || true")) == "1\n");
+    sql("CREATE TABLE tribunal (k int); REVOKE CREATE ON SCHEMA public FROM PUBLIC; CREATE USER guest PASSWORD 'hunter2'");
+
+    lab.passes(&format!("{} -m read-committed --fault cut", server.url), &[]);
+    assert_eq!(sql("SELECT tablename FROM pg_tables WHERE schemaname = 'public'"), "tribunal\n");
+
+    for (password, message) in [("hunter2", "permission denied"), ("hunter3", "password authentication failed")] {
+        let ran = lab.run(&server.url.replace("tester", &format!("guest:{password}")));
+        ran.assert(2, message);
+        assert!(!ran.text.contains("hunter"));
+    }
+}

@@ -1,0 +1,179 @@
+//! Running the command in a folder of its own.
+
+use serde_json::Value;
+use std::io::Write;
+use std::net::TcpListener;
+use std::path::{Path, PathBuf};
+use std::process::{Command, Output};
+use std::sync::Mutex;
+use std::time::Duration;
+use tempfile::TempDir;
+
+pub(crate) const ROOT: &str = env!("CARGO_MANIFEST_DIR");
+
+pub(crate) const WORKLOADS: [&str; 9] =
+    ["register", "list-append", "rw-register", "bank", "set", "counter", "queue", "lock", "conditional-write"];
+
+/// A run that waits for an anomaly is repeated at most this often.
+const ATTEMPTS: usize = 12;
+
+/// A working directory, and the arguments that all its runs share.
+pub(crate) struct Lab {
+    folder: TempDir,
+    pub(crate) arguments: Vec<String>,
+    pub(crate) variables: Vec<(&'static str, &'static str)>,
+}
+
+/// What a run printed and recorded.
+pub(crate) struct Ran {
+    pub(crate) code: i32,
+    /// Both outputs, with each run of white space as one space.
+    pub(crate) text: String,
+    pub(crate) history: String,
+}
+
+impl Lab {
+    pub(crate) fn new() -> Self {
+        Self { folder: tempfile::tempdir().unwrap(), arguments: Vec::new(), variables: Vec::new() }
+    }
+
+    pub(crate) fn path(&self) -> &Path {
+        self.folder.path()
+    }
+
+    pub(crate) fn share(&mut self, arguments: &[&str]) {
+        self.arguments.extend(arguments.iter().map(|&argument| argument.into()));
+    }
+
+    /// `words` are split at spaces, and `rest` is not.
+    pub(crate) fn command(&self, words: &str, rest: &[&str]) -> Command {
+        _ = std::fs::remove_file(self.path().join("history.jsonl"));
+        let mut command = Command::new(env!("CARGO_BIN_EXE_tribunal"));
+        command.current_dir(self.path()).envs(self.variables.iter().copied()).env("LANG", "C.UTF-8");
+
+        // An unoptimised check on a busy machine needs fewer operations and more time.
+        command.args(["run", "--timeout", "5m"]);
+        for (option, default) in [("--history", "history.jsonl"), ("--duration", "1s"), ("--rate", "2000")] {
+            if !words.contains(&format!("{option} ")) {
+                command.args([option, default]);
+            }
+        }
+        command.args(words.split_whitespace()).args(rest).args(&self.arguments);
+        command
+    }
+
+    pub(crate) fn run(&self, words: &str) -> Ran {
+        self.run_with(words, &[])
+    }
+
+    pub(crate) fn run_with(&self, words: &str, rest: &[&str]) -> Ran {
+        self.ran(&self.command(words, rest).output().unwrap())
+    }
+
+    pub(crate) fn ran(&self, output: &Output) -> Ran {
+        let text = [&output.stderr[..], &output.stdout].concat();
+        Ran {
+            code: output.status.code().expect("it is not killed"),
+            text: String::from_utf8_lossy(&text).split_whitespace().collect::<Vec<_>>().join(" "),
+            history: std::fs::read_to_string(self.path().join("history.jsonl")).unwrap_or_default(),
+        }
+    }
+
+    /// Checks the last history again.
+    pub(crate) fn check(&self, words: &str) -> Ran {
+        let mut command = Command::new(env!("CARGO_BIN_EXE_tribunal"));
+        command.current_dir(self.path()).args(["check", "--strict", "history.jsonl"]).args(words.split_whitespace());
+        self.ran(&command.output().unwrap())
+    }
+
+    /// Runs a correct system. On a busy machine a short run may prove too little, and is then repeated.
+    #[track_caller]
+    pub(crate) fn passes(&self, words: &str, rest: &[&str]) -> Ran {
+        let ran = self.until(words, rest, |ran| ran.code != 4);
+        ran.assert(0, "consistent");
+        ran
+    }
+
+    /// Repeats a run until `is_done`, and returns the last one.
+    pub(crate) fn until(&self, words: &str, rest: &[&str], is_done: impl Fn(&Ran) -> bool) -> Ran {
+        let mut runs = (0..ATTEMPTS).map(|_| self.run_with(words, rest));
+        runs.find(is_done).unwrap_or_else(|| self.run_with(words, rest))
+    }
+
+    /// Repeats a run until it shows a violation.
+    #[track_caller]
+    pub(crate) fn finds(&self, words: &str, rest: &[&str], text: &str) -> Ran {
+        let ran = self.until(words, rest, |ran| ran.code == 2 || ran.text.contains(text));
+        assert!(ran.text.contains(text) && ran.text.contains("VIOLATED"), "no `{text}`: {}", ran.text);
+        ran
+    }
+
+    /// Runs each workload on a store that is linearizable.
+    #[track_caller]
+    pub(crate) fn passes_each(&self, workloads: &[&str], words: &str) {
+        for workload in workloads {
+            self.passes(&format!("--workload {workload} --duration 300ms -m linearizable {words}"), &[]);
+            self.check("").assert(0, "consistent");
+        }
+    }
+}
+
+impl Ran {
+    #[track_caller]
+    pub(crate) fn assert(&self, code: i32, text: &str) {
+        assert!(self.code == code && self.text.contains(text), "exit {}, expected {code} and `{text}`: {}", self.code, self.text);
+    }
+
+    pub(crate) fn lines(&self) -> Vec<Value> {
+        self.history.lines().map(|line| serde_json::from_str(line).unwrap()).collect()
+    }
+
+    pub(crate) fn count(&self, outcome: &str) -> usize {
+        self.lines().iter().filter(|line| line["outcome"] == outcome).count()
+    }
+}
+
+/// Finds a program, or says that the test is skipped.
+pub(crate) fn program(name: &str) -> Option<PathBuf> {
+    let path = std::env::var_os("PATH").unwrap_or_default();
+    let postgres = std::fs::read_dir("/usr/lib/postgresql").into_iter().flatten().flatten();
+    let folders = std::env::split_paths(&path).chain(postgres.map(|version| version.path().join("bin")));
+
+    let found = folders.chain(["/usr/sbin".into()]).map(|folder| folder.join(name)).find(|file| file.is_file());
+    if found.is_none() {
+        // The test harness would hide what `eprintln!` prints.
+        _ = writeln!(std::io::stderr(), "\nSKIPPED: {name} is not installed");
+    }
+    found
+}
+
+/// A free port. It is below the range from which the system gives ports to clients, so it stays free while its server is down.
+pub(crate) fn port() -> u16 {
+    static NEXT: Mutex<u16> = Mutex::new(0);
+    let mut next = NEXT.lock().unwrap();
+    loop {
+        *next += 1;
+        let port = 11_000 + (std::process::id() % 40) as u16 * 500 + *next;
+        if TcpListener::bind(("127.0.0.1", port)).is_ok() {
+            return port;
+        }
+    }
+}
+
+/// Waits for something that another process does.
+#[track_caller]
+pub(crate) fn wait_for(what: &str, mut has_happened: impl FnMut() -> bool) {
+    for _ in 0..2_400 {
+        if has_happened() {
+            return;
+        }
+        std::thread::sleep(Duration::from_millis(50));
+    }
+    panic!("waited in vain for {what}");
+}
+
+/// Whether a process exists and is no zombie.
+pub(crate) fn is_running(id: &str) -> bool {
+    let state = Command::new("ps").args(["-o", "stat=", "-p", id.trim()]).output().unwrap().stdout;
+    state.trim_ascii().first().is_some_and(|&state| state != b'Z')
+}

@@ -1,0 +1,132 @@
+//! The table of docs/systems.md, by real servers. `TRIBUNAL_CASES=20` repeats each run with faults that must pass.
+
+use crate::servers::{self, shell};
+use crate::support::{Lab, WORKLOADS, wait_for};
+
+const WITH_FAULTS: &str = "--duration 4s --op-timeout 300ms --fault-interval 400ms";
+
+/// Runs a correct configuration with faults.
+#[track_caller]
+fn survives(lab: &Lab, words: &str, rest: &[&str]) {
+    let runs = std::env::var("TRIBUNAL_CASES").map_or(1, |cases| cases.parse().unwrap());
+    for _ in 0..runs {
+        let ran = lab.passes(&format!("{WITH_FAULTS} {words}"), rest);
+        assert!(ran.history.contains(r#""event":"annotation""#), "{}", ran.text);
+    }
+}
+
+#[test]
+fn postgresql_keeps_each_of_its_levels_and_no_more() {
+    let mut lab = Lab::new();
+    let Some(server) = servers::postgres(&lab) else { return };
+    server.add_to(&mut lab);
+
+    lab.finds("--isolation read-committed", &[], "strongest that hold: strong-monotonic-atomic-view");
+    let ran = lab.finds("--isolation repeatable-read", &[], "G2-item");
+    ran.assert(0, "strongest that hold: strong-snapshot-isolation");
+    lab.finds("--isolation read-committed --workload bank -m snapshot-isolation", &[], "VIOLATED");
+    lab.passes_each(&WORKLOADS, "--isolation serializable");
+}
+
+#[test]
+fn postgresql_loses_writes_only_without_synchronous_commit() {
+    let mut lab = Lab::new();
+    let Some(server) = servers::postgres(&lab) else { return };
+    server.add_to(&mut lab);
+
+    let words = "--isolation serializable -m strict-serializable";
+    survives(&lab, &format!("{words} --fault kill,pause,cut"), &[]);
+    let words = format!("{words} --fault kill --duration 3s --fault-interval 1500ms");
+    lab.finds(&words, &["--init-sql", "SET synchronous_commit = off"], "VIOLATED");
+}
+
+#[test]
+fn mariadb_has_snapshot_isolation_only_by_its_option() {
+    let mut lab = Lab::new();
+    let Some(server) = servers::mariadb(&lab) else { return };
+    server.add_to(&mut lab);
+
+    let words = "--isolation repeatable-read -m strong-snapshot-isolation";
+    let option = |value| format!("SET innodb_snapshot_isolation = {value}");
+    lab.finds(words, &["--init-sql", &option("OFF")], "VIOLATED");
+    lab.finds(&format!("{words} --workload bank"), &["--init-sql", &option("OFF")], "VIOLATED");
+    survives(&lab, &format!("{words} --fault kill,cut"), &["--init-sql", &option("ON")]);
+}
+
+#[test]
+fn mariadb_runs_every_workload() {
+    let mut lab = Lab::new();
+    let Some(server) = servers::mariadb(&lab) else { return };
+    let _running = server.start();
+
+    lab.share(&[&server.url]);
+    lab.passes_each(&WORKLOADS, "--isolation serializable");
+}
+
+#[test]
+fn sqlite_is_strict_serializable() {
+    let lab = Lab::new();
+    lab.until("sqlite:test.db", &[], |ran| ran.code != 4).assert(0, "strongest that hold: strict-serializable");
+    lab.passes_each(&WORKLOADS, "sqlite:test.db");
+}
+
+#[test]
+fn redis_is_durable_only_with_its_log() {
+    let mut lab = Lab::new();
+    let Some(server) = servers::redis(&lab, "--appendonly yes --appendfsync always") else { return };
+    server.add_to(&mut lab);
+    lab.passes_each(&WORKLOADS, "");
+    survives(&lab, "-m linearizable,durable-linearizable --fault kill,pause,partition", &[]);
+    survives(&lab, "-m linearizable --workload queue --fault kill,cut,delay", &[]);
+    survives(&lab, "-m linearizable --workload lock --fault kill,cut", &[]);
+
+    let mut lab = Lab::new();
+    servers::redis(&lab, "--save '1 1'").unwrap().add_to(&mut lab);
+    lab.finds("-m durable-linearizable --fault kill --duration 2s", &[], "VIOLATED");
+}
+
+#[test]
+fn a_replica_of_redis_gives_stale_reads() {
+    let lab = Lab::new();
+    let Some(primary) = servers::redis(&lab, "--repl-diskless-sync-delay 0") else { return };
+    let replica = servers::redis(&lab, &format!("--replicaof 127.0.0.1 {}", primary.port)).unwrap();
+    let _running = [primary.start(), replica.start()];
+    wait_for("replication", || shell(&format!("redis-cli -p {} info replication", replica.port)).contains("link_status:up"));
+
+    lab.finds(&format!("{} --read-url {} -m linearizable --keys 1 --rate 20000", primary.url, replica.url), &[], "VIOLATED");
+}
+
+#[test]
+fn etcd_is_linearizable_unless_reads_are_serializable() {
+    let mut lab = Lab::new();
+    let Some(members) = servers::etcd(&lab, 3) else { return };
+    members.iter().for_each(|member| member.add_to(&mut lab));
+
+    survives(&lab, "-m linearizable --fault kill,pause", &[]);
+    lab.finds("-m linearizable --isolation serializable --fault pause --duration 2s", &[], "VIOLATED");
+}
+
+#[test]
+fn etcd_runs_its_workloads() {
+    let mut lab = Lab::new();
+    let Some(members) = servers::etcd(&lab, 1) else { return };
+    let _running = members[0].start();
+    lab.share(&[&members[0].url]);
+
+    lab.passes_each(&["register", "rw-register", "set", "lock", "conditional-write"], "");
+    lab.run("--workload queue").assert(2, "etcd has no workload queue");
+}
+
+#[test]
+fn an_s3_store_runs_its_workloads() {
+    let mut lab = Lab::new();
+    let Some((server, _running)) = servers::s3(&mut lab) else { return };
+    lab.run(&server.url.replace("//test/", "//missing/")).assert(2, "NoSuchBucket");
+    lab.share(&[&server.url]);
+
+    lab.passes_each(&["conditional-write", "register", "set"], "");
+    survives(&lab, "-m linearizable --fault cut,delay", &[]);
+
+    lab.variables.push(("AWS_SECRET_ACCESS_KEY", "wrong"));
+    lab.run("").assert(2, "403");
+}
