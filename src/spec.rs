@@ -46,6 +46,7 @@
 //! # Ok::<(), tribunal::CallError>(())
 //! ```
 
+mod cells;
 mod plain;
 mod registers;
 mod transactions;
@@ -53,6 +54,7 @@ mod unordered;
 
 pub use crate::SequentialSpec;
 pub use crate::checker::spec::{RegisterCall, RegisterCalls, TransactionStep};
+pub use cells::{Cells, Footprint, View};
 pub use plain::Plain;
 pub use registers::{Registers, RegistersOp, RegistersRet};
 pub use transactions::{Held, Seen, Step, Transaction, TransactionDone, Transactions};

@@ -305,7 +305,7 @@ impl<'a> Scene<'a> {
             actions.push(self.spec.operation(&mut decoder, own(op)?).ok()?);
         }
         let wrong = self.spec.operation(&mut decoder, misfit).ok()?;
-        let mut states = replay(&machine, &actions)?;
+        let mut states = replay(&machine, &actions, &wrong)?;
         named::focus(&machine, &wrong, &mut states);
         let whole = self.whole;
         let precedes = |op: &OpId| match model {

@@ -96,7 +96,7 @@ pub fn smallest(
     let check = Options { spec: Some(spec), settle, limits };
     // For these types a sound part keeps every earlier change, so a long history has no small part to look for.
     if let Refutation::Core { stuck: Some(stuck), exhausted: true, .. } = refutation
-        && spec.definition().is_some()
+        && (spec.definition().is_some() || history.footprint(*stuck).is_some())
         && history.len() > LONG
         && model != Model::Sequential
     {

@@ -13,6 +13,7 @@ mod concern;
 mod counter;
 mod custom;
 mod decode;
+mod footprint;
 mod infer;
 mod kind;
 mod machine;
@@ -45,12 +46,14 @@ pub use concern::{converges, judged_as};
 #[doc(hidden)]
 pub use counter::{Counter, CounterOp, CounterRet};
 #[doc(hidden)]
-pub use custom::as_register;
-#[doc(hidden)]
 pub use custom::{Custom, CustomOp};
+#[doc(hidden)]
+pub use custom::{as_register, only as only_cells};
 pub use decode::SpecError;
 #[doc(hidden)]
 pub use decode::{Decoder, Element, Object};
+#[doc(hidden)]
+pub use footprint::{CellMachine, Footprints, Held, Touch};
 pub use infer::infer;
 #[doc(hidden)]
 pub use kind::Contents;
@@ -180,6 +183,29 @@ pub trait SequentialSpec: Send + Sync {
     fn state_bytes(&self, state: &Self::State) -> usize {
         let _ = state;
         size_of::<Self::State>()
+    }
+
+    /// The actions as operations on cells, if each has a footprint. The machine must mean the same as [`step`](Self::step).
+    #[doc(hidden)]
+    fn cell_machine<'a>(
+        &'a self,
+        actions: &'a [(Self::Op, Option<Self::Ret>)],
+    ) -> Option<Box<dyn CellMachine + 'a>> {
+        let _ = actions;
+        None
+    }
+
+    /// The part of a state that is in the footprint of `op`, if it has one.
+    #[doc(hidden)]
+    fn focus(&self, state: &Self::State, op: &Self::Op) -> Option<Self::State> {
+        let _ = (state, op);
+        None
+    }
+
+    /// The first error in the specification itself, if a step has met one. Then no verdict is valid.
+    #[doc(hidden)]
+    fn fault(&self) -> Option<String> {
+        None
     }
 }
 

@@ -2,6 +2,7 @@
 
 use crate::data::{AnyOf, Unknown, datum, dynamic};
 use crate::endless;
+use crate::footprint::{keys, merged, trespass};
 use crate::script::{Argument, Program, Script, located};
 use crate::unknown::{assumed, in_every_way};
 use rhai::{Dynamic, EvalAltResult, ImmutableString, Scope};
@@ -9,6 +10,7 @@ use std::fmt;
 use std::sync::{Arc, OnceLock};
 use tribunal_history::history::{CallTimes, CustomCall, CustomFault, CustomType, Datum, NEVER};
 use tribunal_history::spec::named::{Call, Returns};
+use tribunal_history::spec::only_cells;
 
 /// The definition, and its first error.
 pub(crate) struct Instance {
@@ -89,14 +91,14 @@ impl Instance {
     fn ask(&self, function: &str, arguments: &[Argument], asked: &Asked<'_>) -> Result<Dynamic, String> {
         let Program { engine, tree, name, source, .. } = &*self.program;
         let declared = asked.call.and_then(|call| self.declared(call));
-        let arguments: Vec<Dynamic> =
-            arguments.iter().map(|&argument| asked.argument(argument, declared)).collect();
+        let arguments =
+            || arguments.iter().map(|&argument| asked.argument(argument, declared)).collect::<Vec<_>>();
         // The top-level statements run too, because constants exist only then.
-        let answer = engine.call_fn::<Dynamic>(&mut Scope::new(), tree, function, arguments.clone());
+        let answer = engine.call_fn::<Dynamic>(&mut Scope::new(), tree, function, arguments());
         answer.map(Dynamic::flatten).map_err(|error| {
             let inner = error.unwrap_inner();
             let endless = matches!(inner, EvalAltResult::ErrorTooManyOperations(_))
-                .then(|| endless::place(source, function, arguments));
+                .then(|| endless::place(source, function, arguments()));
             let place = endless.flatten().unwrap_or(inner.position());
             located(name, place, self.message(function, inner)).to_string()
         })
@@ -184,6 +186,9 @@ impl CustomType for Instance {
             Ok(Datum::Null) => Err(format!(
                 "{name}: `initial` gives nothing, which is what `step` gives where a result cannot be: hold it in a list, `[()]`"
             )),
+            Ok(state) if self.has_footprints() && !matches!(state, Datum::Map(_)) => {
+                Err(format!("{name}: `initial` gives {state}; with `footprint`, the state must be an object map such as `#{{}}`"))
+            }
             state => state.map_err(|why| format!("{name}: `initial`: {why}")),
         });
         state.unwrap_or_else(|text| {
@@ -207,8 +212,30 @@ impl CustomType for Instance {
         if self.fault.get().is_some() {
             return;
         }
+        if let (Some(cells), Datum::Map(all)) = (self.footprint(call), state) {
+            let mut parts = Vec::new();
+            self.step_within(
+                (&cells, !self.observes(call)),
+                &only_cells(state, &cells),
+                (call, times),
+                result,
+                &mut parts,
+            );
+            next.extend(parts.into_iter().map(|part| merged(all, &cells, part)));
+            return;
+        }
+
         let asked = Asked { state: Some(state), call: Some(call), result, times: Some(times), given: None };
         match self.after(&asked, state) {
+            Ok(states)
+                if self.has_footprints() && states.iter().any(|state| !matches!(state, Datum::Map(_))) =>
+            {
+                self.fail(
+                    format!("{}: with `footprint`, `step` must give an object map", self.program.name),
+                    Some(call),
+                    result,
+                );
+            }
             Ok(states)
                 if self.program.reads.is_none()
                     && self.observes(call)
@@ -220,6 +247,45 @@ impl CustomType for Instance {
                 );
                 self.fail(text, Some(call), result);
             }
+            Ok(states) => next.extend(states),
+            Err(text) => self.fail(text, Some(call), result),
+        }
+    }
+
+    fn has_footprints(&self) -> bool {
+        self.program.footprint.is_some()
+    }
+
+    fn footprint(&self, call: &CustomCall) -> Option<Vec<Box<str>>> {
+        let name = &self.program.name;
+        let answer = self.ask(
+            "footprint",
+            self.program.footprint.as_ref()?,
+            &Asked { call: Some(call), ..Asked::default() },
+        );
+        let keys = answer.and_then(|answer| {
+            datum(answer).and_then(keys).map_err(|why| format!("{name}: `footprint`: {why}"))
+        });
+        keys.unwrap_or_else(|text| {
+            self.fail(text, Some(call), None);
+            None
+        })
+    }
+
+    fn step_within(
+        &self,
+        (cells, writes): (&[Box<str>], bool),
+        state: &Datum,
+        (call, times): (&CustomCall, CallTimes),
+        result: Option<&Datum>,
+        next: &mut Vec<Datum>,
+    ) {
+        let asked = Asked { state: Some(state), call: Some(call), result, times: Some(times), given: None };
+        let states = self.after(&asked, state).and_then(|states| {
+            let trespass = states.iter().find_map(|after| trespass(cells, writes, state, after));
+            trespass.map_or(Ok(states), |what| Err(format!("{}: `step` {what}", self.program.name)))
+        });
+        match states {
             Ok(states) => next.extend(states),
             Err(text) => self.fail(text, Some(call), result),
         }
@@ -258,8 +324,9 @@ impl CustomType for Instance {
 
     fn partition(&self, call: &CustomCall) -> Option<Datum> {
         let Some(partition) = &self.program.partition else {
-            return (!self.program.declared.is_some_and(|declared| declared.is_whole))
-                .then(|| call.key.clone());
+            let is_whole =
+                self.has_footprints() || self.program.declared.is_some_and(|declared| declared.is_whole);
+            return (!is_whole).then(|| call.key.clone());
         };
         let asked = Asked { call: Some(call), ..Asked::default() };
         let part = self

@@ -30,6 +30,7 @@ mod cases;
 mod data;
 mod endless;
 mod engine;
+mod footprint;
 mod instance;
 mod script;
 mod unknown;

@@ -32,6 +32,7 @@ pub struct ScriptError {
 /// | `step(state, f, value, result)` | the state after a call; nothing where it cannot have had that result; `any_of([…])` where it may leave several |
 /// | `reads(f, value)` | optional: whether the call never changes anything |
 /// | `partition(f, key, value)` | optional: the part of the object that the call works on, `()` = all of it; without it each key is an object of its own |
+/// | `footprint(f, key, value)` | optional: the keys of the state, an object map, that the call may touch, `()` = all; `step` sees only these |
 /// | `explain(state, f, value, result)` | optional: why the call cannot have had that result, as a text |
 /// | `picture(state)` | optional: the state as reports show it, as a text |
 /// | `calls()` | optional: a list that [declares](Self::declared) each call, with its other names, its arguments and its kind of answer |
@@ -78,6 +79,7 @@ pub(crate) struct Program {
     pub(crate) step: Vec<Argument>,
     pub(crate) reads: Option<Vec<Argument>>,
     pub(crate) partition: Option<Vec<Argument>>,
+    pub(crate) footprint: Option<Vec<Argument>>,
     pub(crate) explain: Option<Vec<Argument>>,
     pub(crate) picture: Option<Vec<Argument>>,
 }
@@ -86,7 +88,7 @@ impl Program {
     /// Whether a function that sees calls asks for this argument. `partition` always sees the key as it was recorded.
     pub(crate) fn asks(&self, argument: Argument) -> bool {
         let partition = self.partition.as_ref().filter(|_| argument != Argument::Key);
-        let others = [self.reads.as_ref(), self.explain.as_ref(), partition];
+        let others = [self.reads.as_ref(), self.footprint.as_ref(), self.explain.as_ref(), partition];
         std::iter::once(&self.step).chain(others.into_iter().flatten()).any(|asked| asked.contains(&argument))
     }
 }
@@ -171,6 +173,7 @@ impl Script {
             step: needed("step", "step(state, f, value, result)", &timed)?,
             reads: arguments("reads", &call)?,
             partition: arguments("partition", &call)?,
+            footprint: arguments("footprint", &call)?,
             explain: arguments("explain", &answered)?,
             picture: arguments("picture", &[Argument::STATE])?,
             cases: crate::cases::cases(&engine, source),

@@ -201,5 +201,6 @@ pub fn check_calls_within<S: SequentialSpec>(
         return Ok(Verdict::Consistent(Witness::View(view)));
     }
     let problem = TypedProblem { spec, calls, model, order: &order, limits, budget };
-    Ok(in_pool(limits.threads, || decide_typed(&problem)))
+    let verdict = in_pool(limits.threads, || decide_typed(&problem));
+    spec.fault().map_or(Ok(verdict), |message| Err(CallError::Spec { message }))
 }

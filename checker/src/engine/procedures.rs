@@ -87,6 +87,11 @@ pub const PROCEDURES: &[Procedure] = &[
         "values that nearly never repeat",
     ),
     procedure(
+        "factored-search",
+        "specs with footprints and transactions, by a product of small sets of configurations",
+        "few concurrent operations on the same cells",
+    ),
+    procedure(
         "lost-values",
         "nothing by itself: the search keeps values that are still to be read",
         "registers and containers",

@@ -9,6 +9,7 @@ mod buffered;
 pub(crate) mod by_data_type;
 mod chain_search;
 mod compiled;
+mod factored;
 mod in_doubt;
 mod interval_search;
 mod known_reads_from;

@@ -21,6 +21,8 @@ pub(crate) enum Cell {
     Block(u32),
     /// The operations that change a key.
     Key(KeyId),
+    /// The operations that may change a cell of a user-defined type.
+    Footprint(KeyId, u32),
     /// The operations that put a text into a string.
     Text(KeyId),
     /// The operations that change a lock.

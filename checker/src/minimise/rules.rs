@@ -27,6 +27,8 @@
 //! **k-atomic, delta-atomic, regular**: like registers. Leaving out a write only brings other writes nearer to their readers. A
 //! read of a **safe** register needs a write that overlaps it: see [`safe`].
 //!
+//! **Types with footprints**: an operation sees only its cells, so it needs the operations that may have changed these before it.
+//!
 //! **Strings and lists**: see [`contents`]. **Mutexes and semaphores**: see [`locks`].
 //!
 //! **The containers above if in doubt, sets that are read whole, semaphores whose permits go from process to process**: take the
@@ -46,6 +48,7 @@ use crate::history::{Function, History, KeyId, MicroOp, OpId, Outcome, Value};
 use crate::model::Model;
 use crate::spec::{Object, SpecKind};
 use rustc_hash::FxHashSet;
+use tribunal_base::interner::Interner;
 
 /// Which operations of a part need which others.
 ///
@@ -84,6 +87,13 @@ pub(crate) fn needs<'a>(case: Case<'a>, part: &'a Part) -> Needs<'a> {
         SpecKind::Semaphore => {
             let handed = locks::permits(&mut draft);
             beginnings(&mut draft, |object| matches!(object, Object::Lock(lock) if handed.contains(&lock)));
+        }
+        SpecKind::Custom => {
+            let footprints: Option<Vec<_>> = part.ops.iter().map(|&op| case.history.footprint(op)).collect();
+            match footprints {
+                Some(footprints) => cells(&mut draft, &footprints),
+                None => beginnings(&mut draft, |_| true),
+            }
         }
         // Another operation may need any change.
         _ => beginnings(&mut draft, |_| true),
@@ -200,6 +210,29 @@ fn counters(draft: &mut Draft<'_>) {
         }
         if draft.is_certain(op) && !blind(case, op) {
             draft.demand(node, Cell::Key(key), case.deadline(op));
+        }
+    }
+}
+
+/// Needs the changes of the cells in an operation's footprint. An operation of unknown outcome may come at any time, so it needs all
+/// changes up to the last certain operation.
+fn cells(draft: &mut Draft<'_>, footprints: &[Vec<Box<str>>]) {
+    let (case, history) = (draft.case, draft.case.history);
+    let certain = draft.nodes().filter(|&(_, op)| draft.is_certain(op));
+    let last = certain.map(|(_, op)| case.deadline(op)).max().unwrap_or(i64::MAX);
+
+    let mut numbers = Interner::default();
+    for (node, op) in draft.nodes() {
+        let Some(key) = history.micro(op).key() else { continue };
+        let deadline = if draft.is_certain(op) { case.deadline(op) } else { last };
+        let writes = !observes(history, op);
+
+        for name in &footprints[node as usize] {
+            let cell = Cell::Footprint(key, numbers.intern(name));
+            draft.demand(node, cell, deadline);
+            if writes {
+                draft.member(node, cell);
+            }
         }
     }
 }

@@ -106,6 +106,12 @@ pub enum CallError {
     /// The calls, converted to register calls, cannot be checked.
     #[error(transparent)]
     Check(#[from] CheckError),
+    /// The specification is wrong, as when an operation leaves its footprint.
+    #[error("the spec is wrong: {message}")]
+    Spec {
+        /// What it did.
+        message: String,
+    },
     /// More calls than operation ids.
     #[error("{calls} operations are too many: a history holds at most 2^31")]
     TooLong {

@@ -8,7 +8,8 @@ use super::number;
 use crate::history::{History, OpId};
 use crate::limits::{self, Meter, Stop};
 use crate::spec::{
-    Decoder, Machine, Object, RecordedSpec, SequentialSpec, SpecError, SpecKind, SpecVisitor, object_of,
+    CellMachine, Decoder, Machine, Object, RecordedSpec, SequentialSpec, SpecError, SpecKind, SpecVisitor,
+    object_of,
 };
 use hashbrown::HashMap;
 use product::Product;
@@ -45,6 +46,11 @@ pub(crate) trait Actions {
     /// # Errors
     /// The limit that was reached.
     fn machines<'a>(&'a self, meter: &'a Meter) -> Result<Vec<Box<dyn Machine + 'a>>, Stop>;
+
+    /// The part as operations on cells, if it is one object and each action has a footprint.
+    fn cell_machine(&self) -> Option<Box<dyn CellMachine + '_>> {
+        None
+    }
 
     /// One machine for the part.
     ///
@@ -113,6 +119,11 @@ impl<S: RecordedSpec> Actions for Objects<S> {
 
     fn machines<'a>(&'a self, meter: &'a Meter) -> Result<Vec<Box<dyn Machine + 'a>>, Stop> {
         self.objects.iter().map(|object| object.spec.machine(&object.actions, meter)).collect()
+    }
+
+    fn cell_machine(&self) -> Option<Box<dyn CellMachine + '_>> {
+        let [object] = &self.objects[..] else { return None };
+        object.spec.cell_machine(&object.actions)
     }
 }
 

@@ -9,16 +9,20 @@ const ROOM: usize = 1 << 28;
 /// A replay may try this many steps, and four for each action.
 const TRIES: usize = 2_000;
 
-/// What the object holds before the first action, and after each.
-pub(super) fn replay(machine: &AnySpec, actions: &[AnyOp]) -> Option<Vec<AnyState>> {
+/// What the object holds before the first action, and after each. If `wrong` has a footprint, only its cells are kept.
+pub(super) fn replay(machine: &AnySpec, actions: &[AnyOp], wrong: &AnyOp) -> Option<Vec<AnyState>> {
     // An action may leave several states. These are the ones still to be tried.
     let mut ways = vec![vec![machine.initial()]];
     let (mut tried, mut bytes) = (0, 0);
+    let focus = |state: &mut AnyState| machine.focus(state, wrong).into_iter().for_each(|part| *state = part);
     while ways.len() <= actions.len() {
         tried += 1;
-        let state = ways.last()?.last()?;
+        let action = &actions[ways.len() - 1];
+        let state = ways.last_mut()?.last_mut()?;
         let mut next = Vec::new();
-        machine.step(state, &actions[ways.len() - 1], &mut next);
+        machine.step(state, action, &mut next);
+        // No state is tried twice.
+        focus(state);
         bytes += machine.state_bytes(state);
         if tried > 4 * actions.len() + TRIES || bytes > ROOM {
             return None;
@@ -35,6 +39,7 @@ pub(super) fn replay(machine: &AnySpec, actions: &[AnyOp]) -> Option<Vec<AnyStat
             ways.pop();
         }
     }
+    focus(ways.last_mut()?.last_mut()?);
     ways.into_iter().map(|mut way| way.pop()).collect()
 }
 

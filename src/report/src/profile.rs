@@ -137,7 +137,8 @@ fn legend(outcomes: &[Outcome], look: &Look) -> String {
 /// The explanations of the weakest violated models, each once, with the names of the models that share it.
 fn weakest_violations(outcomes: &[Outcome]) -> Vec<(String, &Explanation)> {
     let mut violations: Vec<(String, &Explanation)> = Vec::new();
-    for outcome in outcomes.iter().filter(|outcome| outcome.standing.is_some_and(|standing| standing.weakest)) {
+    for outcome in outcomes.iter().filter(|outcome| outcome.standing.is_some_and(|standing| standing.weakest))
+    {
         let Some(explanation) = &outcome.explanation else { continue };
         match violations.iter_mut().find(|(_, earlier)| earlier.summary == explanation.summary) {
             Some((models, _)) => *models += &format!(", {}", outcome.model),
@@ -149,7 +150,9 @@ fn weakest_violations(outcomes: &[Outcome]) -> Vec<(String, &Explanation)> {
 
 /// The first of the weakest violations, as `check` shows it.
 pub(crate) fn counterexample(outcomes: &[Outcome], history: &History, look: &Look) -> String {
-    let Some((models, explanation)) = weakest_violations(outcomes).into_iter().next() else { return String::new() };
+    let Some((models, explanation)) = weakest_violations(outcomes).into_iter().next() else {
+        return String::new();
+    };
     format!("{models}: {}\n{}", look.paint(Role::Bad, "VIOLATED"), picture(history, explanation, look))
 }
 

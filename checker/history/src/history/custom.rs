@@ -81,6 +81,33 @@ pub trait CustomType: Debug + Send + Sync {
     /// The part of the object that the call works on, where that consists of independent parts; `None` = all of it.
     fn partition(&self, call: &CustomCall) -> Option<Datum>;
 
+    /// Whether any call may have a [`footprint`](Self::footprint).
+    fn has_footprints(&self) -> bool {
+        false
+    }
+
+    /// The keys of the state, which is a map, that the call may touch, sorted. Its step must not depend on others, or change them.
+    /// `None`: all of the state.
+    fn footprint(&self, call: &CustomCall) -> Option<Vec<Box<str>>> {
+        let _ = call;
+        None
+    }
+
+    /// Like `timed_step`, for a `state` that has only keys of the call's footprint, which are `cells`. The call may change them if
+    /// it `writes`.
+    #[doc(hidden)]
+    fn step_within(
+        &self,
+        (cells, writes): (&[Box<str>], bool),
+        state: &Datum,
+        (call, times): (&CustomCall, CallTimes),
+        result: Option<&Datum>,
+        next: &mut Vec<Datum>,
+    ) {
+        let _ = (cells, writes);
+        self.timed_step(state, call, times, result, next);
+    }
+
     /// Why the call cannot answer `result` in `state`, for people: a clause such as `it holds 3`.
     fn explain(&self, state: &Datum, call: &CustomCall, result: Option<&Datum>) -> Option<String>;
 
@@ -221,6 +248,12 @@ impl History {
             // The calls of built-in types are marked when they are read.
             None => self.function(op) == Function::Call && self.shared(op),
         }
+    }
+
+    /// The keys of the state that an operation may touch, if the user's data type says so.
+    #[doc(hidden)]
+    pub fn footprint(&self, op: OpId) -> Option<Vec<Box<str>>> {
+        self.custom_type().filter(|of| of.has_footprints())?.footprint(&self.custom_call(op)?)
     }
 
     /// The line of an operation, and the operation, where a definition failed.

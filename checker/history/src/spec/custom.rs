@@ -9,11 +9,13 @@ mod register;
 pub use register::as_register;
 
 use super::{
-    Decoder, Interned, Machine, NextStates, Object, RecordedSpec, SequentialSpec, SpecError, SpecKind,
+    CellMachine, Decoder, Footprints, Interned, Machine, NextStates, Object, RecordedSpec, SequentialSpec,
+    SpecError, SpecKind,
 };
 use crate::history::{CallTimes, CustomCall, CustomType, Datum, Defined, Function, History, OpId, Value};
-use crate::limits::{Meter, Stop};
+use crate::limits::{self, Meter, Stop};
 use std::sync::Arc;
+use tribunal_base::threads;
 
 /// The user's data type, as the specification of one object of a history.
 #[derive(Clone, Debug)]
@@ -73,6 +75,69 @@ impl SequentialSpec for Custom {
     fn state_bytes(&self, state: &Datum) -> usize {
         state.bytes()
     }
+
+    fn cell_machine<'a>(
+        &'a self,
+        actions: &'a [(CustomOp, Option<Value>)],
+    ) -> Option<Box<dyn CellMachine + 'a>> {
+        let of = &self.defined.of;
+        let (true, Datum::Map(_)) = (of.has_footprints(), &self.initial) else { return None };
+
+        // User code is slow, so all threads ask it.
+        let asked = threads::map_numbers(actions.len(), |action| {
+            limits::ask_at(action);
+            let call = self.call(actions[action].0);
+            Some((of.footprint(&call)?, !of.observes(&call)))
+        });
+        let asked: Vec<(Vec<Box<str>>, bool)> = asked.into_iter().collect::<Option<_>>()?;
+        let mut footprints = Footprints::default();
+        for (cells, writes) in &asked {
+            footprints.push(cells.iter().map(|cell| (cell.clone(), *writes)));
+        }
+
+        let mut states = Vec::new();
+        Some(footprints.machine(
+            |cell| entry(&self.initial, cell).cloned(),
+            move |action, held, next| {
+                let ((op, result), (cells, writes)) = (&actions[action], &asked[action]);
+                let state = Datum::Map(
+                    held.iter().filter_map(|(cell, value, _)| Some((cell.clone(), value.clone()?))).collect(),
+                );
+                let result = result.map(|result| self.datum(result));
+
+                states.clear();
+                of.step_within(
+                    (cells, *writes),
+                    &state,
+                    (&self.call(*op), op.1),
+                    result.as_ref(),
+                    &mut states,
+                );
+                next.extend(
+                    states.iter().flat_map(|state| cells.iter().map(|cell| entry(state, cell).cloned())),
+                );
+                if of.fault().is_some() { Err(Stop::Interrupted) } else { Ok(states.len()) }
+            },
+        ))
+    }
+
+    fn focus(&self, state: &Datum, op: &CustomOp) -> Option<Datum> {
+        let cells =
+            self.defined.of.has_footprints().then(|| self.defined.of.footprint(&self.call(*op)))??;
+        Some(only(state, &cells))
+    }
+}
+
+/// The value of a key in a state that is a map.
+fn entry<'a>(state: &'a Datum, key: &str) -> Option<&'a Datum> {
+    let Datum::Map(pairs) = state else { return None };
+    pairs.binary_search_by(|pair| (*pair.0).cmp(key)).ok().map(|at| &pairs[at].1)
+}
+
+/// A state that is a map, with only these keys, which are sorted.
+#[doc(hidden)]
+pub fn only(state: &Datum, keys: &[Box<str>]) -> Datum {
+    Datum::Map(keys.iter().filter_map(|key| Some((key.clone(), entry(state, key)?.clone()))).collect())
 }
 
 impl RecordedSpec for Custom {

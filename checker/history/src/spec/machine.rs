@@ -9,6 +9,7 @@ use crate::threads::Mutex;
 use hashbrown::{HashMap, HashTable};
 use rustc_hash::{FxBuildHasher, FxHasher};
 use std::hash::{BuildHasher, Hash, Hasher};
+use std::sync::Arc;
 
 /// The states after a step: at most one, except for non-deterministic types.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -141,7 +142,8 @@ type Steps = HashMap<(u32, u32), NextStates, FxBuildHasher>;
 
 #[derive(Debug)]
 struct States<T> {
-    states: Vec<T>,
+    /// A step works on a state without holding the lock, and without a copy.
+    states: Vec<Arc<T>>,
     table: HashTable<u32>,
 }
 
@@ -162,8 +164,12 @@ impl<'a, S: SequentialSpec> Interned<'a, S> {
     /// A copy of the state of that number.
     #[must_use]
     pub fn state(&self, number: u32) -> S::State {
+        S::State::clone(&self.shared_state(number))
+    }
+
+    fn shared_state(&self, number: u32) -> Arc<S::State> {
         let shard = self.states[(number as usize) & (SHARDS - 1)].lock();
-        shard.states[(number >> SHARD_BITS) as usize].clone()
+        Arc::clone(&shard.states[(number >> SHARD_BITS) as usize])
     }
 
     fn number(&self, state: S::State) -> Result<u32, Stop> {
@@ -172,15 +178,15 @@ impl<'a, S: SequentialSpec> Interned<'a, S> {
         let mut shard = self.states[index].lock();
         let States { states, table } = &mut *shard;
         let slot = |row: u32| row << SHARD_BITS | index as u32;
-        if let Some(&row) = table.find(hash, |&row| states[row as usize] == state) {
+        if let Some(&row) = table.find(hash, |&row| *states[row as usize] == state) {
             return Ok(slot(row));
         }
         let row = u32::try_from(states.len())
             .ok()
             .filter(|row| row >> (32 - SHARD_BITS) == 0)
             .ok_or(Stop::Memory)?;
-        self.meter.charge(self.spec.state_bytes(&state) + 2 * size_of::<u32>())?;
-        states.push(state);
+        self.meter.charge(self.spec.state_bytes(&state) + 2 * size_of::<u32>() + 3 * size_of::<usize>())?;
+        states.push(Arc::new(state));
         table.insert_unique(hash, row, |&row| hash_of(&states[row as usize]));
         Ok(slot(row))
     }
@@ -200,13 +206,17 @@ impl<S: SequentialSpec> Machine for Interned<'_, S> {
         self.meter.check()?;
         let (op, ret) = &self.actions[action as usize];
         let mut after = Vec::new();
-        self.spec.step(&self.state(state), op, ret.as_ref(), &mut after);
-        let mut numbers = after.into_iter().map(|state| self.number(state)).collect::<Result<Vec<_>, _>>()?;
-        let next = match &mut numbers[..] {
-            [] => NextStates::None,
-            [one] => NextStates::One(*one),
-            many if many.iter().all(|state| *state == many[0]) => NextStates::One(many[0]),
-            many => NextStates::Many((&*many).into()),
+        self.spec.step(&self.shared_state(state), op, ret.as_ref(), &mut after);
+
+        let next = if after.len() < 2 {
+            after.pop().map(|state| self.number(state)).transpose()?.map_or(NextStates::None, NextStates::One)
+        } else {
+            let many = after.into_iter().map(|state| self.number(state)).collect::<Result<Vec<_>, _>>()?;
+            if many.iter().all(|&state| state == many[0]) {
+                NextStates::One(many[0])
+            } else {
+                NextStates::Many(many[..].into())
+            }
         };
         self.meter.charge(2 * size_of::<((u32, u32), NextStates)>())?;
         steps.lock().insert((state, action), next.clone());

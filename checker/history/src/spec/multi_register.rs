@@ -21,7 +21,8 @@
 mod machine;
 
 use super::{
-    Decoder, Machine, Object, RecordedSpec, Row, Scope, SequentialSpec, SpecError, SpecKind, functions,
+    CellMachine, Decoder, Footprints, Machine, Object, RecordedSpec, Row, Scope, SequentialSpec, SpecError,
+    SpecKind, functions,
 };
 use crate::history::{Datum, Function, History, KeyId, OpId, Outcome, Value};
 use crate::limits::{Meter, Stop};
@@ -151,6 +152,39 @@ impl SequentialSpec for MultiRegister {
 
     fn state_bytes(&self, state: &Self::State) -> usize {
         size_of::<Self::State>() + size_of_val(&**state)
+    }
+
+    fn cell_machine<'a>(
+        &'a self,
+        actions: &'a [(Self::Op, Option<Self::Ret>)],
+    ) -> Option<Box<dyn CellMachine + 'a>> {
+        let mut footprints = Footprints::default();
+        for (op, ret) in actions {
+            match op {
+                MultiRegisterOp::Txn(accesses) => {
+                    footprints.push(
+                        accesses.iter().map(|access| (access.key(), matches!(access, Access::Write(..)))),
+                    );
+                }
+                MultiRegisterOp::Cas(key, ..) => footprints.push([(*key, !self.observes(op, ret.as_ref()))]),
+            }
+        }
+
+        let mut after = Vec::new();
+        Some(footprints.machine(
+            |&key| self.start(key),
+            move |action, held, next| {
+                let mut state = Vec::new();
+                held.iter().for_each(|(&key, &value, _)| self.set(&mut state, key, value));
+
+                after.clear();
+                self.step(&state.into(), &actions[action].0, actions[action].1.as_ref(), &mut after);
+                next.extend(
+                    after.iter().flat_map(|state| held.iter().map(|(&key, ..)| self.get(state, key))),
+                );
+                Ok(after.len())
+            },
+        ))
     }
 }
 

@@ -1,5 +1,6 @@
 //! A part in the form that the complete search needs: integers, and the meaning of its actions.
 
+use super::factored;
 use super::interval_search::context::Context;
 use super::interval_search::lost_values::Tokens;
 use super::interval_search::portfolio::{self, EarlyRefutation, Searched};
@@ -86,6 +87,20 @@ impl Compiled {
         let budget = 4 * problem.events.len() as u64 + 100_000;
         let cx = Context::new(problem, machine, actions.observers(), &blind, meter);
         Ok(portfolio::first_stuck(cx, budget).ok().flatten().unwrap_or(answer))
+    }
+
+    /// The answer of the [`factored`] search, if the part has footprints and its factors stay small.
+    ///
+    /// # Errors
+    /// The limit that was reached.
+    pub(super) fn solve_by_footprints(
+        &self,
+        meter: &Meter,
+        allowance: u64,
+        steps: &mut u64,
+    ) -> Result<Option<Searched>, Stop> {
+        let Some(mut machine) = self.actions.cell_machine() else { return Ok(None) };
+        factored::search(&self.problem, &mut *machine, meter, allowance, steps)
     }
 
     /// Whether there is a view (`None` if about `budget` configurations do not decide it), and the steps that it took.

@@ -23,14 +23,14 @@ use crate::limits::{Meter, Stop, applies, ask_for_answer, is_left_out, search_by
 use crate::model::Model;
 use crate::problem::{interval, parts};
 use crate::spec::SpecKind::{
-    AppendList, AtLeastOnce, Bag, Bank, Counter, GrowingIds, Ids, MultiRegister, Mutex, PriorityQueue, Queue,
-    ReentrantMutex, Register, Semaphore, Set, Stack,
+    AppendList, AtLeastOnce, Bag, Bank, Counter, Custom, GrowingIds, Ids, MultiRegister, Mutex,
+    PriorityQueue, Queue, ReentrantMutex, Register, Semaphore, Set, Stack,
 };
 use crate::spec::{Decoder, SpecKind, kept};
 use crate::sync;
 use premises::{
-    CERTAIN, EVIDENCE, FIXED_ORDER, LONG, NO_TIES, ONE_OBJECT, PATIENT, Premise, SHORT, SHORT_AND_CROWDED,
-    TIES, WHOLE, WORTH_A_PASS,
+    CERTAIN, EVIDENCE, FIXED_ORDER, FOOTPRINTS, LONG, NO_TIES, ONE_OBJECT, PATIENT, Premise, SHORT,
+    SHORT_AND_CROWDED, TIES, WHOLE, WORTH_A_PASS,
 };
 use question::{Budget, Question};
 pub(super) use question::{Decided, FEW};
@@ -85,8 +85,13 @@ const IN_TIME: &[Row] = &[
     row!("windows", Register, [CERTAIN, WHOLE, NO_TIES, LONG, EVIDENCE],           OnePass, windows),
     // This decides transactions on several keys, in which the complete search is lost.
     row!("reads-from-in-time", Register | MultiRegister, [CERTAIN], Asked, reads_from_in_time),
+    // Exact, and nearly linear while few concurrent operations touch the same cells. Otherwise it gives up soon.
+    row!("factored-search", Custom,                       [CERTAIN, FOOTPRINTS],        OnePass,   factored_briefly),
+    row!("search",          Custom,  [CERTAIN, FOOTPRINTS, EVIDENCE, PATIENT],          ShortTurn, search),
+    row!("factored-search", Custom,  [CERTAIN, FOOTPRINTS, EVIDENCE, PATIENT],          Asked,     factored),
     // A short turn of the complete search decides most histories before the incomplete searches are tried.
     row!("search",       Register | MultiRegister | Bank, [CERTAIN, EVIDENCE, PATIENT], ShortTurn, search),
+    row!("factored-search", MultiRegister,                [CERTAIN, EVIDENCE, PATIENT], OnePass,   factored_briefly),
     row!("local-search", Register | MultiRegister,        [CERTAIN, EVIDENCE, PATIENT], Patience,  local),
     row!("beam-search",  Bank,                            [CERTAIN, EVIDENCE, PATIENT], Patience,  beam),
     row!("search",       _,                               [],                           Last,      search),

@@ -4,23 +4,26 @@ use super::answer::{Answer, DeadEnd};
 use super::chain_search::order;
 use super::chain_search::problem::Component;
 use super::chain_search::search as frontier;
+use super::factored;
 use super::interval_search::context::Context;
 use super::interval_search::lost_values::Tokens;
 use super::interval_search::portfolio::{NO_EARLY_REFUTATION, Searched, search_within};
 use crate::engine::Call;
 use crate::evidence::{Refutation, Witness};
 use crate::history::{OpId, Outcome};
-use crate::limits::{Limits, Meter, Stop};
+use crate::limits::{Limits, Meter, Stop, is_left_out};
 use crate::model::Model;
 use crate::problem::{Item, Problem, number};
 use crate::sort;
-use crate::spec::{Interned, Machine, SequentialSpec};
+use crate::spec::{CellMachine, Interned, Machine, SequentialSpec};
 use crate::sync;
 use crate::verdict::{Unknown, Verdict};
 use hashbrown::HashMap;
 use rustc_hash::{FxBuildHasher, FxHashMap};
 use std::collections::BTreeMap;
 use tribunal_base::sort::Sort;
+
+const FACTORED: &str = "factored-search";
 
 /// Well-formed calls to be checked.
 pub(crate) struct TypedProblem<'a, S: SequentialSpec> {
@@ -48,7 +51,11 @@ pub(crate) fn decide<S: SequentialSpec>(typed: &TypedProblem<'_, S>) -> Verdict 
         let machine = Interned::new(typed.spec, &actions, &meter).map_err(stopped)?;
         match typed.model {
             Model::Sequential => typed.sequential(&machine, &action, &observer, &meter),
-            _ => typed.timed(&parts[part], &machine, &action, &observer, &meter),
+            _ => {
+                let cells = typed.spec.cell_machine(&actions).filter(|_| !is_left_out(FACTORED));
+                let problem = typed.problem(&parts[part], &action);
+                search_in_time(&problem, (&machine, cells), &observer, &meter, typed.budget)
+            }
         }
     });
     typed.assemble(&parts, answers)
@@ -117,14 +124,7 @@ impl<S: SequentialSpec> TypedProblem<'_, S> {
         })
     }
 
-    fn timed(
-        &self,
-        part: &[u32],
-        machine: &dyn Machine,
-        action: &[u32],
-        observer: &[bool],
-        meter: &Meter,
-    ) -> Result<Searched, (Stop, String)> {
+    fn problem(&self, part: &[u32], action: &[u32]) -> Problem {
         let mut part = part.to_vec();
         part.sort_by_rank();
         let place = |call: u32| part.binary_search(&call).ok().map(number);
@@ -136,11 +136,7 @@ impl<S: SequentialSpec> TypedProblem<'_, S> {
             Item { op: OpId(call), action: action[call as usize], start, end, after }
         };
         let items: Vec<Item> = part.iter().enumerate().map(item).collect();
-        search_within(
-            Context::new(&Problem::new(&items), machine, observer, &Tokens::default(), meter),
-            NO_EARLY_REFUTATION,
-            self.budget,
-        )
+        Problem::new(&items)
     }
 
     fn sequential(
@@ -216,6 +212,37 @@ impl<S: SequentialSpec> TypedProblem<'_, S> {
         let mut ops: Vec<OpId> = part.iter().filter(early).map(|&call| OpId(call)).collect();
         ops.sort_by_rank();
         ops
+    }
+}
+
+/// The searches in real time, in the order that [`strategy`](super::strategy) has for user-defined types.
+fn search_in_time(
+    problem: &Problem,
+    (machine, cells): (&dyn Machine, Option<Box<dyn CellMachine + '_>>),
+    observer: &[bool],
+    meter: &Meter,
+    budget: u64,
+) -> Result<Searched, (Stop, String)> {
+    let tokens = Tokens::default();
+    let general = |budget| {
+        search_within(Context::new(problem, machine, observer, &tokens, meter), NO_EARLY_REFUTATION, budget)
+    };
+    let Some(mut cells) = cells else { return general(budget) };
+
+    let mut by_footprints = |allowance: u64| {
+        let searched = factored::search(problem, &mut *cells, meter, allowance.min(budget), &mut 0);
+        searched.map_err(|stop| (stop, "in the factored search".to_owned())).transpose()
+    };
+    if let Some(searched) = by_footprints(factored::BRIEF) {
+        return searched;
+    }
+
+    let short_turn = 8 * problem.op.len() as u64 + (1 << 14);
+    match general(short_turn.min(budget)) {
+        Err((Stop::Budget, _)) if short_turn < budget => {
+            by_footprints(factored::PATIENT).unwrap_or_else(|| general(budget))
+        }
+        searched => searched,
     }
 }
 

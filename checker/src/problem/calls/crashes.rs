@@ -87,6 +87,10 @@ impl<S: SequentialSpec> SequentialSpec for Attempts<'_, S> {
     fn state_bytes(&self, state: &Self::State) -> usize {
         self.0.state_bytes(state)
     }
+
+    fn fault(&self) -> Option<String> {
+        self.0.fault()
+    }
 }
 
 impl<S: SequentialSpec> Attempts<'_, S> {

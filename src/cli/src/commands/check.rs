@@ -209,15 +209,21 @@ pub(super) fn try_all(
         watchdog: Arc::clone(&watchdog),
     };
     let unknown_passes = args.unknown == UnknownArg::Warn;
-    let renderer =
-        Renderer { format: args.results.format, look, unknown_passes, quiet: args.results.quiet, walks: args.results.explain };
+    let renderer = Renderer {
+        format: args.results.format,
+        look,
+        unknown_passes,
+        quiet: args.results.quiet,
+        walks: args.results.explain,
+    };
     let required = match &question {
         Question::Models(_) => None,
         Question::Profile { required } => Some(required.iter().map(Model::to_string).collect()),
     };
     let (mut checkpoint, mut earlier, mut refused) = (None, None, None);
     if let Some(path) = &args.checkpoint {
-        let options = (&question, args.settle, &args.read, renderer, &args.results.certificates, args.require_ops);
+        let options =
+            (&question, args.settle, &args.read, renderer, &args.results.certificates, args.require_ops);
         let (opened, found, warning) = Checkpoint::open(path, args.every, format!("{options:?}"))?;
         (checkpoint, earlier, refused) = (Some(opened), Some(found), warning);
     }

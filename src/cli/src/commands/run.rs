@@ -31,8 +31,9 @@ pub(super) fn run(args: RunArgs, console: &mut Console<'_>) -> Result<Exit, Fail
 
     let interrupt = console.host.as_ref().map_or_else(signals, |host| Arc::clone(&host.interrupt));
     let mut display = Display::new(console.stderr.is_terminal(), settings.duration);
-    let summary =
-        tribunal_runner::run::run(&settings, system, Box::new(file), &interrupt, &mut |status| display.show(status));
+    let summary = tribunal_runner::run::run(&settings, system, Box::new(file), &interrupt, &mut |status| {
+        display.show(status)
+    });
     drop(display);
 
     display::summary(&summary, &settings, console);
@@ -52,12 +53,21 @@ pub(super) fn run(args: RunArgs, console: &mut Console<'_>) -> Result<Exit, Fail
         return Ok(Exit::Unknown);
     }
 
-    console.tell(&format!("history: {}; to check it again: {}\n", path.display(), check_command(&args, &path)));
+    console.tell(&format!(
+        "history: {}; to check it again: {}\n",
+        path.display(),
+        check_command(&args, &path)
+    ));
     let exit = check(args, &path, settings.duration, console)?;
     Ok(qualify(exit, &summary, console))
 }
 
-fn check(mut args: RunArgs, history: &Path, duration: Duration, console: &mut Console<'_>) -> Result<Exit, Failure> {
+fn check(
+    mut args: RunArgs,
+    history: &Path,
+    duration: Duration,
+    console: &mut Console<'_>,
+) -> Result<Exit, Failure> {
     args.limits.timeout.get_or_insert(duration.max(CHECK_TIME));
 
     let question = if args.models.is_empty() {

@@ -60,6 +60,17 @@ macro_rules! any {
                 }
             }
 
+            /// As [`SequentialSpec::focus`].
+            #[doc(hidden)]
+            pub fn focus(&self, state: &AnyState, op: &AnyOp) -> Option<AnyState> {
+                match (self, state, op) {
+                    $((Self::$type(spec), AnyState::$type(state), AnyOp::$type(op, _)) => {
+                        spec.focus(state, op).map(AnyState::$type)
+                    })+
+                    _ => unreachable!("{MIXED}"),
+                }
+            }
+
             /// As [`RecordedSpec::part`].
             #[doc(hidden)]
             pub fn part(&self, op: &AnyOp) -> Option<u64> {

@@ -36,6 +36,11 @@ pub(super) const FIXED_ORDER: Premise = Premise {
     otherwise: "values come back to the front of the queue",
 };
 
+pub(super) const FOOTPRINTS: Premise = Premise {
+    holds: |asked| asked.part.history.custom_type().is_some_and(|spec| spec.has_footprints()),
+    otherwise: "the spec has no `footprint`",
+};
+
 pub(super) const WHOLE: Premise =
     Premise { holds: |asked| !asked.is_window, otherwise: "the part is a window" };
 

@@ -8,7 +8,7 @@ use crate::engine::total_order::answer::{Answer, Clue, DeadEnd};
 use crate::engine::total_order::compiled::Compiled;
 use crate::engine::total_order::interval_search::portfolio::Searched;
 use crate::engine::total_order::part::{Ask, Part, keeps_order};
-use crate::engine::total_order::{self, by_data_type, chain_search, known_reads_from};
+use crate::engine::total_order::{self, by_data_type, chain_search, factored, known_reads_from};
 use crate::evidence::Refutation;
 use crate::history::{History, OpId};
 use crate::limits::{Meter, Stop, is_brief};
@@ -17,6 +17,7 @@ use crate::model::Model;
 use crate::problem::prefixes::{Prefix, prefix, prefixes, up_to_return};
 use crate::spec::{Decoder, kept};
 use std::cell::Cell;
+use tribunal_base::sort::Sort;
 
 /// What an operation takes where reads-from is known, in steps of the other searches.
 const KNOWN: u64 = 16;
@@ -188,6 +189,44 @@ pub(super) fn search(asked: &mut Question<'_, '_>, budget: u64) -> Passes {
         }),
         Err((stop, progress)) => Answer::Open(stop, progress),
     }))
+}
+
+pub(super) fn factored_briefly(asked: &mut Question<'_, '_>, budget: u64) -> Passes {
+    factored(asked, budget.min(factored::BRIEF))
+}
+
+pub(super) fn factored(asked: &mut Question<'_, '_>, budget: u64) -> Passes {
+    let (part, ask) = (asked.part, asked.ask);
+    let compiled = asked.compiled()?;
+    let mut steps = 0;
+
+    let answer = match compiled.solve_by_footprints(part.meter, budget.min(factored::PATIENT), &mut steps) {
+        Ok(None) => None,
+        Ok(Some(Searched::Found(view))) => Some(Answer::Order(view)),
+        // A sound counterexample keeps every write that led to the cells of the stuck operation. In a long history that is nearly all.
+        Ok(Some(Searched::Stuck { op, event, longest, .. }))
+            if part.ops.len() > LONG && ask.wants_evidence() =>
+        {
+            let ((mut operations, _), _) = prefix(&compiled.problem, event);
+            operations.sort_by_rank();
+            let core = Refutation::Core {
+                operations,
+                pending: Vec::new(),
+                stuck: Some(op),
+                longest: Vec::new(),
+                exhausted: true,
+            };
+            Some(Answer::Conflict(Clue::Shown(with_longest(core, longest))))
+        }
+        Ok(Some(Searched::Stuck { op, event, longest, .. })) => Some(Answer::Conflict(Clue::Stuck {
+            op: Some(op),
+            prefixes: prefixes(&compiled.problem, event),
+            longest,
+        })),
+        Err(stop) => Some(Answer::Open(stop, "in the factored search".into())),
+    };
+    asked.steps += steps;
+    Ok(answer)
 }
 
 /// The complete search for a quick answer, and the steps that it took.

@@ -138,10 +138,14 @@ fn named<T: Copy + Send + Sync + 'static>(
     all: &'static [T],
     name: fn(T) -> &'static str,
 ) -> impl TypedValueParser<Value = T> {
-    let find = move |text: String| all.iter().copied().find(|&one| name(one).eq_ignore_ascii_case(&text)).ok_or("unknown");
+    let find = move |text: String| {
+        all.iter().copied().find(|&one| name(one).eq_ignore_ascii_case(&text)).ok_or("unknown")
+    };
     PossibleValuesParser::new(all.iter().map(|&one| name(one))).try_map(find)
 }
 
 fn duration(text: &str) -> Result<Duration, String> {
-    Some(units::duration(text)?).filter(|&duration| duration <= LONGEST).ok_or_else(|| "the limit is a year".into())
+    Some(units::duration(text)?)
+        .filter(|&duration| duration <= LONGEST)
+        .ok_or_else(|| "the limit is a year".into())
 }

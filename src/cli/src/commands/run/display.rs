@@ -23,7 +23,8 @@ pub(super) struct Display {
 
 impl Display {
     pub(super) fn new(is_terminal: bool, duration: Duration) -> Self {
-        let bar = if is_terminal { ProgressBar::new(duration.as_millis() as u64) } else { ProgressBar::hidden() };
+        let bar =
+            if is_terminal { ProgressBar::new(duration.as_millis() as u64) } else { ProgressBar::hidden() };
         if let Ok(style) = ProgressStyle::with_template("{bar:10} {wide_msg}") {
             bar.set_style(style);
         }
@@ -56,7 +57,12 @@ impl Drop for Display {
 }
 
 fn outcomes(counts: Counts) -> String {
-    format!("{} ok, {} fail, {} info", HumanCount(counts.ok), HumanCount(counts.fail), HumanCount(counts.info))
+    format!(
+        "{} ok, {} fail, {} info",
+        HumanCount(counts.ok),
+        HumanCount(counts.fail),
+        HumanCount(counts.info)
+    )
 }
 
 /// Prints what a run did.

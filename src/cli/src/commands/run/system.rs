@@ -30,7 +30,8 @@ impl Plan {
         let addresses = args.urls.iter().chain(&args.read_url).map(|url| Address::parse(url));
         let addresses = addresses.collect::<Result<Vec<_>, _>>()?;
         let driver = driver(args, &addresses)?;
-        let workload = args.workload.or(driver.map(|driver| driver.workloads[0])).unwrap_or(Workload::Register);
+        let workload =
+            args.workload.or(driver.map(|driver| driver.workloads[0])).unwrap_or(Workload::Register);
         driver.map_or(Ok(()), |driver| check_support(args, driver, workload))?;
 
         // Two runs with one seed must not share their keys.
@@ -42,7 +43,12 @@ impl Plan {
         let mut system = System::default();
         if let [program, arguments @ ..] = &args.adapter[..] {
             let prefix = format!("{namespace}_");
-            system.nodes.push(Arc::new(Adapter::new(program.clone(), arguments.to_vec(), prefix, args.op_timeout)));
+            system.nodes.push(Arc::new(Adapter::new(
+                program.clone(),
+                arguments.to_vec(),
+                prefix,
+                args.op_timeout,
+            )));
         }
         for (index, mut address) in addresses.into_iter().enumerate() {
             if settings.faults.iter().any(|fault| fault.needs_relay()) {
@@ -56,7 +62,10 @@ impl Plan {
 
         for (index, command) in args.start.iter().enumerate() {
             let number = if args.start.len() > 1 { format!(" number {}", index + 1) } else { String::new() };
-            system.targets.servers.push(Server::new(command.clone(), format!("the server of --start{number}")));
+            system
+                .targets
+                .servers
+                .push(Server::new(command.clone(), format!("the server of --start{number}")));
         }
         let commands = args.fault_command.clone().zip(args.heal_command.clone());
         system.targets.commands = commands.map(|(fault, heal)| Commands::new(fault, heal));
@@ -79,13 +88,16 @@ fn driver(args: &RunArgs, addresses: &[Address]) -> Result<Option<&'static Drive
     ];
     if !args.adapter.is_empty() {
         return match options_of_drivers.iter().find(|(_, is_given)| *is_given) {
-            Some((option, _)) => Err(format!("an adapter makes its own connections, so it takes no {option}")),
+            Some((option, _)) => {
+                Err(format!("an adapter makes its own connections, so it takes no {option}"))
+            }
             None => Ok(None),
         };
     }
 
     let first = addresses.first().filter(|_| !args.urls.is_empty());
-    let first = first.ok_or("name a store, as in `tribunal run sqlite:test.db`, or an adapter program after `--`")?;
+    let first =
+        first.ok_or("name a store, as in `tribunal run sqlite:test.db`, or an adapter program after `--`")?;
     match addresses.iter().find(|other| other.driver().name != first.driver().name) {
         Some(other) => Err(format!("{first} and {other} are not nodes of one system")),
         None => Ok(Some(first.driver())),
@@ -111,13 +123,17 @@ fn check_support(args: &RunArgs, driver: &Driver, workload: Workload) -> Result<
 
 fn relay(address: &Address) -> Result<Relay, String> {
     let endpoint = address.endpoint();
-    let (host, port) = endpoint.ok_or_else(|| format!("network faults need a URL with a host; {address} has none"))?;
+    let (host, port) =
+        endpoint.ok_or_else(|| format!("network faults need a URL with a host; {address} has none"))?;
     Relay::start(host, port).map_err(|error| format!("cannot start a relay: {error}"))
 }
 
 fn faults(args: &RunArgs) -> Result<Vec<Fault>, String> {
     if let Some(fault) = args.fault.iter().find(|fault| fault.needs_server() && args.start.is_empty()) {
-        return Err(format!("--fault {} needs --start, because only processes of the run get signals", fault.name()));
+        return Err(format!(
+            "--fault {} needs --start, because only processes of the run get signals",
+            fault.name()
+        ));
     }
     if cfg!(not(unix)) && args.fault.iter().any(|fault| fault.needs_server()) {
         return Err("kill and pause need a Unix system; use --fault-command".into());

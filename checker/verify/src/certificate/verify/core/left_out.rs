@@ -34,7 +34,27 @@ impl LeftOut<'_> {
             SpecKind::Mutex | SpecKind::ReentrantMutex | SpecKind::Semaphore => {
                 locks::first_that_matters(&self)
             }
+            SpecKind::Custom => self.first_on_a_cell_of_the_core(),
             _ => containers::first_that_matters(&self),
+        })
+    }
+
+    /// An operation sees only the cells of its footprint. One without a footprint meets every other.
+    fn first_on_a_cell_of_the_core(&self) -> Option<OpId> {
+        let history = self.case.history;
+        let Some(members) =
+            self.members.iter().map(|&op| Some((op, history.footprint(op)?))).collect::<Option<Vec<_>>>()
+        else {
+            return containers::first_that_matters(self);
+        };
+
+        self.candidates.iter().copied().find(|&candidate| {
+            let written = history.footprint(candidate);
+            members.iter().any(|(member, cells)| {
+                let comes_first = self.is_certain(*member) && self.case.one_view_order(*member, candidate);
+                !comes_first
+                    && written.as_ref().is_none_or(|written| cells.iter().any(|cell| written.contains(cell)))
+            })
         })
     }
 

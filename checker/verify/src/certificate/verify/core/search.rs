@@ -5,10 +5,11 @@
 //! the history. If each object has an order, all of them are searched together, because program order may tie them.
 //!
 //! [`sweep`] searches one object in real time, and keeps little in memory however long the history is. [`interleavings`] searches
-//! any objects in any model of one order.
+//! any objects in any model of one order. [`cells`] uses the footprints of a user's spec.
 //!
 //! An operation with a weaker level changes nothing. It is left out, which only allows more.
 
+mod cells;
 mod interleavings;
 mod sweep;
 mod ways;
@@ -59,6 +60,10 @@ pub(super) fn check(case: &Case<'_>, suspect: Option<OpId>) -> Result<(), Fault>
                 &mut (budget / objects.len() as u64),
             )?,
             Model::Sequential => interleavings::search(case, &objects, &mut steps)?,
+            // It ignores some of the model's orders, so only its refutation counts.
+            _ if matches!(cells::search(case, object, &mut budget.clone())?, Some(Found::NoOrder)) => {
+                Found::NoOrder
+            }
             _ => sweep::search(case, object, &mut steps)?,
         };
         match trusted(case, found)? {

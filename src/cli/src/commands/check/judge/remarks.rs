@@ -15,6 +15,10 @@ pub(super) fn add(outcomes: &mut [Outcome], history: &History) {
         outcome.notes.extend_from_slice(warnings);
     }
 
+    for outcome in outcomes.iter_mut().filter(|outcome| matches!(outcome.answer, Answer::Unknown { .. })) {
+        outcome.notes.extend(what_would_help(history));
+    }
+
     // In a profile, the other violations follow from the weakest.
     for outcome in
         outcomes.iter_mut().filter(|outcome| outcome.standing.is_none_or(|standing| standing.weakest))
@@ -24,6 +28,24 @@ pub(super) fn add(outcomes: &mut [Outcome], history: &History) {
         let sign = caught(|| signs::of_violation(history, outcome.model, spec, explanation));
         outcome.notes.extend(sign.ok().flatten());
     }
+}
+
+/// What the spec of a user-defined type or its test could do for a verdict.
+fn what_would_help(history: &History) -> Option<String> {
+    let spec = history.custom_type()?;
+    let mut help = Vec::new();
+
+    if !spec.has_footprints() {
+        if history.key_count() <= 1 {
+            help.push("`partition`, if each call works on one independent part of the state");
+        }
+        help.push("`footprint`, if each call touches a few keys of the state");
+    }
+    if !history.ops().take(1_000).any(|op| history.is_custom_read(op)) {
+        help.push("`reads`, if some calls change nothing");
+    }
+    help.push(if spec.has_footprints() { "fewer clients, or more keys" } else { "fewer clients" });
+    Some(format!("these would make the check faster: {}", help.join("; ")))
 }
 
 /// Whether a result is a pass that a reader relies on. A vacuous one already says that nothing was tested.

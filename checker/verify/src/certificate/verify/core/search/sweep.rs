@@ -57,7 +57,7 @@ impl Way {
 }
 
 /// The calls and returns in the order of time, each with its operation. A return comes after the calls of the same instant.
-fn events(case: &Case<'_>, ids: &[OpId]) -> Vec<(bool, usize)> {
+pub(super) fn events(case: &Case<'_>, ids: &[OpId]) -> Vec<(bool, usize)> {
     let (history, mut events) = (case.history, Vec::new());
     for (at, &id) in ids.iter().enumerate() {
         let end = match (history.outcome(id) == Outcome::Ok, case.model == Model::Strict) {
