@@ -24,7 +24,8 @@ type TB interface {
 }
 
 // Check fails the test if the history is not linearizable, and says why. It also fails if there is no verdict: if the history is
-// empty or cannot be read, if no result in it could have been wrong, or if the check ran out of time.
+// empty or cannot be read, if no result in it could have been wrong, or if the check ran out of time. Neither
+// tribunal.toml nor the option --unknown makes an unknown verdict pass.
 //
 // The history is a Recorder, the result of Operations, or a bytes.Reader of a file in any format that the program reads.
 //
@@ -103,8 +104,38 @@ func command(format string, options []string, input string) (*exec.Cmd, error) {
 		return nil, fmt.Errorf("the program that checks is missing (%w); install it with `cargo install --path .` in a clone of "+
 			"tribunal's repository, or with `cargo install --git URL tribunal`, or name its file in the variable TRIBUNAL", err)
 	}
-	arguments := append([]string{"check", format}, options...)
+
+	arguments := append([]string{"check", format}, overrideConfig(options)...)
 	return exec.Command(path, append(arguments, input)...), nil
+}
+
+// overrideConfig adds the options that must not come from tribunal.toml. From there they could pass an unknown verdict, leave the
+// history to another shard, or send the report elsewhere.
+func overrideConfig(options []string) []string {
+	all := []string{"--unknown=fail"}
+	hasShard, hasOutput := false, false
+
+	for i := 0; i < len(options); i++ {
+		name, _, hasValue := strings.Cut(options[i], "=")
+		if name == "--unknown" {
+			if !hasValue {
+				i++
+			}
+			continue
+		}
+
+		hasShard = hasShard || name == "--shard"
+		hasOutput = hasOutput || name == "--output" || strings.HasPrefix(name, "-o")
+		all = append(all, options[i])
+	}
+
+	if !hasShard {
+		all = append(all, "--shard=1/1")
+	}
+	if !hasOutput {
+		all = append(all, "--output=-")
+	}
+	return all
 }
 
 // A Result says whether a history satisfies one model. The page docs/results.md of the repository has more about each field.
@@ -154,7 +185,9 @@ func Results(history io.WriterTo, options ...string) ([]Result, error) {
 		if err := lines.Decode(&result); err != nil {
 			return results, err
 		}
-		results = append(results, result)
+		if result.Verdict != "" { // the last line describes the shard
+			results = append(results, result)
+		}
 	}
 	var exit *exec.ExitError
 	if len(results) > 0 && (failed == nil || errors.As(failed, &exit) && exit.ExitCode() == 1) {

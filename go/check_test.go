@@ -90,6 +90,36 @@ func TestTimeIsUp(t *testing.T) {
 	}
 }
 
+func TestConfigCannotMakeATestPass(t *testing.T) {
+	needProgram(t)
+	const fresh = `{"process":1,"f":"read","key":"x","value":1,"start":30,"end":40}` + "\n"
+
+	folder := t.TempDir()
+	for _, setting := range []string{`unknown = "warn"`, `shard = "1/2"`, `shard = "2/2"`, `output = "` + folder + `/out"`, `format = "junit"`} {
+		if err := os.WriteFile(folder+"/tribunal.toml", []byte("[check]\n"+setting+"\n"), 0o666); err != nil {
+			t.Fatal(err)
+		}
+
+		for _, more := range [][]string{nil, {"--unknown=warn"}, {"--unknown", "warn"}, {"--unknown=fail"}} {
+			options := append([]string{"--config", folder + "/tribunal.toml"}, more...)
+			starved := append([]string{"--memory=1MB"}, options...)
+
+			if report, _ := failure(t, strings.NewReader(write+fresh), starved...); !strings.Contains(report, "UNKNOWN") {
+				t.Errorf("%s %v: unknown: %q", setting, more, report)
+			}
+			if _, err := tribunal.Results(strings.NewReader(write+fresh), starved...); err == nil {
+				t.Errorf("%s %v: unknown is no error", setting, more)
+			}
+			if report, _ := failure(t, strings.NewReader(write+stale), options...); !strings.Contains(report, "VIOLATED") {
+				t.Errorf("%s %v: violated: %q", setting, more, report)
+			}
+			if verdict := verdicts(t, strings.NewReader(write+fresh), options...); verdict != "consistent" {
+				t.Errorf("%s %v: %q", setting, more, verdict)
+			}
+		}
+	}
+}
+
 func TestAnotherProgram(t *testing.T) {
 	for _, other := range []string{"true", "false"} {
 		t.Setenv("TRIBUNAL", other)

@@ -2,13 +2,9 @@ package tribunal
 
 import (
 	"bytes"
-	"encoding"
-	"encoding/hex"
-	"encoding/json"
 	"fmt"
 	"io"
 	"reflect"
-	"strconv"
 	"sync"
 	"time"
 	"unicode/utf8"
@@ -28,6 +24,9 @@ type Recorder struct {
 	// Stream gets a line of JSON for each call and for each answer, at the moment when it happens. If the test is killed, the
 	// lines are still a history. It may be nil.
 	Stream io.Writer
+
+	// The named structs that were recorded: see encoder.
+	structs sync.Map
 
 	lock      sync.Mutex
 	calls     []*Call
@@ -95,10 +94,13 @@ type Client struct {
 //	client.Call("enqueue", nil, "job")
 //
 // Several values are a list. Where there is only one object, the key may be nil. Values are recorded as they are now.
+// A value that cannot be recorded faithfully, such as NaN or a struct with data in unexported fields, makes the check fail.
 //
 // If the client's last call has no known end, the client goes on as a new process.
 func (c *Client) Call(f string, key any, value ...any) *Call {
-	var asked members
+	r := c.recorder
+
+	asked := r.newMembers()
 	asked.add("f", f)
 	if key != nil {
 		asked.add("key", key)
@@ -117,7 +119,6 @@ func (c *Client) Call(f string, key any, value ...any) *Call {
 		asked.add("value", values)
 	}
 
-	r := c.recorder
 	r.lock.Lock()
 	defer r.lock.Unlock()
 	r.keep(asked.err)
@@ -177,7 +178,7 @@ func (c *Call) Found(value any, ok bool) {
 func (c *Call) finish(end int64, result any, err error) {
 	r := c.client.recorder
 	var outcome string
-	var answered members
+	answered := r.newMembers()
 	switch {
 	case err == nil:
 		outcome = "ok"
@@ -210,13 +211,19 @@ func (c *Call) finish(end int64, result any, err error) {
 //	call.Returns(tribunal.Members{"result": value, "version": revision}, err)
 type Members map[string]any
 
-// members are members of an operation in JSON, each with a comma in front.
+// members are fields of an operation in JSON, each with a comma in front.
 type members struct {
-	text []byte
-	err  error
+	encoder encoder
+	text    []byte
+	err     error
 }
 
-// add adds a member, or, if the value is a Members, all members in it.
+func (r *Recorder) newMembers() members { return members{encoder: encoder{structs: &r.structs}} }
+
+// refused stands for a value that cannot be recorded. It is not JSON, so a saved or streamed history cannot pass either.
+const refused = "<refused>"
+
+// add adds a field, or, if the value is a Members, all fields in it.
 func (m *members) add(name string, value any) {
 	if several, ok := value.(Members); ok {
 		for name, value := range several {
@@ -224,34 +231,17 @@ func (m *members) add(name string, value any) {
 		}
 		return
 	}
-	text, err := json.Marshal(plain(value))
-	if err != nil && m.err == nil {
-		m.err = fmt.Errorf("%s: %w", name, err)
-	}
-	m.text = append(append(strconv.AppendQuote(append(m.text, ','), name), ':'), text...)
-}
 
-// plain returns a value that encoding/json keeps distinct from all others. Bytes equal the text with the same bytes, because
-// most stores accept both. If a text is not UTF-8, encoding/json would replace a part of it, so it is written in hexadecimal.
-func plain(value any) any {
-	switch value.(type) {
-	case json.Marshaler, encoding.TextMarshaler:
-		return value
+	text, err := m.encoder.encode(reflect.ValueOf(value), 0)
+	if !utf8.ValidString(name) {
+		err = fmt.Errorf("the name %q is not UTF-8", name)
 	}
-	v := reflect.ValueOf(value)
-	switch kind := v.Kind(); {
-	case kind == reflect.Slice && v.IsNil():
-		return nil
-	case kind == reflect.Slice && v.Type().Elem().Kind() == reflect.Uint8:
-		return plain(string(v.Bytes()))
-	case kind == reflect.Slice:
-		list := make([]any, v.Len())
-		for i := range list {
-			list[i] = plain(v.Index(i).Interface())
+	if err != nil {
+		text = refused
+		if m.err == nil {
+			m.err = fmt.Errorf("%s: %w", name, err)
 		}
-		return list
-	case kind == reflect.String && !utf8.ValidString(v.String()):
-		return map[string]string{"bytes": hex.EncodeToString([]byte(v.String()))}
 	}
-	return value
+
+	m.text = append(m.text, ","+quote(name)+":"+text...)
 }
