@@ -3,6 +3,8 @@ package tribunal;
 import java.io.IOException;
 import java.io.Writer;
 import java.lang.reflect.Array;
+import java.math.BigDecimal;
+import java.math.MathContext;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -10,13 +12,18 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
+import java.util.Spliterator;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -40,6 +47,12 @@ import java.util.stream.Stream;
 public final class Tribunal {
     /** All times count from here: {@link System#nanoTime} may be negative, and the times of a history may not. */
     private static final long ORIGIN = System.nanoTime();
+
+    /** The program reads no deeper nesting. The limit also stops cyclic values. */
+    private static final int MAX_DEPTH = 128;
+
+    private static final Pattern INTEGER = Pattern.compile("-?(0|[1-9][0-9]*)");
+    private static final Pattern DECIMAL = Pattern.compile(INTEGER + "(\\.[0-9]+)?([eE][-+]?[0-9]+)?");
 
     private Tribunal() {}
 
@@ -91,6 +104,8 @@ public final class Tribunal {
         try {
             Path history = temporary("history-", ".jsonl");
             recorder.save(history);
+            recorder.requireComplete(history);
+
             Result result = result(history, options);
             if (result.verdict == Verdict.CONSISTENT) {
                 Files.delete(history);
@@ -110,6 +125,9 @@ public final class Tribunal {
         // A file tribunal.toml may say something else, so these options are given here.
         var command = new ArrayList<>(
                 List.of(program, "check", "--format", "human", "--output", "-", "--unknown", "fail"));
+        if (Stream.of(options).noneMatch(option -> option.matches("--shard(=.*)?"))) {
+            command.addAll(List.of("--shard", "1/1"));
+        }
         command.addAll(List.of(options));
         command.add(history.toString());
         try {
@@ -196,9 +214,13 @@ public final class Tribunal {
      * {@code run("acquire", null, "lock", …)}.
      *
      * <p>Keys, values and results are recorded as they are at that moment. They may be {@code null}, booleans, numbers, texts,
-     * enums, byte arrays (text in UTF-8, else a list of numbers), and optionals, arrays, collections and maps of these. NaN and
-     * infinity are refused. Half a surrogate pair, which UTF-8 does not have, is recorded as {@code U+FFFD} and its four
-     * digits.
+     * enums, byte arrays (text in UTF-8, else a list of numbers), and optionals, arrays, collections and maps of these. A set
+     * without an order of its own is sorted. Half a surrogate pair, which UTF-8 does not have, is recorded as {@code U+FFFD}
+     * and its four digits.
+     *
+     * <p>A value that cannot be recorded faithfully throws an {@link IllegalArgumentException}: any other object, NaN, infinity,
+     * a decimal that a double would round, a cycle, map keys that get the same name, enum constants with the same string. If
+     * the call has started by then, the check fails too, even if nobody sees the exception.
      */
     public static final class Recorder {
         private final Queue<Call> calls;
@@ -290,6 +312,15 @@ public final class Tribunal {
             }
         }
 
+        private void requireComplete(Path history) {
+            for (Call call : calls) {
+                RuntimeException refusal = call.refusal;
+                if (refusal != null) {
+                    throw new AssertionError("there is no verdict on " + history + ": " + refusal.getMessage(), refusal);
+                }
+            }
+        }
+
         private Call begin(Call call) {
             call.client = client.get();
             call.process = call.client.begin(processes);
@@ -342,6 +373,8 @@ public final class Tribunal {
         private volatile long start = -1;
         private long end;
         private String outcome;
+        /** Why a field of this call is missing, or null. */
+        private volatile RuntimeException refusal;
 
         private Call(String function, Object key) {
             with("f", function);
@@ -352,9 +385,18 @@ public final class Tribunal {
 
         /** Adds any other member of an operation that {@code docs/recording.md} lists, such as {@code "version"}. */
         public synchronized Call with(String member, Object value) {
-            // Encode the value first, so that a refused value changes nothing.
-            String json = json(value);
-            members.append(',').append(json(member)).append(':').append(json);
+            String name = json(member);
+            String json = "<refused>"; // not JSON, so a saved history cannot pass without the value
+
+            try {
+                json = json(value);
+            } catch (RuntimeException e) {
+                refusal = e;
+                throw e;
+            } finally {
+                members.append(',').append(name).append(':').append(json);
+            }
+
             return this;
         }
 
@@ -431,46 +473,115 @@ public final class Tribunal {
     }
 
     private static String json(Object value) {
-        var out = new StringBuilder();
-        json(out, value);
-        return out.toString();
+        return json(value, 0);
     }
 
-    private static void json(StringBuilder out, Object value) {
-        if (value == null || value instanceof Boolean) {
-            out.append(value);
-        } else if (value instanceof Number number) {
-            if ((number instanceof Double || number instanceof Float) && !Double.isFinite(number.doubleValue())) {
-                throw new IllegalArgumentException(
-                        value + " cannot be recorded, for JSON has no such number: record a text or null instead");
-            }
-            out.append(number);
-        } else if (value instanceof CharSequence || value instanceof Character || value instanceof Enum<?>) {
-            text(out, value.toString());
-        } else if (value instanceof Optional<?> optional) {
-            json(out, optional.orElse(null));
-        } else if (value instanceof Collection<?> elements) {
-            String separator = "[";
-            for (Object element : elements) {
-                json(out.append(separator), element);
-                separator = ",";
-            }
-            out.append(separator.equals("[") ? "[]" : "]");
-        } else if (value instanceof Map<?, ?> map) {
-            String separator = "{";
-            for (Map.Entry<?, ?> entry : map.entrySet()) {
-                String name = json(entry.getKey());
-                out.append(separator).append(name.startsWith("\"") ? name : json(name)).append(':');
-                json(out, entry.getValue());
-                separator = ",";
-            }
-            out.append(separator.equals("{") ? "{}" : "}");
-        } else if (value.getClass().isArray()) {
-            json(out, content(value));
-        } else {
-            throw new IllegalArgumentException("a " + value.getClass().getName()
-                    + " cannot be recorded: record its text, or a list or map of what makes two of them equal");
+    /** The JSON of a value. What would make two different values look the same is refused. */
+    private static String json(Object value, int depth) {
+        if (depth > MAX_DEPTH) {
+            throw refused("a value that is cyclic or nested so deeply", "record an id");
         }
+
+        if (value == null || value instanceof Boolean) {
+            return String.valueOf(value);
+        } else if (value instanceof Number number) {
+            return number(number);
+        } else if (value instanceof CharSequence || value instanceof Character) {
+            return quote(value.toString());
+        } else if (value instanceof Enum<?> constant) {
+            return constant(constant);
+        } else if (value instanceof Optional<?> optional) {
+            return json(optional.orElse(null), depth);
+        } else if (value instanceof Collection<?> elements) {
+            return list(elements, depth);
+        } else if (value instanceof Map<?, ?> map) {
+            return object(map, depth);
+        } else if (value.getClass().isArray()) {
+            return json(content(value), depth);
+        }
+
+        throw refused(
+                "a " + value.getClass().getName(), "record a string, or a list or map of what makes two of them equal");
+    }
+
+    private static IllegalArgumentException refused(String what, String advice) {
+        return new IllegalArgumentException(what + " cannot be recorded: " + advice);
+    }
+
+    /** The program keeps integers of any length, and all other numbers as doubles. */
+    private static String number(Number number) {
+        String text = number.toString();
+        if (INTEGER.matcher(text).matches()) {
+            return text;
+        }
+
+        if (!DECIMAL.matcher(text).matches()) {
+            throw refused(text, "JSON has no such number, so record a string");
+        }
+
+        boolean isDouble = number instanceof Float || text.equals(Double.toString(number.doubleValue()));
+        if (!isDouble && !fitsDouble(new BigDecimal(text))) {
+            throw refused(text, "it would be rounded to a double, so record a string");
+        }
+        return text;
+    }
+
+    /** Whether a decimal is the shortest one that rounds to its double. No two such decimals round to the same double. */
+    private static boolean fitsDouble(BigDecimal decimal) {
+        double rounded = decimal.doubleValue();
+        if (!Double.isFinite(rounded)) {
+            return false;
+        }
+
+        var exact = new BigDecimal(rounded);
+        for (int digits = 1; digits <= 17; digits++) {
+            BigDecimal shortest = exact.round(new MathContext(digits));
+            if (shortest.doubleValue() == rounded) {
+                return shortest.compareTo(decimal) == 0;
+            }
+        }
+        return false;
+    }
+
+    private static String constant(Enum<?> constant) {
+        String text = constant.toString();
+        for (Enum<?> other : constant.getDeclaringClass().getEnumConstants()) {
+            if (other != constant && text.equals(other.toString())) {
+                throw refused(constant.name(), other.name() + " has the same string, so record its name()");
+            }
+        }
+
+        return quote(text);
+    }
+
+    private static String list(Collection<?> elements, int depth) {
+        var texts = new ArrayList<String>();
+        for (Object element : elements) {
+            texts.add(json(element, depth + 1));
+        }
+
+        // Equal hash sets may iterate in different orders. Shorter comes first, so that 9 is before 10.
+        if (elements instanceof Set<?> && !elements.spliterator().hasCharacteristics(Spliterator.ORDERED)) {
+            texts.sort(Comparator.comparingInt(String::length).thenComparing(Comparator.naturalOrder()));
+        }
+
+        return "[" + String.join(",", texts) + "]";
+    }
+
+    private static String object(Map<?, ?> map, int depth) {
+        var names = new HashSet<String>();
+        var fields = new ArrayList<String>();
+        for (Map.Entry<?, ?> entry : map.entrySet()) {
+            String key = json(entry.getKey(), depth + 1);
+            String name = key.startsWith("\"") ? key : quote(key);
+            if (!names.add(name)) {
+                throw refused("a map with two keys named " + name, "record a list of pairs");
+            }
+
+            fields.add(name + ":" + json(entry.getValue(), depth + 1));
+        }
+
+        return "{" + String.join(",", fields) + "}";
     }
 
     /** The elements of an array, or a text if it holds bytes in UTF-8. */
@@ -485,8 +596,8 @@ public final class Tribunal {
         return IntStream.range(0, Array.getLength(array)).mapToObj(i -> Array.get(array, i)).toList();
     }
 
-    private static void text(StringBuilder out, String text) {
-        out.append('"');
+    private static String quote(String text) {
+        var out = new StringBuilder("\"");
         text.codePoints().forEach(point -> {
             if (point == '"' || point == '\\') {
                 out.append('\\').appendCodePoint(point);
@@ -499,6 +610,6 @@ public final class Tribunal {
                 out.appendCodePoint(point);
             }
         });
-        out.append('"');
+        return out.append('"').toString();
     }
 }

@@ -7,10 +7,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CyclicBarrier;
@@ -19,6 +23,8 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.DoubleAdder;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import tribunal.Tribunal;
 import tribunal.Tribunal.Recorder;
@@ -42,6 +48,10 @@ class TribunalTest {
         tests.put("values are written as JSON", TribunalTest::values);
         tests.put("tribunal reads the same values", TribunalTest::valuesAreRead);
         tests.put("values without a form are refused", TribunalTest::refusedValues);
+        tests.put("a refused result fails the check", TribunalTest::refusedResult);
+        tests.put("different decimals are never the same double", TribunalTest::decimals);
+        tests.put("equal sets are recorded the same", TribunalTest::sets);
+        tests.put("tribunal.toml cannot make a test pass", TribunalTest::config);
         tests.put("there is no verdict on nothing", TribunalTest::nothing);
         tests.put("a check without time is unknown", TribunalTest::unknown);
         tests.put("a check can be interrupted", TribunalTest::interrupted);
@@ -256,8 +266,108 @@ class TribunalTest {
         }
     }
 
+    enum Masked {
+        ONE, OTHER;
+
+        @Override
+        public String toString() {
+            return "***";
+        }
+    }
+
+    /** Values that cannot be recorded faithfully, in each kind of container. */
+    static List<Object> lossyValues() {
+        var cyclic = new ArrayList<Object>();
+        cyclic.add(cyclic);
+        var sum = new DoubleAdder();
+        sum.add(Double.NaN);
+
+        List<Object> values = List.of(
+                Double.NaN, Float.NEGATIVE_INFINITY, sum, new Object(), Masked.ONE, cyclic,
+                new BigDecimal("0.10000000000000000001"), new BigDecimal("1e-400"), new BigDecimal("1e400"),
+                Map.of(1, "a", "1", "b"), Map.of(Colour.RED, 1, "RED", 2), Map.of(new byte[] {'a'}, 1, "a", 2));
+        List<UnaryOperator<Object>> wrappers = List.of(
+                value -> value, value -> List.of(0, value), value -> new Object[] {value}, Optional::of,
+                Collections::singleton, value -> Map.of("k", value), value -> Collections.singletonMap(value, 1));
+
+        var all = new ArrayList<Object>();
+        for (Object value : values) {
+            wrappers.forEach(wrapper -> all.add(wrapper.apply(value)));
+        }
+        return all;
+    }
+
+    /** An executor swallows the exception of a task that nobody waits for. */
+    static void refusedResult() throws Exception {
+        var recorder = good();
+        thrown(IllegalArgumentException.class, () -> recorder.client().call("read", "x", Object::new));
+        contains(thrown(AssertionError.class, () -> Tribunal.check(recorder)).getMessage(), "Object cannot be recorded");
+
+        var saved = Files.createTempFile("tribunal-test-", ".jsonl");
+        recorder.save(saved);
+        contains(thrown(AssertionError.class, () -> Tribunal.check(saved)).getMessage(), "no verdict");
+    }
+
+    static void decimals() {
+        var random = new Random(1);
+        for (int round = 0; round < 2000; round++) {
+            var digits = new BigInteger(1 + random.nextInt(80), random);
+            int scale = 1 + random.nextInt(30);
+            var one = new BigDecimal(digits, scale);
+            var next = new BigDecimal(digits.add(BigInteger.ONE), scale);
+
+            if (one.precision() <= 15) {
+                equal(true, isRecorded(one));
+            }
+            if (one.doubleValue() == next.doubleValue()) {
+                equal(false, isRecorded(one) && isRecorded(next));
+            }
+            equal(true, isRecorded(one.doubleValue()) && isRecorded(one.floatValue()));
+        }
+    }
+
+    static boolean isRecorded(Object value) {
+        try {
+            new Recorder().start("write", "x", value).ok();
+            return true;
+        } catch (IllegalArgumentException e) {
+            return false;
+        }
+    }
+
+    static void sets() throws Exception {
+        var random = new Random(1);
+        var recorder = new Recorder();
+        for (int round = 0; round < 100; round++) {
+            var elements = random.ints(8, -1000, 1000).boxed().toList();
+            var larger = new HashSet<Integer>(1024);
+            larger.addAll(elements);
+
+            recorder.run("write", "x", new HashSet<>(elements), () -> {});
+            recorder.call("read", "x", () -> larger);
+            recorder.call("read", "x", () -> Set.copyOf(elements));
+        }
+        Tribunal.check(recorder, "--spec", "register");
+
+        var ordered = new Recorder();
+        ordered.run("write", "x", new LinkedHashSet<>(List.of(2, 1)), () -> {});
+        contains(lines(ordered).get(0), "[2,1]");
+    }
+
+    static void config() throws Exception {
+        var stale = good();
+        stale.call("read", "x", () -> null);
+
+        var file = Files.createTempFile("tribunal-test-", ".toml");
+        for (String setting : List.of("unknown = 'warn'", "shard = '1/2'", "shard = '2/2'")) {
+            Files.writeString(file, "[check]\n" + setting + "\n");
+            equal(Verdict.UNKNOWN, Tribunal.result(good(), "--config=" + file, "--memory=1MB").verdict());
+            equal(Verdict.VIOLATED, Tribunal.result(stale, "--config=" + file).verdict());
+        }
+    }
+
     static void refusedValues() throws Exception {
-        for (Object value : new Object[] {Double.NaN, Float.NEGATIVE_INFINITY, new Object(), List.of(Double.NaN)}) {
+        for (Object value : lossyValues()) {
             var recorder = new Recorder();
             var refused = thrown(IllegalArgumentException.class, () -> recorder.run("write", "x", value, () -> {
                 throw new IllegalStateException("the call must not happen");

@@ -65,6 +65,70 @@
   (is (false? (:valid? (check {:model "sequential" :initial 7} {} (events [0 :invoke :read nil] [0 :ok :read 8]) {}))))
   (is (str/includes? (str (:report (check {:model :perfect} {} valid {}))) "perfect")))
 
+(defn reads
+  "A history that only reads a value."
+  [value]
+  (events [0 :invoke :read nil] [0 :ok :read value]))
+
+(defn valid? [options history]
+  (:valid? (check options {} history {})))
+
+(def scalars
+  [nil true false 0 -1 12345678901234567890N 0.5 1e10 1.5M 1/2 ##Inf "" "0" "true" "[0 0]" "-x"
+   "\"\\\n\u00e9\ud83d\ude00" :a :b/c 'd \e #uuid "00000000-0000-0000-0000-000000000001"])
+
+(def wrappers
+  [identity #(vector % %) list #(hash-map :k %) #(hash-map 1 [%]) hash-set])
+
+(deftest initial-values-keep-their-types
+  (let [values (concat (for [scalar scalars, wrap wrappers] (wrap scalar))
+                       [[] {} #{10 9 -1} #{"b" "aa" :c "\uffff" "\ud83d\ude00"}])]
+    (doseq [value values]
+      (is (true? (valid? {:initial value, :spec :register, :keyed false} (reads value)))
+          (pr-str value))))
+
+  (doseq [[initial read] [[nil ""] [false nil] [true "true"] [[0 0] "[0 0]"] ["null" nil] [:b/c :c]]]
+    (is (false? (valid? {:initial initial, :spec :register, :keyed false} (reads read)))
+        (pr-str initial)))
+
+  (let [history (events [0 :invoke :read (tuple 5 nil)] [0 :ok :read (tuple 5 :a)])]
+    (doseq [initial-of [{5 :a} "{\"5\":\"a\"}"]]
+      (is (true? (valid? {:initial-of initial-of, :keyed true} history))))))
+
+(deftest flags-and-lists
+  (doseq [option [:excerpt :strict :explain :quiet :trace :recursive], value [true false nil]]
+    (is (true? (valid? {option value} valid)) (pr-str option value)))
+
+  (is (false? (valid? {:excerpt false, :timeout nil, :model nil} (reads 7))))
+  (is (true? (valid? {:model [:sequential :causal]} invalid)))
+  (is (false? (valid? {:model [:sequential :linearizable]} invalid)))
+  (is (thrown? IllegalArgumentException (tribunal/checker {:timeout {:seconds 1}}))))
+
+(deftest lossy-values-are-refused
+  (doseq [value [(Object.) (byte-array 1) (str (char 0xd800)) (keyword "a b") 0.10000000000000000001M
+                 {:a 1, "a" 2} {1 1, "1" 2}]
+          wrap  (conj wrappers #(hash-map % 1))]
+    (let [result (check (reads (wrap value)))]
+      (is (= :unknown (:valid? result)))
+      (is (str/includes? (first (:report result)) "cannot be recorded")))
+    (is (thrown? IllegalArgumentException (tribunal/checker {:initial (wrap value)}))))
+
+  (is (true? (valid? {} (conj valid {:index 9, :time 9000, :process :nemesis, :type :info
+                                     :f :kill, :value (Object.)})))))
+
+(deftest print-settings-do-not-matter
+  (let [history (events [0 :invoke :write "a b"] [0 :ok :write "a b"]
+                        [0 :invoke :read nil] [0 :ok :read "a b"])]
+    (is (true? (binding [*print-readably* false, *print-dup* true, *print-length* 1]
+                 (valid? {} history))))))
+
+(deftest config-cannot-make-a-test-pass
+  (let [config (io/file directory "config.toml")]
+    (doseq [setting ["unknown = 'warn'" "shard = '1/2'" "shard = '2/2'"]]
+      (spit config (str "[check]\n" setting "\n"))
+      (is (= :unknown (valid? {:config config, :memory "1MB"} valid)) setting)
+      (is (false? (valid? {:config config} invalid)) setting))))
+
 (deftest no-verdict
   (doseq [[options history] [[{:memory "1MB"} valid]
                              [{} []]
