@@ -16,7 +16,7 @@ class UsageError(TribunalError):
     @classmethod
     def of_program(cls, complaint: str) -> UsageError:
         """Turn the program's message about its command line into a message about arguments."""
-        lines = [line.strip() for line in _without_prefix(complaint.strip()).splitlines()]
+        lines = [line.strip() for line in _without_prefix(complaint.strip()).split("\n")]
         kept = [line for line in lines if line and not line.startswith(("For more information", "Usage:"))]
         return cls(re.sub(r"'--([a-z-]+)(?: <[^>]*>)?'", _argument, "; ".join(kept)))
 

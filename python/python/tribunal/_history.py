@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 import os
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from typing import Any, Optional, Union
 
 Path = Union[str, "os.PathLike[str]"]
@@ -26,10 +26,7 @@ class History(list[dict[str, Any]]):
     def of_lines(cls, lines: Union[str, bytes]) -> History:
         """Read what ``to_jsonl`` wrote."""
         history = cls()
-        for line in lines.splitlines():
-            if not line.strip():
-                continue
-            value = json.loads(line)
+        for value in decode_lines(lines):
             if "tribunal" in value and "f" not in value:
                 history.header.update(value)
             else:
@@ -47,8 +44,14 @@ class History(list[dict[str, Any]]):
             file.write(self.to_jsonl())
 
 
-def encode(value: Mapping[str, Any]) -> str:
-    """One object as a line of JSON. NaN is left out, because it marks a missing cell of a data frame."""
+def decode_lines(lines: Union[str, bytes]) -> Iterator[Any]:
+    """Read JSON Lines. ``str.splitlines`` would also split at U+2028 and its like, which a JSON string may hold."""
+    parts = lines.split("\n") if isinstance(lines, str) else lines.splitlines()
+    return (json.loads(line) for line in parts if line.strip())
+
+
+def encode(value: Any) -> str:
+    """One value as a line of JSON. NaN is left out, because it marks a missing cell of a data frame."""
     try:
         return _ENCODER.encode(value)
     except ValueError as error:
