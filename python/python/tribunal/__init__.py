@@ -13,9 +13,9 @@
 from tribunal._errors import HistoryError, TribunalError, UsageError
 from tribunal._groups import judge_groups
 from tribunal._history import History
-from tribunal._judge import certify, check, check_all, generate, inspect, profile, quorum, shrink
+from tribunal._judge import certify, check, check_all, generate, inspect, profile, profile_all, quorum, shrink
 from tribunal._recorder import Call, Client, Recorder
-from tribunal._results import Certified, Explanation, Profile, Quorum, Result, Results, Shrunk
+from tribunal._results import Certified, Explanation, Profile, Profiles, Quorum, Result, Results, Shrunk
 
 __all__ = [
     "Call",
@@ -25,6 +25,7 @@ __all__ = [
     "History",
     "HistoryError",
     "Profile",
+    "Profiles",
     "Quorum",
     "Recorder",
     "Result",
@@ -39,6 +40,7 @@ __all__ = [
     "inspect",
     "judge_groups",
     "profile",
+    "profile_all",
     "quorum",
     "shrink",
 ]

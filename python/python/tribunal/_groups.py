@@ -6,8 +6,10 @@ import json
 from collections.abc import Mapping, Sequence
 from typing import Any, Union
 
+from tribunal import _native
 from tribunal._errors import UsageError
-from tribunal._inputs import Source, is_table, prepare
+from tribunal._frames import Frame, is_table
+from tribunal._inputs import Input, Source
 from tribunal._judge import Options, call, results_of
 from tribunal._results import Result
 
@@ -37,9 +39,12 @@ def judge_groups(
         raise UsageError("judge_groups takes a table; check_all takes histories of every kind")
     apart = [by] if isinstance(by, str) else list(by or ())
     settled = Options.of(table, options)
-    source = prepare(table, settled.reading, "table", apart)
-    histories = source.histories
-    assert histories is not None, "a table is in memory"
+    frame = Frame.of(table, settled.reading, apart)
+    obstacle = frame.obstacle()
+    if obstacle is not None:
+        raise UsageError(f"{obstacle}; or use check_all, which takes the table as it is")
+    histories = _native.read_table(frame.arrow(), "table", apart, settled.reading)
+    source = Input("-", histories)
     args = ["check", "--format=whole", f"--model={model}", *settled.args, "-"]
     # Without a history, the program would check standard input.
     rows = [_row(result) for result in results_of(call(args, source)[1])] if len(histories) else []

@@ -4,16 +4,21 @@ from __future__ import annotations
 
 import errno
 import os
-from collections.abc import Iterable, Mapping, Sequence
-from typing import Any, NamedTuple, Optional, Union
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from typing import Any, NamedTuple, Optional
 
-from tribunal import _native
+from tribunal import _cells, _native
+from tribunal._cells import Columns
+from tribunal._errors import UsageError
+from tribunal._frames import Frame, is_table
 from tribunal._history import History, encode
 from tribunal._recorder import Recorder
 
 #: A path; bytes, or a text of several lines, in any format; operations as dicts; a recorder; a data frame, or anything else that
 #: speaks Arrow's C stream interface.
 Source = Any
+
+_BYTES = (bytes, bytearray, memoryview)
 
 
 class Input(NamedTuple):
@@ -23,110 +28,150 @@ class Input(NamedTuple):
     histories: Optional[_native.Histories] = None
 
 
-def prepare(
-    source: Source, reading: Mapping[str, Any], name: str = "history", by: Optional[Sequence[str]] = None
-) -> Input:
+def is_path(source: Source) -> bool:
+    """Return whether the source names a file or a folder."""
+    return isinstance(source, os.PathLike) or (isinstance(source, str) and "\n" not in source)
+
+
+def reusable(source: Source) -> Source:
+    """Turn an iterator into a list, so that it can be read more than once."""
+    return list(source) if isinstance(source, Iterator) and not is_table(source) else source
+
+
+def several(source: Source, name: str) -> Optional[list[tuple[Optional[str], Source]]]:
+    """Return the histories of a list or a dict of them, with their names. A path in a list needs none.
+
+    Returns ``None`` for any other source. The source must be `reusable`.
+    """
+    if _is_whole(source) or not isinstance(source, Iterable):
+        return None
+    if isinstance(source, Mapping):
+        if not source or _is_columns(source) or not all(map(_is_history, source.values())):
+            return None
+        return [(str(key), history) for key, history in source.items()]
+    if not any(map(_is_history, _first(source))):
+        return None
+    return [(None if is_path(one) else f"{name}#{place}", one) for place, one in enumerate(source)]
+
+
+def _first(items: Iterable[Any]) -> list[Any]:
+    return next(([item] for item in items), [])
+
+
+def _is_whole(source: Source) -> bool:
+    return isinstance(source, (str, os.PathLike, *_BYTES, History, Recorder)) or is_table(source)
+
+
+def _is_history(source: Source) -> bool:
+    """Tell a history from an operation, and from a cell."""
+    if isinstance(source, Mapping):
+        return _is_columns(source)
+    return isinstance(source, Iterable) or _is_whole(source)
+
+
+def _is_columns(source: Mapping[Any, Any]) -> bool:
+    """Tell a dict of columns from an operation, and from a dict of histories."""
+    if not all(
+        hasattr(one, "__len__") and not isinstance(one, (str, Mapping, *_BYTES)) for one in source.values()
+    ):
+        return False
+    if any(isinstance(one, (History, Recorder)) or hasattr(type(one), "columns") for one in source.values()):
+        return False
+    cells = [cell for column in source.values() for cell in _first(column)]
+    if not cells:
+        return "f" in _native.members([str(name) for name in source])
+    return not all(isinstance(cell, Mapping) for cell in cells)
+
+
+def prepare(source: Source, reading: Mapping[str, Any], name: str = "history") -> Input:
     """Read an input that is in memory, and leave files to the program."""
-    if isinstance(source, (str, os.PathLike)):
-        text = os.fspath(source)
-        if isinstance(text, str) and "\n" in text:
-            return Input("-", _native.parse(text.encode(), name, dict(reading)))
-        if not os.path.exists(text):
-            raise FileNotFoundError(errno.ENOENT, os.strerror(errno.ENOENT), text)
+    if is_path(source):
+        path = os.fspath(source)
+        if not os.path.exists(path):
+            raise FileNotFoundError(errno.ENOENT, os.strerror(errno.ENOENT), path)
         # A path that looks like an option, or like standard input, is still a file here.
-        return Input(os.path.join(os.curdir, text) if text.startswith("-") else text)
-    if isinstance(source, (bytes, bytearray, memoryview)):
-        return Input("-", _native.parse(bytes(source), name, dict(reading)))
+        return Input(os.path.join(os.curdir, path) if path.startswith("-") else path)
+    if not is_table(source):
+        return _parse(as_bytes(source, reading), name, reading)
+    frame = Frame.of(source, reading)
+    if frame.obstacle() is None:
+        return Input("-", _native.read_table(frame.arrow(), name, None, dict(reading)))
+    return _parse(_cells.to_jsonl(frame.columns(), reading), name, reading)
+
+
+def prepare_groups(
+    source: Source, reading: Mapping[str, Any], name: str, by: Sequence[str]
+) -> Iterator[Input]:
+    """Read the histories that the columns ``by`` tell apart."""
+    if not is_table(source):
+        raise UsageError("by names columns of a table, and this is none: read it into a data frame first")
+    frame = Frame.of(source, reading, by)
+    if frame.obstacle() is None:
+        yield Input("-", _native.read_table(frame.arrow(), name, list(by), dict(reading)))
+        return
+    for title, rows in _cells.split(frame.columns(), by, name, reading):
+        yield _parse(_cells.to_jsonl(rows, reading), title, reading)
+
+
+def _parse(data: bytes, name: str, reading: Mapping[str, Any]) -> Input:
+    return Input("-", _native.parse(data, name, dict(reading)))
+
+
+def as_bytes(source: Source, reading: Mapping[str, Any]) -> bytes:
+    """Return the bytes of a history that is in memory."""
+    if isinstance(source, str):
+        return source.encode()
+    if isinstance(source, _BYTES):
+        return bytes(source)
     if isinstance(source, Recorder):
         source = source.history()
-    if is_table(source):
-        return Input("-", _read_table(source, reading, name, by))
-    return Input("-", _native.parse(_lines(source), name, dict(reading)))
-
-
-def as_bytes(source: Source) -> Optional[bytes]:
-    """Return the bytes of a history that is in memory, and ``None`` for a path."""
-    if isinstance(source, (str, os.PathLike)):
-        return source.encode() if isinstance(source, str) and "\n" in source else None
-    if isinstance(source, (bytes, bytearray, memoryview)):
-        return bytes(source)
-    return _lines(source.history() if isinstance(source, Recorder) else source)
-
-
-def is_table(source: Source) -> bool:
-    """Return whether the source has columns."""
-    is_lazy = type(source).__module__.startswith("polars.") and hasattr(source, "collect")
-    return hasattr(source, "__arrow_c_stream__") or is_lazy or _is_pandas(source)
-
-
-def _collected(frame: Any) -> Any:
-    """Fetch a lazy frame. Give empty columns a type, because polars exports columns without a type in its own form."""
-    import polars
-
-    if isinstance(frame, polars.LazyFrame):
-        frame = frame.collect()
-    return frame.cast({name: polars.Boolean for name, kind in frame.schema.items() if kind == polars.Null})
-
-
-def _is_pandas(source: Source) -> bool:
-    return type(source).__module__.split(".")[0] == "pandas" and hasattr(source, "columns")
-
-
-def _read_table(
-    source: Source, reading: Mapping[str, Any], name: str, by: Optional[Sequence[str]]
-) -> _native.Histories:
-    apart = None if by is None else list(by)
-    if type(source).__module__.split(".")[0] == "polars":
-        source = _collected(source)
-    if not _is_pandas(source):
-        return _native.read_table(source, name, apart, dict(reading))
-    frame = source.reset_index(drop=True)
-    try:
-        import pyarrow
-    except ImportError:
-        columns: object = None
-    else:
-        try:
-            columns = pyarrow.Table.from_pandas(frame, preserve_index=False)
-        except (pyarrow.ArrowInvalid, pyarrow.ArrowTypeError, pyarrow.ArrowNotImplementedError):
-            columns = None
-    if columns is not None:
-        return _native.read_table(columns, name, apart, dict(reading))
-    # Arrow cannot hold a column that mixes numbers and lists.
-    if apart is not None:
-        raise TypeError("histories are told apart in tables that Arrow can hold: make each column one type")
-    rows = frame.astype(object).where(frame.notna(), None).to_dict("records")
-    return _native.parse(_lines(_without_gaps(row) for row in rows), name, dict(reading))
-
-
-def _without_gaps(row: Mapping[str, Any]) -> dict[str, Any]:
-    """Read a row as in a table. A missing cell is left out unless it is a result. A whole float is an integer."""
-    cells = {name: value for name, value in row.items() if value is not None or name == "value"}
-    return {
-        name: int(value) if isinstance(value, float) and value.is_integer() else value
-        for name, value in cells.items()
-    }
-
-
-def _lines(source: Union[History, Mapping[str, Any], Iterable[Mapping[str, Any]]]) -> bytes:
     if isinstance(source, History):
         return source.to_jsonl().encode()
+    if is_table(source):
+        columns = Frame.of(source, reading).columns()
+        if not columns:
+            raise UsageError("this table shows no columns: pass a frame of pandas, polars or pyarrow")
+        return _cells.to_jsonl(columns, reading)
+    operations = _operations(source)
+    if _are_rows(operations):
+        return _cells.to_jsonl(_columns(operations), reading)
+    return "\n".join(map(encode, operations)).encode()
+
+
+def _operations(source: Source) -> list[Mapping[str, Any]]:
+    source = reusable(source)
+    if several(source, "") is not None and not (isinstance(source, Mapping) and "f" in source):
+        raise TypeError(
+            "expected one history, whose operations are dicts: check_all takes a list or a dict of histories"
+        )
     if isinstance(source, Mapping):
-        # Columns by name.
-        lengths = {len(column) for column in source.values()}
-        if len(lengths) > 1:
+        if not all(hasattr(column, "__len__") and not isinstance(column, str) for column in source.values()):
+            raise TypeError(
+                "a history is a list of operations or a dict of columns, and this dict is neither"
+            )
+        if len({len(column) for column in source.values()}) > 1:
             raise ValueError("the columns of the history differ in length")
-        source = [dict(zip(source, row)) for row in zip(*source.values())]
+        return [dict(zip(source, row)) for row in zip(*source.values())]
     try:
-        operations = iter(source)
+        operations = list(source)
     except TypeError:
         kind = type(source).__name__
         expected = "a path, bytes, a list of dicts, or a data frame"
         raise TypeError(f"a history is {expected}, not a value of type {kind}") from None
-    lines = []
     for place, operation in enumerate(operations):
         if not isinstance(operation, Mapping):
             kind = type(operation).__name__
-            raise TypeError(f"operation {place} is a value of type {kind}, expected a dict with its members")
-        lines.append(encode(operation))
-    return "\n".join(lines).encode()
+            raise TypeError(f"operation {place} is a value of type {kind}, expected a dict with its fields")
+    return operations
+
+
+def _are_rows(operations: Sequence[Mapping[str, Any]]) -> bool:
+    """Return whether the dicts are the rows of a frame with gaps, as ``to_dict("records")`` makes them."""
+    return all(operation.keys() == operations[0].keys() for operation in operations) and any(
+        _cells.is_gap(cell) for operation in operations for cell in operation.values()
+    )
+
+
+def _columns(rows: Sequence[Mapping[str, Any]]) -> Columns:
+    names = dict.fromkeys(name for row in rows for name in row)
+    return {str(name): _cells.plain_column(row.get(name) for row in rows) for name in names}

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import itertools
 import json
 import os
 from collections.abc import Iterable, Mapping, Sequence
@@ -9,10 +10,11 @@ from typing import Any, NamedTuple, Optional, Union
 
 from tribunal import _native, _progress
 from tribunal._errors import HistoryError, UsageError
-from tribunal._history import History, Path
-from tribunal._inputs import Input, Source, as_bytes, is_table, prepare
+from tribunal._frames import is_table
+from tribunal._history import History, Path, decode_lines
+from tribunal._inputs import Input, Source, as_bytes, is_path, prepare, prepare_groups, reusable, several
 from tribunal._mapping import MappingSource, as_toml
-from tribunal._results import Certified, Profile, Quorum, Result, Results, Shrunk
+from tribunal._results import Certified, Profile, Profiles, Quorum, Result, Results, Shrunk
 
 
 class _Unset:
@@ -101,18 +103,17 @@ def _results(command: str, source: Input, args: Sequence[str]) -> list[Result]:
 def results_of(lines: str) -> list[Result]:
     """Read the output that the program writes for programs that embed it."""
     found = []
-    for line in lines.splitlines():
-        told = json.loads(line)
+    for told in decode_lines(lines):
         found += [Result(member, told["text"]) for member in told["results"]]
     return found
 
 
-def _one(results: Sequence[Result], several: str) -> Result:
+def _one(results: Sequence[Result], advice: str) -> Result:
     if not results:
         raise HistoryError("there is no history")
     if len(results) > 1:
         names = ", ".join(dict.fromkeys(result.history for result in results[:5]))
-        raise UsageError(f"{len(results)} histories were found ({names}, …): {several}")
+        raise UsageError(f"{len(results)} histories were found ({names}, …): {advice}")
     if results[0].error is not None:
         raise results[0].error
     return results[0]
@@ -183,54 +184,106 @@ def check_all(
     by: Union[str, Sequence[str], None] = None,
     **options: Any,
 ) -> Results:
-    """Check several histories by several models: a folder, a list of paths, a file or a list with many histories.
+    """Check several histories by several models: a folder, a file with many, or a list or a dict of histories of any kind.
 
+    The keys of a dict name its histories. In a list, those in memory are called ``history#0``, ``history#1`` and so on.
     The columns ``by`` split a table. The other options are those of ``check``. A history that cannot be read or
     checked has a result with the verdict ``error``. It does not stop the others.
     """
     chosen = [models] if isinstance(models, str) else list(models)
-    apart = [by] if isinstance(by, str) else by
+    return Results(_run_on_all(["check", f"--model={','.join(chosen)}"], histories, by, options))
+
+
+def _run_on_all(
+    command: Sequence[str], histories: Source, by: Union[str, Sequence[str], None], options: Mapping[str, Any]
+) -> list[Result]:
+    """Run a command on each history of a source, and return the results in the order of the histories."""
+    options = dict(options)
     name = options.pop("name", "history")
-    settled = Options.of(histories, options)
-    args = [f"--model={','.join(chosen)}", *settled.args]
-    if isinstance(histories, (list, tuple)) and histories and all(map(_is_path, histories)):
-        paths = [prepare(path, settled.reading).argument for path in histories]
-        _, lines, _ = call(["check", "--format=whole", *args, "--", *paths])
-        return Results(results_of(lines))
-    if apart is not None and not is_table(histories):
-        raise UsageError("by names columns of a table, and this is none")
-    return Results(_results("check", prepare(histories, settled.reading, name, apart), args))
+    apart = [by] if isinstance(by, str) else list(by or ())
+
+    def run(source: Source, name: str) -> list[Result]:
+        settled = Options.of(source, options)
+        inputs = (
+            prepare_groups(source, settled.reading, name, apart)
+            if apart
+            else [prepare(source, settled.reading, name)]
+        )
+        # Without a history, the program would check standard input.
+        return [
+            result
+            for one in inputs
+            if not apart or one.histories
+            for result in _results(command[0], one, [*command[1:], *settled.args])
+        ]
+
+    histories = reusable(histories)
+    named = several(histories, name)
+    if named is None:
+        return run(histories, name)
+    results: list[Result] = []
+    for are_paths, some in itertools.groupby(named, lambda one: one[0] is None and not apart):
+        if are_paths:
+            # The program checks the files of one call in parallel.
+            settled = Options.of(None, options)
+            paths = [prepare(path, settled.reading).argument for _, path in some]
+            results += results_of(call([*command, "--format=whole", *settled.args, "--", *paths])[1])
+            continue
+        for title, source in some:
+            found = run(source, title or name)
+            results += [_titled(result, title or name, source, bool(apart)) for result in found]
+    return results
 
 
-def _is_path(source: object) -> bool:
-    return isinstance(source, (str, os.PathLike))
+def _titled(result: Result, title: str, source: Source, is_group: bool) -> Result:
+    """Put the name of its source into a result that the program named by its group or by its path."""
+    if is_group:
+        return result._renamed(f"{title}#{result.history}")
+    if is_path(source):
+        inner = result.history.partition(os.fspath(source).rstrip(os.sep))[2]
+        return result._renamed(title + inner)
+    return result
 
 
-def profile(history: Source, *, require: Union[str, Sequence[str], None] = None, **options: Any) -> Profile:
-    """Check a history by every model that applies. The options are those of ``check``."""
-    name = options.pop("name", "history")
-    settled = Options.of(history, options)
-    source = prepare(history, settled.reading, name)
-    results = _results("profile", source, [*settled.args, *arguments({"require": require})])
-    names = dict.fromkeys(result.history for result in results)
-    if len(names) != 1:
-        _one(results, "profile them one by one")
-    for result in results:
-        # No model can check a history that cannot be read.
-        if result.error is not None and result.spec is None:
-            raise result.error
-    return Profile(results)
+def profile(
+    history: Source, *, require: Union[str, Sequence[str], None] = None, **options: Any
+) -> Union[Profile, Any]:
+    """Check a history by every model that applies. The options are those of ``check``.
+
+    Returns a ``Profile``. For a list or a dict of histories, with ``by``, or if a folder or a file has several histories, it
+    returns ``Profiles``, as ``profile_all`` does.
+    """
+    history = reusable(history)
+    profiles = profile_all(history, require=require, **options)
+    if len(profiles) > 1 or options.get("by") or several(history, "") is not None:
+        return profiles
+    if not profiles:
+        raise HistoryError("there is no history")
+    (only,) = profiles.values()
+    if only.error is not None:
+        raise only.error
+    return only
+
+
+def profile_all(
+    histories: Source,
+    *,
+    by: Union[str, Sequence[str], None] = None,
+    require: Union[str, Sequence[str], None] = None,
+    **options: Any,
+) -> Profiles:
+    """Check several histories by every model that applies. ``histories`` and the options are those of ``check_all``."""
+    return Profiles(_run_on_all(["profile", *arguments({"require": require})], histories, by, options))
 
 
 def inspect(history: Source, *, toml: bool = False, **options: Any) -> str:
     """Say how a history is understood, without checking it. With ``toml``, return its mapping with all that was inferred.
 
-    The options are those of ``check`` that concern reading. A data frame is not supported.
+    The options are those of ``check`` that concern reading.
     """
-    if is_table(history):
-        raise UsageError("inspect takes a path, bytes or a list of dicts: use frame.to_dict('records')")
-    args = ["inspect", f"--format={'toml' if toml else 'human'}", *Options.of(history, options).args, "--"]
-    data = as_bytes(history)
+    settled = Options.of(history, options)
+    args = ["inspect", f"--format={'toml' if toml else 'human'}", *settled.args, "--"]
+    data = None if is_path(history) else as_bytes(history, settled.reading)
     _, text, complaint = call([*args, "-" if data is not None else os.fspath(history)], data=data)
     return text if toml else text + complaint
 
@@ -241,6 +294,7 @@ def shrink(history: Source, model: str = "linearizable", **options: Any) -> Opti
     The options are those of ``check``. Raises ``HistoryError`` if there is no verdict.
     """
     name = options.pop("name", "history")
+    history = reusable(history)
     settled = Options.of(history, options)
     source = prepare(history, settled.reading, name)
     args = ["shrink", f"--model={model}", "--format=jsonl", *settled.args, "--", source.argument]
@@ -286,7 +340,7 @@ def certify(
         "-",
     ]
     _, lines, _ = call(args, source, claim)
-    found = [json.loads(line) for line in lines.splitlines()]
+    found = list(decode_lines(lines))
     worst = max(found, key=lambda one: _WORTH.index(one["verification"]))
     if worst["verification"] == "error":
         raise HistoryError(worst["reason"])

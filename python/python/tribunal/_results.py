@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import base64
+import copy
 import html
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any, NamedTuple, Optional, Union, overload
 
 from tribunal._errors import HistoryError
@@ -25,8 +26,10 @@ class Explanation(NamedTuple):
         return self.text
 
 
-class Result:
+class Result(Mapping[str, Any]):
     """The result for one history and one model. It is true if the history satisfies the model.
+
+    As a mapping it has the fields of ``to_dict``, so that ``pandas.DataFrame`` takes a list of results.
 
     >>> import tribunal
     >>> bool(tribunal.check([{"process": 0, "f": "read", "value": 7, "start": 1, "end": 2}]))
@@ -116,6 +119,30 @@ class Result:
         """The result as ``tribunal check --format json`` writes it."""
         return dict(self._record)
 
+    def to_pandas(self) -> Any:
+        """A frame with one row, and the columns of ``Results.to_pandas``."""
+        return _frame([self])
+
+    def _renamed(self, history: str) -> Result:
+        result = copy.copy(self)
+        result._record = {**self._record, "history": history}
+        if self.text.startswith(self.history):
+            result.text = history + self.text[len(self.history) :]
+        return result
+
+    def __getitem__(self, field: str) -> Any:
+        return self._record[field]
+
+    def __iter__(self) -> Iterator[str]:
+        return iter(self._record)
+
+    def __len__(self) -> int:
+        return len(self._record)
+
+    # A mapping would compare by content, and have no hash.
+    __eq__ = object.__eq__
+    __hash__ = object.__hash__
+
     def __bool__(self) -> bool:
         return self.verdict == "consistent"
 
@@ -158,6 +185,10 @@ class Results(Sequence[Result]):
         """The results as ``tribunal check --format json`` writes them: ``pandas.DataFrame`` takes them."""
         return [result.to_dict() for result in self]
 
+    def to_pandas(self) -> Any:
+        """A frame with a row for each result, without the evidence. It has the same columns whatever the verdicts are."""
+        return _frame(self)
+
     def __bool__(self) -> bool:
         return bool(self._results) and all(self._results)
 
@@ -197,6 +228,15 @@ class Profile(Mapping[str, Result]):
         """The weakest models that are violated."""
         return [name for name, result in self.items() if result.to_dict().get("weakest")]
 
+    @property
+    def error(self) -> Optional[HistoryError]:
+        """Why the history cannot be read, so that no model has a verdict."""
+        return next((one.error for one in self.values() if one.error is not None and one.spec is None), None)
+
+    def to_pandas(self) -> Any:
+        """A frame with a row for each model: the columns of ``Results.to_pandas``, ``strongest`` and ``weakest``."""
+        return _frame(self.values(), _FLAGS)
+
     def __getitem__(self, model: str) -> Result:
         return self._results[model]
 
@@ -215,6 +255,45 @@ class Profile(Mapping[str, Result]):
     def _repr_html_(self) -> str:
         violated = "".join(_section(self[name]) for name in self.weakest_violated)
         return f"<pre>{html.escape(str(self))}</pre>{violated}"
+
+
+class Profiles(Mapping[str, Profile]):
+    """The profile of each history, by its name."""
+
+    def __init__(self, results: Sequence[Result]) -> None:
+        histories: dict[str, list[Result]] = {}
+        for result in results:
+            histories.setdefault(result.history, []).append(result)
+        self._profiles = {name: Profile(some) for name, some in histories.items()}
+
+    def to_pandas(self) -> Any:
+        """A frame with a row for each history and model, and the columns of ``Profile.to_pandas``."""
+        return _frame((result for profile in self.values() for result in profile.values()), _FLAGS)
+
+    def __getitem__(self, history: str) -> Profile:
+        return self._profiles[history]
+
+    def __iter__(self) -> Iterator[str]:
+        return iter(self._profiles)
+
+    def __len__(self) -> int:
+        return len(self._profiles)
+
+    def __str__(self) -> str:
+        return "\n\n".join(map(str, self.values()))
+
+    def __repr__(self) -> str:
+        return f"<Profiles: {len(self)} {'history' if len(self) == 1 else 'histories'}>"
+
+    def _repr_html_(self) -> str:
+        rows = [("history", "strongest", "weakest violated")]
+        for name, profile in list(self.items())[:_SHOWN]:
+            strongest = str(profile.error or ", ".join(profile.strongest))
+            rows.append((name, strongest, ", ".join(profile.weakest_violated)))
+        lines = ("".join(f"<td>{html.escape(cell)}</td>" for cell in row) for row in rows)
+        more = len(self) - _SHOWN
+        table = f"<table>{''.join(f'<tr>{line}</tr>' for line in lines)}</table>"
+        return table + (f"<p>… and {more} more</p>" if more > 0 else "")
 
 
 class Shrunk(NamedTuple):
@@ -286,6 +365,27 @@ class Quorum:
 _GRAVITY = ["violated", "error", "unknown", "inapplicable", "consistent"]
 _SHOWN = 20
 _COLOURS = {"consistent": "#1a7f37", "violated": "#cf222e"}
+
+
+_COLUMNS = (
+    *("history", "model", "spec", "verdict", "reason", "summary", "error"),
+    *("operations", "processes", "keys", "method", "elapsed_ms"),
+)
+_FLAGS = ("strongest", "weakest")
+
+
+def _frame(results: Iterable[Result], flags: Sequence[str] = ()) -> Any:
+    import pandas
+
+    rows = [
+        {
+            **result,
+            "error": None if result.error is None else str(result.error),
+            **{flag: bool(result.get(flag)) for flag in flags},
+        }
+        for result in results
+    ]
+    return pandas.DataFrame(rows, columns=[*_COLUMNS, *flags])
 
 
 def _section(result: Result) -> str:
