@@ -42,11 +42,21 @@ use serde::de::DeserializeOwned;
 /// If an operation serialises as an object with a string `f`, its members stand on the line unchanged. The same holds for a
 /// result that is an object. Any other result becomes the member `value`. In this way your own operations become lines that the
 /// program `tribunal` can check: see [`Registers`](crate::spec::Registers).
+#[diagnostic::on_unimplemented(
+    message = "the operations or the results of `{Self}` cannot be saved",
+    note = "a failing test saves its history, so add `#[derive(serde::Serialize, serde::Deserialize)]` to operations and results"
+)]
 pub trait SavedSpec: SequentialSpec<Op: Saved, Ret: Saved> {}
 
+#[diagnostic::do_not_recommend]
 impl<S: SequentialSpec<Op: Saved, Ret: Saved>> SavedSpec for S {}
 
 /// A type that can be written as JSON and read again.
+#[diagnostic::on_unimplemented(
+    message = "`{Self}` cannot be saved",
+    note = "a failing test saves its history, so add `#[derive(serde::Serialize, serde::Deserialize)]` to operations and results"
+)]
 pub trait Saved: Serialize + DeserializeOwned {}
 
+#[diagnostic::do_not_recommend]
 impl<T: Serialize + DeserializeOwned> Saved for T {}

@@ -27,6 +27,7 @@
 //!
 //! | to | see |
 //! | --- | --- |
+//! | test a concurrent object, without writing threads | [`Driver`] |
 //! | describe your system: a store, a database, a type of your own | [`spec`] |
 //! | set limits, or say what a history must have to prove something | [`Trial`], [`Require`] |
 //! | check while the test runs | [`Recorder::watch`] |
@@ -39,6 +40,7 @@
 //! minor version.
 
 mod check;
+mod driver;
 mod harness;
 pub mod spec;
 
@@ -73,6 +75,9 @@ pub use checker::spec::{SequentialSpec, SpecKind};
 #[doc(hidden)]
 pub use checker::verdict::Unknown;
 pub use checker::verdict::Verdict;
+pub use driver::{Driver, Workload};
+#[doc(no_inline)]
+pub use harness::Census as Statistics;
 pub use harness::{
     Annotation, Calls, Census, Client, Clock, During, Failure, Passed, Pending, Place, Recorder, Require,
     Saved, SavedError, SavedSpec, Seen, Trial, Watch, replay,

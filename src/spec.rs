@@ -1,8 +1,13 @@
-//! Specifications for harnesses: registers by key, and adapters for what a test has at hand already.
+//! Specs: what a system must behave like.
 //!
-//! A type of your own implements [`SequentialSpec`]. [`Plain`] makes a specification of a plain sequential
-//! implementation ("here is my `BTreeMap`; the service must behave like it") or of a closure; [`Registers`] is the
-//! key-value store that most tests are about, [`Transactions`] the database.
+//! | your system is | spec |
+//! | --- | --- |
+//! | a collection | [`Queue`], [`Stack`], [`PriorityQueue`], [`Set`], [`Map`] |
+//! | a counter, a lock | [`Counter`], [`Lock`] |
+//! | a key-value store, a database | [`Registers`], [`Transactions`] |
+//! | like a sequential implementation that you have | [`Plain`] |
+//! | the same, and each operation touches a few keys of a map | [`Cells`] |
+//! | anything else | your own [`SequentialSpec`] |
 //!
 //! Strict, linearizable and sequential consistency apply to every spec. Causal, fifo, eventual and the session guarantees apply to
 //! [`Registers`], and to every type that says which registers its calls read and write ([`SequentialSpec::registers`],
@@ -47,16 +52,27 @@
 //! ```
 
 mod cells;
+mod containers;
+mod counter;
+mod lock;
+mod map;
+mod names;
 mod plain;
 mod registers;
+mod set;
 mod transactions;
 mod unordered;
 
 pub use crate::SequentialSpec;
 pub use crate::checker::spec::{RegisterCall, RegisterCalls, TransactionStep};
 pub use cells::{Cells, Footprint, View};
-pub use plain::Plain;
+pub use containers::{PriorityQueue, PriorityQueueOp, Queue, QueueOp, Stack, StackOp};
+pub use counter::{Counter, CounterOp};
+pub use lock::{Lock, LockOp};
+pub use map::{Map, MapOp};
+pub use plain::{Plain, SpecValue};
 pub use registers::{Registers, RegistersOp, RegistersRet};
+pub use set::{Set, SetOp};
 pub use transactions::{Held, Seen, Step, Transaction, TransactionDone, Transactions};
 pub use unordered::Unordered;
 

@@ -25,6 +25,8 @@ mod violates;
 mod weaken;
 
 #[doc(hidden)]
+pub use crate::problem::calls::built_in_history;
+#[doc(hidden)]
 pub use crate::problem::calls::{
     Attempt, Attempts, VersionClash, calls_after, register_history, register_history_after, register_kind,
     settle_calls,

@@ -28,7 +28,8 @@ fn main() -> std::io::Result<()> {
         let store = Arc::new(Mutex::new(Memory::default()));
         let system = System { nodes: vec![Arc::new(store)], ..System::default() };
 
-        let summary = run(&settings, system, Box::new(tempfile::tempfile()?), &AtomicBool::new(false), &mut |_| {});
+        let summary =
+            run(&settings, system, Box::new(tempfile::tempfile()?), &AtomicBool::new(false), &mut |_| {});
         assert_eq!(summary.error, None);
         let rate = summary.counts.total() as f64 / summary.elapsed.as_secs_f64();
         println!("{:18} {rate:12.0} {:>10}", workload.name(), peak_memory());

@@ -59,7 +59,8 @@ impl Node for Adapter {
         command.args(&self.arguments).stdin(Stdio::piped()).stdout(Stdio::piped());
         let mut process = Process::start(&mut command).map_err(|error| Error::Fatal(error.to_string()))?;
         let input = process.child().stdin.take();
-        let output = process.child().stdout.take().ok_or_else(|| Error::unknown("the adapter has no output"))?;
+        let output =
+            process.child().stdout.take().ok_or_else(|| Error::unknown("the adapter has no output"))?;
 
         let (sender, lines) = sync_channel(1);
         std::thread::Builder::new().spawn(move || forward_lines(output, &sender)).map_err(Error::unknown)?;
@@ -145,7 +146,10 @@ impl Connection {
         let Ok(line) = self.lines.try_recv() else { return Ok(()) };
         let is_reply = serde_json::from_str::<Value>(&line).is_ok_and(|line| line.get("outcome").is_some());
 
-        let after = self.last.as_ref().map_or("before the first request".into(), |last| format!("after its reply to {last}"));
+        let after = self
+            .last
+            .as_ref()
+            .map_or("before the first request".into(), |last| format!("after its reply to {last}"));
         let message = format!(
             "the adapter printed `{}` {after}; print one line for each request, and logs to standard error",
             beginning(&line)

@@ -83,7 +83,12 @@ impl Targets {
         match (fault, self.count(fault)) {
             (Fault::Command, _) => "fault command".into(),
             (_, 1) => fault.name().into(),
-            _ => format!("{} {} {}", fault.name(), if fault.needs_server() { "server" } else { "node" }, target + 1),
+            _ => format!(
+                "{} {} {}",
+                fault.name(),
+                if fault.needs_server() { "server" } else { "node" },
+                target + 1
+            ),
         }
     }
 

@@ -61,7 +61,12 @@ pub(crate) struct History {
 
 impl History {
     /// Begins a history. Its header has the `settings` of the run.
-    pub(crate) fn new(file: Box<dyn Write + Send>, workload: Workload, settings: &Value, secrets: Secrets) -> Self {
+    pub(crate) fn new(
+        file: Box<dyn Write + Send>,
+        workload: Workload,
+        settings: &Value,
+        secrets: Secrets,
+    ) -> Self {
         let spec = workload.spec();
         let initial = match workload {
             Workload::Bank => format!(r#","initial":{}"#, json::opening_balances()),
@@ -93,7 +98,12 @@ impl History {
     pub(crate) fn invoke(&mut self, process: i64, operation: Operation) -> Invocation {
         let is_alone = self.invocations == self.counts.total();
         self.invocations += 1;
-        Invocation { operation, process, start: self.now(), alone_since: is_alone.then_some(self.invocations) }
+        Invocation {
+            operation,
+            process,
+            start: self.now(),
+            alone_since: is_alone.then_some(self.invocations),
+        }
     }
 
     /// Ends an operation, after its response has come.
@@ -149,7 +159,10 @@ impl History {
     /// Records a fault that lasted from `start` until now.
     pub(crate) fn fault(&mut self, text: &str, start: i64) {
         let until = self.now();
-        self.write(format_args!(r#"{{"event":"annotation","time":{start},"until":{until},"text":{}}}"#, json!(text)));
+        self.write(format_args!(
+            r#"{{"event":"annotation","time":{start},"until":{until},"text":{}}}"#,
+            json!(text)
+        ));
     }
 
     /// Records that the whole system is down.

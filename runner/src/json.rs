@@ -93,7 +93,10 @@ fn result(operation: &Operation, response: &Response) -> Option<(&'static str, V
         (Operation::WriteIf { .. }, Response::Applied(applied)) => ("result", json!(applied)),
         (Operation::Transaction(steps), Response::Steps(responses)) => {
             let read = |response| result(operation, response).map(|(_, value)| value);
-            ("value", steps.iter().zip(responses).map(|(&one, response)| step(one, "", read(response))).collect())
+            (
+                "value",
+                steps.iter().zip(responses).map(|(&one, response)| step(one, "", read(response))).collect(),
+            )
         }
         (_, Response::Steps(_)) => return None,
         (_, Response::Value(value)) => ("value", json!(value)),
@@ -149,7 +152,9 @@ fn response(operation: &Operation, fields: &Fields) -> Result<Response, String> 
             None => None,
         }),
 
-        _ if applied == Some(false) => return Err(r#""outcome":"fail" for an operation that had no effect"#.into()),
+        _ if applied == Some(false) => {
+            return Err(r#""outcome":"fail" for an operation that had no effect"#.into());
+        }
         Operation::Transaction(steps) if steps.iter().all(|step| step.written().is_some()) => {
             Response::Steps(vec![Response::Done; steps.len()])
         }
@@ -226,7 +231,10 @@ mod tests {
         let cas = Operation::Cas { key: Key(3), old: 1, new: 2 };
         assert_eq!(Value::from(request(&cas, "t-")), json!({"f": "cas", "key": "t-k3", "value": [1, 2]}));
         assert_eq!(reply(&cas, r#"{"outcome":"ok","ok":false}"#), Ok(Ok(Response::Applied(false))));
-        assert_eq!(reply(&cas, r#"{"outcome":"fail","error":"busy"}"#), Ok(Err(Error::Refused("busy".into()))));
+        assert_eq!(
+            reply(&cas, r#"{"outcome":"fail","error":"busy"}"#),
+            Ok(Err(Error::Refused("busy".into())))
+        );
 
         let read = Operation::Read(Key(3));
         assert_eq!(reply(&read, r#"{"outcome":"ok","value":3}"#), Ok(Ok(Response::Value(Some(3)))));
@@ -237,7 +245,12 @@ mod tests {
 
     fn any_json() -> impl Strategy<Value = Value> {
         let text = prop::sample::select(&["ok", "fail", "r", "k0", "k1", ""][..]).prop_map(Value::from);
-        let leaf = prop_oneof![Just(Value::Null), any::<bool>().prop_map(Value::from), (-2..9).prop_map(Value::from), text];
+        let leaf = prop_oneof![
+            Just(Value::Null),
+            any::<bool>().prop_map(Value::from),
+            (-2..9).prop_map(Value::from),
+            text
+        ];
         leaf.prop_recursive(2, 16, 4, |inner| prop::collection::vec(inner, 0..5).prop_map(Value::from))
     }
 

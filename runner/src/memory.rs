@@ -22,7 +22,9 @@ impl Memory {
             Operation::Read(key) => self.step(Step::Read(key)),
             Operation::Write(key, value) => self.step(Step::Write(key, value)),
             Operation::Cas { key, old, new } => self.replace(key, Some(old), Some(new)),
-            Operation::Transaction(ref steps) => Response::Steps(steps.iter().map(|&step| self.step(step)).collect()),
+            Operation::Transaction(ref steps) => {
+                Response::Steps(steps.iter().map(|&step| self.step(step)).collect())
+            }
             Operation::OpenBank(key) => {
                 self.lists.insert(key, vec![OPENING_BALANCE; ACCOUNTS.into()].into());
                 Response::Done
@@ -35,14 +37,18 @@ impl Memory {
                 Response::Done
             }
             Operation::ReadBank(key) | Operation::ReadSet(key) => self.step(Step::ReadList(key)),
-            Operation::Add(key, value) | Operation::Enqueue(key, value) => self.step(Step::Append(key, value)),
+            Operation::Add(key, value) | Operation::Enqueue(key, value) => {
+                self.step(Step::Append(key, value))
+            }
             Operation::Increment(key, amount) => {
                 let sum = self.values.entry(key).or_default();
                 *sum += amount;
                 Response::Value(Some(*sum))
             }
             Operation::ReadCounter(key) => Response::Value(Some(self.values.get(&key).copied().unwrap_or(0))),
-            Operation::Dequeue(key) => Response::Value(self.lists.get_mut(&key).and_then(VecDeque::pop_front)),
+            Operation::Dequeue(key) => {
+                Response::Value(self.lists.get_mut(&key).and_then(VecDeque::pop_front))
+            }
             Operation::Acquire { key, owner } => self.replace(key, None, Some(owner)),
             Operation::Release { key, owner } => self.replace(key, Some(owner), None),
             Operation::ReadTagged(key) => {
@@ -67,7 +73,9 @@ impl Memory {
     fn step(&mut self, step: Step) -> Response {
         match step {
             Step::Read(key) => return Response::Value(self.values.get(&key).copied()),
-            Step::ReadList(key) => return Response::Values(self.lists.get(&key).into_iter().flatten().copied().collect()),
+            Step::ReadList(key) => {
+                return Response::Values(self.lists.get(&key).into_iter().flatten().copied().collect());
+            }
             Step::Write(key, value) => _ = self.values.insert(key, value),
             Step::Append(key, value) => self.lists.entry(key).or_default().push_back(value),
         }
@@ -94,6 +102,8 @@ impl Node for Arc<Mutex<Memory>> {
 
     fn connect(&self) -> Result<Box<dyn Client>, Error> {
         let store = Arc::clone(self);
-        Ok(Box::new(move |operation: &Operation| store.lock().unwrap_or_else(PoisonError::into_inner).apply(operation)))
+        Ok(Box::new(move |operation: &Operation| {
+            store.lock().unwrap_or_else(PoisonError::into_inner).apply(operation)
+        }))
     }
 }

@@ -98,7 +98,11 @@ impl Operation {
     #[must_use]
     pub fn function(&self) -> &'static str {
         match self {
-            Self::Read(_) | Self::ReadBank(_) | Self::ReadSet(_) | Self::ReadCounter(_) | Self::ReadTagged(_) => "read",
+            Self::Read(_)
+            | Self::ReadBank(_)
+            | Self::ReadSet(_)
+            | Self::ReadCounter(_)
+            | Self::ReadTagged(_) => "read",
             Self::Write(..) | Self::OpenBank(_) => "write",
             Self::Cas { .. } => "cas",
             Self::Transaction(_) => "txn",

@@ -99,7 +99,8 @@ pub fn run(
     let history = History::new(file, settings.workload, &settings.header, settings.secrets.clone());
     let generator = Generator::new(settings.workload, settings.keys, settings.seed);
     let workers = Workers::new(settings, &system, history, generator);
-    let mut run = Run { settings, system, workers, interrupt, display, end: None, summary: Summary::default() };
+    let mut run =
+        Run { settings, system, workers, interrupt, display, end: None, summary: Summary::default() };
 
     match run.set_up() {
         Ok(()) => {
@@ -231,7 +232,8 @@ impl Run<'_> {
         self.workers.lock().history.fault(&name, start);
         self.summary.faults.push(fault);
         if fault == Fault::Pause && length > self.settings.timeout + self.settings.timeout / 4 {
-            *self.summary.unknown_in_long_pauses.get_or_insert(0) += self.workers.counts().info - unknown_before;
+            *self.summary.unknown_in_long_pauses.get_or_insert(0) +=
+                self.workers.counts().info - unknown_before;
         }
 
         healed?;
@@ -241,7 +243,8 @@ impl Run<'_> {
     /// A lost write shows only if its key is read afterwards.
     fn read_everything(&mut self) -> Result<(), Stop> {
         self.workers.begin_final_reads();
-        let patience = if self.summary.faults.is_empty() { CONNECT + self.settings.timeout } else { RECOVERY };
+        let patience =
+            if self.summary.faults.is_empty() { CONNECT + self.settings.timeout } else { RECOVERY };
 
         let mut unread = usize::MAX;
         let mut deadline = Instant::now();
@@ -265,7 +268,9 @@ impl Run<'_> {
 
         // An abandoned client could write again after its key has been removed.
         self.workers.lock().phase = Phase::Done;
-        self.linger(self.settings.timeout.min(CONNECT) + Duration::from_secs(1), |run| run.workers.have_ended());
+        self.linger(self.settings.timeout.min(CONNECT) + Duration::from_secs(1), |run| {
+            run.workers.have_ended()
+        });
         self.workers.abandon_all();
 
         if !self.settings.keeps_data {
@@ -324,7 +329,8 @@ impl Run<'_> {
         let begin = Instant::now();
         let mut is_connected = false;
         loop {
-            let limit = if is_connected && !self.interrupt.load(Ordering::Relaxed) { RECOVERY } else { CONNECT };
+            let limit =
+                if is_connected && !self.interrupt.load(Ordering::Relaxed) { RECOVERY } else { CONNECT };
             match events.recv_timeout(TICK) {
                 Ok(None) => is_connected = true,
                 Ok(Some(result)) => return result,
@@ -332,7 +338,9 @@ impl Run<'_> {
                 Err(RecvTimeoutError::Timeout) => {
                     return Err(Error::Unknown(format!("no response within {} s", limit.as_secs())));
                 }
-                Err(RecvTimeoutError::Disconnected) => return Err(Error::Fatal("the client panicked".into())),
+                Err(RecvTimeoutError::Disconnected) => {
+                    return Err(Error::Fatal("the client panicked".into()));
+                }
             }
         }
     }
@@ -368,7 +376,8 @@ impl Run<'_> {
     }
 
     fn show(&mut self, activity: &str) {
-        let time_left = self.end.map_or(self.settings.duration, |end| end.saturating_duration_since(Instant::now()));
+        let time_left =
+            self.end.map_or(self.settings.duration, |end| end.saturating_duration_since(Instant::now()));
         (self.display)(Status { activity, time_left, counts: self.workers.counts() });
     }
 

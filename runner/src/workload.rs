@@ -140,7 +140,8 @@ impl Generator {
     /// A generator that works on `active_keys` keys at a time. A bank is always one key.
     #[must_use]
     pub fn new(workload: Workload, active_keys: usize, seed: u64) -> Self {
-        let mut generator = Self { workload, random: Rng::with_seed(seed), active: Vec::new(), keys: 0, values: 0 };
+        let mut generator =
+            Self { workload, random: Rng::with_seed(seed), active: Vec::new(), keys: 0, values: 0 };
 
         let count = if workload == Workload::Bank { 1 } else { active_keys.max(1) };
         generator.active = (0..count).map(|_| generator.new_key()).collect();

@@ -25,7 +25,9 @@ pub(crate) fn verdict<S: SequentialSpec>(
     limits: &Limits,
 ) -> Result<Verdict, CallError> {
     on_large_stack(|| match plan(calls, spec, model) {
-        CallPlan::Search | CallPlan::CutOff => check_calls_after(spec, calls, calls.crashes(), model, limits),
+        CallPlan::Search | CallPlan::BuiltIn | CallPlan::CutOff => {
+            check_calls_after(spec, calls, calls.crashes(), model, limits)
+        }
         CallPlan::Registers => {
             let trial = Trial::new().limits(limits.clone());
             Ok(registers::judge(&trial, calls, spec, model)?.judgement.verdict)
@@ -54,14 +56,27 @@ impl Trial {
     /// If it violates the model, cannot be checked, reaches a limit, or proves too little.
     ///
     /// # Complexity
-    /// The same as [`check_calls`]. Explaining a violation takes more checks, within a budget of steps.
-    pub fn judge<S: SequentialSpec>(
+    /// The same as [`check_calls`]. Explaining a violation may take more checks, within a budget of steps.
+    pub fn check<S: SequentialSpec>(
         &self,
         calls: &Calls<S>,
         spec: &S,
         model: Model,
     ) -> Result<Passed, Failure> {
         on_large_stack(|| self.judge_here(calls, spec, model))
+    }
+
+    /// The same as [`check`](Self::check).
+    ///
+    /// # Errors
+    /// As `check`.
+    pub fn judge<S: SequentialSpec>(
+        &self,
+        calls: &Calls<S>,
+        spec: &S,
+        model: Model,
+    ) -> Result<Passed, Failure> {
+        self.check(calls, spec, model)
     }
 
     fn judge_here<S: SequentialSpec>(
@@ -108,12 +123,15 @@ impl Trial {
             violated(calls, Model::Linearizable, &explain_clash(calls, &calls.versions, &clash))
         })?;
         let judged = settled.as_deref().unwrap_or(calls);
-        let (verdict, registers) = match plan != CallPlan::Registers {
-            true => (check_calls(spec, judged, model, &self.limits).map_err(Failure::Malformed)?, None),
-            false => {
-                let judged = registers::judge(self, calls, spec, model).map_err(Failure::Malformed)?;
-                (judged.judgement.verdict.clone(), Some(judged))
-            }
+        let registers = match plan {
+            CallPlan::Registers => registers::judge(self, calls, spec, model).map(Some),
+            CallPlan::BuiltIn => registers::judge_built_in(self, calls, spec, model),
+            _ => Ok(None),
+        };
+        let registers = registers.map_err(Failure::Malformed)?;
+        let verdict = match &registers {
+            Some(registers) => registers.judgement.verdict.clone(),
+            None => check_calls(spec, judged, model, &self.limits).map_err(Failure::Malformed)?,
         };
         let mut census = Census::of(calls, spec);
         match (&verdict, &registers) {
@@ -126,7 +144,7 @@ impl Trial {
                 return Err(Failure::Violated { message: told.violation(self, calls, refutation) });
             }
             (Verdict::Violated(refutation), None) => {
-                return Err(violated(calls, model, &explain_calls(spec, calls, judged, model, refutation)));
+                return Err(violated(calls, model, &explain_calls(spec, calls, judged, refutation)));
             }
             (Verdict::Violated(refutation), Some(judged)) => {
                 return Err(Failure::Violated { message: judged.violation(self, calls, refutation) });
@@ -159,7 +177,7 @@ impl Trial {
     /// If the history does not pass.
     #[track_caller]
     pub fn hold<S: SavedSpec>(&self, calls: &Calls<S>, spec: &S, model: Model, place: &Place) -> Passed {
-        match self.judge(calls, spec, model) {
+        match self.check(calls, spec, model) {
             Ok(passed) => passed,
             Err(failure) => {
                 let message = Evidence::new(self, place).message(calls, &failure);

@@ -59,8 +59,12 @@ pub(super) fn unknown(calls: usize, model: Model, unknown: &Unknown) -> String {
         _ = write!(message, "; {progress}");
     }
     message.push_str(
-        "\n  Give it more (`Trial::limits`), record fewer overlapping operations, or write each value once; \
-         `Trial::allow_unknown` lets it pass.\n",
+        "\n  These would make the check faster:\n  \
+         - a spec of `tribunal::spec` that fits, such as `Queue` or `Map`, instead of `Plain`\n  \
+         - a partition (`Plain::partition_by`), or footprints (`spec::Cells`)\n  \
+         - naming the operations that change nothing (`Plain::reads`)\n  \
+         - fewer clients, and writing each value once\n  \
+         Or give it more (`Trial::limits`); `Trial::allow_unknown` lets it pass.\n",
     );
     message
 }

@@ -281,6 +281,14 @@ impl<S: SequentialSpec> Client<S> {
         ret
     }
 
+    /// Like [`record`](Self::record), for a future. If it is dropped before it is done, the outcome is unknown.
+    pub async fn record_async(&mut self, op: S::Op, run: impl IntoFuture<Output = S::Ret>) -> S::Ret {
+        let call = self.invoke(op);
+        let ret = run.await;
+        call.ok(ret.clone());
+        ret
+    }
+
     /// The number of this client's process. It changes after a call of unknown outcome, which ends a process, and
     /// changes back with the next call if it was a [crash](Recorder::crash) that ended it.
     #[must_use]

@@ -5,7 +5,7 @@
 use super::calls::Calls;
 use super::message;
 use super::trial::Trial;
-use crate::checker::engine::{self, register_history_after, register_kind};
+use crate::checker::engine::{self, built_in_history, register_history_after, register_kind};
 use crate::checker::history::MicroOp;
 use crate::{
     CallError, Function, History, Judgement, Model, OpId, Options, Outcome, Refutation, SequentialSpec,
@@ -15,23 +15,10 @@ use std::borrow::Cow;
 use std::collections::HashSet;
 use tribunal_explain::make::{explain, settled, smallest};
 
-/// The usual stack size of a thread.
-const STACK: usize = 8 << 20;
-
-/// Runs work on its own thread. Simulated schedulers give their tasks stacks of a few pages, which is too little for an
-/// explanation.
-fn with_room<T: Send>(work: &(impl Fn() -> T + Sync)) -> T {
-    std::thread::scope(|scope| {
-        match std::thread::Builder::new().stack_size(STACK).spawn_scoped(scope, work) {
-            Ok(thread) => thread.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)),
-            Err(_) => work(),
-        }
-    })
-}
-
-/// The calls as a history of registers, and the engine's verdict on it.
+/// The calls as a history of a built-in type, and the engine's verdict on it.
 pub(super) struct Judged {
     history: History,
+    kind: SpecKind,
     pub(super) judgement: Judgement,
 }
 
@@ -50,12 +37,26 @@ pub(super) fn judge<S: SequentialSpec>(
     let levels = history.ops().map(|op| (op, calls.level(op.index()))).collect::<Vec<_>>();
     let versions = history.ops().filter_map(|op| Some((op, calls.version(op.index())?))).collect::<Vec<_>>();
     let history = history.with_levels(levels).with_versions(versions, trial.sparse_versions);
-    let (spec, limits) = (Some(register_kind(&history)), trial.limits.clone());
-    let judgement = engine::check(&history, model, &Options { spec, settle: trial.settle, limits })?;
-    Ok(Judged { history, judgement })
+    Judged::new(trial, register_kind(&history), history, model)
+}
+
+/// Checks calls as those of the built-in type that their spec stands for, if they can be.
+pub(super) fn judge_built_in<S: SequentialSpec>(
+    trial: &Trial,
+    calls: &Calls<S>,
+    spec: &S,
+    model: Model,
+) -> Result<Option<Judged>, CallError> {
+    built_in_history(spec, calls)?.map(|(history, kind)| Judged::new(trial, kind, history, model)).transpose()
 }
 
 impl Judged {
+    fn new(trial: &Trial, kind: SpecKind, history: History, model: Model) -> Result<Self, CallError> {
+        let options = Options { spec: Some(kind), settle: trial.settle, limits: trial.limits.clone() };
+        let judgement = engine::check(&history, model, &options)?;
+        Ok(Self { history, kind, judgement })
+    }
+
     /// The message of a violation.
     pub(super) fn violation<S: SequentialSpec>(
         &self,
@@ -64,17 +65,9 @@ impl Judged {
         refutation: &Refutation,
     ) -> String {
         let model = self.judgement.model;
-        let (history, spec) = (&*settled(Cow::Borrowed(&self.history), model), register_kind(&self.history));
-        let (settle, limits) = (trial.settle, &trial.limits);
-        let explanation = with_room(&|| {
-            explain(
-                history,
-                model,
-                spec,
-                refutation,
-                &smallest(history, model, spec, refutation, settle, limits),
-            )
-        });
+        let history = &*settled(Cow::Borrowed(&self.history), model);
+        let smallest = smallest(history, model, self.kind, refutation, trial.settle, &trial.limits);
+        let explanation = explain(history, model, self.kind, refutation, &smallest);
         message::violation(calls, model, Some(history), &explanation)
     }
 
@@ -87,6 +80,17 @@ impl Judged {
             }
             _ => "the model forbids nothing that clients can see",
         }
+    }
+
+    /// How many operations of a container, a set or a counter have a result.
+    fn results(&self) -> usize {
+        let history = &self.history;
+        let has_result = |&op: &OpId| match history.function(op) {
+            Function::Enqueue | Function::Push | Function::Insert => false,
+            Function::Inc => history.returned(op).is_known(),
+            _ => history.micro(op).value.is_known(),
+        };
+        history.ops().filter(|&op| history.outcome(op) == Outcome::Ok).filter(has_result).count()
     }
 
     /// How many transactions read something that others have changed.
@@ -108,8 +112,10 @@ impl Judged {
     /// these models no information.
     pub(super) fn telling(&self) -> usize {
         let history = &self.history;
-        if register_kind(history) == SpecKind::MultiRegister {
-            return self.telling_transactions();
+        match self.kind {
+            SpecKind::MultiRegister => return self.telling_transactions(),
+            SpecKind::Register => {}
+            _ => return self.results(),
         }
         let value = |op, last: bool| {
             let mut micros = history.micros(op);

@@ -3,7 +3,12 @@
 use super::statistics::{Census, Require};
 use crate::{CallError, Limits, Verdict};
 use std::path::PathBuf;
+use std::time::Duration;
 use thiserror::Error;
+
+/// The default limits. Without them a hard history would hang its test.
+const TIMEOUT: Duration = Duration::from_secs(60);
+const MEMORY: u64 = 4 << 30;
 
 /// How to check: limits, what the history must have to prove something, and where evidence goes.
 ///
@@ -17,7 +22,7 @@ use thiserror::Error;
 ///     .require(Require::default().operations(1000).ok_share(0.5).overlapping(100));
 /// # let _ = trial;
 /// ```
-#[derive(Clone, Default, Debug)]
+#[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct Trial {
     /// The limits of the check.
@@ -83,14 +88,27 @@ pub struct Place {
     pub module: &'static str,
 }
 
+impl Default for Trial {
+    fn default() -> Self {
+        Self {
+            limits: Limits { timeout: Some(TIMEOUT), memory: Some(MEMORY), ..Limits::default() },
+            require: Require::default(),
+            allow_unknown: false,
+            settle: 0,
+            sparse_versions: false,
+            report_dir: None,
+        }
+    }
+}
+
 impl Trial {
-    /// The default: no limits, the default requirements, `unknown` fails.
+    /// The default: limits of a minute and 4 GiB, the default requirements, `unknown` fails.
     #[must_use]
     pub fn new() -> Self {
         Self::default()
     }
 
-    /// Sets the limits.
+    /// Sets the limits. `Limits::default()` has none.
     #[must_use]
     pub fn limits(self, limits: Limits) -> Self {
         Self { limits, ..self }

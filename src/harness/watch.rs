@@ -271,6 +271,11 @@ impl<S: SequentialSpec> Reader<S> {
                     let Some(monitor) = self.monitors.get_mut(&part) else { continue };
                     match monitor.respond(spec, call) {
                         Step::Fine => continue,
+                        Step::Violated if spec.fault().is_some() => {
+                            self.end = Some(Seen::Unknown {
+                                reason: "the spec is wrong; a check of the history says how",
+                            });
+                        }
                         Step::Violated => {
                             self.end = Some(Seen::Violated { call: monitor.text(call), end: time });
                         }

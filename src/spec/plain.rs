@@ -51,6 +51,17 @@ pub struct Plain<T, Op, Ret> {
     registers: Option<Box<OnRegisters<Op, Ret>>>,
 }
 
+/// What a state, an operation and a result must be. It is implemented for every such type.
+#[diagnostic::on_unimplemented(
+    message = "`{Self}` cannot be the state, an operation or a result of a spec",
+    note = "add `#[derive(Clone, PartialEq, Eq, Hash, Debug)]`",
+    note = "a `HashMap` or a `HashSet` has no hash: wrap it in `tribunal::spec::Unordered`, or use a `BTreeMap`"
+)]
+pub trait SpecValue: Clone + Eq + Hash + Debug + Send + Sync {}
+
+#[diagnostic::do_not_recommend]
+impl<T: Clone + Eq + Hash + Debug + Send + Sync> SpecValue for T {}
+
 type Of<Op, T> = dyn Fn(&Op) -> T + Send + Sync;
 type Step<T, Op, Ret> = dyn Fn(&T, &Op, Option<&Ret>, &mut Vec<T>) + Send + Sync;
 type Hint<Op, Ret> = dyn Fn(&Op, Option<&Ret>) -> Option<i64> + Send + Sync;
@@ -177,9 +188,9 @@ impl<T, Op, Ret> Plain<T, Op, Ret> {
 
 impl<T, Op, Ret> SequentialSpec for Plain<T, Op, Ret>
 where
-    T: Clone + Eq + Hash + Debug + Send + Sync,
-    Op: Clone + Eq + Hash + Debug + Send + Sync,
-    Ret: Clone + Eq + Hash + Debug + Send + Sync,
+    T: SpecValue,
+    Op: SpecValue,
+    Ret: SpecValue,
 {
     type State = T;
     type Op = Op;

@@ -39,7 +39,14 @@ fn the_examples_pass() {
         lab.passes(&words("set"), &["node", &example("set.mjs"), "."]);
     }
     if program("go").is_some() {
-        assert!(Command::new("go").args(["build", &example("lock.go")]).current_dir(lab.path()).status().unwrap().success());
+        assert!(
+            Command::new("go")
+                .args(["build", &example("lock.go")])
+                .current_dir(lab.path())
+                .status()
+                .unwrap()
+                .success()
+        );
         lab.passes(&words("lock"), &["./lock", "."]);
     }
 }
@@ -47,7 +54,8 @@ fn the_examples_pass() {
 #[test]
 fn a_stale_cache_is_found() {
     let Some(lab) = adapter("caches") else { return };
-    lab.finds("-m linearizable", &[], "should be").assert(1, "to check it again: tribunal check -m linearizable history.jsonl");
+    lab.finds("-m linearizable", &[], "should be")
+        .assert(1, "to check it again: tribunal check -m linearizable history.jsonl");
     lab.check("").assert(1, "VIOLATED");
 }
 
@@ -75,7 +83,8 @@ fn a_wrong_adapter_is_blamed_instead_of_the_store() {
         ("repeats", "print one line for each request"),
     ] {
         let Some(lab) = adapter(fault) else { return };
-        let ran = lab.until("-m linearizable --keys 1 --seed 2 --workload register", &[], |ran| ran.code == 2);
+        let ran =
+            lab.until("-m linearizable --keys 1 --seed 2 --workload register", &[], |ran| ran.code == 2);
         ran.assert(2, message);
         assert_all_ended(&lab);
     }
@@ -97,5 +106,7 @@ fn a_run_that_proves_nothing_is_no_pass() {
     let ran = lab.until("-m linearizable --workload counter", &[], |ran| ran.code == 4);
     ran.assert(4, "no `read` completed");
 
-    Lab::new().run("sqlite:test.db -m serializable --clients 1").assert(4, "no completed operation overlapped");
+    Lab::new()
+        .run("sqlite:test.db -m serializable --clients 1")
+        .assert(4, "no completed operation overlapped");
 }

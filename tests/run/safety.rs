@@ -68,7 +68,8 @@ fn kills_reach_every_process_of_a_server_and_faults_are_on_the_page() {
 fn a_pause_that_no_client_notices_gets_a_warning() {
     let words = "sqlite:test.db -m serializable --clients 2 --workload register --duration 6s --op-timeout 700ms --fault-interval 2s";
     let lab = Lab::new();
-    let ran = lab.until(words, &["--fault", "pause", SERVER[0], SERVER[1]], |ran| ran.text.contains("warning"));
+    let ran =
+        lab.until(words, &["--fault", "pause", SERVER[0], SERVER[1]], |ran| ran.text.contains("warning"));
     assert!(ran.text.contains("no operation timed out during a pause"), "{}", ran.text);
 }
 
@@ -95,7 +96,9 @@ fn a_server_that_cannot_be_used_is_an_error_and_the_old_history_stays() {
 #[test]
 fn redis_keeps_the_keys_of_others_and_its_password() {
     let lab = Lab::new();
-    let Some(server) = servers::redis(&lab, "--requirepass hunter2 --user reader on '>hunter3' '~*' +@read +@connection") else {
+    let Some(server) =
+        servers::redis(&lab, "--requirepass hunter2 --user reader on '>hunter3' '~*' +@read +@connection")
+    else {
         return;
     };
     let _running = server.start();
@@ -123,12 +126,16 @@ fn postgresql_keeps_the_tables_of_others_and_names_a_missing_right() {
     let psql = format!("{} -At {}", psql.display(), server.url);
     let sql = |statement: &str| shell(&format!("{psql} -c \"{statement}\""));
     wait_for("PostgreSQL", || shell(&format!("{psql} -c 'SELECT 1' || true")) == "1\n");
-    sql("CREATE TABLE tribunal (k int); REVOKE CREATE ON SCHEMA public FROM PUBLIC; CREATE USER guest PASSWORD 'hunter2'");
+    sql(
+        "CREATE TABLE tribunal (k int); REVOKE CREATE ON SCHEMA public FROM PUBLIC; CREATE USER guest PASSWORD 'hunter2'",
+    );
 
     lab.passes(&format!("{} -m read-committed --fault cut", server.url), &[]);
     assert_eq!(sql("SELECT tablename FROM pg_tables WHERE schemaname = 'public'"), "tribunal\n");
 
-    for (password, message) in [("hunter2", "permission denied"), ("hunter3", "password authentication failed")] {
+    for (password, message) in
+        [("hunter2", "permission denied"), ("hunter3", "password authentication failed")]
+    {
         let ran = lab.run(&server.url.replace("tester", &format!("guest:{password}")));
         ran.assert(2, message);
         assert!(!ran.text.contains("hunter"));

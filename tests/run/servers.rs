@@ -55,7 +55,8 @@ fn is_root(lab: &Lab) -> bool {
 
 /// The user `tester` needs no password. All others need theirs.
 pub(crate) fn postgres(lab: &Lab) -> Option<Server> {
-    let [initdb, postgres] = [program("initdb")?, program("postgres")?].map(|path| path.display().to_string());
+    let [initdb, postgres] =
+        [program("initdb")?, program("postgres")?].map(|path| path.display().to_string());
     let data = lab.path().join("postgres").display().to_string();
     let port = port();
 
@@ -74,7 +75,8 @@ pub(crate) fn postgres(lab: &Lab) -> Option<Server> {
 }
 
 pub(crate) fn mariadb(lab: &Lab) -> Option<Server> {
-    let [install, server] = [program("mariadb-install-db")?, program("mariadbd")?].map(|path| path.display().to_string());
+    let [install, server] =
+        [program("mariadb-install-db")?, program("mariadbd")?].map(|path| path.display().to_string());
     let data = lab.path().join("mariadb").display().to_string();
     let port = port();
 
@@ -106,7 +108,8 @@ pub(crate) fn redis(lab: &Lab, options: &str) -> Option<Server> {
 pub(crate) fn etcd(lab: &Lab, members: usize) -> Option<Vec<Server>> {
     let etcd = program("etcd")?.display().to_string();
     let peers: Vec<String> = (0..members).map(|_| format!("http://127.0.0.1:{}", port())).collect();
-    let cluster: Vec<String> = peers.iter().enumerate().map(|(member, peer)| format!("m{member}={peer}")).collect();
+    let cluster: Vec<String> =
+        peers.iter().enumerate().map(|(member, peer)| format!("m{member}={peer}")).collect();
 
     let member = |(member, peer): (usize, &String)| {
         let port = port();
@@ -142,6 +145,8 @@ pub(crate) fn s3(lab: &mut Lab) -> Option<(Server, Running)> {
 
     let server = Server { url: format!("s3://test/tests?endpoint=http://127.0.0.1:{s3}"), port: s3, command };
     let running = server.start();
-    shell(&format!("echo s3.bucket.create -name test | {weed} shell -master=127.0.0.1:{master}.{master_grpc}"));
+    shell(&format!(
+        "echo s3.bucket.create -name test | {weed} shell -master=127.0.0.1:{master}.{master_grpc}"
+    ));
     Some((server, running))
 }

@@ -11,8 +11,17 @@ use tempfile::TempDir;
 
 pub(crate) const ROOT: &str = env!("CARGO_MANIFEST_DIR");
 
-pub(crate) const WORKLOADS: [&str; 9] =
-    ["register", "list-append", "rw-register", "bank", "set", "counter", "queue", "lock", "conditional-write"];
+pub(crate) const WORKLOADS: [&str; 9] = [
+    "register",
+    "list-append",
+    "rw-register",
+    "bank",
+    "set",
+    "counter",
+    "queue",
+    "lock",
+    "conditional-write",
+];
 
 /// A run that waits for an anomaly is repeated at most this often.
 const ATTEMPTS: usize = 12;
@@ -82,7 +91,10 @@ impl Lab {
     /// Checks the last history again.
     pub(crate) fn check(&self, words: &str) -> Ran {
         let mut command = Command::new(env!("CARGO_BIN_EXE_tribunal"));
-        command.current_dir(self.path()).args(["check", "--strict", "history.jsonl"]).args(words.split_whitespace());
+        command
+            .current_dir(self.path())
+            .args(["check", "--strict", "history.jsonl"])
+            .args(words.split_whitespace());
         self.ran(&command.output().unwrap())
     }
 
@@ -121,7 +133,12 @@ impl Lab {
 impl Ran {
     #[track_caller]
     pub(crate) fn assert(&self, code: i32, text: &str) {
-        assert!(self.code == code && self.text.contains(text), "exit {}, expected {code} and `{text}`: {}", self.code, self.text);
+        assert!(
+            self.code == code && self.text.contains(text),
+            "exit {}, expected {code} and `{text}`: {}",
+            self.code,
+            self.text
+        );
     }
 
     pub(crate) fn lines(&self) -> Vec<Value> {
@@ -139,7 +156,8 @@ pub(crate) fn program(name: &str) -> Option<PathBuf> {
     let postgres = std::fs::read_dir("/usr/lib/postgresql").into_iter().flatten().flatten();
     let folders = std::env::split_paths(&path).chain(postgres.map(|version| version.path().join("bin")));
 
-    let found = folders.chain(["/usr/sbin".into()]).map(|folder| folder.join(name)).find(|file| file.is_file());
+    let found =
+        folders.chain(["/usr/sbin".into()]).map(|folder| folder.join(name)).find(|file| file.is_file());
     if found.is_none() {
         // The test harness would hide what `eprintln!` prints.
         _ = writeln!(std::io::stderr(), "\nSKIPPED: {name} is not installed");

@@ -66,7 +66,8 @@ fn mariadb_runs_every_workload() {
 #[test]
 fn sqlite_is_strict_serializable() {
     let lab = Lab::new();
-    lab.until("sqlite:test.db", &[], |ran| ran.code != 4).assert(0, "strongest that hold: strict-serializable");
+    lab.until("sqlite:test.db", &[], |ran| ran.code != 4)
+        .assert(0, "strongest that hold: strict-serializable");
     lab.passes_each(&WORKLOADS, "sqlite:test.db");
 }
 
@@ -91,9 +92,15 @@ fn a_replica_of_redis_gives_stale_reads() {
     let Some(primary) = servers::redis(&lab, "--repl-diskless-sync-delay 0") else { return };
     let replica = servers::redis(&lab, &format!("--replicaof 127.0.0.1 {}", primary.port)).unwrap();
     let _running = [primary.start(), replica.start()];
-    wait_for("replication", || shell(&format!("redis-cli -p {} info replication", replica.port)).contains("link_status:up"));
+    wait_for("replication", || {
+        shell(&format!("redis-cli -p {} info replication", replica.port)).contains("link_status:up")
+    });
 
-    lab.finds(&format!("{} --read-url {} -m linearizable --keys 1 --rate 20000", primary.url, replica.url), &[], "VIOLATED");
+    lab.finds(
+        &format!("{} --read-url {} -m linearizable --keys 1 --rate 20000", primary.url, replica.url),
+        &[],
+        "VIOLATED",
+    );
 }
 
 #[test]

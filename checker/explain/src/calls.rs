@@ -1,25 +1,22 @@
 //! Explains violations of typed calls. Only their spec knows what they mean, so operations and states are named by `Debug`.
 
-mod core;
+mod scene;
 
-use self::core::Core;
+use self::scene::Scene;
 use crate::explain::{Explanation, Lane, Name};
 use crate::state::{Correction, State};
 use crate::text::{clean, width};
 use std::fmt::Debug;
+use std::rc::Rc;
 use tribunal_base::sort::Sort;
 use tribunal_checker::certificate::Refutation;
 use tribunal_checker::engine::{Call, VersionClash};
 use tribunal_checker::history::{Function, History, HistoryBuilder, OpId, Operation, Outcome};
-use tribunal_checker::model::Model;
 use tribunal_checker::spec::SequentialSpec;
 
 /// The longest text of an operation, a result or a state in a diagram, and in a sentence.
 const SHORT: usize = 32;
 const LONG: usize = 200;
-
-/// More calls than this are not shown, or named in an order.
-const LISTED: usize = 24;
 
 /// An explanation of typed calls, with what a diagram needs.
 #[derive(Debug)]
@@ -34,42 +31,58 @@ pub struct ExplainedCalls {
 /// the search had.
 ///
 /// # Complexity
-/// Bounded checks, whose calls and steps together are linear in the number of calls.
+/// One step of the spec for each call.
 pub fn explain_calls<S: SequentialSpec>(
     spec: &S,
     recorded: &[Call<S::Op, S::Ret>],
     checked: &[Call<S::Op, S::Ret>],
-    model: Model,
     refutation: &Refutation,
 ) -> ExplainedCalls {
-    let Core { mut shown, stuck, longest, state, held } = core::core(spec, checked, model, refutation);
-    let complete = shown.len() <= LISTED;
-    shown.sort_by_rank_of(|&call| call.abs_diff(stuck.unwrap_or(0)));
-    shown.truncate(LISTED);
-
-    let summary = match stuck {
-        Some(stuck) => format!("{} does not fit", call_text(&recorded[stuck], SHORT)),
-        None => "no order explains these operations".to_owned(),
+    let Refutation::Core { stuck: Some(wrong), longest, .. } = refutation else {
+        let explanation =
+            Explanation { summary: "no order explains all results".into(), ..Explanation::default() };
+        return ExplainedCalls { explanation, outline: None };
     };
-    let mut explanation = Explanation { summary, complete, ..with_calls(recorded, &shown, stuck) };
+    let wrong = wrong.index();
+    let Scene { changes, has_earlier_changes, state, neighbours } =
+        scene::scene(spec, checked, wrong, longest);
+
+    let mut shown: Vec<usize> =
+        changes.iter().map(|change| change.0).chain(neighbours).chain([wrong]).collect();
+    shown.sort_by_rank();
+    shown.dedup();
+    let summary = format!(
+        "#{wrong} by P{}, {}, fits in no order",
+        recorded[wrong].process,
+        call_text(&recorded[wrong], SHORT)
+    );
+    let mut explanation = Explanation { summary, ..with_calls(recorded, &shown, Some(wrong)) };
 
     // A call takes effect after its start, and after the call before it in the order.
     let mut instant = i64::MIN;
-    let left_by = |(call, state): &(usize, S::State)| {
+    let left_by = |(call, state): &(usize, Rc<S::State>)| {
         instant = instant.max(recorded[*call].start);
         (instant, State::Words(text(state, SHORT)))
     };
-    explanation.lane = lane("state", recorded, &shown, held.iter().map(left_by).collect());
+    explanation.lane = lane("state", recorded, &shown, changes.iter().map(left_by).collect());
 
-    if let Some((stuck, state)) = stuck.zip(state) {
+    if let Some(state) = state {
         let why = spec
-            .explain(&state, &recorded[stuck].op, recorded[stuck].ret.as_ref())
+            .explain(&state, &recorded[wrong].op, recorded[wrong].ret.as_ref())
             .map(|why| clean(&why).into_owned());
         explanation.instead = why.clone().filter(|why| width(why) <= 2 * SHORT).map(Correction::Rule);
 
-        let why = why.unwrap_or_else(|| format!("the state is {}", text(&state, LONG)));
-        explanation.details =
-            vec![format!("{}, {why}", after(&longest)), "No other order explains all results".into()];
+        let order: Vec<String> = changes.iter().map(|change| format!("#{}", change.0)).collect();
+        let before = match (order.join(", "), has_earlier_changes) {
+            (order, _) if order.is_empty() => "Before any change".to_owned(),
+            (order, false) => format!("After {order}"),
+            (order, true) => format!("After earlier changes and then {order}"),
+        };
+        let why = why.unwrap_or_else(|| "that result is not possible".into());
+        explanation.details = vec![
+            format!("{before}, the state is {}, where {why}", text(&state, LONG)),
+            "No other order explains all results".into(),
+        ];
     }
     ExplainedCalls { explanation, outline: outline(recorded) }
 }
@@ -138,17 +151,6 @@ fn lane<Op, Ret>(
         held.insert(0, (begin, State::Unknown));
     }
     Some(Lane::of_states(name.to_owned(), held))
-}
-
-/// `After #0, #2`.
-fn after(order: &[usize]) -> String {
-    match order {
-        [] => "At first".to_owned(),
-        [first, .., last] if order.len() > LISTED => {
-            format!("After #{first} … ({} operations) … #{last}", order.len())
-        }
-        _ => format!("After {}", order.iter().map(|call| format!("#{call}")).collect::<Vec<_>>().join(", ")),
-    }
 }
 
 /// A history whose operations have the processes, times and outcomes of the calls.

@@ -2,6 +2,7 @@
 
 #[doc(hidden)]
 pub mod clocks;
+mod constants;
 mod guarantees;
 mod lattice;
 mod list;

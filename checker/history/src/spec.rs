@@ -8,6 +8,7 @@
 //! action is a distinct triple of function, argument and result) through [`Machine`].
 
 mod append_list;
+mod built_in;
 mod cells;
 mod concern;
 mod counter;
@@ -33,6 +34,8 @@ mod stack;
 pub use append_list::content_is_known;
 #[doc(hidden)]
 pub use append_list::{AppendList, AppendListOp, AppendListRet, Piece, Sequence};
+#[doc(hidden)]
+pub use built_in::{BuiltInCall, BuiltInCalls};
 #[doc(hidden)]
 pub use cells::bounded_queue::places;
 #[doc(hidden)]
@@ -192,6 +195,13 @@ pub trait SequentialSpec: Send + Sync {
         actions: &'a [(Self::Op, Option<Self::Ret>)],
     ) -> Option<Box<dyn CellMachine + 'a>> {
         let _ = actions;
+        None
+    }
+
+    /// The calls as those of a built-in data type that means the same, one for one. A result is `None` if it is not known.
+    #[doc(hidden)]
+    fn built_in(&self, calls: &[(&Self::Op, Option<&Self::Ret>)]) -> Option<BuiltInCalls> {
+        let _ = calls;
         None
     }
 

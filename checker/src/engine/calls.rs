@@ -9,8 +9,8 @@ use crate::evidence::Witness;
 use crate::limits::{Limits, Meter};
 use crate::model::Model;
 use crate::problem::calls::{
-    Attempts, Call, CallCrash, CallError, CallFeatures, CallPlan, calls_after, program_order,
-    register_history_after, register_kind,
+    Attempts, Call, CallCrash, CallError, CallFeatures, CallPlan, built_in_history, calls_after,
+    program_order, register_history_after, register_kind,
 };
 use crate::spec::SequentialSpec;
 use crate::verdict::Verdict;
@@ -84,6 +84,7 @@ pub fn check_calls<S: SequentialSpec>(
     // Without crashes there is no `CutOff`, so the specification need not be compiled for attempts too.
     match CallPlan::new(spec, calls, CallFeatures::default(), model) {
         CallPlan::Registers => check_as_registers(spec, calls, &[], model, limits),
+        CallPlan::BuiltIn => check_as_built_in(spec, calls, model, limits),
         _ => check_calls_within(spec, calls, model, limits, u64::MAX),
     }
 }
@@ -151,6 +152,7 @@ pub fn check_calls_after<S: SequentialSpec>(
     match CallPlan::new(spec, calls, CallFeatures { crashes, ..CallFeatures::default() }, model) {
         CallPlan::Search | CallPlan::Versioned => check_calls_within(spec, calls, model, limits, u64::MAX),
         CallPlan::Registers => check_as_registers(spec, calls, crashes, model, limits),
+        CallPlan::BuiltIn => check_as_built_in(spec, calls, model, limits),
         CallPlan::CutOff => {
             // Report errors in terms of the original calls.
             program_order(calls)?;
@@ -165,6 +167,19 @@ pub fn check_calls_after<S: SequentialSpec>(
             })
         }
     }
+}
+
+fn check_as_built_in<S: SequentialSpec>(
+    spec: &S,
+    calls: &[Call<S::Op, S::Ret>],
+    model: Model,
+    limits: &Limits,
+) -> Result<Verdict, CallError> {
+    let Some((history, kind)) = built_in_history(spec, calls)? else {
+        return check_calls_within(spec, calls, model, limits, u64::MAX);
+    };
+    let options = Options { spec: Some(kind), limits: limits.clone(), ..Options::default() };
+    Ok(check(&history, model, &options)?.verdict)
 }
 
 fn check_as_registers<S: SequentialSpec>(

@@ -1,9 +1,11 @@
 //! Typed calls, their features, and the plan by which they are checked.
 
+mod built_in;
 mod crashes;
 mod registers;
 mod versioned;
 
+pub use built_in::built_in_history;
 pub use crashes::{Attempt, Attempts, CallCrash, calls_after};
 pub use registers::{register_history, register_history_after, register_kind};
 pub use versioned::{VersionClash, settle_calls};
@@ -136,7 +138,9 @@ pub struct CallFeatures<'a> {
 pub enum CallPlan {
     /// By a search with their own specification.
     Search,
-    /// The same, once [`settle_calls`] has ordered them by their versions.
+    /// As the history that [`built_in_history`] makes, or by a search if it makes none.
+    BuiltIn,
+    /// By a search, once [`settle_calls`] has ordered them by their versions.
     Versioned,
     /// The same, once [`calls_after`] has ended the calls that crashes cut off.
     CutOff,
@@ -156,9 +160,10 @@ impl CallPlan {
         if !model.is_one_view() || model == Model::BufferedDurableLinearizable && has_crashes {
             return Self::Registers;
         }
+        let plain = if !has_crashes && spec.built_in(&[]).is_some() { Self::BuiltIn } else { Self::Search };
         // Strict and sequential look at no feature.
         if !model.is_in_real_time() {
-            return Self::Search;
+            return plain;
         }
 
         // A search of calls cannot say which versions the calls of unknown outcome have made.
@@ -171,7 +176,7 @@ impl CallPlan {
         } else if has_versions {
             Self::Versioned
         } else {
-            Self::Search
+            plain
         }
     }
 }

@@ -38,11 +38,15 @@ impl Address {
         const ADVICE: &str = "in a password, write / as %2F, ? as %3F, # as %23 and @ as %40";
         let url = Url::parse(text).map_err(|error| format!("the URL is malformed ({error}); {ADVICE}"))?;
         if url[url::Position::BeforePath..].contains('@') || url.cannot_be_a_base() {
-            return Err(format!("the URL is not of the form {}://USER:PASSWORD@HOST:PORT/NAME; {ADVICE}", driver.schemes[0]));
+            return Err(format!(
+                "the URL is not of the form {}://USER:PASSWORD@HOST:PORT/NAME; {ADVICE}",
+                driver.schemes[0]
+            ));
         }
 
         let user = if url.username().is_empty() { String::new() } else { format!("{}@", url.username()) };
-        let shown = format!("{}://{user}{}", url.scheme(), &url[url::Position::BeforeHost..url::Position::AfterPath]);
+        let shown =
+            format!("{}://{user}{}", url.scheme(), &url[url::Position::BeforeHost..url::Position::AfterPath]);
         Ok(Self { driver, url: (driver.complete)(url)?, shown })
     }
 
@@ -100,7 +104,11 @@ impl Address {
                 secrets.add(&value);
             }
         }
-        self.driver.secret_variables.iter().filter_map(|name| variable(name)).for_each(|value| secrets.add(&value));
+        self.driver
+            .secret_variables
+            .iter()
+            .filter_map(|name| variable(name))
+            .for_each(|value| secrets.add(&value));
     }
 
     /// The node that clients connect to.

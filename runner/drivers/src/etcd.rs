@@ -14,7 +14,13 @@ const PASSWORD: &str = "ETCDCTL_PASSWORD";
 
 pub(crate) const DRIVER: Driver = Driver {
     name: "etcd",
-    workloads: &[Workload::Register, Workload::RwRegister, Workload::Set, Workload::Lock, Workload::ConditionalWrite],
+    workloads: &[
+        Workload::Register,
+        Workload::RwRegister,
+        Workload::Set,
+        Workload::Lock,
+        Workload::ConditionalWrite,
+    ],
     isolations: &[Isolation::Linearizable, Isolation::Serializable],
     has_sql: false,
     schemes: &["etcd", "etcds"],
@@ -39,14 +45,19 @@ fn connect(url: &Url, options: &Options) -> Result<Box<dyn Client>, Error> {
     let scheme = if url.scheme() == "etcds" { "https" } else { "http" };
     let mut etcd = Etcd {
         agent: http::agent(url, "ETCDCTL_CACERT", Some(["ETCDCTL_CERT", "ETCDCTL_KEY"]))?,
-        base: format!("{scheme}://{}:{}/v3", url.host_str().unwrap_or("localhost"), url.port().unwrap_or(PORT)),
+        base: format!(
+            "{scheme}://{}:{}/v3",
+            url.host_str().unwrap_or("localhost"),
+            url.port().unwrap_or(PORT)
+        ),
         token: None,
         prefix: format!("{}{}/", decoded(url.path()).trim_start_matches('/'), options.namespace),
         is_serializable: options.isolation == Some(Isolation::Serializable),
     };
 
     if !url.username().is_empty() {
-        let login = json!({"name": decoded(url.username()), "password": decoded(url.password().unwrap_or_default())});
+        let login =
+            json!({"name": decoded(url.username()), "password": decoded(url.password().unwrap_or_default())});
         etcd.token = etcd.call("auth/authenticate", &login)?["token"].as_str().map(String::from);
     }
     etcd.call("kv/range", &etcd.get(Key(0)))?;
@@ -57,11 +68,15 @@ impl Client for Etcd {
     fn invoke(&mut self, operation: &Operation) -> Result<Response, Error> {
         let applied = |revision: Option<i64>| Response::Applied(revision.is_some());
         match *operation {
-            Operation::Read(key) => Ok(Response::Value(values(&self.call("kv/range", &self.get(key))?)?.pop())),
-            Operation::Write(key, value) => self.call("kv/put", &self.put(key, value)).map(|_| Response::Done),
-            Operation::Cas { key, old, new } => {
-                self.conditional(self.holds(key, old), json!({"request_put": self.put(key, new)})).map(applied)
+            Operation::Read(key) => {
+                Ok(Response::Value(values(&self.call("kv/range", &self.get(key))?)?.pop()))
             }
+            Operation::Write(key, value) => {
+                self.call("kv/put", &self.put(key, value)).map(|_| Response::Done)
+            }
+            Operation::Cas { key, old, new } => self
+                .conditional(self.holds(key, old), json!({"request_put": self.put(key, new)}))
+                .map(applied),
             Operation::Transaction(ref steps) => self.transaction(steps).map(Response::Steps),
 
             Operation::Add(key, element) => {
@@ -74,9 +89,9 @@ impl Client for Etcd {
                 values(&self.call("kv/range", &range)?).map(Response::Values)
             }
 
-            Operation::Acquire { key, owner } => {
-                self.conditional(self.has_revision(key, 0), json!({"request_put": self.put(key, owner)})).map(applied)
-            }
+            Operation::Acquire { key, owner } => self
+                .conditional(self.has_revision(key, 0), json!({"request_put": self.put(key, owner)}))
+                .map(applied),
             Operation::Release { key, owner } => {
                 let delete = json!({"request_delete_range": {"key": self.name(key)}});
                 self.conditional(self.holds(key, owner), delete).map(applied)
@@ -87,9 +102,11 @@ impl Client for Etcd {
                 values(&range)?.pop().map(tagged).transpose().map(Response::Tagged)
             }
             Operation::WriteIf { key, value, ref expected } => {
-                let unchanged = self.has_revision(key, expected.as_ref().and_then(Value::as_i64).unwrap_or(0));
+                let unchanged =
+                    self.has_revision(key, expected.as_ref().and_then(Value::as_i64).unwrap_or(0));
                 let revision = self.conditional(unchanged, json!({"request_put": self.put(key, value)}))?;
-                Ok(revision.map_or(Response::Applied(false), |revision| Response::Written(Some(revision.into()))))
+                Ok(revision
+                    .map_or(Response::Applied(false), |revision| Response::Written(Some(revision.into()))))
             }
             _ => Err(Error::unsupported(operation)),
         }
@@ -132,7 +149,8 @@ impl Etcd {
 
     /// Makes a request if a comparison holds, and returns the new revision if it did.
     fn conditional(&self, comparison: Value, request: Value) -> Result<Option<i64>, Error> {
-        let transaction: Value = [("compare", vec![comparison]), ("success", vec![request])].into_iter().collect();
+        let transaction: Value =
+            [("compare", vec![comparison]), ("success", vec![request])].into_iter().collect();
         let response = self.call("kv/txn", &transaction)?;
         (response["succeeded"] == true).then(|| integer(&response["header"]["revision"])).transpose()
     }
@@ -142,7 +160,8 @@ impl Etcd {
             Some(value) => json!({"request_put": self.put(step.key(), value)}),
             None => json!({"request_range": self.get(step.key())}),
         };
-        let replies = self.call("kv/txn", &json!({"success": steps.iter().map(request).collect::<Value>()}))?;
+        let replies =
+            self.call("kv/txn", &json!({"success": steps.iter().map(request).collect::<Value>()}))?;
 
         let response = |(index, step): (usize, &Step)| match step.written() {
             Some(_) => Ok(Response::Done),
@@ -162,9 +181,15 @@ impl Etcd {
         if response.status() == 200 && body["header"].is_object() {
             return Ok(body);
         }
-        let message = body["message"].as_str().map_or_else(|| format!("HTTP {}, not from etcd", response.status()), String::from);
+        let message = body["message"]
+            .as_str()
+            .map_or_else(|| format!("HTTP {}, not from etcd", response.status()), String::from);
         // The codes INVALID_ARGUMENT, which a wrong password gives, and PERMISSION_DENIED.
-        Err(if body["code"] == 3 || body["code"] == 7 { Error::Fatal(message) } else { Error::Unknown(message) })
+        Err(if body["code"] == 3 || body["code"] == 7 {
+            Error::Fatal(message)
+        } else {
+            Error::Unknown(message)
+        })
     }
 }
 
@@ -180,7 +205,8 @@ fn encode(text: impl std::fmt::Display) -> String {
 /// The values of a range response. The gateway leaves an empty list out.
 fn values(range: &Value) -> Result<Vec<i64>, Error> {
     let value = |entry: &Value| {
-        let bytes = BASE64_STANDARD.decode(entry["value"].as_str().unwrap_or_default()).map_err(Error::unknown)?;
+        let bytes =
+            BASE64_STANDARD.decode(entry["value"].as_str().unwrap_or_default()).map_err(Error::unknown)?;
         String::from_utf8_lossy(&bytes).parse().map_err(Error::unknown)
     };
     let range = range.as_object().ok_or_else(|| Error::unknown("the response has no range"))?;

@@ -22,7 +22,8 @@ pub(crate) fn agent(server: &Url, authority: &str, identity: Option<[&str; 2]>) 
         tls = tls.client_cert(Some(ureq::tls::ClientCert::new_with_certs(&certificates(&chain), key)));
     }
 
-    let mut config = Agent::config_builder().http_status_as_error(false).max_redirects(0).tls_config(tls.build());
+    let mut config =
+        Agent::config_builder().http_status_as_error(false).max_redirects(0).tls_config(tls.build());
     if matches!(server.host_str(), Some("localhost" | "127.0.0.1" | "[::1]")) {
         config = config.proxy(None);
     }
@@ -36,11 +37,14 @@ pub(crate) fn read(response: Result<Response<ureq::Body>, ureq::Error>) -> Resul
 }
 
 fn file_in(name: &str) -> Result<Option<Vec<u8>>, Error> {
-    let read = |path| std::fs::read(&path).map_err(|error| Error::Fatal(format!("cannot read {path} ({name}): {error}")));
+    let read = |path| {
+        std::fs::read(&path).map_err(|error| Error::Fatal(format!("cannot read {path} ({name}): {error}")))
+    };
     variable(name).map(read).transpose()
 }
 
 fn certificates(file: &[u8]) -> Vec<Certificate<'static>> {
-    let certificate = |item| if let Ok(PemItem::Certificate(certificate)) = item { Some(certificate) } else { None };
+    let certificate =
+        |item| if let Ok(PemItem::Certificate(certificate)) = item { Some(certificate) } else { None };
     parse_pem(file).filter_map(certificate).collect()
 }

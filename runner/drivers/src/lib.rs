@@ -90,8 +90,13 @@ pub enum Isolation {
 
 impl Isolation {
     /// All levels.
-    pub const ALL: &[Self] =
-        &[Self::ReadUncommitted, Self::ReadCommitted, Self::RepeatableRead, Self::Serializable, Self::Linearizable];
+    pub const ALL: &[Self] = &[
+        Self::ReadUncommitted,
+        Self::ReadCommitted,
+        Self::RepeatableRead,
+        Self::Serializable,
+        Self::Linearizable,
+    ];
 
     /// The levels of SQL.
     pub const SQL: &[Self] = Self::ALL.split_at(4).0;

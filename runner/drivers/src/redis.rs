@@ -5,7 +5,9 @@
 use crate::address::with_password_of;
 use crate::{Driver, Options};
 use redis::{Cmd, Connection, FromRedisValue, RedisError, Value, cmd};
-use tribunal_runner::{ACCOUNTS, Client, Error, Key, OPENING_BALANCE, Operation, Response, Step, Tag, Workload};
+use tribunal_runner::{
+    ACCOUNTS, Client, Error, Key, OPENING_BALANCE, Operation, Response, Step, Tag, Workload,
+};
 use url::Url;
 
 const PASSWORD: &str = "REDISCLI_AUTH";
@@ -22,16 +24,17 @@ pub(crate) const DRIVER: Driver = Driver {
     connect,
 };
 
-const CAS: &str = "if redis.call('GET', KEYS[1]) ~= ARGV[1] then return 0 end redis.call('SET', KEYS[1], ARGV[2]) return 1";
+const CAS: &str =
+    "if redis.call('GET', KEYS[1]) ~= ARGV[1] then return 0 end redis.call('SET', KEYS[1], ARGV[2]) return 1";
 
-const RELEASE: &str = "if redis.call('GET', KEYS[1]) ~= ARGV[1] then return 0 end return redis.call('DEL', KEYS[1])";
+const RELEASE: &str =
+    "if redis.call('GET', KEYS[1]) ~= ARGV[1] then return 0 end return redis.call('DEL', KEYS[1])";
 
 const TRANSFER: &str = "if tonumber(redis.call('HGET', KEYS[1], ARGV[1])) < tonumber(ARGV[3]) then return 0 end \
     redis.call('HINCRBY', KEYS[1], ARGV[1], -ARGV[3]) redis.call('HINCRBY', KEYS[1], ARGV[2], ARGV[3]) return 1";
 
 /// The version is the value, which is unique. A count would be reused after a crash that loses writes.
-const WRITE_IF: &str =
-    "if (redis.call('GET', KEYS[1]) or '0') ~= ARGV[1] then return 0 end redis.call('SET', KEYS[1], ARGV[2]) return 1";
+const WRITE_IF: &str = "if (redis.call('GET', KEYS[1]) or '0') ~= ARGV[1] then return 0 end redis.call('SET', KEYS[1], ARGV[2]) return 1";
 
 struct Redis {
     connection: Connection,
@@ -54,7 +57,9 @@ fn classify(error: &RedisError) -> Error {
     match error.code() {
         _ if error.kind() == redis::ErrorKind::AuthenticationFailed => Error::Fatal(message),
         Some("NOAUTH" | "WRONGPASS" | "NOPERM") => Error::Fatal(message),
-        Some("MOVED" | "ASK" | "CROSSSLOT") => Error::Fatal(format!("cluster mode is not supported: {message}")),
+        Some("MOVED" | "ASK" | "CROSSSLOT") => {
+            Error::Fatal(format!("cluster mode is not supported: {message}"))
+        }
         // The server rejects these before it runs anything.
         Some("LOADING" | "READONLY" | "MASTERDOWN") => Error::Refused(message),
         _ => Error::Unknown(message),
@@ -65,13 +70,16 @@ impl Client for Redis {
     fn invoke(&mut self, operation: &Operation) -> Result<Response, Error> {
         let done = |()| Response::Done;
         match *operation {
-            Operation::Read(key) | Operation::ReadCounter(key) => self.query(&self.command("GET", key)).map(Response::Value),
+            Operation::Read(key) | Operation::ReadCounter(key) => {
+                self.query(&self.command("GET", key)).map(Response::Value)
+            }
             Operation::Write(key, value) => self.query(self.command("SET", key).arg(value)).map(done),
             Operation::Cas { key, old, new } => self.script(CAS, key, &[old, new]).map(Response::Applied),
             Operation::Transaction(ref steps) => self.transaction(steps).map(Response::Steps),
 
             Operation::OpenBank(key) => {
-                let accounts: Vec<(u8, i64)> = (0..ACCOUNTS).map(|account| (account, OPENING_BALANCE)).collect();
+                let accounts: Vec<(u8, i64)> =
+                    (0..ACCOUNTS).map(|account| (account, OPENING_BALANCE)).collect();
                 self.query(self.command("HSET", key).arg(accounts)).map(done)
             }
             Operation::ReadBank(key) => {
@@ -85,18 +93,26 @@ impl Client for Redis {
 
             Operation::Add(key, element) => self.query(self.command("SADD", key).arg(element)).map(done),
             Operation::ReadSet(key) => self.query(&self.command("SMEMBERS", key)).map(Response::Values),
-            Operation::Increment(key, amount) => self.query(self.command("INCRBY", key).arg(amount)).map(Response::Value),
+            Operation::Increment(key, amount) => {
+                self.query(self.command("INCRBY", key).arg(amount)).map(Response::Value)
+            }
             Operation::Enqueue(key, value) => self.query(self.command("RPUSH", key).arg(value)).map(done),
             Operation::Dequeue(key) => self.query(&self.command("LPOP", key)).map(Response::Value),
 
-            Operation::Acquire { key, owner } => self.query(self.command("SETNX", key).arg(owner)).map(Response::Applied),
+            Operation::Acquire { key, owner } => {
+                self.query(self.command("SETNX", key).arg(owner)).map(Response::Applied)
+            }
             Operation::Release { key, owner } => self.script(RELEASE, key, &[owner]).map(Response::Applied),
             Operation::ReadTagged(key) => {
                 let value: Option<i64> = self.query(&self.command("GET", key))?;
                 Ok(Response::Tagged(value.map(|value| (value, value.into()))))
             }
             Operation::WriteIf { key, value, ref expected } => {
-                let is_written = self.script(WRITE_IF, key, &[expected.as_ref().and_then(Tag::as_i64).unwrap_or(0), value])?;
+                let is_written = self.script(
+                    WRITE_IF,
+                    key,
+                    &[expected.as_ref().and_then(Tag::as_i64).unwrap_or(0), value],
+                )?;
                 Ok(if is_written { Response::Written(Some(value.into())) } else { Response::Applied(false) })
             }
         }

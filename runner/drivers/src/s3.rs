@@ -39,27 +39,31 @@ struct S3 {
 /// Returns the URL of the endpoint, with the bucket, the prefix and the region as parameters.
 fn complete(url: Url) -> Result<Url, String> {
     let setting = |parameter: &str, variables: [&str; 2]| {
-        let given = url.query_pairs().find(|(name, _)| name == parameter).map(|(_, value)| value.into_owned());
+        let given =
+            url.query_pairs().find(|(name, _)| name == parameter).map(|(_, value)| value.into_owned());
         given.or_else(|| variables.into_iter().find_map(variable))
     };
     if url.port().is_some() || !url.username().is_empty() || !url.has_host() {
         return Err("write s3://BUCKET?endpoint=http://HOST:PORT, and put the keys in AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY".into());
     }
 
-    let region = setting("region", ["AWS_REGION", "AWS_DEFAULT_REGION"]).unwrap_or_else(|| "us-east-1".into());
+    let region =
+        setting("region", ["AWS_REGION", "AWS_DEFAULT_REGION"]).unwrap_or_else(|| "us-east-1".into());
     let endpoint = setting("endpoint", ["AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL"]);
     let endpoint = Url::parse(&endpoint.unwrap_or_else(|| format!("https://s3.{region}.amazonaws.com")));
     let endpoint = endpoint.ok().filter(|endpoint| matches!(endpoint.scheme(), "http" | "https"));
     let mut endpoint = endpoint.ok_or("the endpoint must be a URL that begins with http:// or https://")?;
 
     let prefix = decoded(url.path().trim_matches('/'));
-    let parameters = [("bucket", url.host_str().unwrap_or_default()), ("prefix", &prefix), ("region", &region)];
+    let parameters =
+        [("bucket", url.host_str().unwrap_or_default()), ("prefix", &prefix), ("region", &region)];
     endpoint.query_pairs_mut().clear().extend_pairs(parameters);
     Ok(endpoint)
 }
 
 fn connect(url: &Url, options: &Options) -> Result<Box<dyn Client>, Error> {
-    let parameter = |wanted| url.query_pairs().find(|(name, _)| name == wanted).unwrap_or_default().1.into_owned();
+    let parameter =
+        |wanted| url.query_pairs().find(|(name, _)| name == wanted).unwrap_or_default().1.into_owned();
     let mut endpoint = url.clone();
     endpoint.set_query(None);
 
@@ -81,18 +85,23 @@ impl Client for S3 {
             Operation::ReadTagged(key) => self.get(key).map(Response::Tagged),
             Operation::Write(key, value) => self.put(key, value, None).map(|_| Response::Done),
             Operation::WriteIf { key, value, ref expected } => {
-                let condition = expected.as_ref().and_then(Tag::as_str).map_or(("if-none-match", "*"), |tag| ("if-match", tag));
+                let condition = expected
+                    .as_ref()
+                    .and_then(Tag::as_str)
+                    .map_or(("if-none-match", "*"), |tag| ("if-match", tag));
                 self.put(key, value, Some(condition))
             }
             // Values are unique. So if the object changes between the two requests, it no longer holds `old`.
             Operation::Cas { key, old, new } => match self.get(key)? {
-                Some((value, Tag::String(tag))) if value == old => {
-                    Ok(Response::Applied(self.put(key, new, Some(("if-match", &tag)))? != Response::Applied(false)))
-                }
+                Some((value, Tag::String(tag))) if value == old => Ok(Response::Applied(
+                    self.put(key, new, Some(("if-match", &tag)))? != Response::Applied(false),
+                )),
                 _ => Ok(Response::Applied(false)),
             },
 
-            Operation::Add(key, element) => self.put(format!("{key}/{element}"), element, None).map(|_| Response::Done),
+            Operation::Add(key, element) => {
+                self.put(format!("{key}/{element}"), element, None).map(|_| Response::Done)
+            }
             Operation::ReadSet(key) => self.elements(key).map(Response::Values),
             _ => Err(Error::unsupported(operation)),
         }
@@ -129,19 +138,27 @@ impl S3 {
         Ok(Some((response.body().parse().map_err(Error::unknown)?, tag)))
     }
 
-    fn put(&self, name: impl std::fmt::Display, value: i64, condition: Option<(&str, &str)>) -> Result<Response, Error> {
+    fn put(
+        &self,
+        name: impl std::fmt::Display,
+        value: i64,
+        condition: Option<(&str, &str)>,
+    ) -> Result<Response, Error> {
         let name = format!("{}{name}", self.prefix);
         let mut action = self.bucket.put_object(self.credentials.as_ref(), &name);
         condition.iter().for_each(|&(header, tag)| action.headers_mut().insert(header, tag));
 
         let request = self.agent.put(action.sign(VALIDITY).as_str());
-        let request = condition.into_iter().fold(request, |request, (header, tag)| request.header(header, tag));
+        let request =
+            condition.into_iter().fold(request, |request, (header, tag)| request.header(header, tag));
         let response = http::read(request.send(value.to_string()))?;
 
         match (response.status().as_u16(), code(&response)) {
             (412, _) | (404, "NoSuchKey") if condition.is_some() => Ok(Response::Applied(false)),
             // Another request was in progress. That says nothing about the condition.
-            (409, "ConditionalRequestConflict") => Err(Error::Refused("HTTP 409 ConditionalRequestConflict".into())),
+            (409, "ConditionalRequestConflict") => {
+                Err(Error::Refused("HTTP 409 ConditionalRequestConflict".into()))
+            }
             _ => Ok(Response::Written(etag(&successful(response)?))),
         }
     }

@@ -8,7 +8,9 @@ use sqlx::any::{AnyArguments, AnyRow};
 use sqlx::error::DatabaseError;
 use sqlx::{AnyConnection, Arguments, Connection, Executor, Row};
 use tokio::runtime::Runtime;
-use tribunal_runner::{ACCOUNTS, Client, Error, Key, OPENING_BALANCE, Operation, Response, Step, Tag, Workload};
+use tribunal_runner::{
+    ACCOUNTS, Client, Error, Key, OPENING_BALANCE, Operation, Response, Step, Tag, Workload,
+};
 
 /// Transactions come first, because they are what these stores are for.
 pub(crate) const WORKLOADS: &[Workload] = &[
@@ -59,7 +61,8 @@ pub(crate) fn connect(
     options: &Options,
 ) -> Result<Box<dyn Client>, Error> {
     sqlx::any::install_default_drivers();
-    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().map_err(Error::unknown)?;
+    let runtime =
+        tokio::runtime::Builder::new_current_thread().enable_all().build().map_err(Error::unknown)?;
     let connection = runtime.block_on(AnyConnection::connect(url)).map_err(|error| dialect.error(&error))?;
     let mut sql = Sql { connection, runtime, dialect, table: options.namespace.clone() };
 
@@ -99,13 +102,19 @@ impl Client for Sql {
             }),
 
             Operation::OpenBank(key) => self.transaction(|sql| {
-                (0..ACCOUNTS).try_fold(Response::Done, |_, account| sql.insert(key, account.into(), OPENING_BALANCE))
+                (0..ACCOUNTS)
+                    .try_fold(Response::Done, |_, account| sql.insert(key, account.into(), OPENING_BALANCE))
             }),
             // One statement for each account, because a single statement sees one snapshot at every level.
             Operation::ReadBank(key) => self.transaction(|sql| {
-                (0..ACCOUNTS).map(|account| sql.balance(key, account)).collect::<Result<_, _>>().map(Response::Values)
+                (0..ACCOUNTS)
+                    .map(|account| sql.balance(key, account))
+                    .collect::<Result<_, _>>()
+                    .map(Response::Values)
             }),
-            Operation::Transfer { key, from, to, amount } => self.transaction(|sql| sql.transfer(key, from, to, amount)),
+            Operation::Transfer { key, from, to, amount } => {
+                self.transaction(|sql| sql.transfer(key, from, to, amount))
+            }
 
             Operation::Add(key, element) => self.insert(key, element, element),
             Operation::ReadSet(key) => {
@@ -128,7 +137,9 @@ impl Client for Sql {
                 let tagged = rows.first().map(|row| Ok((integer(row, 0)?, integer(row, 1)?.into())));
                 tagged.transpose().map(Response::Tagged)
             }
-            Operation::WriteIf { key, value, ref expected } => self.write_if(key, value, expected.as_ref().and_then(Tag::as_i64)),
+            Operation::WriteIf { key, value, ref expected } => {
+                self.write_if(key, value, expected.as_ref().and_then(Tag::as_i64))
+            }
         }
     }
 
@@ -158,12 +169,16 @@ impl Sql {
                 rows.first().map_or(Ok(Vec::new()), list).map(Response::Values)
             }
             Step::Write(key, value) => {
-                self.change("INSERT INTO {table} (k, v) VALUES (?, ?) {upsert} v = ?", &[id(key), value, value])?;
+                self.change(
+                    "INSERT INTO {table} (k, v) VALUES (?, ?) {upsert} v = ?",
+                    &[id(key), value, value],
+                )?;
                 Ok(Response::Done)
             }
             Step::Append(key, value) => {
                 let element = || Parameter::Text(format!(",{value}"));
-                let statement = "INSERT INTO {table} (k, list) VALUES (?, ?) {upsert} list = {table}.list || ?";
+                let statement =
+                    "INSERT INTO {table} (k, list) VALUES (?, ?) {upsert} list = {table}.list || ?";
                 self.execute(statement, [Parameter::Integer(id(key)), element(), element()])?;
                 Ok(Response::Done)
             }
@@ -181,7 +196,8 @@ impl Sql {
     }
 
     fn write_if(&mut self, key: Key, value: i64, version: Option<i64>) -> Result<Response, Error> {
-        let statement = "UPDATE {table} SET v = ?, version = version + 1 WHERE k = ? AND n = 0 AND version = ?";
+        let statement =
+            "UPDATE {table} SET v = ?, version = version + 1 WHERE k = ? AND n = 0 AND version = ?";
         let response = match version {
             Some(version) => self.change(statement, &[value, id(key), version])?,
             None => self.insert_if_absent(key, value)?,
@@ -205,14 +221,18 @@ impl Sql {
         // One order of locks avoids deadlocks.
         balances.sort_unstable();
         for (account, balance) in balances {
-            self.change("UPDATE {table} SET v = ? WHERE k = ? AND n = ?", &[balance, id(key), account.into()])?;
+            self.change(
+                "UPDATE {table} SET v = ? WHERE k = ? AND n = ?",
+                &[balance, id(key), account.into()],
+            )?;
         }
         Ok(Response::Done)
     }
 
     /// `v` counts the values that have been taken from the list.
     fn dequeue(&mut self, key: Key) -> Result<Response, Error> {
-        let statement = format!("SELECT list, v FROM {{table}} WHERE k = ? AND n = 0 {}", self.dialect.for_update);
+        let statement =
+            format!("SELECT list, v FROM {{table}} WHERE k = ? AND n = 0 {}", self.dialect.for_update);
         let rows = self.query(&statement, &[id(key)])?;
         let Some(row) = rows.first() else { return Ok(Response::Value(None)) };
 
@@ -225,12 +245,16 @@ impl Sql {
     }
 
     /// A refusal counts only after the rollback has succeeded, because some errors undo just one statement.
-    fn transaction(&mut self, body: impl FnOnce(&mut Self) -> Result<Response, Error>) -> Result<Response, Error> {
+    fn transaction(
+        &mut self,
+        body: impl FnOnce(&mut Self) -> Result<Response, Error>,
+    ) -> Result<Response, Error> {
         self.command("BEGIN")?;
         let result = body(self).and_then(|response| self.command("COMMIT").map(|()| response));
 
         if let Err(Error::Refused(reason)) = &result {
-            self.command("ROLLBACK").map_err(|error| Error::Unknown(format!("{reason}; the rollback failed: {error}")))?;
+            self.command("ROLLBACK")
+                .map_err(|error| Error::Unknown(format!("{reason}; the rollback failed: {error}")))?;
         }
         result
     }
@@ -245,16 +269,25 @@ impl Sql {
         self.execute(template, integers.iter().copied().map(Parameter::Integer))
     }
 
-    fn execute(&mut self, template: &str, parameters: impl IntoIterator<Item = Parameter>) -> Result<Response, Error> {
+    fn execute(
+        &mut self,
+        template: &str,
+        parameters: impl IntoIterator<Item = Parameter>,
+    ) -> Result<Response, Error> {
         let statement = self.statement(template);
-        let result = self.runtime.block_on(self.connection.execute(sqlx::query_with(&statement, arguments(parameters)?)));
-        result.map(|result| Response::Applied(result.rows_affected() > 0)).map_err(|error| self.dialect.error(&error))
+        let result = self
+            .runtime
+            .block_on(self.connection.execute(sqlx::query_with(&statement, arguments(parameters)?)));
+        result
+            .map(|result| Response::Applied(result.rows_affected() > 0))
+            .map_err(|error| self.dialect.error(&error))
     }
 
     fn query(&mut self, template: &str, integers: &[i64]) -> Result<Vec<AnyRow>, Error> {
         let statement = self.statement(template);
         let arguments = arguments(integers.iter().copied().map(Parameter::Integer))?;
-        let result = self.runtime.block_on(self.connection.fetch_all(sqlx::query_with(&statement, arguments)));
+        let result =
+            self.runtime.block_on(self.connection.fetch_all(sqlx::query_with(&statement, arguments)));
         result.map_err(|error| self.dialect.error(&error))
     }
 

@@ -32,7 +32,8 @@ impl Commands {
         if !std::mem::take(&mut self.is_active) {
             return Ok(());
         }
-        execute(&self.heal).map_err(|what| format!("the heal command {what}, so the system may still be broken"))
+        execute(&self.heal)
+            .map_err(|what| format!("the heal command {what}, so the system may still be broken"))
     }
 }
 

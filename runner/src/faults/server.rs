@@ -36,7 +36,15 @@ impl Server {
     /// A server that has not been started. Messages use its `name`, because the command may hold a password.
     #[must_use]
     pub fn new(command: String, name: String) -> Self {
-        Self { command, name, process: None, pause: None, started: Instant::now(), attempts_left: 0, output: Arc::default() }
+        Self {
+            command,
+            name,
+            process: None,
+            pause: None,
+            started: Instant::now(),
+            attempts_left: 0,
+            output: Arc::default(),
+        }
     }
 
     pub(super) fn kill(&mut self) {
@@ -45,7 +53,8 @@ impl Server {
     }
 
     pub(super) fn pause(&mut self) {
-        self.pause = self.process.as_ref().and_then(Process::pause).map(|pause| Box::new(pause) as Box<dyn Any>);
+        self.pause =
+            self.process.as_ref().and_then(Process::pause).map(|pause| Box::new(pause) as Box<dyn Any>);
     }
 
     /// Starts the server, or lets it continue.
@@ -59,7 +68,9 @@ impl Server {
 
     /// Fails if the server has ended by itself.
     pub(super) fn watch(&mut self) -> Result<(), String> {
-        let Some(status) = self.process.as_mut().and_then(|process| process.wait(Duration::ZERO)) else { return Ok(()) };
+        let Some(status) = self.process.as_mut().and_then(|process| process.wait(Duration::ZERO)) else {
+            return Ok(());
+        };
 
         // This also lets the last lines of output arrive.
         std::thread::sleep(Duration::from_millis(100));

@@ -72,10 +72,14 @@ impl Summary {
             }
         }
         if self.unread_keys > 0 {
-            self.doubts.push(format!("the final reads of {} keys did not complete, so lost writes may not show", self.unread_keys));
+            self.doubts.push(format!(
+                "the final reads of {} keys did not complete, so lost writes may not show",
+                self.unread_keys
+            ));
         }
         for fault in settings.faults.iter().filter(|fault| !self.faults.contains(fault)) {
-            self.doubts.push(format!("the run ended before the first fault `{}`; raise --duration", fault.name()));
+            self.doubts
+                .push(format!("the run ended before the first fault `{}`; raise --duration", fault.name()));
         }
     }
 }

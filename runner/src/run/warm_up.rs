@@ -74,7 +74,9 @@ impl WarmUp {
             }
             Err(error) if is_hopeless => {
                 let request = Value::from(json::request(operation, ""));
-                return Progress::Failed(format!("a client that runs alone cannot complete {request}: {error}"));
+                return Progress::Failed(format!(
+                    "a client that runs alone cannot complete {request}: {error}"
+                ));
             }
             Err(Error::Refused(_)) => {}
             // Nobody knows what the old keys hold now.
@@ -101,7 +103,11 @@ impl WarmUp {
                 tag.iter().for_each(|tag| reference.rename_tag(*key, tag));
                 true
             }
-            (Operation::ReadTagged(key), Response::Tagged(Some((value, tag))), Ok(Response::Tagged(Some(right)))) => {
+            (
+                Operation::ReadTagged(key),
+                Response::Tagged(Some((value, tag))),
+                Ok(Response::Tagged(Some(right))),
+            ) => {
                 reference.rename_tag(*key, tag);
                 *value == right.0
             }

@@ -100,7 +100,10 @@ impl Workers {
             replicas: system.replicas.clone(),
             timeout: settings.timeout,
             begin: Instant::now(),
-            round: settings.rate.map(|rate| Duration::from_secs_f64(settings.clients as f64 / f64::from(rate.get()))).filter(|round| !round.is_zero()),
+            round: settings
+                .rate
+                .map(|rate| Duration::from_secs_f64(settings.clients as f64 / f64::from(rate.get())))
+                .filter(|round| !round.is_zero()),
         };
         Self { shared: Arc::new(shared) }
     }
@@ -115,7 +118,9 @@ impl Workers {
         state.phase = phase;
         if state.slots.is_empty() {
             let shared = Arc::clone(&self.shared);
-            Builder::new().spawn(move || shared.supervise()).map_err(|error| format!("cannot start a thread: {error}"))?;
+            Builder::new()
+                .spawn(move || shared.supervise())
+                .map_err(|error| format!("cannot start a thread: {error}"))?;
         }
         state.slots.resize_with(clients.max(1), Slot::default);
         Ok(())
@@ -123,7 +128,8 @@ impl Workers {
 
     pub(super) fn begin_final_reads(&self) {
         let mut state = self.lock();
-        state.final_reads = (0..state.generator.keys()).map(|key| FinalRead { key: Key(key), times: 0 }).collect();
+        state.final_reads =
+            (0..state.generator.keys()).map(|key| FinalRead { key: Key(key), times: 0 }).collect();
         state.phase = Phase::FinalReads;
     }
 
@@ -144,7 +150,8 @@ impl Workers {
     /// Why the run cannot go on.
     pub(super) fn error(&self) -> Option<String> {
         let state = self.lock();
-        let unwritable = || state.history.write_error.as_ref().map(|error| format!("cannot write the history: {error}"));
+        let unwritable =
+            || state.history.write_error.as_ref().map(|error| format!("cannot write the history: {error}"));
         state.error.clone().or_else(unwritable)
     }
 
@@ -298,7 +305,8 @@ impl Worker {
 
     fn work(&self) -> Option<()> {
         let mut primary = self.connect(&self.shared.nodes)?;
-        let mut replica = if self.shared.replicas.is_empty() { None } else { Some(self.connect(&self.shared.replicas)?) };
+        let mut replica =
+            if self.shared.replicas.is_empty() { None } else { Some(self.connect(&self.shared.replicas)?) };
 
         let mut state = self.state()?;
         let mut session = Session::new(state.processes);
@@ -318,7 +326,8 @@ impl Worker {
             let may_be_stale = matches!(state.phase, Phase::Main) && operation.is_read_only();
             let connection = replica.as_mut().filter(|_| may_be_stale).unwrap_or(&mut primary);
             let slot = &mut state.slots[self.slot];
-            slot.deadline = Some(Instant::now() + self.shared.timeout + std::mem::take(&mut connection.start_time));
+            slot.deadline =
+                Some(Instant::now() + self.shared.timeout + std::mem::take(&mut connection.start_time));
             slot.running = Some(task);
             drop(state);
 

@@ -88,7 +88,7 @@ pub fn register_history_after<S: SequentialSpec>(
     Ok(builder.finish()?)
 }
 
-fn named(builder: &mut HistoryBuilder, process: u64) -> ProcessId {
+pub(super) fn named(builder: &mut HistoryBuilder, process: u64) -> ProcessId {
     match i64::try_from(process) {
         Ok(process) => builder.process_int(process),
         Err(_) => builder.process_text(&process.to_string()),

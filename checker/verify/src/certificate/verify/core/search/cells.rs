@@ -123,11 +123,11 @@ impl Sweep<'_> {
                 continue;
             }
 
-            let after = |reads: bool| {
-                let others = connected.iter().filter(move |&&other| self.ops[other].only_reads == reads);
-                others.flat_map(|&other| self.after(&way, other))
+            let (reads, changes): (Vec<usize>, Vec<usize>) = connected.iter().partition(|&&other| self.ops[other].only_reads);
+            let next = match reads.into_iter().find_map(|read| self.after(&way, read).pop()) {
+                Some(read) => vec![read],
+                None => changes.into_iter().flat_map(|change| self.after(&way, change)).collect(),
             };
-            let next: Vec<Way> = after(true).next().map_or_else(|| after(false).collect(), |read| vec![read]);
             waiting.extend(next.into_iter().filter(|next| seen.insert(next.clone())));
         }
 

@@ -1,0 +1,47 @@
+//! Operations from a proptest strategy.
+
+use super::Driver;
+use super::scenario::Drawn;
+use crate::SequentialSpec;
+use proptest::strategy::{Strategy, ValueTree};
+use proptest::test_runner::{Config, RngAlgorithm, TestRng, TestRunner};
+
+impl<S: SequentialSpec<Op: 'static, Ret: 'static>> Driver<S> {
+    /// A driver that draws each operation from a strategy, which also shrinks it. It needs the feature `proptest`.
+    ///
+    /// # Panics
+    /// When it runs, if the strategy rejects all its values.
+    #[must_use]
+    pub fn with_strategy(spec: S, strategy: impl Strategy<Value = S::Op> + 'static) -> Self {
+        Self::drawing(spec, move |seed, lanes| {
+            let random = TestRng::from_seed(RngAlgorithm::ChaCha, &seed.to_le_bytes().repeat(4));
+            let mut runner =
+                TestRunner::new_with_rng(Config { failure_persistence: None, ..Config::default() }, random);
+
+            let draw = |_| -> Box<dyn Drawn<S::Op>> {
+                Box::new(Tree(
+                    strategy
+                        .new_tree(&mut runner)
+                        .unwrap_or_else(|why| panic!("the strategy gives no operation: {why}")),
+                ))
+            };
+            lanes.iter().map(draw).collect()
+        })
+    }
+}
+
+struct Tree<T>(T);
+
+impl<T: ValueTree> Drawn<T::Value> for Tree<T> {
+    fn current(&self) -> T::Value {
+        self.0.current()
+    }
+
+    fn simplify(&mut self) -> bool {
+        self.0.simplify()
+    }
+
+    fn complicate(&mut self) -> bool {
+        self.0.complicate()
+    }
+}

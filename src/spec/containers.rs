@@ -1,0 +1,117 @@
+//! Queues, stacks and priority queues that start empty. Putting a value in returns `None`, and taking one returns it.
+
+use super::names::Names;
+use crate::checker::spec::{BuiltInCall, BuiltInCalls};
+use crate::{Function, SequentialSpec, SpecKind};
+use serde::{Deserialize, Serialize};
+use std::collections::VecDeque;
+use std::fmt::{self, Debug};
+use std::hash::Hash;
+use std::marker::PhantomData;
+
+/// The containers differ in their names, in where a value goes, and in how values are named. Each takes from the front.
+macro_rules! container {
+    (
+        $(#[$doc:meta])* $spec:ident, $op:ident, $put:ident, $take:ident, $bound:path,
+        place: |$state:ident, $value:ident| $place:expr, names: |$values:ident| $names:expr
+    ) => {
+        $(#[$doc])*
+        #[derive(Clone, Copy, PartialEq, Eq, Debug)]
+        pub struct $spec<T>(PhantomData<fn() -> T>);
+
+        impl<T> $spec<T> {
+            /// An empty one.
+            #[must_use]
+            pub fn new() -> Self {
+                Self(PhantomData)
+            }
+        }
+
+        impl<T> Default for $spec<T> {
+            fn default() -> Self {
+                Self::new()
+            }
+        }
+
+        #[doc = concat!("An operation of [`", stringify!($spec), "`].")]
+        #[derive(Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]
+        #[serde(tag = "f", rename_all = "lowercase")]
+        pub enum $op<T> {
+            /// Puts a value in, and returns `None`.
+            $put {
+                /// The value.
+                value: T,
+            },
+            /// Takes a value, or returns `None` if there is none.
+            $take,
+        }
+
+        impl<T: Debug> Debug for $op<T> {
+            fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+                match self {
+                    Self::$put { value } => f.debug_tuple(stringify!($put)).field(value).finish(),
+                    Self::$take => f.write_str(stringify!($take)),
+                }
+            }
+        }
+
+        impl<T: Clone + $bound + Hash + Debug + Send + Sync> SequentialSpec for $spec<T> {
+            type State = VecDeque<T>;
+            type Op = $op<T>;
+            type Ret = Option<T>;
+
+            fn initial(&self) -> VecDeque<T> {
+                VecDeque::new()
+            }
+
+            fn step(&self, $state: &VecDeque<T>, op: &$op<T>, ret: Option<&Option<T>>, next: &mut Vec<VecDeque<T>>) {
+                let mut after = $state.clone();
+                let result = match op {
+                    $op::$put { value: $value } => {
+                        after.insert($place, $value.clone());
+                        None
+                    }
+                    $op::$take => after.pop_front(),
+                };
+                next.extend(ret.is_none_or(|ret| *ret == result).then_some(after));
+            }
+
+            fn explain(&self, state: &VecDeque<T>, op: &$op<T>, _: Option<&Option<T>>) -> Option<String> {
+                Some(format!("it would return {:?}", state.front().filter(|_| *op == $op::$take)))
+            }
+
+            fn built_in(&self, calls: &[(&$op<T>, Option<&Option<T>>)]) -> Option<BuiltInCalls> {
+                let $values = calls.iter().filter_map(|&(op, ret)| match op {
+                    $op::$put { value } => Some(value),
+                    $op::$take => ret?.as_ref(),
+                });
+                let mut names = $names;
+
+                let calls = calls.iter().map(|&(op, ret)| match (op, ret) {
+                    ($op::$put { value }, None | Some(None)) => Some(BuiltInCall::new(Function::$put, Some(names.of(value)))),
+                    ($op::$put { .. }, Some(Some(_))) => None,
+                    ($op::$take, _) => Some(BuiltInCall::new(Function::$take, ret.map(|ret| names.of_option(ret.as_ref())))),
+                });
+                Some((SpecKind::$spec, calls.collect::<Option<_>>()?))
+            }
+        }
+    };
+}
+
+container! {
+    /// A queue: first in, first out.
+    Queue, QueueOp, Enqueue, Dequeue, Eq,
+    place: |state, value| state.len(), names: |_values| Names::new()
+}
+
+container! {
+    /// A stack: last in, first out.
+    Stack, StackOp, Push, Pop, Eq,
+    place: |state, value| 0, names: |_values| Names::new()
+}
+
+container! {
+    /// A priority queue: the greatest value comes out first.
+    PriorityQueue, PriorityQueueOp, Insert, Poll, Ord,
+    place: |state, value| state.partition_point(|other| other > value), names: |values| Names::ordered(values)
+}
