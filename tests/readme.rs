@@ -85,7 +85,9 @@ fn the_documentation_has_every_option() {
                 (name.len() > 1).then(|| format!("--{}", name.trim_end_matches(',')))
             });
             let Some(long) = long.filter(|long| long != "--help") else { continue };
-            let documented = interface.contains(&long) || command == "quorum" && quorum.contains(&long);
+            let documented = interface.contains(&long)
+                || command == "quorum" && quorum.contains(&long)
+                || command == "run" && page("running.md").contains(&long);
             assert!(documented, "`tribunal {command} {long}` is not in the documentation");
             options += 1;
         }
