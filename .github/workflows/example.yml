@@ -1,0 +1,17 @@
+# An example of the action in this repository. docs/ci.md describes its inputs.
+name: example
+on: workflow_dispatch
+
+permissions:
+  contents: read
+
+jobs:
+  consistency:
+    runs-on: ubuntu-latest
+    steps:
+      - uses: actions/checkout@v6
+      - uses: ./
+        with:
+          histories: examples/histories/register.jsonl
+          model: linearizable
+          args: --strict --require-ops 100 --timeout 60s
