@@ -43,8 +43,8 @@ fn its_test_runs_as_it_stands() {
 #[test]
 fn the_picture_is_the_programs() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR"));
-    let page = std::fs::read_to_string(root.join("docs/ci.md")).unwrap();
-    assert!(page.contains("(images/stale-cache.svg)"), "a page shows it");
+    let page = std::fs::read_to_string(root.join("docs/guide/traces.md")).unwrap();
+    assert!(page.contains("(../images/stale-cache.svg)"), "a page shows it");
     let folder = tempfile::tempdir().unwrap();
     let drawn = folder.path().join("picture.svg");
     let export = format!("svg={}", drawn.display());
@@ -87,6 +87,7 @@ fn the_documentation_has_every_option() {
             let Some(long) = long.filter(|long| long != "--help") else { continue };
             let documented = interface.contains(&long)
                 || command == "quorum" && quorum.contains(&long)
+                || command == "monitor" && page("monitor.md").contains(&long)
                 || command == "run" && page("running.md").contains(&long);
             assert!(documented, "`tribunal {command} {long}` is not in the documentation");
             options += 1;

@@ -15,7 +15,8 @@ fn run(folder: &Path, command: &str, shown: &str) -> Result<(), String> {
     let path = format!("{program}:{}", std::env::var("PATH").unwrap_or_default());
     let mut shell = Command::new("sh");
     shell.args(["-c", &format!("exec 2>&1; {command}")]).current_dir(folder).stdin(Stdio::null());
-    let ran = shell.env("PATH", path).env("LC_ALL", "C.UTF-8").env_remove("COLUMNS").output().unwrap();
+    shell.env("PATH", path).env("LC_ALL", "C.UTF-8").env_remove("COLUMNS").env_remove("GITHUB_STEP_SUMMARY");
+    let ran = shell.output().unwrap();
     let (out, shown) = (timeless(&String::from_utf8_lossy(&ran.stdout)), timeless(shown));
     let mut printed = out.lines();
     let mut expected = shown.lines().map(str::trim).filter(|line| !line.is_empty() && *line != "…");
@@ -40,13 +41,11 @@ fn commands(page: &str, language: &str, block: &str) -> Vec<(String, String)> {
             own.map(|(command, shown)| (command.to_owned(), shown.to_owned())).collect()
         }
         "yaml" => {
-            let steps =
-                block.lines().filter_map(|line| Some(line.split_once("run: ")?.1.trim_start_matches("./")));
+            // GitHub's steps are `- run: COMMAND`, and GitLab's `- COMMAND`.
+            let steps = block.lines().map(|line| line.trim_start_matches([' ', '-']));
+            let steps = steps.map(|step| step.trim_start_matches("run: "));
             let own = steps.filter(|step| step.starts_with("tribunal "));
-            let each = |step: &str| {
-                ["1", "2", "3", "4"]
-                    .map(|shard| step.replace("${{ matrix.shard }}", shard).replace("|| true", ""))
-            };
+            let each = |step: &str| ["1", "2", "3", "4"].map(|at| step.replace("${{ matrix.shard }}", at));
             let mut commands: Vec<_> = own.flat_map(each).map(|step| (step, String::new())).collect();
             commands.dedup();
             commands
@@ -66,13 +65,20 @@ fn commands(page: &str, language: &str, block: &str) -> Vec<(String, String)> {
 #[test]
 #[cfg(unix)]
 fn every_snippet_and_command_runs() {
-    let names = std::fs::read_dir(Path::new(ROOT).join("docs")).unwrap();
-    let pages = names.map(|entry| format!("docs/{}", entry.unwrap().file_name().display()));
+    let pages = ["docs", "docs/guide"].into_iter().flat_map(|parent| {
+        let names = std::fs::read_dir(Path::new(ROOT).join(parent)).unwrap();
+        names.map(move |entry| format!("{parent}/{}", entry.unwrap().file_name().display()))
+    });
     let (mut ran, mut failures) = (0, Vec::new());
     for page in pages.filter(|page| page.ends_with(".md")).chain(["README.md".into()]) {
         let text = std::fs::read_to_string(Path::new(ROOT).join(&page)).unwrap();
-        let folder = folder(&[("history.jsonl", VIOLATED), ("records.jsonl", CONSISTENT)]);
-        let here = folder.path();
+        // The reader's project stands beside a clone of this repository.
+        let folder = folder(&[]);
+        std::os::unix::fs::symlink(ROOT, folder.path().join("tribunal")).unwrap();
+        let here = &folder.path().join("project");
+        std::fs::create_dir(here).unwrap();
+        std::fs::write(here.join("history.jsonl"), VIOLATED).unwrap();
+        std::fs::write(here.join("records.jsonl"), CONSISTENT).unwrap();
         for name in ["examples", "corpus", "checker"] {
             std::os::unix::fs::symlink(Path::new(ROOT).join(name), here.join(name)).unwrap();
         }
