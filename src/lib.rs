@@ -93,6 +93,11 @@ struct Readme;
 #[doc = include_str!("../docs/testing.md")]
 struct Testing;
 
+/// Runs the examples of the guide as doctests.
+#[cfg(doctest)]
+#[doc = include_str!("../docs/guide/harness.md")]
+struct Guide;
+
 /// Runs the example of the page on versioned stores as a doctest.
 #[cfg(doctest)]
 #[doc = include_str!("../docs/versions.md")]

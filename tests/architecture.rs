@@ -43,7 +43,9 @@ fn what_tests_or_feeds_the_engine_does_not_depend_on_it() {
     let crates = crates();
     assert!(reaches(&crates, "tribunal", "tribunal-base"), "the manifests were read");
 
-    for name in ["tribunal-history", "tribunal-verify", "tribunal-formats", "tribunal-scripts", "tribunal-drivers"] {
+    for name in
+        ["tribunal-history", "tribunal-verify", "tribunal-formats", "tribunal-scripts", "tribunal-drivers"]
+    {
         assert!(!reaches(&crates, name, "tribunal-checker"), "{name}");
     }
     assert!(crates["tribunal-definitions"].needs.is_empty(), "the oracle reads the recorded lines by itself");

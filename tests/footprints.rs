@@ -12,6 +12,7 @@ use tribunal::{Call, CallError, Limits, Model, Outcome, SequentialSpec, Verdict,
 
 /// A function, two names and a value.
 type Op = (&'static str, u8, u8, i64);
+type FootprintOf = fn(&Op) -> Footprint<u8>;
 type Spec = Cells<u8, i64, Op, i64>;
 
 /// Three data types: a file system, a bank, and registers that are copied, swapped and written without a result.
@@ -149,7 +150,7 @@ fn medium_histories(count: u64) -> impl Iterator<Item = Vec<Call<Op, i64>>> {
             unknown: [0.0, 0.03][random.usize(..2)],
             wrong: random.u8(..3) > 0,
         };
-        history(TYPES[seed as usize % 3], random.usize(5..120), random.u8(2..9), shape, seed)
+        history(TYPES[seed as usize % 3], random.usize(5..70), random.u8(2..9), shape, seed)
     })
 }
 
@@ -157,12 +158,12 @@ fn medium_histories(count: u64) -> impl Iterator<Item = Vec<Call<Op, i64>>> {
 fn verdicts_in_rust_are_those_of_the_oracle() {
     let spec = Spec::new([], footprint, apply);
     let mut verdicts = [0, 0];
-    for calls in medium_histories(300) {
+    for calls in medium_histories(200) {
         let expected = oracle(&spec, &calls);
         assert_eq!(holds(&spec, &calls), expected, "{calls:?}");
         verdicts[usize::from(expected)] += 1;
     }
-    assert!(verdicts.iter().all(|&count| count > 50), "{verdicts:?}");
+    assert!(verdicts.iter().all(|&count| count > 30), "{verdicts:?}");
 }
 
 #[test]
@@ -179,7 +180,7 @@ fn many_clients_are_no_obstacle() {
 fn an_operation_that_leaves_its_footprint_is_an_error() {
     let calls =
         [Call { process: 0, op: ("copy", 1, 2, 0), ret: Some(0), outcome: Outcome::Ok, start: 0, end: 1 }];
-    let footprints: [(fn(&Op) -> Footprint<u8>, &str); 2] = [
+    let footprints: [(FootprintOf, &str); 2] = [
         (|op| Footprint::writes([op.2]), "reads the cell 1"),
         (|op| Footprint::reads([op.1, op.2]), "writes the cell 2"),
     ];

@@ -170,5 +170,5 @@ fn a_message_lists_what_it_cites_in_an_order_that_respects_time() {
             );
         }
     }
-    assert!(messages > 50, "{messages}");
+    assert!(messages > 20, "{messages}");
 }

@@ -132,11 +132,12 @@ impl Client for Connection {
         };
 
         json::reply(operation, &line).unwrap_or_else(|expected| {
-            Err(Error::Unknown(format!(
+            let message = format!(
                 "the adapter answered a {} with `{}`; expected {expected}",
                 operation.function(),
                 beginning(&line)
-            )))
+            );
+            Err(misbehaviour(&line, message))
         })
     }
 }
@@ -144,7 +145,6 @@ impl Client for Connection {
 impl Connection {
     fn expect_silence(&mut self) -> Result<(), Error> {
         let Ok(line) = self.lines.try_recv() else { return Ok(()) };
-        let is_reply = serde_json::from_str::<Value>(&line).is_ok_and(|line| line.get("outcome").is_some());
 
         let after = self
             .last
@@ -154,7 +154,7 @@ impl Connection {
             "the adapter printed `{}` {after}; print one line for each request, and logs to standard error",
             beginning(&line)
         );
-        Err(if is_reply { Error::Fatal(message) } else { Error::Unknown(message) })
+        Err(misbehaviour(&line, message))
     }
 
     fn ended(&self) -> Error {
@@ -170,6 +170,13 @@ impl Drop for Connection {
         self.input = None;
         locked(&self.process).wait(END_TIME);
     }
+}
+
+/// A stray line leaves one outcome unknown. A wrong reply is a bug that a restart would not fix.
+fn misbehaviour(line: &str, message: String) -> Error {
+    let is_reply = serde_json::from_str::<Value>(line)
+        .is_ok_and(|line| ["ok", "fail", "info"].iter().any(|&outcome| line["outcome"] == outcome));
+    if is_reply { Error::Fatal(message) } else { Error::Unknown(message) }
 }
 
 fn beginning(line: &str) -> String {

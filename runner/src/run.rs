@@ -169,7 +169,7 @@ impl Run<'_> {
 
     fn test(&mut self) -> Result<(), Stop> {
         let warm_up = WarmUp::new(self.workers.lock().generator.opening(), self.settings.warms_up);
-        self.workers.start(Phase::WarmUp(warm_up), 1)?;
+        self.workers.start(Phase::WarmUp(Box::new(warm_up)), 1)?;
         while matches!(self.workers.lock().phase, Phase::WarmUp(_)) {
             self.wait(TICK, "one client runs alone")?;
         }

@@ -5,7 +5,7 @@ use super::statistics::Census;
 use crate::{History, Model, Outcome, SequentialSpec, Unknown};
 use std::fmt::Write as _;
 use tribunal_explain::{Explanation, call_text};
-use tribunal_report::{Look, draw, wrap};
+use tribunal_report::{Look, draw, draw_cycle, wrap};
 
 /// The longest text of an operation or a result in the list.
 const LONG: usize = 200;
@@ -20,10 +20,13 @@ pub(super) fn violation<S: SequentialSpec>(
     history: Option<&History>,
     explanation: &Explanation,
 ) -> String {
-    let mut message = format!("the history is not {model}: {}\n\n", explanation.summary);
+    let mut message = format!("the history is not {model}: {}\n\n", explanation.headline());
 
     if let Some(history) = history {
         let look = Look { color: false, unicode: true, width: WIDTH };
+        if !explanation.cycle.is_empty() {
+            _ = writeln!(message, "{}\n", draw_cycle(&explanation.cycle, &look).join("\n"));
+        }
         draw(history, explanation, &look).iter().for_each(|line| _ = writeln!(message, "{line}"));
         message.push('\n');
     }

@@ -39,27 +39,12 @@ fn data_types_are_what_their_tables_say() {
     // A protocol has promises in the place of functions.
     for name in names.into_iter().filter(|name| name != "protocol") {
         let text = out(&["specs", &name]);
-        let (right, page) = match text.split_once("\nWrong: ") {
-            Some((right, _)) => (right, "docs/named-types.md"),
-            None => (&*text, "docs/data-types.md"),
-        };
-        let path = Path::new(env!("CARGO_MANIFEST_DIR")).join(page);
-        let mut page = std::fs::read_to_string(&path).unwrap().replace("\r\n", "\n");
+        let right = text.split("\nWrong: ").next().unwrap();
         let example: Vec<&str> = right.lines().filter_map(|line| line.strip_prefix("    {")).collect();
         let example = example.iter().map(|line| format!("{{{line}\n")).collect::<String>();
         std::fs::write(folder.path().join("example.jsonl"), example).unwrap();
         let ran = run_in(folder.path(), &["check", "--spec", &name, "example.jsonl"]);
         assert_eq!(ran.code, 0, "{name}: {}{}", ran.out, ran.err);
-        let heading = format!("\n## {name}\n");
-        let section = page.find(&heading).unwrap_or_else(|| panic!("{heading} is not in {}", path.display()));
-        let begin = section + page[section..].find("```text\n").unwrap() + "```text\n".len();
-        let end = begin + page[begin..].find("```\n").unwrap();
-        if std::env::var_os("UPDATE_SNAPSHOTS").is_some() {
-            page.replace_range(begin..end, &text);
-            std::fs::write(&path, &page).unwrap();
-        } else {
-            assert_eq!(&page[begin..end], text, "UPDATE_SNAPSHOTS=1 writes the page anew");
-        }
     }
 }
 

@@ -111,7 +111,7 @@ fn redis_keeps_the_keys_of_others_and_its_password() {
     assert_eq!(ran.lines()[0]["run"]["seed"], 7);
     assert_eq!((redis("dbsize"), redis("get k0")), ("2\n".into(), "theirs\n".into()));
 
-    lab.run(&url(":hunter4")).assert(2, "uthentication");
+    lab.run(&url(":hunter4")).assert(2, "WRONGPASS");
     lab.run(&url("reader:hunter3")).assert(2, "permission");
 
     lab.passes(&format!("{} -m linearizable --keep", url(":hunter2")), &[]).assert(0, "kept");

@@ -131,7 +131,7 @@ fn an_s3_store_runs_its_workloads() {
     lab.run(&server.url.replace("//test/", "//missing/")).assert(2, "NoSuchBucket");
     lab.share(&[&server.url]);
 
-    lab.passes_each(&["conditional-write", "register", "set"], "");
+    lab.passes_each(&["conditional-write", "register", "set"], "--op-timeout 30s");
     survives(&lab, "-m linearizable --fault cut,delay", &[]);
 
     lab.variables.push(("AWS_SECRET_ACCESS_KEY", "wrong"));

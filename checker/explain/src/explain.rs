@@ -28,7 +28,7 @@ mod shown;
 mod story;
 mod tell;
 
-pub use explanation::{Explanation, Lane, Missed, Name, Walk, in_time, label, spans};
+pub use explanation::{Dependency, Explanation, Lane, Missed, Name, Walk, in_time, label, spans};
 pub use explanation::{correction, said};
 
 use crate::minimise::Smallest;
@@ -98,10 +98,10 @@ fn explained(
     if let Refutation::Transactions(refuted) = refutation {
         let torn = isolation::torn(history, refuted);
         let refuted = torn.as_ref().unwrap_or(refuted);
-        let (told, names) = isolation::tell(history, model, refuted);
+        let (told, names, cycle) = isolation::tell(history, model, refuted);
         let shown = nearest(&told.named, told.guilty.first().copied());
         let anomaly = Some(refuted.0.anomaly.to_string());
-        let told = Explanation { names, anomaly, ..made(told, shown, false, &|op| op) };
+        let told = Explanation { names, anomaly, cycle, ..made(told, shown, false, &|op| op) };
         return story::transactions::add(history, &refuted.0, told);
     }
     if let Some(steps) = &smallest.steps {

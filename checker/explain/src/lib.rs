@@ -16,7 +16,9 @@ mod state;
 pub mod text;
 
 pub use calls::call_text;
-pub use explain::{Explanation, Lane, Missed, Name, Walk, correction, in_time, label, said, spans};
+pub use explain::{
+    Dependency, Explanation, Lane, Missed, Name, Walk, correction, in_time, label, said, spans,
+};
 pub use overview::{Overview, States};
 pub use state::{Correction, State};
 // Results of the engine that reports show as they are.

@@ -1,7 +1,7 @@
 //! MySQL and MariaDB. URLs work as in sqlx, and `MYSQL_PWD` may hold the password.
 
 use crate::address::with_password_of;
-use crate::sql::{self, Dialect};
+use crate::sql::{self, Dialect, ErrorKind};
 use crate::{Driver, Isolation};
 use sqlx::error::DatabaseError;
 use sqlx::mysql::MySqlDatabaseError;
@@ -32,7 +32,7 @@ const DIALECT: Dialect = Dialect {
     classify,
 };
 
-fn classify(error: &dyn DatabaseError) -> fn(String) -> Error {
+fn classify(error: &dyn DatabaseError) -> ErrorKind {
     match error.try_downcast_ref().map(MySqlDatabaseError::number) {
         // ER_CHECKREAD, ER_LOCK_WAIT_TIMEOUT, ER_LOCK_DEADLOCK
         Some(1020 | 1205 | 1213) => Error::Refused,

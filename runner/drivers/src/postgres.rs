@@ -1,7 +1,7 @@
 //! PostgreSQL, and stores that speak its protocol. URLs, `PG*` variables and `.pgpass` work as in sqlx.
 
 use crate::address::variable;
-use crate::sql::{self, Dialect};
+use crate::sql::{self, Dialect, ErrorKind};
 use crate::{Driver, Isolation};
 use sqlx::error::DatabaseError;
 use tribunal_runner::Error;
@@ -36,7 +36,7 @@ fn complete(mut url: Url) -> Result<Url, String> {
     Ok(url)
 }
 
-fn classify(error: &dyn DatabaseError) -> fn(String) -> Error {
+fn classify(error: &dyn DatabaseError) -> ErrorKind {
     match error.code().as_deref() {
         // serialization_failure, deadlock_detected
         Some("40001" | "40P01") => Error::Refused,

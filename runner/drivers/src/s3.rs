@@ -37,6 +37,7 @@ struct S3 {
 }
 
 /// Returns the URL of the endpoint, with the bucket, the prefix and the region as parameters.
+#[expect(clippy::needless_pass_by_value, reason = "other drivers return their URL")]
 fn complete(url: Url) -> Result<Url, String> {
     let setting = |parameter: &str, variables: [&str; 2]| {
         let given =

@@ -38,8 +38,11 @@ pub(crate) struct Dialect {
     /// The words before the name of an isolation level, if it can be set.
     pub(crate) set_isolation: Option<&'static str>,
     /// What an error of the server means.
-    pub(crate) classify: fn(&dyn DatabaseError) -> fn(String) -> Error,
+    pub(crate) classify: fn(&dyn DatabaseError) -> ErrorKind,
 }
+
+/// A variant of [`Error`].
+pub(crate) type ErrorKind = fn(String) -> Error;
 
 enum Parameter {
     Integer(i64),

@@ -1,6 +1,6 @@
 //! SQLite, which is built into the program. A file that the run creates is in WAL mode; an existing one keeps its mode.
 
-use crate::sql::{self, Dialect};
+use crate::sql::{self, Dialect, ErrorKind};
 use crate::{Driver, Isolation, Options};
 use sqlx::error::DatabaseError;
 use tribunal_runner::{Client, Error};
@@ -39,7 +39,7 @@ fn connect(file: &Url, options: &Options) -> Result<Box<dyn Client>, Error> {
     sql::connect(&url, &DIALECT, &statements, options)
 }
 
-fn classify(error: &dyn DatabaseError) -> fn(String) -> Error {
+fn classify(error: &dyn DatabaseError) -> ErrorKind {
     // The low byte of an extended result code is its primary code.
     match error.code().and_then(|code| code.parse::<u32>().ok()).map(|code| code & 0xff) {
         // SQLITE_BUSY

@@ -3,7 +3,7 @@
 //! A process group is not enough: PostgreSQL gives each of its processes a session of its own. On Linux, descendants are found in
 //! `/proc`. Elsewhere only the group gets signals.
 
-use rustix::process::{Pid, Signal, kill_process, kill_process_group};
+use rustix::process::{Pid, Signal, WaitOptions, kill_process, kill_process_group, waitpid};
 use std::process::Child;
 use std::thread::sleep;
 use std::time::{Duration, Instant};
@@ -88,8 +88,15 @@ impl Tree {
     }
 
     pub(super) fn kill(self) {
+        // In a container, the first process may never wait for orphans. PostgreSQL takes such a zombie for a running server.
+        adopt_orphans(true);
         self.signal(Signal::KILL);
         self.wait(DYING);
+        adopt_orphans(false);
+
+        let others =
+            self.members.iter().filter_map(|member| Pid::from_raw(member.id)).filter(|&id| id != self.group);
+        others.for_each(|id| _ = waitpid(Some(id), WaitOptions::NOHANG));
     }
 
     pub(super) fn terminate(self, limit: Duration) {
@@ -115,6 +122,13 @@ impl Tree {
             sleep(super::POLL);
         }
     }
+}
+
+fn adopt_orphans(adopts: bool) {
+    #[cfg(target_os = "linux")]
+    let _ = rustix::process::set_child_subreaper(adopts.then(rustix::process::getpid));
+    #[cfg(not(target_os = "linux"))]
+    let _ = adopts;
 }
 
 impl Drop for Tree {

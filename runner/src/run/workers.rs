@@ -22,11 +22,14 @@ const BACKOFF: Duration = Duration::from_millis(50);
 /// The pause after a refusal. A store that refuses at once would otherwise get little else to do.
 const RETRY: Duration = Duration::from_millis(1);
 
+/// The reason of an unknown outcome that the runner has decided.
+const TIMED_OUT: &str = "timed out (--op-timeout)";
+
 /// With this many abandoned threads still waiting, no more are started.
 const ABANDONED: usize = 500;
 
 pub(super) enum Phase {
-    WarmUp(WarmUp),
+    WarmUp(Box<WarmUp>),
     /// The warm-up has ended, and the other clients have not begun.
     Ready,
     Main,
@@ -184,7 +187,7 @@ impl Shared {
 
             for slot in 0..state.slots.len() {
                 if state.slots[slot].deadline.is_some_and(|deadline| deadline <= Instant::now()) {
-                    state.abandon(slot, "timed out");
+                    state.abandon(slot, TIMED_OUT);
                 }
                 if state.slots[slot].thread.is_none() && state.threads_alive < state.slots.len() + ABANDONED {
                     self.spawn(&mut state, slot);

@@ -44,7 +44,7 @@ use tribunal_report as report;
 
 /// Checks recorded histories for linearizability and other consistency models, and shows what is wrong.
 #[derive(Parser, Debug)]
-#[command(name = "tribunal", version, disable_help_subcommand = true, after_help = EXIT_CODES)]
+#[command(name = "tribunal", version, after_help = EXIT_CODES)]
 struct Cli {
     /// Read options from a file [default: tribunal.toml in the working directory, if it is there]
     #[arg(long = "config", value_name = "FILE", global = true)]

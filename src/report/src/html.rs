@@ -7,6 +7,7 @@
 mod arrows;
 mod cause;
 mod clients;
+mod cycle;
 mod faults;
 mod figure;
 mod lattice;

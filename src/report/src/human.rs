@@ -235,18 +235,21 @@ pub(crate) fn time(elapsed_ms: f64) -> String {
 /// What is wrong.
 pub(crate) fn violation(outcome: &Outcome, history: &History, look: &Look) -> String {
     let Some(explanation) = &outcome.explanation else { return String::new() };
-    picture(history, explanation, look)
+    picture(history, explanation, look) + &outcome.examples.concat()
 }
 
 /// An explanation for people: a sentence, a picture, where to look, and further sentences.
 pub fn picture(history: &History, explanation: &Explanation, look: &Look) -> String {
     let mut text = String::from("\n");
-    let (headline, more) = (&explanation.summary, &explanation.more());
+    let (headline, more) = (explanation.headline(), &explanation.more());
     let more = if more.is_empty() { String::new() } else { paragraph(more, "  ", look, Role::Plain) + "\n" };
     text.push_str(&paragraph(&format!("{headline}."), "  ", look, Role::Plain));
     text.push('\n');
     if let Some(events) = &explanation.figure {
         return text + &figure::draw(events, look) + "\n" + &more;
+    }
+    if !explanation.cycle.is_empty() {
+        text.push_str(&(crate::draw_cycle(&explanation.cycle, look).join("\n") + "\n\n"));
     }
     // A violation in the events that watchers received may involve no operation.
     if !explanation.operations.is_empty() {
@@ -348,7 +351,7 @@ fn place(history: &History, op: OpId) -> String {
 /// Wraps text into lines that fit, each starting with `indent`.
 pub(crate) fn paragraph(text: &str, indent: &str, look: &Look, role: Role) -> String {
     let width = look.width.saturating_sub(plain_width(indent)).max(20);
-    wrap(&look.spell(text), width)
+    wrap(&look.spell(&clean_lines(text)), width)
         .iter()
         .map(|line| format!("{indent}{}\n", look.paint(role, line)))
         .collect()

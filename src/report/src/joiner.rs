@@ -7,7 +7,9 @@ use super::github::Annotations;
 use super::html::{Page, Section};
 use super::piece::{Piece, Renderer};
 use super::record::{Carried, Kind, Named, Record};
-use super::{Look, Outcome, ReportFormat, Totals, github, human, json, junit, profile};
+use super::{Look, Outcome, ReportFormat, Totals, github, human, json, junit, markdown, profile};
+#[cfg(feature = "check")]
+use crate::text::clean_lines;
 use tribunal_explain::Overview;
 use tribunal_history::history::History;
 
@@ -44,7 +46,7 @@ impl Renderer {
             ReportFormat::Json | ReportFormat::Jsonl => {
                 each(&|outcome| Piece::Text(json::object(outcome, history, certificates)))
             }
-            ReportFormat::Junit | ReportFormat::Github => each(&|outcome| {
+            ReportFormat::Junit | ReportFormat::Github | ReportFormat::Markdown => each(&|outcome| {
                 Piece::Case(Box::new(Case::of_outcome(outcome, history, self.unknown_passes)))
             }),
             ReportFormat::Whole => {
@@ -80,7 +82,7 @@ impl Renderer {
             ReportFormat::Json | ReportFormat::Jsonl | ReportFormat::Whole => {
                 results.iter().map(|(_, json)| Piece::Text(json.clone())).collect()
             }
-            ReportFormat::Junit | ReportFormat::Github => {
+            ReportFormat::Junit | ReportFormat::Github | ReportFormat::Markdown => {
                 cases().map(|case| Piece::Case(Box::new(case))).collect()
             }
             #[cfg(feature = "check")]
@@ -155,6 +157,7 @@ impl Joiner {
                 self.page.add(*section);
                 String::new()
             }
+            Piece::Further(..) => String::new(),
             Piece::Case(case) if self.renderer.format == ReportFormat::Github => self.annotations.add(&case),
             Piece::Case(case) => {
                 self.cases.push(*case);
@@ -172,8 +175,9 @@ impl Joiner {
             ReportFormat::Human if self.renderer.quiet && self.named.kind.is_none() => String::new(),
             ReportFormat::Human => github::plain(&human::totals(totals, &self.named, &self.renderer.look)),
             ReportFormat::Junit => junit::document(&self.cases),
+            ReportFormat::Markdown => markdown::document(&self.cases),
             #[cfg(feature = "check")]
-            ReportFormat::Html => std::mem::take(&mut self.page).finish(totals),
+            ReportFormat::Html => clean_lines(&std::mem::take(&mut self.page).finish(totals)).into_owned(),
             ReportFormat::Github => std::mem::take(&mut self.annotations).finish(),
         }
     }

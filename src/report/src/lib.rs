@@ -5,9 +5,11 @@
 
 // The text diagram, which assertions print too.
 mod crashes;
+mod cycle;
 mod look;
 mod timeline;
 
+pub use cycle::draw_cycle;
 pub use look::{Look, Role, wrap};
 pub use timeline::draw;
 pub use tribunal_explain::Explanation;
@@ -29,6 +31,8 @@ mod junit;
 mod lattice;
 #[cfg(feature = "verdict")]
 mod levels;
+#[cfg(feature = "verdict")]
+mod markdown;
 #[cfg(feature = "verdict")]
 mod outcome;
 #[cfg(feature = "verdict")]

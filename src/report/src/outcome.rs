@@ -26,6 +26,8 @@ pub struct Outcome {
     pub vacuous: bool,
     /// What a violation is about.
     pub explanation: Option<Explanation>,
+    /// Further violations, drawn as text.
+    pub examples: Vec<String>,
     pub notes: Vec<String>,
     /// weak, release, entry: whether it is properly labelled.
     pub labelling: Option<Labelling>,
@@ -70,6 +72,7 @@ impl Outcome {
             elapsed: Duration::ZERO,
             vacuous: false,
             explanation: None,
+            examples: Vec::new(),
             notes: Vec::new(),
             labelling: None,
             staleness: None,
@@ -187,7 +190,7 @@ impl Totals {
 /// An output format of results.
 #[derive(clap::ValueEnum, Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ReportFormat {
-    /// For people: verdicts, and a picture of each violation
+    /// For people: verdicts, and a diagram of each violation
     Human,
     /// One JSON array
     Json,
@@ -197,10 +200,28 @@ pub enum ReportFormat {
     Junit,
     /// Annotations of GitHub workflows
     Github,
+    /// Markdown, for a bug tracker or a job summary
+    Markdown,
     /// One self-contained page
     #[cfg(feature = "check")]
     Html,
     /// For programs that have this one inside, and show results themselves: see `report/whole.rs`
     #[value(hide = true)]
     Whole,
+}
+
+impl ReportFormat {
+    /// The format that a file's extension names.
+    pub fn of_path(path: &std::path::Path) -> Option<Self> {
+        Some(match path.extension()?.to_str()?.to_ascii_lowercase().as_str() {
+            "txt" => Self::Human,
+            "json" => Self::Json,
+            "jsonl" => Self::Jsonl,
+            "xml" => Self::Junit,
+            "md" => Self::Markdown,
+            #[cfg(feature = "check")]
+            "html" => Self::Html,
+            _ => return None,
+        })
+    }
 }

@@ -40,6 +40,8 @@ pub enum Piece {
     Told(String, Option<(Kind, String)>),
     /// For test reports.
     Case(Box<Case>),
+    /// A piece of the further report with this number.
+    Further(usize, Box<Piece>),
     /// For the page.
     #[cfg(feature = "check")]
     Section(Box<Section>),

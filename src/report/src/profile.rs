@@ -66,6 +66,7 @@ fn heading(outcomes: &[Outcome], look: &Look) -> String {
     let all = Outcome {
         history: outcomes[0].history.clone(),
         method: None,
+        examples: Vec::new(),
         notes: Vec::new(),
         missing: Vec::new(),
         explanation: None,
@@ -187,8 +188,7 @@ pub(crate) fn remarks(outcomes: &[Outcome]) -> Vec<Remark> {
         say(format!("weakest that are violated: {}", weakest.join(", ")), 0, Role::Bad);
     }
     for (models, explanation) in weakest_violations(outcomes) {
-        let anomaly = explanation.anomaly.as_ref().map_or_else(String::new, |anomaly| format!("{anomaly}. "));
-        say(format!("{models}: {anomaly}{}.", explanation.summary), 1, Role::Plain);
+        say(format!("{models}: {}.", explanation.headline()), 1, Role::Plain);
     }
     let vacuous = those(&|outcome| outcome.vacuous);
     if !vacuous.is_empty() {

@@ -67,7 +67,9 @@ impl Verification {
             }
             ReportFormat::Human => Piece::Text(self.human(&renderer.look)),
             ReportFormat::Json | ReportFormat::Jsonl | ReportFormat::Whole => Piece::Text(self.json()),
-            ReportFormat::Junit | ReportFormat::Github => Piece::Case(Box::new(self.case())),
+            ReportFormat::Junit | ReportFormat::Github | ReportFormat::Markdown => {
+                Piece::Case(Box::new(self.case()))
+            }
             ReportFormat::Html => Piece::Section(Box::new(Section::of_cases(vec![self.case()]))),
         }
     }

@@ -23,6 +23,8 @@ pub struct Explanation {
     pub guilty: Vec<OpId>,
     /// Forced orders among the operations: first the cycle, if there is one, then the orders that it depends on.
     pub orders: Vec<Edge>,
+    /// For transactions: the dependencies that form a cycle, in its order.
+    pub cycle: Vec<Dependency>,
     /// The violation is explained as a cycle of forced orders.
     pub circle: bool,
     /// The operations violate the model by themselves.
@@ -44,6 +46,28 @@ pub struct Explanation {
     pub figure: Option<Figure>,
     /// The names and values of the ids on the operations' lines.
     pub ids: BTreeMap<OpId, Vec<(String, String)>>,
+}
+
+/// An edge of a cycle of transactions: one must come before the other.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Dependency {
+    /// The name of the earlier transaction: `T1`.
+    pub from: String,
+    /// The name of the later one.
+    pub to: String,
+    /// `wr`, `ww`, `rw`, `session` or `real-time`.
+    pub kind: &'static str,
+    /// The key, if it is about one.
+    pub key: Option<String>,
+    /// One sentence, without its full stop.
+    pub reason: String,
+}
+
+impl Dependency {
+    /// `rw x`.
+    pub fn label(&self) -> String {
+        self.key.as_ref().map_or_else(|| self.kind.to_owned(), |key| format!("{} {key}", self.kind))
+    }
 }
 
 /// The last steps before a violation.
@@ -85,9 +109,17 @@ impl Explanation {
         self.instead.as_ref().map_or_else(|| "does not fit".to_owned(), Correction::to_string)
     }
 
-    /// The summary and the details as one paragraph.
+    /// The name of the anomaly, if it has one, and the summary.
+    pub fn headline(&self) -> String {
+        self.anomaly
+            .as_ref()
+            .map_or_else(|| self.summary.clone(), |anomaly| format!("{anomaly}: {}", self.summary))
+    }
+
+    /// All sentences as one paragraph.
     pub fn text(&self) -> String {
-        format!("{}. {}", self.summary, self.more()).trim_end().to_owned()
+        let reasons: String = self.cycle.iter().map(|edge| format!("{}. ", edge.reason)).collect();
+        format!("{}. {reasons}{}", self.headline(), self.more()).trim_end().to_owned()
     }
 }
 

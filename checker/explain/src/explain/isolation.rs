@@ -6,7 +6,7 @@ mod torn;
 pub(super) use torn::torn;
 
 use super::tell::Told;
-use super::{Missed, Name};
+use super::{Dependency, Missed, Name};
 use crate::notation::{clip, count, micro_did, value};
 use crate::state::Correction;
 use tribunal_base::sort::Sort;
@@ -17,8 +17,8 @@ use tribunal_checker::isolation::{
 };
 use tribunal_checker::model::Model;
 
-/// A violation of a model in words, and what its transactions are called.
-pub(super) fn tell(history: &History, model: Model, refuted: &Refuted) -> (Told, Vec<Name>) {
+/// A violation of a model in words, what its transactions are called, and their cycle.
+pub(super) fn tell(history: &History, model: Model, refuted: &Refuted) -> (Told, Vec<Name>, Vec<Dependency>) {
     let violation = &*refuted.0;
     let misses = misses(violation);
     let mut named = refuted.operations();
@@ -32,6 +32,7 @@ pub(super) fn tell(history: &History, model: Model, refuted: &Refuted) -> (Told,
     let mut details = Vec::new();
     let (mut orders, mut guilty, mut instead) = (Vec::new(), Vec::new(), None);
     let mut missed = None;
+    let mut cycle = Vec::new();
     match &violation.proof {
         Proof::Read { reader, with, .. } => {
             guilty.push(OpId(*reader));
@@ -52,10 +53,11 @@ pub(super) fn tell(history: &History, model: Model, refuted: &Refuted) -> (Told,
             }
         }
         Proof::Cycle(steps) => {
-            if steps.len() > 2 || !told.is_told_whole() {
-                let clauses: Vec<String> = steps.iter().map(|step| told.clause(step)).collect();
-                details.extend([clauses.join("; "), "No order of them fits".into()]);
-            }
+            cycle = steps.iter().map(|step| told.dependency(step)).collect();
+            let first =
+                (0..steps.len()).min_by_key(|&at| (history.start(OpId(steps[at].from)), steps[at].from));
+            cycle.rotate_left(first.unwrap_or(0));
+
             // The arrow of a missed write would lead back in time, so only the sentence reports it.
             orders = steps.iter().filter(|step| step.why != Reason::Replaces).map(edge).collect();
             if let Some(step) = told.last_miss() {
@@ -72,10 +74,9 @@ pub(super) fn tell(history: &History, model: Model, refuted: &Refuted) -> (Told,
     if model != Model::Isolation(level) && violation.anomaly != Anomaly::WrongCount {
         details.push(format!("The weakest level that this breaks is {level}"));
     }
-    details.push(format!("The anomaly is called {}", violation.anomaly));
     let circle = matches!(violation.proof, Proof::Cycle(_));
     let names = order.iter().map(|&op| told.named(op)).collect();
-    (Told { summary, details, named, guilty, orders, circle, instead, missed }, names)
+    (Told { summary, details, named, guilty, orders, circle, instead, missed }, names, cycle)
 }
 
 /// The reads that close a cycle: each from the reader to the writer that it missed. The reader need not be in the cycle.
@@ -218,11 +219,6 @@ impl Scene<'_> {
         }
     }
 
-    /// Whether the summary fully explains the cycle.
-    fn is_told_whole(&self) -> bool {
-        matches!(&self.violation.proof, Proof::Cycle(steps) if self.of_two(steps).is_some())
-    }
-
     /// The anomaly in its own words.
     fn plain(&self) -> String {
         let mut letters = self.violation.anomaly.words().chars();
@@ -346,6 +342,24 @@ impl Scene<'_> {
             }
             Reason::Version => return None,
         })
+    }
+
+    fn dependency(&self, step: &Step) -> Dependency {
+        let kind = match step.why {
+            Reason::Reads => "wr",
+            Reason::Version => "ww",
+            Reason::Replaces => "rw",
+            Reason::Session => "session",
+            Reason::RealTime => "real-time",
+        };
+        let key = step.key.map(|key| self.key(key));
+        Dependency {
+            from: self.name(step.from),
+            to: self.name(step.to),
+            kind,
+            key,
+            reason: self.clause(step),
+        }
     }
 
     /// Why one transaction comes before another one.

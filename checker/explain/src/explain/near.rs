@@ -104,7 +104,10 @@ fn of_value(history: &History, reader: OpId, found: MicroOp) -> Option<NearMiss>
             ).into());
         }
     }
-    if let Some((op, micro)) = puts().find(|(op, micro)| same(micro) && history.outcome(*op) != Outcome::Fail)
+    // An amount that was added is no value that a key held.
+    let stored = |micro: &MicroOp| same(micro) && micro.function != Function::Inc;
+    if let Some((op, micro)) =
+        puts().find(|(op, micro)| stored(micro) && history.outcome(*op) != Outcome::Fail)
     {
         let other = value(history, history.key_name(micro.key()?), 24);
         return Some(format!("{} wrote it to another key, {other}", words(history, op)).into());

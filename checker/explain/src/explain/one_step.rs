@@ -5,6 +5,7 @@ use crate::notation::{count, did, value, words};
 use crate::state::Correction;
 use crate::state::State;
 use tribunal_checker::certificate::OneStep;
+use tribunal_checker::history::{Datum, History};
 use tribunal_checker::history::{Function, OpId};
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecKind;
@@ -97,7 +98,7 @@ impl Part<'_> {
             ),
             OneStep::Lost => format!("{} was lost: {}, but in the end {saw}", element(), fact(0)),
             OneStep::Returned => format!("{} came back: {}, but in the end {saw}", element(), fact(0)),
-            OneStep::Repeated => format!("{saw}, which has an element twice"),
+            OneStep::Repeated => format!("{saw}, which has {} twice", repeated(history, read)),
             OneStep::Torn => format!("{what} contradicts itself"),
             OneStep::WrongSum => format!("In the end {saw}, but the increments do not add up to that"),
             OneStep::MissingWrite => match history.replica(read) {
@@ -113,4 +114,14 @@ impl Part<'_> {
             _ => format!("{what} breaks the rule {}", kind.name()),
         }
     }
+}
+
+/// The first element that a read has more than once.
+fn repeated(history: &History, read: OpId) -> String {
+    let Some(Datum::List(elements)) = history.values().get(history.micro(read).value) else {
+        return "an element".into();
+    };
+    let mut seen = std::collections::BTreeSet::new();
+    let element = elements.iter().find(|&element| !seen.insert(element));
+    element.map_or_else(|| "an element".into(), |element| crate::text::embed(&element.to_string(), 24))
 }

@@ -110,7 +110,7 @@ pub(super) fn judge(history: &History, settle: i64, meter: &Meter, found: &mut F
         let mut object = One { history, key, changes: FxHashMap::default(), reads: Vec::new() };
         object.gather(&decoder, &ops)?;
         object.nothing_from_nowhere()?;
-        object.missing(meter, found)?;
+        object.missing(settle, meter, found)?;
         object.finals(settle, found)?;
     }
     Ok(())
@@ -249,7 +249,7 @@ impl One<'_> {
     }
 
     /// Finds the elements that were added but missing, and for how long.
-    fn missing(&self, meter: &Meter, found: &mut Found) -> Result<(), Halt> {
+    fn missing(&self, settle: i64, meter: &Meter, found: &mut Found) -> Result<(), Halt> {
         let history = self.history;
         let only_added =
             |changes: &Changes| !changes.adds.is_empty() && changes.removes.is_empty() && !changes.may_remove;
@@ -272,6 +272,7 @@ impl One<'_> {
         sort::by(&mut open, |a, b| a.0.cmp(b.0));
         // Going back from the last read: the elements that all later reads showed.
         let mut seen_later = FxHashSet::default();
+        let last = self.last();
         for read in order {
             meter.check()?;
             let (read, elements) = &self.reads[read];
@@ -285,7 +286,12 @@ impl One<'_> {
                 if start <= since {
                     return true;
                 }
-                let lost = !seen_later.contains(element);
+                // A replica that lacks it in the end has lost it, whatever another one shows later.
+                let is_settled = self.changes[element]
+                    .ended(history)
+                    .is_none_or(|ended| ended.saturating_add(settle) < start);
+                let is_final = is_settled && last.of(history, element).into_iter().any(|(op, _)| op == *read);
+                let lost = is_final || !seen_later.contains(element);
                 found.missing.push(Missing { change, read: *read, time: start - since, lost });
                 false
             });

@@ -36,7 +36,7 @@ pub(crate) struct CertifyArgs {
     certificate: String,
 
     /// The model of a bare certificate [default: linearizable]; for results, the model to certify [default: all]
-    #[arg(short, long, value_name = "MODEL", value_parser = model_parser())]
+    #[arg(short, long, value_name = "MODEL", value_parser = model_parser(), hide_possible_values = true)]
     model: Option<Model>,
 
     /// eventual: the settle time that the history was checked with [default: the result's]

@@ -5,6 +5,7 @@ mod judge;
 mod judged;
 mod pace;
 mod procedures;
+mod reports;
 mod retry;
 
 use super::Failure;
@@ -24,6 +25,7 @@ pub(super) use judge::{Judge, Question};
 use judged::Judged;
 use pace::Pace;
 use procedures::ProcedureArgs;
+use reports::Further;
 use retry::Waiting;
 use std::io::{self, ErrorKind};
 use std::path::PathBuf;
@@ -41,10 +43,11 @@ pub(crate) struct CheckArgs {
     #[arg(required = true, value_name = "HISTORY")]
     histories: Vec<PathBuf>,
 
-    /// Models to check, separated by commas; client-centric guarantees may be joined by `+`
+    /// Models to check, separated by commas, such as linearizable, sequential, causal, eventual, strict-serializable, serializable,
+    /// snapshot-isolation, read-committed; `tribunal models` lists all
     #[arg(
         short, long = "model", value_name = "MODEL", value_delimiter = ',', default_value = "linearizable",
-        value_parser = model_parser()
+        value_parser = model_parser(), hide_possible_values = true
     )]
     models: Vec<Model>,
 
@@ -110,9 +113,17 @@ pub(crate) struct TrialArgs {
 // How results are shown, and where.
 #[derive(Args, Debug)]
 pub(crate) struct ResultArgs {
-    /// Form of the results
-    #[arg(long, value_name = "FORM", default_value = "human", help_heading = "Output")]
-    format: ReportFormat,
+    /// Format of the results [default: human, or the one that the extension of --output names]
+    #[arg(long, value_name = "FORM", help_heading = "Output")]
+    format: Option<ReportFormat>,
+
+    /// Also write a report, in the format that its extension names: .html, .md, .xml, .json, .jsonl, .txt; may be repeated
+    #[arg(long, value_name = "FILE", value_parser = reports::parse, help_heading = "Output")]
+    report: Vec<(PathBuf, ReportFormat)>,
+
+    /// Show an example of each anomaly, or of each failing key
+    #[arg(long, help_heading = "Output")]
+    all: bool,
 
     /// Leave out consistent histories, and the picture of a profile (human format only)
     #[arg(short, long, help_heading = "Output")]
@@ -179,6 +190,15 @@ pub(super) fn try_all(
 ) -> Result<Exit, Failure> {
     inputs::check(&histories)?;
     inputs::spare_below(&histories, args.folders, &args.results.output)?;
+    for (path, _) in &args.results.report {
+        inputs::spare_below(
+            &histories,
+            args.folders,
+            &OutputArgs { output: Some(path.clone()), beside: None },
+        )?;
+    }
+    let named = args.results.output.output.as_deref().and_then(ReportFormat::of_path);
+    let format = args.results.format.or(named).unwrap_or(ReportFormat::Human);
     args.results.output.beside.clone_from(&args.checkpoint);
     if let Some(Certificates::Folder(folder)) = &args.results.certificates {
         std::fs::create_dir_all(folder)
@@ -209,13 +229,10 @@ pub(super) fn try_all(
         watchdog: Arc::clone(&watchdog),
     };
     let unknown_passes = args.unknown == UnknownArg::Warn;
-    let renderer = Renderer {
-        format: args.results.format,
-        look,
-        unknown_passes,
-        quiet: args.results.quiet,
-        walks: args.results.explain,
-    };
+    let renderer =
+        Renderer { format, look, unknown_passes, quiet: args.results.quiet, walks: args.results.explain };
+    let further = Further::all(&args.results.report, renderer);
+    let further_renderers: Vec<Renderer> = further.iter().map(|report| report.renderer).collect();
     let required = match &question {
         Question::Models(_) => None,
         Question::Profile { required } => Some(required.iter().map(Model::to_string).collect()),
@@ -224,7 +241,11 @@ pub(super) fn try_all(
     if let Some(path) = &args.checkpoint {
         let options =
             (&question, args.settle, &args.read, renderer, &args.results.certificates, args.require_ops);
-        let (opened, found, warning) = Checkpoint::open(path, args.every, format!("{options:?}"))?;
+        // A checkpoint knows its run by this text, so options that are not given must not change it.
+        let has_later = args.results.all || !further.is_empty();
+        let later =
+            if has_later { format!("{:?}", (args.results.all, &further_renderers)) } else { String::new() };
+        let (opened, found, warning) = Checkpoint::open(path, args.every, format!("{options:?}{later}"))?;
         (checkpoint, earlier, refused) = (Some(opened), Some(found), warning);
     }
     let judge = Arc::new(Judge {
@@ -236,6 +257,8 @@ pub(super) fn try_all(
         earlier,
         watchdog,
         renderer,
+        further: further_renderers,
+        shows_all: args.results.all,
         certificates: args.results.certificates,
         require_ops: args.require_ops,
         shard: args.shard,
@@ -261,10 +284,11 @@ pub(super) fn try_all(
     let joiner = Joiner::new(renderer);
     let mut report = Report {
         joiner,
+        further,
         tally: Tally::default(),
         progress,
         closing,
-        format: args.results.format,
+        format,
         histories: 0,
         waiting: Waiting::default(),
         checkpoint,
@@ -297,6 +321,7 @@ pub(super) fn try_all(
 /// The report, as it is being written.
 struct Report {
     joiner: Joiner,
+    further: Vec<Further>,
     tally: Tally,
     progress: Progress,
     /// For a shard: the closing object that is written at the end.
@@ -345,13 +370,21 @@ impl Report {
         let (mut texts, mut files) = (String::new(), Vec::new());
         for (position, mut judged) in judged {
             if let Some(closing) = &mut self.closing {
-                closing.place(position, judged.results.len());
+                closing.place(
+                    position,
+                    judged.results.iter().filter(|piece| !matches!(piece, Piece::Further(..))).count(),
+                );
             }
             if let Some(checkpoint) = &mut self.checkpoint {
                 checkpoint.add(&mut judged);
             }
             self.tally.add(&judged.tally);
-            texts.extend(judged.results.into_iter().map(|piece| self.joiner.piece(piece)));
+            for piece in judged.results {
+                match piece {
+                    Piece::Further(report, piece) => self.further[report].add(*piece),
+                    piece => texts += &self.joiner.piece(piece),
+                }
+            }
             files.extend(judged.files);
         }
         self.progress.aside(|| output.print(&texts))?;
@@ -370,6 +403,7 @@ impl Report {
             }
         }
         self.progress.aside(|| output.print(&self.joiner.end(&self.tally.totals)))?;
+        self.further.iter_mut().try_for_each(|report| report.write(&self.tally.totals))?;
         self.checkpoint.as_mut().map_or(Ok(()), Checkpoint::write)
     }
 }

@@ -26,7 +26,7 @@ pub(crate) struct CorpusArgs {
     families: Vec<String>,
 
     /// Only these models, separated by commas [default: every model that has an expected verdict]
-    #[arg(short, long = "model", value_name = "MODEL", value_delimiter = ',', value_parser = model_parser())]
+    #[arg(short, long = "model", value_name = "MODEL", value_delimiter = ',', value_parser = model_parser(), hide_possible_values = true)]
     models: Vec<Model>,
 
     /// Form of the results

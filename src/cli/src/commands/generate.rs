@@ -24,7 +24,7 @@ pub(crate) struct GenerateArgs {
     spec: Option<DataType>,
 
     /// The model that the history satisfies by construction
-    #[arg(short, long, value_name = "MODEL", default_value = "linearizable", value_parser = model_parser())]
+    #[arg(short, long, value_name = "MODEL", default_value = "linearizable", value_parser = model_parser(), hide_possible_values = true)]
     model: Model,
 
     /// Operations

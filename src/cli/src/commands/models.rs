@@ -17,7 +17,7 @@ use tribunal_checker::model::{Condition, Model, implied};
 #[derive(Args, Debug)]
 pub(crate) struct ModelsArgs {
     /// The model to explain
-    #[arg(value_name = "NAME", value_parser = model_parser())]
+    #[arg(value_name = "NAME", value_parser = model_parser(), hide_possible_values = true)]
     name: Option<Model>,
 }
 

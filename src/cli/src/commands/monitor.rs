@@ -44,7 +44,7 @@ pub(crate) struct MonitorArgs {
     file: Option<PathBuf>,
 
     /// The model to check
-    #[arg(short, long, value_name = "MODEL", default_value = "linearizable", value_parser = model_parser())]
+    #[arg(short, long, value_name = "MODEL", default_value = "linearizable", value_parser = model_parser(), hide_possible_values = true)]
     model: Model,
 
     /// Wait for more at the end of FILE, as tail -F does

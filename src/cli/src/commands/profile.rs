@@ -17,7 +17,7 @@ pub(crate) struct ProfileArgs {
     histories: Vec<PathBuf>,
 
     /// Exit with 1 if one of these models, separated by commas, is violated
-    #[arg(long, value_name = "MODEL", value_delimiter = ',', value_parser = model_parser())]
+    #[arg(long, value_name = "MODEL", value_delimiter = ',', value_parser = model_parser(), hide_possible_values = true)]
     require: Vec<Model>,
 
     #[command(flatten)]

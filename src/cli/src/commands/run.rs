@@ -32,7 +32,7 @@ pub(super) fn run(args: RunArgs, console: &mut Console<'_>) -> Result<Exit, Fail
     let interrupt = console.host.as_ref().map_or_else(signals, |host| Arc::clone(&host.interrupt));
     let mut display = Display::new(console.stderr.is_terminal(), settings.duration);
     let summary = tribunal_runner::run::run(&settings, system, Box::new(file), &interrupt, &mut |status| {
-        display.show(status)
+        display.show(status);
     });
     drop(display);
 

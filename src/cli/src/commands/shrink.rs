@@ -40,7 +40,7 @@ pub(crate) struct ShrinkArgs {
 
     /// The model that it violates
     #[arg(
-        short, long, value_name = "MODEL", default_value = "linearizable", value_parser = model_parser()
+        short, long, value_name = "MODEL", default_value = "linearizable", value_parser = model_parser(), hide_possible_values = true
     )]
     model: Model,
 

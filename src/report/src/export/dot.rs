@@ -21,10 +21,14 @@ const LONGEST: usize = 32;
 /// The graph, in the DOT language.
 pub fn dot(history: &History, explanation: &Explanation, title: &str) -> String {
     let mut text = String::from("digraph violation {\n");
-    let summary = wrap(&format!("{}.", explanation.summary), TITLE);
+    let summary = wrap(&format!("{}.", explanation.headline()), TITLE);
     // Writing to a string does not fail.
     let _ = writeln!(text, "  label={};", quoted(&format!("{title}\n{}", summary.join("\n"))));
     text.push_str("  labelloc=t;\n  fontname=\"Helvetica\";\n  fontsize=12;\n  nodesep=0.5;\n  node [shape=box, fontname=\"Helvetica\"];\n  edge [fontname=\"Helvetica\", fontsize=10];\n");
+    if !explanation.cycle.is_empty() {
+        return text + &cycle(history, explanation) + "}\n";
+    }
+
     let mut processes: Vec<ProcessId> =
         explanation.operations.iter().map(|&op| history.process(op)).collect();
     processes.sort_by_rank();
@@ -69,6 +73,27 @@ pub fn dot(history: &History, explanation: &Explanation, title: &str) -> String 
     text
 }
 
+/// The transactions of a cycle, and its edges with their reasons.
+fn cycle(history: &History, explanation: &Explanation) -> String {
+    let mut text = String::new();
+    for edge in &explanation.cycle {
+        let name = explanation.names.iter().find(|name| name.label == edge.from);
+        let did = name.map_or_else(|| edge.from.clone(), |name| explanation.did(history, name.op));
+        let node = wrap(&did, TITLE / 2).join("\n");
+        let label = format!("{}\n{}", edge.label(), wrap(&edge.reason, TITLE / 2).join("\n"));
+
+        let _ = writeln!(text, "  {} [label={}];", quoted(&edge.from), quoted(&node));
+        let _ = writeln!(
+            text,
+            "  {} -> {} [label={}, color=red, penwidth=2];",
+            quoted(&edge.from),
+            quoted(&edge.to),
+            quoted(&label)
+        );
+    }
+    text
+}
+
 fn reason(history: &History, edge: &Edge) -> String {
     match &edge.why {
         Why::ProgramOrder => "program order".into(),
@@ -86,7 +111,7 @@ fn reason(history: &History, edge: &Edge) -> String {
     }
 }
 
-/// A string of the DOT language: only the quote and the backslash mean something in it; line ends are `\n`.
+/// A string of the DOT language: only the quote, the backslash and entities mean something in it; line ends are `\n`.
 fn quoted(text: &str) -> String {
     let mut out = String::from("\"");
     for c in clean_lines(text).chars() {
@@ -94,6 +119,7 @@ fn quoted(text: &str) -> String {
             '"' => out.push_str("\\\""),
             '\\' => out.push_str("\\\\"),
             '\n' => out.push_str("\\n"),
+            '&' => out.push_str("&amp;"),
             c => out.push(c),
         }
     }

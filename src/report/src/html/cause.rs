@@ -3,7 +3,7 @@
 use super::super::explain::{Explanation, Lane, Name};
 use super::super::notation::words;
 use tribunal_base::sort::Sort;
-use tribunal_explain::Correction;
+use tribunal_explain::{Correction, Dependency};
 use tribunal_history::evidence::{Edge, Why, rules};
 use tribunal_history::history::{Function, History, OpId, Outcome as Effect};
 
@@ -19,6 +19,7 @@ pub(super) struct Cause {
     /// The operations that do not fit.
     pub(super) guilty: Vec<OpId>,
     pub(super) arrows: Vec<Arrow>,
+    pub(super) cycle: Vec<Dependency>,
     /// The operations shown are a violation by themselves.
     pub(super) complete: bool,
     /// What the object held.
@@ -48,8 +49,8 @@ impl Arrow {
 
 /// What a violation is made of.
 pub(super) fn cause(told: &Explanation, history: &History) -> Cause {
-    let Explanation { operations, guilty, orders, complete, lane, instead, names, .. } = told.clone();
-    let (sentence, more) = (told.summary.clone(), told.more());
+    let Explanation { operations, guilty, orders, cycle, complete, lane, instead, names, .. } = told.clone();
+    let (sentence, more) = (told.headline(), told.more());
     let marks = operations.iter().map(|&op| (op, told.marks(history, op))).collect();
     // The lane of states explains it better than arrows.
     let mut orders = orders;
@@ -67,7 +68,7 @@ pub(super) fn cause(told: &Explanation, history: &History) -> Cause {
             arrows.push(Arrow { from, to, label: "read by", sentence: String::new() });
         }
     }
-    Cause { sentence, more, marks, operations, guilty, arrows, complete, lane, instead, names }
+    Cause { sentence, more, marks, operations, guilty, arrows, cycle, complete, lane, instead, names }
 }
 
 fn arrow(history: &History, edge: &Edge) -> Arrow {

@@ -1,7 +1,7 @@
 //! One history in detail: the models as a lattice, each violation, the whole history, the operations around.
 
 use super::cause::{Cause, cause};
-use super::{figure, lattice, overview, timeline};
+use super::{cycle, figure, lattice, overview, timeline};
 use crate::explain::{correction, in_time, said};
 use crate::notation::count;
 use crate::notation::{clip, short, who};
@@ -67,6 +67,7 @@ fn violation(cause: &Cause, history: &History) -> Markup {
     let forced = || cause.arrows.iter().filter(|arrow| arrow.forced());
     html! {
         p .sentence { (clip(&cause.sentence, 1_000)) "." }
+        (cycle::section(&cause.cycle))
         (timeline::draw(history, cause))
         @if cause.lane.is_none() {
             p .legend {

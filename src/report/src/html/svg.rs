@@ -3,16 +3,20 @@
 //! It looks as on the page, dark or light as the reader prefers. It has its own background, so that it is readable on any page.
 
 use super::cause::cause;
-use super::{figure, timeline};
+use super::{cycle, figure, timeline};
 use crate::explain::Explanation;
+use crate::text::clean_lines;
 use tribunal_history::history::History;
 
 const STYLE: &str = concat!(include_str!("picture.css"), ".ground { fill: var(--panel); }\n");
 
 /// The picture, in SVG.
 pub fn svg(history: &History, explanation: &Explanation) -> String {
-    if let Some(events) = &explanation.figure {
-        return figure::space_time(events, Some(STYLE)).into_string() + "\n";
-    }
-    timeline::picture(history, &cause(explanation, history), Some(STYLE)).into_string() + "\n"
+    let picture = match &explanation.figure {
+        Some(events) => figure::space_time(events, Some(STYLE)),
+        None if !explanation.cycle.is_empty() => cycle::document(explanation, STYLE),
+        None => timeline::picture(history, &cause(explanation, history), Some(STYLE)),
+    };
+    // XML has no way to write control characters.
+    clean_lines(&picture.into_string()).into_owned() + "\n"
 }

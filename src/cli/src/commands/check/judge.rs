@@ -2,6 +2,7 @@
 
 mod answers;
 mod evidence;
+mod extent;
 mod profile;
 mod remarks;
 mod sources;
@@ -38,7 +39,7 @@ use tribunal_checker::model::Model;
 use tribunal_checker::naive::NaiveOptions;
 use tribunal_checker::spec::SpecKind;
 use tribunal_checker::verdict::Verdict;
-use tribunal_explain::make::{Findings, overview};
+use tribunal_explain::make::{Findings, overview as overview_of};
 use tribunal_explain::make::{as_core, explain, settled, smallest};
 
 /// The models that histories are checked against.
@@ -75,6 +76,10 @@ pub(crate) struct Judge {
     pub(super) earlier: Option<Earlier>,
     pub(super) watchdog: Arc<Watchdog>,
     pub(super) renderer: Renderer,
+    /// Those of the further reports.
+    pub(super) further: Vec<Renderer>,
+    /// An example of each anomaly and of each failing key is wanted.
+    pub(super) shows_all: bool,
     pub(super) certificates: Option<Certificates>,
     pub(super) require_ops: usize,
     /// Only the histories of this part of the run.
@@ -112,6 +117,8 @@ impl Judge {
             earlier: None,
             watchdog,
             renderer,
+            further: Vec::new(),
+            shows_all: false,
             certificates: None,
             require_ops: 0,
             shard: None,
@@ -120,19 +127,24 @@ impl Judge {
         }
     }
 
+    fn renderers(&self) -> impl Iterator<Item = &Renderer> {
+        std::iter::once(&self.renderer).chain(&self.further)
+    }
+
     /// Results in their output form.
     pub(crate) fn render(&self, outcomes: &[Outcome], history: Option<&History>) -> Vec<Piece> {
         #[cfg(test)]
         history.iter().for_each(|_| tests::trip(&outcomes[0].history, "told"));
-        let overview = history
-            .filter(|_| self.renderer.shows_overview())
-            .map(|history| overview(history, &findings(outcomes)));
-        self.renderer.render(
-            outcomes,
-            history,
-            &overview.unwrap_or_default(),
-            self.carried(history.map_or(0, History::len)),
-        )
+        let overview = history.filter(|_| self.renderers().any(Renderer::shows_overview));
+        let overview = overview.map(|history| overview_of(history, &findings(outcomes))).unwrap_or_default();
+        let carried = self.carried(history.map_or(0, History::len));
+
+        let mut pieces = self.renderer.render(outcomes, history, &overview, carried);
+        for (report, renderer) in self.further.iter().enumerate() {
+            let own = renderer.render(outcomes, history, &overview, carried);
+            pieces.extend(own.into_iter().map(|piece| Piece::Further(report, Box::new(piece))));
+        }
+        pieces
     }
 
     /// Checks one history. Returns `None` if it belongs to another shard. An error affects only this history.
@@ -309,6 +321,8 @@ impl Judge {
             outcome.answer = question;
         }
         self.minimise(&mut outcome, case);
+        // An error here must not lose the verdict.
+        _ = caught(|| self.survey(&mut outcome, case));
         remarks::add(std::slice::from_mut(&mut outcome), case.history);
         outcome
     }
@@ -345,8 +359,8 @@ impl Judge {
 
     /// Whether certificates go anywhere.
     fn wants_evidence(&self, history: &History) -> bool {
-        let inline =
-            self.renderer.format != ReportFormat::Human && self.carried(history.len()) == Carried::All;
+        let inline = self.renderers().any(|renderer| renderer.format != ReportFormat::Human)
+            && self.carried(history.len()) == Carried::All;
         inline || matches!(self.certificates, Some(Certificates::Folder(_)))
     }
 

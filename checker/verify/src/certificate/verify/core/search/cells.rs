@@ -123,7 +123,8 @@ impl Sweep<'_> {
                 continue;
             }
 
-            let (reads, changes): (Vec<usize>, Vec<usize>) = connected.iter().partition(|&&other| self.ops[other].only_reads);
+            let (reads, changes): (Vec<usize>, Vec<usize>) =
+                connected.iter().partition(|&&other| self.ops[other].only_reads);
             let next = match reads.into_iter().find_map(|read| self.after(&way, read).pop()) {
                 Some(read) => vec![read],
                 None => changes.into_iter().flat_map(|change| self.after(&way, change)).collect(),

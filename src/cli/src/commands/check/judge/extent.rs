@@ -1,0 +1,206 @@
+//! How much of a history is wrong, beyond its first counterexample: how many keys fail, or how many anomalies there are.
+//!
+//! Keys are checked one by one where the model is local. For transactions, the results of those that an anomaly blames are
+//! forgotten, which only allows more, and the rest is checked again. So each anomaly that is counted is one of the whole history.
+//! The budget counts operations.
+
+use super::{Case, Judge};
+use crate::report::{Answer, Outcome, count, picture};
+use std::collections::BTreeMap;
+use tribunal_checker::certificate::Refutation;
+use tribunal_checker::engine::{self, Options};
+use tribunal_checker::history::{History, KeyId, OpId, Outcome as Effect};
+use tribunal_checker::limits::{Limits, briefly};
+use tribunal_checker::model::Model;
+use tribunal_checker::spec::{Object, SpecKind, object_of};
+use tribunal_checker::verdict::Verdict;
+use tribunal_explain::make::{explain, smallest};
+use tribunal_explain::notation::value;
+
+/// The operations that all further checks may have together, and with `--all`.
+const BUDGET: usize = 200_000;
+const BUDGET_FOR_ALL: usize = 20_000_000;
+
+/// What a check costs beside its operations.
+const OVERHEAD: usize = 200;
+
+/// The bytes for the tables of one search. They bound its steps.
+const TABLES: u64 = 32 << 20;
+
+/// This many keys are named, and shown with `--all`.
+const KEYS: usize = 10;
+
+struct Survey<'a> {
+    judge: &'a Judge,
+    model: Model,
+    spec: SpecKind,
+    options: Options,
+    budget: usize,
+    /// Some part was not checked, or has no verdict.
+    is_partial: bool,
+    examples: Vec<String>,
+}
+
+impl Judge {
+    /// Adds a note about the extent of a violation, and with `--all` further examples.
+    pub(super) fn survey(&self, outcome: &mut Outcome, case: Case<'_>) {
+        let (Answer::Violated(refutation), Some(spec)) = (&outcome.answer, outcome.spec) else { return };
+        let (options, _handle) = self.begin(case);
+        let memory = Some(options.limits.memory.map_or(TABLES, |most| most.min(TABLES)));
+        let timeout = options.limits.timeout.map(|timeout| timeout.saturating_sub(outcome.elapsed));
+
+        let mut survey = Survey {
+            judge: self,
+            model: outcome.model,
+            spec,
+            options: Options {
+                spec: Some(spec),
+                limits: Limits { memory, timeout, ..options.limits },
+                ..options
+            },
+            budget: if self.shows_all { BUDGET_FOR_ALL } else { BUDGET },
+            is_partial: false,
+            examples: Vec::new(),
+        };
+        let note = match refutation {
+            Refutation::Transactions(_) => survey.anomalies(case.history, refutation.clone()),
+            _ if outcome.model == Model::Linearizable && !case.history.has_versions() => {
+                survey.keys(case.history, refutation)
+            }
+            _ => None,
+        };
+        outcome.notes.extend(note);
+        outcome.examples = survey.examples;
+    }
+}
+
+impl Survey<'_> {
+    /// The refutation of a part, if the budget allows to find one.
+    fn refute(&mut self, length: usize, part: impl FnOnce() -> History) -> Option<(History, Refutation)> {
+        let Some(left) = self.budget.checked_sub(length + OVERHEAD) else {
+            self.is_partial = true;
+            return None;
+        };
+        self.budget = left;
+
+        let part = part();
+        let meter = tribunal_checker::limits::Meter::start(&self.options.limits);
+        let verdict =
+            briefly(|| engine::answer(&part, self.model, &self.options)).map(|judgement| judgement.verdict);
+        self.options.limits.timeout = meter.left();
+        match verdict {
+            Ok(Verdict::Violated(refutation)) => return Some((part, refutation)),
+            Ok(Verdict::Consistent(_)) => {}
+            // One hard part is enough for a note.
+            _ => (self.is_partial, self.budget) = (true, self.budget.saturating_sub(BUDGET)),
+        }
+        None
+    }
+
+    fn show(&mut self, part: &History, refutation: &Refutation) {
+        if self.judge.shows_all {
+            let smallest =
+                smallest(part, self.model, self.spec, refutation, self.options.settle, &self.options.limits);
+            let explanation = explain(part, self.model, self.spec, refutation, &smallest);
+            let look = crate::report::Look { color: false, ..self.judge.renderer.look };
+            self.examples.push(picture(part, &explanation, &look));
+        }
+    }
+
+    fn keys(&mut self, history: &History, first: &Refutation) -> Option<String> {
+        if history.key_count() < 2 || history.len() > 4 * self.budget {
+            return None;
+        }
+        let key_of = |op| {
+            if let Some(Object::Key(key)) = object_of(history, self.spec, op) { Some(key) } else { None }
+        };
+        let shown = first.named().into_iter().find_map(key_of)?;
+        let mut keys: BTreeMap<KeyId, Vec<OpId>> = BTreeMap::new();
+        for op in history.ops() {
+            keys.entry(key_of(op)?).or_default().push(op);
+        }
+
+        let mut failing = vec![shown];
+        for (&key, ops) in keys.iter().filter(|(key, _)| **key != shown) {
+            if let Some((part, refutation)) = self.refute(ops.len(), || history.subset(ops, &[])) {
+                failing.push(key);
+                if failing.len() <= KEYS {
+                    self.show(&part, &refutation);
+                }
+            }
+        }
+
+        let names: Vec<String> =
+            failing.iter().take(KEYS).map(|&key| value(history, history.key_name(key), 24)).collect();
+        let more = if failing.len() > KEYS { ", …" } else { "" };
+        let verb = if failing.len() == 1 { "fails" } else { "fail" };
+        let of = count(keys.len(), "key");
+        (keys.len() > 1).then(|| {
+            format!(
+                "{}{} of {of} {verb}: {}{more}{}",
+                self.bound(),
+                failing.len(),
+                names.join(", "),
+                self.advice(failing.len())
+            )
+        })
+    }
+
+    fn anomalies(&mut self, history: &History, first: Refutation) -> Option<String> {
+        let all: Vec<OpId> = history.ops().collect();
+        let mut forgotten: Vec<OpId> = Vec::new();
+        let mut counts: Vec<(String, usize)> = Vec::new();
+
+        let mut found = Some((None, first));
+        while let Some((part, refutation)) = found.take() {
+            let Refutation::Transactions(refuted) = &refutation else { break };
+            let name = refuted.0.anomaly.to_string();
+            match counts.iter_mut().find(|(other, _)| *other == name) {
+                Some((_, count)) => *count += 1,
+                None => {
+                    counts.push((name, 1));
+                    part.iter().for_each(|part| self.show(part, &refutation));
+                }
+            }
+
+            let before = forgotten.len();
+            let blamed = refuted
+                .0
+                .transactions()
+                .into_iter()
+                .map(OpId)
+                .filter(|&op| history.outcome(op) == Effect::Ok);
+            forgotten.extend(blamed.filter(|op| !forgotten.contains(op)).collect::<Vec<_>>());
+            if forgotten.len() == before {
+                self.is_partial = true;
+                break;
+            }
+            found = self
+                .refute(all.len(), || history.subset(&all, &forgotten))
+                .map(|(part, refutation)| (Some(part), refutation));
+        }
+
+        let total: usize = counts.iter().map(|(_, count)| count).sum();
+        let each: Vec<String> = counts.iter().map(|(name, count)| format!("{count} {name}")).collect();
+        (total > 1).then(|| {
+            format!(
+                "{}{total} separate anomalies: {}{}",
+                self.bound(),
+                each.join(", "),
+                self.advice(counts.len())
+            )
+        })
+    }
+
+    fn bound(&self) -> &'static str {
+        if self.is_partial { "at least " } else { "" }
+    }
+
+    fn advice(&self, kinds: usize) -> &'static str {
+        if !self.judge.shows_all && (kinds > 1 || self.is_partial) {
+            "; --all shows an example of each"
+        } else {
+            ""
+        }
+    }
+}
