@@ -13,6 +13,7 @@ import json
 import math
 import os
 import random
+import runpy
 import shlex
 import statistics
 import subprocess
@@ -23,6 +24,8 @@ from pathlib import Path
 from typing import Any
 
 import named_types
+
+OWN_TYPES = Path(__file__).resolve().parent / "peers" / "own-types"
 
 Line = dict[str, Any]
 
@@ -112,6 +115,7 @@ PROCEDURES = [
     ("windows", "linearizable", "rounds 100 600"),
     ("reads-from-in-time", "linearizable", "-n 5000 -p 50 -k 20 --spec multi-register"),
     ("lost-values", "linearizable", "-n 200 -p 25 -k 3 --values 1000 --spec multi-register"),
+    ("factored-search", "linearizable", "files 10000 20"),
     ("local-search", "sequential", f"{FEW} --spec stack"),
     ("beam-search", STRICT, "bank 10000 30"),
     ("linearization", "sequential", "-n 50000 -p 20 --spec queue"),
@@ -240,6 +244,10 @@ def make(program: str, recipe: str, path: Path) -> None:
         lines = snapshots(*map(int, words[1:]))
     elif words[0] == "rounds":
         lines = rounds(*map(int, words[1:]))
+    elif words[0] == "files":
+        write = runpy.run_path(str(OWN_TYPES / "compare.py"))["write"]
+        write(("files", int(words[1]), int(words[2]), 0, False), path)
+        return
     elif words[0] == "named":
         named_types.write(words[1], path, path.with_suffix(".wrong"))
         return
@@ -312,6 +320,8 @@ def main() -> None:
             with ProcessPoolExecutor(1) as pool:
                 pool.submit(make, first[0], recipe, path).result()
         options = ["-m", model, "--timeout", args.timeout, "--threads", args.threads, str(path)]
+        if recipe.startswith("files"):
+            options += ["--spec", str(OWN_TYPES / "files.rhai")]
         cells: list[list[tuple[str, float, int]]] = [[] for _ in programs]
         # The programs take turns, so that noise hits them alike.
         for _ in range(args.runs):

@@ -40,6 +40,8 @@ mod profile;
 mod protocols;
 #[path = "cli/recovery.rs"]
 mod recovery;
+#[path = "cli/reports.rs"]
+mod reports;
 #[path = "cli/scripts.rs"]
 mod scripts;
 #[path = "cli/shards.rs"]

@@ -310,6 +310,7 @@ impl<'a> Scene<'a> {
         let whole = self.whole;
         let precedes = |op: &OpId| match model {
             Model::Sequential => whole.process(*op) == whole.process(self.misfit) && *op < self.misfit,
+            Model::Strict => whole.start(*op) < whole.start(self.misfit),
             _ => whole.end(*op) < whole.start(self.misfit),
         };
         let behind = order.iter().rposition(precedes).map_or(0, |last| last + 1);

@@ -27,6 +27,14 @@ fn every_workload_runs_through_an_adapter() {
 }
 
 #[test]
+fn the_profile_of_a_correct_store_names_no_violation() {
+    let Some(lab) = adapter("none") else { return };
+    let ran = lab.passes("--workload counter", &[]);
+    ran.assert(0, "strongest that hold: linearizable");
+    assert!(!ran.text.to_lowercase().contains("violated"), "{}", ran.text);
+}
+
+#[test]
 fn the_examples_pass() {
     let example = |name: &str| format!("{ROOT}/examples/adapters/{name}");
     let lab = Lab::new();

@@ -16,6 +16,12 @@ pub enum CheckError {
         /// The model.
         model: Model,
     },
+    /// `strict` orders operations by their instants, and the recorder knows only intervals.
+    #[doc(hidden)]
+    #[error(
+        "strict needs the instant of each operation, and a client sees only its start and its end; ask for linearizable"
+    )]
+    NoInstants,
     /// The model is about registers, the history about something else.
     #[error("{}", unfit::not_registers(.model, &.spec.with_article()))]
     NotRegisters {
@@ -103,6 +109,7 @@ impl CheckError {
     pub fn reason(&self) -> &'static str {
         match self {
             Self::NoTimes { .. } => "no times",
+            Self::NoInstants => "no instants",
             Self::NotRegisters { .. } => "not registers",
             Self::NotTransactions { .. } => "not transactions",
             Self::NoCursors { .. } => "no cursors",

@@ -22,6 +22,14 @@ fn a_value_that_was_replaced() {
 }
 
 #[test]
+fn under_strict_a_write_that_began_earlier_has_happened() {
+    let text = "A: W(x)1@0-5 R(x)1@20-25\nB: W(x)2@10-40";
+    let steps = told(text, Model::Strict, SpecKind::Register).unwrap();
+    assert_eq!((steps.misfit, steps.behind), (OpId(1), 2));
+    assert_eq!(steps.possible, Some(vec!["2".into()]));
+}
+
+#[test]
 fn what_overlaps_leaves_a_choice() {
     let text = "A: W(x)1@0-9 R(x)1@30-35\nB: W(x)2@10-20\nC: W(x)3@10-20";
     let steps = told(text, Model::Linearizable, SpecKind::Register).unwrap();

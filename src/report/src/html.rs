@@ -11,6 +11,7 @@ mod cycle;
 mod faults;
 mod figure;
 mod lattice;
+mod levels;
 mod overview;
 mod palette;
 mod place;

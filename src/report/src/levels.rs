@@ -7,7 +7,7 @@ use tribunal_history::isolation::{Isolation, Level, Strength};
 use tribunal_history::model::Model;
 
 /// Stronger before weaker, with the name of the plain level.
-const ROWS: [(Isolation, &str); 12] = [
+pub(crate) const ROWS: [(Isolation, &str); 12] = [
     (Isolation::Serializable, "serializable"),
     (Isolation::RepeatableRead, "repeatable-read"),
     (Isolation::Snapshot, "snapshot-isolation"),
@@ -22,7 +22,7 @@ const ROWS: [(Isolation, &str); 12] = [
     (Isolation::ReadUncommitted, "read-uncommitted"),
 ];
 
-const COLUMNS: [(Strength, &str); 3] =
+pub(crate) const COLUMNS: [(Strength, &str); 3] =
     [(Strength::Free, "plain"), (Strength::Session, "strong-session-"), (Strength::RealTime, "strong-")];
 
 /// The table. `mark` gives the mark of each level.

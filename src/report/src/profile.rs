@@ -222,6 +222,7 @@ pub(crate) fn remarks(outcomes: &[Outcome]) -> Vec<Remark> {
         );
         let why = match reason {
             "no times" => "the history has no times",
+            "no instants" => "clients see intervals, not instants",
             "not registers" => "the history is not one of registers",
             "several writers" => "several processes write a key",
             "cas" => "the history has a cas",

@@ -71,7 +71,9 @@ pub(super) fn tell(history: &History, model: Model, refuted: &Refuted) -> (Told,
         Proof::Core { .. } => {}
     }
     let level = violation.level;
-    if model != Model::Isolation(level) && violation.anomaly != Anomaly::WrongCount {
+    // Without predicates, repeatable read is refuted as serializable, which is not weaker.
+    let is_weaker = !matches!(model, Model::Isolation(asked) if level.implies(asked));
+    if is_weaker && violation.anomaly != Anomaly::WrongCount {
         details.push(format!("The weakest level that this breaks is {level}"));
     }
     let circle = matches!(violation.proof, Proof::Cycle(_));

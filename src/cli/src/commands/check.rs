@@ -127,7 +127,7 @@ pub(crate) struct ResultArgs {
 
     /// Leave out consistent histories, and the picture of a profile (human format only)
     #[arg(short, long, help_heading = "Output")]
-    quiet: bool,
+    pub(super) quiet: bool,
 
     /// Walk through the steps that lead to each violation, with what the object held after each
     #[arg(long, help_heading = "Output")]
@@ -235,7 +235,7 @@ pub(super) fn try_all(
     let further_renderers: Vec<Renderer> = further.iter().map(|report| report.renderer).collect();
     let required = match &question {
         Question::Models(_) => None,
-        Question::Profile { required } => Some(required.iter().map(Model::to_string).collect()),
+        Question::Profile { required, .. } => Some(required.iter().map(Model::to_string).collect()),
     };
     let (mut checkpoint, mut earlier, mut refused) = (None, None, None);
     if let Some(path) = &args.checkpoint {

@@ -26,5 +26,10 @@ pub(crate) struct ProfileArgs {
 
 /// Runs `profile`.
 pub(super) fn run(args: ProfileArgs, console: &mut Console<'_>) -> Result<Exit, Failure> {
-    try_all(args.histories, Question::Profile { required: args.require }, args.trial, console)
+    try_all(
+        args.histories,
+        Question::Profile { required: args.require, has_instants: true },
+        args.trial,
+        console,
+    )
 }

@@ -71,8 +71,8 @@ fn check(
     args.limits.timeout.get_or_insert(duration.max(CHECK_TIME));
 
     let question = if args.models.is_empty() {
-        args.results.explain = true;
-        Question::Profile { required: Vec::new() }
+        args.results.explain |= !args.results.quiet;
+        Question::Profile { required: Vec::new(), has_instants: false }
     } else {
         Question::of_models(args.models)
     };

@@ -1,7 +1,7 @@
 //! One history in detail: the models as a lattice, each violation, the whole history, the operations around.
 
 use super::cause::{Cause, cause};
-use super::{cycle, figure, lattice, overview, timeline};
+use super::{cycle, figure, lattice, levels, overview, timeline};
 use crate::explain::{correction, in_time, said};
 use crate::notation::count;
 use crate::notation::{clip, short, who};
@@ -26,7 +26,10 @@ pub(super) fn details(outcomes: &[Outcome], history: &History, inapplicable: &[M
     let mut violated: Vec<(&Outcome, Cause)> = Vec::new();
     // The weakest model says most, because a history that violates it also violates the stronger ones.
     let mut by_strength: Vec<&Outcome> = outcomes.iter().collect();
-    by_strength.sort_by_rank_of(|outcome| Model::NAMED.iter().position(|&model| model == outcome.model));
+    by_strength.sort_by_rank_of(|outcome| {
+        let is_weakest = outcome.standing.is_some_and(|standing| standing.weakest);
+        (is_weakest, Model::NAMED.iter().position(|&model| model == outcome.model))
+    });
     for &outcome in by_strength.iter().rev() {
         if let Some(explanation) = outcome.explanation.as_ref().filter(|told| told.figure.is_none()) {
             violated.push((outcome, cause(explanation, history)));
@@ -40,7 +43,7 @@ pub(super) fn details(outcomes: &[Outcome], history: &History, inapplicable: &[M
                 @for (depth, _, remark) in profile::remarks(outcomes) { li .inner[depth > 0] { (clip(&remark, 600)) } }
             }
         }
-        @if is_profile { (lattice::draw(outcomes, history, inapplicable)) }
+        @if is_profile { (levels::table(outcomes).unwrap_or_else(|| lattice::draw(outcomes, history, inapplicable))) }
         @for (i, (outcome, cause)) in violated.iter().take(DRAWN).enumerate() {
             @if i == 0 && !is_profile { section .violation aria-label="The violation" { (violation(cause, history)) } }
             @else {

@@ -52,6 +52,8 @@ pub(crate) enum Question {
     Profile {
         /// Named models and sets of guarantees.
         required: Vec<Model>,
+        /// Whether the start of an operation may stand for its instant. If not, `strict` does not apply.
+        has_instants: bool,
     },
 }
 
@@ -221,7 +223,7 @@ impl Judge {
             Question::Models(models) => {
                 models.iter().map(|&model| self.check(case, model.on(case.history))).collect()
             }
-            Question::Profile { required } => self.profile(case, required),
+            Question::Profile { required, has_instants } => self.profile(case, required, *has_instants),
         }
     }
 
@@ -231,7 +233,7 @@ impl Judge {
         let totals = Totals::of(outcomes.iter().map(crate::report::Outcome::verdict));
         let required = match &self.question {
             Question::Models(_) => None,
-            Question::Profile { required } => Some(required),
+            Question::Profile { required, .. } => Some(required),
         };
         let any = |all: bool, wanted: fn(&Outcome) -> bool| {
             let counts = |model: &Model| {
@@ -256,7 +258,7 @@ impl Judge {
     fn models(&self) -> Vec<Model> {
         match &self.question {
             Question::Models(models) => models.clone(),
-            Question::Profile { required } => {
+            Question::Profile { required, .. } => {
                 let others = required.iter().filter(|model| !Model::NAMED.contains(model));
                 Model::NAMED.iter().chain(others).copied().collect()
             }

@@ -5,16 +5,19 @@ use super::{Case, Judge, error, fill, inapplicable, remarks};
 use crate::caught;
 use crate::report::{Answer, Outcome, Standing};
 use tribunal_checker::certificate::{Certificate, Staleness, Witness};
-use tribunal_checker::engine::{self, Entry, Profile, ProfileAnswer};
+use tribunal_checker::engine::{self, CheckError, Entry, Profile, ProfileAnswer};
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecKind;
 use tribunal_checker::verdict::Verdict;
 
 impl Judge {
     /// The results of all models, each checked or settled by another.
-    pub(super) fn profile(&self, case: Case<'_>, required: &[Model]) -> Vec<Outcome> {
+    pub(super) fn profile(&self, case: Case<'_>, required: &[Model], has_instants: bool) -> Vec<Outcome> {
         let options = self.options().0;
-        let mut judged = |model| self.judged(case, model);
+        let mut judged = |model| match model {
+            Model::Strict if !has_instants => Err(CheckError::NoInstants),
+            _ => self.judged(case, model),
+        };
         let result = caught(|| engine::profile_by(case.history, required, &options, &mut judged));
         let failed = match result {
             Ok(Ok(profile)) => {
