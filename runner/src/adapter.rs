@@ -75,6 +75,7 @@ impl Node for Adapter {
             prefix: self.prefix.clone(),
             timeout: self.timeout,
             last: None,
+            last_reply: String::new(),
         }))
     }
 
@@ -112,6 +113,7 @@ struct Connection {
     timeout: Duration,
     /// The request before this one.
     last: Option<Value>,
+    last_reply: String,
 }
 
 impl Client for Connection {
@@ -131,9 +133,15 @@ impl Client for Connection {
             Err(RecvTimeoutError::Disconnected) => return Err(self.ended()),
         };
 
+        let is_repeat = line == self.last_reply;
+        self.last_reply.clone_from(&line);
+
         json::reply(operation, &line).unwrap_or_else(|expected| {
+            // A second reply to the last request can arrive after this one was sent.
+            let hint =
+                if is_repeat { "; it repeats the last reply: print one line for each request" } else { "" };
             let message = format!(
-                "the adapter answered a {} with `{}`; expected {expected}",
+                "the adapter answered a {} with `{}`; expected {expected}{hint}",
                 operation.function(),
                 beginning(&line)
             );

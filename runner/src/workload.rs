@@ -154,10 +154,17 @@ impl Generator {
         self.keys
     }
 
-    /// The operation that must succeed before all others.
+    /// The operation that comes before all others.
     #[must_use]
-    pub fn opening(&self) -> Option<Operation> {
-        (self.workload == Workload::Bank).then_some(Operation::OpenBank(Key(0)))
+    pub fn opening(&mut self) -> Option<Operation> {
+        match self.workload {
+            Workload::Bank => Some(Operation::OpenBank(Key(0))),
+            // Every other cas of a client that runs alone matches, so nothing else shows whether a client reports a mismatch.
+            Workload::Register => {
+                Some(Operation::Cas { key: self.use_key(), old: self.new_value(), new: self.new_value() })
+            }
+            _ => None,
+        }
     }
 
     /// Moves on to keys that nobody has used. Returns false for a bank, which cannot.

@@ -77,7 +77,10 @@ fn commands() -> Vec<String> {
     let lines =
         help.lines().skip_while(|line| *line != "Commands:").skip(1).take_while(|line| !line.is_empty());
     let first_lines = lines.filter_map(|line| line.strip_prefix("  ")).filter(|line| !line.starts_with(' '));
-    first_lines.filter_map(|line| line.split_whitespace().next()).map(str::to_owned).collect()
+    let names = first_lines.filter_map(|line| line.split_whitespace().next());
+
+    // `help` is clap's, and has neither options nor a page.
+    names.filter(|name| *name != "help").map(str::to_owned).collect()
 }
 
 #[test]
@@ -88,6 +91,7 @@ fn every_subcommand_has_help() {
     }
     for command in commands {
         assert!(out(&[&command, "--help"]).contains("Usage: tribunal"), "{command}");
+        assert_eq!(out(&["help", &command]), out(&[&command, "--help"]));
     }
 }
 

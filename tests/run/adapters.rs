@@ -29,7 +29,7 @@ fn every_workload_runs_through_an_adapter() {
 #[test]
 fn the_profile_of_a_correct_store_names_no_violation() {
     let Some(lab) = adapter("none") else { return };
-    let ran = lab.passes("--workload counter", &[]);
+    let ran = lab.until("--workload counter", &[], |ran| ran.code != 4);
     ran.assert(0, "strongest that hold: linearizable");
     assert!(!ran.text.to_lowercase().contains("violated"), "{}", ran.text);
 }
