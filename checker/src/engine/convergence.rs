@@ -17,7 +17,7 @@ mod written;
 
 use super::judgement::{CheckError, Judgement, Missing, Options};
 use crate::evidence::{OneStep, Refutation, Witness};
-use crate::history::{Function, History, KeyId, OpId, Outcome, ProcessId};
+use crate::history::{Function, History, OpId, Outcome, ProcessId};
 use crate::limits::{Meter, Stop};
 use crate::model::Model;
 use crate::sort;
@@ -130,18 +130,27 @@ fn by_key(history: &History, spec: SpecKind) -> Vec<Vec<OpId>> {
     keys
 }
 
-/// A process's observing operations on a key, the last first.
-fn looks(history: &History, key: KeyId, process: ProcessId) -> impl Iterator<Item = OpId> + '_ {
-    let looks = move |op: &OpId| {
-        matches!(history.function(*op), Function::Read | Function::Contains)
-            && history.outcome(*op) == Outcome::Ok
-            && history.micro(*op).key() == Some(key)
-    };
-    history.program_order(process).iter().rev().copied().filter(looks)
+/// The reads of one key that were answered: process by process, and the last of each first.
+type Looks = [(ProcessId, OpId)];
+
+/// The [`Looks`] of each key.
+fn looks_by_key(history: &History) -> Vec<Vec<(ProcessId, OpId)>> {
+    let mut keys = vec![Vec::new(); history.key_count()];
+    for process in (0..history.process_count()).map(ProcessId::from_index) {
+        for &op in history.program_order(process).iter().rev() {
+            if matches!(history.function(op), Function::Read | Function::Contains)
+                && history.outcome(op) == Outcome::Ok
+                && let Some(key) = history.micro(op).key()
+            {
+                keys[key.index()].push((process, op));
+            }
+        }
+    }
+    keys
 }
 
-fn processes(history: &History) -> impl Iterator<Item = ProcessId> + use<> {
-    (0..history.process_count()).map(ProcessId::from_index)
+fn by_process(looks: &Looks) -> impl Iterator<Item = &Looks> {
+    looks.chunk_by(|a, b| a.0 == b.0)
 }
 
 #[cfg(test)]

@@ -10,9 +10,9 @@
 //! # Complexity
 //! O(n log n), plus the number of sums that increments of unknown outcome can make. That is small if they add the same amounts.
 
-use super::{Broken, Found, Halt, by_key, looks, processes};
+use super::{Broken, Found, Halt, Looks, by_key, by_process, looks_by_key};
 use crate::evidence::OneStep;
-use crate::history::{History, KeyId, OpId, Outcome};
+use crate::history::{History, OpId, Outcome};
 use crate::limits::{Meter, Stop};
 use crate::spec::{Counter, CounterOp, CounterRet, Decoder, Object, RecordedSpec, SpecKind};
 use std::collections::BTreeMap;
@@ -20,10 +20,12 @@ use std::collections::btree_map::Entry;
 
 pub(super) fn judge(history: &History, settle: i64, meter: &Meter, found: &mut Found) -> Result<(), Halt> {
     let mut decoder = Decoder::new(history);
+    let looks = looks_by_key(history);
     for ops in by_key(history, SpecKind::Counter) {
         let Some(key) = ops.first().and_then(|&op| history.micro(op).key()) else { continue };
         let initial = Counter::of_object(history, Object::Key(key))?.initial;
-        let mut one = One { history, key, initial, changes: Vec::new(), reads: Vec::new() };
+        let mut one =
+            One { history, looks: &looks[key.index()], initial, changes: Vec::new(), reads: Vec::new() };
         for op in ops {
             match Counter::decode(&mut decoder, op)? {
                 (CounterOp::Inc(amount), _) => one.changes.push((op, amount)),
@@ -43,7 +45,7 @@ const MOST: usize = 1 << 24;
 /// One counter.
 struct One<'a> {
     history: &'a History,
-    key: KeyId,
+    looks: &'a Looks,
     initial: i128,
     changes: Vec<(OpId, i128)>,
     reads: Vec<(OpId, i128)>,
@@ -83,8 +85,7 @@ impl One<'_> {
         let total = self.changes.iter().filter(|change| certain(change.0)).fold(self.initial, sum);
         // Indexed by the number of increments of unknown outcome that had begun.
         let mut sums: BTreeMap<usize, Vec<i128>> = BTreeMap::new();
-        for process in processes(history) {
-            let Some(read) = looks(history, self.key, process).next() else { continue };
+        for read in by_process(self.looks).map(|looks| looks[0].1) {
             let Ok(at) = self.reads.binary_search_by_key(&read, |read| read.0) else { continue };
             if ended.is_some_and(|ended| ended >= i128::from(history.start(read))) {
                 continue;

@@ -18,7 +18,7 @@
 //! Linear in the lists that were read, and in the elements for each process. Finding missing elements takes one bit for each
 //! element and read.
 
-use super::{Broken, Found, Halt, by_key, looks, processes};
+use super::{Broken, Found, Halt, Looks, by_key, by_process, looks_by_key};
 use crate::engine::judgement::Missing;
 use crate::evidence::OneStep;
 use crate::history::{Function, History, KeyId, OpId, Outcome, ProcessId};
@@ -101,13 +101,20 @@ impl Changes {
 pub(super) fn judge(history: &History, settle: i64, meter: &Meter, found: &mut Found) -> Result<(), Halt> {
     let mut decoder = Decoder::new(history);
     // An operation that does not fit the data type is an error, for every model.
+    let looks = looks_by_key(history);
     for ops in by_key(history, SpecKind::Set) {
         for &op in &ops {
             Set::decode(&mut decoder, op)?;
         }
         let Some(key) = ops.first().and_then(|&op| history.micro(op).key()) else { continue };
         meter.check()?;
-        let mut object = One { history, key, changes: FxHashMap::default(), reads: Vec::new() };
+        let mut object = One {
+            history,
+            key,
+            looks: &looks[key.index()],
+            changes: FxHashMap::default(),
+            reads: Vec::new(),
+        };
         object.gather(&decoder, &ops)?;
         object.nothing_from_nowhere()?;
         object.missing(settle, meter, found)?;
@@ -120,6 +127,7 @@ pub(super) fn judge(history: &History, settle: i64, meter: &Meter, found: &mut F
 struct One<'a> {
     history: &'a History,
     key: KeyId,
+    looks: &'a Looks,
     changes: FxHashMap<Element, Changes>,
     /// Reads of the whole set that were answered, with what they showed.
     reads: Vec<(OpId, Vec<Element>)>,
@@ -182,12 +190,10 @@ impl One<'_> {
             }
         }
         let history = self.history;
-        for process in processes(history) {
-            for op in looks(history, self.key, process).filter(|&op| history.answer(op) == Some(true)) {
-                let element = Element::Value(history.micro(op).value);
-                if history.function(op) == Function::Contains && !self.may_be_there(&element, op) {
-                    return Err(Broken(OneStep::ThinAir, op, Vec::new()));
-                }
+        for &(_, op) in self.looks.iter().filter(|look| history.answer(look.1) == Some(true)) {
+            let element = Element::Value(history.micro(op).value);
+            if history.function(op) == Function::Contains && !self.may_be_there(&element, op) {
+                return Err(Broken(OneStep::ThinAir, op, Vec::new()));
             }
         }
         Ok(())
@@ -197,9 +203,9 @@ impl One<'_> {
     fn last(&self) -> Last<'_> {
         let history = self.history;
         let mut last = Last::default();
-        for process in processes(history) {
+        for looks in by_process(self.looks) {
             let mut seen = FxHashSet::default();
-            for op in looks(history, self.key, process) {
+            for &(process, op) in looks {
                 if history.function(op) == Function::Read {
                     if let Ok(at) = self.reads.binary_search_by_key(&op, |read| read.0) {
                         last.whole.push((process, op, self.reads[at].1.iter().collect()));

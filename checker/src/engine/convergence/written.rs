@@ -28,7 +28,7 @@
 //! # Complexity
 //! O(n log n), and linear in the lists that were read.
 
-use super::{Broken, Found, Halt, by_key, looks, processes};
+use super::{Broken, Found, Halt, Looks, by_key, by_process, looks_by_key};
 use crate::engine::judgement::Missing;
 use crate::evidence::OneStep;
 use crate::history::{Function, History, KeyId, OpId, Outcome, Value};
@@ -59,7 +59,7 @@ type Shown = (OpId, Vec<Value>);
 /// One register.
 struct One<'a> {
     history: &'a History,
-    key: KeyId,
+    looks: &'a Looks,
     /// Only one value is kept.
     last_wins: bool,
     writers: FxHashMap<Value, Writers>,
@@ -78,12 +78,13 @@ pub(super) fn judge(
     found: &mut Found,
 ) -> Result<(), Halt> {
     let mut decoder = Decoder::new(history);
+    let looks = looks_by_key(history);
     for ops in by_key(history, spec) {
         let Some(key) = ops.first().and_then(|&op| history.micro(op).key()) else { continue };
         meter.check()?;
         // An operation that does not fit the data type is an error, for every model.
         ops.iter().try_for_each(|&op| spec.operation(&mut decoder, op).map(drop))?;
-        let one = One::new(history, key, spec == SpecKind::LwwRegister, &ops);
+        let one = One::new(history, (key, &looks[key.index()]), spec == SpecKind::LwwRegister, &ops);
         one.nothing_from_nowhere()?;
         one.missing(found);
         one.finals(settle, found)?;
@@ -92,7 +93,7 @@ pub(super) fn judge(
 }
 
 impl<'a> One<'a> {
-    fn new(history: &'a History, key: KeyId, last_wins: bool, ops: &[OpId]) -> Self {
+    fn new(history: &'a History, (key, looks): (KeyId, &'a Looks), last_wins: bool, ops: &[OpId]) -> Self {
         let (mut writers, mut writes, mut reads) = (FxHashMap::default(), Vec::new(), Vec::new());
         let mut has_doubtful = false;
         let nobody = Writers { begun: NEVER, ended: BEFORE, doubtful: NEVER };
@@ -120,7 +121,7 @@ impl<'a> One<'a> {
         }
         writes.sort_by_rank();
         writes.reverse();
-        Self { history, key, last_wins, writers, writes, has_doubtful, reads }
+        Self { history, looks, last_wins, writers, writes, has_doubtful, reads }
     }
 
     /// Rule 1.
@@ -149,8 +150,7 @@ impl<'a> One<'a> {
         let settled = self.writes.iter().map(|&(_, op)| history.end(op)).max();
         let settled = settled.map(|ended| i128::from(ended) + i128::from(settle));
         let mut agreed: Option<&Shown> = None;
-        for process in processes(history) {
-            let Some(last) = looks(history, self.key, process).next() else { continue };
+        for last in by_process(self.looks).map(|looks| looks[0].1) {
             let Ok(at) = self.reads.binary_search_by_key(&last, |read| read.0) else { continue };
             if settled.is_some_and(|settled| settled >= i128::from(history.start(last))) {
                 continue;
