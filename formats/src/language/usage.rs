@@ -162,11 +162,11 @@ impl Usage {
     }
 }
 
-/// Applies the user's mapping to a record that is read by itself.
+/// Applies the user's mapping to a record that is read by itself. `spec` is the data type that the options or the header name.
 ///
 /// # Errors
 /// If the record needs others to be understood, or values are to be pairs and its value is none.
-pub(crate) fn map_alone(row: &mut Told, source: &Source<'_>) -> Result<(), FormatError> {
+pub(crate) fn map_alone(row: &mut Told, source: &Source<'_>, spec: Option<&str>) -> Result<(), FormatError> {
     let mapping = &source.options.mapping;
     apply::fields(row, mapping);
     apply::function(row, mapping);
@@ -180,7 +180,7 @@ pub(crate) fn map_alone(row: &mut Told, source: &Source<'_>) -> Result<(), Forma
         results::unquote(rows);
     }
 
-    let (row, spec) = (&mut rows[0], source.options.spec.as_deref());
+    let row = &mut rows[0];
     let is_plain =
         spec.is_none_or(|spec| spec != SpecKind::Custom.name()) && source.options.asked().is_none();
     let is_standard =

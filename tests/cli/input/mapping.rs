@@ -187,3 +187,13 @@ fn workloads_are_read_by_their_specification() {
         assert_eq!(ran.code, code, "{args:?}\n{history}{}", said(&ran));
     }
 }
+
+#[test]
+fn the_header_names_the_type_of_mapped_lines_too() {
+    let refused = lines(&[r#""f":"offer","value":1,"accepted":false"#, r#""f":"take","value":null"#]);
+    let mapping =
+        "[read]\nfunctions = { offer = \"enqueue\", take = \"dequeue\" }\nfields = { ok = \"accepted\" }";
+
+    let ran = run(&format!("{{\"tribunal\":1,\"capacity\":2}}\n{refused}"), mapping, &["check"]);
+    assert_eq!(ran.code, 1, "an empty queue has room: {}{}", ran.out, ran.err);
+}

@@ -37,7 +37,11 @@ impl Draft<'_> {
         match (usage.record(line, offset, text, cells), &mut self.told) {
             (Err(fault), _) => self.reject(fault.error(self.source.name, line, 0, text)),
             (Ok(record), Some(told)) => told.add(record),
-            (Ok(mut record), None) => match usage::map_alone(&mut record, &self.source) {
+            (Ok(mut record), None) => match usage::map_alone(
+                &mut record,
+                &self.source,
+                super::spec(&self.source, self.header.as_ref()),
+            ) {
                 Ok(()) => self.take_mapped(&record, scratch),
                 Err(error) => self.reject(error),
             },
