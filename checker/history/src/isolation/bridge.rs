@@ -28,6 +28,12 @@ use rustc_hash::FxHashSet;
 use thiserror::Error;
 use tribunal_transactions::history::{Builder, History as Transactions, HistoryError, Outcome as Fate};
 
+/// The functions that have a meaning here. Any other would be taken for a read.
+const STEPS: [Function; 9] = {
+    use Function::{Add, Append, Cas, Contains, Inc, Read, Remove, Txn, Write};
+    [Txn, Read, Write, Cas, Append, Inc, Add, Remove, Contains]
+};
+
 /// Why a history of transactions cannot be checked.
 #[derive(Clone, PartialEq, Eq, Debug, Error)]
 #[non_exhaustive]
@@ -151,6 +157,12 @@ impl Bridge {
                 let what =
                     "lists keys, which no isolation level checks: leave it out, or ask for linearizable";
                 return Err(NotTransactions::Other(format!("operation {op} {what}")));
+            }
+            if !STEPS.contains(&history.function(op)) {
+                let function = history.function(op);
+                return Err(NotTransactions::Other(format!(
+                    "operation {op} is a {function}, which is no step of a transaction"
+                )));
             }
             let outcome = match history.outcome(op) {
                 Outcome::Ok if history.function(op) == Function::Cas && history.answer(op) == Some(false) => {

@@ -5,6 +5,7 @@
 //! The budget counts operations.
 
 use super::{Case, Judge};
+use crate::args::clocked;
 use crate::report::{Answer, Outcome, count, picture};
 use std::collections::BTreeMap;
 use tribunal_checker::certificate::Refutation;
@@ -63,7 +64,9 @@ impl Judge {
             examples: Vec::new(),
         };
         let note = match refutation {
-            Refutation::Transactions(_) => survey.anomalies(case.history, refutation.clone()),
+            Refutation::Transactions(_) => {
+                survey.anomalies(&clocked(case.history, outcome.model, self.settle), refutation.clone())
+            }
             _ if outcome.model == Model::Linearizable && !case.history.has_versions() => {
                 survey.keys(case.history, refutation)
             }
