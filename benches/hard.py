@@ -25,6 +25,7 @@ from typing import Any
 
 import named_types
 
+OWN = ("files", "cache")
 OWN_TYPES = Path(__file__).resolve().parent / "peers" / "own-types"
 
 Line = dict[str, Any]
@@ -115,7 +116,9 @@ PROCEDURES = [
     ("windows", "linearizable", "rounds 100 600"),
     ("reads-from-in-time", "linearizable", "-n 5000 -p 50 -k 20 --spec multi-register"),
     ("lost-values", "linearizable", "-n 200 -p 25 -k 3 --values 1000 --spec multi-register"),
-    ("factored-search", "linearizable", "files 10000 20"),
+    ("factored-search", "linearizable", "files 10000 20 0"),
+    ("factored-search", "linearizable", "ranges 10000 20"),
+    ("recent-search", "linearizable", "cache 2000 5 0.01"),
     ("local-search", "sequential", f"{FEW} --spec stack"),
     ("beam-search", STRICT, "bank 10000 30"),
     ("linearization", "sequential", "-n 50000 -p 20 --spec queue"),
@@ -232,6 +235,27 @@ def rounds(count: int, processes: int) -> list[Line]:
     return lines
 
 
+def ranges(count: int, processes: int) -> list[Line]:
+    """An ordered map of 200 keys, in which a fifth of the calls scan five neighbours."""
+    draw = random.Random(1)
+    calls = clients(count, processes, draw)
+    rows: dict[int, int] = {}
+    for unique, (moment, line) in enumerate(sorted(calls, key=lambda call: call[0])):
+        key, choice = draw.randrange(200), draw.random()
+        if choice < 0.2:
+            found = [[at, rows[at]] for at in range(key, key + 5) if at in rows]
+            line |= {"f": "scan", "value": [key, key + 5], "result": found}
+        elif choice < 0.6:
+            line |= {"f": "get", "key": key, "result": rows.get(key)}
+        else:
+            line |= {"f": "set", "key": key, "value": unique}
+            if moment >= 0:
+                rows[key] = unique
+        if "outcome" in line:
+            line.pop("result", None)
+    return [{"tribunal": 1, "spec": "ordered-map"}, *(line for _, line in calls)]
+
+
 def make(program: str, recipe: str, path: Path) -> None:
     """Writes the history of a case."""
     words = recipe.split()
@@ -244,9 +268,11 @@ def make(program: str, recipe: str, path: Path) -> None:
         lines = snapshots(*map(int, words[1:]))
     elif words[0] == "rounds":
         lines = rounds(*map(int, words[1:]))
-    elif words[0] == "files":
+    elif words[0] == "ranges":
+        lines = ranges(*map(int, words[1:]))
+    elif words[0] in OWN:
         write = runpy.run_path(str(OWN_TYPES / "compare.py"))["write"]
-        write(("files", int(words[1]), int(words[2]), 0, False), path)
+        write((words[0], int(words[1]), int(words[2]), float(words[3]), False), path)
         return
     elif words[0] == "named":
         named_types.write(words[1], path, path.with_suffix(".wrong"))
@@ -320,8 +346,8 @@ def main() -> None:
             with ProcessPoolExecutor(1) as pool:
                 pool.submit(make, first[0], recipe, path).result()
         options = ["-m", model, "--timeout", args.timeout, "--threads", args.threads, str(path)]
-        if recipe.startswith("files"):
-            options += ["--spec", str(OWN_TYPES / "files.rhai")]
+        if recipe.startswith(OWN):
+            options += ["--spec", str(OWN_TYPES / f"{recipe.split()[0]}.rhai")]
         cells: list[list[tuple[str, float, int]]] = [[] for _ in programs]
         # The programs take turns, so that noise hits them alike.
         for _ in range(args.runs):

@@ -41,6 +41,7 @@ Effect = tuple[str, list[int], int]
 
 
 def use_files(files: dict[int, int], unique: int, draw: random.Random) -> Effect:
+    """Does a random operation on the file system."""
     name, other = draw.randrange(200), draw.randrange(200)
     content = files.get(name, 0)
     function = draw.choices(["create", "rename", "read"], [3, 3, 4])[0]
@@ -53,6 +54,7 @@ def use_files(files: dict[int, int], unique: int, draw: random.Random) -> Effect
 
 
 def use_cache(entries: dict[int, int], unique: int, draw: random.Random) -> Effect:
+    """Does a random operation on the cache."""
     key = draw.randrange(8)
     found = entries.pop(key, 0)
     if draw.random() < 0.5:
@@ -91,10 +93,13 @@ def write(shape: Shape, path: Path) -> None:
 
     if is_wrong:
         next(line for line in lines[length * 3 // 4 :] if line.get("result"))["result"] = 2 * length
-    path.write_text("".join(json.dumps(line) + "\n" for line in sorted(lines, key=lambda line: line["start"])))
+    path.write_text(
+        "".join(json.dumps(line) + "\n" for line in sorted(lines, key=lambda line: line["start"]))
+    )
 
 
 def measure(command: list[str], expected: str, limit: float) -> str:
+    """The cell of the table for one run."""
     begin = time.perf_counter()
     with tempfile.TemporaryFile("w+") as output:
         child = subprocess.Popen(["timeout", "-s", "KILL", str(limit), *command], stdout=output)
@@ -109,13 +114,18 @@ def measure(command: list[str], expected: str, limit: float) -> str:
 
 
 def main() -> None:
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    """Prints the table."""
+    parser = argparse.ArgumentParser(
+        description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
+    )
     parser.add_argument("--programs", type=Path, default=RELEASE, help="where cargo has put them")
     parser.add_argument("--porcupine", default=str(HERE / "own-types"))
     parser.add_argument("--limit", type=float, default=10)
     given = parser.parse_args()
 
-    print("| type | operations | clients | unknown | verdict | Rust | Rhai | porcupine |\n" + "| --- " * 8 + "|")
+    print(
+        "| type | operations | clients | unknown | verdict | Rust | Rhai | porcupine |\n" + "| --- " * 8 + "|"
+    )
     with tempfile.TemporaryDirectory() as folder, ProcessPoolExecutor(1) as pool:
         history = Path(folder) / "history.jsonl"
         for shape in ROWS:
@@ -129,7 +139,12 @@ def main() -> None:
                 [given.porcupine, kind],
             ]
             cells = [measure([*command, str(history)], expected, given.limit) for command in commands]
-            print(f"| {kind} | {length:,} | {clients} | {unknown:.0%} | {expected} |", " | ".join(cells), "|", flush=True)
+            print(
+                f"| {kind} | {length:,} | {clients} | {unknown:.0%} | {expected} |",
+                " | ".join(cells),
+                "|",
+                flush=True,
+            )
 
 
 if __name__ == "__main__":

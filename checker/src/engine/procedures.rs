@@ -88,8 +88,13 @@ pub const PROCEDURES: &[Procedure] = &[
     ),
     procedure(
         "factored-search",
-        "specs with footprints and transactions, by a product of small sets of configurations",
+        "specs with footprints, maps and transactions, by a product of small sets of configurations",
         "few concurrent operations on the same cells",
+    ),
+    procedure(
+        "recent-search",
+        "extended and user-defined types, if operations of unknown outcome took effect soon or never",
+        "a consistent history",
     ),
     procedure(
         "lost-values",

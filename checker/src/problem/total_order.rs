@@ -55,6 +55,11 @@ pub(crate) struct Problem {
 }
 
 impl Problem {
+    /// Several times the usual length of an operation, counted in events.
+    pub(crate) fn soon(&self) -> usize {
+        16 * self.width + 32
+    }
+
     /// The classes as pools of their own: each is counted by itself.
     pub(crate) fn pools(&self) -> Vec<u32> {
         (0..number(self.classes.len())).collect()

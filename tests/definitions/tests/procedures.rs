@@ -45,6 +45,8 @@ const LONG: &[(&str, &str)] = &[
     ("-n 200 -p 10 --spec queue --untimed -m sequential", "sequential"),
     ("-n 60 -p 10 --spec append-list --untimed -m sequential", "sequential"),
     ("-n 100 -p 3 --values 4 --violation stale-read", "linearizable"),
+    ("-n 60 -p 3 --spec hash", "linearizable"),
+    ("-n 100 -p 3 --spec map --info 0.05", "linearizable"),
     ("-n 60 -p 3 --spec bag", "linearizable"),
     ("-n 60 -p 3 --spec ids", "linearizable"),
     ("-n 20 -p 3 -k 2 --untimed -m causal --values 3", "causal"),
@@ -121,8 +123,9 @@ fn named_types_get_the_verdict_of_the_complete_search() {
     (0..cases(40)).into_par_iter().for_each(|seed| {
         for spec in NAMED {
             let text = longer(&mut Random(seed << 8), spec);
-            let (expected, _) = judged(&text, "linearizable", &["ties", "direct-calls"]);
-            for without in [&[][..], &["direct-deque"]] {
+            let (expected, _) =
+                judged(&text, "linearizable", &["ties", "direct-calls", "factored-search", "recent-search"]);
+            for without in [&[][..], &["direct-deque"], &["direct-calls"], &["factored-search"]] {
                 let (said, asked) = judged(&text, "linearizable", without);
                 if said != expected {
                     differences.add(format!("{spec} without {without:?}: {said}"), &text);

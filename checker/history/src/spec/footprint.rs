@@ -74,13 +74,15 @@ impl<T: Clone + Eq + Hash> Numbers<T> {
 pub struct Footprints<K> {
     cells: Numbers<K>,
     touches: Vec<Touch>,
+    /// For each cell, its last place in `touches`.
+    last_touch: Vec<Option<usize>>,
     /// Where the footprint of each action begins, and where the last one ends.
     bounds: Vec<usize>,
 }
 
 impl<K: Clone + Eq + Hash> Default for Footprints<K> {
     fn default() -> Self {
-        Self { cells: Numbers::new(), touches: Vec::new(), bounds: vec![0] }
+        Self { cells: Numbers::new(), touches: Vec::new(), last_touch: Vec::new(), bounds: vec![0] }
     }
 }
 
@@ -90,9 +92,13 @@ impl<K: Clone + Eq + Hash> Footprints<K> {
         let begin = self.touches.len();
         for (cell, writes) in footprint {
             let cell = self.cells.of(cell);
-            match self.touches[begin..].iter_mut().find(|touch| touch.cell == cell) {
-                Some(touch) => touch.writes |= writes,
-                None => self.touches.push(Touch { cell, writes }),
+            self.last_touch.resize(self.cells.items.len(), None);
+            match &mut self.last_touch[cell as usize] {
+                Some(last) if *last >= begin => self.touches[*last].writes |= writes,
+                last => {
+                    *last = Some(self.touches.len());
+                    self.touches.push(Touch { cell, writes });
+                }
             }
         }
         self.bounds.push(self.touches.len());

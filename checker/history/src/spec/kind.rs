@@ -166,7 +166,7 @@ kinds! {
     Echo = "echo": "answers with what it was sent", echo, Cells, Key;
     LwwRegister = "lww-register": "a replicated value, of which the last writer's wins", lww_register, Register, Key;
     MvRegister = "mv-register": "a replicated value; those written beside each other are all kept", mv_register, Cells, Key;
-    BoundedQueue = "bounded-queue": "a queue of so many places, which refuses only when all are taken", bounded_queue, Cells, Key;
+    BoundedQueue = "bounded-queue": "a fixed-capacity queue that rejects only when full", bounded_queue, Cells, Key;
     @by_name
     VersionedRegister = "versioned-register", versioned_register;
     TaggedRegister = "tagged-register", tagged_register;

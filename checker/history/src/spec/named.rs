@@ -8,6 +8,7 @@
 //! | `definition` | what a type's file says |
 //! | `table` | the state of every such type |
 //! | `call`, `returns`, `value` | what a call takes, and how it says what it may answer |
+//! | `cells` | the footprints of the types whose state is a map |
 //! | `recorded` | how a call is stored in a history |
 //! | `declared` | the calls of a type that its user defines, for the readers |
 //! | `simulated` | an object that a generator can call |
@@ -21,6 +22,7 @@
 //! ```
 
 mod call;
+mod cells;
 mod declared;
 mod definition;
 mod recorded;
@@ -42,7 +44,7 @@ pub use simulated::Simulated;
 pub use table::Table;
 
 use super::decode::bad_initial;
-use super::{Decoder, Object, RecordedSpec, SequentialSpec, SpecError, SpecKind};
+use super::{CellMachine, Decoder, Object, RecordedSpec, SequentialSpec, SpecError, SpecKind};
 use crate::history::{CallTimes, Datum, Function, History, OpId, Outcome, Value};
 use call::{Effect, Step};
 use rustc_hash::FxHashMap;
@@ -129,6 +131,13 @@ impl SequentialSpec for Named {
 
     fn state_bytes(&self, state: &Table) -> usize {
         state.own_bytes()
+    }
+
+    fn cell_machine<'a>(
+        &'a self,
+        actions: &'a [(Invocation, Option<Datum>)],
+    ) -> Option<Box<dyn CellMachine + 'a>> {
+        cells::machine(self, actions)
     }
 }
 

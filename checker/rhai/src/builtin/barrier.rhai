@@ -1,4 +1,4 @@
-// A barrier: it lets callers go on when so many of them wait, round after round.
+// A barrier: it releases its callers when a given number of them wait, in rounds.
 // The call that waits comes to `step` as two calls: first "arrive", then "leave".
 
 fn initial(given) { #{ parties: given ?? 2, waiting: [], indexes: [], free: [] } }

@@ -119,6 +119,18 @@ impl Compiled {
         self.little(meter, |cx| portfolio::quick(cx, budget))
     }
 
+    /// A view in which no operation of unknown outcome takes effect late, if one is found.
+    ///
+    /// # Errors
+    /// The limit that was reached.
+    pub(super) fn find_without_late_effects(
+        &self,
+        budget: u64,
+        meter: &Meter,
+    ) -> Result<Option<Vec<OpId>>, Stop> {
+        self.little(meter, |cx| portfolio::without_late_effects(cx, budget))
+    }
+
     fn little<T>(&self, meter: &Meter, search: impl Fn(Context<'_>) -> Result<T, Stop>) -> Result<T, Stop> {
         let Self { problem, actions } = self;
         let machine = actions.machine(meter)?;

@@ -61,10 +61,8 @@ pub(super) fn search(
     allowance: u64,
     steps: &mut u64,
 ) -> Result<Option<Searched>, Stop> {
-    // "Soon" is several times the usual length of an operation, counted in events.
-    let soon = 16 * problem.width + 32;
     let has_unknown_outcomes = !problem.classes.is_empty();
-    let lifetimes = [soon, usize::MAX];
+    let lifetimes = [problem.soon(), usize::MAX];
 
     for &lifetime in &lifetimes[usize::from(!has_unknown_outcomes)..] {
         let mut sweep = Sweep::new(problem, machine, meter, allowance);

@@ -17,6 +17,7 @@ mod mask;
 mod placement;
 pub(super) mod portfolio;
 mod postponing;
+mod recent;
 mod refinement;
 mod replay;
 mod returning;

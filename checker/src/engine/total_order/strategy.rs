@@ -26,11 +26,12 @@ use crate::spec::SpecKind::{
     AppendList, AtLeastOnce, Bag, Bank, Counter, Custom, GrowingIds, Ids, MultiRegister, Mutex,
     PriorityQueue, Queue, ReentrantMutex, Register, Semaphore, Set, Stack,
 };
+use crate::spec::named::Definition;
 use crate::spec::{Decoder, SpecKind, kept};
 use crate::sync;
 use premises::{
     CERTAIN, EVIDENCE, FIXED_ORDER, FOOTPRINTS, LONG, NO_TIES, ONE_OBJECT, PATIENT, Premise, SHORT,
-    SHORT_AND_CROWDED, TIES, WHOLE, WORTH_A_PASS,
+    SHORT_AND_CROWDED, TIES, UNKNOWN_OUTCOMES, WHOLE, WORTH_A_PASS,
 };
 use question::{Budget, Question};
 pub(super) use question::{Decided, FEW};
@@ -86,9 +87,12 @@ const IN_TIME: &[Row] = &[
     // This decides transactions on several keys, in which the complete search is lost.
     row!("reads-from-in-time", Register | MultiRegister, [CERTAIN], Asked, reads_from_in_time),
     // Exact, and nearly linear while few concurrent operations touch the same cells. Otherwise it gives up soon.
-    row!("factored-search", Custom,                       [CERTAIN, FOOTPRINTS],        OnePass,   factored_briefly),
-    row!("search",          Custom,  [CERTAIN, FOOTPRINTS, EVIDENCE, PATIENT],          ShortTurn, search),
-    row!("factored-search", Custom,  [CERTAIN, FOOTPRINTS, EVIDENCE, PATIENT],          Asked,     factored),
+    row!("factored-search", if may_have_footprints, [CERTAIN, FOOTPRINTS], OnePass, factored_briefly),
+    row!("search", if may_have_footprints, [CERTAIN, FOOTPRINTS, EVIDENCE, PATIENT], ShortTurn, search),
+    // Gives up where it stalls.
+    row!("recent-search", if |kind| kind == Custom || kind.definition().is_some(),
+                               [CERTAIN, UNKNOWN_OUTCOMES, EVIDENCE, PATIENT], Asked, recent),
+    row!("factored-search", if may_have_footprints, [CERTAIN, FOOTPRINTS, EVIDENCE, PATIENT], Asked, factored),
     // A short turn of the complete search decides most histories before the incomplete searches are tried.
     row!("search",       Register | MultiRegister | Bank, [CERTAIN, EVIDENCE, PATIENT], ShortTurn, search),
     row!("factored-search", MultiRegister,                [CERTAIN, EVIDENCE, PATIENT], OnePass,   factored_briefly),
@@ -110,6 +114,11 @@ const BY_PROCESS: &[Row] = &[
                                               [CERTAIN, EVIDENCE, PATIENT], Patience,  local),
     row!("search-by-process", _,              [],                           Last,      chains),
 ];
+
+/// User-defined types, and the built-in ones whose state is a map.
+fn may_have_footprints(kind: SpecKind) -> bool {
+    kind == Custom || kind.definition().is_some_and(Definition::has_footprints)
+}
 
 /// Whether an incomplete search looks for sequential orders of a data type.
 fn is_guessed(kind: SpecKind) -> bool {

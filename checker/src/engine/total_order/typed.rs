@@ -7,7 +7,7 @@ use super::chain_search::search as frontier;
 use super::factored;
 use super::interval_search::context::Context;
 use super::interval_search::lost_values::Tokens;
-use super::interval_search::portfolio::{NO_EARLY_REFUTATION, Searched, search_within};
+use super::interval_search::portfolio::{NO_EARLY_REFUTATION, Searched, search_within, without_late_effects};
 use crate::engine::Call;
 use crate::evidence::{Refutation, Witness};
 use crate::history::{OpId, Outcome};
@@ -24,6 +24,7 @@ use std::collections::BTreeMap;
 use tribunal_base::sort::Sort;
 
 const FACTORED: &str = "factored-search";
+const RECENT: &str = "recent-search";
 
 /// Well-formed calls to be checked.
 pub(crate) struct TypedProblem<'a, S: SequentialSpec> {
@@ -224,10 +225,13 @@ fn search_in_time(
     budget: u64,
 ) -> Result<Searched, (Stop, String)> {
     let tokens = Tokens::default();
-    let general = |budget| {
-        search_within(Context::new(problem, machine, observer, &tokens, meter), NO_EARLY_REFUTATION, budget)
+    let cx = Context::new(problem, machine, observer, &tokens, meter);
+    let general = |budget| search_within(cx, NO_EARLY_REFUTATION, budget);
+    let recent = || {
+        let view = (!is_left_out(RECENT)).then(|| without_late_effects(cx, budget).ok());
+        view.flatten().flatten().map(|view| Ok(Searched::Found(view)))
     };
-    let Some(mut cells) = cells else { return general(budget) };
+    let Some(mut cells) = cells else { return recent().unwrap_or_else(|| general(budget)) };
 
     let mut by_footprints = |allowance: u64| {
         let searched = factored::search(problem, &mut *cells, meter, allowance.min(budget), &mut 0);
@@ -240,7 +244,7 @@ fn search_in_time(
     let short_turn = 8 * problem.op.len() as u64 + (1 << 14);
     match general(short_turn.min(budget)) {
         Err((Stop::Budget, _)) if short_turn < budget => {
-            by_footprints(factored::PATIENT).unwrap_or_else(|| general(budget))
+            recent().or_else(|| by_footprints(factored::PATIENT)).unwrap_or_else(|| general(budget))
         }
         searched => searched,
     }

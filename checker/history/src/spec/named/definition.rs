@@ -40,6 +40,8 @@ pub struct Definition {
     pub(super) asks_process: bool,
     /// The part of the object that a call works on, such as a field; null for all of it. Calls on different parts must commute.
     pub(super) part: for<'a> fn(&Call, &'a Invocation) -> Cow<'a, Datum>,
+    /// For a state that is a map from parts to their values: whether a call that names no part may touch this one.
+    pub(super) covers: Option<fn(&Call, &Invocation, &Datum) -> bool>,
     /// Runs a call. An object that may change by itself runs it in each state that it may have gone to.
     pub(super) around: fn(&mut Step<'_>),
     /// Whether a call that changes nothing may still, with this answer, decide something that the state had left open.
@@ -66,6 +68,7 @@ impl Definition {
         picture: |state| state.iter().map(|(_, value)| plain(value)).collect(),
         asks_process: false,
         part: |_, op| Cow::Borrowed(&op.key),
+        covers: None,
         around: |step| (step.call.step)(step),
         learns: |_| false,
         shows_all: |_, _| false,
@@ -89,6 +92,12 @@ impl Definition {
         let fits = |(own, others): &(&str, &str)| *own == word && others.split_whitespace().any(has);
         (self.dialect)(word, has)
             .or_else(|| Some(self.calls().find(|call| call.beside.iter().any(fits))?.name))
+    }
+
+    /// Whether its calls have footprints.
+    #[doc(hidden)]
+    pub fn has_footprints(&self) -> bool {
+        self.covers.is_some()
     }
 
     /// Whether one of its calls waits for others.

@@ -17,6 +17,9 @@ const DONE: u32 = 1;
 /// The most numbers in the configurations of one return.
 const WIDEST: usize = 1 << 23;
 
+/// A step copies a row, so it counts once more for this many columns.
+const COLUMNS_OF_A_STEP: usize = 32;
+
 /// With more configurations than this, they are not compared in pairs.
 const COMPARED: usize = 512;
 
@@ -395,8 +398,13 @@ impl<'a> Sweep<'a> {
     }
 
     fn spend(&mut self, steps: usize, rows: usize) -> Result<(), Halt> {
-        self.meter.check_at(self.steps as usize)?;
+        let before = self.steps;
+        let steps = steps.saturating_mul(1 + self.columns.len() / COLUMNS_OF_A_STEP);
         self.steps = self.steps.saturating_add((steps as u64).min(self.budget));
+        if before >> 16 != self.steps >> 16 {
+            self.meter.check()?;
+        }
+
         let is_too_wide = self.steps >= self.budget || rows.saturating_mul(self.columns.len()) > WIDEST;
         if is_too_wide { Err(Halt::TooWide) } else { Ok(()) }
     }

@@ -27,6 +27,8 @@ pub(crate) struct Context<'a> {
     pub saving: Option<&'a Saving<'a>>,
     /// Whether it is useful and sound to track how long a state must be held: see [`postponing`](super::postponing).
     pub blocks: bool,
+    /// For an incomplete search: whether a class of optional operations is tried at an event.
+    pub is_offered: Option<&'a (dyn Fn(u32, u32) -> bool + Sync)>,
 }
 
 /// The position from which operations are tried.
@@ -72,7 +74,7 @@ impl<'a> Context<'a> {
         };
         let mut actions = 0..number(observer.len());
         let blocks = problem.after.is_empty() && problem.classes.is_empty() && actions.all(is_known);
-        Self { problem, machine, observer, last_look, tokens, meter, saving: None, blocks }
+        Self { problem, machine, observer, last_look, tokens, meter, saving: None, blocks, is_offered: None }
     }
 
     /// Whether a resumable search should rest here.
@@ -250,6 +252,7 @@ impl<'a> Context<'a> {
         for &class in &flight.classes {
             let of = &self.problem.classes[class as usize];
             if !flight.is_left(usage, used, class)
+                || self.is_offered.is_some_and(|is_offered| !is_offered(class, event))
                 || of.after != NONE && !flight.is_placed(self.problem, of.after, &placement.may_return)
             {
                 continue;

@@ -12,8 +12,8 @@ use super::context::Context;
 use super::depth::Depth;
 use super::mask::Mask;
 use super::refinement::Refinement;
-use super::replay;
 use super::trail::{Step, fits};
+use super::{recent, replay};
 use crate::history::OpId;
 use crate::limits::Stop;
 use race::{End, Race};
@@ -84,6 +84,14 @@ pub(crate) fn quick(cx: Context<'_>, budget: u64) -> Result<Option<Vec<OpId>>, S
     with_mask(cx.problem.width).find(cx, budget)
 }
 
+/// A view in which no operation of unknown outcome takes effect late, if [`recent`] finds one.
+///
+/// # Errors
+/// The limit that was reached.
+pub(crate) fn without_late_effects(cx: Context<'_>, budget: u64) -> Result<Option<Vec<OpId>>, Stop> {
+    with_mask(cx.problem.width).recent(cx, budget)
+}
+
 /// The first return that cannot be served, found breadth first within a budget of configurations; `None` if that does not decide
 /// it.
 ///
@@ -103,6 +111,7 @@ trait Searches {
     ) -> Result<Searched, (Stop, String)>;
     fn exists(&self, cx: Context<'_>, budget: u64) -> Result<(Option<bool>, u64), Stop>;
     fn find(&self, cx: Context<'_>, budget: u64) -> Result<Option<Vec<OpId>>, Stop>;
+    fn recent(&self, cx: Context<'_>, budget: u64) -> Result<Option<Vec<OpId>>, Stop>;
     fn first_stuck(&self, cx: Context<'_>, budget: u64) -> Result<Option<Searched>, Stop>;
 }
 
@@ -143,6 +152,10 @@ impl<M: Mask> Searches for Width<M> {
             Progress::Found(steps) => replay::view::<M>(cx, &steps, usize::MAX).map(Some),
             _ => Ok(None),
         }
+    }
+
+    fn recent(&self, cx: Context<'_>, budget: u64) -> Result<Option<Vec<OpId>>, Stop> {
+        recent::find::<M>(cx, budget)
     }
 
     fn first_stuck(&self, cx: Context<'_>, budget: u64) -> Result<Option<Searched>, Stop> {

@@ -37,8 +37,13 @@ pub(super) const FIXED_ORDER: Premise = Premise {
 };
 
 pub(super) const FOOTPRINTS: Premise = Premise {
-    holds: |asked| asked.part.history.custom_type().is_some_and(|spec| spec.has_footprints()),
+    holds: |asked| asked.part.history.custom_type().is_none_or(|spec| spec.has_footprints()),
     otherwise: "the spec has no `footprint`",
+};
+
+pub(super) const UNKNOWN_OUTCOMES: Premise = Premise {
+    holds: |asked| asked.part.ops.iter().any(|&op| asked.part.history.outcome(op) == Outcome::Info),
+    otherwise: "all outcomes are known",
 };
 
 pub(super) const WHOLE: Premise =

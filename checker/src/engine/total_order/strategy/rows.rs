@@ -191,6 +191,12 @@ pub(super) fn search(asked: &mut Question<'_, '_>, budget: u64) -> Passes {
     }))
 }
 
+pub(super) fn recent(asked: &mut Question<'_, '_>, budget: u64) -> Passes {
+    let meter = asked.part.meter;
+    // The complete search reports a limit, with its progress.
+    Ok(asked.compiled()?.find_without_late_effects(budget, meter).ok().flatten().map(Answer::Order))
+}
+
 pub(super) fn factored_briefly(asked: &mut Question<'_, '_>, budget: u64) -> Passes {
     factored(asked, budget.min(factored::BRIEF))
 }

@@ -7,7 +7,7 @@
 use super::prelude::*;
 
 pub(in crate::spec) static DEFINITION: Definition = Definition {
-    description: "lets callers go on when so many of them wait, round after round",
+    description: "releases its callers when a given number of them wait, in rounds",
     notes: "Each await counts as two operations, arrive and leave. A caller that waits for ever is no violation.",
     starts_with: "the number of parties",
     initial: |given| matches!(given, Datum::Int(1..)).then(Table::default),

@@ -16,6 +16,7 @@ pub(in crate::spec) static DEFINITION: Definition = Definition {
     },
     picture: ordered_map::picture,
     part: |call, op| std::borrow::Cow::Owned(normal(call.argument("field", &op.argument))),
+    covers: Some(|_, _, _| true),
     around,
     calls: &[&[
         Call::new("hget", Looks, Returns::Value, map::get)

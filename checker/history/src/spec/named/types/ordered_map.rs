@@ -1,6 +1,7 @@
 //! Ordered map: a map that is also counted, scanned and deleted by ranges, each at one moment. The state has the value of each key.
 
 use super::prelude::*;
+use crate::spec::named::Invocation;
 use std::ops::Range;
 
 pub(in crate::spec) static DEFINITION: Definition = Definition {
@@ -10,6 +11,7 @@ pub(in crate::spec) static DEFINITION: Definition = Definition {
     initial,
     picture,
     is_whole: true,
+    covers: Some(covers),
     calls: &[
         super::map::CALLS,
         &[
@@ -82,18 +84,29 @@ pub(super) fn picture(state: &Table) -> Vec<String> {
     state.iter().map(|(key, value)| format!("{}={}", plain(key), plain(value))).collect()
 }
 
+/// Whether a key is in the range of a call. A call without bounds has all keys.
+pub(super) fn covers(call: &Call, op: &Invocation, key: &Datum) -> bool {
+    let [from, to, prefix] = ["from", "to", "prefix"].map(|name| call.argument(name, &op.argument));
+    key >= from.max(prefix) && ends_after(key, to, prefix)
+}
+
+/// Whether the upper end of a range is after a key.
+fn ends_after(key: &Datum, to: &Datum, prefix: &Datum) -> bool {
+    let is_not_behind = match (key, prefix) {
+        (Datum::Text(text), Datum::Text(prefix)) if text.starts_with(&**prefix) => true,
+        _ => *prefix == Datum::Null || key < prefix,
+    };
+    (*to == Datum::Null || key < to) && is_not_behind
+}
+
 /// The places of the keys that a call is about.
 fn places(step: &Step<'_>) -> Range<usize> {
     let [from, to, prefix] = ["from", "to", "prefix"].map(|name| step.argument(name));
     if [from, to, prefix].iter().all(|bound| **bound == Datum::Null) {
         return 0..step.state.len().min(step.limit());
     }
-    let is_not_behind = |key: &Datum| match (key, prefix) {
-        (Datum::Text(text), Datum::Text(prefix)) if text.starts_with(&**prefix) => true,
-        _ => *prefix == Datum::Null || key < prefix,
-    };
     let start = step.state.rank(|key| key < from.max(prefix));
-    let end = step.state.rank(|key| (*to == Datum::Null || key < to) && is_not_behind(key));
+    let end = step.state.rank(|key| ends_after(key, to, prefix));
     start..end.clamp(start, start.saturating_add(step.limit()))
 }
 

@@ -1,6 +1,6 @@
 //! Ordered set: a set with size, ranges and both ends, as Java's `NavigableSet`. The keys of the state are the elements.
 
-use super::ordered_map::{LIMITED, RANGES, scan};
+use super::ordered_map::{LIMITED, RANGES, covers, scan};
 use super::prelude::*;
 
 pub(in crate::spec) static DEFINITION: Definition = Definition {
@@ -13,6 +13,7 @@ pub(in crate::spec) static DEFINITION: Definition = Definition {
     },
     picture: |state| state.iter().map(|(element, _)| plain(element)).collect(),
     part: |call, op| std::borrow::Cow::Borrowed(call.argument("value", &op.argument)),
+    covers: Some(covers),
     calls: &[
         &[
             Call::new("add", Tries, Returns::YesOrNo, add)
