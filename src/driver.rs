@@ -12,6 +12,8 @@ mod workloads;
 
 pub use workloads::Workload;
 
+use crate::harness::finding::Finding;
+use crate::harness::replay::with_page;
 use crate::{Failure, Model, SequentialSpec, Trial};
 use checking::{Checker, Executor};
 use scenario::{Drawn, Lane, Scenario};
@@ -151,9 +153,7 @@ impl<S: SequentialSpec<Op: 'static, Ret: 'static>> Driver<S> {
         new: impl Fn() -> T,
         apply: impl Fn(&T, S::Op) -> S::Ret + Send + Sync + 'static,
     ) {
-        if let Err(failure) = self.check(new, apply) {
-            panic!("{failure}");
-        }
+        self.assert(&threads::executor(new, apply, self.hang));
     }
 
     /// Like [`run`](Self::run), for an async `apply`. Each thread polls its own futures, so they must not need the timers or the
@@ -179,10 +179,17 @@ impl<S: SequentialSpec<Op: 'static, Ret: 'static>> Driver<S> {
         new: impl Fn() -> T,
         apply: impl Fn(&T, S::Op) -> S::Ret + Send + Sync + 'static,
     ) -> Result<(), Failure> {
-        self.explore(&threads::executor(new, apply, self.hang))
+        self.explore(&threads::executor(new, apply, self.hang)).map_err(|finding| finding.failure)
     }
 
-    fn explore(&self, execute: &Executor<'_, S>) -> Result<(), Failure> {
+    #[track_caller]
+    fn assert(&self, execute: &Executor<'_, S>) {
+        if let Err(finding) = self.explore(execute) {
+            panic!("{}", with_page(&self.trial, &finding));
+        }
+    }
+
+    fn explore(&self, execute: &Executor<'_, S>) -> Result<(), Finding> {
         let seed = self.chosen_seed()?;
         let mut random = fastrand::Rng::with_seed(seed);
         let mut has_overlapped = false;
@@ -210,7 +217,7 @@ impl<S: SequentialSpec<Op: 'static, Ret: 'static>> Driver<S> {
             match checker.run(&scenario.steps(), BATCHES, true) {
                 Ok(overlapped) => has_overlapped |= overlapped,
                 Err(failed) => {
-                    return Err(with_seed(shrinking::smallest(&checker, scenario, failed).failure(), seed));
+                    return Err(with_seed(shrinking::smallest(&checker, scenario, failed).finding(), seed));
                 }
             }
         }
@@ -219,7 +226,7 @@ impl<S: SequentialSpec<Op: 'static, Ret: 'static>> Driver<S> {
             return Ok(());
         }
         let message = "no two operations ever overlapped, so nothing concurrent was tested; give the test two cores, or run it under shuttle\n";
-        Err(with_seed(Failure::Vacuous { message: message.into() }, seed))
+        Err(with_seed(Failure::Vacuous { message: message.into() }.into(), seed))
     }
 
     fn chosen_seed(&self) -> Result<u64, Failure> {
@@ -232,13 +239,13 @@ impl<S: SequentialSpec<Op: 'static, Ret: 'static>> Driver<S> {
     }
 }
 
-fn with_seed(mut failure: Failure, seed: u64) -> Failure {
+fn with_seed(mut finding: Finding, seed: u64) -> Finding {
     if let Failure::Violated { message } | Failure::Unknown { message } | Failure::Vacuous { message } =
-        &mut failure
+        &mut finding.failure
     {
         *message = format!("{}\n\n  to run the same scenarios again: {SEED}={seed}\n", message.trim_end());
     }
-    failure
+    finding
 }
 
 impl<S: SequentialSpec> fmt::Debug for Driver<S> {

@@ -7,6 +7,7 @@
 mod calls;
 mod chunk;
 mod clock;
+pub(crate) mod finding;
 mod judging;
 mod line;
 mod macros;
@@ -14,7 +15,7 @@ mod message;
 mod monitor;
 mod recorder;
 mod registers;
-mod replay;
+pub(crate) mod replay;
 mod saved;
 mod statistics;
 mod stream;

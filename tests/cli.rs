@@ -12,6 +12,8 @@ mod ci;
 mod coarse_clocks;
 #[path = "cli/config.rs"]
 mod config;
+#[path = "cli/diagrams.rs"]
+mod diagrams;
 #[path = "cli/exits.rs"]
 mod exits;
 #[path = "cli/input/files.rs"]
@@ -46,6 +48,8 @@ mod reports;
 mod scripts;
 #[path = "cli/shards.rs"]
 mod shards;
+#[path = "cli/show.rs"]
+mod show;
 #[path = "cli/shrink.rs"]
 mod shrink;
 #[path = "cli/input/signs.rs"]

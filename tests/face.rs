@@ -21,6 +21,7 @@ const TREE: &[&str] = &[
     "tribunal-history",
     "tribunal-protocols",
     "tribunal-report",
+    "tribunal-runner",
     "tribunal-transactions",
     "tribunal-verify",
     // A SAT solver tries the undecided orders between transactions.
@@ -44,6 +45,9 @@ const TREE: &[&str] = &[
     "rustc-hash",
     "tap",
     "wyz",
+    // The scenarios of the driver, and its async operations.
+    "fastrand",
+    "pollster",
     // Saved histories.
     "itoa",
     "memchr",

@@ -149,11 +149,11 @@ fn a_person_can_use_it() {
     tab.key("Escape");
     assert!(tab.number(rows) > 4);
     tab.key("/");
-    tab.write("W(");
+    tab.write("write");
     let found = tab.number("parseInt(document.querySelector('.found').textContent.replace(/,/g, ''))");
     assert!((100..2_000).contains(&found), "{found}");
     let all_writes =
-        "[...document.querySelectorAll('.window tr[data-at]')].every(r => r.textContent.includes('W('))";
+        "[...document.querySelectorAll('.window tr[data-at]')].every(r => r.textContent.includes('write'))";
     assert_eq!(tab.text(&format!("String({all_writes})")), "true");
     tab.key("Escape");
 

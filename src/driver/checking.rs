@@ -1,6 +1,7 @@
 //! Runs one scenario many times, and checks each run.
 
 use super::scenario::{Lane, Steps, describe};
+use crate::harness::finding::Finding;
 use crate::{
     Call, Calls, Failure, Model, OpId, Outcome, Require, SequentialSpec, Trial, Verdict, Witness, check_calls,
 };
@@ -38,7 +39,7 @@ pub(super) type Executor<'a, S> = dyn Fn(&Steps<<S as SequentialSpec>::Op>, u64)
 
 /// A scenario that failed.
 pub(super) struct Failed {
-    failure: Failure,
+    finding: Box<Finding>,
     scenario: String,
     /// How many batches it took.
     pub(super) batches: usize,
@@ -48,13 +49,11 @@ pub(super) struct Failed {
 
 impl Failed {
     /// The failure, with its scenario.
-    pub(super) fn failure(self) -> Failure {
-        match self.failure {
-            Failure::Violated { message } => Failure::Violated {
-                message: format!("{}\n\n  smallest scenario:\n{}", message.trim_end(), self.scenario),
-            },
-            other => other,
+    pub(super) fn finding(mut self) -> Finding {
+        if let Failure::Violated { message } = &mut self.finding.failure {
+            *message = format!("{}\n\n  smallest scenario:\n{}", message.trim_end(), self.scenario);
         }
+        *self.finding
     }
 }
 
@@ -79,8 +78,8 @@ impl<S: SequentialSpec> Checker<'_, S> {
         let mut has_overlapped = false;
 
         for batch in 0..batches {
-            let failed = |failure: Failure, is_slow| Failed {
-                failure,
+            let failed = |finding: Finding, is_slow| Failed {
+                finding: Box::new(finding),
                 scenario: describe(steps),
                 batches: batch + 1,
                 is_slow,
@@ -89,13 +88,14 @@ impl<S: SequentialSpec> Checker<'_, S> {
                 (self.execute)(steps, self.seed.wrapping_add(batch as u64)).map_err(
                     |broken| match broken {
                         Broken::Panicked(why) => failed(
-                            Failure::Violated { message: format!("an operation panicked: {why}") },
+                            Failure::Violated { message: format!("an operation panicked: {why}") }.into(),
                             false,
                         ),
                         Broken::Hung => failed(
                             Failure::Violated {
                                 message: "an operation never returned: a deadlock or a livelock".into(),
-                            },
+                            }
+                            .into(),
                             true,
                         ),
                     },
@@ -108,9 +108,9 @@ impl<S: SequentialSpec> Checker<'_, S> {
                     continue;
                 }
 
-                let order = self.check(steps, run).map_err(|failure| {
-                    let is_slow = !matches!(failure, Failure::Violated { .. });
-                    failed(failure, is_slow)
+                let order = self.check(steps, run).map_err(|finding| {
+                    let is_slow = !matches!(finding.failure, Failure::Violated { .. });
+                    failed(finding, is_slow)
                 })?;
                 known.extend(order);
             }
@@ -122,7 +122,7 @@ impl<S: SequentialSpec> Checker<'_, S> {
     }
 
     /// An order that explains a run, if the model has one.
-    fn check(&self, steps: &Steps<S::Op>, run: Run<S::Ret>) -> Result<Option<Vec<OpId>>, Failure> {
+    fn check(&self, steps: &Steps<S::Op>, run: Run<S::Ret>) -> Result<Option<Vec<OpId>>, Finding> {
         let call = |((lane, op), timed): (&(Lane, S::Op), Timed<S::Ret>)| Call {
             process: lane.number().into(),
             op: op.clone(),
@@ -140,7 +140,7 @@ impl<S: SequentialSpec> Checker<'_, S> {
                 .trial
                 .clone()
                 .require(Require::nothing())
-                .check(&Calls::new(calls), self.spec, self.model)
+                .examine(&Calls::new(calls), self.spec, self.model)
                 .map(|_| None),
         }
     }

@@ -26,9 +26,7 @@ impl<S: SequentialSpec<Op: 'static, Ret: 'static>> Driver<S> {
         new: impl Fn() -> T + Send + Sync + 'static,
         apply: impl Fn(&T, S::Op) -> S::Ret + Send + Sync + 'static,
     ) {
-        if let Err(failure) = self.check_with_shuttle(new, apply) {
-            panic!("{failure}");
-        }
+        self.assert(&executor(new, apply));
     }
 
     /// Like [`run_with_shuttle`](Self::run_with_shuttle), but returns the failure.
@@ -40,25 +38,32 @@ impl<S: SequentialSpec<Op: 'static, Ret: 'static>> Driver<S> {
         new: impl Fn() -> T + Send + Sync + 'static,
         apply: impl Fn(&T, S::Op) -> S::Ret + Send + Sync + 'static,
     ) -> Result<(), Failure> {
-        let new = Arc::new(new);
-        let apply = Arc::new(apply);
+        self.explore(&executor(new, apply)).map_err(|finding| finding.failure)
+    }
+}
 
-        self.explore(&|steps, seed| {
-            let runs = Arc::new(Mutex::new(Vec::new()));
-            let (steps, new, apply, finished) =
-                (steps.clone(), Arc::clone(&new), Arc::clone(&apply), Arc::clone(&runs));
-            let schedule = move || {
-                let run = run_once(&steps, new(), &apply);
-                finished.lock().unwrap_or_else(PoisonError::into_inner).push(run);
-            };
+fn executor<T: Send + Sync + 'static, Op: Clone + Send + Sync + 'static, Ret: Send + 'static>(
+    new: impl Fn() -> T + Send + Sync + 'static,
+    apply: impl Fn(&T, Op) -> Ret + Send + Sync + 'static,
+) -> impl Fn(&Steps<Op>, u64) -> Result<Vec<Run<Ret>>, Broken> {
+    let new = Arc::new(new);
+    let apply = Arc::new(apply);
 
-            let mut config = Config::new();
-            config.failure_persistence = FailurePersistence::None;
-            let runner = Runner::new(RandomScheduler::new_from_seed(seed, SCHEDULES), config);
-            catch_unwind(AssertUnwindSafe(|| runner.run(schedule)))
-                .map_err(|panic| Broken::Panicked(panic_message(&*panic)))?;
-            Ok(std::mem::take(&mut *runs.lock().unwrap_or_else(PoisonError::into_inner)))
-        })
+    move |steps, seed| {
+        let runs = Arc::new(Mutex::new(Vec::new()));
+        let (steps, new, apply, finished) =
+            (steps.clone(), Arc::clone(&new), Arc::clone(&apply), Arc::clone(&runs));
+        let schedule = move || {
+            let run = run_once(&steps, new(), &apply);
+            finished.lock().unwrap_or_else(PoisonError::into_inner).push(run);
+        };
+
+        let mut config = Config::new();
+        config.failure_persistence = FailurePersistence::None;
+        let runner = Runner::new(RandomScheduler::new_from_seed(seed, SCHEDULES), config);
+        catch_unwind(AssertUnwindSafe(|| runner.run(schedule)))
+            .map_err(|panic| Broken::Panicked(panic_message(&*panic)))?;
+        Ok(std::mem::take(&mut *runs.lock().unwrap_or_else(PoisonError::into_inner)))
     }
 }
 

@@ -1,6 +1,7 @@
 //! Checks what a test recorded.
 
 use super::calls::Calls;
+use super::finding::Finding;
 use super::replay::Evidence;
 use super::statistics::Census;
 use super::trial::{Failure, Passed, Place, Trial};
@@ -43,10 +44,8 @@ pub(crate) fn verdict<S: SequentialSpec>(
     })
 }
 
-fn violated<S: SequentialSpec>(calls: &Calls<S>, model: Model, explained: &ExplainedCalls) -> Failure {
-    Failure::Violated {
-        message: message::violation(calls, model, explained.outline.as_ref(), &explained.explanation),
-    }
+fn violated<S: SequentialSpec>(calls: &Calls<S>, model: Model, explained: ExplainedCalls) -> Finding {
+    message::violation(calls, model, explained.outline, explained.explanation)
 }
 
 impl Trial {
@@ -63,6 +62,15 @@ impl Trial {
         spec: &S,
         model: Model,
     ) -> Result<Passed, Failure> {
+        self.examine(calls, spec, model).map_err(|finding| finding.failure)
+    }
+
+    pub(crate) fn examine<S: SequentialSpec>(
+        &self,
+        calls: &Calls<S>,
+        spec: &S,
+        model: Model,
+    ) -> Result<Passed, Finding> {
         on_large_stack(|| self.judge_here(calls, spec, model))
     }
 
@@ -84,7 +92,7 @@ impl Trial {
         calls: &Calls<S>,
         spec: &S,
         model: Model,
-    ) -> Result<Passed, Failure> {
+    ) -> Result<Passed, Finding> {
         let plan = plan(calls, spec, model);
         if plan != CallPlan::CutOff {
             return self.judge_calls(calls, spec, model, plan);
@@ -113,14 +121,14 @@ impl Trial {
         spec: &S,
         model: Model,
         plan: CallPlan,
-    ) -> Result<Passed, Failure> {
+    ) -> Result<Passed, Finding> {
         // Order the calls by their versions, if every call has one.
         let settled = match plan == CallPlan::Versioned {
             true => settle_calls(spec, calls, &calls.versions, self.sparse_versions),
             false => None,
         };
         let settled = settled.transpose().map_err(|clash| {
-            violated(calls, Model::Linearizable, &explain_clash(calls, &calls.versions, &clash))
+            violated(calls, Model::Linearizable, explain_clash(calls, &calls.versions, &clash))
         })?;
         let judged = settled.as_deref().unwrap_or(calls);
         let registers = match plan {
@@ -141,16 +149,18 @@ impl Trial {
                     && let Ok(told) = registers::judge(self, calls, spec, model)
                     && let Verdict::Violated(refutation) = &told.judgement.verdict =>
             {
-                return Err(Failure::Violated { message: told.violation(self, calls, refutation) });
+                return Err(told.violation(self, calls, refutation));
             }
             (Verdict::Violated(refutation), None) => {
-                return Err(violated(calls, model, &explain_calls(spec, calls, judged, refutation)));
+                return Err(violated(calls, model, explain_calls(spec, calls, judged, refutation)));
             }
             (Verdict::Violated(refutation), Some(judged)) => {
-                return Err(Failure::Violated { message: judged.violation(self, calls, refutation) });
+                return Err(judged.violation(self, calls, refutation));
             }
             (Verdict::Unknown(unknown), _) if !self.allow_unknown => {
-                return Err(Failure::Unknown { message: message::unknown(calls.len(), model, unknown) });
+                return Err(
+                    Failure::Unknown { message: message::unknown(calls.len(), model, unknown) }.into()
+                );
             }
             (Verdict::Consistent(Witness::View(view)), None) => census.tell(calls, spec, view),
             (Verdict::Consistent(_), Some(judged)) => census.telling = Some(judged.telling()),
@@ -164,7 +174,7 @@ impl Trial {
             lacking.push(judged.nothing_to_judge().into());
         }
         if !lacking.is_empty() {
-            return Err(Failure::Vacuous { message: message::vacuous(model, &census, &lacking) });
+            return Err(Failure::Vacuous { message: message::vacuous(model, &census, &lacking) }.into());
         }
         let notes = registers.map_or(Vec::new(), |judged| judged.judgement.notes);
         Ok(Passed { verdict, census, notes })
@@ -177,10 +187,10 @@ impl Trial {
     /// If the history does not pass.
     #[track_caller]
     pub fn hold<S: SavedSpec>(&self, calls: &Calls<S>, spec: &S, model: Model, place: &Place) -> Passed {
-        match self.check(calls, spec, model) {
+        match self.examine(calls, spec, model) {
             Ok(passed) => passed,
-            Err(failure) => {
-                let message = Evidence::new(self, place).message(calls, &failure);
+            Err(finding) => {
+                let message = Evidence::new(self, place).message(calls, &finding);
                 panic!("{message}")
             }
         }

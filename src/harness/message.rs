@@ -1,7 +1,9 @@
 //! The text of a violation: one sentence, a small picture, the calls, and how to see them again.
 
 use super::calls::Calls;
+use super::finding::{Finding, Violation};
 use super::statistics::Census;
+use super::trial::Failure;
 use crate::{History, Model, Outcome, SequentialSpec, Unknown};
 use std::fmt::Write as _;
 use tribunal_explain::{Explanation, call_text};
@@ -15,6 +17,17 @@ const WIDTH: usize = 100;
 
 /// Draws an explanation. `history` has the processes and times of the calls; without it there is no diagram.
 pub(super) fn violation<S: SequentialSpec>(
+    calls: &Calls<S>,
+    model: Model,
+    history: Option<History>,
+    explanation: Explanation,
+) -> Finding {
+    let message = text(calls, model, history.as_ref(), &explanation);
+    let violation = history.map(|history| Box::new(Violation { model, history, explanation }));
+    Finding { failure: Failure::Violated { message }, violation }
+}
+
+fn text<S: SequentialSpec>(
     calls: &Calls<S>,
     model: Model,
     history: Option<&History>,

@@ -3,6 +3,7 @@
 //! shown with the original calls.
 
 use super::calls::Calls;
+use super::finding::Finding;
 use super::message;
 use super::trial::Trial;
 use crate::checker::engine::{self, built_in_history, register_history_after, register_kind};
@@ -57,18 +58,18 @@ impl Judged {
         Ok(Self { history, kind, judgement })
     }
 
-    /// The message of a violation.
+    /// Explains a violation.
     pub(super) fn violation<S: SequentialSpec>(
         &self,
         trial: &Trial,
         calls: &Calls<S>,
         refutation: &Refutation,
-    ) -> String {
+    ) -> Finding {
         let model = self.judgement.model;
-        let history = &*settled(Cow::Borrowed(&self.history), model);
-        let smallest = smallest(history, model, self.kind, refutation, trial.settle, &trial.limits);
-        let explanation = explain(history, model, self.kind, refutation, &smallest);
-        message::violation(calls, model, Some(history), &explanation)
+        let history = settled(Cow::Borrowed(&self.history), model).into_owned();
+        let smallest = smallest(&history, model, self.kind, refutation, trial.settle, &trial.limits);
+        let explanation = explain(&history, model, self.kind, refutation, &smallest);
+        message::violation(calls, model, Some(history), explanation)
     }
 
     /// Explains why the history has nothing that the model could check.

@@ -2,7 +2,8 @@
 
 use super::SavedSpec;
 use super::calls::Calls;
-use super::trial::{Failure, Place, Trial};
+use super::finding::{Finding, Violation};
+use super::trial::{Place, Trial};
 use crate::SequentialSpec;
 use std::env;
 use std::fmt::Write as _;
@@ -63,15 +64,13 @@ pub(super) struct Evidence<'a> {
 
 impl<'a> Evidence<'a> {
     pub(super) fn new(trial: &Trial, place: &'a Place) -> Self {
-        let reports = trial.report_dir.clone().or_else(|| env::var_os(REPORT_DIR).map(PathBuf::from));
-        let directory =
-            reports.map_or_else(|| (env::temp_dir().join("tribunal"), false), |reports| (reports, true));
-        Self { directory, place }
+        Self { directory: directory(trial), place }
     }
 
     /// The whole message of a failure, once its evidence is saved.
-    pub(super) fn message<S: SavedSpec>(&self, calls: &Calls<S>, failure: &Failure) -> String {
-        let mut message = failure.to_string();
+    pub(super) fn message<S: SavedSpec>(&self, calls: &Calls<S>, finding: &Finding) -> String {
+        let violation = finding.violation.as_deref();
+        let mut message = finding.failure.to_string();
         if !message.ends_with('\n') {
             message.push('\n');
         }
@@ -81,11 +80,12 @@ impl<'a> Evidence<'a> {
             _ = writeln!(message, "  checked:   {} ({REPLAY})", Path::new(&path).display());
             return message;
         }
-        match self.save(calls) {
+        match self.save(calls, violation) {
             Ok(path) => {
                 let shown = path.display().to_string();
                 _ = writeln!(message, "  history:   {shown}");
                 _ = writeln!(message, "  reproduce: {REPLAY}={} {}", quoted(&shown), self.command());
+                message.extend(violation.map(|violation| save_page(violation, &test(self.place), &path)));
                 if self.directory.1 {
                     let report = path.with_extension("txt");
                     match fs::write(&report, &message) {
@@ -104,17 +104,12 @@ impl<'a> Evidence<'a> {
         message
     }
 
-    fn save<S: SavedSpec>(&self, calls: &Calls<S>) -> io::Result<PathBuf> {
-        static SAVED: AtomicU64 = AtomicU64::new(0);
+    fn save<S: SavedSpec>(&self, calls: &Calls<S>, violation: Option<&Violation>) -> io::Result<PathBuf> {
         fs::create_dir_all(&self.directory.0)?;
         let test = test(self.place);
-        let name: String =
-            test.chars().map(|c| if c.is_alphanumeric() || c == '_' { c } else { '-' }).collect();
-        let number = SAVED.fetch_add(1, Ordering::Relaxed);
-        let name = format!("{name}-{}-{number}.jsonl", std::process::id());
-        let path = self.directory.0.join(name);
+        let path = new_path(&self.directory.0, &test);
         let mut file = io::BufWriter::new(File::create(&path)?);
-        calls.write(&mut file, Some(&test))?;
+        calls.write(&mut file, Some((&test, violation)))?;
         Ok(path)
     }
 
@@ -125,6 +120,40 @@ impl<'a> Evidence<'a> {
             _ => format!("cargo test -p {package}"),
         }
     }
+}
+
+/// Where evidence goes, and whether the user chose that.
+fn directory(trial: &Trial) -> (PathBuf, bool) {
+    let reports = trial.report_dir.clone().or_else(|| env::var_os(REPORT_DIR).map(PathBuf::from));
+    reports.map_or_else(|| (env::temp_dir().join("tribunal"), false), |reports| (reports, true))
+}
+
+/// A name for a history of a test that no other failure has.
+fn new_path(directory: &Path, test: &str) -> PathBuf {
+    static SAVED: AtomicU64 = AtomicU64::new(0);
+    let name: String = test.chars().map(|c| if c.is_alphanumeric() || c == '_' { c } else { '-' }).collect();
+    let number = SAVED.fetch_add(1, Ordering::Relaxed);
+    directory.join(format!("{name}-{}-{number}.jsonl", std::process::id()))
+}
+
+/// Writes the page beside a history, if there is one. Returns the line of the message that says so.
+fn save_page(violation: &Violation, test: &str, history: &Path) -> String {
+    let Some(page) = violation.page(test) else { return String::new() };
+    let path = history.with_extension("html");
+    match path.parent().map_or(Ok(()), fs::create_dir_all).and_then(|()| fs::write(&path, page)) {
+        Ok(()) => format!("  page:      {}\n", path.display()),
+        Err(error) => format!("  no page: {}: {error}\n", path.display()),
+    }
+}
+
+/// The message of a failure whose calls cannot be saved, once its page is.
+pub(crate) fn with_page(trial: &Trial, finding: &Finding) -> String {
+    let test = test(&Place { package: "", module: "driver" });
+    let page = finding
+        .violation
+        .as_deref()
+        .map(|violation| save_page(violation, &test, &new_path(&directory(trial).0, &test)));
+    format!("{}{}", finding.failure, page.unwrap_or_default())
 }
 
 /// A path, quoted for a shell.

@@ -1,6 +1,7 @@
 //! Files of typed calls.
 
 use super::calls::{Annotation, Calls, Versioned};
+use super::finding::Violation;
 use super::{SavedSpec, line};
 use crate::checker::history::OperationLevel;
 use crate::{Call, CallCrash, Outcome};
@@ -36,11 +37,15 @@ pub enum SavedError {
     },
 }
 
-/// The header of a file: the specification's type, and the test.
-pub(super) fn header(spec: &str, test: Option<&str>, versions: bool, levels: bool) -> String {
+/// The test that failed, and the violation that it found.
+type Failed<'a> = (&'a str, Option<&'a Violation>);
+
+/// The header of a file: the specification's type, and the failure.
+pub(super) fn header(spec: &str, failed: Option<Failed<'_>>, versions: bool, levels: bool) -> String {
     let mut text = format!("{{\"tribunal\":1,\"rust\":{}", Value::from(spec));
-    if let Some(test) = test {
+    if let Some((test, violation)) = failed {
         _ = write!(text, ",\"test\":{}", Value::from(test));
+        text.extend(violation.map(|violation| format!(",\"violation\":{}", violation.json())));
     }
     text.push_str(if versions { ",\"versions\":true" } else { "" });
     text + if levels { ",\"levels\":true}\n" } else { "}\n" }
@@ -74,9 +79,9 @@ impl<S: SavedSpec> Calls<S> {
         self.write(out, None)
     }
 
-    pub(super) fn write(&self, out: &mut dyn Write, test: Option<&str>) -> io::Result<()> {
+    pub(super) fn write(&self, out: &mut dyn Write, failed: Option<Failed<'_>>) -> io::Result<()> {
         let (versions, levels) = (!self.versions.is_empty(), !self.levels.is_empty());
-        out.write_all(header(std::any::type_name::<S>(), test, versions, levels).as_bytes())?;
+        out.write_all(header(std::any::type_name::<S>(), failed, versions, levels).as_bytes())?;
         for remark in &self.annotations {
             out.write_all(annotation(remark).as_bytes())?;
         }

@@ -1,27 +1,16 @@
-use std::collections::BTreeMap;
-use std::sync::{Barrier, Mutex};
-use tribunal::spec::{Registers, RegistersOp, RegistersRet};
-use tribunal::{Model, Recorder, assert_consistent};
+use std::collections::VecDeque;
+use std::sync::Mutex;
+use tribunal::Driver;
+use tribunal::spec::{Queue, QueueOp};
 
-/// Two clients write and read one key of a store, which is a map behind a lock here.
+/// Runs random scenarios on threads, checks each run, and shrinks one that fails.
 #[test]
-fn the_store_is_linearizable() {
-    let (store, start) = (Mutex::new(BTreeMap::new()), Barrier::new(2));
-    let recorder = Recorder::<Registers<String, u64>>::default();
-    std::thread::scope(|scope| {
-        for value in 1..=2 {
-            let (mut client, store, start) = (recorder.client(), &store, &start);
-            scope.spawn(move || {
-                let call = client.invoke(RegistersOp::write("x", value));
-                start.wait();
-                store.lock().unwrap().insert("x", value);
-                call.ok(RegistersRet::Written); // or .fail(); dropped without an answer, its outcome is unknown
-
-                let call = client.invoke(RegistersOp::read("x"));
-                let seen = store.lock().unwrap().get("x").copied();
-                call.ok(RegistersRet::read(seen));
-            });
+fn the_queue_is_linearizable() {
+    Driver::new(Queue::new()).run(Mutex::<VecDeque<_>>::default, |queue, op| match op {
+        QueueOp::Enqueue { value } => {
+            queue.lock().unwrap().push_back(value);
+            None
         }
+        QueueOp::Dequeue => queue.lock().unwrap().pop_front(),
     });
-    assert_consistent!(recorder.finish(), Registers::new(), Model::Linearizable);
 }

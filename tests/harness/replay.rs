@@ -66,6 +66,8 @@ fn a_failure_is_saved_and_judged_again() {
     assert!(out.contains("the system ran") && !ran.status.success(), "{out}");
 
     let mut saved: Vec<_> = fs::read_dir(&directory).unwrap().map(|entry| entry.unwrap().path()).collect();
+    // The page depends on a feature.
+    saved.retain(|path| path.extension().is_some_and(|extension| extension != "html"));
     saved.sort();
     let [history, report] = &saved[..] else { panic!("a history and a report: {saved:?}") };
     let history = history.display().to_string();
@@ -76,7 +78,9 @@ fn a_failure_is_saved_and_judged_again() {
     assert_eq!(again, format!("TRIBUNAL_REPLAY={history} cargo test -p tribunal -- --exact replay::fails"));
     let report = fs::read_to_string(report).unwrap();
     assert!(message.contains(report.trim_end()), "the report is the message");
-    snapshot("report.txt", &report.replace(&history, "HISTORY"));
+    let without_page: String =
+        report.split_inclusive('\n').filter(|line| !line.starts_with("  page:")).collect();
+    snapshot("report.txt", &without_page.replace(&history, "HISTORY"));
 
     let replayed = child("replay::fails").env("TRIBUNAL_REPLAY", &history).output().unwrap();
     let (out, second) =

@@ -50,7 +50,7 @@ fn explore(all: usize) {
     assert_eq!(
         tab.text(recorded),
         format!(
-            "P0 W(x){new}, ok, took 7\nx holds: {old} before, {new} after\nline {stale}: {}",
+            "P0 write {new}, ok, took 7 ticks\nx holds: {old} before, {new} after\nline {stale}: {}",
             line(stale - 1, all)
         )
     );

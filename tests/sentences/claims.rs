@@ -192,6 +192,7 @@ impl<'a> Recording<'a> {
             "{me} read balances that add up to {sum}, but the accounts hold {total} together" => sum != total,
             "{did}, but by then *" => self.count(r, |op| !self.before(r, op) && !alone(op)) == 0,
             // These say no more than the operation and the verdict, which other tests compare with the definitions.
+            "{did}, which is an overdraft in the order that comes closest" => is(r, "transfer") && is_ok(r),
             "{did}, but in the order that comes closest *" => is_ok(r),
             "{did}, which no order of the operations explains" => is_ok(r),
             "if * came first, * when {did}" => is_ok(r),

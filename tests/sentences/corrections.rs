@@ -76,6 +76,7 @@ impl Recording<'_> {
         let found = (is(r, "contains") && !no).then(|| got(r));
         let elements: Vec<String> = got(r).as_array().into_iter().flatten().chain(found).map(text).collect();
         let total: i64 = self.header["initial"].as_object().map_or(0, |of| of.values().map(number).sum());
+        let from = text(&r["value"]["from"]);
         claims! { said;
             "nobody wrote {v} there" => !self.was_put(&r["key"], &v),
             "nobody put in {v}" => !self.was_put(&r["key"], &v),
@@ -86,6 +87,7 @@ impl Recording<'_> {
             "should find a value" => got(r).is_null() && self.count(r, |op| put(op).is_some()) > 0,
             "should not get {v} here" => is(r, TAKE),
             "should add up to {total}" => got(r).as_object()?.values().map(number).sum::<i64>() != total,
+            "overdraws account {from}, which holds *" => said.rsplit(' ').next()?.parse::<i64>().ok()? < number(&r["value"]["amount"]),
             "should succeed" => no,
             "should fail" => !no && is(r, "cas release"),
             "should find the queue full" => !no && is(r, "enqueue") && self.result["spec"] == "bounded-queue",

@@ -1,6 +1,9 @@
 //! Explains violations of typed calls. Only their spec knows what they mean, so operations and states are named by `Debug`.
 
+mod outline;
 mod scene;
+
+pub use outline::{Outline, OutlinedCall, saved_explanation};
 
 use self::scene::Scene;
 use crate::explain::{Explanation, Lane, Name};
@@ -11,7 +14,7 @@ use std::rc::Rc;
 use tribunal_base::sort::Sort;
 use tribunal_checker::certificate::Refutation;
 use tribunal_checker::engine::{Call, VersionClash};
-use tribunal_checker::history::{Function, History, HistoryBuilder, OpId, Operation, Outcome};
+use tribunal_checker::history::{History, OpId, Outcome};
 use tribunal_checker::spec::SequentialSpec;
 
 /// The longest text of an operation, a result or a state in a diagram, and in a sentence.
@@ -23,7 +26,7 @@ const LONG: usize = 200;
 pub struct ExplainedCalls {
     /// Its operations are indices of calls.
     pub explanation: Explanation,
-    /// The processes and times of the calls, without their meaning. `None` if they make no history.
+    /// The calls as text, without their meaning. `None` if they make no history.
     pub outline: Option<History>,
 }
 
@@ -127,7 +130,11 @@ fn with_calls<Op: Debug, Ret: Debug>(
         op,
         label: format!("#{op}"),
         long_label: Some(call_text(&calls[op.index()], SHORT)),
-        sentence: call_text(&calls[op.index()], LONG),
+        sentence: format!(
+            "#{op}, by P{}: {}",
+            calls[op.index()].process,
+            call_text(&calls[op.index()], LONG)
+        ),
         corrected: false,
     };
 
@@ -153,19 +160,24 @@ fn lane<Op, Ret>(
     Some(Lane::of_states(name.to_owned(), held))
 }
 
-/// A history whose operations have the processes, times and outcomes of the calls.
-fn outline<Op, Ret>(calls: &[Call<Op, Ret>]) -> Option<History> {
-    let mut builder = HistoryBuilder::new();
-    for call in calls {
-        let process = match i64::try_from(call.process) {
-            Ok(number) => builder.process_int(number),
-            Err(_) => builder.process_text(&format!("P{}", call.process)),
+/// A history whose operations show the calls.
+fn outline<Op: Debug, Ret: Debug>(calls: &[Call<Op, Ret>]) -> Option<History> {
+    let mut outline = Outline::default();
+    for Call { process, op, ret, outcome, start, end } in calls {
+        let result = ret.as_ref().map(|ret| text(ret, LONG)).filter(|result| result != "()");
+        let (operation, result) = (&text(op, LONG), result.as_deref());
+        let call = OutlinedCall {
+            process: *process,
+            operation,
+            result,
+            outcome: *outcome,
+            start: *start,
+            end: *end,
+            line: 0,
         };
-        let end = (call.outcome == Outcome::Ok).then_some(call.end);
-        let operation = Operation::new(process, Function::Txn, &[]);
-        builder.push(&Operation { outcome: call.outcome, start: Some(call.start), end, ..operation }).ok()?;
+        outline.push(&call).ok()?;
     }
-    builder.finish().ok()
+    outline.finish().ok()
 }
 
 /// A call and its result, each in at most `longest` characters: `Pop → Some(3)`.

@@ -6,6 +6,7 @@
 //! cycle.
 
 mod answers;
+mod bank;
 mod cases;
 mod container;
 mod correction;
@@ -74,7 +75,8 @@ pub fn explain(
         return lane::add(history, model, spec, explanation);
     }
     let explanation = explained(history, model, spec, refutation, smallest);
-    near::alike::add(history, near::add(history, spec, lane::add(history, model, spec, explanation)))
+    let explanation = near::add(history, spec, lane::add(history, model, spec, explanation));
+    lock::add_leases(history, list::name_reads(history, spec, near::alike::add(history, explanation)))
 }
 
 fn explained(
@@ -292,7 +294,7 @@ impl Part<'_> {
             Function::Txn => {
                 register::torn(history, stuck).or_else(|| register::reason(history, model, stuck))
             }
-            Function::Read if spec == SpecKind::Bank => answers::total(history, stuck),
+            Function::Read if spec == SpecKind::Bank => bank::reason(history, stuck),
             Function::Read if spec == SpecKind::Counter => counter::reason(history, model, stuck),
             Function::Read if spec == SpecKind::AppendList => list::reason(history, model, stuck),
             Function::Read | Function::Add | Function::Remove | Function::Contains

@@ -15,7 +15,7 @@ mod overview;
 mod state;
 pub mod text;
 
-pub use calls::call_text;
+pub use calls::{Outline, OutlinedCall, call_text, saved_explanation};
 pub use explain::{
     Dependency, Explanation, Lane, Missed, Name, Walk, correction, in_time, label, said, spans,
 };

@@ -2,10 +2,13 @@
 
 mod did;
 mod label;
+pub(crate) mod lists;
+mod ruler;
 
 pub use crate::text::{clip, embed};
-pub(crate) use did::{did, micro_did, predicate};
+pub(crate) use did::{did, micro_did, micro_did_among, predicate};
 pub use label::{label, transaction};
+pub use ruler::Ruler;
 use tribunal_checker::history::{Datum, Function, History, OpId, OperationLevel, Outcome, ProcessId, Value};
 
 /// The longest value that is written out.
@@ -91,6 +94,26 @@ fn call(history: &History, op: OpId, longest: usize) -> Option<String> {
         (_, Some(result)) if result != Datum::Null => format!("{name} → {}", text(&result)),
         _ => name,
     })
+}
+
+/// Each account with its balance, if a value is a map of them.
+pub(crate) fn balances(history: &History, value: Value) -> Option<Vec<(Box<str>, i64)>> {
+    let Datum::Map(accounts) = history.values().get(value)? else { return None };
+    let balance = |(name, held)| if let Datum::Int(held) = held { Some((name, held)) } else { None };
+    accounts.into_iter().map(balance).collect()
+}
+
+/// The sum of those balances.
+pub(crate) fn total(history: &History, value: Value) -> Option<i128> {
+    Some(balances(history, value)?.iter().map(|account| i128::from(account.1)).sum())
+}
+
+/// For how long an acquire got its lock, if it has a lease: `99 ms`.
+fn lease(history: &History, op: OpId) -> Option<String> {
+    let until = history
+        .until(op)
+        .filter(|_| history.function(op) == Function::Acquire && history.answer(op) != Some(false))?;
+    Some(Ruler::of(history).length(until.saturating_sub(history.shown(history.start(op))).max(0)))
 }
 
 /// The keys that a listing shows: `[a, b]`, or `?`.

@@ -31,6 +31,13 @@ pub struct Overview {
     pub inapplicable: Vec<Model>,
 }
 
+impl Overview {
+    /// The operations around some that matter, without what objects held. It takes no check.
+    pub fn around(history: &History, matter: &[OpId]) -> Self {
+        Self { near: nearest(history, matter, NEAR[0]), ..Self::default() }
+    }
+}
+
 /// The lane of an object.
 #[derive(Debug)]
 pub struct States {

@@ -110,6 +110,8 @@ pub enum Correction {
     Expected(Vec<State>),
     /// This value, or a later one.
     AtLeast(State),
+    /// The balances must have this sum.
+    Total(i128),
     /// The lock was not free.
     HeldBy(State),
     /// It broke a rule that no single result stands for, such as `should wait`.
@@ -147,6 +149,7 @@ impl fmt::Display for Correction {
             },
             Self::Expected(results) => write!(f, "expected {}", words(results, " or ")),
             Self::AtLeast(value) => write!(f, "should be {value} or newer"),
+            Self::Total(total) => write!(f, "should add up to {total}"),
             Self::HeldBy(holders) => write!(f, "held by {holders}"),
             Self::Rule(rule) => f.write_str(rule),
         }

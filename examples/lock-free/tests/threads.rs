@@ -79,5 +79,5 @@ fn a_pop_in_two_steps_is_found() {
     });
     let failure = Trial::new().judge(&recorder.finish(), &like_a_vector(), Model::Linearizable).unwrap_err();
     assert!(matches!(failure, Failure::Violated { .. }), "{failure}");
-    assert!(failure.to_string().contains("Pop → Some(3) does not fit"), "{failure}");
+    assert!(failure.to_string().contains("Pop → Some(3), fits in no order"), "{failure}");
 }

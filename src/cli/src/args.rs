@@ -28,15 +28,16 @@ use tribunal_formats::{EventOrder, Format, Mapping, NilRead, ReadOptions, parse_
 #[derive(Args, Clone)]
 #[command(next_help_heading = "Reading")]
 pub(crate) struct ReadArgs {
-    /// Data type, or a file that defines one: my-type.rhai [default: the header's, else found from the functions]
-    #[arg(long, value_name = "SPEC", value_parser = DataTypeParser)]
+    /// Data type, such as register, queue, set or map (`tribunal specs` lists all), or a spec file: my-type.rhai [default: the header's,
+    /// else inferred]
+    #[arg(long, value_name = "SPEC", value_parser = DataTypeParser, hide_possible_values = true)]
     spec: Option<DataType>,
 
-    /// A definition that a history is checked by if its functions or its header show it: my-type.rhai; may be repeated
+    /// A spec file for the histories whose functions or header match it; may be repeated
     #[arg(long, value_name = "FILE", value_parser = ListedParser)]
     types: Vec<Listed>,
 
-    /// Initial value of every key: JSON, or a text as it stands [default: the header's, else null]
+    /// Initial value of every key: JSON, or a bare string [default: the header's, else null]
     #[arg(long, value_name = "VALUE", value_parser = units::value, allow_hyphen_values = true)]
     initial: Option<Datum>,
 
@@ -56,13 +57,13 @@ pub(crate) struct ReadArgs {
     #[arg(long, value_name = "WHETHER")]
     keyed: Option<KeyedArg>,
 
-    /// What decides the order of calls and answers [default: their index, else their place, unless the time contradicts it]; `none`: the
-    /// queue under test promises no order
+    /// What decides the order of invocations and responses [default: their index, else their position, unless the time contradicts it]; `none`: the
+    /// queue under test guarantees no order
     #[arg(long, value_name = "ORDER")]
     order: Option<OrderArg>,
 
-    /// Format of the histories [default: found from their content]
-    #[arg(long, value_name = "FORMAT", value_parser = format_parser(|_| true))]
+    /// Format of the histories (`tribunal formats` lists all) [default: detected]
+    #[arg(long, value_name = "FORMAT", value_parser = format_parser(|_| true), hide_possible_values = true)]
     input_format: Option<Format>,
 
     /// What the fields, functions and results of the histories mean: a TOML file with a [read] table, such as `tribunal inspect --format
@@ -130,7 +131,7 @@ enum OrderArg {
     Position,
     /// The time that was recorded
     Time,
-    /// As by default; but a queue promises none: it is checked as a bag, or as a priority-bag
+    /// As by default; but a queue guarantees none: it is checked as a bag, or as a priority-bag
     None,
 }
 

@@ -17,6 +17,7 @@ mod profile;
 mod quorum;
 #[cfg(all(feature = "run", not(target_family = "wasm")))]
 mod run;
+mod show;
 mod shrink;
 mod specs;
 
@@ -39,15 +40,17 @@ pub(crate) enum Command {
     Run(Box<run::RunArgs>),
     /// Check certificates again, with code that shares nothing with the engine
     Certify(certify::CertifyArgs),
-    /// Find the smallest part of a violated history that shows the violation
+    /// Find a minimal counterexample in a violated history
     Shrink(shrink::ShrinkArgs),
     /// Show how histories are understood, without checking them, or print their mapping
     Inspect(inspect::InspectArgs),
+    /// Draw a history without checking it, such as one that a Rust test saved
+    Show(show::ShowArgs),
     /// Rewrite histories in another format
     Convert(convert::ConvertArgs),
     /// Check the litmus histories that come with the program, and compare with the expected verdicts
     Corpus(corpus::CorpusArgs),
-    /// Make a random history: valid, or with a planted violation
+    /// Make a random history: valid, or with an injected violation
     Generate(generate::GenerateArgs),
     /// Check a history while it is recorded, and report the first violation when the event that proves it comes
     Monitor(monitor::MonitorArgs),
@@ -82,6 +85,7 @@ pub(crate) fn run(
         Command::Certify(args) => certify::run(&args, console),
         Command::Shrink(args) => shrink::run(&args, console),
         Command::Inspect(args) => inspect::run(&args, console),
+        Command::Show(args) => show::run(&args, console),
         Command::Convert(args) => convert::run(&args, console),
         Command::Corpus(args) => corpus::run(&args, console),
         Command::Generate(args) => generate::run(&args, console),

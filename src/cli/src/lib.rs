@@ -50,7 +50,7 @@ struct Cli {
     #[arg(long = "config", value_name = "FILE", global = true)]
     config_file: Option<PathBuf>,
 
-    /// When text is coloured
+    /// When to use colours
     #[arg(long, value_name = "WHEN", global = true, default_value = "auto", hide_default_value = true)]
     color: Color,
 

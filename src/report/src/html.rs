@@ -17,10 +17,12 @@ mod palette;
 mod place;
 mod rows;
 mod section;
+mod single;
 mod states;
 mod svg;
 mod timeline;
 
+pub use single::page;
 pub use svg::svg;
 
 use super::case::{Case, Status};
@@ -82,9 +84,12 @@ impl Section {
             let remarks = super::profile::remarks(outcomes);
             remarks.first().map_or_else(|| "nothing checked".to_owned(), |(_, _, remark)| remark.clone())
         });
-        let clients = history
-            .filter(|history| !history.is_protocol())
-            .map_or(String::new(), |history| clients::draw(outcomes, history, overview).into_string());
+        let explanations =
+            section::weakest_first(outcomes).into_iter().filter_map(|outcome| outcome.explanation.as_ref());
+        let explanations: Vec<_> = explanations.collect();
+        let clients = history.filter(|history| !history.is_protocol()).map_or(String::new(), |history| {
+            clients::draw(&explanations, outcomes[0].lines.as_deref(), history, overview).into_string()
+        });
         Self { details, profile, clients, ..Self::of_cases(cases) }
     }
 
@@ -196,32 +201,13 @@ impl Page {
             Some(section) if !several => format!("{}: {}", clip(&section.name), gist(section)),
             _ => format!("{}: {}", count(self.seen, "history"), told(totals)),
         };
-        let page = html! {
-            (DOCTYPE)
-            html lang="en" {
-                head {
-                    meta charset="utf-8";
-                    meta name="viewport" content="width=device-width, initial-scale=1";
-                    meta name="color-scheme" content="light dark";
-                    meta http-equiv="Content-Security-Policy"
-                        content="default-src 'none'; style-src 'unsafe-inline'; script-src 'unsafe-inline'";
-                    title { (title) " · tribunal" }
-                    style { (PreEscaped(STYLE)) }
-                }
-                body {
-                    a .skip href="#main" { "Skip to the verdicts" }
-                    (arrows::markers())
-                    header .top { span .brand { "tribunal" } span { "consistency of recorded histories" } }
-                    main #main {
-                        @if let Some(index) = index { (index) }
-                        @for article in articles.iter().flatten() { (PreEscaped(article)) }
-                    }
-                    footer { (section::footer()) }
-                    script { (PreEscaped(SCRIPT)) }
-                }
-            }
-        };
-        page.into_string()
+        document(
+            &title,
+            &html! {
+                @if let Some(index) = index { (index) }
+                @for article in articles.iter().flatten() { (PreEscaped(article)) }
+            },
+        )
     }
 
     fn index(&self, totals: &Totals, articles: &[Option<String>]) -> Markup {
@@ -257,6 +243,33 @@ impl Page {
             }
         }
     }
+}
+
+/// The whole document around its main part.
+fn document(title: &str, main: &Markup) -> String {
+    let page = html! {
+        (DOCTYPE)
+        html lang="en" {
+            head {
+                meta charset="utf-8";
+                meta name="viewport" content="width=device-width, initial-scale=1";
+                meta name="color-scheme" content="light dark";
+                meta http-equiv="Content-Security-Policy"
+                    content="default-src 'none'; style-src 'unsafe-inline'; script-src 'unsafe-inline'";
+                title { (title) " · tribunal" }
+                style { (PreEscaped(STYLE)) }
+            }
+            body {
+                a .skip href="#main" { "Skip to the verdicts" }
+                (arrows::markers())
+                header .top { span .brand { "tribunal" } span { "consistency of recorded histories" } }
+                main #main { (main) }
+                footer { (section::footer()) }
+                script { (PreEscaped(SCRIPT)) }
+            }
+        }
+    };
+    page.into_string()
 }
 
 /// One history.

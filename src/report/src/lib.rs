@@ -68,6 +68,6 @@ mod verification;
 #[cfg(feature = "check")]
 pub use {
     export::{dot, trace},
-    html::svg,
+    html::{page, svg},
     verification::{Verification, Worth},
 };

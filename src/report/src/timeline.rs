@@ -21,7 +21,7 @@ mod layout;
 use super::crashes;
 use super::explain::{Explanation, Lane, label, spans};
 use super::look::{Look, Role, plain_width, wrap};
-use super::notation::{clip, process, short};
+use super::notation::{Ruler, clip, process, short};
 use arrows::{Arrow, weave};
 use canvas::Row;
 use layout::{Bar, Layout, lay_out};
@@ -104,7 +104,8 @@ pub fn draw(history: &History, explanation: &Explanation, look: &Look) -> Vec<St
             let axis = format!("{name:name_width$}  {}", axis(history, &layout));
             lines.push(format!("{INDENT}{}", look.paint(Role::Faint, &axis)));
         }
-        if matches!(labels, Labels::Numbers) && explanation.names.is_empty() {
+        if matches!(labels, Labels::Numbers) && shown.iter().any(|&op| short_name(explanation, op).is_none())
+        {
             lines.extend(list(history, explanation, look));
         }
         return lines;
@@ -265,6 +266,12 @@ fn hint(explanation: &Explanation, look: &Look) -> String {
     }
 }
 
+/// The name of an operation, if it has one that is shorter than its label: `T1`.
+fn short_name(explanation: &Explanation, op: OpId) -> Option<&str> {
+    let name = explanation.names.iter().find(|name| name.op == op)?;
+    (name.long_label.as_ref() != Some(&name.label)).then_some(&name.label)
+}
+
 fn bar(
     history: &History,
     explanation: &Explanation,
@@ -273,7 +280,7 @@ fn bar(
     labels: Labels,
     look: &Look,
 ) -> Bar {
-    let name = explanation.names.iter().find(|name| name.op == op);
+    let name = short_name(explanation, op);
     let (label, around) = match labels {
         Labels::Words { is_tight } => {
             let words = label(
@@ -285,7 +292,7 @@ fn bar(
             );
             if is_tight { (words.replace(" = ", "="), 0) } else { (words, 2) }
         }
-        _ if name.is_some() => (name.map_or_else(String::new, |name| name.label.clone()), 2),
+        _ if name.is_some() => (name.unwrap_or_default().to_owned(), 2),
         Labels::Notation { longest, around } => (short(history, op, longest), around),
         Labels::Numbers => (format!("#{op}"), 0),
     };
@@ -339,6 +346,7 @@ fn fitting(text: &str, is_one_word: bool, room: usize) -> String {
 fn axis(history: &History, layout: &Layout) -> String {
     let times = || layout.ticks.iter().filter_map(|tick| tick.1);
     let base = times().next().unwrap_or(0);
+    let ruler = Ruler::of(history);
     let relative = times().any(|time| history.time(time).len() > 5);
     let mut text = String::new();
     let mut last = None;
@@ -346,7 +354,8 @@ fn axis(history: &History, layout: &Layout) -> String {
         let mark = match time {
             None => "//".to_owned(),
             Some(time) if last.replace(time) == Some(time) => continue,
-            Some(time) if relative && time != base => history.time_after(base, time),
+            Some(time) if relative && time != base => ruler.offset(base, time),
+            Some(time) if relative => ruler.origin(time),
             Some(time) => history.time(time),
         };
         let column = column.min(layout.width.saturating_sub(mark.len()));

@@ -3,7 +3,7 @@
 use super::Reason;
 use super::object::{Object, happened};
 use crate::notation::{object, value, who, words};
-use tribunal_checker::history::{Datum, Function, History, OpId, Outcome, Value};
+use tribunal_checker::history::{Function, History, OpId, Outcome, Value};
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecKind;
 
@@ -138,23 +138,4 @@ pub(super) fn lock(history: &History, model: Model, spec: SpecKind, stuck: OpId)
         value(history, history.returned(other), 24)
     );
     Some(Reason { sentence, with: vec![other] })
-}
-
-/// Why a read of all accounts does not fit: it finds more, or less, than there is.
-pub(super) fn total(history: &History, read: OpId) -> Option<Reason> {
-    let sum = |value| {
-        let Some(Datum::Map(pairs)) = history.values().get(value) else { return None };
-        let held = |held: &Datum| if let Datum::Int(held) = held { Some(i128::from(*held)) } else { None };
-        let total = pairs.iter().map(|(_, of_one)| held(of_one)).sum::<Option<i128>>()?;
-        Some((pairs.len(), total))
-    };
-    let micro = history.micro(read);
-    let (found, there) = (sum(micro.value)?, sum(history.initial(micro.key()?))?);
-    (found.0 == there.0 && found.1 != there.1).then(|| {
-        let me = who(history, read);
-        Reason::alone(format!(
-            "{me} read balances that add up to {}, but the accounts hold {} together",
-            found.1, there.1
-        ))
-    })
 }

@@ -82,6 +82,11 @@ pub struct Walk {
 }
 
 impl Explanation {
+    /// Shows operations below a sentence, and blames none of them.
+    pub fn of_operations(sentence: &str, operations: Vec<OpId>) -> Self {
+        Self { summary: sentence.to_owned(), operations, ..Self::default() }
+    }
+
     /// The time of day and the ids of an operation. Like its line, they help to find it in the log.
     pub fn marks(&self, history: &History, op: OpId) -> String {
         let is_written = history.is_timed() && !history.clock().is_integers();

@@ -6,12 +6,13 @@ mod torn;
 pub(super) use torn::torn;
 
 use super::tell::Told;
-use super::{Dependency, Missed, Name};
-use crate::notation::{clip, count, micro_did, value};
+use super::{Dependency, Missed, Name, bank};
+use crate::notation::{self, clip, count, lists, micro_did};
 use crate::state::Correction;
+use std::collections::BTreeSet;
 use tribunal_base::sort::Sort;
 use tribunal_checker::certificate::{Edge, Why, rules};
-use tribunal_checker::history::{Function, History, KeyId, MicroOp, OpId, Value};
+use tribunal_checker::history::{Function, History, KeyId, MicroOp, OpId};
 use tribunal_checker::isolation::{
     Anomaly, Because, Proof, Refuted, Step, Violation, Why as Reason, is_count, name_of,
 };
@@ -36,6 +37,7 @@ pub(super) fn tell(history: &History, model: Model, refuted: &Refuted) -> (Told,
     match &violation.proof {
         Proof::Read { reader, with, .. } => {
             guilty.push(OpId(*reader));
+            instead = told.instead_of_read(*reader, with);
             if let (Anomaly::LostUpdate | Anomaly::IntermediateRead, Some(&writer)) =
                 (violation.anomaly, with.first())
             {
@@ -147,10 +149,7 @@ impl Scene<'_> {
         let mut micros = self.history.micros(OpId(op)).filter(is_one);
         let found =
             if writes { micros.last() } else { micros.clone().find(prefers).or_else(|| micros.next()) };
-        let found = found.map(|micro| match micro.value {
-            Value::NULL => "nothing".to_owned(),
-            of => value(self.history, of, 24),
-        });
+        let found = found.map(|micro| lists::telling_or_nothing(self.history, self.order, micro));
         found.map_or_else(|| self.key(key), |found| format!("{} = {found}", self.key(key)))
     }
 
@@ -188,6 +187,42 @@ impl Scene<'_> {
             _ => format!("should include {value}"),
         };
         (Some(self.key(key)), should)
+    }
+
+    /// What a read of all accounts found together, and what they hold: by the initial values, or by another read.
+    fn totals(&self, reader: u32, with: &[u32]) -> Option<(i128, i128)> {
+        let history = self.history;
+        let total = |op: u32| {
+            let reads = history.micros(OpId(op)).filter(|step| step.function == Function::Read);
+            let amount = |read: MicroOp| {
+                notation::total(history, read.value).or(read.value.as_small_int().map(i128::from))
+            };
+            let mut keys = BTreeSet::new();
+            reads.filter(|read| keys.insert(read.key())).map(amount).sum::<Option<i128>>()
+        };
+        let initial = || {
+            let keys: BTreeSet<KeyId> = history.micros(OpId(reader)).filter_map(MicroOp::key).collect();
+            let each = keys.iter().map(|&key| history.initial(key).as_small_int().map(i128::from));
+            each.sum::<Option<i128>>().or_else(|| notation::total(history, history.default_initial()))
+        };
+
+        let (found, right) = (total(reader)?, with.first().map_or_else(initial, |&other| total(other))?);
+        (self.violation.anomaly == Anomaly::WrongTotal && found != right).then_some((found, right))
+    }
+
+    /// What is wrong with a read of a list or a bank.
+    fn instead_of_read(&self, reader: u32, with: &[u32]) -> Option<Correction> {
+        if let Some((_, total)) = self.totals(reader, with) {
+            return Some(Correction::Total(total));
+        }
+
+        let other = *with.first().filter(|_| self.violation.anomaly == Anomaly::IncompatibleOrder)?;
+        let key = self.violation.key?;
+        let steps = |op| self.history.micros(OpId(op)).filter(move |step| step.key() == Some(KeyId(key)));
+        let mut pairs = steps(reader).flat_map(|own| steps(other).map(move |theirs| (own, theirs)));
+        let departure =
+            pairs.find_map(|(own, theirs)| lists::departure(self.history, own, theirs, &self.name(other)))?;
+        Some(format!("{} {departure}", self.key(key)).into())
     }
 
     fn summary(&self) -> String {
@@ -229,6 +264,17 @@ impl Scene<'_> {
 
     fn of_read(&self, reader: u32, with: &[u32], anomaly: Anomaly) -> String {
         let (me, key) = (self.name(reader), self.violation.key);
+        match (self.totals(reader, with), with) {
+            (Some((found, total)), []) => return bank::wrong_total(&me, found, total),
+            (Some((found, total)), [other, ..]) => {
+                return format!(
+                    "{me} read balances that add up to {found}, but those of {} add up to {total}",
+                    self.name(*other)
+                );
+            }
+            (None, _) => {}
+        }
+
         let history = self.history;
         let is_wrong = |read: &MicroOp| match (anomaly, with) {
             (Anomaly::ThinAir, _) => {

@@ -3,11 +3,12 @@
 //! The simple reasons, if the whole content was never replaced: the read lacks an appended element; it has an element that nobody
 //! appended; it has two elements in the wrong order; it does not extend what another read had seen.
 
-use super::Reason;
 use super::object::{Object, happened};
-use crate::notation::{did, embed, object, value, who};
-use tribunal_checker::history::{Datum, Function, History, OpId};
+use super::{Explanation, Name, Reason};
+use crate::notation::{LONGEST, did, embed, lists, object, value, who};
+use tribunal_checker::history::{Datum, Function, History, OpId, Outcome};
 use tribunal_checker::model::Model;
+use tribunal_checker::spec::SpecKind;
 
 /// Why `read`, a read of a string or a list, does not fit.
 pub(super) fn reason(history: &History, model: Model, read: OpId) -> Option<Reason> {
@@ -16,9 +17,15 @@ pub(super) fn reason(history: &History, model: Model, read: OpId) -> Option<Reas
         return None;
     }
     let content = history.values().get(ops.value(read))?;
-    let me = who(history, read);
     let from = object(history, read).map_or(String::new(), |object| format!(" from {object}"));
-    let saw = format!("{me} read {}{from}", value(history, ops.value(read), 24));
+    let saw_among = |reader: OpId, shown: &[OpId]| {
+        format!(
+            "{} read {}{from}",
+            who(history, reader),
+            lists::telling(history, shown, history.micro(reader), LONGEST)
+        )
+    };
+    let saw = saw_among(read, &[]);
     let datum = |op: OpId| history.values().get(ops.value(op));
     let has = |op: OpId| datum(op).is_some_and(|piece| holds(&content, &piece));
     if let Some(&missing) = ops.certain(Function::Append).iter().find(|&&op| !has(op)) {
@@ -45,7 +52,8 @@ pub(super) fn reason(history: &History, model: Model, read: OpId) -> Option<Reas
                 && ops.before(second, first)
             {
                 let sentence = format!(
-                    "{saw}, with {} in front of {}, but {} before {}",
+                    "{}, with {} in front of {}, but {} before {}",
+                    saw_among(read, &[first, second]),
                     embed(&items[i].to_string(), 24),
                     embed(&items[j].to_string(), 24),
                     did(history, second),
@@ -60,8 +68,32 @@ pub(super) fn reason(history: &History, model: Model, read: OpId) -> Option<Reas
             && datum(op).is_some_and(|other| !goes_on(&content, &other) && !goes_on(&other, &content))
     };
     let other = ops.with(Function::Read).find(apart)?;
-    let sentence = format!("{saw}, and {}, but neither is a beginning of the other", did(history, other));
+    let sentence = format!(
+        "{}, and {}, but neither is a beginning of the other",
+        saw_among(read, &[other]),
+        saw_among(other, &[read])
+    );
     Some(Reason { sentence, with: vec![other] })
+}
+
+/// Makes the line and the label of each read of a long list show the place that matters.
+pub(super) fn name_reads(history: &History, spec: SpecKind, mut told: Explanation) -> Explanation {
+    if spec != SpecKind::AppendList || !told.names.is_empty() {
+        return told;
+    }
+
+    let is_read =
+        |op: &&OpId| history.function(**op) == Function::Read && history.outcome(**op) == Outcome::Ok;
+    for &op in told.operations.iter().filter(is_read) {
+        let list = lists::telling(history, &told.operations, history.micro(op), LONGEST);
+        if list != value(history, history.micro(op).value, LONGEST) {
+            let from = object(history, op).map_or(String::new(), |object| format!(" from {object}"));
+            let sentence = format!("{} read {list}{from}", who(history, op));
+            let label = format!("read {list}");
+            told.names.push(Name { op, long_label: Some(label.clone()), label, sentence, corrected: false });
+        }
+    }
+    told
 }
 
 /// Whether content may hold what was appended.

@@ -3,9 +3,9 @@
 //! The simple reasons: it got a lock that another process held the whole time; two holds overlap; all permits were taken; it
 //! released something that it did not hold, or that nobody had acquired.
 
-use super::Reason;
 use super::object::{Object, precedes};
-use crate::notation::{object, who};
+use super::{Explanation, Reason};
+use crate::notation::{Ruler, object, who};
 use tribunal_checker::history::{Datum, Function, History, OpId, Outcome};
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecKind;
@@ -50,6 +50,23 @@ pub(super) fn of_mutex(history: &History, model: Model, stuck: OpId) -> Option<R
     };
     let end = end.filter(|_| !ops.before(holder, stuck));
     Some(Reason { sentence, with: [Some(holder), release, end].into_iter().flatten().collect() })
+}
+
+/// Says when the leases of the other shown holds ended, measured from the wrong operation.
+pub(super) fn add_leases(history: &History, mut told: Explanation) -> Explanation {
+    let [wrong] = told.guilty[..] else { return told };
+    let is_hold = |op: OpId| history.function(op) == Function::Acquire && history.answer(op) != Some(false);
+    let holds = told.operations.iter().filter(|&&op| op != wrong && is_hold(op));
+
+    for (hold, until) in holds.filter_map(|&op| Some((op, history.until(op)?))) {
+        let returned = history.shown(history.end(wrong));
+        if history.outcome(wrong) == Outcome::Ok && until > returned {
+            let (left, holder) = (Ruler::of(history).length(until - returned), who(history, hold));
+            let call = format!("{}'s {}", who(history, wrong), history.function(wrong));
+            told.details.push(format!("The lease of {holder} was to end {left} after {call} returned"));
+        }
+    }
+    told
 }
 
 /// Whether a reason says that two holds overlap, and neither began before the other.

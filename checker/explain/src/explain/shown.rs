@@ -62,8 +62,7 @@ pub(in crate::explain) fn writes(history: &History, op: OpId, key: KeyId) -> imp
 
 /// What the accounts of a bank hold together.
 pub(in crate::explain) fn total(history: &History) -> Option<i128> {
-    let Datum::Map(accounts) = history.values().get(history.default_initial())? else { return None };
-    accounts.iter().map(|account| account.1.to_string().parse::<i128>().ok()).sum()
+    crate::notation::total(history, history.default_initial())
 }
 
 /// The lane of the object of `wrong`; `key` is the key that matters, with its name.

@@ -9,7 +9,7 @@ pub(super) mod versions;
 use super::correction::by_steps;
 use super::object::is_only_order;
 use super::shown::{self, DRAWN, FEW, noun};
-use super::{Explanation, Lane, Missed, Part, Reason, SHOWN, Walk, cases, custom, spans};
+use super::{Explanation, Lane, Missed, Part, Reason, SHOWN, Walk, bank, cases, custom, spans};
 use crate::notation::{did, object, who};
 use crate::state::Correction;
 use crate::state::State;
@@ -91,7 +91,12 @@ pub(super) fn tell(
             // An earlier state may allow the misfit, at the cost of another operation. The last one cannot.
             operations.extend(changes(steps).last());
             let (held, did) = (State::of(spec, steps.snapshot(steps.order.len())), did(history, misfit));
+            let overdraft =
+                || bank::overdraft(history, history.micro(misfit).value, &steps.holds(steps.order.len()));
             match name(history, spec, misfit).filter(|_| is_whole && in_time) {
+                _ if spec == SpecKind::Bank && is_whole && overdraft().is_some() => {
+                    format!("{did}, which is an overdraft in the order that comes closest")
+                }
                 Some(name) if is_only_order(history, &ops, misfit) => {
                     format!("{did}, but by then {name} {held}")
                 }

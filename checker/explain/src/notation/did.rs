@@ -1,6 +1,6 @@
 //! Operations as sentences in the past: `P5 wrote 40 to x`.
 
-use super::{LONGEST, call, container, embed, listed, object, value, who};
+use super::{LONGEST, call, container, embed, lease, listed, lists, object, value, who};
 use tribunal_checker::history::{Datum, Function, History, MicroOp, OpId, Outcome, Value};
 
 /// What a process did, and the result that it got.
@@ -10,7 +10,8 @@ pub(crate) fn did(history: &History, op: OpId) -> String {
 
 /// The sentence of [`did`] without its subject.
 pub(crate) fn predicate(history: &History, op: OpId) -> String {
-    let what = told(history, op);
+    let mut what = told(history, op);
+    what.extend(lease(history, op).map(|lease| format!(", with a lease of {lease}")));
     match history.outcome(op) {
         Outcome::Info if history.function(op) != Function::Expire => format!("{what} (no answer)"),
         Outcome::Fail => format!("{what} (failed)"),
@@ -102,6 +103,11 @@ pub(super) fn moved(history: &History, op: OpId, verb: &str) -> Option<String> {
 
 /// A step of a transaction.
 pub(crate) fn micro_did(history: &History, micro: MicroOp) -> String {
+    micro_did_among(history, &[], micro)
+}
+
+/// A step of one of the `shown` transactions.
+pub(crate) fn micro_did_among(history: &History, shown: &[OpId], micro: MicroOp) -> String {
     let key = micro.key().map_or(Value::NULL, |key| history.key_name(key));
     if let Some(Datum::Map(look)) = history.values().get(key)
         && let [(how, rows)] = &look[..]
@@ -115,8 +121,12 @@ pub(crate) fn micro_did(history: &History, micro: MicroOp) -> String {
         let did = if &**how == "scan" { "scanned" } else { "counted" };
         return format!("{did} {rows} and found {}", value(history, micro.value, LONGEST));
     }
-    let key = value(history, key, LONGEST);
-    let of = if micro.value == Value::NULL { "nothing".into() } else { value(history, micro.value, LONGEST) };
+    // All accounts of a bank: any of them may be the wrong one.
+    if key == Value::NULL && micro.function == Function::Read && history.values().is_map(micro.value) {
+        return format!("read {}", value(history, micro.value, 3 * LONGEST));
+    }
+    let key = if key == Value::NULL { "the object".into() } else { value(history, key, LONGEST) };
+    let of = lists::telling_or_nothing(history, shown, micro);
     match micro.function {
         Function::Read => format!("read {key} = {of}"),
         Function::Write => format!("wrote {key} = {of}"),

@@ -1,6 +1,6 @@
 //! Operations as labels in a picture: `write 40`, `read x = 40`, `dequeue m1`.
 
-use super::{call, clip, embed, listed, value};
+use super::{call, clip, embed, lease, listed, value};
 use tribunal_checker::history::{Datum, Function, History, MicroOp, OpId, Outcome, Value};
 
 /// An operation in a few words. Values are shortened to `longest` characters.
@@ -38,6 +38,7 @@ pub fn label(history: &History, op: OpId, longest: usize, names_object: bool) ->
     if !returned.is_empty() && !matches!(function, Function::Read | Function::Cas | Function::Txn) {
         words.push(format!("→ {returned}"));
     }
+    words.extend(lease(history, op).map(|lease| format!("for {lease}")));
     let asks = matches!(function, Function::Contains | Function::Add | Function::Remove);
     words.push(String::from(match (history.outcome(op), history.answer(op)) {
         (Outcome::Info, _) => "?",
@@ -83,5 +84,13 @@ fn step(history: &History, micro: MicroOp, longest: usize, names_key: bool) -> S
 }
 
 fn found(history: &History, of: Value, longest: usize) -> String {
-    if of == Value::NULL { "nothing".into() } else { value(history, of, longest) }
+    let text = value(history, of, longest);
+    match history.values().get(of) {
+        Some(Datum::Null) => "nothing".into(),
+        // The last element of a list says more than none.
+        Some(Datum::List(items)) if text == "[..]" && !items.is_empty() => {
+            format!("[..,{}]", embed(&items[items.len() - 1].to_string(), longest))
+        }
+        _ => text,
+    }
 }

@@ -125,7 +125,7 @@ pub(crate) struct ResultArgs {
     #[arg(long, help_heading = "Output")]
     all: bool,
 
-    /// Leave out consistent histories, and the picture of a profile (human format only)
+    /// Leave out consistent histories, and the diagram of a profile (human format only)
     #[arg(short, long, help_heading = "Output")]
     pub(super) quiet: bool,
 

@@ -43,39 +43,39 @@ pub(crate) struct GenerateArgs {
     #[arg(long, value_name = "VALUES", default_value = "unique", value_parser = values)]
     values: Values,
 
-    /// Share of its time that a client spends inside operations: how much they overlap
-    #[arg(long, value_name = "SHARE", default_value_t = 0.97)]
+    /// Fraction of its time that a client spends inside operations: how much they overlap
+    #[arg(long, value_name = "FRACTION", default_value_t = 0.97)]
     busy: f64,
 
-    /// Share of operations whose outcome is unknown
-    #[arg(long, value_name = "SHARE", default_value_t = 0.0)]
+    /// Fraction of operations whose outcome is unknown
+    #[arg(long, value_name = "FRACTION", default_value_t = 0.0)]
     info: f64,
 
-    /// Share of operations that failed
-    #[arg(long, value_name = "SHARE", default_value_t = 0.0)]
+    /// Fraction of operations that failed
+    #[arg(long, value_name = "FRACTION", default_value_t = 0.0)]
     fail: f64,
 
-    /// Share of operations that only look
-    #[arg(long, value_name = "SHARE", default_value_t = 0.5)]
+    /// Fraction of operations that are read-only
+    #[arg(long, value_name = "FRACTION", default_value_t = 0.5)]
     reads: f64,
 
-    /// Share of cas among a register's other operations
-    #[arg(long, value_name = "SHARE", default_value_t = 0.0)]
+    /// Fraction of cas among a register's other operations
+    #[arg(long, value_name = "FRACTION", default_value_t = 0.0)]
     cas: f64,
 
-    /// Record a cas that did not match as an operation that answered so, not as one that failed
+    /// Record a cas that did not match as an operation with that result, not as one that failed
     #[arg(long)]
     mismatches: bool,
 
-    /// Share of put among a list's other operations
-    #[arg(long, value_name = "SHARE", default_value_t = 0.0)]
+    /// Fraction of put among a list's other operations
+    #[arg(long, value_name = "FRACTION", default_value_t = 0.0)]
     puts: f64,
 
     /// Permits of each semaphore
     #[arg(long, value_name = "N", default_value_t = 3)]
     permits: u32,
 
-    /// How often everything crashes: running operations get no answer, and their processes come back
+    /// How often everything crashes: running operations get no response, and their processes come back
     /// [default: 3 for the models of systems that crash, else 0]
     #[arg(long, value_name = "N")]
     crashes: Option<u32>,
@@ -84,12 +84,12 @@ pub(crate) struct GenerateArgs {
     #[arg(long)]
     untimed: bool,
 
-    /// A violation of the model to plant; its operations are listed on standard error
+    /// A violation of the model to inject; its operations are listed on standard error
     #[arg(long, value_name = "KIND", value_parser = violation_parser())]
     violation: Option<Violation>,
 
-    /// Where to plant it: after this share of the operations
-    #[arg(long, value_name = "SHARE", default_value_t = 0.9)]
+    /// Where to inject it, from 0 (the start) to 1 (the end)
+    #[arg(long, value_name = "FRACTION", default_value_t = 0.9)]
     at: f64,
 
     /// Other seeds give other histories; the same seed always the same

@@ -57,7 +57,7 @@ pub(crate) struct ShrinkArgs {
     #[arg(long, value_name = "FORMAT", help_heading = "Output", value_parser = format_parser(Format::can_write))]
     format: Option<Format>,
 
-    /// Also write the forced orders as a graph (`dot=FILE`, for Graphviz), the picture of the violation (`svg=FILE`), or the
+    /// Also write the forced orders as a graph (`dot=FILE`, for Graphviz), the diagram of the violation (`svg=FILE`), or the
     /// whole history, the violation marked, as a trace (`trace=FILE`, for Perfetto); of several histories, of the first
     /// that is violated
     #[arg(long = "export", value_name = "WHAT=FILE", help_heading = "Output", value_parser = Export::parse)]

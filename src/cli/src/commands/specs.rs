@@ -18,16 +18,16 @@ use tribunal_formats::{ReadOptions, read_bytes, read_path};
 // The arguments of `specs`.
 #[derive(Args, Debug)]
 pub(crate) struct SpecsArgs {
-    /// The data type to explain, or a definition whose examples are run: specs my-type.rhai
+    /// The data type to explain, or a spec file whose examples are run: specs my-type.rhai
     #[arg(value_name = "NAME", value_parser = DataTypeParser)]
     name: Option<DataType>,
 
-    /// Print a data type as a definition, to begin one's own from: specs --source queue > my-queue.rhai
+    /// Print a data type as a spec, to start your own from: specs --source queue > my-queue.rhai
     #[cfg(feature = "scripts")]
     #[arg(long, value_name = "NAME", value_parser = DataTypeParser, conflicts_with_all = ["name", "history"])]
     source: Option<DataType>,
 
-    /// Print a definition that has the functions of a history, to say what each does: specs --for calls.jsonl > my-type.rhai
+    /// Print a skeleton spec with the functions of a history: specs --for calls.jsonl > my-type.rhai
     #[arg(long = "for", value_name = "HISTORY", conflicts_with = "name")]
     history: Option<PathBuf>,
 }

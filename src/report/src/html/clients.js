@@ -5,6 +5,7 @@ class Clients {
   static AXIS = 40;
   static LATENCY = 64;
   static RATE = 40;
+  static OBJECTS = 8;
 
   constructor(section, data, table) {
     Object.assign(this, { section, data, table, canvas: section.querySelector("canvas"), boxes: [] });
@@ -105,13 +106,17 @@ class Clients {
     return (time / unit).toLocaleString("en", { maximumFractionDigits: digits }) + name;
   }
 
+  duration(length) {
+    return this.time(length) + (this.data.dates ? "" : length === 1 ? " tick" : " ticks");
+  }
+
   under({ offsetX: x, offsetY: y }) {
     const hits = (slack) => (box) => x >= box.x - slack && x <= box.x + box.width + slack && y >= box.y && y < box.y + Clients.LANE;
     return (this.boxes.findLast(hits(0)) ?? this.boxes.findLast(hits(3)))?.row;
   }
 
   describe(row) {
-    const took = this.data.timed && row.to !== null ? `, took ${this.time(row.to - row.from)}` : "";
+    const took = this.data.timed && row.to !== null ? `, took ${this.duration(row.to - row.from)}` : "";
     const line = row.line ? `line ${row.line}: ${row.recorded || "(its text is not available)"}` : `operation ${row.id}`;
     return [`${row.process} ${row.operation}, ${row.outcome}${took}`, ...(this.states.get(row.id) ?? []), line].join("\n");
   }
@@ -121,12 +126,29 @@ class Clients {
     this.section.querySelector(".recorded").textContent = this.describe(row);
     const seen = (row.to ?? row.from) >= this.from && row.from <= this.from + this.length;
     this.view(seen ? this.from : row.from - this.length / 2, this.length);
-    const frame = this.canvas.parentNode, y = this.top + row.lane * Clients.LANE;
+    const frame = this.canvas.parentNode, y = this.y(row.lane);
     if (y < frame.scrollTop || y > frame.scrollTop + frame.clientHeight) frame.scrollTop = y - frame.clientHeight / 2;
   }
 
   x(time) {
     return this.left + Math.max(0, Math.min(time - this.from, this.length)) * this.scale;
+  }
+
+  y(lane) {
+    return this.top + (this.places.get(lane) ?? 0) * Clients.LANE;
+  }
+
+  // The lanes that have something in sight, each with its name. Processes take turns in a lane, so it is named after those in sight.
+  lanesInSight(seen) {
+    if (this.hasCountsInSight() || !seen.length) return new Map(this.data.lanes.entries());
+    const lanes = new Map();
+    for (const row of seen.toSorted((a, b) => b.matters - a.matters)) lanes.set(row.lane, (lanes.get(row.lane) ?? new Set()).add(row.process));
+    const name = ([first, ...others]) => (others.length > 1 ? `${first} +${others.length}` : [first, ...others].join(", "));
+    return new Map([...lanes].sort((a, b) => a[0] - b[0]).map(([lane, processes]) => [lane, name(processes)]));
+  }
+
+  hasCountsInSight() {
+    return Boolean(this.data.counts) && this.gaps.some(([from, to]) => this.sees(from, to));
   }
 
   sees(from, to) {
@@ -149,21 +171,26 @@ class Clients {
   draw() {
     const { canvas, data } = this, { LANE, AXIS, LATENCY, RATE } = Clients;
     const objects = AXIS + (data.timed ? LATENCY + RATE : 0), ratio = Math.min(window.devicePixelRatio, 2);
-    this.top = objects + this.objects.length * LANE + 6;
-    const width = canvas.parentNode.clientWidth, height = this.top + data.lanes.length * LANE + 4;
+    // The objects of the violation come first. Of the others, only those that change in sight are worth a row.
+    const changes = ({ stretches }, place) => place === 0 || stretches.some(({ from }) => this.sees(from, from));
+    const objectsInSight = this.objects.filter(changes).slice(0, Clients.OBJECTS);
+    this.top = objects + objectsInSight.length * LANE + 6;
+    const seen = this.table.rows.filter((row) => this.sees(row.from, row.to ?? row.from)), lanes = this.lanesInSight(seen);
+    this.places = new Map([...lanes.keys()].map((lane, place) => [lane, place]));
+    const width = canvas.parentNode.clientWidth, height = this.top + lanes.size * LANE + 4;
     Object.assign(canvas, { width: width * ratio, height: height * ratio });
     const style = getComputedStyle(canvas), colours = {};
     this.colour = (name) => (colours[name] ??= style.getPropertyValue(`--${name}`));
     this.pen = canvas.getContext("2d");
     this.pen.scale(ratio, ratio);
     this.pen.font = "12px ui-monospace, Menlo, 'DejaVu Sans Mono', monospace";
-    this.left = Math.min(130, Math.round(width / 4));
+    this.left = Math.min(130, Math.round(width * 0.3));
     this.scale = (width - this.left - 6) / this.length;
     this.fill("paper", 0, 0, width, height);
     this.drawAxis(width, height);
     if (data.timed) this.drawLatency();
     if (data.timed) this.drawRate();
-    this.objects.forEach(({ name, stretches }, lane) => {
+    objectsInSight.forEach(({ name, stretches }, lane) => {
       const y = objects + lane * LANE;
       this.write("good", name, 6, y, this.left - 10);
       for (const { text, from, to } of stretches.filter(({ from, to }) => this.sees(from, to))) {
@@ -173,9 +200,9 @@ class Clients {
         this.write("ink", text, x + 4, y, room - 6);
       }
     });
-    data.lanes.forEach((name, lane) => this.write("ink", name, 6, this.top + lane * LANE, this.left - 10));
-    if (data.counts) this.drawCounts();
-    this.drawOperations();
+    lanes.forEach((name, lane) => this.write("ink", name, 6, this.y(lane), this.left - 10));
+    if (this.hasCountsInSight()) this.drawCounts();
+    this.drawOperations(seen, width);
     let free = 0;
     for (const [from, to, text] of data.faults.filter(([from, to]) => this.sees(from, to))) {
       const x = this.x(from);
@@ -207,7 +234,7 @@ class Clients {
     });
     const most = marks.reduce((most, mark) => Math.max(most, mark[3]), 0), tall = (LATENCY - 12) / (most || 1);
     this.write("ink", "latency", 6, AXIS + 4, this.left - 10);
-    this.write("faint", `≤ ${this.time(most)}`, 6, AXIS + 22, this.left - 10);
+    this.write("faint", `max ${this.duration(most)}`, 6, AXIS + 22, this.left - 10);
     this.fill("line", this.left, AXIS + LATENCY - 6, this.length * this.scale, 1);
     for (const [from, to, low, high] of marks) {
       this.fill("ok", this.x(from), AXIS + 3 + (most - high) * tall, to > from ? this.x(to) - this.x(from) : 3, 3 + (high - low) * tall, 0.8);
@@ -217,15 +244,15 @@ class Clients {
   // How many operations began in each stretch. Where the page has only counts, a stretch is a whole number of their cells.
   drawRate() {
     const { AXIS, LATENCY, RATE } = Clients, { counts, span } = this.data, end = this.from + this.length;
-    const isCounted = counts && this.gaps.some(([from, to]) => this.sees(from, to));
+    const isCounted = this.hasCountsInSight();
     const cell = isCounted ? span / counts[0].length : 1, group = Math.ceil(16 / (cell * this.scale)), each = cell * group;
     const first = Math.floor(this.from / each), began = new Array(Math.floor(end / each) - first + 1).fill(0);
     const add = (stretch, count) => { if (stretch - first in began) began[stretch - first] += count; };
     if (isCounted) counts.forEach((lane) => lane.forEach((count, i) => add(Math.floor(i / group), count)));
     else this.table.rows.forEach((row) => add(Math.floor(row.from / each), 1));
     const most = Math.max(1, ...began), floor = AXIS + LATENCY + RATE - 4;
-    this.write("ink", "rate", 6, AXIS + LATENCY, this.left - 10);
-    this.write("faint", `≤ ${most.toLocaleString("en")} in ${this.time(each)}`, 6, AXIS + LATENCY + 16, this.left - 10);
+    this.write("ink", "calls", 6, AXIS + LATENCY, this.left - 10);
+    this.write("faint", `max ${this.data.dates ? `${Math.round(1e9 * most / each).toLocaleString("en")}/s` : `${(most / each).toPrecision(2)}/tick`}`, 6, AXIS + LATENCY + 16, this.left - 10);
     began.forEach((count, i) => {
       const x = this.x((first + i) * each), tall = (RATE - 8) * count / most;
       if (count) this.fill("ok", x, floor - tall, this.x((first + i + 1) * each) - x - 1, tall, 0.45);
@@ -251,19 +278,30 @@ class Clients {
     }
   }
 
-  drawOperations() {
-    const { LANE } = Clients, seen = this.table.rows.filter((row) => this.sees(row.from, row.to ?? row.from));
+  drawOperations(seen, right) {
+    const { LANE } = Clients;
     const wrong = new Set(this.data.wrong), rank = (row) => row.matters + wrong.has(row.id);
     this.boxes = seen.sort((a, b) => rank(a) - rank(b)).map((row) => {
-      const x = this.x(row.from), y = this.top + row.lane * LANE, bold = row.matters || row === this.chosen;
+      const x = this.x(row.from), y = this.y(row.lane), bold = row.matters || row === this.chosen;
       // An operation without an end is a stub, because a bar up to the edge would hide its lane.
       const width = Math.max(row.to === null ? (seen.length < 300 ? 70 : 2) : this.x(row.to) - x, bold ? 4 : 1);
       const line = wrong.has(row.id) ? "bad" : bold ? "ink" : { ok: "op-line", failed: "fail", unknown: "info" }[row.outcome];
       const edge = row === this.chosen ? 3 : bold ? 2 : 1;
       this.fill(line, x, y + 2, width, LANE - 4);
       if (width > 2 * edge + 1) this.fill(wrong.has(row.id) ? "bad-soft" : row.outcome === "ok" ? "op" : "panel", x + edge, y + 2 + edge, width - 2 * edge, LANE - 4 - 2 * edge);
-      this.write(wrong.has(row.id) ? "bad" : "ink", row.operation, x + 4, y, width - 6);
+      const ink = wrong.has(row.id) ? "bad" : "ink";
+      if (row.matters && width - 6 < 7.3 * Math.min(row.operation.length, 14)) this.labelBeside(ink, row.operation, { x, y, width }, right);
+      else this.write(ink, row.operation, x + 4, y, width - 6);
       return { x, y, width, row };
     });
+  }
+
+  // The label of a box that is too narrow for it, on the side that has more room.
+  labelBeside(colour, text, { x, y, width }, right) {
+    const before = x - this.left, after = right - x - width;
+    const room = Math.min(7.3 * Math.min(text.length, 24) + 7, Math.max(before, after));
+    const from = after >= room ? x + width : x - room;
+    this.fill("paper", from, y + 2, room, Clients.LANE - 4);
+    this.write(colour, text, from + 3, y, room - 6);
   }
 }

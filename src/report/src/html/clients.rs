@@ -4,15 +4,15 @@
 //! only the operations around the violation are stored in full. The data is compressed JSON.
 
 use super::{faults, rows, states};
-use crate::Outcome;
-use crate::notation::{clip, count, process};
+use crate::notation::{Ruler, clip, count, process};
 use base64::Engine as _;
 use maud::{Markup, html};
 use serde_json::{Value, json};
 use std::io::Write as _;
 use tribunal_base::sort::Sort;
-use tribunal_explain::Overview;
-use tribunal_history::history::{Clock, History, NEVER, OpId, Outcome as Effect, ProcessId};
+use tribunal_explain::{Explanation, Name, Overview};
+use tribunal_formats::Lines;
+use tribunal_history::history::{History, NEVER, OpId, Outcome as Effect, ProcessId};
 
 /// Bytes of the data.
 const BYTES: usize = 1_000_000;
@@ -24,35 +24,40 @@ const CELLS: usize = 200_000;
 const STRETCHES: usize = 2_000;
 
 /// The timeline and the table of a history.
-pub(super) fn draw(outcomes: &[Outcome], history: &History, overview: &Overview) -> Markup {
+pub(super) fn draw(
+    explanations: &[&Explanation],
+    lines: Option<&Lines>,
+    history: &History,
+    overview: &Overview,
+) -> Markup {
     if history.is_empty() {
         return html! {};
     }
-    let told = || outcomes.iter().filter_map(|outcome| outcome.explanation.as_ref());
+    let told = || explanations.iter();
+    let called: Vec<&Name> = told().take(1).flat_map(|told| &told.names).collect();
     let matter: Vec<OpId> = told().flat_map(|told| told.operations.iter().copied()).collect();
     let wrong: Vec<OpId> = told().flat_map(|told| told.guilty.iter().copied()).collect();
     let mut taken = overview.near.clone();
     let ops: Vec<OpId> = taken.iter().map(|row| row.1).collect();
-    let lines = outcomes[0].lines.as_ref().map(|lines| lines.of(history, &ops)).unwrap_or_default();
+    let lines = lines.map(|lines| lines.of(history, &ops)).unwrap_or_default();
     let axis = rows::Axis::of(history);
     let (lane_of, names) = lanes(history, &axis);
     let objects = &overview.objects;
     // Short numbers are shown as they stand in the log.
     let origin = history.shown(axis.first);
-    let origin =
-        (history.is_timed() && history.clock() != Clock::Dates && origin < 1 << 40).then_some(origin);
+    let ruler = Ruler::of(history);
+    let origin = (history.is_timed() && !ruler.is_in_nanoseconds && origin < 1 << 40).then_some(origin);
     let mut data = json!({
         "origin": origin,
         "n": history.len(), "span": axis.span, "lanes": names, "timed": history.is_timed(),
-        "dates": history.clock() == Clock::Dates,
-        "unit": if let Clock::Fractions(unit) = history.clock() { unit } else { 1 },
+        "dates": ruler.is_in_nanoseconds, "unit": 1,
         "faults": faults::of(history, &axis), "wrong": wrong.iter().map(|op| op.0).collect::<Vec<_>>(),
     });
     let packed = loop {
         if taken.len() < history.len() && data["counts"].is_null() {
             (data["counts"], data["latency"]) = counted(history, &axis, &lane_of, names.len());
         }
-        (data["p"], data["r"]) = rows::json(history, &axis, &taken, &matter, &lane_of, &lines);
+        (data["p"], data["r"]) = rows::json(history, &axis, &taken, (&matter, &called), &lane_of, &lines);
         data["objects"] = states::json(history, &axis, objects, &taken);
         let mut packer = flate2::write::ZlibEncoder::new(Vec::new(), flate2::Compression::new(3));
         let bytes = packer.write_all(data.to_string().as_bytes()).and_then(|()| packer.finish());
@@ -71,9 +76,14 @@ pub(super) fn draw(outcomes: &[Outcome], history: &History, overview: &Overview)
                 span .range {}
             }
             div .lanes { canvas tabindex="0" role="img" aria-label="Timeline. Arrows pan, plus and minus zoom. The table below has the same operations." {} }
+            p .legend {
+                span .key.plain { "ok" } " " span .key.failed { "failed" } " " span .key.unknown { "outcome unknown" }
+                @if !matter.is_empty() { " " span .key.part { "part of the violation" } " " span .key.guilty { "does not fit" } }
+                @if data["faults"].as_array().is_some_and(|faults| !faults.is_empty()) { " " span .key.mark { "fault" } }
+            }
             pre .recorded aria-live="polite" { "Click an operation to see its recorded line. Drag to pan. Hold Ctrl and turn the wheel to zoom." }
             p .faint {
-                @if history.is_timed() && origin.is_none() { "Times count from " (history.time(axis.first)) ". " }
+                @if history.is_timed() && origin.is_none() { "Times count from " (ruler.origin(axis.first)) ". " }
                 @if !history.is_timed() { "There are no times: operations stand in the order of the input. " }
                 @if taken.len() < history.len() { (count(taken.len(), "operation")) " are here in full. The others are counted, and drawn as pale bands. " }
                 @if !objects.is_empty() { "Green rows show the objects: the last write, or the state in one order that explains the results, as far as there is one." }

@@ -5,8 +5,7 @@ use super::cause::Cause;
 use super::palette::{BAD, FAIL, INFO, LINE, MARK, OK};
 use super::rows::grouped;
 use crate::crashes::crash_text;
-use crate::notation::clip;
-use crate::notation::count;
+use crate::notation::{Ruler, clip, count};
 use maud::{Markup, html};
 use tribunal_history::history::{EventKind, History, NEVER, OpId, Outcome};
 
@@ -86,7 +85,12 @@ pub(super) fn draw(history: &History, cause: Option<&Cause>) -> Markup {
     let guilty_at = cause.and_then(|cause| cause.guilty.first()).map_or(from, |op| window(history, &[*op]).0);
     let sum = |of: fn(&Bucket) -> usize| buckets.iter().map(of).sum::<usize>();
     let (ok, info, fail) = (sum(|b| b.ok), sum(|b| b.info), sum(|b| b.fail));
-    let unit = if history.is_timed() { "time" } else { "place in the input (there are no times)" };
+    let ruler = Ruler::of(history);
+    let unit = if history.is_timed() {
+        ruler.between(axis.low, axis.high)
+    } else {
+        "place in the input (there are no times)".into()
+    };
     let spoken = format!(
         "{}: {ok} ok, {info} of unknown outcome, {fail} failed; {}",
         count(history.len(), "operation"),
@@ -107,7 +111,7 @@ pub(super) fn draw(history: &History, cause: Option<&Cause>) -> Markup {
                 }
             }
             p .ends {
-                span { (history.time(axis.low)) } span { (unit) } span { (history.time(axis.high)) }
+                span { (ruler.origin(axis.low)) } span { (unit) } span { (history.time(axis.high)) }
             }
             p .legend {
                 " " span .key.ok { (grouped(ok as i128)) " ok" }

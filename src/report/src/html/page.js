@@ -165,11 +165,12 @@
   // The names of the rows stay in sight when a picture scrolls, and so does the state at its left edge.
   for (const view of document.querySelectorAll(".figure")) {
     view.addEventListener("scroll", () => {
-      for (const name of view.querySelectorAll("svg text.name")) {
+      const picture = [...view.children].find((svg) => svg.getClientRects().length);
+      for (const name of picture.querySelectorAll("text.name")) {
         name.ownerSVGElement.append(name);
         name.style.translate = `${view.scrollLeft / name.ownerSVGElement.getScreenCTM().a}px`;
       }
-      const states = [...view.querySelectorAll("svg .held g")].map((state) => [state.querySelector("rect").getBBox(), state.querySelector("text")]);
+      const states = [...picture.querySelectorAll(".held g")].map((state) => [state.querySelector("rect").getBBox(), state.querySelector("text")]);
       for (const [box, text] of states) {
         const hidden = view.scrollLeft / text.ownerSVGElement.getScreenCTM().a + states[0][0].x - box.x;
         text.style.translate = `${Math.max(0, Math.min(hidden, box.width - text.getComputedTextLength() - 12))}px`;

@@ -3,11 +3,12 @@
 //! The operations are sorted by start, and the ones nearest to an important operation are taken. If none is important, the first
 //! ones are taken.
 
-use crate::notation::{clip, process, short};
+use crate::notation::{clip, label, process};
 use maud::{Markup, html};
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, HashMap};
 use tribunal_base::sort::Sort;
+use tribunal_explain::Name;
 use tribunal_history::history::{History, NEVER, OpId, Outcome};
 
 /// Characters of a value.
@@ -84,12 +85,13 @@ pub(super) fn json(
     history: &History,
     axis: &Axis,
     taken: &[(usize, OpId)],
-    matter: &[OpId],
+    (matter, called): (&[OpId], &[&Name]),
     lane_of: &[usize],
     lines: &BTreeMap<u64, String>,
 ) -> (Value, Value) {
     let (mut names, mut known, mut taken) = (Vec::new(), HashMap::new(), taken.to_vec());
     taken.sort_by_rank();
+    let has_several_objects = history.key_count() + history.lock_count() > 1;
     let row = |(place, op): (usize, OpId)| {
         let (own, line) = (history.process(op), history.line(op));
         let index = *known.entry(own).or_insert_with(|| {
@@ -102,7 +104,13 @@ pub(super) fn json(
             Outcome::Fail => 1,
             Outcome::Info => 2,
         };
-        let (text, length) = (clip(&short(history, op, LONGEST), 2 * LONGEST), end.map(|end| end - start));
+        // The operations of a violation are called as in its picture.
+        let name = called
+            .iter()
+            .find(|name| name.op == op)
+            .map(|name| name.long_label.as_ref().unwrap_or(&name.label));
+        let text = name.cloned().unwrap_or_else(|| label(history, op, LONGEST, has_several_objects));
+        let (text, length) = (clip(&text, 2 * LONGEST), end.map(|end| end - start));
         let (matters, lane) = (u8::from(matter.contains(&op)), lane_of[own.index()]);
         json!([place, op.0, line, index, text, start, length, outcome, matters, lane, lines.get(&line)])
     };

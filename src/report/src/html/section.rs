@@ -2,9 +2,9 @@
 
 use super::cause::{Cause, cause};
 use super::{cycle, figure, lattice, levels, overview, timeline};
-use crate::explain::{correction, in_time, said};
+use crate::explain::{correction, in_time, label, said};
 use crate::notation::count;
-use crate::notation::{clip, short, who};
+use crate::notation::{clip, who};
 use crate::{Outcome, profile};
 use maud::{Markup, html};
 use tribunal_base::sort::Sort;
@@ -24,13 +24,7 @@ pub(super) fn details(outcomes: &[Outcome], history: &History, inapplicable: &[M
         return events;
     }
     let mut violated: Vec<(&Outcome, Cause)> = Vec::new();
-    // The weakest model says most, because a history that violates it also violates the stronger ones.
-    let mut by_strength: Vec<&Outcome> = outcomes.iter().collect();
-    by_strength.sort_by_rank_of(|outcome| {
-        let is_weakest = outcome.standing.is_some_and(|standing| standing.weakest);
-        (is_weakest, Model::NAMED.iter().position(|&model| model == outcome.model))
-    });
-    for &outcome in by_strength.iter().rev() {
+    for outcome in weakest_first(outcomes) {
         if let Some(explanation) = outcome.explanation.as_ref().filter(|told| told.figure.is_none()) {
             violated.push((outcome, cause(explanation, history)));
         }
@@ -65,20 +59,32 @@ pub(super) fn details(outcomes: &[Outcome], history: &History, inapplicable: &[M
     }
 }
 
-fn violation(cause: &Cause, history: &History) -> Markup {
+/// The weakest model says most, because a history that violates it also violates the stronger ones.
+pub(super) fn weakest_first(outcomes: &[Outcome]) -> Vec<&Outcome> {
+    let mut sorted: Vec<&Outcome> = outcomes.iter().collect();
+    sorted.sort_by_rank_of(|outcome| {
+        let is_weakest = outcome.standing.is_some_and(|standing| standing.weakest);
+        (is_weakest, Model::NAMED.iter().position(|&model| model == outcome.model))
+    });
+    sorted.reverse();
+    sorted
+}
+
+pub(super) fn violation(cause: &Cause, history: &History) -> Markup {
     let left_out = history.len().saturating_sub(cause.operations.len());
     let forced = || cause.arrows.iter().filter(|arrow| arrow.forced());
     html! {
         p .sentence { (clip(&cause.sentence, 1_000)) "." }
         (cycle::section(&cause.cycle))
         (timeline::draw(history, cause))
-        @if cause.lane.is_none() {
-            p .legend {
-                @if !cause.guilty.is_empty() { " " span .key.guilty { "does not fit" } }
-                @if forced().next().is_some() { " " span .key.forced { "forced order" } }
-                @if !cause.arrows.iter().all(super::cause::Arrow::forced) { " " span .key.help { "read by" } }
-                @if cause.operations.iter().any(|&op| history.outcome(op) == Effect::Info) { " " span .key.info { "outcome unknown" } }
-            }
+        p .legend {
+            span .key.plain { "an operation, from its call to its response" }
+            @if !cause.guilty.is_empty() { " " span .key.guilty { "does not fit" } }
+            @if let Some(lane) = &cause.lane { " " span .key.held { "top row: " (lane.name) } }
+            @if cause.operations.iter().any(|&op| timeline::has_lease(history, op)) { " " span .key.lease { "lease" } }
+            @if forced().next().is_some() { " " span .key.forced { "forced order" } }
+            @if !cause.arrows.iter().all(super::cause::Arrow::forced) { " " span .key.help { "read by" } }
+            @if cause.operations.iter().any(|&op| history.outcome(op) == Effect::Info) { " " span .key.info { "outcome unknown" } }
         }
         (story(history, cause))
         @if !cause.more.is_empty() { p .because { (clip(&cause.more, 1_500)) } }
@@ -137,7 +143,7 @@ fn operations(history: &History, cause: &Cause) -> Markup {
                             td .number { (op) }
                             td .number { @if history.line(op) > 0 { (history.line(op)) } }
                             td { (who(history, op)) }
-                            td .mono { (clip(&short(history, op, 48), 160)) }
+                            td .mono { (clip(&label(history, &cause.operations, &cause.names, op, 48), 160)) }
                             @if history.is_timed() {
                                 td .number { (time(history.start(op))) }
                                 td .number { (time(history.end(op))) }

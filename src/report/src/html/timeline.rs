@@ -2,19 +2,24 @@
 
 use super::arrows::{self, Arrow, Spot, number};
 use super::cause::Cause;
-use super::palette::{BAD, BAD_SOFT, FAINT, GOOD_SOFT, INFO, INK, LETTERS, LINE, OP, OP_LINE, PANEL, PAPER};
+use super::palette::{
+    BAD, BAD_SOFT, FAINT, GOOD_SOFT, INFO, INK, LETTERS, LINE, MARK, OP, OP_LINE, PANEL, PAPER,
+};
 use super::place::{Bar, place};
 use crate::crashes;
 use crate::explain::{Lane, label, spans};
 use crate::look::plain_width;
-use crate::notation::{clip, process, words};
+use crate::notation::{Ruler, clip, process, words};
 use maud::{Markup, PreEscaped, html};
 use tribunal_base::sort::Sort;
 use tribunal_explain::State;
-use tribunal_history::history::{History, OpId, Outcome, ProcessId};
+use tribunal_history::history::{Function, History, OpId, Outcome, ProcessId};
 
 /// The width of the picture in points, if its labels allow it.
 const WIDTH: f64 = 1040.0;
+/// The same on a phone. A wider picture shrinks to `SMALLEST` of its size, and then scrolls.
+const NARROW: f64 = 366.0;
+const SMALLEST: f64 = 0.7;
 /// Beside the last bar.
 const RIGHT: f64 = 14.0;
 const BAR: f64 = 26.0;
@@ -32,15 +37,24 @@ const LONGEST: usize = 16;
 pub(super) fn draw(history: &History, cause: &Cause) -> Markup {
     html! {
         div .scroll .figure tabindex="0" role="group" aria-label="Picture of the violation; the table below says the same" {
-            (picture(history, cause, None))
+            (sized(history, cause, None, false))
+            (sized(history, cause, None, true))
         }
     }
 }
 
 /// The picture alone; with a style, as a document of its own.
 pub(super) fn picture(history: &History, cause: &Cause, style: Option<&str>) -> Markup {
+    sized(history, cause, style, false)
+}
+
+/// A narrow picture has the short names of operations, and the name of its lane above the lane.
+fn sized(history: &History, cause: &Cause, style: Option<&str>, is_narrow: bool) -> Markup {
     let ops = &cause.operations;
-    let label = |&op: &OpId| clip(&label(history, ops, &cause.names, op, LONGEST), 60);
+    let label = |&op: &OpId| match cause.names.iter().find(|name| is_narrow && name.op == op) {
+        Some(name) => clip(&name.label, 60),
+        None => clip(&label(history, ops, &cause.names, op, LONGEST), 60),
+    };
     let labels: Vec<String> = ops.iter().map(label).collect();
     let spans = spans(history, ops);
     let bar = |(op, label): (&OpId, &String)| Bar {
@@ -54,11 +68,12 @@ pub(super) fn picture(history: &History, cause: &Cause, style: Option<&str>) -> 
     processes.dedup();
     let names: Vec<String> = processes.iter().map(|&id| process(history, id)).collect();
     let lane = cause.lane.as_ref();
-    let all_names = names.iter().map(String::as_str).chain(lane.map(|lane| lane.name.as_str()));
+    let all_names =
+        names.iter().map(String::as_str).chain(lane.filter(|_| !is_narrow).map(|lane| lane.name.as_str()));
     let longest = all_names.map(plain_width).max().unwrap_or(0);
     let top_row = if lane.is_some() { TOP + LANE + 12.0 } else { TOP };
     let margin = points(longest) + 18.0;
-    let placed = place(&bars, WIDTH - margin - RIGHT);
+    let placed = place(&bars, if is_narrow { NARROW } else { WIDTH } - margin - RIGHT);
     // Arrows need room between the rows.
     let row = if cause.arrows.is_empty() { ROW - 16.0 } else { ROW };
     let (lanes, rows) = lanes(history, ops, &processes, &placed.bars, (top_row, row));
@@ -94,7 +109,8 @@ pub(super) fn picture(history: &History, cause: &Cause, style: Option<&str>) -> 
     }
     let alone = style.map(|_| "http://www.w3.org/2000/svg");
     html! {
-        svg .timeline xmlns=[alone] width=(number(width)) height=(number(height)) viewBox={ "0 0 " (number(width)) " " (number(height)) }
+        svg .timeline .narrow[is_narrow] style=[is_narrow.then(|| format!("min-width:{}px", number(SMALLEST * width)))]
+            xmlns=[alone] width=(number(width)) height=(number(height)) viewBox={ "0 0 " (number(width)) " " (number(height)) }
             font-family=(LETTERS) role="img" aria-label=(spoken(history, cause)) {
             @if let Some(style) = style {
                 style { (PreEscaped(style)) }
@@ -106,10 +122,11 @@ pub(super) fn picture(history: &History, cause: &Cause, style: Option<&str>) -> 
                 text .name x="4" y=(number(top + 17.0)) font-size="13" font-weight="700" fill=(INK) { (name) }
             }
             @if timed { (axis(history, &placed.ticks, margin, width, height)) }
-            @if let Some(lane) = lane { (held(lane, &placed.ticks, margin, width - RIGHT)) }
+            @if let Some(lane) = lane { (held(lane, &placed.ticks, (margin, width - RIGHT), is_narrow)) }
             @for line in crashes::among(history, ops) {
                 (crash(history, &line, margin + crashes::place(&placed.ticks, line.time, placed.width), &processes, &rows))
             }
+            @for (&op, &spot) in ops.iter().zip(&spots) { (lease(history, op, spot, &placed.ticks, (margin, width - RIGHT))) }
             (arrows::lines(&arrows, false))
             @for (i, &op) in ops.iter().enumerate() {
                 (bar_of(history, op, &labels[i], spots[i], bars[i].end.is_none(), cause))
@@ -121,7 +138,7 @@ pub(super) fn picture(history: &History, cause: &Cause, style: Option<&str>) -> 
 }
 
 /// What the object held, from change to change.
-fn held(lane: &Lane, ticks: &[(f64, Option<i64>)], margin: f64, right: f64) -> Markup {
+fn held(lane: &Lane, ticks: &[(f64, Option<i64>)], (margin, right): (f64, f64), is_narrow: bool) -> Markup {
     let x = |time: i64| (crashes::place(ticks, time, right - margin) + margin).min(right);
     let begins: Vec<f64> =
         lane.held.iter().enumerate().map(|(i, held)| if i == 0 { margin } else { x(held.0) }).collect();
@@ -130,7 +147,7 @@ fn held(lane: &Lane, ticks: &[(f64, Option<i64>)], margin: f64, right: f64) -> M
         begins.iter().zip(ends).zip(&lane.held).map(|((&from, to), held)| (from, to, &held.1)).collect();
     html! {
         g .held {
-            text .name x="4" y=(number(TOP + 17.0)) font-size="13" font-weight="700" fill=(INK) { (lane.name) }
+            text .name x="4" y=(number(if is_narrow { TOP - 12.0 } else { TOP + 17.0 })) font-size="13" font-weight="700" fill=(INK) { (lane.name) }
             @for (i, &(from, to, state)) in stretches.iter().enumerate().filter(|(_, stretch)| stretch.1 > stretch.0 && *stretch.2 != State::Unknown) {
                 @let text = &state.to_string();
                 g {
@@ -214,10 +231,38 @@ fn bar_of(history: &History, op: OpId, label: &str, spot: Spot, open: bool, caus
                 text .place x=(number(spot.left + 2.0)) y=(number(spot.top - 3.0)) font-size="10" fill=(FAINT) { "line " (history.line(op)) }
             }
             @if let Some(instead) = cause.instead.as_ref().filter(|_| guilty) {
-                text .instead x=(number(spot.right)) y=(number(spot.top + BAR + 15.0)) font-size="12" font-weight="700" fill=(BAD) text-anchor="end" { (instead) }
+                text .instead x=(number(spot.right.max(points(plain_width(&instead.to_string())) + 4.0))) y=(number(spot.top + BAR + 15.0)) font-size="12" font-weight="700" fill=(BAD) text-anchor="end" { (instead) }
             }
         }
     }
+}
+
+/// A dashed line below an acquire, up to the end of its lease or the edge of the picture.
+fn lease(
+    history: &History,
+    op: OpId,
+    spot: Spot,
+    ticks: &[(f64, Option<i64>)],
+    (left, right): (f64, f64),
+) -> Markup {
+    let Some(until) = history.until(op).filter(|_| has_lease(history, op)) else { return html! {} };
+    let shown: Vec<(f64, Option<i64>)> =
+        ticks.iter().map(|&(x, time)| (x, time.map(|time| history.shown(time)))).collect();
+    let is_in_sight = shown.iter().any(|tick| tick.1 >= Some(until));
+    let end = if is_in_sight { left + crashes::place(&shown, until, right - left) } else { right };
+
+    let tip = if is_in_sight { "m0 -4 v8" } else { "m-5 -4 l5 4 l-5 4" };
+    html! {
+        path .lease d={ "M" (number(spot.left)) " " (number(spot.top + BAR + 3.0)) " H" (number(end)) " " (tip) }
+            fill="none" stroke=(MARK) stroke-width="1.5" stroke-dasharray="5 2" { title { "the lease" } }
+    }
+}
+
+/// Whether an operation got a lock for a limited time.
+pub(super) fn has_lease(history: &History, op: OpId) -> bool {
+    history.function(op) == Function::Acquire
+        && history.answer(op) != Some(false)
+        && history.until(op).is_some()
 }
 
 /// A line through the rows of the processes that a crash ends.
@@ -242,14 +287,15 @@ fn crash(
 /// The times below the rows, from the first one on; `//` where a long stretch is cut short.
 fn axis(history: &History, ticks: &[(f64, Option<i64>)], margin: f64, width: f64, height: f64) -> Markup {
     let base = ticks.iter().find_map(|tick| tick.1).unwrap_or(0);
+    let ruler = Ruler::of(history);
     let mut free = 0.0;
     let mut shown: Vec<(f64, f64, String, bool)> = Vec::new();
     for &(place, time) in ticks {
         let x = place + margin;
         let text = match time {
             None => "//".to_owned(),
-            Some(time) if time == base => history.time(time),
-            Some(time) => history.time_after(base, time),
+            Some(time) if time == base => ruler.origin(time),
+            Some(time) => ruler.offset(base, time),
         };
         // A label that would run over the edge is moved inwards.
         let x_text = x.min(width - points(text.len()) + 2.0);

@@ -2,8 +2,7 @@
 //! they would fit with that result.
 
 use super::by_steps::opposite;
-use crate::explain::shown::FEW;
-use crate::explain::shown::{changes, effects, holders, total, writes};
+use crate::explain::shown::{FEW, changes, effects, holders, total, writes};
 use crate::explain::{Explanation, spans};
 use crate::notation::LONGEST;
 use crate::notation::{embed, found, value, who, words};
@@ -67,7 +66,7 @@ pub(in crate::explain) fn of(
         // In protocols, timestamps decide what is right, not the order of the picture.
         _ if matches!(model, Model::Protocol(_)) => None,
         (Function::Txn, _) => scene.of_transaction(model).map(Correction::Rule),
-        (Function::Read, SpecKind::Bank) => Some(format!("should add up to {}", total(history)?).into()),
+        (Function::Read, SpecKind::Bank) => Some(Correction::Total(total(history)?)),
         (Function::Read, SpecKind::Counter) => other_value().or_else(rival).or_else(wrong_here),
         (Function::Read, SpecKind::AppendList | SpecKind::Set | SpecKind::MvRegister) => scene
             .of_elements(mine)

@@ -1,11 +1,9 @@
 //! The correction of an operation that one order leads up to.
 
-use crate::explain::shown::FEW;
-use crate::explain::shown::changes;
-use crate::notation::LONGEST;
-use crate::notation::{embed, found, who};
-use crate::state::Correction;
-use crate::state::State;
+use crate::explain::bank;
+use crate::explain::shown::{FEW, changes};
+use crate::notation::{LONGEST, embed, found, who};
+use crate::state::{Correction, State};
 use tribunal_checker::history::{Datum, Function, History, OpId, Outcome, Value};
 use tribunal_checker::spec::{Contents, Snapshot, SpecKind};
 use tribunal_checker::steps::Steps;
@@ -68,6 +66,9 @@ pub(in crate::explain) fn of(
     let holders = steps.holds(steps.behind);
     if (spec, function) == (SpecKind::Bank, Function::Read) && is_whole && !steps.moments.is_empty() {
         return balances(history, mine, &holders).map(Correction::Rule);
+    }
+    if function == Function::Transfer && is_whole {
+        return bank::overdraft(history, mine, &steps.holds(steps.order.len())).map(Correction::Rule);
     }
     // If the lock changed hands meanwhile, the last holder is the one that left no room.
     let holder = [steps.order.len(), steps.behind]

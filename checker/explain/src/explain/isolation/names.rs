@@ -2,9 +2,9 @@
 
 use super::Scene;
 use crate::explain::Name;
-use crate::notation::{micro_did, transaction, who};
+use crate::notation::{micro_did_among, total, transaction, who};
 use tribunal_checker::history::{Datum, Function, MicroOp, OpId, Outcome};
-use tribunal_checker::isolation::{Proof, Step};
+use tribunal_checker::isolation::{Anomaly, Proof, Step};
 
 /// Steps of a transaction that are written out.
 const STEPS: usize = 5;
@@ -41,7 +41,7 @@ impl Scene<'_> {
         let mut steps = Vec::new();
         let mut corrected = false;
         for micro in self.history.micros(op).filter(matters) {
-            let did = micro_did(self.history, micro);
+            let did = micro_did_among(self.history, self.order, micro);
             let is_wrong = |step: &&Step| {
                 micro.function == Function::Read
                     && micro.key().map(|key| key.0) == step.key
@@ -74,6 +74,15 @@ impl Scene<'_> {
             let other = shown.iter().rposition(|step| step.key().is_none_or(|key| !keys.contains(&key.0)));
             shown.remove(other.unwrap_or(shown.len() - 1));
         };
+        // Shortened balances would say nothing.
+        let total = self
+            .history
+            .micros(op)
+            .next()
+            .filter(|_| all == 1)
+            .and_then(|read| total(self.history, read.value));
+        let total = total.filter(|_| self.violation.anomaly == Anomaly::WrongTotal);
+        let long_label = total.map(|total| format!("{label}: read balances, {total} in all")).or(long_label);
         Name { op, label, long_label, sentence, corrected }
     }
 }

@@ -17,6 +17,13 @@ pub(in crate::explain) fn add(
     if violation.anomaly == Anomaly::WrongCount {
         return of_count(history, violation, told);
     }
+    if let Some(Correction::Total(total)) = told.instead {
+        return with_lane(
+            history,
+            told,
+            Lane::of_states("total".into(), vec![(i64::MIN, State::Number(total))]),
+        );
+    }
     let name = |op: u32| told.names.iter().find(|name| name.op == OpId(op)).map(|name| name.label.clone());
     let (mut key, mut instead) = (violation.key, None);
     match &violation.proof {

@@ -104,9 +104,10 @@ impl Draft<'_> {
         };
         self.header = Some(header);
 
-        // `run` says how the history was recorded.
+        // These say how the history was recorded.
         let left = row.left.iter().map(|&(name, _)| found.called.name(name));
-        left.filter(|&name| name != "run").try_for_each(|name| self.ledger.column(&self.source, name, 1))
+        left.filter(|&name| !["run", "rust", "test", "violation"].contains(&name))
+            .try_for_each(|name| self.ledger.column(&self.source, name, 1))
     }
 
     /// Gives a queue this capacity, which is stored as its initial value.

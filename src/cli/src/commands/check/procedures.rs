@@ -11,7 +11,7 @@ use tribunal_checker::limits::{Asked, Procedures};
 #[derive(Args, Clone, Default, Debug)]
 #[command(next_help_heading = "Procedures")]
 pub(crate) struct ProcedureArgs {
-    /// Say which procedures were tried, which of them had an answer, why the others had none, and how long each took
+    /// Say which procedures were tried, which of them decided, why the others did not, and how long each took
     #[arg(long, conflicts_with = "checkpoint")]
     trace: bool,
 

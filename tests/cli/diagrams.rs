@@ -1,0 +1,110 @@
+//! What a report must show of times, lists, leases and banks.
+
+use crate::support::{folder, run_in};
+use serde_json::{Value, json};
+
+/// The report for the terminal on one line, and the page.
+fn reports(lines: &[Value], model: &str) -> (String, String) {
+    let text: String = lines.iter().map(|line| format!("{line}\n")).collect();
+    let folder = folder(&[("h.jsonl", &text)]);
+    let ran = run_in(folder.path(), &["check", "h.jsonl", "-m", model, "--report", "page.html"]);
+    assert_eq!(ran.code, 1, "{}{}", ran.out, ran.err);
+
+    let page = std::fs::read_to_string(folder.path().join("page.html")).unwrap();
+    (ran.out.split_whitespace().collect::<Vec<_>>().join(" "), page)
+}
+
+#[track_caller]
+fn both_have((terminal, page): &(String, String), texts: &[&str]) {
+    for text in texts {
+        assert!(terminal.contains(text), "{text}: {terminal}");
+        assert!(page.contains(text), "the page lacks {text}");
+    }
+}
+
+/// Operations of different processes one after the other. Each takes `length`, and so does the pause after it.
+fn in_turn(operations: impl IntoIterator<Item = Value>, length: i64) -> Vec<Value> {
+    let timed = |(at, mut operation): (i64, Value)| {
+        operation["process"] = at.into();
+        operation["start"] = (7_000_000_000 + 2 * at * length).into();
+        operation["end"] = (7_000_000_000 + (2 * at + 1) * length).into();
+        operation
+    };
+    (0..).zip(operations).map(timed).collect()
+}
+
+#[test]
+fn an_axis_names_the_unit_that_it_assumes() {
+    let stale =
+        || [("write", 1), ("write", 2), ("read", 1)].map(|(f, value)| json!({"f": f, "value": value}));
+    both_have(&reports(&in_turn(stale(), 1_250_000), "linearizable"), &["7000000000 (as ns)", "+6.25 ms"]);
+
+    let (terminal, page) = reports(&in_turn(stale(), 3), "linearizable");
+    assert!(
+        terminal.contains("+15") && !terminal.contains("(as ") && page.contains("15 ticks"),
+        "{terminal}"
+    );
+}
+
+#[test]
+fn long_lists_show_where_they_differ() {
+    for place in [0, 1, 9, 18] {
+        let right: Vec<i64> = (100..120).collect();
+        let mut swapped = right.clone();
+        swapped.swap(place, place + 1);
+        let (first, second) = (right[place], right[place + 1]);
+
+        let append = |element: &i64| json!({"f": "append", "key": "x", "value": element});
+        let read = json!({"f": "read", "key": "x", "value": swapped});
+        let plain = reports(&in_turn(right.iter().map(append).chain([read]), 1), "linearizable");
+        both_have(&plain, &[&format!("{second},{first}")]);
+
+        let append = |element: &i64| json!({"f": "txn", "value": [["append", "x", element]]});
+        let reads = [&right, &swapped].map(|list| json!({"f": "txn", "value": [["r", "x", list]]}));
+        let transactions = reports(&in_turn(right.iter().map(append).chain(reads), 1), "read-committed");
+        both_have(&transactions, &[&format!("{first},..]"), &format!("{second},..]"), "where T"]);
+    }
+}
+
+#[test]
+fn a_lock_shows_its_lease() {
+    let acquire = |until: i64| json!({"f": "acquire", "lock": "door", "until": until});
+    let both = reports(&in_turn([acquire(7_100_000_000), acquire(7_102_000_000)], 1_000_000), "linearizable");
+
+    both_have(&both, &["acquire for 100 ms", "The lease of P0 was to end 97 ms after"]);
+    assert!(both.1.contains("<path class=\"lease\""));
+}
+
+fn bank(operations: impl IntoIterator<Item = Value>) -> Vec<Value> {
+    [vec![json!({"tribunal": 1, "initial": {"ann": 10, "bob": 10}})], in_turn(operations, 1)].concat()
+}
+
+fn transfer(amount: i64) -> Value {
+    json!({"f": "transfer", "value": {"from": "ann", "to": "bob", "amount": amount}})
+}
+
+#[test]
+fn a_bank_shows_its_totals() {
+    let audit = || json!({"f": "read", "value": {"ann": 10, "bob": 13}});
+    let history = bank([transfer(3), audit(), audit()]);
+
+    for model in ["linearizable", "snapshot-isolation"] {
+        let both = reports(&history, model);
+        both_have(&both, &["add up to 23, but the accounts hold 20 together"]);
+        assert!(!both.0.contains("NIL"), "{}", both.0);
+    }
+    assert!(reports(&history, "snapshot-isolation").0.contains("2 separate anomalies: 2 wrong total"));
+}
+
+#[test]
+fn a_bank_shows_its_overdrafts() {
+    for model in ["linearizable", "sequential"] {
+        both_have(
+            &reports(&bank([transfer(8), transfer(7)]), model),
+            &["an overdraft", "overdraws account ann"],
+        );
+    }
+
+    let audit = json!({"f": "read", "value": {"ann": -5, "bob": 25}});
+    both_have(&reports(&bank([audit, transfer(1)]), "linearizable"), &["an overdraft: account ann held -5"]);
+}
