@@ -13,6 +13,7 @@ db.execute("CREATE TABLE IF NOT EXISTS registers (key TEXT PRIMARY KEY, value IN
 
 
 def apply(request: dict[str, Any]) -> dict[str, Any]:
+    """The reply to one request."""
     key = request["key"]
     if request["f"] == "read":
         rows = db.execute("SELECT value FROM registers WHERE key = ?", [key]).fetchall()
