@@ -46,7 +46,11 @@ impl Violation {
     /// The HTML page, if the feature `html` is on.
     #[cfg(feature = "html")]
     pub(super) fn page(&self, test: &str) -> Option<String> {
-        Some(tribunal_report::page(test, &self.history, Some((&self.model.to_string(), &self.explanation))))
+        let model = self.model.to_string();
+        let violation = (model.as_str(), &self.explanation);
+        Some(tribunal_base::threads::on_large_stack(|| {
+            tribunal_report::page(test, &self.history, Some(violation))
+        }))
     }
 
     #[cfg(not(feature = "html"))]
