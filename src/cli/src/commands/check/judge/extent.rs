@@ -11,6 +11,7 @@ use std::collections::BTreeMap;
 use tribunal_checker::certificate::Refutation;
 use tribunal_checker::engine::{self, Options};
 use tribunal_checker::history::{History, KeyId, OpId, Outcome as Effect};
+use tribunal_checker::isolation::has_looks;
 use tribunal_checker::limits::{Limits, briefly};
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::{Object, SpecKind, object_of};
@@ -24,6 +25,9 @@ const BUDGET_FOR_ALL: usize = 20_000_000;
 
 /// What a check costs beside its operations.
 const OVERHEAD: usize = 200;
+
+/// Looking at this many rows counts as one operation.
+const ROWS_OF_AN_OPERATION: usize = 64;
 
 /// The bytes for the tables of one search. They bound its steps.
 const TABLES: u64 = 32 << 20;
@@ -48,7 +52,8 @@ impl Judge {
         let (Answer::Violated(refutation), Some(spec)) = (&outcome.answer, outcome.spec) else { return };
         let (options, _handle) = self.begin(case);
         let memory = Some(options.limits.memory.map_or(TABLES, |most| most.min(TABLES)));
-        let timeout = options.limits.timeout.map(|timeout| timeout.saturating_sub(outcome.elapsed));
+        // A check that outlasts the timeout is left behind with its report. So there must be time to end the last one.
+        let timeout = options.limits.timeout.map(|timeout| timeout.saturating_sub(3 * outcome.elapsed) / 2);
 
         let mut survey = Survey {
             judge: self,
@@ -80,7 +85,8 @@ impl Judge {
 impl Survey<'_> {
     /// The refutation of a part, if the budget allows to find one.
     fn refute(&mut self, length: usize, part: impl FnOnce() -> History) -> Option<(History, Refutation)> {
-        let Some(left) = self.budget.checked_sub(length + OVERHEAD) else {
+        let has_time = self.options.limits.timeout.is_none_or(|timeout| !timeout.is_zero());
+        let Some(left) = self.budget.checked_sub(length.saturating_add(OVERHEAD)).filter(|_| has_time) else {
             self.is_partial = true;
             return None;
         };
@@ -151,6 +157,10 @@ impl Survey<'_> {
 
     fn anomalies(&mut self, history: &History, first: Refutation) -> Option<String> {
         let all: Vec<OpId> = history.ops().collect();
+        // A scan is one operation, but may have to look at every row.
+        let rows = if has_looks(history) { history.key_count() } else { 0 };
+        let cost = all.len().saturating_mul(1 + rows / ROWS_OF_AN_OPERATION);
+
         let mut forgotten: Vec<OpId> = Vec::new();
         let mut counts: Vec<(String, usize)> = Vec::new();
 
@@ -179,7 +189,7 @@ impl Survey<'_> {
                 break;
             }
             found = self
-                .refute(all.len(), || history.subset(&all, &forgotten))
+                .refute(cost, || history.subset(&all, &forgotten))
                 .map(|(part, refutation)| (Some(part), refutation));
         }
 
