@@ -16,6 +16,8 @@ pub(crate) struct Header {
     pub(crate) versions: bool,
     /// The history is part of a longer one. A value that no operation here wrote existed before.
     pub(crate) is_excerpt: bool,
+    /// A Rust test saved the history, so its data type may be one that only the test knows.
+    pub(crate) is_of_rust_test: bool,
     /// The store's own version order for some keys, as the operations that wrote the versions.
     pub(crate) orders: Vec<(String, Vec<OpId>)>,
 }

@@ -39,6 +39,9 @@ fn a_failed_test_leaves_a_page_and_a_history_that_shows_its_violation() {
         assert!(shown.out.contains(text), "{text}: {}", shown.out);
     }
 
+    let checked = run_in(folder.path(), &["check", named("history:")]);
+    assert!(checked.code == 2 && checked.out.contains("`tribunal show FILE`"), "{}", checked.out);
+
     assert_eq!(run_in(folder.path(), &["show", named("history:"), "-o", "shown.html"]).code, 0);
     for page in [folder.path().join("shown.html"), named("page:").into()] {
         let page = fs::read_to_string(page).unwrap();

@@ -102,10 +102,11 @@ impl Draft<'_> {
             }
             _ => row.bool(Field::Versions)? == Some(true),
         };
+        let left = row.left.iter().map(|&(name, _)| found.called.name(name));
+        header.is_of_rust_test = left.clone().any(|name| name == "rust");
         self.header = Some(header);
 
         // These say how the history was recorded.
-        let left = row.left.iter().map(|&(name, _)| found.called.name(name));
         left.filter(|&name| !["run", "rust", "test", "violation"].contains(&name))
             .try_for_each(|name| self.ledger.column(&self.source, name, 1))
     }

@@ -23,6 +23,9 @@ impl Draft<'_> {
             self.reject(error);
         }
         let history = match self.error.take() {
+            Some(error) if self.header.as_ref().is_some_and(|header| header.is_of_rust_test) => Err(error.help(
+                "a Rust test saved this: `tribunal show FILE` draws it, and TRIBUNAL_REPLAY=FILE makes the test check it again",
+            )),
             Some(error) => Err(error),
             None => {
                 self.begin_with(begins_with);
