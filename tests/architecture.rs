@@ -106,7 +106,7 @@ fn reports_check_nothing() {
     let needs = &crates["tribunal-report"].needs;
     assert!(!needs.contains("tribunal-checker") && !needs.contains("tribunal-verify"), "{needs:?}");
 
-    assert_never_names(&["src/report/src"], &["make::", "::make"], "put it into the explanation");
+    assert_never_names(&["report/src"], &["make::", "::make"], "put it into the explanation");
 }
 
 #[test]
