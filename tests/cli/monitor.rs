@@ -1,8 +1,6 @@
 //! `monitor`: streams of events.
 
-#[path = "monitor/follow.rs"]
 mod follow;
-#[path = "monitor/transactions.rs"]
 mod transactions;
 
 use crate::support::{folder, objects, tribunal};

@@ -1,8 +1,6 @@
 //! `--spec my-type.rhai`: data types that the user defines, in every command that reads histories.
 
-#[path = "own_types/declared.rs"]
 mod declared;
-#[path = "own_types/named.rs"]
 mod named;
 
 use crate::support::{folder, run_in};

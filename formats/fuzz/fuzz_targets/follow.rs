@@ -1,7 +1,7 @@
 //! Any input can be read line by line as a stream of events.
 #![no_main]
 
-#[path = "../../tests/mangled/property.rs"]
+#[path = "../../tests/it/mangled/property.rs"]
 mod property;
 
 use libfuzzer_sys::fuzz_target;

@@ -2,7 +2,7 @@
 //! `cargo fuzz run read fuzz/corpus/read tests/seeds` begins with a history of each format.
 #![no_main]
 
-#[path = "../../tests/mangled/property.rs"]
+#[path = "../../tests/it/mangled/property.rs"]
 mod property;
 
 use libfuzzer_sys::fuzz_target;

@@ -1,12 +1,8 @@
 //! Mappings, fields that are not used, and `inspect`.
 
-#[path = "mapping/forms.rs"]
 mod forms;
-#[path = "mapping/frames.rs"]
 mod frames;
-#[path = "mapping/properties.rs"]
 mod properties;
-#[path = "mapping/verdicts.rs"]
 mod verdicts;
 
 use crate::support::{Ran, folder, run_in};

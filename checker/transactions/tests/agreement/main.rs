@@ -2,6 +2,8 @@
 
 mod memory;
 mod random;
+mod repeated;
+mod searches;
 
 use random::Random;
 use std::collections::BTreeMap;

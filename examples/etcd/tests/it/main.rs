@@ -1,0 +1,4 @@
+//! Tests against a real etcd.
+
+mod elections;
+mod kill;

@@ -1,0 +1,4 @@
+//! Tests against a real Redis.
+
+mod kill;
+mod log;

@@ -1,0 +1,33 @@
+//! The program as its callers see it: exit codes, streams, text.
+
+mod again;
+mod certify;
+mod ci;
+mod config;
+mod corpus;
+mod diagrams;
+mod exits;
+mod forms;
+mod generate;
+mod html;
+mod input;
+mod languages;
+mod limits;
+mod listings;
+mod monitor;
+mod outputs;
+mod own_types;
+mod profile;
+mod quorum;
+mod readme;
+mod recovery;
+mod reports;
+mod scripts;
+mod sentences;
+mod shards;
+mod show;
+mod shrink;
+mod support;
+mod systems;
+mod versions;
+mod wording;

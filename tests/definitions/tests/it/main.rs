@@ -1,0 +1,9 @@
+//! Holds the program to the definitions.
+
+mod agree;
+mod doors;
+mod hard;
+mod medium;
+mod medium_logs;
+mod medium_transactions;
+mod procedures;

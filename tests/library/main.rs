@@ -1,0 +1,13 @@
+//! The library as its users call it, and the structure of the workspace.
+
+mod architecture;
+#[cfg(all(feature = "proptest", feature = "shuttle"))]
+mod driver;
+mod face;
+#[cfg(feature = "cli")]
+mod footprints;
+mod harness;
+mod litmus;
+mod shrink;
+mod simulation;
+mod typed;

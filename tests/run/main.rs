@@ -1,0 +1,9 @@
+//! `tribunal run`, against adapters and real servers. A test whose server is not installed says so and passes.
+
+#![cfg(unix)]
+
+mod adapters;
+mod safety;
+mod servers;
+mod support;
+mod systems;
