@@ -1,4 +1,4 @@
-//! An adapter that was written against the protocol of a release still runs each workload of that release.
+//! Adapters, SQL scripts and Maelstrom nodes that were written for a release still run.
 
 use crate::{releases, tribunal};
 use std::fs;
@@ -9,8 +9,15 @@ use std::process::Command;
 /// On a busy machine a short run may prove too little, and is repeated at most this often.
 const ATTEMPTS: usize = 20;
 
-/// The releases that have `tribunal run`, if there is a Python for their adapters.
-fn releases_with_adapter() -> Vec<PathBuf> {
+/// The file of an adapter, and the options for its protocol.
+type Adapter = (&'static str, &'static [&'static str]);
+
+const PLAIN: Adapter = ("adapter.py", &[]);
+const SHARED: Adapter = ("shared_adapter.py", &["--adapter", "shared"]);
+const SQL: Adapter = ("sql_adapter.py", &["--adapter", "sql", "--dialect", "sqlite"]);
+
+/// The releases that have this program, if there is a Python for it.
+fn releases_with(program: &str) -> Vec<PathBuf> {
     let has_match_statement = Command::new("python3").args(["-S", "-c", "match 0:\n case _: pass"]).output();
     if !has_match_statement.is_ok_and(|ran| ran.status.success()) {
         // The test harness would hide what `eprintln!` prints.
@@ -18,17 +25,26 @@ fn releases_with_adapter() -> Vec<PathBuf> {
         return Vec::new();
     }
 
-    let found = Vec::from_iter(releases().into_iter().filter(|release| release.join("run").exists()));
+    let found =
+        Vec::from_iter(releases().into_iter().filter(|release| release.join("run").join(program).exists()));
     assert!(!found.is_empty(), "the adapters were found");
     found
 }
 
 /// Runs the release's adapter until the exit code is `expected`. Only the code `tolerated` and a vacuous run may come before.
-fn assert_exit(release: &Path, options: &[&str], mode: &str, expected: i32, tolerated: Option<i32>) {
+fn assert_exit(
+    release: &Path,
+    (file, protocol): Adapter,
+    options: &[&str],
+    mode: &str,
+    expected: i32,
+    tolerated: Option<i32>,
+) {
     let path = |name: &str| release.join("run").join(name).display().to_string();
-    let (config, adapter) = (path("options.toml"), path("adapter.py"));
+    let (config, adapter) = (path("options.toml"), path(file));
     let arguments =
-        [&["run", "--config", &config], options, &["--", "python3", "-S", &adapter, mode]].concat();
+        [&["run", "--config", &config], protocol, options, &["--", "python3", "-SB", &adapter, mode]]
+            .concat();
 
     for _ in 0..ATTEMPTS {
         let scratch = tempfile::tempdir().unwrap();
@@ -49,18 +65,54 @@ fn assert_exit(release: &Path, options: &[&str], mode: &str, expected: i32, tole
 
 #[test]
 fn a_released_adapter_runs_every_released_workload() {
-    for release in releases_with_adapter() {
-        let flags = fs::read_to_string(release.join("flags.txt")).unwrap();
-        let workloads = flags.lines().find_map(|line| line.strip_prefix("run --workload ")).expect("a list");
-        for workload in workloads.split(' ') {
-            assert_exit(&release, &["--workload", workload], "correct", 0, None);
+    for (adapter, lacking) in [(PLAIN, "scenarios"), (SHARED, "scenarios"), (SQL, "log")] {
+        for release in releases_with(adapter.0) {
+            let flags = fs::read_to_string(release.join("flags.txt")).unwrap();
+            let workloads =
+                flags.lines().find_map(|line| line.strip_prefix("run --workload ")).expect("a list");
+            for workload in workloads.split(' ').filter(|workload| ![lacking, "watch"].contains(workload)) {
+                assert_exit(&release, adapter, &["--workload", workload], "correct", 0, None);
+            }
         }
     }
 }
 
 #[test]
 fn lost_updates_behind_a_released_adapter_are_found() {
-    for release in releases_with_adapter() {
-        assert_exit(&release, &["--workload", "set", "--skip-warm-up"], "lossy", 1, Some(0));
+    for adapter in [PLAIN, SHARED] {
+        for release in releases_with(adapter.0) {
+            assert_exit(&release, adapter, &["--workload", "set", "--skip-warm-up"], "lossy", 1, Some(0));
+        }
+    }
+}
+
+/// Runs a command once with a correct program, and once with a lossy one.
+fn assert_told_apart(arguments: &[&str]) {
+    for (mode, code) in [("correct", 0), ("lossy", 1)] {
+        let scratch = tempfile::tempdir().unwrap();
+        let ran = tribunal(scratch.path(), &[arguments, &[mode]].concat());
+        let said = String::from_utf8_lossy(&[ran.stdout, ran.stderr].concat()).into_owned();
+        assert_eq!(ran.status.code(), Some(code), "{arguments:?} {mode}: {said}");
+    }
+}
+
+#[test]
+fn released_scripts_keep_their_verdicts() {
+    for release in releases_with(SQL.0) {
+        for script in ["saved/1.sql", "written.sql"] {
+            let [script, adapter] =
+                [script, SQL.0].map(|name| release.join("run").join(name).display().to_string());
+            let options = ["run", "--replay", &script, "--scenarios=2", "--op-timeout=2m"];
+            assert_told_apart(&[&options, SQL.1, &["--", "python3", "-S", &adapter]].concat());
+        }
+    }
+}
+
+#[test]
+fn a_released_maelstrom_node_keeps_its_verdicts() {
+    let options = "maelstrom test --node-count=2 --concurrency=2n --time-limit=2 --rate=100 --seed=1 --op-timeout=60 --start-timeout=120";
+    for release in releases_with("node.py") {
+        let node = release.join("run/node.py").display().to_string();
+        assert_told_apart(&Vec::from_iter(options.split(' ').chain(["--bin", &node])));
     }
 }

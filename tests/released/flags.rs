@@ -19,7 +19,7 @@ fn command_lines<'a>(command: &'a str, options: &Options<'a>) -> Vec<Vec<&'a str
         let options = || options.iter().filter(|(name, _)| name.starts_with("--") == is_long);
         let rounds = options().map(|(_, values)| values.len()).max().unwrap_or(0).max(1);
         for round in 0..rounds {
-            let mut line = vec![command];
+            let mut line = Vec::from_iter(command.split(' '));
             for (name, values) in options() {
                 match values.iter().nth(round) {
                     Some(value) => line.extend([name, value]),
@@ -41,8 +41,9 @@ fn released_options_are_accepted() {
 
     let mut commands: BTreeMap<&str, Options<'_>> = BTreeMap::new();
     for line in text.lines() {
-        let mut words = line.split(' ');
-        let options = commands.entry(words.next().expect("a command")).or_default();
+        let (command, option) = line.split_at(line.find(" -").unwrap_or(line.len()));
+        let mut words = option.split_whitespace();
+        let options = commands.entry(command).or_default();
         if let Some(name) = words.next() {
             options.entry(name).or_default().extend(words);
         }

@@ -22,7 +22,7 @@ use tribunal::{Calls, Model, Trial, assert_consistent};
 fn releases() -> Vec<PathBuf> {
     let stored = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/released/stored");
     let folders: Vec<PathBuf> = fs::read_dir(stored).unwrap().map(|entry| entry.unwrap().path()).collect();
-    assert!(folders.len() >= 4, "the releases were found");
+    assert!(folders.len() >= 5, "the releases were found");
     folders
 }
 

@@ -60,9 +60,9 @@ class Program:
         lines = self.run(*arguments, "--format", "jsonl").stdout.split("\n")
         return [(line, json.loads(line)) for line in lines if line]
 
-    def commands(self) -> list[str]:
-        """The names of its commands."""
-        listed = self.run("-h").stdout.split("Commands:\n")[1].split("\n\n")[0]
+    def commands(self, *parent: str) -> list[str]:
+        """The names of its commands, or of those inside one."""
+        listed = self.run(*parent, "-h").stdout.partition("Commands:\n")[2].split("\n\n")[0]
         return [name for name in re.findall(r"^  (\S+)", listed, re.MULTILINE) if name != "help"]
 
     def options(self, *command: str) -> list[Option]:
@@ -84,9 +84,10 @@ class Program:
 
     def flags(self) -> Iterator[str]:
         """Each command, and each option with values that it accepts: `check --unknown fail warn`."""
-        for command in self.commands():
+        inner = [f"{outer} {name}" for outer in self.commands() for name in self.commands(outer)]
+        for command in self.commands() + inner:
             yield command
-            for option in self.options(command):
+            for option in self.options(*command.split()):
                 if "--help" not in option.names:
                     values = option.values or self.samples(command, option)
                     yield from (
@@ -99,7 +100,7 @@ class Program:
         if not option.takes_value:
             return []
         for value in SAMPLES:
-            ran = self.run(command, option.names[0], value, "--help")
+            ran = self.run(*command.split(), option.names[0], value, "--help")
             if ran.returncode == 0:
                 return [value]
             if values := listed(ran.stderr):

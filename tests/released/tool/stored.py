@@ -40,6 +40,8 @@ class Result:
         """What it is an example of. A few results are chosen that have all traits between them."""
         verdict = self.json["verdict"]
         words = set(vocabulary(self.json.get("certificate")))
+        claims = (self.json.get("explanation") or {}).get("claims", [])
+        words |= {f"{claim['claim']}: {word}" for claim in claims for word in vocabulary(claim)}
         return {
             self.model,
             (self.json.get("spec"), verdict),

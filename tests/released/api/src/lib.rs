@@ -24,3 +24,4 @@ include!("releases/605c2d87.rs");
 include!("releases/bc20dca1.rs");
 include!("releases/3a1aac3f.rs");
 include!("releases/ade89551.rs");
+include!("releases/b1e34d2d.rs");

@@ -1,4 +1,4 @@
-"""An adapter for all nine workloads, written against the protocol as it was first released.
+"""An adapter for all workloads that adapters can run, written against the released protocol.
 
 It ends at any request that this protocol does not have. With the argument `lossy` it acknowledges every third update without
 keeping it. The store is a folder of files behind one lock.
@@ -61,9 +61,12 @@ def step(request: Json) -> Json:
     return request
 
 
-def apply(f: str, key: str = "", value: Json = None, process: Json = None) -> Json:
+def apply(f: str, key: str = "", value: Json = None, process: Json = None, **more: Json) -> Json:
     """What the reply adds to its outcome."""
     old: Json = get(key) if key else None
+    if set(more) != ({"from"} if f == "poll" else set()):
+        sys.exit(f"not released fields: {f} {more}")
+
     match f, value:
         case "txn", list(steps):
             return {"value": [step(each) for each in steps]}
@@ -95,15 +98,21 @@ def apply(f: str, key: str = "", value: Json = None, process: Json = None) -> Js
             return put_version_if(old is None, key, value)
         case "write-if", [int(new), str(version)]:
             return put_version_if(old is not None and old["version"] == version, key, new)
+        case "send", int():
+            put(key, [*(old or []), value])
+            return {"offset": len(old or [])}
+        case "poll", None:
+            return {"value": list(enumerate(old or []))[more["from"] :]}
         case _:
             sys.exit(f"not a released request: {f} {value}")
     return {}
 
 
-STORE.mkdir(exist_ok=True)
-with (STORE / "lock").open("w") as lock:
-    for line in sys.stdin:
-        fcntl.flock(lock, fcntl.LOCK_EX)
-        reply = {"outcome": "ok"} | apply(**json.loads(line))
-        fcntl.flock(lock, fcntl.LOCK_UN)
-        print(json.dumps(reply), flush=True)
+if __name__ == "__main__":
+    STORE.mkdir(exist_ok=True)
+    with (STORE / "lock").open("w") as lock:
+        for line in sys.stdin:
+            fcntl.flock(lock, fcntl.LOCK_EX)
+            reply = {"outcome": "ok"} | apply(**json.loads(line))
+            fcntl.flock(lock, fcntl.LOCK_UN)
+            print(json.dumps(reply), flush=True)
