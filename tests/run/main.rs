@@ -5,6 +5,7 @@
 mod adapters;
 mod commit;
 mod conclusions;
+mod decoys;
 mod disks;
 mod drivers;
 mod feeds;
@@ -15,7 +16,9 @@ mod protocol;
 mod safety;
 mod scenarios;
 mod scripts;
+mod serial;
 mod servers;
 mod sql;
+mod sql_text;
 mod support;
 mod systems;

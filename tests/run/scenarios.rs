@@ -1,5 +1,6 @@
 //! Scenarios: no false alarm on correct stores, injected bugs are found, and the table of docs/systems.md holds.
 
+use crate::serial::NO_ORDER;
 use crate::servers::{self, shell};
 use crate::support::{Lab, ROOT, Ran, program};
 use serde_json::Value;
@@ -16,10 +17,15 @@ pub(crate) fn scenarios(count: usize) -> String {
 
 /// A lab with SQLite behind an adapter that has this bug or habit.
 pub(crate) fn sqlite_with(habit: &str) -> Option<Lab> {
+    adapter_with(habit, "sqlite")
+}
+
+/// The same adapter, which gets this dialect.
+pub(crate) fn adapter_with(habit: &str, dialect: &str) -> Option<Lab> {
     program("python3")?;
     let mut lab = Lab::new();
     let adapter = format!("{ROOT}/tests/run/sql_adapter.py");
-    lab.share(&["--adapter", "sql", "--dialect", "sqlite", "--", "python3", "-S", &adapter, habit]);
+    lab.share(&["--adapter", "sql", "--dialect", dialect, "--", "python3", "-S", &adapter, habit]);
     Some(lab)
 }
 
@@ -50,10 +56,12 @@ fn saved(lab: &Lab) -> Vec<PathBuf> {
     files.filter(|path| path.extension().is_some_and(|extension| extension == "sql")).collect()
 }
 
-/// Replays a script of examples/scenarios twice.
+/// Replays a script of examples/scenarios twice. If it fails, serial runs must confirm that, unless a result is impossible.
 pub(crate) fn replay(lab: &Lab, script: &str, words: &str) -> Ran {
     let path = format!("{ROOT}/examples/scenarios/{script}.sql");
-    lab.run_with(&format!("--op-timeout 1m --scenarios 2 {words}"), &["--replay", &path])
+    let ran = lab.run_with(&format!("--op-timeout 1m --scenarios 2 {words}"), &["--replay", &path]);
+    assert!(ran.code != 1 || ran.count("impossible") > 0 || ran.text.contains(NO_ORDER), "{}", ran.text);
+    ran
 }
 
 /// Asserts that exactly these scripts of examples/scenarios/anomalies fail.
@@ -64,7 +72,7 @@ fn shows_anomalies(lab: &Lab, words: &str, expected: &[&str]) {
         let name = entry.unwrap().path().file_stem().unwrap().to_string_lossy().into_owned();
         let path = format!("{ROOT}/examples/scenarios/anomalies/{name}.sql");
         let ran = lab.run_with(&format!("--op-timeout 1m --scenarios 1 {words}"), &["--replay", &path]);
-        assert!(ran.code < 2, "{name}: {}", ran.text);
+        assert!(ran.code == 0 || ran.code == 1 && ran.text.contains(NO_ORDER), "{name}: {}", ran.text);
         found.extend((ran.code == 1).then_some(name));
     }
     assert_eq!(found, expected.iter().map(|&name| name.to_owned()).collect(), "{words}");

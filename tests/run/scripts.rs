@@ -1,9 +1,11 @@
 //! `--replay` with scripts that people write.
 
+use crate::scenarios::adapter_with;
+use crate::sql_text::{Dialect, Noise};
 use crate::support::{Lab, ROOT, Ran};
-use tribunal_scenarios::Script;
+use tribunal_scenarios::{Script, Syntax};
 
-const TABLE: &str =
+pub(crate) const TABLE: &str =
     "CREATE TABLE t (k INTEGER PRIMARY KEY, v INTEGER);\nINSERT INTO t VALUES (1, 10), (2, 20);\n";
 
 fn replay(lab: &Lab, script: impl AsRef<[u8]>, words: &str) -> Ran {
@@ -68,6 +70,94 @@ fn any_sql_is_checked_by_its_expectations() {
 }
 
 #[test]
+fn an_expectation_is_met_by_its_own_values_alone() {
+    let long = "x".repeat(300);
+    let results = [
+        ("'a b'".to_owned(), "(a b)".to_owned()),
+        (format!("'{long}'"), format!("({long})")),
+        (format!("'{long}y'"), format!("({long}y)")),
+    ];
+    let short = [
+        ("'ab'", "( ab)"),
+        ("' ab'", "(' ab')"),
+        ("'ab '", "('ab ')"),
+        ("'ab' || char(10)", r"(E'ab\n')"),
+        ("NULL", "(NULL)"),
+        ("'NULL'", "('NULL')"),
+        ("''", "()"),
+        ("1 UNION SELECT 2", "(2),(1)"),
+        ("'2),(1'", "('2),(1')"),
+        ("1", "(1)"),
+        ("1 UNION ALL SELECT 1", "(1), (1)"),
+    ];
+    let results = [&results[..], &short.map(|(query, result)| (query.into(), result.into()))].concat();
+
+    let mut script = String::new();
+    for (query, _) in &results {
+        for (_, expected) in &results {
+            script += &format!("/* A */ SELECT {query}; -- expect: {expected}\n");
+        }
+    }
+    let lab = Lab::new();
+    replay(&lab, script, "--report r.md").assert(1, "");
+
+    let report = lab.read("r.md");
+    let lines: Vec<&str> = report.split("/* A */").skip(1).collect();
+    assert_eq!(lines.len(), results.len().pow(2));
+    for (pair, line) in lines.into_iter().enumerate() {
+        assert_eq!(line.contains("-- but it gave"), pair / results.len() != pair % results.len(), "{line}");
+    }
+}
+
+/// Replays a script once on an adapter that accepts everything, and returns the statements that this got.
+fn sent(script: &str, dialect: &str) -> Option<(Ran, Vec<String>)> {
+    let lab = adapter_with("does-nothing", dialect)?;
+    std::fs::write(lab.path().join("s.sql"), script).unwrap();
+    let ran = lab.run("--replay s.sql --scenarios 1 --op-timeout 1m");
+    ran.assert(0, "all expectations were met");
+
+    let requests = lab.read("requests.jsonl");
+    let requests = requests.lines().map(|line| serde_json::from_str::<serde_json::Value>(line).unwrap());
+    Some((ran, requests.map(|request| request["sql"].as_str().unwrap().into()).collect()))
+}
+
+#[test]
+fn statements_are_sent_byte_for_byte() {
+    for (dialect, name) in
+        [(Dialect::Postgres, "postgres"), (Dialect::MySql, "mysql"), (Dialect::Sqlite, "sqlite")]
+    {
+        let mut noise = Noise::new(dialect, 1);
+        let mut script = String::new();
+        let mut statements = Vec::new();
+        while statements.len() < 200 {
+            let (table, (literal, _)) = (noise.name("t"), noise.string());
+            // This adapter cannot say what a backslash means. The tests with decoys ask real servers.
+            if !literal.contains('\\') {
+                let statement = noise.statement("UPDATE ? SET v = v || ? WHERE k > 1", &[&table, &literal]);
+                script += &format!("{}/* A */ {statement}; -- expect: 0 changed\n", noise.gap());
+                statements.push(statement);
+            }
+        }
+
+        let Some((_, mut received)) = sent(&script, name) else { return };
+        received.retain(|sql| sql.starts_with("UPDATE"));
+        assert_eq!(received, statements);
+    }
+}
+
+#[test]
+fn without_a_catalogue_a_table_is_dropped_only_if_its_name_means_the_same() {
+    for (last, is_dropped) in
+        [("", true), ("/* A */ USE other;", true), ("USE other;", false), ("/* A */ CALL p();", false)]
+    {
+        let script = format!("{TABLE}/* A */ SELECT 1; -- expect: ok\n{last}");
+        let Some((ran, received)) = sent(&script, "mysql") else { return };
+        assert_eq!(received.iter().any(|sql| sql == "DROP TABLE IF EXISTS t"), is_dropped, "{last}");
+        assert_eq!(ran.text.contains("the table t was not dropped"), !is_dropped, "{}", ran.text);
+    }
+}
+
+#[test]
 fn a_replay_removes_only_what_it_has_created() {
     let lab = Lab::new();
     replay(&lab, format!("{TABLE}/* A */ SELECT * FROM t;"), "-o s.sql").assert(2, "would be overwritten");
@@ -99,6 +189,14 @@ fn no_damage_to_a_script_makes_its_parser_panic() {
         "é",
         "-",
         "$$",
+        "$a$",
+        "E'",
+        "\\",
+        "#",
+        "[",
+        "/*!",
+        "\r",
+        "; CREATE TRIGGER t BEGIN ",
         "99999999999999999999",
         "\0",
         " ON ",
@@ -115,8 +213,10 @@ fn no_damage_to_a_script_makes_its_parser_panic() {
         }
 
         let text = pieces.concat();
+        let syntax =
+            [Syntax::Postgres, Syntax::MySql { has_escapes: true }, Syntax::Sqlite][random.usize(..3)];
         if let Some(error) =
-            Script::parse(&text).map_or_else(Some, |script| script.unknown_meaning().cloned())
+            Script::parse(&text, syntax).map_or_else(Some, |script| script.unknown_meaning().cloned())
         {
             assert!((1..=text.lines().count()).contains(&error.line), "{error}:\n{text}");
             errors += 1;

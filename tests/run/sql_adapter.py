@@ -1,5 +1,6 @@
 """SQLite behind `--adapter sql`, with the bug or the habit that the argument names. Requests go to requests.jsonl."""
 
+import contextlib
 import json
 import os
 import re
@@ -90,6 +91,51 @@ class Session:
         return rows
 
 
+class OptimisticSession:
+    """Runs a transaction again for each statement and for its commit, and aborts it only if a result has changed.
+
+    So its commits are serial, but a transaction may have seen other values than those before its commit.
+    """
+
+    def __init__(self):
+        self.results = None
+
+    def run(self, sql):
+        if sql in ("BEGIN", "ROLLBACK"):
+            self.results = [] if sql == "BEGIN" else None
+            return {}
+        if self.results is None:
+            return result_of(sql)
+
+        latest.execute("BEGIN")
+        try:
+            self.validate()
+            result = result_of(sql)
+        finally:
+            latest.rollback()
+        self.results = None if sql == "COMMIT" else [*self.results, (sql, result)]
+        return result
+
+    def validate(self):
+        with contextlib.suppress(sqlite3.IntegrityError):
+            if all(result_of(sql) == result for sql, result in self.results):
+                return
+        raise sqlite3.OperationalError("a result has changed")
+
+
+class IdleSession:
+    """Accepts any statement, and has no catalogue."""
+
+    def run(self, sql):
+        return {"rows": [], "changed": 0}
+
+
+def result_of(sql):
+    cursor = latest.execute(sql)
+    return {"rows": cursor.fetchall()} if cursor.description else {"changed": cursor.rowcount}
+
+
+new_session = {"validates-results": OptimisticSession, "does-nothing": IdleSession}.get(HABIT, Session)
 latest, sessions, lost = connect(), {}, False
 with open("requests.jsonl", "w") as log:
     for line in sys.stdin:
@@ -97,7 +143,7 @@ with open("requests.jsonl", "w") as log:
         log.flush()
         request = json.loads(line)
         if request["session"] not in sessions:
-            sessions[request["session"]] = Session()
+            sessions[request["session"]] = new_session()
 
         if HABIT == "loses-a-request" and "v = 43" in request["sql"] and not lost:
             lost = True

@@ -70,6 +70,12 @@ impl Driver {
     pub fn has_sql(&self) -> bool {
         self.sql.is_some()
     }
+
+    /// Its dialect, if it takes SQL.
+    #[must_use]
+    pub fn dialect(&self) -> Option<&'static sql::Dialect> {
+        self.sql.as_ref().map(|access| access.dialect)
+    }
 }
 
 type Connect = fn(&Url, &Options) -> Result<Box<dyn Client>, Error>;

@@ -2,7 +2,7 @@
 
 use crate::address::with_password_of;
 use crate::sql::connection::{self, ErrorKind};
-use crate::sql::{self, Access, Connection, MYSQL, Settings};
+use crate::sql::{self, Access, Connection, MYSQL, Purpose, Settings};
 use crate::{Driver, Isolation};
 use sqlx::ConnectOptions;
 use sqlx::error::DatabaseError;
@@ -29,6 +29,7 @@ const ACCESS: Access = Access {
     dialect: &MYSQL,
     open,
     settings: Settings::of_session,
+    pooling: None,
     tuning: &[
         ("innodb_lock_wait_timeout", "SET innodb_lock_wait_timeout = 2"),
         (" lock_wait_timeout", "SET lock_wait_timeout = 2"),
@@ -36,9 +37,26 @@ const ACCESS: Access = Access {
     find_waiting: None,
 };
 
-fn open(url: &Url) -> Result<Box<dyn Connection>, Error> {
+fn open(url: &Url, purpose: Purpose) -> Result<Box<dyn Connection>, Error> {
     let settings = MySqlConnectOptions::from_url(url).map(|settings| settings.pipes_as_concat(false));
+    let classify = if purpose == Purpose::Script { classify_in_script } else { classify };
     connection::open::<MySql>(settings, classify, MySqlQueryResult::rows_affected)
+}
+
+/// The class of an SQLSTATE says whether the statement was rejected. The general one, `HY000`, does not.
+fn classify_in_script(error: &dyn DatabaseError) -> ErrorKind {
+    let number = error.try_downcast_ref().map(MySqlDatabaseError::number);
+    match (error.code().unwrap_or_default().as_bytes(), number) {
+        // Authorization; a missing table
+        ([b'2', b'8', ..] | b"42S02", _) => classify(error),
+        // Syntax errors, unknown names and missing rights
+        ([b'4', b'2', ..], _) => Error::Fatal,
+        // Warnings that strict mode makes errors; data, constraints, and the state of the transaction; check options and SIGNAL
+        ([b'0', b'1' | b'2', ..] | [b'2', ..] | [b'4', b'4' | b'5', ..], _) => Error::Refused,
+        // A column without a default, a value of the wrong type, a check option, NOWAIT, and a CHECK in MySQL
+        (_, Some(1364 | 1366 | 1369 | 3572 | 3819)) => Error::Refused,
+        _ => classify(error),
+    }
 }
 
 fn classify(error: &dyn DatabaseError) -> ErrorKind {

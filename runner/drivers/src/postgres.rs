@@ -1,8 +1,10 @@
 //! PostgreSQL, and stores that speak its protocol. URLs, `PG*` variables and `.pgpass` work as in sqlx.
 
+mod settings;
+
 use crate::address::variable;
 use crate::sql::connection::{self, ErrorKind};
-use crate::sql::{self, Access, Connection, POSTGRES, Settings};
+use crate::sql::{self, Access, Connection, POSTGRES, Pooling, Purpose};
 use crate::{Driver, Isolation};
 use sqlx::ConnectOptions;
 use sqlx::error::DatabaseError;
@@ -25,7 +27,8 @@ pub(crate) const DRIVER: Driver = Driver {
 const ACCESS: Access = Access {
     dialect: &POSTGRES,
     open,
-    settings,
+    settings: settings::pooled,
+    pooling: Some(Pooling { session_id: "SELECT pg_backend_pid()", direct: settings::direct }),
     // Only a superuser may shorten the search for deadlocks.
     tuning: &[
         ("lock_timeout", "SET LOCAL lock_timeout = 2000"),
@@ -42,21 +45,11 @@ fn complete(mut url: Url) -> Result<Url, String> {
     Ok(url)
 }
 
-fn open(url: &Url) -> Result<Box<dyn Connection>, Error> {
+fn open(url: &Url, purpose: Purpose) -> Result<Box<dyn Connection>, Error> {
     // PgBouncer refuses a connection that sets this.
     let settings = PgConnectOptions::from_url(url).map(|settings| settings.extra_float_digits(None));
+    let classify = if purpose == Purpose::Script { classify_in_script } else { classify };
     connection::open::<Postgres>(settings, classify, PgQueryResult::rows_affected)
-}
-
-fn settings(init: &[String]) -> Settings {
-    let mut settings = Settings::default();
-    for statement in init.iter().flat_map(|statements| split(statements)) {
-        match as_local(statement) {
-            Some(local) => settings.of_transaction.push(local),
-            None => settings.of_session.push(statement.to_owned()),
-        }
-    }
-    settings
 }
 
 /// A session is known by its statement, because behind a pooler its process changes.
@@ -66,49 +59,17 @@ fn find_waiting(statement: &str) -> Option<String> {
     })
 }
 
-/// The statements of one option. If it has more than plain quotes in which a `;` could stand, it stays whole.
-fn split(statements: &str) -> Vec<&str> {
-    if statements.contains(['$', '\\']) || statements.contains("--") || statements.contains("/*") {
-        return vec![statements];
+/// The class of an SQLSTATE says whether the statement was rejected, or the server or the connection has failed.
+fn classify_in_script(error: &dyn DatabaseError) -> ErrorKind {
+    match error.code().unwrap_or_default().as_bytes() {
+        // Authorization; invalid_parameter_value, cant_change_runtime_param
+        [b'2', b'8', ..] | b"22023" | b"55P02" => classify(error),
+        // Data, constraints, and the state of the transaction; cursors, routines and savepoints
+        [b'2', ..] | [b'3', b'4' | b'8' | b'9' | b'B', ..] => Error::Refused,
+        // Check options, program limits, the state of an object, PL/pgSQL; query_canceled
+        [b'4', b'4', ..] | [b'5', b'4' | b'5', ..] | [b'P', b'0', ..] | b"57014" => Error::Refused,
+        _ => classify(error),
     }
-
-    let mut quote = None;
-    let ends = |character| {
-        match quote {
-            None if matches!(character, '\'' | '"') => quote = Some(character),
-            Some(opening) if opening == character => quote = None,
-            _ => {}
-        }
-        character == ';' && quote.is_none()
-    };
-    statements.split(ends).map(str::trim).filter(|statement| !statement.is_empty()).collect()
-}
-
-/// The statement that does for one transaction what this `SET` does for the session.
-fn as_local(statement: &str) -> Option<String> {
-    let rest = after(statement, "SET")?;
-    if after(rest, "SESSION").and_then(|rest| after(rest, "AUTHORIZATION")).is_some() {
-        return Some(format!("SET LOCAL {rest}"));
-    }
-    let rest = after(rest, "SESSION").or_else(|| after(rest, "LOCAL")).unwrap_or(rest);
-    if let Some(modes) = after(rest, "CHARACTERISTICS").and_then(|rest| after(rest, "AS")) {
-        return Some(format!("SET {modes}"));
-    }
-    if after(rest, "TRANSACTION").is_some() {
-        return Some(format!("SET {rest}"));
-    }
-
-    // A default applies only to later transactions.
-    let is_default = rest.to_ascii_lowercase().starts_with("default_transaction_");
-    let rest = if is_default { &rest["default_".len()..] } else { rest };
-    // CockroachDB's statement is about no session.
-    after(rest, "CLUSTER").is_none().then(|| format!("SET LOCAL {rest}"))
-}
-
-/// The text after its first word, if it is this one.
-fn after<'a>(text: &'a str, word: &str) -> Option<&'a str> {
-    let (first, rest) = text.trim_start().split_once(char::is_whitespace)?;
-    first.eq_ignore_ascii_case(word).then(|| rest.trim_start())
 }
 
 fn classify(error: &dyn DatabaseError) -> ErrorKind {

@@ -2,19 +2,27 @@
 //!
 //! Whatever the run asks for is set in each transaction, and nothing in the session, which a pooler shares with others.
 
+mod boundary;
 #[cfg(any(feature = "postgres", feature = "mysql", feature = "sqlite"))]
 pub(crate) mod connection;
 mod database;
 mod dialect;
 mod forms;
+mod session;
 mod statements;
+mod tokens;
 
+pub use boundary::first_statement;
 pub(crate) use database::Access;
-pub use database::{Database, Session, Settings};
+#[cfg(feature = "postgres")]
+pub(crate) use database::Pooling;
+pub use database::{Database, Settings};
 #[cfg(feature = "sqlite")]
 pub(crate) use dialect::BUILT_IN_SQLITE;
 pub use dialect::{Dialect, MYSQL, POSTGRES, SQLITE};
 pub use forms::Forms;
+pub use session::Session;
+pub use tokens::{Syntax, Token, TokenKind, Unclosed};
 
 use crate::template::{self, as_operation, fill};
 use crate::{Isolation, Options};
@@ -63,6 +71,18 @@ pub trait Connection {
     fn ask(&mut self, statement: &str) -> Option<String> {
         self.query(statement).ok()?.into_iter().next()?.into_iter().next()?
     }
+
+    /// Ends the session in an orderly way.
+    fn close(self: Box<Self>) {}
+}
+
+/// What a connection is for.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Purpose {
+    /// The statements are right, so a rare error comes from a fault. Its outcome is unknown, and the connection is replaced.
+    Workload,
+    /// There are no faults, but a statement may break any rule of the store.
+    Script,
 }
 
 /// How transactions begin.

@@ -1,7 +1,7 @@
 //! SQLite, which is built into the program. A file that the run creates is in WAL mode; an existing one keeps its mode.
 
 use crate::sql::connection::{self, ErrorKind};
-use crate::sql::{self, Access, BUILT_IN_SQLITE, Connection, Settings};
+use crate::sql::{self, Access, BUILT_IN_SQLITE, Connection, Purpose, Settings};
 use crate::{Driver, Isolation};
 use sqlx::error::DatabaseError;
 use sqlx::sqlite::{Sqlite, SqliteQueryResult};
@@ -25,11 +25,12 @@ const ACCESS: Access = Access {
     dialect: &BUILT_IN_SQLITE,
     open,
     settings: Settings::of_session,
+    pooling: None,
     tuning: &[("busy_timeout", "PRAGMA busy_timeout = 0"), ("synchronous", "PRAGMA synchronous = NORMAL")],
     find_waiting: None,
 };
 
-fn open(file: &Url) -> Result<Box<dyn Connection>, Error> {
+fn open(file: &Url, _: Purpose) -> Result<Box<dyn Connection>, Error> {
     let is_new = file.to_file_path().is_ok_and(|path| !path.exists());
     let separator = if file.query().is_some() { '&' } else { '?' };
     let url = format!("sqlite://{}{separator}mode=rwc", &file[Position::BeforePath..]);
@@ -46,8 +47,8 @@ fn open(file: &Url) -> Result<Box<dyn Connection>, Error> {
 fn classify(error: &dyn DatabaseError) -> ErrorKind {
     // The low byte of an extended result code is its primary code.
     match error.code().and_then(|code| code.parse::<u32>().ok()).map(|code| code & 0xff) {
-        // SQLITE_BUSY, SQLITE_CONSTRAINT
-        Some(5 | 19) => Error::Refused,
+        // SQLITE_BUSY, SQLITE_LOCKED, SQLITE_TOOBIG, SQLITE_CONSTRAINT, SQLITE_MISMATCH
+        Some(5 | 6 | 18..=20) => Error::Refused,
         // SQLITE_ERROR has no extended code for this.
         Some(1) if error.message().starts_with("no such table") => Error::Missing,
         // SQLITE_CORRUPT, SQLITE_NOTADB

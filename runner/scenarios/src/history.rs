@@ -3,16 +3,20 @@
 //! A history may say less than the results do, but never more. `transactions` groups the events, `versions` finds what each statement
 //! wrote, and `steps` what it observed.
 
+mod matches;
 mod steps;
 mod transactions;
 mod versions;
 
-use crate::event::{self, Event};
+pub(crate) use transactions::{Outcome, Transaction, group};
+
+use crate::SerialCheck;
+use crate::event::Event;
+use crate::expectation;
 use crate::script::{Script, ScriptError};
 use serde_json::{Map, Value, json};
 use std::fmt::Write as _;
 use steps::Steps;
-use transactions::{Outcome, Transaction};
 use tribunal_drivers::sql::Dialect;
 use tribunal_runner::Counts;
 use versions::Versions;
@@ -22,15 +26,18 @@ use versions::Versions;
 pub struct History {
     /// The rows at first, as a JSON object.
     initial: String,
-    /// Its lines after the header.
-    lines: String,
+    /// In the order of their starts. Those without steps are not written.
+    operations: Vec<Operation>,
     /// How the transactions of the sessions ended.
     pub counts: Counts,
     /// Why a result is impossible, if one is.
     pub impossible: Option<String>,
+    /// What serial runs have shown about its violation.
+    pub serial_check: Option<SerialCheck>,
 }
 
 /// One line of a history.
+#[derive(Clone, Debug)]
 struct Operation {
     process: String,
     start: i64,
@@ -43,7 +50,7 @@ struct Operation {
 
 impl History {
     pub(crate) fn of(script: &Script, events: &[Event], dialect: &Dialect) -> Result<Self, ScriptError> {
-        let transactions = transactions::group(script, events);
+        let transactions = group(script, events);
         let mut operations = Vec::new();
         if script.unknown_meaning().is_none() {
             let versions = Versions::find(script, &transactions)?;
@@ -52,7 +59,6 @@ impl History {
             }
         }
         operations.extend(unmet_expectation(script, events));
-        operations.retain(|operation| !operation.steps.is_empty());
         operations.sort_by_key(|operation| operation.start);
 
         let impossible = operations.iter().find_map(|operation| operation.impossible.clone());
@@ -60,22 +66,42 @@ impl History {
             script.initial.iter().map(|(&key, &value)| (name(key), value.into())).collect();
         Ok(Self {
             initial: Value::from(initial).to_string(),
-            lines: operations.into_iter().map(Operation::line).collect(),
+            operations,
             counts: Counts { impossible: impossible.is_some().into(), ..counts(&transactions) },
             impossible,
+            serial_check: None,
         })
+    }
+
+    /// The same, but each of these committed transactions has the steps of its partner in another history.
+    pub(crate) fn with_steps_of<'a>(
+        &self,
+        other: &Self,
+        partners: impl Iterator<Item = (&'a Transaction<'a>, &'a Transaction<'a>)>,
+    ) -> Self {
+        let mut operations = self.operations.clone();
+        for (own, partner) in partners {
+            let own = operations.iter_mut().find(|operation| operation.is(own));
+            let partner = other.operations.iter().find(|operation| operation.is(partner));
+            if let Some((own, partner)) = own.zip(partner) {
+                own.steps.clone_from(&partner.steps);
+            }
+        }
+        Self { operations, serial_check: None, ..self.clone() }
     }
 
     /// Whether it has no operation.
     #[must_use]
     pub fn is_empty(&self) -> bool {
-        self.lines.is_empty()
+        self.operations.iter().all(|operation| operation.steps.is_empty())
     }
 
     /// It in the standard format. `run` is the JSON of that field of its header.
     #[must_use]
     pub fn text(&self, run: &str) -> String {
-        let Self { initial, lines, .. } = self;
+        let Self { initial, operations, .. } = self;
+        let lines: String =
+            operations.iter().filter(|operation| !operation.steps.is_empty()).map(Operation::line).collect();
         format!(
             "{{\"tribunal\":1,\"spec\":\"multi-register\",\"initial_of\":{initial},\"run\":{run}}}\n{lines}"
         )
@@ -83,10 +109,14 @@ impl History {
 }
 
 impl Operation {
-    fn line(self) -> String {
-        let (process, steps) = (Value::from(self.process), Value::from(self.steps));
+    fn is(&self, transaction: &Transaction<'_>) -> bool {
+        self.process == transaction.process && self.start == transaction.start
+    }
+
+    fn line(&self) -> String {
+        let (process, steps) = (json!(self.process), json!(self.steps));
         let mut line = format!(r#"{{"process":{process},"f":"txn","value":{steps},"start":{}"#, self.start);
-        _ = match (self.impossible, self.outcome) {
+        _ = match (self.impossible.as_deref(), self.outcome) {
             (Some(reason), _) => {
                 write!(line, r#","end":{},"outcome":"impossible","reason":{}"#, self.end, Value::from(reason))
             }
@@ -124,7 +154,7 @@ fn unmet_expectation(script: &Script, events: &[Event]) -> Option<Operation> {
     script.lines.iter().enumerate().find_map(|(index, line)| {
         let expected = line.expected.as_ref()?;
         let event = events.iter().find(|event| event.line == Some(index));
-        if event.map_or_else(|| event::is_error(expected), |event| event.meets(expected)) {
+        if event.map_or_else(|| expectation::is_error(expected), |event| event.meets(expected)) {
             return None;
         }
 

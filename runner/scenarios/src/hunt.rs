@@ -9,6 +9,7 @@ use crate::lane::{Ground, Lane};
 use crate::probe::probe;
 use crate::report::{Finding, Report};
 use crate::scenario::Scenario;
+use crate::serial::SerialRuns;
 use crate::{Checker, REPLAYS, Settings, Violation, Watch};
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering::Relaxed};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -53,6 +54,7 @@ pub fn hunt(
     let lanes = if abilities.has_one_writer { 1 } else { settings.lanes };
     let others = (1..lanes).map(|number| Lane::new(database, settings, number));
     let hunt = Hunt {
+        database,
         settings,
         checker,
         repertoire: abilities.repertoire,
@@ -90,6 +92,7 @@ pub fn hunt(
 }
 
 struct Hunt<'a> {
+    database: &'a Database,
     settings: &'a Settings,
     checker: &'a dyn Checker,
     repertoire: Repertoire,
@@ -150,9 +153,16 @@ impl Hunt<'_> {
             sleep(TICK * setbacks);
         };
 
-        let history = attempt.history(&lane.database).ok();
-        let violations =
-            history.as_ref().map_or(Ok(Vec::new()), |history| self.checker.check(number, history))?;
+        let mut history = attempt.history(&lane.database).ok();
+        let mut serial = SerialRuns::new(self.database, self.checker);
+        let rerun = &mut |script| self.has_time(OVERTIME).then(|| lane.run_serially(&scenario, script))?;
+        let violations = match &mut history {
+            Some(history) => self.checker.check(number, history, &mut |history, precedence| {
+                serial.correct(&attempt, history, precedence, rerun)
+            })?,
+            None => Vec::new(),
+        };
+
         let mut report = self.report();
         report.count(&attempt, history.as_ref());
         report.tally.failed += u64::from(!violations.is_empty());
@@ -184,7 +194,7 @@ impl Hunt<'_> {
         let mut investigation = Investigation {
             lane,
             repertoire: &self.repertoire,
-            checker: self.checker,
+            serial: SerialRuns::new(self.database, self.checker),
             model: &violation.model,
             may_shrink: &|| self.has_time(OVERTIME),
             may_replay: &|| self.has_time(OVERTIME * 2),

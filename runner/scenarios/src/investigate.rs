@@ -1,11 +1,12 @@
 //! From a failure to a finding: shrinks the scenario by running smaller ones, and replays the smallest as its script says.
 
+use crate::REPLAYS;
 use crate::form::Repertoire;
 use crate::history::History;
 use crate::lane::{Attempt, Ground, Lane};
 use crate::report::Finding;
 use crate::scenario::Scenario;
-use crate::{Checker, REPLAYS};
+use crate::serial::SerialRuns;
 
 /// The most runs that shrinking may take.
 const RUNS: u64 = 400;
@@ -40,7 +41,7 @@ impl Failure {
 pub(crate) struct Investigation<'a> {
     pub(crate) lane: &'a mut Lane,
     pub(crate) repertoire: &'a Repertoire,
-    pub(crate) checker: &'a dyn Checker,
+    pub(crate) serial: SerialRuns<'a>,
     pub(crate) model: &'a str,
     /// Whether there is still time to shrink, and to replay.
     pub(crate) may_shrink: &'a dyn Fn() -> bool,
@@ -118,8 +119,10 @@ impl Investigation<'_> {
         }
         self.runs += 1;
         let attempt = self.lane.run(scenario, ground).ok()??;
-        let history = attempt.history(&self.lane.database).ok()?;
-        let anomaly = self.checker.anomaly(&history, self.model)?;
+        let mut history = attempt.history(&self.lane.database).ok()?;
+
+        let rerun = &mut |script| (self.may_replay)().then(|| self.lane.run_serially(scenario, script))?;
+        let anomaly = self.serial.anomaly(&attempt, &mut history, self.model, rerun)?;
         Some(Failure { scenario: scenario.clone(), attempt, history, anomaly })
     }
 }

@@ -4,6 +4,7 @@ use crate::Settings;
 use crate::event::{Event, one_line};
 use crate::form::SCHEMAS;
 use crate::history::History;
+use crate::name::Creation;
 use crate::player::{Pace, Player};
 use crate::scenario::Scenario;
 use crate::script::{Line, Script, ScriptError};
@@ -37,7 +38,7 @@ pub(crate) struct Attempt {
     pub(crate) script: Script,
     pub(crate) events: Vec<Event>,
     /// The table of a scenario.
-    table: Option<String>,
+    pub(crate) table: Option<String>,
 }
 
 impl Attempt {
@@ -103,11 +104,34 @@ impl Lane {
 
     /// Runs a scenario, unless its results would have no clear meaning.
     pub(crate) fn run(&mut self, scenario: &Scenario, ground: Ground) -> Result<Option<Attempt>, Error> {
-        let old = if ground == Ground::Reused { self.reusable[scenario.schema].clone() } else { None };
-        let (table, uses) = old.unwrap_or_else(|| (self.new_name(), 0));
+        let (table, uses) = self.table(scenario.schema, ground);
         let Some(script) = scenario.script(&table, self.database.dialect) else { return Ok(None) };
 
         let pace = if ground == Ground::Reused { Pace::Quick } else { Pace::Patient };
+        self.run_on(script, (table, uses), scenario.schema, ground, pace).map(Some)
+    }
+
+    /// Runs a script of a scenario's statements, one at a time.
+    pub(crate) fn run_serially(&mut self, scenario: &Scenario, script: Script) -> Option<Attempt> {
+        let (table, uses) = self.table(scenario.schema, Ground::Reused);
+        self.run_on(script.on_table(&table), (table, uses), scenario.schema, Ground::Reused, Pace::Serial)
+            .ok()
+    }
+
+    /// The table for the next script, and how often it has been used.
+    fn table(&mut self, schema: usize, ground: Ground) -> (String, u32) {
+        let old = if ground == Ground::Reused { self.reusable[schema].clone() } else { None };
+        old.unwrap_or_else(|| (self.new_name(), 0))
+    }
+
+    fn run_on(
+        &mut self,
+        script: Script,
+        (table, uses): (String, u32),
+        schema: usize,
+        ground: Ground,
+        pace: Pace,
+    ) -> Result<Attempt, Error> {
         let emptied =
             if uses > 0 { self.player.execute(&format!("DELETE FROM {table}")).map(drop) } else { Ok(()) };
         let attempt = emptied.and_then(|()| self.play(script, uses > 0, pace));
@@ -122,9 +146,9 @@ impl Lane {
             _ = self.remove(&table);
         }
         if ground == Ground::Reused {
-            self.reusable[scenario.schema] = is_reusable.then_some((table, uses + 1));
+            self.reusable[schema] = is_reusable.then_some((table, uses + 1));
         }
-        attempt.map(Some)
+        attempt
     }
 
     /// Runs a script with its set-up. If it `has_table`, that is not created.
@@ -136,11 +160,10 @@ impl Lane {
                 continue;
             }
 
-            let result = self.player.execute(&line.sql);
-            // After an error, a table of the user's naming may be the user's.
-            let is_own = |table: &String| result.is_ok() || table.starts_with(&self.prefix);
-            self.tables.extend(created_table(&line.sql).filter(is_own));
-            result.map_err(|error| {
+            // The name is the lane's own, so the table is too, whatever the result.
+            let creation = Creation::of(&line.sql, self.database.syntax());
+            self.tables.extend(creation.map(|creation| creation.name.to_string()));
+            self.player.set_up(line).map_err(|error| {
                 error.map(|message| format!("line {}: {}", line.number, one_line(message)))
             })?;
         }
@@ -158,7 +181,7 @@ impl Lane {
     }
 
     /// Removes all its tables, the newest first. The error names those that are left.
-    pub(crate) fn clear(&mut self) -> Result<(), String> {
+    fn clear(&mut self) -> Result<(), String> {
         self.reusable.fill(None);
         let mut errors = Vec::new();
         for table in self.tables.clone().iter().rev() {
@@ -175,11 +198,4 @@ impl Lane {
     pub(crate) fn finish(mut self) -> Option<String> {
         if self.keeps_data { None } else { self.clear().err() }
     }
-}
-
-/// The name in a `CREATE TABLE`, unless that would also succeed for a table that exists.
-fn created_table(sql: &str) -> Option<String> {
-    let mut words = sql.split(|c: char| c.is_whitespace() || c == '(').filter(|word| !word.is_empty());
-    let creates = words.next()?.eq_ignore_ascii_case("CREATE") && words.next()?.eq_ignore_ascii_case("TABLE");
-    words.next().filter(|name| creates && !name.eq_ignore_ascii_case("IF")).map(String::from)
 }

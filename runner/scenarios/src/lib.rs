@@ -8,20 +8,23 @@
 //!
 //! A scenario becomes text before it runs, and its meaning is read from that text. So a printed script means what its scenario meant.
 //! `lane` gives a script its table, `probe` finds what a store has, `hunt` and `replay` are the two kinds of run, and `investigate`
-//! leads from a failure to a finding.
+//! leads from a failure to a finding. `serial` tests each violation against serial runs on the store.
 
 mod event;
+mod expectation;
 mod form;
 mod history;
 mod hunt;
 mod investigate;
 mod lane;
+mod name;
 mod player;
 mod probe;
 mod replay;
 mod report;
 mod scenario;
 mod script;
+mod serial;
 mod session;
 mod statement;
 mod transcript;
@@ -32,6 +35,8 @@ pub use hunt::hunt;
 pub use replay::replay;
 pub use report::{Finding, Report, Tally};
 pub use script::{Script, ScriptError};
+pub use serial::{Precedence, SerialCheck};
+pub use tribunal_drivers::sql::Syntax;
 
 use std::num::NonZeroU32;
 use std::time::Duration;
@@ -77,15 +82,25 @@ pub struct Violation {
 
 /// Whoever gives verdicts.
 pub trait Checker: Sync {
-    /// Takes the history of a scenario or a replay, and returns the violations that deserve a script.
+    /// Takes the history of a scenario or a replay, and returns the violations that deserve a script. A violation counts only after
+    /// `correct` has had the history.
     ///
     /// # Errors
     /// If the run cannot go on.
-    fn check(&self, number: u64, history: &History) -> Result<Vec<Violation>, String>;
+    fn check(
+        &self,
+        number: u64,
+        history: &mut History,
+        correct: Correct<'_>,
+    ) -> Result<Vec<Violation>, String>;
 
-    /// The name of the anomaly, if a history violates the model. The history does not count as a part of the run.
-    fn anomaly(&self, history: &History, model: &str) -> Option<String>;
+    /// If a history violates the model: the name of the anomaly, and the serial orders that would satisfy the model. The history does
+    /// not count as a part of the run.
+    fn anomaly(&self, history: &History, model: &str) -> Option<(String, Precedence)>;
 }
+
+/// It looks for a serial order with the same results. If there is one, it corrects the history and returns true.
+pub type Correct<'a> = &'a mut dyn FnMut(&mut History, Precedence) -> bool;
 
 /// It is called many times a second, and returns whether the run goes on.
 pub type Watch<'a> = &'a mut dyn FnMut(&Tally) -> bool;

@@ -5,9 +5,10 @@
 //! only the order: one thread counts the ticks, before it sends and after it receives, so each interval contains the real one.
 
 use crate::event::{Event, Reply};
-use crate::script::Script;
+use crate::script::{Line, Script};
 use crate::session::{self, Job, Response};
 use crate::statement::Statement;
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::sync::mpsc::{Receiver, Sender, channel};
 use std::time::{Duration, Instant};
@@ -31,12 +32,14 @@ pub(crate) enum Pace {
     Quick,
     Careful,
     Patient,
+    /// Never: no statement is sent before the last one has ended.
+    Serial,
 }
 
 /// The sessions of one lane. Session 0 also sets tables up, and asks the server.
 pub(crate) struct Player {
     database: Arc<Database>,
-    sessions: Vec<Sender<Job>>,
+    sessions: BTreeMap<usize, Sender<Job>>,
     sender: Sender<Response>,
     responses: Receiver<Response>,
     timeout: Duration,
@@ -44,8 +47,10 @@ pub(crate) struct Player {
     latency: Duration,
     /// A conflict makes a statement wait, and not fail.
     pub(crate) may_wait: bool,
-    /// No statement is sent before the last one has ended, however slow that is.
+    /// Every script has [`Pace::Serial`].
     pub(crate) is_serial: bool,
+    /// Nothing more is sent after a statement that the store does not understand, because later ones may rely on it.
+    pub(crate) stops_at_mistake: bool,
 }
 
 impl Player {
@@ -54,27 +59,51 @@ impl Player {
         let database = Arc::clone(database);
         Self {
             database,
-            sessions: Vec::new(),
+            sessions: BTreeMap::new(),
             sender,
             responses,
             timeout,
             latency: FIRST_QUESTION,
             may_wait: false,
             is_serial: false,
+            stops_at_mistake: false,
         }
     }
 
     /// Runs a statement while no script runs.
     pub(crate) fn execute(&mut self, sql: &str) -> Result<Reply, Error> {
         self.connect(1)?;
-        self.send(0, Job::Run(sql.into()));
-        self.response()
+        self.request(0, Job::Run(sql.into()))
+    }
+
+    /// The same for a statement of a set-up.
+    pub(crate) fn set_up(&mut self, line: &Line) -> Result<(), Error> {
+        self.connect(1)?;
+        self.request(0, Job::of(line)).map(drop)
+    }
+
+    /// Ends the transaction that session 0 may have. Returns false if that session has been lost.
+    pub(crate) fn roll_back(&mut self) -> bool {
+        self.sessions.contains_key(&0)
+            && !matches!(self.request(0, Job::End("ROLLBACK".into())), Err(Error::Unknown(_)))
+    }
+
+    /// Ends these sessions, so that the next script gets new ones.
+    pub(crate) fn close(&mut self, sessions: impl IntoIterator<Item = usize>) {
+        for session in sessions {
+            if self.sessions.contains_key(&session) {
+                _ = self.request(session, Job::Close);
+                self.sessions.remove(&session);
+            }
+        }
     }
 
     /// Runs the statements after the set-up. The events are in the order of their starts.
     pub(crate) fn play(&mut self, script: &Script, pace: Pace) -> Result<Vec<Event>, Error> {
         self.connect(script.sessions.len())?;
+        let pace = if self.is_serial { Pace::Serial } else { pace };
         let mut play = Play {
+            pace,
             grace: self.grace(pace),
             player: self,
             script,
@@ -83,6 +112,7 @@ impl Player {
             events: Vec::new(),
             clock: 0,
             is_answer_yes: false,
+            is_stopped: false,
         };
 
         let has_ended = play.run();
@@ -95,7 +125,7 @@ impl Player {
 
     fn grace(&self, pace: Pace) -> Duration {
         match pace {
-            _ if self.is_serial => self.timeout,
+            Pace::Serial => self.timeout,
             _ if !self.may_wait || self.database.find_waiting("").is_some() => UNEXPECTED,
             Pace::Quick => (self.latency * 5).clamp(QUICK, PATIENT),
             Pace::Careful => (self.latency * 10).clamp(CAREFUL, PATIENT),
@@ -104,17 +134,25 @@ impl Player {
     }
 
     fn connect(&mut self, sessions: usize) -> Result<(), Error> {
-        while self.sessions.len() < sessions {
-            let session = session::start(&self.database, self.sessions.len(), self.sender.clone())?;
+        for number in 0..sessions {
+            if self.sessions.contains_key(&number) {
+                continue;
+            }
+            let session = session::start(&self.database, number, self.sender.clone())?;
             self.response()?;
-            self.sessions.push(session);
+            self.sessions.insert(number, session);
         }
         Ok(())
     }
 
+    fn request(&mut self, session: usize, job: Job) -> Result<Reply, Error> {
+        self.send(session, job);
+        self.response()
+    }
+
     /// If its thread has ended, the wait for its response runs out.
     fn send(&self, session: usize, job: Job) {
-        _ = self.sessions[session].send(job);
+        _ = self.sessions[&session].send(job);
     }
 
     /// The only response that is due.
@@ -144,6 +182,7 @@ fn no_response() -> Error {
 struct Play<'a> {
     player: &'a mut Player,
     script: &'a Script,
+    pace: Pace,
     grace: Duration,
     /// The lines that have not been sent.
     pending: Vec<usize>,
@@ -152,6 +191,8 @@ struct Play<'a> {
     clock: i64,
     /// What the server said when it was last asked.
     is_answer_yes: bool,
+    /// A mistake has ended the script.
+    is_stopped: bool,
 }
 
 #[derive(Clone, Copy, Default)]
@@ -174,12 +215,17 @@ enum Activity {
         event: usize,
     },
     Asking,
+    RollingBack,
 }
 
 impl Play<'_> {
     /// Returns false if statements hang.
     fn run(&mut self) -> bool {
         loop {
+            if self.is_stopped {
+                self.roll_back_idle_sessions();
+            }
+
             if let Some(place) = self.next() {
                 let line = self.pending.remove(place);
                 self.start(line);
@@ -195,12 +241,22 @@ impl Play<'_> {
         }
     }
 
+    /// Others may wait for their locks.
+    fn roll_back_idle_sessions(&mut self) {
+        for (session, state) in self.sessions.iter_mut().enumerate() {
+            if state.activity == Activity::Idle && state.is_in_transaction {
+                *state = State { activity: Activity::RollingBack, ..State::default() };
+                self.player.send(session, Job::End("ROLLBACK".into()));
+            }
+        }
+    }
+
     /// The place of the first pending line that can be sent. One without a session runs alone.
     fn next(&self) -> Option<usize> {
         let is_idle = |session: usize| self.sessions[session].activity == Activity::Idle;
         let mut is_held: Vec<bool> = (0..self.sessions.len()).map(|session| !is_idle(session)).collect();
         let mut is_behind_barrier = false;
-        if self.player.is_serial && is_held.contains(&true) {
+        if self.pace == Pace::Serial && is_held.contains(&true) {
             return None;
         }
 
@@ -230,13 +286,10 @@ impl Play<'_> {
         }
 
         let database = &self.player.database;
-        let job = match line.statement {
-            _ if self.script.is_bare_begin(line) => {
-                Job::Begin((database.dialect.begin)(database.options.isolation))
-            }
-            Statement::Begin { .. } => Job::Begin(vec![line.sql.clone()]),
-            Statement::Commit | Statement::Rollback => Job::End(line.sql.clone()),
-            _ => Job::Run(line.sql.clone()),
+        let job = if self.script.is_bare_begin(line) {
+            Job::Begin((database.dialect.begin)(database.options.isolation))
+        } else {
+            Job::of(line)
         };
         state.is_in_transaction |= matches!(job, Job::Begin(_));
         state.is_in_transaction &= !matches!(job, Job::End(_));
@@ -306,6 +359,7 @@ impl Play<'_> {
                 self.complete(event, result);
             }
             Activity::Waiting { event } => self.complete(event, result),
+            Activity::RollingBack => {}
             Activity::Asking | Activity::Idle => {
                 self.is_answer_yes = matches!(result, Ok(Reply::Rows(rows)) if !rows.is_empty());
             }
@@ -317,6 +371,14 @@ impl Play<'_> {
         let end = self.tick();
         let event = &mut self.events[index];
         (event.end, event.result) = (end, result);
+
+        if let (Some(line), Err(error)) = (event.line, &event.result)
+            && self.player.stops_at_mistake
+            && self.script.is_mistake(&self.script.lines[line], error)
+        {
+            self.is_stopped = true;
+            self.pending.clear();
+        }
 
         let session = event.session;
         let state = &mut self.sessions[session];

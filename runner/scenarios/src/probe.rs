@@ -133,6 +133,7 @@ fn second_write(lane: &mut Lane, has_own_table: bool, pace: Pace) -> Result<Opti
         if has_own_table { create(&second) } else { String::new() }
     );
 
-    let script = Script::parse(&text).map_err(|error| Error::Fatal(error.to_string()))?;
+    let script =
+        Script::parse(&text, lane.database.syntax()).map_err(|error| Error::Fatal(error.to_string()))?;
     Ok(lane.play(script, false, pace)?.events.into_iter().find(|event| event.line == Some(3)))
 }

@@ -1,14 +1,21 @@
 //! Runs a script several times, as a regression test. The tables that it creates are removed after each run.
 
-use crate::lane::Lane;
-use crate::player::Pace;
+mod catalog;
+mod stage;
+mod tables;
+
+use crate::event::one_line;
+use crate::lane::Attempt;
+use crate::player::{Pace, Player};
 use crate::report::{Finding, Report};
 use crate::script::Script;
-use crate::{Checker, REPLAYS, Settings, Watch, event};
+use crate::serial::{Rerun, SerialRuns};
+use crate::{Checker, REPLAYS, Settings, Watch};
+use catalog::Catalog;
+use stage::{Stage, at};
 use std::sync::Arc;
 use std::time::Instant;
 use tribunal_drivers::sql::Database;
-use tribunal_runner::Error;
 
 /// Runs a script against a store. An error of the report begins with its line, if it has one.
 pub fn replay(
@@ -18,84 +25,113 @@ pub fn replay(
     checker: &dyn Checker,
     watch: Watch<'_>,
 ) -> Report {
-    let mut lane = Lane::new(database, settings, 0);
-    lane.player.may_wait = true;
-    let mut report = Report { lanes: 1, ..Report::default() };
+    let mut player = Player::new(database, settings.timeout);
+    (player.may_wait, player.stops_at_mistake) = (true, true);
+    let catalog = Catalog::probe(&mut player, database);
+    let mut stage = Stage::new(database, &catalog, player);
 
-    let begin = Instant::now();
-    for number in 1..=settings.count.unwrap_or(REPLAYS) {
-        if !watch(&report.tally) || report.error.is_some() {
-            break;
-        }
-        report.error =
-            lane.clear().and_then(|()| once(&mut lane, script, number, checker, &mut report)).err();
-        report.tally.elapsed = begin.elapsed();
-    }
+    let mut replays = Replays {
+        database,
+        checker,
+        serial: SerialRuns::new(database, checker),
+        report: Report { lanes: 1, ..Report::default() },
+    };
+    let count = settings.count.unwrap_or(REPLAYS);
+    let error = stage.admit(script).and_then(|()| replays.run(&mut stage, script, count, watch)).err();
 
+    let mut report = Report { error, ..replays.report };
     report.findings.iter_mut().for_each(|finding| finding.replays = report.tally.scenarios);
-    report.warnings.extend(lane.finish());
+    if !settings.keeps_data {
+        report.warnings.extend(stage.clear().err());
+    }
+    report.warnings.splice(..0, stage.warnings);
     report
 }
 
-fn once(
-    lane: &mut Lane,
-    script: &Script,
-    number: u64,
-    checker: &dyn Checker,
-    report: &mut Report,
-) -> Result<(), String> {
-    let advice = if number > 1 {
-        "; only the tables of a plain CREATE TABLE in the set-up are removed between replays"
-    } else {
-        ""
-    };
-    let attempt =
-        lane.play(script.clone(), false, Pace::Patient).map_err(|error| format!("{error}{advice}"))?;
+struct Replays<'a> {
+    database: &'a Database,
+    checker: &'a dyn Checker,
+    serial: SerialRuns<'a>,
+    report: Report,
+}
 
-    // A statement that the store does not understand tests nothing.
-    for (line, error) in
-        attempt.errors().filter(|(line, _)| !line.expected.as_deref().is_some_and(event::is_error))
-    {
-        let is_wrong = match error {
-            Error::Fatal(_) | Error::OutOfStep(_) => true,
-            Error::Missing(_) => script.unknown_meaning().is_some(),
-            error => ["syntax error", "parser error", "sql syntax"]
-                .iter()
-                .any(|words| error.to_string().to_lowercase().contains(words)),
-        };
-        if is_wrong {
-            return Err(format!("line {}: {}", line.number, event::one_line(&error.to_string())));
+impl Replays<'_> {
+    fn run(
+        &mut self,
+        stage: &mut Stage<'_>,
+        script: &Script,
+        count: u64,
+        watch: Watch<'_>,
+    ) -> Result<(), String> {
+        let begin = Instant::now();
+        for number in 1..=count {
+            let tally = self.report.tally;
+            if !watch(&tally) {
+                break;
+            }
+
+            let advice = if number > 1 {
+                "; only the tables of a plain CREATE TABLE in the set-up are removed between replays"
+            } else {
+                ""
+            };
+            let Some(attempt) = stage.run(script.clone(), Pace::Patient).map_err(|error| error + advice)?
+            else {
+                self.report
+                    .warnings
+                    .push("the script was not run again, because it could harm that table".into());
+                break;
+            };
+            if let Some((line, error)) = attempt.errors().find(|(line, error)| script.is_mistake(line, error))
+            {
+                return Err(at(line, &one_line(&error.to_string())));
+            }
+
+            let mut failure = None;
+            self.check(number, &attempt, &mut |script| {
+                let result = watch(&tally).then(|| stage.run(script, Pace::Serial))?;
+                result.map_err(|error| failure = Some(error)).ok()?
+            })?;
+            self.report.tally.elapsed = begin.elapsed();
+            failure.map_or(Ok(()), Err)?;
         }
+        Ok(())
     }
 
-    let history = attempt.history(&lane.database).map_err(|error| error.to_string())?;
-    let transcript = attempt.transcript(&lane.database);
-    report.count(&attempt, Some(&history));
+    fn check(&mut self, number: u64, attempt: &Attempt, rerun: Rerun<'_>) -> Result<(), String> {
+        let Self { database, checker, serial, report } = self;
+        let mut history = attempt.history(database).map_err(|error| error.to_string())?;
+        let transcript = attempt.transcript(database);
+        report.count(attempt, Some(&history));
 
-    for violation in checker.check(number, &history)? {
-        if report.findings.iter().all(|known| known.model != violation.model) {
-            report.findings.push(Finding {
-                model: violation.model,
-                anomaly: violation.anomaly,
-                forms: Vec::new(),
-                needs_schema: false,
-                times: 1,
-                script: transcript.clone(),
-                history: history.clone(),
-                replays: 0,
-                failed_replays: 0,
-            });
+        let violations = checker.check(number, &mut history, &mut |history, precedence| {
+            serial.correct(attempt, history, precedence, rerun)
+        })?;
+        for violation in violations {
+            if report.findings.iter().all(|known| known.model != violation.model) {
+                report.findings.push(Finding {
+                    model: violation.model,
+                    anomaly: violation.anomaly,
+                    forms: Vec::new(),
+                    needs_schema: false,
+                    times: 1,
+                    script: transcript.clone(),
+                    history: history.clone(),
+                    replays: 0,
+                    failed_replays: 0,
+                });
+            }
         }
-    }
 
-    let mut has_failed = false;
-    for finding in
-        report.findings.iter_mut().filter(|finding| checker.anomaly(&history, &finding.model).is_some())
-    {
-        finding.failed_replays += 1;
-        has_failed = true;
+        let mut has_failed = false;
+        for finding in &mut report.findings {
+            if serial.anomaly(attempt, &mut history, &finding.model, rerun).is_some() {
+                finding.failed_replays += 1;
+                has_failed = true;
+            }
+        }
+        report.tally.failed += u64::from(has_failed);
+        report.transcript = Some(transcript);
+        Ok(())
     }
-    report.tally.failed += u64::from(has_failed);
-    report.transcript = Some(transcript);
-    Ok(())
 }

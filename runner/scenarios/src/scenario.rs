@@ -84,7 +84,7 @@ impl Scenario {
     /// Its script, unless the results of that would have no clear meaning.
     pub(crate) fn script(&self, table: &str, dialect: &Dialect) -> Option<Script> {
         let text = self.text().replace("{t}", table).replace("{share}", dialect.for_share);
-        Script::parse(&text).ok().filter(|script| script.unknown_meaning().is_none())
+        Script::parse(&text, dialect.syntax).ok().filter(|script| script.unknown_meaning().is_none())
     }
 
     /// Sessions and values are numbered as they appear, so that shrinking leaves no gaps.

@@ -7,12 +7,18 @@
 //! /* A */ SELECT k, v FROM t;  -- expect: no rows
 //! ```
 
+mod line;
 mod split;
 
+pub(crate) use line::{Line, words};
+
+use crate::expectation;
 use crate::statement::{self, Conflict, Statement, Table};
 use split::Piece;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
+use tribunal_drivers::sql::Syntax;
+use tribunal_runner::Error;
 
 /// The most sessions and statements of a script.
 const SESSIONS: usize = 16;
@@ -34,21 +40,10 @@ pub struct Script {
     pub(crate) initial: BTreeMap<i64, i64>,
     /// Its SQL asks for an isolation level.
     pub(crate) names_level: bool,
+    /// It is a serial order of the committed transactions of another script.
+    pub(crate) is_serial: bool,
     unknown_meaning: Option<ScriptError>,
     model: Option<(usize, String)>,
-}
-
-/// One statement.
-#[derive(Clone, Debug)]
-pub(crate) struct Line {
-    /// Where it begins in the text, from 1. A rollback that the text lacks has 0.
-    pub(crate) number: usize,
-    pub(crate) session: usize,
-    /// Without its `;`.
-    pub(crate) sql: String,
-    pub(crate) statement: Statement,
-    /// The result that it must have.
-    pub(crate) expected: Option<String>,
 }
 
 /// What is wrong with a script.
@@ -77,8 +72,8 @@ impl Script {
     ///
     /// # Errors
     /// If it is malformed. Statements whose meaning is not known are no error.
-    pub fn parse(text: &str) -> Result<Self, ScriptError> {
-        let (pieces, model) = split::split(text)?;
+    pub fn parse(text: &str, syntax: Syntax) -> Result<Self, ScriptError> {
+        let (pieces, model) = split::split(text, syntax)?;
         if let Some(piece) = pieces.get(STATEMENTS) {
             return Err(ScriptError::new(
                 piece.line,
@@ -93,10 +88,11 @@ impl Script {
             table: None,
             initial: BTreeMap::new(),
             names_level: false,
+            is_serial: false,
             unknown_meaning: None,
             model,
         };
-        pieces.into_iter().try_for_each(|piece| script.add(piece))?;
+        pieces.into_iter().try_for_each(|piece| script.add(piece, syntax))?;
         if script.lines.is_empty() {
             let line = script.setup.last().map_or(1, |line| line.number);
             return Err(ScriptError::new(
@@ -139,25 +135,56 @@ impl Script {
         !self.names_level && matches!(line.statement, Statement::Begin { is_bare: true })
     }
 
-    fn add(&mut self, Piece { line: number, label, sql, expected }: Piece) -> Result<(), ScriptError> {
-        if let Some(label) = label.as_ref().filter(|label| !self.sessions.contains(label)) {
+    /// The same set-up with these committed transactions, without their expectations.
+    pub(crate) fn in_serial_order<'a>(&self, lines: impl Iterator<Item = &'a Line>) -> Self {
+        let lines = lines.map(|line| Line { expected: None, ..line.clone() }).collect();
+        Self { lines, is_serial: true, ..self.clone() }
+    }
+
+    /// The script of a scenario with another name for its table. The old one must be no part of other words.
+    pub(crate) fn on_table(mut self, name: &str) -> Self {
+        if let Some(table) = &mut self.table {
+            let old = std::mem::replace(&mut table.name, name.into());
+            for line in self.setup.iter_mut().chain(&mut self.lines) {
+                line.sql = line.sql.replace(&old, name);
+                line.code = line.code.replace(&old, name);
+            }
+        }
+        self
+    }
+
+    /// Whether an error shows that the store does not understand a statement, which then tests nothing.
+    pub(crate) fn is_mistake(&self, line: &Line, error: &Error) -> bool {
+        match error {
+            _ if line.expected.as_deref().is_some_and(expectation::is_error) => false,
+            Error::Fatal(_) | Error::OutOfStep(_) => true,
+            Error::Missing(_) => self.unknown_meaning.is_some(),
+            error => ["syntax error", "parser error", "sql syntax"]
+                .iter()
+                .any(|words| error.to_string().to_lowercase().contains(words)),
+        }
+    }
+
+    fn add(&mut self, piece: Piece<'_>, syntax: Syntax) -> Result<(), ScriptError> {
+        let Piece { line: number, label, sql, expected } = piece;
+        if let Some(label) = label.filter(|label| self.sessions.iter().all(|name| name != label)) {
             if self.sessions.len() > SESSIONS {
                 return Err(ScriptError::new(number, format!("a script has at most {SESSIONS} sessions")));
             }
-            self.sessions.push(label.clone());
+            self.sessions.push(label.into());
         }
-        let session = self.sessions.iter().position(|name| Some(name) == label.as_ref()).unwrap_or(0);
+        let session = self.sessions.iter().position(|name| Some(name.as_str()) == label).unwrap_or(0);
 
-        let mut statement = statement::parse(&sql, self.table.as_ref());
+        let code = syntax.without_comments(sql).to_lowercase();
+        let mut statement = statement::parse(&code, self.table.as_ref());
         match (&statement, &mut self.table) {
             (Statement::CreateTable(table), None) => self.table = Some(table.clone()),
             (Statement::CreateTable(_), Some(_)) => statement = Statement::Other,
-            (Statement::CreateIndex { is_unique }, Some(table)) => table.is_unique |= is_unique,
+            (Statement::CreateIndex { unique: Some(column) }, Some(table)) => table.make_unique(*column),
             (Statement::Begin { .. } | Statement::Setting, _) => {
-                let sql = sql.to_ascii_lowercase();
                 self.names_level |= ["isolation level", "tx_isolation", "transaction_isolation"]
                     .iter()
-                    .any(|words| sql.contains(words));
+                    .any(|words| code.contains(words));
             }
             _ => {}
         }
@@ -170,7 +197,7 @@ impl Script {
             ));
         }
         let lines = if is_setup { &mut self.setup } else { &mut self.lines };
-        lines.push(Line { number, session, sql, statement, expected });
+        lines.push(Line { number, session, sql: sql.into(), code, statement, expected });
         Ok(())
     }
 
@@ -206,6 +233,7 @@ impl Script {
                 number: 0,
                 session,
                 sql: "ROLLBACK".into(),
+                code: "rollback".into(),
                 statement: Statement::Rollback,
                 expected: None,
             });
@@ -274,7 +302,8 @@ impl Script {
     }
 
     fn not_understood(&self, line: &Line) -> ScriptError {
-        let beginning: String = line.sql.chars().take(60).collect();
+        let beginning: String =
+            line.sql.split_whitespace().collect::<Vec<_>>().join(" ").chars().take(60).collect();
         let known = match &self.table {
             Some(table) => format!("known are plain statements about integers in the table {}", table.name),
             None => "a script begins with CREATE TABLE, with a key and a value".into(),

@@ -1,9 +1,11 @@
 //! One connection on a thread of its own, so that its statement can wait while others go on.
 
 use crate::event::Reply;
+use crate::script::Line;
+use crate::statement::Statement;
 use std::sync::Arc;
 use std::sync::mpsc::{Receiver, Sender, channel};
-use tribunal_drivers::sql::{Database, Session};
+use tribunal_drivers::sql::{Connection, Database, Session, Syntax, TokenKind};
 use tribunal_runner::Error;
 
 pub(crate) enum Job {
@@ -12,6 +14,19 @@ pub(crate) enum Job {
     Run(String),
     /// The statement that ends a transaction.
     End(String),
+    /// The last job. Its response comes when the connection is closed.
+    Close,
+}
+
+impl Job {
+    /// The job that sends a statement as it is written.
+    pub(crate) fn of(line: &Line) -> Self {
+        match line.statement {
+            Statement::Begin { .. } => Self::Begin(vec![line.sql.clone()]),
+            Statement::Commit | Statement::Rollback => Self::End(line.sql.clone()),
+            _ => Self::Run(line.sql.clone()),
+        }
+    }
 }
 
 /// The number of a session, and the result of its job. After an error it has rolled back.
@@ -31,7 +46,7 @@ pub(crate) fn start(
             responses.send((number, result)).is_ok()
         };
         match database.session() {
-            Ok(mut session) if respond(Ok(Reply::Done)) => serve(&mut session, &jobs, &respond),
+            Ok(session) if respond(Ok(Reply::Done)) => serve(session, database.syntax(), &jobs, &respond),
             Ok(_) => {}
             Err(error) => _ = respond(Err(error)),
         }
@@ -39,16 +54,31 @@ pub(crate) fn start(
     thread.map(|_| sender).map_err(|error| Error::Fatal(format!("cannot start a thread: {error}")))
 }
 
-fn serve(session: &mut Session, jobs: &Receiver<Job>, respond: &dyn Fn(Result<Reply, Error>) -> bool) {
+fn serve(
+    mut session: Session,
+    syntax: Syntax,
+    jobs: &Receiver<Job>,
+    respond: &dyn Fn(Result<Reply, Error>) -> bool,
+) {
     let mut is_open = false;
     // After a rollback without a response, a later statement might still commit the old transaction.
     let mut lost: Option<Error> = None;
 
     for job in jobs {
         let result = match (&lost, &job) {
+            (_, Job::Close) => {
+                // An adapter keeps its connection, and the script may have begun a transaction in a way of its own.
+                _ = session.connection.execute("ROLLBACK");
+                session.connection.close();
+                respond(Ok(Reply::Done));
+                return;
+            }
             (Some(error), _) => Err(error.clone()),
             (None, Job::Begin(statements)) => session.begin(statements).map(|()| Reply::Done),
-            (None, Job::Run(sql) | Job::End(sql)) => run(session, sql),
+            (None, Job::Run(sql)) if !is_open => {
+                session.autocommit(|connection| run(connection, sql, syntax))
+            }
+            (None, Job::Run(sql) | Job::End(sql)) => run(&mut *session.connection, sql, syntax),
         };
 
         is_open = result.is_ok() && (matches!(job, Job::Begin(_)) || is_open && matches!(job, Job::Run(_)));
@@ -70,17 +100,17 @@ fn serve(session: &mut Session, jobs: &Receiver<Job>, respond: &dyn Fn(Result<Re
     }
 }
 
-fn run(session: &mut Session, sql: &str) -> Result<Reply, Error> {
-    let mut words = sql.split(|c: char| !c.is_ascii_alphabetic());
+fn run(connection: &mut dyn Connection, sql: &str, syntax: Syntax) -> Result<Reply, Error> {
+    let mut words = syntax.tokens(sql).filter(|token| token.kind == TokenKind::Word).map(|token| token.text);
     let verb = words.next().unwrap_or_default();
     let is_one_of = |verbs: &[&str]| verbs.iter().any(|other| other.eq_ignore_ascii_case(verb));
 
     let returns = words.any(|word| word.eq_ignore_ascii_case("RETURNING"));
     if is_one_of(&["INSERT", "UPDATE", "DELETE", "REPLACE"]) && !returns {
-        return session.connection.execute(sql).map(Reply::Changed);
+        return connection.execute(sql).map(Reply::Changed);
     }
 
-    let rows = session.connection.query(sql)?;
+    let rows = connection.query(sql)?;
     let is_control = is_one_of(&["COMMIT", "ROLLBACK", "SAVEPOINT", "RELEASE"]);
     let has_rows = returns || is_one_of(&["SELECT", "WITH"]) || !rows.is_empty() && !is_control;
     Ok(if has_rows { Reply::Rows(rows) } else { Reply::Done })

@@ -14,6 +14,20 @@ pub(crate) struct Table {
     pub(crate) columns: Vec<String>,
     /// A constraint keeps two rows from having one key.
     pub(crate) is_unique: bool,
+    /// A constraint may keep two rows from having one value.
+    pub(crate) has_unique_values: bool,
+    /// A `CHECK` or a foreign key may reject a row.
+    pub(crate) has_conditions: bool,
+}
+
+impl Table {
+    /// Adds a unique constraint: on the key alone, or on columns among which is the value.
+    pub(crate) fn make_unique(&mut self, column: Column) {
+        match column {
+            Column::Key => self.is_unique = true,
+            Column::Value => self.has_unique_values = true,
+        }
+    }
 }
 
 #[derive(Clone, Debug)]
@@ -33,7 +47,7 @@ pub(crate) enum Statement {
     Maintenance,
     CreateTable(Table),
     CreateIndex {
-        is_unique: bool,
+        unique: Option<Column>,
     },
     Select {
         columns: Vec<Column>,

@@ -8,7 +8,7 @@ use tribunal_drivers::sql::Database;
 use tribunal_drivers::without_strings;
 
 pub(crate) fn transcript(script: &Script, events: &[Event], database: &Database) -> String {
-    let settings = &database.settings;
+    let settings = database.session_settings();
     let is_new = |sql: &&String| !script.lines.iter().any(|line| line.sql == **sql);
     // A string may be a password.
     let is_plain = |sql: &&String| without_strings(sql) == **sql;
@@ -24,7 +24,13 @@ pub(crate) fn transcript(script: &Script, events: &[Event], database: &Database)
     for sql in settings.of_session.iter().chain(&settings.of_transaction).filter(|sql| !is_plain(sql)) {
         _ = writeln!(text, "-- each session also needs its --init-sql: {}", without_strings(sql));
     }
-    script.setup.iter().for_each(|line| _ = writeln!(text, "{};", line.sql));
+    if database.is_pooled() {
+        _ = writeln!(text, "-- the statements outside transactions also need the run's --init-sql");
+    }
+    for sql in shown(&settings.of_session) {
+        _ = writeln!(text, "{sql};");
+    }
+    script.setup.iter().for_each(|line| _ = writeln!(text, "{};", printable(line, database)));
 
     let mut has_begun = vec![false; script.sessions.len()];
     for event in events {
@@ -41,7 +47,7 @@ pub(crate) fn transcript(script: &Script, events: &[Event], database: &Database)
             Some(line) if script.is_bare_begin(line) => {
                 statements.extend((database.dialect.begin)(database.options.isolation));
             }
-            Some(line) => statements.push(line.sql.clone()),
+            Some(line) => statements.push(printable(line, database)),
             None => statements.push("ROLLBACK".into()),
         }
         if line.is_some_and(|line| matches!(line.statement, Statement::Begin { .. })) {
@@ -50,6 +56,18 @@ pub(crate) fn transcript(script: &Script, events: &[Event], database: &Database)
         _ = writeln!(text, "{};{}", statements.join("; "), comment(event, line));
     }
     database.options.secrets.hide(&text)
+}
+
+/// A statement without the tabs and Windows line ends of its layout, which a report would escape.
+fn printable(line: &Line, database: &Database) -> String {
+    let tokens = database.syntax().tokens(&line.sql).map(|token| {
+        if token.is_code() {
+            token.text.into()
+        } else {
+            token.text.replace("\r\n", "\n").replace('\t', "    ")
+        }
+    });
+    tokens.collect()
 }
 
 fn comment(event: &Event, line: Option<&Line>) -> String {

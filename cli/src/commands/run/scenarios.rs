@@ -41,7 +41,8 @@ pub(super) fn run(
     interrupt: &AtomicBool,
     console: &mut Console<'_>,
 ) -> Result<Exit, Failure> {
-    let script = args.replay.as_deref().map(|path| replay::read(path, &mut args.models));
+    let syntax = plan.dialect(&args).map_err(Failure::Usage)?.syntax.after(&args.init_sql);
+    let script = args.replay.as_deref().map(|path| replay::read(path, syntax, &mut args.models));
     let script = script.transpose().map_err(Failure::Usage)?;
     if args.isolation.is_some() && script.as_ref().is_some_and(|script| !script.takes_level()) {
         console.warn("--isolation has no effect, because the script begins its transactions in its own way");

@@ -8,7 +8,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 use tribunal_checker::model::Model;
-use tribunal_drivers::sql::{Database, Forms};
+use tribunal_drivers::sql::{Database, Dialect, Forms};
 use tribunal_drivers::{Address, Driver, Options};
 use tribunal_runner::faults::{Commands, Relay, Server};
 use tribunal_runner::run::{Settings, System};
@@ -148,6 +148,12 @@ impl Plan {
             None => self.addresses.first().and_then(|address| Database::at(address.clone(), options)),
         };
         database.ok_or_else(|| "the store takes no SQL".into())
+    }
+
+    /// The dialect of that store.
+    pub(super) fn dialect(&self, args: &RunArgs) -> Result<&'static Dialect, String> {
+        let of_driver = self.addresses.first().and_then(|address| address.driver().dialect());
+        args.dialect.or(of_driver).ok_or_else(|| "the store takes no SQL".into())
     }
 
     fn options(&self, args: &RunArgs) -> Options {

@@ -55,6 +55,10 @@ where
         let result = self.runtime.block_on(self.connection.execute(statement));
         result.map(|result| (self.rows_affected)(&result)).map_err(|error| meaning(&error, self.classify))
     }
+
+    fn close(self: Box<Self>) {
+        _ = self.runtime.block_on(sqlx::Connection::close(self.connection));
+    }
 }
 
 fn meaning(error: &sqlx::Error, classify: Classify) -> Error {

@@ -1,43 +1,70 @@
 //! A store that takes SQL, through a driver or through an adapter. It has clients for the workloads, and plain sessions for scenarios.
 
-use super::{Connection, Dialect, Row};
+use super::{Connection, Dialect, Purpose, Row, Session, Syntax};
 use crate::{Address, Options};
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 use tribunal_runner::adapter::{Adapter, SqlSession};
 use tribunal_runner::{Client, Error, Node};
 use url::Url;
 
+/// How often two connections are asked for their sessions.
+const POOLER_ROUNDS: usize = 4;
+
+type Open = fn(&Url, Purpose) -> Result<Box<dyn Connection>, Error>;
+
 /// What a driver knows beside its dialect.
 #[derive(Debug)]
 pub(crate) struct Access {
     pub(crate) dialect: &'static Dialect,
-    pub(crate) open: fn(&Url) -> Result<Box<dyn Connection>, Error>,
+    pub(crate) open: Open,
     /// Sorts the statements of `--init-sql`.
     pub(crate) settings: fn(&[String]) -> Settings,
+    /// It is there if `settings` assumes a pooler.
+    pub(crate) pooling: Option<Pooling>,
     /// For scenarios: the variables that keep waits short, and the statements that set them.
     pub(crate) tuning: &'static [(&'static str, &'static str)],
     /// The query that returns a row if this statement waits for a lock.
     pub(crate) find_waiting: Option<fn(&str) -> Option<String>>,
 }
 
+/// How to notice a pooler, and what to do without one.
+#[derive(Debug)]
+pub(crate) struct Pooling {
+    /// The query for the identity of the server's session.
+    pub(crate) session_id: &'static str,
+    /// Sorts the statements of `--init-sql` for a connection that has its session to itself.
+    pub(crate) direct: fn(&[String]) -> Settings,
+}
+
+impl Pooling {
+    /// Whether two connections each keep a session of their own. A pooler either reuses the last session or takes turns.
+    fn is_direct(&self, mut connections: [Box<dyn Connection>; 2]) -> bool {
+        let ids = connections.each_mut().map(|connection| connection.ask(self.session_id));
+        let mut turns = [0, 0, 1].repeat(POOLER_ROUNDS).into_iter();
+        ids[0] != ids[1] && turns.all(|turn| connections[turn].ask(self.session_id) == ids[turn])
+    }
+}
+
 impl Access {
     #[cfg(any(feature = "postgres", feature = "mysql", feature = "sqlite"))]
     pub(crate) fn connect(&self, url: &Url, options: &Options) -> Result<Box<dyn Client>, Error> {
         let settings = (self.settings)(&options.init);
-        super::client(self.initialized(url, &settings, options)?, self.dialect, &settings, options)
+        let connection = self.initialized(url, Purpose::Workload, &settings, options)?;
+        super::client(connection, self.dialect, &settings, options)
     }
 
     fn initialized(
         &self,
         url: &Url,
+        purpose: Purpose,
         settings: &Settings,
         options: &Options,
     ) -> Result<Box<dyn Connection>, Error> {
         let mut connection = if options.damages_files {
-            Box::new(Damaged((self.open)(url).map_err(Damaged::excuse)?))
+            Box::new(Damaged((self.open)(url, purpose).map_err(Damaged::excuse)?))
         } else {
-            (self.open)(url)?
+            (self.open)(url, purpose)?
         };
         settings.initialize(&mut *connection, options)?;
 
@@ -102,7 +129,9 @@ pub struct Database {
     /// What all its connections have in common.
     pub options: Options,
     /// The statements of [`Options::init`].
-    pub settings: Settings,
+    settings: Settings,
+    /// Those for sessions, once it is known that no pooler shares them.
+    direct_settings: OnceLock<Option<Settings>>,
 }
 
 #[derive(Debug)]
@@ -117,7 +146,13 @@ impl Database {
     pub fn at(address: Address, options: Options) -> Option<Self> {
         let access = address.driver().sql.as_ref()?;
         let settings = (access.settings)(&options.init);
-        Some(Self { route: Route::Driver(address, access), dialect: access.dialect, options, settings })
+        Some(Self {
+            route: Route::Driver(address, access),
+            dialect: access.dialect,
+            options,
+            settings,
+            direct_settings: OnceLock::new(),
+        })
     }
 
     /// The node behind an adapter that takes SQL.
@@ -127,6 +162,7 @@ impl Database {
             route: Route::Adapter(adapter),
             dialect,
             settings: Settings::of_session(&options.init),
+            direct_settings: OnceLock::new(),
             options,
         }
     }
@@ -136,7 +172,8 @@ impl Database {
     /// # Errors
     /// If the node cannot be reached, or does not admit the session.
     pub fn session(&self) -> Result<Session, Error> {
-        let mut connection = self.connection()?;
+        self.look_for_pooler()?;
+        let mut connection = self.connection(Purpose::Script, self.session_settings())?;
         let tuning = if let Route::Driver(_, access) = self.route { access.tuning } else { &[] };
         let is_users =
             |variable: &str| self.options.init.iter().any(|init| init.to_lowercase().contains(variable));
@@ -148,8 +185,32 @@ impl Database {
                 after_begin.push(statement);
             }
         }
-        after_begin.extend(self.settings.of_transaction.iter().map(String::as_str));
-        Ok(Session { connection, after_begin: after_begin.join("; ") })
+        after_begin.extend(self.session_settings().of_transaction.iter().map(String::as_str));
+        Ok(Session { connection, after_begin: after_begin.join("; "), is_pooled: self.is_pooled() })
+    }
+
+    /// The statements of [`Options::init`], as its sessions have run them.
+    #[must_use]
+    pub fn session_settings(&self) -> &Settings {
+        self.direct_settings.get().and_then(Option::as_ref).unwrap_or(&self.settings)
+    }
+
+    /// Whether its sessions have found a pooler, and so repeat their settings in each transaction.
+    #[must_use]
+    pub fn is_pooled(&self) -> bool {
+        matches!(self.direct_settings.get(), Some(None))
+    }
+
+    /// Whether a session that is closed frees its connection. No request tells an adapter to do that.
+    #[must_use]
+    pub fn frees_sessions(&self) -> bool {
+        self.adapter().is_none()
+    }
+
+    /// The lexical rules of its sessions.
+    #[must_use]
+    pub fn syntax(&self) -> Syntax {
+        self.dialect.syntax.after(&self.options.init)
     }
 
     /// The query that returns a row if this statement waits for a lock, if the store can tell.
@@ -161,14 +222,30 @@ impl Database {
         }
     }
 
-    fn connection(&self) -> Result<Box<dyn Connection>, Error> {
+    /// A script may have statements that no transaction can hold, and settings that must override those of `--init-sql`. Both work
+    /// only if these are made once, for the session.
+    fn look_for_pooler(&self) -> Result<(), Error> {
+        let Route::Driver(address, Access { open, pooling: Some(pooling), .. }) = &self.route else {
+            return Ok(());
+        };
+        if self.settings.of_transaction.is_empty() || self.direct_settings.get().is_some() {
+            return Ok(());
+        }
+
+        let connections = [open(address.url(), Purpose::Script)?, open(address.url(), Purpose::Script)?];
+        let direct = pooling.is_direct(connections).then(|| (pooling.direct)(&self.options.init));
+        _ = self.direct_settings.set(direct);
+        Ok(())
+    }
+
+    fn connection(&self, purpose: Purpose, settings: &Settings) -> Result<Box<dyn Connection>, Error> {
         match &self.route {
             Route::Driver(address, access) => {
-                access.initialized(address.url(), &self.settings, &self.options)
+                access.initialized(address.url(), purpose, settings, &self.options)
             }
             Route::Adapter(adapter) => {
                 let mut session = adapter.session()?;
-                self.settings.initialize(&mut session, &self.options)?;
+                settings.initialize(&mut session, &self.options)?;
                 Ok(Box::new(session))
             }
         }
@@ -188,7 +265,8 @@ impl Node for Database {
     }
 
     fn connect(&self, _: usize) -> Result<Box<dyn Client>, Error> {
-        super::client(self.connection()?, self.dialect, &self.settings, &self.options)
+        let connection = self.connection(Purpose::Workload, &self.settings)?;
+        super::client(connection, self.dialect, &self.settings, &self.options)
     }
 
     fn start_time(&self) -> Duration {
@@ -197,27 +275,6 @@ impl Node for Database {
 
     fn close(&self) -> Vec<String> {
         self.adapter().map(Node::close).unwrap_or_default()
-    }
-}
-
-/// A connection for statements of the caller's own.
-pub struct Session {
-    /// It is in autocommit mode.
-    pub connection: Box<dyn Connection>,
-    after_begin: String,
-}
-
-impl Session {
-    /// Runs the statements that begin a transaction, and then the settings of each transaction.
-    ///
-    /// # Errors
-    /// If one of them has no result.
-    pub fn begin(&mut self, statements: &[String]) -> Result<(), Error> {
-        let settings = Some(&self.after_begin).filter(|settings| !settings.is_empty());
-        statements
-            .iter()
-            .chain(settings)
-            .try_for_each(|statement| self.connection.execute(statement).map(drop))
     }
 }
 

@@ -1,6 +1,7 @@
 //! What differs between the three dialects of SQL. A driver has one, and an adapter names one.
 
 use super::Connection;
+use super::tokens::Syntax;
 use crate::Isolation;
 use tribunal_runner::About;
 
@@ -9,6 +10,8 @@ use tribunal_runner::About;
 pub struct Dialect {
     /// Its name on the command line.
     pub name: &'static str,
+    /// Its lexical rules with the default settings.
+    pub syntax: Syntax,
     /// The isolation levels that it can ask for.
     pub isolations: &'static [Isolation],
     /// The words after a `SELECT` that takes shared locks on its rows.
@@ -39,6 +42,7 @@ impl Dialect {
 /// That of PostgreSQL.
 pub const POSTGRES: Dialect = Dialect {
     name: "postgres",
+    syntax: Syntax::Postgres,
     isolations: Isolation::SQL,
     for_share: " FOR SHARE",
     begin: |level| {
@@ -56,6 +60,7 @@ pub const POSTGRES: Dialect = Dialect {
 /// That of MySQL and MariaDB. These statements mean the same in every `sql_mode`. `||` and `BEGIN` do not.
 pub const MYSQL: Dialect = Dialect {
     name: "mysql",
+    syntax: Syntax::MySql { has_escapes: true },
     isolations: Isolation::SQL,
     for_share: " LOCK IN SHARE MODE",
     begin: |level| {
@@ -75,6 +80,7 @@ pub const MYSQL: Dialect = Dialect {
 /// That of SQLite.
 pub const SQLITE: Dialect = Dialect {
     name: "sqlite",
+    syntax: Syntax::Sqlite,
     isolations: &[Isolation::Serializable],
     begin: |_| vec!["BEGIN".into()],
     for_update: "",

@@ -6,7 +6,7 @@
 //! | `COUNT` | a count |
 //! | `SUM`, `MIN`, `MAX` | the reads on which all states with that result agree |
 //! | no row changed | no row matched |
-//! | a row changed | it existed: a read if it can have had only one value, and otherwise a count of 1. Then its write |
+//! | a row changed | it existed: a read if others give it only one value in the whole run, and otherwise a count of 1. Then its write |
 //! | a row inserted | a read of nothing, and its write |
 //! | a duplicate key | the row existed, as a transaction of its own, since the error ends this one |
 //! | a rollback to a savepoint | the writes since then, as an aborted transaction of their own |
@@ -245,7 +245,7 @@ impl<'a> Steps<'a> {
             }
             (None, ..) | (_, Conflict::Overwrite, _) => {}
             (Some(0), Conflict::Ignore, _) => {
-                rows.iter().for_each(|row| self.exists(row.0, &Filter::default()));
+                rows.iter().for_each(|&(key, value)| self.ignored(key, value));
                 return Ok(());
             }
             (Some(changed), ..) if changed == rows.len() => rows.iter().for_each(|row| self.is_absent(row.0)),
@@ -256,10 +256,22 @@ impl<'a> Steps<'a> {
 
         for &(key, value) in rows {
             let is_new = conflict != Conflict::Overwrite
-                || self.values(key, &Filter::default(), false) == Some(Vec::new());
+                || self
+                    .versions
+                    .before(key, self.sent.event.end)
+                    .all(|version| version.transaction == Some(self.index));
             self.write(key, Some(Written::Known(value)), is_new);
         }
         possible
+    }
+
+    /// A row was not inserted. That shows its key to exist, unless another constraint may be the cause.
+    fn ignored(&mut self, key: i64, value: i64) {
+        let has_conditions = self.versions.script.table.as_ref().is_some_and(|table| table.has_conditions);
+        let may_be_rejected = has_conditions && self.sent.line.mentions(&["ignore"]);
+        if !may_be_rejected && !self.versions.may_collide(key, value) {
+            self.exists(key, &Filter::default());
+        }
     }
 
     fn change(&mut self, change: &Change) -> Possible {
@@ -328,10 +340,9 @@ impl<'a> Steps<'a> {
     /// Whether an `UPDATE` may have found the row and not counted it, because it had the new value already.
     fn may_be_unchanged(&self, key: i64, change: &Change) -> bool {
         let is_same = match change.value {
-            Some(Expression::Constant(value)) => self
-                .versions
-                .before(key, self.sent.event.end)
-                .any(|version| version.value == Written::Known(value)),
+            Some(Expression::Constant(value)) => {
+                self.versions.of(key).any(|version| version.value == Written::Known(value))
+            }
             value => value == Some(Expression::Plus(0)),
         };
         self.counts_differences && is_same && change.destination.is_none_or(|destination| destination == key)
@@ -494,12 +505,13 @@ impl<'a> Steps<'a> {
             .collect()
     }
 
-    /// The matching values of a key that the statement may have seen, each once; `None` if one is not known.
+    /// The matching values of a key that the statement may have seen in some order, each once; `None` if one is not known.
     fn values(&self, key: i64, filter: &Filter, with_own: bool) -> Option<Vec<i64>> {
         let mut values = BTreeSet::new();
-        for version in self.versions.before(key, self.sent.event.end) {
+        for version in self.versions.of(key) {
             match version.value {
-                _ if !with_own && version.transaction == Some(self.index) => {}
+                _ if version.transaction == Some(self.index)
+                    && (!with_own || version.start > self.sent.event.start) => {}
                 Written::Known(value) => values.extend(filter.admits_value(value).then_some(value)),
                 Written::Unread | Written::Vanished => return None,
             }

@@ -6,27 +6,27 @@ use crate::statement::Statement;
 use tribunal_runner::Error;
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Outcome {
+pub(crate) enum Outcome {
     Committed,
     Aborted,
     Unknown,
 }
 
-pub(super) struct Transaction<'a> {
-    pub(super) session: usize,
+pub(crate) struct Transaction<'a> {
+    pub(crate) session: usize,
     /// The session's name. After an unknown outcome it gets a new one.
     pub(super) process: String,
-    pub(super) start: i64,
-    pub(super) end: i64,
-    pub(super) outcome: Outcome,
-    pub(super) statements: Vec<Sent<'a>>,
+    pub(crate) start: i64,
+    pub(crate) end: i64,
+    pub(crate) outcome: Outcome,
+    pub(crate) statements: Vec<Sent<'a>>,
 }
 
 /// A statement with its result.
 #[derive(Clone, Copy)]
-pub(super) struct Sent<'a> {
-    pub(super) line: &'a Line,
-    pub(super) event: &'a Event,
+pub(crate) struct Sent<'a> {
+    pub(crate) line: &'a Line,
+    pub(crate) event: &'a Event,
 }
 
 impl Sent<'_> {
@@ -59,7 +59,7 @@ impl Transaction<'_> {
 }
 
 /// The transactions in the order of their starts. One that was never asked to commit has not.
-pub(super) fn group<'a>(script: &'a Script, events: &'a [Event]) -> Vec<Transaction<'a>> {
+pub(crate) fn group<'a>(script: &'a Script, events: &'a [Event]) -> Vec<Transaction<'a>> {
     let mut transactions: Vec<Transaction<'a>> = Vec::new();
     let mut open: Vec<Option<usize>> = vec![None; script.sessions.len()];
     let mut names = script.sessions.clone();

@@ -3,9 +3,10 @@
 //! A store says only how many rows it changed. They are known if that is none, or all that could match. A value that the store
 //! computed is known from the transaction's next read of that row. A key that is only added to needs no such read: it is a counter.
 
+use super::matches;
 use super::transactions::{Outcome, Sent, Transaction};
 use crate::script::{Script, ScriptError};
-use crate::statement::{Change, Column, Expression, Filter, Statement};
+use crate::statement::{Change, Column, Conflict, Expression, Filter, Statement};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A value that a statement wrote, or tried to.
@@ -46,6 +47,10 @@ impl<'a> Versions<'a> {
         let (keys, counters, targets) = Default::default();
         let mut versions = Self { script, transactions, all, keys, counters, targets };
 
+        if script.is_serial {
+            versions.targets = matches::in_serial_run(script.initial.clone(), transactions);
+        }
+
         let mut changes = Vec::new();
         for (index, transaction) in transactions.iter().enumerate() {
             for (place, sent) in transaction.statements.iter().enumerate() {
@@ -74,7 +79,24 @@ impl<'a> Versions<'a> {
         changes
             .iter()
             .try_for_each(|&(index, place, change)| versions.find_counters(index, place, change))?;
+        versions.check_overwrites()?;
         Ok(versions)
+    }
+
+    /// `REPLACE` and MySQL's upsert act on the row of any unique constraint.
+    fn check_overwrites(&self) -> Result<(), ScriptError> {
+        for sent in self.transactions.iter().flat_map(|transaction| &transaction.statements) {
+            if let Statement::Insert { rows, conflict: Conflict::Overwrite } = &sent.line.statement
+                && sent.changed().is_some()
+                && !sent.line.code.replace(' ', "").contains("onconflict(")
+                && rows.iter().any(|&(key, value)| self.may_collide(key, value))
+            {
+                let message =
+                    "it is not known which row this statement replaced; give each row a value of its own";
+                return Err(ScriptError::new(sent.line.number, message));
+            }
+        }
+        Ok(())
     }
 
     /// What the statement that began at `start` wrote to a key.
@@ -85,9 +107,22 @@ impl<'a> Versions<'a> {
             .map(|version| version.value)
     }
 
+    /// All versions of a key. A transaction may be serialized after one that wrote later, so its results rule none out by their time.
+    pub(super) fn of(&self, key: i64) -> impl Iterator<Item = &Version> {
+        self.all.iter().filter(move |version| version.key == key)
+    }
+
+    /// Whether a row may conflict with another by its value.
+    pub(super) fn may_collide(&self, key: i64, value: i64) -> bool {
+        let may_be_equal =
+            |version: &Version| [Written::Known(value), Written::Unread].contains(&version.value);
+        self.script.table.as_ref().is_some_and(|table| table.has_unique_values)
+            && self.all.iter().any(|version| version.key != key && may_be_equal(version))
+    }
+
     /// The versions of a key that a statement which ended at `end` may have seen.
     pub(super) fn before(&self, key: i64, end: i64) -> impl Iterator<Item = &Version> {
-        self.all.iter().filter(move |version| version.key == key && version.start < end)
+        self.of(key).filter(move |version| version.start < end)
     }
 
     fn add(&mut self, key: i64, value: Written, transaction: usize, sent: &Sent<'_>) {
@@ -97,7 +132,8 @@ impl<'a> Versions<'a> {
     fn add_change(&mut self, index: usize, place: usize, change: &Change) -> Result<(), ScriptError> {
         let transaction = &self.transactions[index];
         let sent = &transaction.statements[place];
-        let mut targets = self.candidates(&change.filter, index, sent);
+        let known = self.targets.remove(&sent.event.start);
+        let mut targets = known.unwrap_or_else(|| self.candidates(&change.filter, index, sent));
 
         let is_partial = match sent.changed() {
             Some(0) => {

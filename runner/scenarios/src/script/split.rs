@@ -1,128 +1,121 @@
-//! Cuts the text of a script into statements, and reads the comments that matter.
+//! Cuts the text of a script into statements, and reads the comments between them. A statement is a part of that text, unchanged.
 
 use super::ScriptError;
-use crate::event::is_result;
+use crate::expectation::is_result;
+use tribunal_drivers::sql::{Syntax, Token, TokenKind, Unclosed, first_statement};
 
 /// A statement as it is written.
-pub(super) struct Piece {
+pub(super) struct Piece<'a> {
     pub(super) line: usize,
-    pub(super) label: Option<String>,
-    pub(super) sql: String,
+    pub(super) label: Option<&'a str>,
+    pub(super) sql: &'a str,
     pub(super) expected: Option<String>,
 }
 
 /// The statements, and the line and the text of the comment `-- model:`.
-pub(super) type Pieces = (Vec<Piece>, Option<(usize, String)>);
+pub(super) type Pieces<'a> = (Vec<Piece<'a>>, Option<(usize, String)>);
 
-pub(super) fn split(text: &str) -> Result<Pieces, ScriptError> {
-    let mut splitter = Splitter { line: 1, ..Splitter::default() };
-    let mut rest = text.trim_start_matches('\u{feff}');
-    while !rest.is_empty() {
-        let (taken, after) = rest.split_at(splitter.take(rest)?);
-        splitter.line += taken.matches('\n').count();
-        rest = after;
+pub(super) fn split(text: &str, syntax: Syntax) -> Result<Pieces<'_>, ScriptError> {
+    let mut splitter = Splitter {
+        syntax,
+        rest: text.trim_start_matches('\u{feff}'),
+        line: 1,
+        pieces: Vec::new(),
+        model: None,
+        label: None,
+        is_label_used: false,
+        last_end: None,
+    };
+    while !splitter.rest.is_empty() {
+        splitter.take()?;
     }
-
-    splitter.end_statement();
     Ok((splitter.pieces, splitter.model))
 }
 
-#[derive(Default)]
-struct Splitter {
+struct Splitter<'a> {
+    syntax: Syntax,
+    rest: &'a str,
+    /// The line on which `rest` begins.
     line: usize,
-    pieces: Vec<Piece>,
+    pieces: Vec<Piece<'a>>,
     model: Option<(usize, String)>,
     /// It holds for all statements that begin on its line, or else for the next one.
-    label: Option<String>,
+    label: Option<&'a str>,
     is_label_used: bool,
-    /// The statement so far, and where it began.
-    sql: String,
-    start: usize,
-    /// The line on which the last statement ended.
-    last_end: usize,
+    /// The line on which the last statement ended; `None` inside a statement.
+    last_end: Option<usize>,
 }
 
-impl Splitter {
-    /// Takes one comment, string, sign or run of other characters. Returns its length.
-    fn take(&mut self, rest: &str) -> Result<usize, ScriptError> {
-        if let Some(comment) = rest.strip_prefix("--") {
-            let comment = comment.split('\n').next().unwrap_or_default();
-            self.comment(comment.trim())?;
-            return Ok(2 + comment.len());
+impl<'a> Splitter<'a> {
+    /// Takes a statement, or a token between two.
+    fn take(&mut self) -> Result<(), ScriptError> {
+        let token = self.next_token()?;
+        match token.kind {
+            TokenKind::LineComment => self.line_comment(token)?,
+            // An optimiser's hint belongs to its statement.
+            TokenKind::BlockComment if token.text.starts_with("/*+") => return self.statement(),
+            _ if token.is_code() && !token.is(";") => return self.statement(),
+            _ => {}
         }
 
-        for (opening, closing) in [("/*", "*/"), ("'", "'"), ("\"", "\""), ("`", "`"), ("$$", "$$")] {
-            let Some(after) = rest.strip_prefix(opening) else { continue };
-            let unclosed = || self.error(format!("{opening} is not closed by {closing}"));
-            let inside = &after[..after.find(closing).ok_or_else(unclosed)?];
-            let whole = &rest[..opening.len() + inside.len() + closing.len()];
-
-            if opening == "/*" && !inside.starts_with(['!', '+']) {
-                self.block_comment(inside.trim())?;
-            } else {
-                self.push(whole);
-            }
-            return Ok(whole.len());
+        if let Some(label) = label(token) {
+            (self.label, self.is_label_used) = (Some(label), false);
         }
-
-        let first = rest.chars().next().map_or(0, char::len_utf8);
-        match &rest[..first] {
-            ";" => self.end_statement(),
-            "\n" => self.end_line(),
-            "\r" => {}
-            _ => {
-                let end = rest[first..].find([';', '\n', '\r', '-', '/', '\'', '"', '`', '$']);
-                let plain = &rest[..end.map_or(rest.len(), |end| first + end)];
-                self.push(plain);
-                return Ok(plain.len());
-            }
-        }
-        Ok(first)
-    }
-
-    fn push(&mut self, mut text: &str) {
-        if self.sql.is_empty() {
-            text = text.trim_start();
-            self.start = self.line;
-        }
-        self.sql.push_str(text);
-    }
-
-    fn end_line(&mut self) {
-        self.push(" ");
-        if self.sql.is_empty() && std::mem::take(&mut self.is_label_used) {
+        if ends_line(token) && std::mem::take(&mut self.is_label_used) {
             self.label = None;
         }
-    }
-
-    fn end_statement(&mut self) {
-        let sql = std::mem::take(&mut self.sql).trim_end().to_owned();
-        if !sql.is_empty() {
-            self.pieces.push(Piece { line: self.start, label: self.label.clone(), sql, expected: None });
-            self.is_label_used = true;
-            self.last_end = self.line;
-        }
-    }
-
-    /// A comment of one word names a session.
-    fn block_comment(&mut self, text: &str) -> Result<(), ScriptError> {
-        if text.is_empty() || !text.chars().all(|c| c.is_alphanumeric() || c == '_') {
-            self.push(" ");
-            return Ok(());
-        }
-        if !self.sql.is_empty() {
-            return Err(ScriptError::new(
-                self.start,
-                format!("this statement has no `;` before `/* {text} */`"),
-            ));
-        }
-
-        self.label = Some(text.into());
-        self.is_label_used = false;
+        self.advance(token);
         Ok(())
     }
 
-    fn comment(&mut self, text: &str) -> Result<(), ScriptError> {
+    /// No statement begins with a no-break space or with `--`, so every dialect is lenient about them here.
+    fn next_token(&self) -> Result<Token<'a>, ScriptError> {
+        let spaces = self.rest.len() - self.rest.trim_start().len();
+        if spaces > 0 {
+            return Ok(Token { kind: TokenKind::Space, text: &self.rest[..spaces] });
+        }
+
+        let syntax = if self.rest.starts_with("--") { Syntax::Sqlite } else { self.syntax };
+        syntax.token(self.rest).map_err(|unclosed| self.unclosed(unclosed))
+    }
+
+    fn statement(&mut self) -> Result<(), ScriptError> {
+        let text = first_statement(self.rest, self.syntax).map_err(|unclosed| self.unclosed(unclosed))?;
+        let line = self.line;
+        self.last_end = None;
+
+        // It ends where a `;` can follow, which is not inside a line comment.
+        let (mut taken, mut length) = (0, 0);
+        let mut is_line_start = false;
+        for token in self.syntax.tokens(text) {
+            if let Some(label) = label(token).filter(|_| is_line_start) {
+                return Err(ScriptError::new(
+                    line,
+                    format!("this statement has no `;` before `/* {label} */`"),
+                ));
+            }
+            if token.kind == TokenKind::LineComment {
+                self.line_comment(token)?;
+            }
+
+            taken += token.text.len();
+            length = match token.kind {
+                TokenKind::Space => length,
+                TokenKind::LineComment if !ends_line(token) => length,
+                _ => taken,
+            };
+            is_line_start = ends_line(token) || is_line_start && token.kind == TokenKind::Space;
+            self.advance(token);
+        }
+
+        self.pieces.push(Piece { line, label: self.label, sql: &text[..length], expected: None });
+        self.is_label_used = true;
+        self.last_end = Some(self.line);
+        Ok(())
+    }
+
+    fn line_comment(&mut self, token: Token<'_>) -> Result<(), ScriptError> {
+        let text = token.text.strip_prefix("--").unwrap_or(&token.text[1..]);
         let Some((word, argument)) = text.split_once(':') else { return Ok(()) };
         let argument = argument.trim().to_owned();
 
@@ -137,7 +130,7 @@ impl Splitter {
                         "`{argument}` is no result; write rows as in `(1, 10), (2, 20)`, or `no rows`, `1 changed`, `ok` or `error`"
                     )));
                 }
-                match self.pieces.last_mut().filter(|_| self.last_end == self.line && self.sql.is_empty()) {
+                match self.pieces.last_mut().filter(|_| self.last_end == Some(self.line)) {
                     Some(piece) => piece.expected = Some(argument),
                     None => {
                         return Err(self.error(
@@ -151,7 +144,30 @@ impl Splitter {
         Ok(())
     }
 
+    fn advance(&mut self, token: Token<'_>) {
+        self.line += token.text.matches('\n').count();
+        self.rest = &self.rest[token.text.len()..];
+    }
+
+    fn unclosed(&self, Unclosed { rest, opening, closing }: Unclosed<'_>) -> ScriptError {
+        let before = &self.rest[..self.rest.len() - rest.len()];
+        ScriptError::new(
+            self.line + before.matches('\n').count(),
+            format!("{opening} is not closed by {closing}"),
+        )
+    }
+
     fn error(&self, message: String) -> ScriptError {
         ScriptError::new(self.line, message)
     }
+}
+
+/// A comment of one word names a session.
+fn label(token: Token<'_>) -> Option<&str> {
+    let word = token.text.strip_prefix("/*")?.strip_suffix("*/")?.trim();
+    (!word.is_empty() && word.chars().all(|c| c.is_alphanumeric() || c == '_')).then_some(word)
+}
+
+fn ends_line(token: Token<'_>) -> bool {
+    matches!(token.kind, TokenKind::Space | TokenKind::LineComment) && token.text.contains('\n')
 }

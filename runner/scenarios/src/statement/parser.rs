@@ -2,10 +2,9 @@
 
 use super::{Aggregate, Change, Column, Conflict, Expression, Filter, Statement, Table, Test};
 
-/// The meaning of a statement about this table.
+/// The meaning of a statement about this table. It is in lower case, and has no comments.
 pub(crate) fn parse(sql: &str, table: Option<&Table>) -> Statement {
-    let sql = sql.to_ascii_lowercase();
-    let tokens = tokens(&sql);
+    let tokens = tokens(sql);
     let mut parser = Parser { rest: &tokens, table };
     parser.statement().filter(|_| parser.rest.is_empty()).unwrap_or(Statement::Other)
 }
@@ -29,6 +28,12 @@ fn tokens(mut sql: &str) -> Vec<&str> {
     }
 }
 
+/// What a unique constraint with these tokens is about.
+fn constrained(table: &Table, tokens: &[&str]) -> Column {
+    let has_value = table.columns.last().is_some_and(|value| tokens.contains(&value.as_str()));
+    if has_value { Column::Value } else { Column::Key }
+}
+
 struct Parser<'a> {
     rest: &'a [&'a str],
     table: Option<&'a Table>,
@@ -37,7 +42,8 @@ struct Parser<'a> {
 impl<'a> Parser<'a> {
     fn statement(&mut self) -> Option<Statement> {
         match self.next()? {
-            "begin" => Some(self.begin()),
+            // `BEGIN NOT ATOMIC` is a block of statements.
+            "begin" if !self.eat(&["not", "atomic"]) => Some(self.begin()),
             "start" => self.expect(&["transaction"]).map(|()| self.begin()),
             "commit" | "end" => Some(self.ending(Statement::Commit)),
             "rollback" | "abort" => self.rollback(),
@@ -90,29 +96,45 @@ impl<'a> Parser<'a> {
     fn create(&mut self) -> Option<Statement> {
         let is_unique = self.eat(&["unique"]);
         if self.eat(&["index"]) {
-            return Some(self.skip_rest(Statement::CreateIndex { is_unique }));
+            let unique = self.table.filter(|_| is_unique).map(|table| constrained(table, self.rest));
+            return Some(self.skip_rest(Statement::CreateIndex { unique }));
         }
 
         self.expect(&["table"])?;
         let name = self.next()?.into();
         self.expect(&["("])?;
-        let is_unique = self.rest.iter().any(|word| matches!(*word, "primary" | "unique"));
+        let definitions = self.definitions()?;
 
-        let mut columns = vec![self.next()?.to_owned()];
+        let constraints = ["primary", "unique", "key", "index", "constraint", "check", "foreign"];
+        let names = definitions.iter().filter_map(|definition| definition.first()).enumerate();
+        let names = names.filter(|(place, word)| *place == 0 || !constraints.contains(word));
+        let columns = names.map(|(_, &word)| word.into()).collect();
+
+        let mut table =
+            Table { name, columns, is_unique: false, has_unique_values: false, has_conditions: false };
+        for definition in definitions {
+            if definition.contains(&"primary") || definition.contains(&"unique") {
+                table.make_unique(constrained(&table, definition));
+            }
+            table.has_conditions |= definition.contains(&"check") || definition.contains(&"references");
+        }
+        (table.columns.len() > 1).then(|| self.skip_rest(Statement::CreateTable(table)))
+    }
+
+    /// The columns and constraints of a table, each as its tokens.
+    fn definitions(&mut self) -> Option<Vec<&'a [&'a str]>> {
+        let mut definitions = Vec::new();
+        let mut start = self.rest;
         let mut depth = 1;
         while depth > 0 {
-            match self.next()? {
-                "(" => depth += 1,
-                ")" => depth -= 1,
-                "," if depth == 1 => {
-                    let constraints = ["primary", "unique", "key", "index", "constraint", "check", "foreign"];
-                    columns.extend(self.next().filter(|word| !constraints.contains(word)).map(String::from));
-                }
-                _ => {}
+            let token = self.next()?;
+            depth += i32::from(token == "(") - i32::from(token == ")");
+            if depth == 0 || depth == 1 && token == "," {
+                definitions.push(&start[..start.len() - self.rest.len() - 1]);
+                start = self.rest;
             }
         }
-        (columns.len() > 1)
-            .then(|| self.skip_rest(Statement::CreateTable(Table { name, columns, is_unique })))
+        Some(definitions)
     }
 
     fn select(&mut self) -> Option<Statement> {

@@ -83,7 +83,7 @@ impl Examples<'_> {
             .and_then(|()| save(&script_path, &script))
             .and_then(|()| save(&history_path, &text));
 
-        let mut notes = Vec::new();
+        let mut notes = Vec::from_iter(finding.history.serial_check.map(|check| check.to_string()));
         if self.run.get("replay").is_none() {
             let forms = if finding.forms.is_empty() {
                 String::new()

@@ -5,6 +5,7 @@ use std::io::Read;
 use std::path::Path;
 use tribunal_checker::isolation::{Isolation, Level, Strength};
 use tribunal_checker::model::Model;
+use tribunal_drivers::sql::Syntax;
 use tribunal_formats::TextStream;
 use tribunal_scenarios::{Script, ScriptError};
 
@@ -12,14 +13,14 @@ use tribunal_scenarios::{Script, ScriptError};
 const LARGEST: u64 = 1 << 20;
 
 /// Reads a script. If no model is required, its own are.
-pub(super) fn read(path: &Path, required: &mut Vec<Model>) -> Result<Script, String> {
+pub(super) fn read(path: &Path, syntax: Syntax, required: &mut Vec<Model>) -> Result<Script, String> {
     let at = |line: usize, message: &str| format!("{}:{line}: {message}", path.display());
     let text = text(path).map_err(|error| format!("cannot read {}: {error}", path.display()))?;
     let text = std::str::from_utf8(&text).map_err(|error| {
         let line = 1 + text[..error.valid_up_to()].iter().filter(|&&byte| byte == b'\n').count();
         at(line, "this is neither UTF-8 nor UTF-16")
     })?;
-    let script = Script::parse(text).map_err(|error| at(error.line, &error.message))?;
+    let script = Script::parse(text, syntax).map_err(|error| at(error.line, &error.message))?;
 
     if let Some((line, names)) = script.model() {
         let model = |name: &str| {

@@ -5,19 +5,20 @@
 use crate::caught;
 use crate::report::{Answer, NOTHING, Outcome, Size, Standing};
 use crate::substance::proves_nothing;
+use std::collections::BTreeSet;
 use std::io::{BufWriter, Write};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 use tribunal_checker::certificate::{Refutation, Witness};
 use tribunal_checker::engine::{self, Options};
 use tribunal_checker::history::History;
-use tribunal_checker::isolation::meant_by;
+use tribunal_checker::isolation::{Level, Strength, meant_by};
 use tribunal_checker::limits::Limits;
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecKind;
 use tribunal_checker::verdict::Verdict;
 use tribunal_formats::{Format, ReadOptions, read_bytes};
-use tribunal_scenarios::{Checker, History as Recorded, Violation};
+use tribunal_scenarios::{Checker, Correct, History as Recorded, Precedence, Violation};
 
 /// The field `run` of the histories after the first, which has all settings.
 const BRIEF_RUN: &str = r#"{"workload":"scenarios","op_timeout":null}"#;
@@ -140,24 +141,47 @@ impl Verdicts {
         models.iter().map(|&model| (model, self.answer(history, model))).collect()
     }
 
+    /// The precedences of all models that a history would newly violate, given its answers for the targets.
+    fn violated_precedences(&self, history: &History, answers: &[(Model, Answer)]) -> BTreeSet<Precedence> {
+        let has_more = self.is_profile && !answers.iter().all(|(_, answer)| holds(answer));
+        let others = if has_more { self.state().open() } else { Vec::new() };
+        let others = self.answers(history, &others);
+
+        let violated = answers.iter().chain(&others).filter(|(_, answer)| is_violated(answer));
+        violated.map(|(model, _)| precedence(history, *model)).collect()
+    }
+
     fn state(&self) -> MutexGuard<'_, State> {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
 impl Checker for Verdicts {
-    fn check(&self, number: u64, recorded: &Recorded) -> Result<Vec<Violation>, String> {
+    fn check(
+        &self,
+        number: u64,
+        recorded: &mut Recorded,
+        correct: Correct<'_>,
+    ) -> Result<Vec<Violation>, String> {
         if recorded.is_empty() {
             return Ok(Vec::new());
         }
         let begin = Instant::now();
-        let history = read(&recorded.text(BRIEF_RUN))?;
+        let mut history = read(&recorded.text(BRIEF_RUN))?;
         let targets = self.state().targets.clone();
         let mut answers = self.answers(&history, &targets);
+        let elapsed = begin.elapsed();
+
+        // The strictest precedence comes first, because its order would satisfy all models.
+        let precedences = self.violated_precedences(&history, &answers);
+        if precedences.into_iter().any(|precedence| correct(recorded, precedence)) {
+            history = read(&recorded.text(BRIEF_RUN))?;
+            answers = self.answers(&history, &targets);
+        }
 
         let mut state = self.state();
         let is_news = state.first.is_none() || !answers.iter().all(|(_, answer)| holds(answer));
-        state.record(number, recorded, &history, begin.elapsed())?;
+        state.record(number, recorded, &history, elapsed)?;
         if self.is_profile && is_news {
             answers = self.answers(&history, &state.open());
         }
@@ -169,9 +193,10 @@ impl Checker for Verdicts {
         Ok(violations)
     }
 
-    fn anomaly(&self, recorded: &Recorded, model: &str) -> Option<String> {
+    fn anomaly(&self, recorded: &Recorded, model: &str) -> Option<(String, Precedence)> {
         let history = read(&recorded.text(BRIEF_RUN)).ok()?;
-        anomaly(&self.answer(&history, Model::from_name(model)?))
+        let model = Model::from_name(model)?;
+        Some((anomaly(&self.answer(&history, model))?, precedence(&history, model)))
     }
 }
 
@@ -244,6 +269,15 @@ pub(super) fn read(text: &str) -> Result<History, String> {
         format!("a fault in tribunal itself, please report it: {what}\n{text}")
     };
     history.map_err(|error| fault(&error))?.ok_or_else(|| fault(&"no history"))
+}
+
+/// A serial order that keeps this satisfies the model.
+fn precedence(history: &History, model: Model) -> Precedence {
+    match meant_by(history, model).map(Level::strength) {
+        Some(Strength::Free) => Precedence::Free,
+        Some(Strength::Session) => Precedence::Session,
+        _ => Precedence::RealTime,
+    }
 }
 
 fn holds(answer: &Answer) -> bool {
