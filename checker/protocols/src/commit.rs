@@ -2,10 +2,11 @@
 //!
 //! The events are grouped by transaction, and each group is reduced to the first vote, precommit and decision of each process.
 //! Every invariant is a condition on that table, so the time is linear. Only the [order](order) of events in different processes
-//! needs more: one pass over the log for each process whose votes travel in messages.
+//! needs more: one pass over the log for each process whose votes travel in messages. [Crashes](failures) are found by binary search.
 
 mod failures;
 mod order;
+mod precedence;
 mod transaction;
 
 use crate::links::Links;
@@ -25,13 +26,13 @@ pub(crate) fn check(
     notes: &mut Vec<String>,
 ) -> Checked<bool> {
     let log = links.messages.log;
-    let (mut order, failures) = (Order::new(links), Failures::of(log));
+    let (mut order, failures) = (Order::new(links), Failures::of(links));
 
     transaction::each(log, &mut |one| match promise {
         Promise::AtomicCommit => {
             agreement(one).and_then(|()| unanimity(one, Action::DecideCommit, &mut order))
         }
-        Promise::JustifiedAbort => justification(one, &failures),
+        Promise::JustifiedAbort => justification(one, &failures, notes),
         Promise::NonBlocking => termination(one, &failures),
         _ => {
             unanimity(one, Action::Precommit, &mut order).and_then(|()| readiness(one, &failures, &mut order))
@@ -94,28 +95,48 @@ fn readiness(one: &Transaction<'_>, failures: &Failures<'_>, order: &mut Order<'
 
     let mut ready = Vec::new();
     for part in one.participants() {
-        match part.precommit.min(failures.crash_after(part.process, part.vote)) {
-            NONE => return broken([event, part.vote], Reason::NoPrecommit { process: part.process }),
-            first => ready.push(first),
+        let crashes = failures.while_uncertain(part);
+        match (crashes.first(), part.precommit) {
+            (None, NONE) => return broken([event, part.vote], Reason::NoPrecommit { process: part.process }),
+            (None, precommit) => ready.push(precommit),
+            (Some(&later), _) => {
+                let mut commits = one.with(Action::DecideCommit);
+                if let Some(commit) = commits.find(|&commit| failures.is_premature(commit, part, &crashes)) {
+                    return broken([commit, later], Reason::Premature { later });
+                }
+            }
         }
     }
     order.require(one.with(Action::DecideCommit), &ready)
 }
 
-/// An abort needs a no, or a failure of a process that had not decided yet.
-fn justification(one: &Transaction<'_>, failures: &Failures<'_>) -> Checked {
+/// An abort needs a no, a timeout, or a crash during its transaction.
+fn justification(one: &Transaction<'_>, failures: &Failures<'_>, notes: &mut Vec<String>) -> Checked {
     let log = one.log;
     let Some(event) = one.with(Action::DecideAbort).next() else { return Ok(()) };
 
     let refuses = |part: &Part| one.stance(*part) != NONE && log[one.stance(*part)].action != Action::VoteYes;
     let has_no = one.with(Action::VoteNo).next().is_some() || one.parts.iter().any(refuses);
-    let times_out = one.with(Action::Timeout).any(|event| event < one.part(log[event].process).decision);
-
-    if has_no || times_out || failures.precede_a_decision(one) {
+    if has_no || failures.has_timeout(one) || failures.has_crash(one) {
         return Ok(());
     }
+
+    notes.extend(crashed_outsider(one).map(|process| {
+        format!(
+            "the crash of {} does not count; if it takes part, name it in \"participants\" or as the \"coordinator\"",
+            log.called(process)
+        )
+    }));
     let votes = one.parts.iter().map(|part| part.vote);
     broken([event].into_iter().chain(votes).collect::<Vec<_>>(), Reason::NoCause)
+}
+
+/// A process that crashed, and is not known to have a role in a transaction.
+fn crashed_outsider(one: &Transaction<'_>) -> Option<u32> {
+    let has_role =
+        |process: u32| one.coordinator() == Some(process) || one.is_participant(&one.part(process));
+    let mut crashed = one.log.with(Action::Crash).map(|crash| one.log[crash].process);
+    crashed.find(|&process| process != NONE && !has_role(process))
 }
 
 /// Each process that has voted, is up and has reached the end of its run has decided.

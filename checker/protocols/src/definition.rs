@@ -8,6 +8,7 @@ mod commit;
 mod cuts;
 mod leaders;
 mod messages;
+mod outages;
 mod schedule;
 mod wal;
 

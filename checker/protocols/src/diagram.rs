@@ -75,7 +75,8 @@ fn cuts(log: &Log, shown: &[u32], lanes: &[u32], wrong: Option<u32>) -> Vec<Cut>
     let is_member = |&event: &u32| log.is_checkpoint(event) && log[event].subject != NONE;
     // The row of an event, or else of the last one before it in its process that is shown.
     let row = |process: u32, event: u32| {
-        shown.iter().rposition(|&one| log[one].process == process && one <= event).map_or(0, |at| at + 1)
+        let earlier = || shown.iter().rposition(|&one| log[one].process == process && one < event);
+        shown.iter().position(|&one| one == event).or_else(earlier).map_or(0, |at| at + 1)
     };
 
     let snapshot = |member: u32| {

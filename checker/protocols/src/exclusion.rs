@@ -3,35 +3,31 @@
 //! Each lock is checked by itself. Events at the same instant may have happened in either order. O(n log n); the ring costs a
 //! step for each process that the token passes.
 
+mod visits;
+
 use crate::log::{Action, Log, NONE};
+use crate::outages::Timeline;
 use crate::promise::Promise;
 use crate::real_time::{Ranked, inversion, require_one_clock};
 use crate::reason::Reason;
 use crate::verdict::{Checked, broken, unfit};
 use rustc_hash::FxHashMap;
-use std::collections::BTreeMap;
 use tribunal_base::sort::Sort;
-
-/// The events of one visit to a critical section. Any of them may be missing; a crash is an exit.
-#[derive(Clone, Copy)]
-struct Visit {
-    request: u32,
-    enter: u32,
-    exit: u32,
-}
+use visits::Visit;
 
 /// Checks a promise. Returns whether it could have been broken.
 pub(crate) fn check(log: &Log, promise: Promise, notes: &mut Vec<String>) -> Checked<bool> {
     let timed = [Action::Enter, Action::Exit, Action::Crash, Action::Request];
     require_one_clock(log, &timed[..if promise == Promise::RingOrder { 4 } else { 3 }], notes)?;
     let (ranks, mut is_telling) = (log.ranks(), false);
-    for visits in visits(log)?.values() {
+    let crashes = Timeline::of(log, Action::Crash);
+    for visits in visits::by_lock(log, &crashes)?.values() {
         let mut inside: Vec<Visit> = visits.iter().copied().filter(|visit| visit.enter != NONE).collect();
         inside.sort_by_rank_of(|visit| (log.span(visit.enter).1, start(log, visit.exit), visit.enter));
         is_telling |= inside.len() > 1;
         match promise {
             Promise::RequestOrder => by_timestamps(log, &inside, &ranks)?,
-            Promise::RingOrder => round(log, &inside, visits, &ranks)?,
+            Promise::RingOrder => round(log, &inside, visits, &crashes, &ranks)?,
             _ => apart(log, &inside)?,
         }
     }
@@ -41,46 +37,6 @@ pub(crate) fn check(log: &Log, promise: Promise, notes: &mut Vec<String>) -> Che
 /// An event that never happened starts after all others.
 fn start(log: &Log, event: u32) -> i64 {
     if event == NONE { i64::MAX } else { log.span(event).0 }
-}
-
-/// The visits to each lock.
-fn visits(log: &Log) -> Checked<BTreeMap<u32, Vec<Visit>>> {
-    let mut all: BTreeMap<u32, Vec<Visit>> = BTreeMap::new();
-    let mut open: BTreeMap<(u32, u32), Visit> = BTreeMap::new();
-    for event in log.ids() {
-        let of = (log[event].process, log[event].subject);
-        let visit = open.get(&of).copied().unwrap_or(Visit { request: NONE, enter: NONE, exit: NONE });
-        let ended = match log[event].action {
-            Action::Request if open.contains_key(&of) => {
-                return unfit(log, event, "its last request is not over; record the \"exit\" that ends it");
-            }
-            Action::Enter if visit.enter != NONE => {
-                return unfit(log, event, "it had not left; record each \"exit\"");
-            }
-            Action::Request => {
-                open.insert(of, Visit { request: event, ..visit });
-                continue;
-            }
-            Action::Enter => {
-                open.insert(of, Visit { enter: event, ..visit });
-                continue;
-            }
-            Action::Exit if !open.contains_key(&of) => return unfit(log, event, "it had not entered"),
-            Action::Exit => of..=of,
-            Action::Crash if of.0 == NONE => (0, 0)..=(NONE, NONE),
-            Action::Crash => (of.0, 0)..=(of.0, NONE),
-            _ => continue,
-        };
-        while let Some((&of, &visit)) = open.range(ended.clone()).next() {
-            if visit.enter != NONE && log.span(event).0 < log.span(visit.enter).1 {
-                return unfit(log, event, "an earlier line has a later time; sort the lines by time");
-            }
-            open.remove(&of);
-            all.entry(of.1).or_default().push(Visit { exit: event, ..visit });
-        }
-    }
-    open.into_iter().for_each(|(of, visit)| all.entry(of.1).or_default().push(visit));
-    Ok(all)
 }
 
 fn apart(log: &Log, inside: &[Visit]) -> Checked {
@@ -110,15 +66,13 @@ fn by_timestamps(log: &Log, inside: &[Visit], ranks: &[u32]) -> Checked {
 }
 
 /// Between two visits the token passes some processes. None of them may have been waiting.
-fn round(log: &Log, inside: &[Visit], visits: &[Visit], ranks: &[u32]) -> Checked {
+fn round(log: &Log, inside: &[Visit], visits: &[Visit], crashes: &Timeline<'_>, ranks: &[u32]) -> Checked {
     let mut ring = vec![0; ranks.len()];
     (0..).zip(ranks).for_each(|(process, &rank)| ring[rank as usize] = process);
     let mut asked: FxHashMap<u32, Vec<Visit>> = FxHashMap::default();
     for visit in visits.iter().filter(|visit| visit.request != NONE) {
         asked.entry(log[visit.request].process).or_default().push(*visit);
     }
-    let crashes: FxHashMap<u32, u32> =
-        log.with(Action::Crash).rev().map(|crash| (log[crash].process, crash)).collect();
     if let Some(two) = inside.windows(2).find(|two| log.span(two[0].enter).1 >= log.span(two[1].enter).0) {
         return unfit(
             log,
@@ -137,10 +91,11 @@ fn round(log: &Log, inside: &[Visit], visits: &[Visit], ranks: &[u32]) -> Checke
                     own.partition_point(|visit| log.span(visit.request).1 < start(log, last.exit).min(now.0));
                 own[..made]
                     .last()
-                    .filter(|visit| start(log, visit.enter.min(visit.exit)) > now.1)
+                    .filter(|visit| start(log, visit.end_of_wait()) > now.1)
                     .map(|visit| visit.request)
             } else {
-                crashes.get(&passed).is_none_or(|&crash| start(log, crash) > now.1).then_some(NONE)
+                let [own, _] = crashes.affecting(passed);
+                own.first().is_none_or(|&crash| start(log, crash) > now.1).then_some(NONE)
             };
             if let Some(request) = request {
                 let reason = Reason::OutOfTurn { last: last.enter, process: passed };

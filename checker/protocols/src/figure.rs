@@ -73,7 +73,8 @@ impl Figure {
     pub(crate) fn with_numbers(log: &Log, violation: &[u32]) -> (Self, Vec<u32>, Vec<u32>) {
         let named = &violation[..violation.len().min(NAMED)];
         let is_shown = |event: &u32| named.is_empty() || log.events.len() <= SHORT || named.contains(event);
-        let shown: Vec<u32> = order(log).into_iter().filter(is_shown).take(FIRST).collect();
+        let mut shown: Vec<u32> = order(log).into_iter().filter(is_shown).take(FIRST).collect();
+        sort_by_time_around_crashes(log, &mut shown);
         let (ranks, mut processes) =
             (log.ranks(), shown.iter().map(|&event| log[event].process).collect::<Vec<_>>());
         processes.sort_by_rank_of(|&process| ranks.get(process as usize).copied().unwrap_or(NONE));
@@ -121,6 +122,24 @@ fn order(log: &Log) -> Vec<u32> {
         keyed.sort_by_rank();
     }
     keyed.into_iter().map(|pair| pair.1).collect()
+}
+
+/// The line of a crash need not be its place. So the events are sorted by time, unless that would reverse a process or a message.
+fn sort_by_time_around_crashes(log: &Log, shown: &mut [u32]) {
+    let is_outage = |event: u32| matches!(log[event].action, Action::Crash | Action::Recover);
+    let has_place = |event: u32| log.time(event).is_some() || log[event].action == Action::End;
+    let has_outage = shown.iter().any(|&event| is_outage(event));
+    if log.has(Action::Update) || !has_outage || !shown.iter().all(|&event| has_place(event)) {
+        return;
+    }
+
+    let start = |event: u32| log.time(event).map_or(i64::MAX, |time| time.0);
+    let must_precede = |a: u32, b: u32| {
+        a < b && log[a].process == log[b].process && !is_outage(a) && !is_outage(b) || leads(log, shown, a, b)
+    };
+    if !shown.iter().any(|&a| shown.iter().any(|&b| start(a) > start(b) && must_precede(a, b))) {
+        tribunal_base::sort::by_key(shown, start);
+    }
 }
 
 /// Whether an arrow leads from one event to another. Without messages the vectors decide, and no other shown event may lie

@@ -37,6 +37,7 @@ mod links;
 mod log;
 mod messages;
 mod names;
+mod outages;
 mod promise;
 mod real_time;
 #[doc(hidden)]

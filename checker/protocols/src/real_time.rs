@@ -58,6 +58,10 @@ pub(crate) fn require_one_clock(log: &Log, actions: &[Action], notes: &mut Vec<S
                 "it has no time and other events have one; give a time to all or to none",
             );
         };
+        // Its time gives a crash its place, wherever its line is.
+        if log[event].action == Action::Crash {
+            continue;
+        }
         if last.insert((log[event].process, log[event].subject), end).is_some_and(|last| last > start) {
             return unfit(
                 log,

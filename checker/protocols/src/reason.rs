@@ -92,13 +92,13 @@ pub enum Reason {
     Vetoed { no: u32 },
     /// A participant never voted.
     NoVote { process: u32 },
-    /// A participant neither precommitted nor crashed.
+    /// A participant never precommitted, and has not crashed since its vote.
     NoPrecommit { process: u32 },
     /// Times or messages put it before the vote, the precommit or the crash that it needs.
     Premature { later: u32 },
     /// No chain of messages leads from this vote to the coordinator's step.
     Unheard { vote: u32 },
-    /// Nobody voted no, or failed before deciding.
+    /// Nobody voted no or timed out before deciding, and no crash falls into the transaction.
     NoCause,
     /// The voter never decides, like those of the `others`. Its coordinator, a process, is down since `crash`.
     Blocked { others: Vec<u32>, coordinator: Option<u32>, crash: Option<u32> },

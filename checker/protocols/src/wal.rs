@@ -6,9 +6,10 @@
 mod fates;
 
 use crate::log::{Action, Log, NONE};
+use crate::outages::by_time;
 use crate::promise::Promise;
 use crate::reason::Reason;
-use crate::verdict::{Checked, broken};
+use crate::verdict::{Checked, broken, unfit};
 use crate::words::listing;
 use fates::Fates;
 use rustc_hash::{FxHashMap, FxHashSet};
@@ -16,6 +17,7 @@ use std::collections::BTreeMap;
 
 /// Checks a promise. Returns whether it could have been broken.
 pub(crate) fn check(log: &Log, promise: Promise, notes: &mut Vec<String>) -> Checked<bool> {
+    require_crashes_in_place(log)?;
     let fates = Fates::of(log, notes)?;
     let on_disk = log.has(Action::Flush) || log.has(Action::OnDisk);
     match promise {
@@ -27,6 +29,24 @@ pub(crate) fn check(log: &Log, promise: Promise, notes: &mut Vec<String>) -> Che
             recovery(&fates, notes)
         }
     }
+}
+
+/// The lines are the order of the records, so a crash whose time puts it elsewhere leaves open what was lost.
+fn require_crashes_in_place(log: &Log) -> Checked {
+    let goes_back = |a: u32, b: u32| by_time(log, a, b) == Some(false);
+    let mut timed = log.ids().filter(|&event| log.time(event).is_some()).peekable();
+    let mut previous = NONE;
+
+    while let Some(event) = timed.next() {
+        let next = timed.peek().copied().unwrap_or(NONE);
+        let is_misplaced = goes_back(previous, event) || goes_back(event, next);
+        let clock_restarts = goes_back(previous, next);
+        if log[event].action == Action::Crash && is_misplaced && !clock_restarts {
+            return unfit(log, event, "its time puts it among other lines; sort the lines by time");
+        }
+        previous = event;
+    }
+    Ok(())
 }
 
 fn ahead(fates: &Fates<'_>) -> Checked {

@@ -1,11 +1,12 @@
 //! The recovery line, by rollback propagation (Randell 1975).
 //!
-//! Crashed processes return to their last checkpoints. A process that received a message whose send is undone returns to its last
-//! checkpoint before that. Every consistent cut must undo as much, so the fixed point is the latest one. Each event is undone at
-//! most once, and the time is O(n).
+//! A crashed process returns to its last checkpoint before its last crash. A process that received a message whose send is undone
+//! returns to its last checkpoint before that. Every consistent cut must undo as much, so the fixed point is the latest one. Each
+//! event is undone at most once, and the time is O(n) apart from sorting the crashes.
 
 use crate::links::Links;
 use crate::log::{Action, Log, NONE};
+use crate::outages::{Timeline, is_before};
 use crate::words::listing;
 use std::collections::VecDeque;
 use tribunal_base::csr::Csr;
@@ -38,9 +39,12 @@ impl RecoveryLine {
         let mut line = Self { events, kept, cut: vec![NONE; log.process_count()], rollbacks: Vec::new() };
 
         // Each entry has a rollback, and the event that it must undo.
-        let crashed = links.messages.crashed.iter_ones();
-        let mut open: VecDeque<_> =
-            crashed.map(|process| (Rollback { process: process as u32, cause: None }, NONE)).collect();
+        let crashes = Timeline::of(log, Action::Crash);
+        let mut open = VecDeque::new();
+        for process in links.messages.crashed.iter_ones().map(|process| process as u32) {
+            let undone = line.first_late_checkpoint(log, &crashes, process).unwrap_or(NONE);
+            open.push_back((Rollback { process, cause: None }, undone));
+        }
         let receives = Csr::outgoing(log.events.len(), &links.pairs);
 
         while let Some((rollback, undone)) = open.pop_front() {
@@ -64,6 +68,13 @@ impl RecoveryLine {
             line.rollbacks.push(rollback);
         }
         Some(line)
+    }
+
+    /// The first checkpoint of a process that its last crash may have preceded.
+    fn first_late_checkpoint(&self, log: &Log, crashes: &Timeline<'_>, process: u32) -> Option<u32> {
+        let last = crashes.affecting(process).map(<[u32]>::last);
+        let is_late = |event: u32| !last.iter().flatten().any(|&&crash| is_before(log, event, crash));
+        self.events.of(process).iter().copied().find(|&event| log.is_checkpoint(event) && is_late(event))
     }
 
     pub(crate) fn cut(self) -> Vec<u32> {

@@ -94,7 +94,7 @@ impl<'a> Transaction<'a> {
         self.parts.iter().filter(|part| self.is_participant(part))
     }
 
-    fn is_participant(&self, part: &Part) -> bool {
+    pub(super) fn is_participant(&self, part: &Part) -> bool {
         match self.log.roles.participants_of(self.name) {
             Some(_) => part.is_listed,
             None => part.vote.min(part.decision) != NONE && Some(part.process) != self.coordinator(),

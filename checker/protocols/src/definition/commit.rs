@@ -1,9 +1,11 @@
 //! Atomic commit. Each function lists all reasons why an event breaks its promise.
 
 use super::causes::Causes;
+use super::outages::{Outages, is_before, is_earlier};
 use crate::log::{Action, Log, NONE};
 use crate::promise::Promise;
 use crate::reason::Reason;
+use std::cell::LazyCell;
 use std::collections::BTreeSet;
 
 /// All reasons why an event breaks a promise.
@@ -20,7 +22,7 @@ pub(super) fn reasons(causes: &Causes<'_>, promise: Promise, e: u32) -> Vec<Reas
         (Promise::AtomicCommit, Action::DecideAbort) => it.disagreements(),
         (Promise::AtomicCommit, Action::VoteYes | Action::VoteNo) => it.other_votes(),
         (Promise::JustifiedAbort, Action::DecideAbort) if !it.has_cause() => vec![Reason::NoCause],
-        (Promise::NonBlocking, _) if it.is_stuck(e) => vec![it.blocked()],
+        (Promise::NonBlocking, _) if it.is_stuck(e) => it.blocked(),
         (Promise::ThreePhase, Action::Precommit) => it.missing_votes(),
         (Promise::ThreePhase, Action::DecideCommit) => it.missing_precommits(),
         _ => Vec::new(),
@@ -108,36 +110,86 @@ impl Transaction<'_> {
 
     fn missing_precommits(&self) -> Vec<Reason> {
         let (log, precedes) = (self.log, self.precedes());
-        let reason = |process: u32| {
+        let (crashes, precedes_crash) =
+            (Outages::of(log, Action::Crash), self.precedes_by_time_first(self.e));
+
+        let mut reasons = Vec::new();
+        for process in self.participants() {
             let vote = self.first(process, Action::votes);
-            let crash = log
-                .with(Action::Crash)
-                .find(|&a| [process, NONE].contains(&log[a].process) && Some(a) > vote);
-            match self.first(process, |action| action == Action::Precommit).into_iter().chain(crash).min() {
-                Some(later) => precedes(later).then_some(Reason::Premature { later }),
-                None => Some(Reason::NoPrecommit { process }),
+            let precommit = self.first(process, |action| action == Action::Precommit);
+            let mut excuses = crashes.first(process, &|a| vote.is_none_or(|vote| !is_before(log, a, vote)));
+            excuses.retain(|&a| precommit.is_none_or(|precommit| !is_before(log, precommit, a)));
+
+            if excuses.is_empty() && precommit.is_none() {
+                reasons.push(Reason::NoPrecommit { process });
+            } else if excuses.iter().all(|&a| precedes_crash(a)) && precommit.is_none_or(&precedes) {
+                reasons.extend(excuses.into_iter().chain(precommit).map(|later| Reason::Premature { later }));
             }
-        };
-        self.participants().into_iter().filter_map(reason).collect()
+        }
+        reasons
+    }
+
+    /// A test of whether `a` precedes an event, where one of them is a crash or a recovery: by times, or else by messages.
+    fn precedes_by_time_first(&self, a: u32) -> impl Fn(u32) -> bool {
+        let future = LazyCell::new(move || self.causes.future(a));
+        move |b| is_earlier(self.log, a, b) || !is_earlier(self.log, b, a) && future[b as usize]
     }
 
     fn has_cause(&self) -> bool {
         let log = self.log;
-        let timeouts =
+        let mut timeouts =
             log.with(Action::Timeout).filter(|&a| [NONE, log[self.e].subject].contains(&log[a].subject));
         let is_in_time =
             |a: u32| self.first(log[a].process, Action::decides).is_none_or(|decision| a < decision);
-        self.all(|_| true).any(|a| self.refuses(a)) || log.with(Action::Crash).chain(timeouts).any(is_in_time)
+        self.all(|_| true).any(|a| self.refuses(a)) || timeouts.any(is_in_time) || self.has_crash()
     }
 
-    /// The crash of a process or of the system after which neither did anything but local events.
-    fn final_crash(&self, p: u32) -> Option<u32> {
+    /// Whether the coordinator or a participant has a crash that follows no abort, and whose recovery does not precede the transaction.
+    fn has_crash(&self) -> bool {
         let log = self.log;
-        let is_global =
-            |a: u32| log[a].process == NONE && matches!(log[a].action, Action::Crash | Action::Recover);
-        log.ids()
-            .rfind(|&a| log[a].process == p && log[a].action != Action::Local || is_global(a))
-            .filter(|&a| log[a].action == Action::Crash)
+        let [crashes, recoveries] = [Action::Crash, Action::Recover].map(|action| Outages::of(log, action));
+        let tests =
+            |events: Vec<u32>| Vec::from_iter(events.into_iter().map(|a| self.precedes_by_time_first(a)));
+        let aborts = tests(self.all(|action| action == Action::DecideAbort).collect());
+        let requests = tests(self.all(Action::votes).filter_map(|vote| self.request(vote)).collect());
+
+        let is_early = |recovery: u32| {
+            self.all(|_| true).all(self.precedes_by_time_first(recovery))
+                && !requests.iter().any(|precedes| precedes(recovery))
+        };
+        let counts = |p: u32, crash: u32| {
+            !aborts.iter().any(|precedes| precedes(crash))
+                && !recoveries.first(p, &|a| is_before(log, crash, a)).into_iter().any(is_early)
+        };
+
+        let mut members = self.participants().into_iter().chain(self.coordinator());
+        members.any(|p| crashes.affecting(p).any(|crash| counts(p, crash)))
+    }
+
+    /// The send of the message that a process got right before its vote.
+    fn request(&self, vote: u32) -> Option<u32> {
+        let log = self.log;
+        let mut own = (0..vote).filter(|&a| log[a].process == log[vote].process);
+        let last = own.rfind(|&a| !matches!(log[a].action, Action::Crash | Action::Recover))?;
+        self.causes.sources[last as usize].first().copied().filter(|_| log[last].action.receives())
+    }
+
+    /// The crashes of a process or of the system after which, until the end, neither did anything but local events.
+    fn final_crashes(&self, p: u32) -> Vec<u32> {
+        let log = self.log;
+        let ends: Vec<u32> = match log.with(Action::Local).rfind(|&a| log[a].process == p) {
+            Some(own) if log.roles.finished.contains(&p) => vec![own],
+            _ => log.with(Action::End).filter(|&a| log[a].process == NONE).collect(),
+        };
+        let is_late = |a: u32| !ends.is_empty() && ends.iter().all(|&end| is_earlier(log, end, a));
+        let shows_life = |&a: &u32| match log[a].action {
+            Action::Recover => [p, NONE].contains(&log[a].process) && !is_late(a),
+            action => log[a].process == p && !matches!(action, Action::Local | Action::Crash),
+        };
+
+        let signs: Vec<u32> = log.ids().rev().filter(shows_life).collect();
+        let is_final = |&crash: &u32| !is_late(crash) && !signs.iter().any(|&a| is_before(log, crash, a));
+        Outages::of(log, Action::Crash).affecting(p).filter(is_final).collect()
     }
 
     /// Whether an event is the first vote of a process that is up and undecided at its end.
@@ -146,12 +198,16 @@ impl Transaction<'_> {
         self.first(p, Action::votes) == Some(a)
             && self.first(p, Action::decides).is_none()
             && (log.has(Action::End) || log.roles.finished.contains(&p))
-            && self.final_crash(p).is_none()
+            && self.final_crashes(p).is_empty()
     }
 
-    fn blocked(&self) -> Reason {
-        let others = self.all(Action::votes).filter(|&a| a != self.e && self.is_stuck(a)).collect();
+    fn blocked(&self) -> Vec<Reason> {
+        let others: Vec<u32> = self.all(Action::votes).filter(|&a| a != self.e && self.is_stuck(a)).collect();
         let coordinator = self.coordinator().filter(|&c| c != self.log[self.e].process);
-        Reason::Blocked { others, coordinator, crash: coordinator.and_then(|c| self.final_crash(c)) }
+        let crashes = coordinator.map(|c| self.final_crashes(c)).unwrap_or_default();
+
+        // Without a crash the sentence only says less.
+        let named = crashes.into_iter().map(Some).chain([None]);
+        named.map(|crash| Reason::Blocked { others: others.clone(), coordinator, crash }).collect()
     }
 }

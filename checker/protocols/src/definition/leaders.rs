@@ -1,7 +1,8 @@
 //! Elections and mutual exclusion, by pairs of events.
 
+use super::outages::{Outages, is_before};
 use crate::log::Action::{self, Act, Crash, Enter, Exit, Lead, Request, StepDown};
-use crate::log::{Log, NONE};
+use crate::log::Log;
 use crate::promise::Promise;
 use crate::reason::Reason;
 use rustc_hash::FxHashMap;
@@ -17,11 +18,20 @@ fn last(log: &Log, action: Action) -> Vec<Option<u32>> {
 }
 
 /// The event that ends a request or a stay.
-fn end(log: &Log, e: u32) -> Option<u32> {
-    (e + 1..log.ids().end).find(|&a| match log[a].action {
-        Enter | Exit => (log[a].process, log[a].subject) == (log[e].process, log[e].subject),
-        action => action == Crash && [NONE, log[e].process].contains(&log[a].process),
-    })
+fn end(log: &Log, crashes: &Outages<'_>, e: u32) -> Option<u32> {
+    let p = log[e].process;
+    let is_own = |a: u32| (log[a].process, log[a].subject) == (p, log[e].subject);
+    let next = (e + 1..log.ids().end).find(|&a| matches!(log[a].action, Request | Enter | Exit) && is_own(a));
+    let sequel =
+        next.filter(|&a| log[a].action == Exit || (log[e].action, log[a].action) == (Request, Enter));
+
+    // A visit that goes on has survived the crashes that may lie outside it.
+    let is_after = |a: u32| if sequel.is_some() { is_before(log, e, a) } else { !is_before(log, a, e) };
+    let is_in_time = |&a: &u32| match sequel {
+        Some(sequel) => is_before(log, a, sequel),
+        None => next.is_none_or(|next| !is_before(log, next, a)),
+    };
+    crashes.first(p, &is_after).into_iter().filter(is_in_time).min_by_key(|&a| log.span(a)).or(next)
 }
 
 pub(super) fn breaks(log: &Log, promise: Promise, e: u32) -> bool {
@@ -37,7 +47,8 @@ pub(super) fn explains(log: &Log, promise: Promise, e: u32, reason: &Reason) -> 
 fn any_reason(log: &Log, promise: Promise, e: u32, accepts: &dyn Fn(Reason) -> bool) -> bool {
     let others = |action| log.with(action).filter(|&a| a != e && log[a].subject == log[e].subject);
     let before = |a: u32, b: u32| log.span(a).1 < log.span(b).0;
-    let is_open_at = |a: u32, b: u32| end(log, a).is_none_or(|end| before(b, end));
+    let crashes = Outages::of(log, Crash);
+    let is_open_at = |a: u32, b: u32| end(log, &crashes, a).is_none_or(|end| before(b, end));
     let is_own = |a: u32| log[a].process == log[e].process;
     let is_earlier = |a: u32| before(a, e) || is_own(a) && a < e;
     let leads = last(log, Lead);

@@ -204,7 +204,7 @@ impl Promise {
             Self::JustifiedAbort => (
                 BLOCKING,
                 (r#""crash""#, r#""local""#),
-                "A transaction aborts only if a process voted no, crashed or timed out. A failure after the process's own decision does not count.",
+                "A transaction aborts only if a process voted no or timed out before deciding, or if its coordinator or a participant crashed. A crash after the first abort does not count, nor does one whose recovery precedes the transaction.",
             ),
             Self::NonBlocking => (
                 ("Skeen 1981", BLOCKING.1),

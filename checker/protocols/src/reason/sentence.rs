@@ -1,7 +1,7 @@
 //! Reasons in words.
 
 use super::{Chain, Loss, Reason};
-use crate::log::{Action, Log};
+use crate::log::{Action, Log, NONE};
 use crate::words::listing;
 use std::collections::BTreeSet;
 
@@ -17,6 +17,8 @@ impl Reason {
         let knew = |process: u32| {
             format!("{did} and knew of event {} of {}", log.entry(event, process), log.called(process))
         };
+        let has_crashed =
+            |process: u32| log.with(Action::Crash).any(|crash| [process, NONE].contains(&log[crash].process));
 
         match *self {
             Self::Unsent => format!("{did}, which nobody sent"),
@@ -167,6 +169,12 @@ impl Reason {
             Self::NoVote { process } => {
                 format!("{did}, but the participant {} never voted", log.called(process))
             }
+            Self::NoPrecommit { process } if has_crashed(process) => {
+                format!(
+                    "{did}, but {} never precommitted, and did not crash after its vote",
+                    log.called(process)
+                )
+            }
             Self::NoPrecommit { process } => {
                 format!("{did}, but {} neither precommitted nor crashed", log.called(process))
             }
@@ -175,6 +183,10 @@ impl Reason {
             }
             Self::Premature { later } => format!("{did} before {}", log.did(later)),
             Self::Unheard { vote } => format!("{did} without having heard that {}", log.did(vote)),
+            Self::NoCause if log.has(Action::Crash) => format!(
+                "{did}, but nobody voted no or timed out before deciding, and no coordinator or participant was down between \
+                 the start of the transaction and its first abort"
+            ),
             Self::NoCause => {
                 format!("{did}, but nobody voted no, and nobody crashed or timed out before deciding")
             }

@@ -16,6 +16,7 @@ fn random_run(dice: &mut Dice) -> (Log, Vec<(u32, u32)>) {
     for at in 0..8 + dice.below(16) {
         let mut event = Event::new(Action::Checkpoint, dice.below(PROCESSES as u32));
         match dice.below(4) {
+            0 if dice.below(8) == 0 => event.action = Action::Crash,
             0 if at > 0 => {}
             1 | 2 if !flying.is_empty() => {
                 let send = flying.swap_remove(dice.below(flying.len() as u32) as usize);
@@ -58,8 +59,9 @@ fn all_cuts() {
         let first = with(Action::Checkpoint).into_iter().find(|at| !cuts.iter().any(|cut| cut.contains(at)));
         assert_eq!(found, first, "{log:?}");
 
-        let is_safe =
-            |cut: &&Cut| with(Action::Crash).iter().all(|&at| cut[log[at].process as usize] != NONE);
+        let last_crash = |process| with(Action::Crash).into_iter().rfind(|&at| log[at].process == process);
+        let limits = [0, 1, 2].map(|process| last_crash(process).unwrap_or(NONE));
+        let is_safe = |cut: &&Cut| cut.iter().zip(limits).all(|(&place, limit)| place <= limit);
         let latest = cuts.iter().filter(is_safe).max().unwrap();
         assert_eq!(recovery_line(&log).unwrap(), latest, "{log:?}");
 

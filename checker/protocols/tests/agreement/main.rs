@@ -2,6 +2,7 @@
 //!
 //! `TRIBUNAL_CASES` sets the number of logs of each kind.
 
+mod crashes;
 mod cuts;
 mod random;
 mod reasons;

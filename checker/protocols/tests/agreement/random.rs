@@ -26,7 +26,7 @@ impl Dice {
 
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Row {
-    event: Event,
+    pub(crate) event: Event,
     clocks: Option<(u32, [u32; 3])>,
     number: Option<u32>,
     /// The names of the messages that a checkpoint records, as bits.
@@ -164,6 +164,10 @@ pub(crate) fn exclusion(dice: &mut Dice) -> Vec<Row> {
         if dice.below(20) == 0 {
             done[process as usize] = [0; 2];
             return row(Crash, process, NONE);
+        }
+        if dice.below(40) == 0 {
+            done = [[0; 2]; 3];
+            return row(Crash, NONE, NONE);
         }
         let lock = dice.below(8) / 7;
         let done = &mut done[process as usize][lock as usize];
