@@ -10,7 +10,7 @@
 //! | result, amount, outcome | the operations that have it have none otherwise | [`results`] |
 //! | nothing was there | it is a flag on the reads that returned a zero | [`results`] |
 //!
-//! [`steps`] has the roles of a field within the statements of a transaction.
+//! [`steps`] has the roles of a field within the statements of a transaction. No role contradicts what is [`settled`].
 //!
 //! Each role that fits is a [`Reading`]: a mapping, which a caller [tries](crate::trial) once it has a verdict to compare with.
 //!
@@ -24,6 +24,7 @@ mod column;
 mod groups;
 mod reading;
 mod results;
+mod settled;
 mod steps;
 mod updates;
 
@@ -31,6 +32,7 @@ pub(crate) use column::{Column, Context, Idleness};
 pub(crate) use groups::join_keys;
 pub use reading::{Doubt, Reading, Tried, doubts};
 pub(crate) use reading::{Doubts, Part, is_unused};
+pub(crate) use settled::means_success;
 
 use std::sync::Arc;
 use tribunal_history::spec::SpecKind;

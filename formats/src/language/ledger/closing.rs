@@ -54,6 +54,12 @@ impl Ledger {
             let mut own =
                 columns.iter().zip(&owners).filter(|owned| *owned.1 == at).map(|owned| owned.0).peekable();
             let Some(whole) = own.peek() else { continue };
+            let is_success =
+                |value: &Datum| *value == Datum::Null || roles::means_success(mapping, &whole.name, value);
+            if whole.cells.iter().all(|cell| is_success(&cell.1)) {
+                entry.suspicion = None;
+            }
+
             let idleness = entry.idleness(whole, &context);
             if idleness == Idleness::Constant || idleness == Idleness::Common && whole.is_on_reads(&context) {
                 doubts.unspoken.extend(entry.suspicion().cloned());

@@ -2,6 +2,7 @@
 
 use super::column::{Column, Context, is_blank};
 use super::reading::{Reading, Tried};
+use super::settled::means_success;
 use crate::mapping::{Effect, Meaning, Test};
 use crate::names::{self, Member};
 use crate::words::answers::yes_or_no;
@@ -155,6 +156,13 @@ fn answer(column: &Arc<Column>, context: &Context<'_>) -> Option<Reading> {
     let fits =
         |(op, value): (OpId, &Datum)| if lacks(op) { yes_or_no(value).is_some() } else { is_blank(value) };
     (column.values().any(|cell| lacks(cell.0)) && column.values().all(fits)).then_some(())?;
+
+    let is_inverted = |value: &Datum| {
+        yes_or_no(value) == Some(false) && means_success(context.mapping, &column.name, value)
+    };
+    if column.values().any(|cell| is_inverted(cell.1)) {
+        return None;
+    }
 
     // A refused cas leaves no value to read, and a refused acquire nothing to release.
     let noes: Vec<OpId> = column

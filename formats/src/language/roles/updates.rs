@@ -2,8 +2,10 @@
 
 use super::column::{Column, Context, is_blank};
 use super::reading::{Reading, Tried};
+use super::settled::means_success;
 use crate::mapping::{Effect, Mapping, Place, Rule, Test};
 use crate::names::{self, Member, Verb};
+use crate::words::is_of_removal;
 use rustc_hash::{FxHashMap, FxHashSet};
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -204,12 +206,21 @@ fn flags(column: &Arc<Column>, context: &Context<'_>) -> Vec<Reading> {
         let is_rare = is_yes(value) && 2 * flagged().count() <= updates;
         let is_unseen = is_rare && are_unseen(flagged(), context);
         let test = Test::is(value.clone());
-        if flagged().all(|op| is_write(op, context)) && flagged().any(|op| context.value(op) != Value::NULL) {
+        let is_success = means_success(context.mapping, &column.name, value);
+        let may_delete = !is_success || is_of_removal(&column.name);
+        if may_delete
+            && flagged().all(|op| is_write(op, context))
+            && flagged().any(|op| context.value(op) != Value::NULL)
+        {
             let then = Effect { f: Some(Verb::Delete.name().into()), ..Effect::default() };
             let tried =
                 Tried::always_if(is_unseen || !is_blank(value) && write_nothing_new(column, value, context));
             readings.extend(of_writes(column, "it deletes the key", tried, &test, &then));
         }
+        if is_success {
+            continue;
+        }
+
         let then = Effect { outcome: Some(Outcome::Fail.name()), ..Effect::default() };
         let rules = vec![Rule { when: vec![(column.name.clone(), test)], then }];
         readings.push(Reading::new(

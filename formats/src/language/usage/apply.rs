@@ -261,7 +261,9 @@ fn tested<'p>(row: &Told, path: &'p str, mapping: &Mapping) -> Tested<'p> {
             .find(|place| place.member.is_none() && place.paths.iter().any(|of| **of == *path));
         at.map(|at| (at, rest)).or_else(|| Some((locate(row, &renamed?.role)?.0, None)))
     };
-    match (path, || locate(row, path).or_else(by_role)) {
+    // Where a rule has read `"rejected":false` as a yes, the next one must not find `"rejected":true`.
+    let by_name = || locate(row, path).filter(|&(at, _)| row.said[at].recorded.is_none());
+    match (path, || by_name().or_else(by_role)) {
         ("f", _) => Tested::Function,
         ("outcome", _) => Tested::Outcome,
         (_, find) => match find() {
@@ -300,13 +302,13 @@ fn holds(row: &Told, tested: Tested<'_>, test: &Test) -> bool {
 
 /// Does what a rule says.
 fn follow(row: &mut Told, Rule { when, then }: &Rule, mapping: &Mapping) {
-    let mut name = None;
+    let mut used = None;
     let is_placed =
         |path: &str| then.fields.iter().flat_map(|place| &place.paths).any(|placed| **placed == *path);
     // A field that only selects records, such as the prefix of a key, may be needed by later rules.
     let only_selects = then.drop || then.spec.is_some();
     for (path, _) in when.iter().filter(|(path, _)| !is_placed(path) && !only_selects) {
-        name = use_up(row, tested(row, path, mapping), then).or(name);
+        used = use_up(row, tested(row, path, mapping), then).or(used);
     }
 
     if !then.fields.is_empty() {
@@ -339,7 +341,9 @@ fn follow(row: &mut Told, Rule { when, then }: &Rule, mapping: &Mapping) {
     if let Some(ok) = then.ok.filter(|_| !matches!(row.get(Member::Ok), Some(Datum::Bool(_)))) {
         row.leave_out(Member::Ok);
         let said = Said::new(Member::Ok, Datum::Bool(ok), 0);
-        row.said.push(Said { name: name.unwrap_or(Name::Ours(Member::Ok)), ..said });
+        let (name, recorded) = used.unwrap_or((Name::Ours(Member::Ok), None));
+        let recorded = recorded.filter(|recorded| *recorded != said.value).map(Box::new);
+        row.said.push(Said { name, recorded, ..said });
     }
     if let Some(path) = &then.take {
         unwrap(row, path);
@@ -381,7 +385,7 @@ fn unwrap(row: &mut Told, path: &str) {
     let outer = result.clone();
     for (name, value) in others.into_iter().filter(|(name, value)| !says_done(name, value)) {
         let name = Name::Other(format!("{}.{name}", &*outer.name).into());
-        row.said.push(Said { name, member: None, value, is_placed: true, ..outer });
+        row.said.push(Said { name, member: None, value, is_placed: true, recorded: None, ..outer });
     }
 }
 
@@ -398,8 +402,9 @@ fn mean(row: &mut Told, meaning: Meaning) {
     }
 }
 
-/// Takes a field that a rule has explained out of its record, unless the operation needs it. Returns its name.
-fn use_up(row: &mut Told, tested: Tested<'_>, then: &Effect) -> Option<Name> {
+/// Takes a field that a rule has explained out of its record, unless the operation needs it. Returns its name, and its
+/// value if it was taken as a whole.
+fn use_up(row: &mut Told, tested: Tested<'_>, then: &Effect) -> Option<(Name, Option<Datum>)> {
     let (at, rest) = match tested {
         Tested::Field(at, rest) => (at, rest),
         Tested::Outcome => (row.said.iter().position(|said| said.member == Some(Member::Outcome))?, None),
@@ -435,10 +440,12 @@ fn use_up(row: &mut Told, tested: Tested<'_>, then: &Effect) -> Option<Name> {
         Some(Member::Old | Member::New | Member::Level | Member::Version | Member::Mode) => then.f.is_some(),
         Some(_) => false,
     };
-    let name = said.name.clone();
-    if is_used_up {
-        let path = rest.map_or_else(|| name.to_string(), |rest| format!("{}.{rest}", &*name));
-        take(row, &path);
+    if !is_used_up {
+        return None;
     }
-    is_used_up.then_some(name)
+
+    let name = said.name.clone();
+    let path = rest.map_or_else(|| name.to_string(), |rest| format!("{}.{rest}", &*name));
+    let value = take(row, &path).filter(|_| rest.is_none()).map(|(value, _)| value);
+    Some((name, value))
 }

@@ -131,10 +131,10 @@ fn done(rows: &[Told], name: &str, yes: bool, mapping: &mut Mapping) {
         functions.collect::<BTreeSet<Datum>>()
     });
     // A write that is "deleted" does not say by that whether it was done.
-    let is_of_removal = name.strip_suffix(['d', 'D']).and_then(Verb::called);
-    let is_of_removal = matches!(is_of_removal, Some(Verb::Delete | Verb::Is(Function::Remove)));
     let functions = functions.or_else(|| {
-        (is_of_removal && rows.iter().any(|row| is_write(row) && value(row, name).is_some())).then(|| {
+        (crate::words::is_of_removal(name)
+            && rows.iter().any(|row| is_write(row) && value(row, name).is_some()))
+        .then(|| {
             let others = rows.iter().filter(|row| !is_write(row) && value(row, name).is_some());
             others.filter(|row| !reads(row)).filter_map(|row| row.get(Member::F).cloned()).collect()
         })

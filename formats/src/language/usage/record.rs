@@ -110,6 +110,14 @@ impl Told {
         self.said.iter_mut().for_each(|said| _ = said.member.take_if(|own| *own == member));
     }
 
+    /// Like [`release`](Self::release), with the value that was recorded.
+    pub(super) fn release_as_recorded(&mut self, member: Member) {
+        if let Some(recorded) = self.field(member).and_then(|said| said.recorded.clone()) {
+            self.set(member, *recorded);
+        }
+        self.release(member);
+    }
+
     /// Whether it is a call, an answer, or an operation.
     pub(super) fn is_operation(&self) -> bool {
         self.get(Member::F).is_some() || self.get(Member::Type).is_some()

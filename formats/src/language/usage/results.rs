@@ -82,7 +82,7 @@ pub(super) fn settle(rows: &mut [Told], ops: &[Op], spec: Option<&str>, notes: &
                 // That a delete found a value is not checked.
                 let is_named = row.field(Member::Ok).is_some_and(|said| crate::words::is_word(&said.name));
                 if verb == Verb::Delete && is_named {
-                    row.release(Member::Ok);
+                    row.release_as_recorded(Member::Ok);
                 } else {
                     row.leave_out(Member::Ok);
                 }

@@ -21,12 +21,22 @@ pub(super) struct Said {
     pub(super) is_placed: bool,
     /// Another field has the meaning that its name suggests.
     pub(super) is_spare: bool,
+    /// What the field had, if a rule has put another yes or no in its place.
+    pub(super) recorded: Option<Box<Datum>>,
 }
 
 impl Said {
     /// A member under tribunal's name.
     pub(super) fn new(member: Member, value: Datum, at: usize) -> Self {
-        Self { name: Name::Ours(member), member: Some(member), value, at, is_placed: false, is_spare: false }
+        Self {
+            name: Name::Ours(member),
+            member: Some(member),
+            value,
+            at,
+            is_placed: false,
+            is_spare: false,
+            recorded: None,
+        }
     }
 }
 
@@ -88,6 +98,7 @@ impl Layouts {
                     at: 0,
                     is_placed: false,
                     is_spare: false,
+                    recorded: None,
                 }
             }
         };

@@ -1,6 +1,7 @@
 //! The meanings of names that are not a member's name.
 
-use crate::names::Member;
+use crate::names::{Member, Verb};
+use tribunal_history::history::Function;
 
 /// The meaning of a name that is not a member's name.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -168,6 +169,12 @@ const FOUND: &[&str] = &[
     "previousvalue",
     "prevvalue",
 ];
+
+/// Whether a name says that something was deleted or removed.
+pub(crate) fn is_of_removal(name: &str) -> bool {
+    let verb = name.strip_suffix(['d', 'D']).and_then(Verb::called);
+    matches!(verb, Some(Verb::Delete | Verb::Is(Function::Remove)))
+}
 
 /// The words of a name: `startedAtNs`, `started_at_ns` and `started at ns` have the same.
 fn words(name: &str) -> Vec<String> {

@@ -299,3 +299,39 @@ fn a_field_that_grows_is_offered_as_the_time() {
         }
     }
 }
+
+/// Claims and deletes of one key, one after the other, with a field that says whether each was done.
+fn claims(random: &mut Random, field: &str, [yes, no]: &[Value; 2], is_correct: bool) -> Vec<Record> {
+    let claim =
+        |value: usize, answer| json!({"f": "put-if-absent", "key": "k", "value": value + 10, field: answer});
+    let delete = json!({"f": "delete", "key": "k", field: yes});
+
+    let mut operations = vec![claim(0, yes)];
+    for _ in 0..=random.below(2) {
+        operations.extend([delete.clone(), claim(operations.len(), yes)]);
+        operations.extend((random.below(2) == 0).then(|| claim(operations.len(), no)));
+    }
+    if !is_correct {
+        operations.extend([delete, claim(operations.len(), no)]);
+    }
+    in_turn(&operations.into(), random)
+}
+
+#[test]
+fn a_yes_is_never_offered_as_a_failure() {
+    let mut random = Random(3);
+    let answers = [[json!(true), json!(false)], [json!(1), json!(0)], [json!("yes"), json!("no")]];
+
+    for field in ["applied", "accepted", "result", "success", "rejected", "conflict"] {
+        for mut answers in answers.clone() {
+            if ["rejected", "conflict"].contains(&field) {
+                answers.reverse();
+            }
+            for is_correct in [true, false] {
+                let records = claims(&mut random, field, &answers, is_correct);
+                let checked = check(&records, TABLES[random.below(TABLES.len())], "", &[]);
+                assert_eq!(checked.code, i32::from(!is_correct), "{records:?}: {:?}", checked.offers());
+            }
+        }
+    }
+}
