@@ -207,6 +207,16 @@ fn advice(error: &clap::Error) -> Option<String> {
         Some(ContextValue::String(word)) => Some(word.as_str()),
         _ => None,
     };
+
+    // A URL in the wrong place is never parsed, so only its scheme is known to be no password.
+    let mut typed =
+        [ContextKind::InvalidSubcommand, ContextKind::InvalidArg, ContextKind::InvalidValue].into_iter();
+    if let Some((scheme, _)) = typed.find_map(|kind| word(kind)?.split_once("://")) {
+        return Some(format!(
+            "`{scheme}://...` is in a place that takes no URL; write tribunal run URL [OPTIONS]"
+        ));
+    }
+
     match error.kind() {
         // A user who names only a file wants to check it.
         Misuse::InvalidSubcommand => {

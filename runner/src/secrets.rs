@@ -23,12 +23,24 @@ pub struct Secrets {
 impl Secrets {
     /// Adds a secret. `public` is what messages show of the URL that it belongs to.
     pub fn add(&mut self, secret: &str, public: &str) {
-        let is_word = secret.chars().all(char::is_alphabetic) || secret.chars().all(char::is_numeric);
-        if secret.len() <= SHORT || is_word && secret.len() <= LONGEST_WORD || public.contains(secret) {
+        if may_appear_by_chance(secret, public) {
             self.ordinary.extend((!secret.is_empty()).then(|| secret.to_owned()));
         } else {
             self.distinctive.push(secret.into());
             self.distinctive.sort_by_key(|secret| std::cmp::Reverse(secret.len()));
+        }
+    }
+
+    /// Adds a string that may have a secret at an unknown place: as a whole, and each of its settings and words that cannot appear
+    /// by chance.
+    pub fn add_unparsed(&mut self, text: &str, public: &str) {
+        let settings = text.split([' ', ';', '&', '?', ',', '#']).filter(|setting| setting.contains('='));
+        let words = text.split(|c: char| !c.is_alphanumeric());
+
+        for piece in [text].into_iter().chain(settings).chain(words) {
+            if !may_appear_by_chance(piece, public) {
+                self.add(piece, public);
+            }
         }
     }
 
@@ -49,6 +61,11 @@ impl Secrets {
         };
         if self.ordinary.iter().any(is_quoted) { WITHHELD.into() } else { self.hide(message) }
     }
+}
+
+fn may_appear_by_chance(secret: &str, public: &str) -> bool {
+    let is_word = secret.chars().all(char::is_alphabetic) || secret.chars().all(char::is_numeric);
+    secret.len() <= SHORT || is_word && secret.len() <= LONGEST_WORD || public.contains(secret)
 }
 
 impl std::fmt::Debug for Secrets {

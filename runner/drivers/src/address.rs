@@ -1,5 +1,7 @@
 //! The URL of a store. A URL may hold a password, so no message repeats what the user typed.
 
+mod unshown;
+
 use crate::{DRIVERS, Driver, Options};
 use percent_encoding::percent_decode_str;
 use std::fmt;
@@ -7,14 +9,16 @@ use std::net::SocketAddr;
 use std::path::PathBuf;
 use std::sync::Arc;
 use tribunal_runner::{Client, Error, Node, Secrets};
+use unshown::{Unshown, is_plain, names_secret};
 use url::{Host, Url};
 
-/// Where one node is. It prints without its password and its parameters.
+/// Where one node is. It prints without its password, its parameters, and any part that is not a plain name.
 #[derive(Clone)]
 pub struct Address {
     driver: &'static Driver,
     url: Url,
     shown: String,
+    unshown: Unshown,
 }
 
 impl Address {
@@ -38,23 +42,17 @@ impl Address {
         // With a `/`, `?` or `#` in a password, the rest of the password would be taken for a path.
         const ADVICE: &str = "in a password, write / as %2F, ? as %3F, # as %23 and @ as %40";
         let url = Url::parse(text).map_err(|error| format!("the URL is malformed ({error}); {ADVICE}"))?;
-        if url[url::Position::BeforePath..].contains('@') || url.cannot_be_a_base() {
+        if is_misread(text, &url) {
             return Err(format!(
-                "the URL is not of the form {}://USER:PASSWORD@HOST:PORT/NAME; {ADVICE}",
+                "the URL is not of the form {}://USER:PASSWORD@HOST:PORT/NAME?KEY=VALUE&KEY=VALUE; {ADVICE}",
                 driver.schemes[0]
             ));
         }
 
-        // For redis-cli, a single word before the `@` is the password.
-        let may_be_password = driver.schemes[0] == "redis" && url.password().is_none();
-        let user = if url.username().is_empty() || may_be_password {
-            String::new()
-        } else {
-            format!("{}@", url.username())
-        };
-        let shown =
-            format!("{}://{user}{}", url.scheme(), &url[url::Position::BeforeHost..url::Position::AfterPath]);
-        Ok(Self { driver, url: (driver.complete)(url)?, shown })
+        let mut unshown = Unshown::default();
+        let shown = shown(driver, &url, &mut unshown);
+        let url = (driver.complete)(url)?;
+        Ok(Self { driver, url, shown, unshown })
     }
 
     fn of_file(driver: &'static Driver, path: &str) -> Result<Self, String> {
@@ -64,10 +62,14 @@ impl Address {
         }
 
         let (path, parameters) = path.split_once('?').map_or((path, None), |(path, rest)| (path, Some(rest)));
-        let absolute = std::path::absolute(path).map_err(|error| format!("cannot find {path}: {error}"))?;
-        let mut url = Url::from_file_path(absolute).map_err(|()| format!("{path} is no path"))?;
+        let mut unshown = Unshown::default();
+        let name = unshown.unless(is_file_name(path), path);
+
+        let absolute = std::path::absolute(path).map_err(|error| format!("cannot find {name}: {error}"))?;
+        let mut url = Url::from_file_path(absolute).map_err(|()| format!("{name} is no path"))?;
         url.set_query(parameters);
-        Ok(Self { driver, url, shown: format!("{scheme}:{path}") })
+        unshown.add_parameters(&url);
+        Ok(Self { driver, url, shown: format!("{scheme}:{name}"), unshown })
     }
 
     /// Its driver.
@@ -112,13 +114,15 @@ impl Address {
 
     /// Adds the passwords in the URL and in the environment.
     pub fn add_secrets(&self, secrets: &mut Secrets) {
+        self.unshown.add_to(secrets, &self.shown);
+
         let mut add = |secret: &str| secrets.add(secret, &self.shown);
         if let Some(password) = self.url.password() {
             add(password);
             add(&decoded(password));
         }
         for (name, value) in self.url.query_pairs() {
-            if ["pass", "secret", "token"].iter().any(|word| name.to_lowercase().contains(word)) {
+            if names_secret(&name) {
                 add(&value);
             }
         }
@@ -155,8 +159,59 @@ impl Node for Store {
     }
 
     fn connect(&self, _: usize) -> Result<Box<dyn Client>, Error> {
-        (self.address.driver.connect)(&self.address.url, &self.options)
+        let Address { driver, url, unshown, .. } = &self.address;
+        (driver.connect)(url, &self.options).map_err(|error| error.map(|message| unshown.screen(message)))
     }
+}
+
+/// Whether the parser has certainly split a URL in another way than the user meant.
+fn is_misread(text: &str, url: &Url) -> bool {
+    // The parser drops line breaks and tabs, and so joins what they separate.
+    let has_break = text.trim().contains(char::is_control);
+    // A name server would be sent the parameters.
+    let has_parameters_in_host = url.host_str().is_some_and(|host| host.contains(['&', ';', '=']));
+
+    has_break
+        || has_parameters_in_host
+        || url.cannot_be_a_base()
+        || url[url::Position::BeforePath..].contains('@')
+}
+
+/// What messages show of a server's URL. The rest goes to `unshown`.
+fn shown(driver: &Driver, url: &Url, unshown: &mut Unshown) -> String {
+    let is_redis = driver.schemes[0] == "redis";
+
+    // For redis-cli, a single word before the `@` is the password.
+    let user = match url.username() {
+        user if user.is_empty() || is_redis && url.password().is_none() => String::new(),
+        user => format!("{}@", unshown.unless(is_name(user), user)),
+    };
+
+    let host = url.host_str().unwrap_or_default();
+    let host = unshown.unless(matches!(url.host(), Some(Host::Ipv6(_))) || is_plain(host), host);
+    let port = url.port().map(|port| format!(":{port}")).unwrap_or_default();
+
+    let is_as_expected = |path: &str| match path.trim_end_matches('/') {
+        number if is_redis => number.bytes().all(|byte| byte.is_ascii_digit()),
+        database if driver.has_sql() => is_name(database),
+        prefix => is_plain(prefix),
+    };
+    let path =
+        url.path().strip_prefix('/').map(|path| format!("/{}", unshown.unless(is_as_expected(path), path)));
+
+    unshown.add_parameters(url);
+    format!("{}://{user}{host}{port}{}", url.scheme(), path.unwrap_or_default())
+}
+
+fn is_name(part: &str) -> bool {
+    is_plain(part) && !decoded(part).contains('/')
+}
+
+/// Whether a path is plain, apart from the signs that folders often have, and a drive.
+fn is_file_name(path: &str) -> bool {
+    let below_drive = if path.get(1..2) == Some(":") && cfg!(windows) { &path[2..] } else { path };
+    let (folder, file) = below_drive.rsplit_once(std::path::is_separator).unwrap_or(("", below_drive));
+    is_plain(file) && folder.split([' ', '~', '\\']).all(is_plain)
 }
 
 /// A part of a URL as the user meant it.
@@ -183,6 +238,61 @@ pub(crate) fn with_password_of(name: &str, mut url: Url) -> Url {
 mod tests {
     use super::*;
     use proptest::prelude::*;
+    use proptest::strategy::ValueTree;
+
+    const SECRET: &str = "Xqzjkwvy";
+
+    /// How a server or a library may quote the parts of a URL, apart from the passwords that it knows as such.
+    fn echoes(url: &Url) -> Vec<String> {
+        let parts = [
+            url.username(),
+            url.host_str().unwrap_or_default(),
+            url.path(),
+            url.fragment().unwrap_or_default(),
+        ];
+        let mut parts: Vec<String> =
+            parts.into_iter().flat_map(|part| [part.into(), decoded(part)]).collect();
+        for (name, value) in url.query_pairs() {
+            parts.extend((!names_secret(&name)).then(|| value.into()));
+            parts.push(name.into());
+        }
+
+        let cut = |part: &str| part.chars().take(part.len().saturating_sub(2)).collect();
+        parts.iter().flat_map(|part| [format!("no {part:?}"), part.to_uppercase(), cut(part)]).collect()
+    }
+
+    #[test]
+    fn no_password_is_shown_or_echoed_wherever_it_is() {
+        let signs = r#"([ -,:-@\[-^`{-~\t\n]|%3A|%26|%20){1,2}"#;
+        let cases = (0..6_usize, 0..6_usize, signs, "(password=|pwd=|key:)?", "[&;=#\" ]?");
+
+        let mut runner = proptest::test_runner::TestRunner::deterministic();
+        for _ in 0..5_000 {
+            let (driver, place, signs, label, after) = cases.new_tree(&mut runner).unwrap().current();
+            let scheme = DRIVERS.get(driver).map_or("unknown", |driver| driver.schemes[0]);
+            let (user, at, port) = if scheme == "s3" { ("", "", "") } else { ("app", "@", ":1") };
+
+            let host = format!("{at}host");
+            let mut parts = vec![user, &host, port, "/0", "?region=a", "&endpoint=http://host/b"];
+            let misplaced = format!("{signs}{label}{SECRET}{after}");
+            parts.insert(place + 1, &misplaced);
+            let text = format!("{scheme}://{}", parts.concat());
+            // Here it is a well-formed host, or a part of one.
+            let host = Url::parse(&text).ok().and_then(|url| url.host_str().map(String::from));
+            if host.is_some_and(|host| is_plain(&host) && host.contains(SECRET)) {
+                continue;
+            }
+
+            let said = Address::parse(&text).map_or_else(
+                |error| vec![error],
+                |address| {
+                    let screened = echoes(&address.url).into_iter().map(|echo| address.unshown.screen(&echo));
+                    screened.chain([address.to_string()]).collect()
+                },
+            );
+            assert!(!said.concat().to_lowercase().contains(&SECRET[1..5]), "{text}: {said:?}");
+        }
+    }
 
     proptest! {
         #[test]

@@ -42,11 +42,12 @@ pub(crate) fn read(response: Result<Response<ureq::Body>, ureq::Error>) -> Resul
 
 /// Checks the prefix in a URL. If it lay below that of another run, the end of that run would remove the data of this one.
 pub(crate) fn check_prefix(prefix: &str) -> Result<(), String> {
-    let is_of_run = |part: &&str| {
-        let name = part.rsplit_once("tribunal_").unwrap_or_default().1;
-        name.len() == 10 && name.bytes().all(|byte| byte.is_ascii_hexdigit())
+    let run_of = |part: &str| {
+        let name = part.rsplit_once("tribunal_")?.1;
+        let is_of_run = name.len() == 10 && name.bytes().all(|byte| byte.is_ascii_hexdigit());
+        is_of_run.then(|| format!("tribunal_{name}"))
     };
-    match prefix.split('/').find(is_of_run) {
+    match prefix.split('/').find_map(run_of) {
         Some(part) => {
             Err(format!("the prefix lies within {part}, which belongs to another run; name one outside it"))
         }

@@ -1,6 +1,7 @@
 //! From the options of `run` to its adapters, one for each `--node`.
 
 use super::RunArgs;
+use std::net::Ipv6Addr;
 use std::path::PathBuf;
 use std::sync::Arc;
 use tribunal_runner::adapter::{self, Adapter, Mode};
@@ -36,11 +37,22 @@ pub(super) fn of(args: &RunArgs, settings: &Settings, environment: &Environment)
 
 /// A node that is only a name, an address or a path. Any other, such as a connection string, may hold a password.
 pub(super) fn shown(node: &str) -> Option<&str> {
-    (!node.is_empty() && node.chars().all(|c| c.is_alphanumeric() || "._-:/[]".contains(c))).then_some(node)
+    let is_plain = |part: &str| part.chars().all(|c| c.is_alphanumeric() || "._-/".contains(c));
+    let is_host = |host: &str| is_plain(host) || host.trim_matches(['[', ']']).parse::<Ipv6Addr>().is_ok();
+    let has_port =
+        |(host, port): (&str, &str)| is_host(host) && (port.is_empty() || port.parse::<u16>().is_ok());
+
+    let (schemes, rest) = node.split_once("://").unwrap_or(("", node));
+    let (server, path) = rest.split_once('/').unwrap_or((rest, ""));
+    let is_server = is_host(server) || server.rsplit_once(':').is_some_and(has_port);
+    (!node.is_empty() && schemes.split(':').all(is_plain) && is_server && is_plain(path)).then_some(node)
 }
 
-/// Adds the password of a node that is a URL, or a list of `name=value`.
+/// Adds a node that is not shown, and its password if it is a URL or a list of `name=value`.
 pub(super) fn add_secrets(node: &str, secrets: &mut Secrets) {
+    if shown(node).is_none() {
+        secrets.add_unparsed(node, "");
+    }
     if let Some((login, _)) = node.split_once("://").map_or(node, |url| url.1).rsplit_once('@') {
         secrets.add(login.split_once(':').map_or(login, |login| login.1), "");
     }
