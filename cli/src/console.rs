@@ -1,6 +1,7 @@
 //! The three standard streams, and files that replace one of them.
 
 pub(crate) mod file;
+pub(crate) mod ownership;
 
 use super::Failure;
 use super::args::OutputArgs;
@@ -12,6 +13,7 @@ use super::watchdog::Watchdog;
 use crate::report::{Look, Role};
 use crate::text::clean_lines;
 use file::NewFile;
+use ownership::Purpose;
 use std::io::{self, BufWriter, IsTerminal, Read, Stderr, Stdout, Write};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -150,13 +152,22 @@ enum Sink<'a> {
 impl<'a> Output<'a> {
     /// Standard output, or the file that the options name, which [`finish`](Self::finish) puts in its place.
     pub(crate) fn open(args: &OutputArgs, stdout: &'a mut dyn Terminal) -> Result<Self, Failure> {
+        Self::open_for(Purpose::Report, args, stdout)
+    }
+
+    /// Like [`open`](Self::open), for an output that need not be a report.
+    pub(crate) fn open_for(
+        purpose: Purpose,
+        args: &OutputArgs,
+        stdout: &'a mut dyn Terminal,
+    ) -> Result<Self, Failure> {
         let (sink, terminal) = match args.output.as_deref().filter(|path| !is_stdout(path)) {
             None => {
                 let terminal = stdout.is_terminal();
                 (Sink::Stream(stdout), terminal)
             }
             Some(path) => {
-                let file = NewFile::create(path);
+                let file = NewFile::create(path, purpose);
                 let file =
                     file.map_err(|error| Failure::Usage(file::unwritable(path, &error).to_string()))?;
                 (Sink::File(file, path.to_owned()), false)

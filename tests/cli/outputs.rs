@@ -1,5 +1,7 @@
 //! `-o`: a file is replaced only when the new one is complete. So no input is lost, and a failed run leaves the old file.
 
+mod ownership;
+
 use crate::support::{CONSISTENT, VIOLATED, folder, run_in};
 use std::fs::{read_dir, read_to_string, write};
 
@@ -31,15 +33,16 @@ fn every_command_replaces_a_file_once_it_is_whole() {
     ]);
     let path = |name: &str| folder.path().join(name);
     assert_eq!(run_in(folder.path(), &["check", "--format", "jsonl", "-o", "results", "good.jsonl"]).code, 0);
+    let old = "old.jsonl: strict: consistent (1 operation)\n";
     for (good, bad) in RUNS {
-        write(path("out"), "old").unwrap();
+        write(path("out"), old).unwrap();
         let run = |args: &str| {
             let args: Vec<&str> = args.split(' ').chain(["-o", "out"]).collect();
             run_in(folder.path(), &args)
         };
         let ran = run(bad);
         assert_eq!((ran.code, ran.out.as_str()), (2, ""), "{bad}: {}", ran.err);
-        assert_eq!(read_to_string(path("out")).unwrap(), "old", "{bad}");
+        assert_eq!(read_to_string(path("out")).unwrap(), old, "{bad}");
         let ran = run(good);
         assert!(ran.code < 2 && ran.out.is_empty(), "{good}: {}{}", ran.code, ran.err);
         let written = read_to_string(path("out")).unwrap();

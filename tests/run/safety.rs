@@ -76,14 +76,15 @@ fn a_pause_that_no_client_notices_gets_a_warning() {
 #[test]
 fn a_server_that_cannot_be_used_is_an_error_and_the_old_history_stays() {
     let lab = Lab::new();
-    std::fs::write(lab.path().join("old.jsonl"), "old").unwrap();
+    let old = r#"{"tribunal":1,"spec":"set","run":{}}"#;
+    std::fs::write(lab.path().join("old.jsonl"), old).unwrap();
 
     for scheme in ["postgres", "mysql", "redis", "etcd"] {
         let ran = lab.run(&format!("{scheme}://user:hunter2@127.0.0.1:{}/0 --history old.jsonl", port()));
         ran.assert(2, &format!("cannot connect to {scheme}://user@127.0.0.1"));
         assert!(!ran.text.contains("hunter2"));
     }
-    assert_eq!(std::fs::read_to_string(lab.path().join("old.jsonl")).unwrap(), "old");
+    assert_eq!(std::fs::read_to_string(lab.path().join("old.jsonl")).unwrap(), old);
 
     let silent = TcpListener::bind("127.0.0.1:0").unwrap();
     lab.run(&format!("postgres://{}/test", silent.local_addr().unwrap())).assert(2, "no response within");
@@ -101,7 +102,12 @@ fn no_output_takes_the_place_of_data() {
     shell(&format!(
         "cd {folder} && ln test.db hard.jsonl && ln -s new.db soft.jsonl && echo mine > notes.txt"
     ));
-    let files = || ["test.db", "notes.txt"].map(|name| std::fs::read(lab.path().join(name)).unwrap());
+    std::fs::write(lab.path().join("app.json"), r#"{"name":"app"}"#).unwrap();
+    std::fs::write(lab.path().join("mine.jsonl"), r#"{"tribunal":1,"spec":"set"}"#).unwrap();
+    let files = || {
+        ["test.db", "notes.txt", "app.json", "mine.jsonl"]
+            .map(|name| std::fs::read(lab.path().join(name)).unwrap())
+    };
     let before = files();
 
     for words in [
@@ -114,10 +120,45 @@ fn no_output_takes_the_place_of_data() {
         "sqlite:new.db --history new.db",
         "sqlite:new.db --history soft.jsonl",
         "sqlite:new.db -o test.db",
+        "sqlite:new.db --history app.json",
+        "sqlite:new.db --history mine.jsonl",
+        "sqlite:new.db -o notes.txt",
+        "sqlite:new.db --report app.json",
         "--history new.db -- true --file=new.db",
     ] {
         lab.run(words).assert(2, "would be overwritten");
         assert!(files() == before && !lab.path().join("new.db").exists(), "{words}");
+    }
+}
+
+#[test]
+fn a_run_replaces_its_own_files() {
+    let lab = Lab::new();
+    for _ in 0..2 {
+        let ran = lab.run("sqlite:test.db -m serializable --duration 200ms --history h -o out --report r.md");
+        assert!(matches!(ran.code, 0 | 4), "{}", ran.text);
+    }
+}
+
+#[test]
+fn a_password_in_the_wrong_place_is_in_no_message_or_file() {
+    let (lab, server) = (Lab::new(), format!("127.0.0.1:{}", port()));
+    for words in [
+        format!("mysql://app@{server}/shop;pwd=swordfish"),
+        format!("postgres://{server}/shop?sslmode=disable?password=swordfish"),
+        format!("postgres://{server}/shop?sslmode=swordfish --workload scenarios"),
+        format!("etcd://{server} --read-url redis://{server}/swordfish"),
+        format!("--op-timeout redis://:swordfish@{server}"),
+        "sqlite:test.db?swordfish".into(),
+        "sqlite:test.db;key=swordfish -m serializable --duration 200ms --format markdown".into(),
+        "--start-timeout 1s --node db:5432:app:swordfish -- printenv TRIBUNAL_NODE".into(),
+    ] {
+        let ran = lab.run(&words);
+        assert!(
+            ![&ran.text, &ran.history].iter().any(|text| text.contains("swordfish")),
+            "{words}: {}",
+            ran.text
+        );
     }
 }
 

@@ -13,7 +13,7 @@ mod series;
 
 use super::Failure;
 use crate::args::{LimitArgs, OutputArgs, ReadArgs, UnknownArg, model_parser};
-use crate::console::{Console, Output};
+use crate::console::{Console, Output, file};
 use crate::exit::{Exit, Tally};
 use crate::pipeline::{Folders, Reading, Work, in_order};
 use crate::progress::Progress;
@@ -212,6 +212,7 @@ pub(super) fn try_all(
             args.folders,
             &OutputArgs { output: Some(path.clone()), beside: None },
         )?;
+        file::check_report(path)?;
     }
     let named = args.results.output.output.as_deref().and_then(ReportFormat::of_path);
     let format = args.results.format.or(named).unwrap_or(ReportFormat::Human);

@@ -2,6 +2,7 @@
 
 use super::{Failure, caught};
 use crate::args::{OutputArgs, ReadArgs, format_parser};
+use crate::console::ownership::Purpose;
 use crate::console::{Console, Output};
 use crate::exit::Exit;
 use crate::inputs::{self, Input};
@@ -47,7 +48,8 @@ pub(super) fn run(args: &ConvertArgs, console: &mut Console<'_>) -> Result<Exit,
         inputs::expand(&args.histories, args.folders.with(&args.read), &args.output).collect();
     let stdin = console.take_input();
     let progress = console.progress_below(&args.histories, args.folders, &args.output);
-    let mut output = Output::open(&args.output, &mut *console.stdout)?;
+    let purpose = if in_place { Purpose::Update } else { Purpose::History };
+    let mut output = Output::open_for(purpose, &args.output, &mut *console.stdout)?;
     // The progress line would appear between the lines of the history.
     let progress = (!output.terminal).then_some(progress);
     let several = inputs.iter().filter(|input| !matches!(input, Input::End(_))).count() > 1;

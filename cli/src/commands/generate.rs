@@ -2,6 +2,7 @@
 
 use super::Failure;
 use crate::args::{OutputArgs, format_parser, model_parser};
+use crate::console::ownership::Purpose;
 use crate::console::{Console, Output};
 use crate::data_type::{DataType, DataTypeParser};
 use crate::exit::Exit;
@@ -114,6 +115,7 @@ pub(super) fn run(args: &GenerateArgs, console: &mut Console<'_>) -> Result<Exit
         return Err(Failure::Usage("a crash needs a time: leave out --untimed".into()));
     }
     let progress = console.progress_of_steps(&args.output);
+    let mut output = Output::open_for(Purpose::History, &args.output, &mut *console.stdout)?;
     let making = progress.step(format_args!("making {}", count(args.operations, "operation")), None, None);
     let loses = args.model == Model::BufferedDurableLinearizable;
     let own = args.spec.as_ref().and_then(|spec| Some((spec.declared(), spec.instance()?)));
@@ -134,7 +136,6 @@ pub(super) fn run(args: &GenerateArgs, console: &mut Console<'_>) -> Result<Exit
         let times = crash_times(&generated, crashes);
         generated.history = generated.history.crashed_at(&times);
     }
-    let mut output = Output::open(&args.output, &mut *console.stdout)?;
     drop(making);
     // On a terminal, the progress line would appear between the operations.
     let progress = (!output.terminal).then_some(progress);

@@ -2,6 +2,7 @@
 
 use super::Failure;
 use crate::args::{OutputArgs, ReadArgs};
+use crate::console::ownership::Purpose;
 use crate::console::{Console, Output};
 use crate::exit::Exit;
 use crate::inputs::Input;
@@ -77,7 +78,8 @@ pub(super) fn run(args: &InspectArgs, console: &mut Console<'_>) -> Result<Exit,
         inspections.iter().for_each(|inspection| describe(inspection, &args.read, &mut text));
     }
 
-    let mut output = Output::open(&args.output, &mut *console.stdout)?;
+    let purpose = if args.format == Form::Toml { Purpose::Mapping } else { Purpose::Report };
+    let mut output = Output::open_for(purpose, &args.output, &mut *console.stdout)?;
     output.print(&text)?;
     output.finish()?;
     let errors = inspections.iter().filter_map(|inspection| inspection.recording.history.as_ref().err());

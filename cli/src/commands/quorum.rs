@@ -11,7 +11,7 @@ use tribunal_quorum::Verdict;
 
 use super::Failure;
 use crate::args::{Offered, OutputArgs};
-use crate::console::{Console, Output};
+use crate::console::{Console, Output, file};
 use crate::exit::Exit;
 use crate::inputs;
 use crate::report::{Look, quorum as report};
@@ -149,6 +149,7 @@ pub(crate) struct QuorumArgs {
 /// Runs the subcommand.
 pub(super) fn run(args: &QuorumArgs, console: &mut Console<'_>) -> Result<Exit, Failure> {
     inputs::spare(args.config.as_slice(), &args.output)?;
+    args.output.output.as_deref().map_or(Ok(()), file::check_report)?;
     let mut outcome = flags::read(args, &mut console.take_stdin())
         .and_then(|value| quorum_config::decode(&value))
         .and_then(|config| {

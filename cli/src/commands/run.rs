@@ -17,6 +17,7 @@ pub(super) use args::RunArgs;
 use super::Failure;
 use super::check::{Question, TrialArgs, try_all};
 use crate::console::Console;
+use crate::console::file::check_report;
 use crate::exit::Exit;
 use args::Task;
 use display::Display;
@@ -47,6 +48,7 @@ pub(super) fn run(mut args: RunArgs, console: &mut Console<'_>) -> Result<Exit, 
     let file = HistoryFile::open(&path).map_err(Failure::Usage)?;
     let outputs: Vec<&Path> = [&*path].into_iter().chain(args.results.files()).collect();
     file::spare(&outputs, &plan.files(&args)).map_err(Failure::Usage)?;
+    args.results.files().try_for_each(check_report)?;
 
     let interrupt = console.host.as_ref().map_or_else(signals, |host| Arc::clone(&host.interrupt));
     if args.runs_scenarios() {
@@ -107,8 +109,6 @@ fn conclude(
         return Ok(Exit::Unknown);
     }
 
-    // The files were looked at before the store had created its own.
-    file::spare(&args.results.files().collect::<Vec<_>>(), &[]).map_err(Failure::Usage)?;
     console.tell(&format!(
         "history: {}; to check it again: {}\n",
         path.display(),

@@ -4,7 +4,8 @@ mod exports;
 
 use super::{Failure, caught};
 use crate::args::{LimitArgs, OutputArgs, ReadArgs, clocked, format_parser, model_parser};
-use crate::console::{Console, Output};
+use crate::console::ownership::Purpose;
+use crate::console::{Console, Output, file};
 use crate::doubts::{Checked, Finding, Question};
 use crate::exit::{Exit, Tally};
 use crate::inputs::{self, Input};
@@ -77,6 +78,7 @@ pub(super) fn run(args: &ShrinkArgs, console: &mut Console<'_>) -> Result<Exit, 
             args.folders,
             &OutputArgs { output: Some(export.path().to_owned()), beside: None },
         )?;
+        file::check_report(export.path())?;
     }
     let stdin = console.take_input();
     let watchdog = console.watch_over(args.limits.memory, watchdog::SOON);
@@ -86,7 +88,7 @@ pub(super) fn run(args: &ShrinkArgs, console: &mut Console<'_>) -> Result<Exit, 
     } else {
         Arc::clone(&stdin.lines)
     };
-    let mut output = Output::open(&args.output, &mut *console.stdout)?;
+    let mut output = Output::open_for(Purpose::History, &args.output, &mut *console.stdout)?;
     let look = Look::detect(console.stderr.is_terminal());
     let mut session = Session {
         args,

@@ -5,6 +5,7 @@
 //! is a mount point, or it has another owner or other names. Then the content is replaced at the end. A target that is not a
 //! file, such as a pipe, is written to directly.
 
+use super::ownership::{Purpose, may_replace};
 use std::fs::{self, File, Metadata};
 use std::io::{self, ErrorKind, Write};
 use std::path::{Path, PathBuf};
@@ -28,6 +29,7 @@ struct Draft {
     target: PathBuf,
     /// It takes the place of the old file, not only of its content.
     moves: bool,
+    purpose: Purpose,
 }
 
 impl Drop for Draft {
@@ -41,8 +43,8 @@ impl NewFile {
     /// Begins a file. An existing file at `path` is not touched yet.
     ///
     /// # Errors
-    /// If it could not be written in the end: the folder is missing, the old file is read-only.
-    pub(crate) fn create(path: &Path) -> io::Result<Self> {
+    /// If it could not be written in the end: the folder is missing, the old file is read-only or is not ours.
+    pub(crate) fn create(path: &Path, purpose: Purpose) -> io::Result<Self> {
         let target = followed(path);
         let old = match fs::metadata(&target) {
             Ok(old) if old.is_dir() => return Err(ErrorKind::IsADirectory.into()),
@@ -56,6 +58,7 @@ impl NewFile {
             Err(error) => return Err(error),
         };
         if old.is_some() {
+            may_replace(&target, purpose)?;
             File::options().write(true).open(&target)?;
         }
         let folder =
@@ -65,7 +68,7 @@ impl NewFile {
             (Err(error), None) => return Err(error),
             (Err(_), Some(_)) => draft_in(&std::env::temp_dir()).map(|(file, path)| (file, path, false))?,
         };
-        let mut draft = Draft { path, target, moves: beside };
+        let mut draft = Draft { path, target, moves: beside, purpose };
         if let Some(old) = old.filter(|_| beside) {
             draft.moves = takes_after(&file, &draft.path, &old);
         }
@@ -78,6 +81,9 @@ impl NewFile {
     /// If the place cannot be written to after all.
     pub(crate) fn put_in_place(&mut self) -> io::Result<()> {
         let Some(draft) = self.draft.take() else { return Ok(()) };
+        // Somebody else may have written it by now.
+        may_replace(&draft.target, draft.purpose)?;
+
         if draft.moves && fs::rename(&draft.path, &draft.target).is_ok() {
             return Ok(());
         }
@@ -99,26 +105,41 @@ impl Write for NewFile {
     }
 }
 
-/// Writes a whole file; the error names it.
-pub(crate) fn write(path: &Path, content: impl FnOnce(&mut dyn Write) -> io::Result<()>) -> io::Result<()> {
-    write_and(path, content, |_| Ok(()))
+/// Refuses a report before the work that it would be written after.
+pub(crate) fn check_report(path: &Path) -> io::Result<()> {
+    let target = followed(path);
+    if path == Path::new("-") || is_stream(&target) {
+        return Ok(());
+    }
+    may_replace(&target, Purpose::Report).map_err(|error| unwritable(path, &error))
 }
 
-/// Writes a whole file and syncs it to disk before it replaces the old one. After a power loss, one of the two is there.
+/// Writes a whole file; the error names it.
+pub(crate) fn write(path: &Path, content: impl FnOnce(&mut dyn Write) -> io::Result<()>) -> io::Result<()> {
+    write_and(path, Purpose::Companion, content, |_| Ok(()))
+}
+
+/// Replaces a file that the caller has read. The new one is synced to disk first, so after a power loss one of the two is there.
 pub(crate) fn write_safely(
     path: &Path,
     content: impl FnOnce(&mut dyn Write) -> io::Result<()>,
 ) -> io::Result<()> {
     // A pipe has no disk.
-    write_and(path, content, |new| if new.draft.is_some() { new.file.sync_data() } else { Ok(()) })
+    write_and(
+        path,
+        Purpose::Update,
+        content,
+        |new| if new.draft.is_some() { new.file.sync_data() } else { Ok(()) },
+    )
 }
 
 fn write_and(
     path: &Path,
+    purpose: Purpose,
     content: impl FnOnce(&mut dyn Write) -> io::Result<()>,
     before: impl FnOnce(&NewFile) -> io::Result<()>,
 ) -> io::Result<()> {
-    let written = NewFile::create(path).and_then(|file| {
+    let written = NewFile::create(path, purpose).and_then(|file| {
         let mut out = io::BufWriter::new(file);
         content(&mut out)?;
         out.flush()?;
@@ -187,7 +208,7 @@ mod tests {
     use std::os::unix::fs::{MetadataExt, PermissionsExt, symlink};
 
     fn replaced(path: &Path, content: &str) {
-        write(path, |out| out.write_all(content.as_bytes())).unwrap();
+        write_safely(path, |out| out.write_all(content.as_bytes())).unwrap();
     }
 
     #[test]
@@ -196,7 +217,7 @@ mod tests {
         let path = folder.path().join("file");
         fs::write(&path, "old, and longer").unwrap();
         fs::set_permissions(&path, fs::Permissions::from_mode(0o640)).unwrap();
-        let mut file = NewFile::create(&path).unwrap();
+        let mut file = NewFile::create(&path, Purpose::Update).unwrap();
         file.write_all(b"new").unwrap();
         assert_eq!(fs::read_to_string(&path).unwrap(), "old, and longer");
         file.put_in_place().unwrap();
@@ -204,7 +225,7 @@ mod tests {
         file.write_all(b", and more").unwrap();
         assert_eq!(fs::read_to_string(&path).unwrap(), "new, and more");
         assert_eq!(fs::metadata(&path).unwrap().mode() & 0o777, 0o640);
-        drop(NewFile::create(&path).unwrap());
+        drop(NewFile::create(&path, Purpose::Update).unwrap());
         assert_eq!(fs::read_to_string(&path).unwrap(), "new, and more", "given up");
         assert_eq!(fs::read_dir(folder.path()).unwrap().count(), 1, "nothing is left over");
     }
@@ -226,7 +247,7 @@ mod tests {
         symlink("missing", &link).unwrap();
         replaced(&link, "new");
         assert_eq!(fs::read_to_string(&missing).unwrap(), "new");
-        assert!(NewFile::create(folder.path()).is_err(), "a folder");
-        assert!(NewFile::create(&folder.path().join("none/file")).is_err());
+        assert!(NewFile::create(folder.path(), Purpose::Update).is_err(), "a folder");
+        assert!(NewFile::create(&folder.path().join("none/file"), Purpose::Update).is_err());
     }
 }

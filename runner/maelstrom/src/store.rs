@@ -72,9 +72,15 @@ fn timestamp(since_epoch: Duration) -> io::Result<String> {
     Ok(format!("{year:04}{month:02}{day:02}T{hour:02}{minute:02}{second:02}.{millis:03}Z"))
 }
 
-/// Points a link to a new target. Anything else of that name stays, and a test does not need the link.
+/// Whether the name of a folder begins as a [`timestamp`] does.
+fn is_of_test(folder: &Path) -> bool {
+    let name = folder.file_name().unwrap_or_default().to_string_lossy();
+    name.replace(|c: char| c.is_ascii_digit(), "0").starts_with("00000000T000000.000")
+}
+
+/// Points the link to the last test to a new one. Anything else of that name stays, and a test does not need the link.
 fn link(path: &Path, target: &Path) {
-    if path.is_symlink() {
+    if path.read_link().is_ok_and(|old| is_of_test(&old)) {
         _ = fs::remove_file(path);
     }
     #[cfg(unix)]
@@ -132,6 +138,17 @@ mod tests {
         assert!(stores.iter().all(|one| stores.iter().filter(|other| other.0 == one.0).count() == 1));
         #[cfg(unix)]
         assert_eq!(root.path().join("latest").canonicalize().unwrap(), stores[4].0.canonicalize().unwrap());
+    }
+
+    #[test]
+    #[cfg(unix)]
+    fn a_link_to_something_else_stays() {
+        let root = tempfile::tempdir().unwrap();
+        let latest = root.path().join("latest");
+        std::os::unix::fs::symlink("v2", &latest).unwrap();
+
+        Store::create(root.path(), Workload::Echo).unwrap();
+        assert_eq!(latest.read_link().unwrap(), Path::new("v2"));
     }
 
     #[test]

@@ -1,11 +1,10 @@
 //! The files that a run writes. None of them may take the place of data.
 
+use crate::console::file::unwritable;
+use crate::console::ownership::{Purpose, may_replace};
 use std::fs::{File, OpenOptions};
-use std::io::{self, Read, Write};
+use std::io::{self, Write};
 use std::path::{Path, PathBuf};
-
-/// How much of an old file is looked at.
-const HEAD: u64 = 4 << 10;
 
 /// What SQLite appends to the name of a database for its other files.
 const SIDE_FILES: [&str; 4] = ["", "-wal", "-shm", "-journal"];
@@ -22,7 +21,7 @@ impl HistoryFile {
         if path == Path::new("-") {
             return Err("--history needs a file, because the history is read back".into());
         }
-        may_hold_history(path)?;
+        may_replace(path, Purpose::Recording).map_err(|error| unwritable(path, &error).to_string())?;
         probe(path)?;
         Ok(Self { path: path.into(), file: None })
     }
@@ -34,7 +33,7 @@ impl Write for HistoryFile {
             return file.write(bytes);
         }
         // The store may have created it by now.
-        may_hold_history(&self.path).map_err(io::Error::other)?;
+        may_replace(&self.path, Purpose::Recording)?;
         self.file.insert(File::create(&self.path)?).write(bytes)
     }
 
@@ -43,7 +42,7 @@ impl Write for HistoryFile {
     }
 }
 
-/// Refuses an output that is one of the files that the run uses, another output, or binary data.
+/// Refuses an output that is one of the files that the run uses, or another output.
 pub(super) fn spare(outputs: &[&Path], used: &[PathBuf]) -> Result<(), String> {
     let side_files = |path: &PathBuf| {
         SIDE_FILES.map(|ending| {
@@ -62,8 +61,6 @@ pub(super) fn spare(outputs: &[&Path], used: &[PathBuf]) -> Result<(), String> {
             "is used by the store under test"
         } else if outputs[..index].iter().any(|path| is_same(path, output)) {
             "is named for two outputs"
-        } else if head(output).contains(&0) {
-            "holds binary data"
         } else {
             probe(output)?;
             continue;
@@ -71,20 +68,6 @@ pub(super) fn spare(outputs: &[&Path], used: &[PathBuf]) -> Result<(), String> {
         return Err(format!("{} {what}, and would be overwritten: name another file", output.display()));
     }
     Ok(())
-}
-
-/// An old file is replaced only if its content or its name says that it is a history.
-fn may_hold_history(path: &Path) -> Result<(), String> {
-    let head = head(path);
-    let is_named_so = path.extension().is_some_and(|extension| extension == "jsonl" || extension == "json");
-    let is_history = head.starts_with(br#"{"tribunal":"#) || head.starts_with(br#"{"history":"#);
-    if head.is_empty() || is_history || is_named_so && !head.contains(&0) {
-        return Ok(());
-    }
-    Err(format!(
-        "{} is no history, and would be overwritten: name another file, or remove it",
-        path.display()
-    ))
 }
 
 /// Finds out whether a file can be written, and leaves it as it was.
@@ -97,14 +80,6 @@ fn probe(path: &Path) -> Result<(), String> {
         _ = std::fs::remove_file(resolve(path));
     }
     Ok(())
-}
-
-fn head(path: &Path) -> Vec<u8> {
-    let mut head = Vec::new();
-    if path.is_file() {
-        _ = File::open(path).and_then(|file| file.take(HEAD).read_to_end(&mut head));
-    }
-    head
 }
 
 fn is_same(one: &Path, other: &Path) -> bool {

@@ -1,0 +1,123 @@
+//! Every output replaces its own earlier version, and no file of the user's.
+
+use crate::support::{CONSISTENT, UNTIMED, VIOLATED, folder, run_in};
+use std::fs::{read, read_dir, remove_file, write};
+use std::path::Path;
+
+/// Files that look somewhat like ours.
+const FOREIGN: &[&str] = &[
+    "{\"name\":\"app\",\"dependencies\":{\"tribunal\":1}}\n",
+    "{\"history\":\"long\",\"verdict\":\"guilty\"}\n",
+    "## Notes on tribunal\n\n- History: none\n",
+    "<!DOCTYPE html><html lang=\"en\"><head><title>tribunal</title>",
+    "<?xml version=\"1.0\"?>\n<testsuites name=\"app\"/>\n",
+    "<svg xmlns=\"http://www.w3.org/2000/svg\"/>\n",
+    "main.c:3:5: error: expected ';'\n",
+    "TODO: Fix(this) and that\n",
+    "[check]\nmodel = \"causal\"\n",
+    "{:type :invoke, :f :read, :value nil, :process 0, :time 1, :index 0}\n",
+    "SQLite format 3\0",
+    CONSISTENT,
+];
+
+/// Command lines, each with a file that it writes.
+fn writers() -> Vec<(String, &'static str)> {
+    let mut commands = [
+        "check --color always bad",
+        "check missing",
+        "check -m sequential writes",
+        "shrink bad",
+        "show good",
+        "inspect good",
+        "inspect --format toml good",
+        "convert --format hist untimed",
+        "corpus --family textbook -m sequential",
+        "corpus --family textbook -m sequential --format jsonl",
+        "quorum -n 3 -r 1 -w 1",
+        "quorum -n 3 -r 2 -w 2 --format json",
+    ]
+    .map(String::from)
+    .to_vec();
+
+    let reports = ["check good", "check bad", "check junk", "check untimed", "check good bad", "profile bad"];
+    for command in reports.into_iter().chain(["certify good results", "certify bad results", "merge results"])
+    {
+        let formats = ["human", "json", "jsonl", "junit", "github", "markdown", "html"];
+        commands.extend(formats.map(|format| format!("{command} --format {format}")));
+    }
+    for command in ["convert good", "convert good bad", "shrink bad", "generate -n 9 --seed 1 --spec queue"] {
+        commands.extend(["jsonl", "edn", "hist"].map(|format| format!("{command} --format {format}")));
+    }
+
+    let others = [
+        ("show good -o page.html", "page.html"),
+        ("check bad --report report.json", "report.json"),
+        ("check bad --certificates .", "bad.linearizable.json"),
+        ("check bad --checkpoint out", "out"),
+        ("shrink bad --export dot=out", "out"),
+        ("shrink bad --export svg=out", "out"),
+        ("shrink bad --export trace=out", "out"),
+        ("man --folder .", "tribunal.1"),
+    ];
+    let outputs = commands.into_iter().map(|command| (command + " -o out", "out"));
+    outputs.chain(others.map(|(command, file)| (command.into(), file))).collect()
+}
+
+/// Whether a command refuses to write a file. It must then have left the file as it was.
+fn refuses(folder: &Path, command: &str, file: &str) -> bool {
+    let before = read(folder.join(file)).unwrap();
+    let ran = run_in(folder, &command.split(' ').collect::<Vec<_>>());
+
+    let refuses = ran.err.contains("name another file");
+    assert!(!refuses || ran.code == 2 && read(folder.join(file)).unwrap() == before, "{command}");
+    refuses
+}
+
+#[test]
+fn every_output_replaces_its_own_file_and_no_other() {
+    let writes = UNTIMED.lines().next().unwrap();
+    let folder = folder(&[
+        ("good", CONSISTENT),
+        ("bad", VIOLATED),
+        ("untimed", UNTIMED),
+        ("writes", writes),
+        ("junk", "{]\n"),
+    ]);
+    let folder = folder.path();
+    run_in(folder, &["check", "--format", "jsonl", "-o", "results", "good"]);
+
+    for ((command, file), foreign) in writers().into_iter().zip(FOREIGN.iter().cycle()) {
+        write(folder.join(file), foreign).unwrap();
+        assert!(refuses(folder, &command, file), "{command} replaced {foreign}");
+
+        write(folder.join(file), "").unwrap();
+        assert!(!refuses(folder, &command, file), "{command}");
+
+        let own = String::from_utf8_lossy(&read(folder.join(file)).unwrap()).into_owned();
+        assert!(!own.is_empty() && !refuses(folder, &command, file), "{command} refused {own}");
+        remove_file(folder.join(file)).unwrap();
+    }
+}
+
+#[test]
+fn a_report_replaces_no_history_or_mapping() {
+    let folder = folder(&[("good", CONSISTENT)]);
+    run_in(folder.path(), &["convert", "good", "-o", "history"]);
+    run_in(folder.path(), &["inspect", "--format", "toml", "good", "-o", "mapping"]);
+
+    for file in ["history", "mapping"] {
+        assert!(refuses(folder.path(), &format!("check good -o {file}"), file));
+    }
+}
+
+#[test]
+fn the_results_of_every_release_are_replaced() {
+    let folder = folder(&[("good", CONSISTENT)]);
+    for release in read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/released/stored")).unwrap() {
+        let release = release.unwrap().path();
+        for name in ["array.json", "results.jsonl", "profile.jsonl", "shard-1.jsonl"] {
+            write(folder.path().join("out"), read(release.join(name)).unwrap()).unwrap();
+            assert!(!refuses(folder.path(), "check good -o out", "out"), "{name} in {}", release.display());
+        }
+    }
+}
