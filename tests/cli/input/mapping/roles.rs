@@ -306,7 +306,8 @@ fn claims(random: &mut Random, field: &str, [yes, no]: &[Value; 2], is_correct: 
         |value: usize, answer| json!({"f": "put-if-absent", "key": "k", "value": value + 10, field: answer});
     let delete = json!({"f": "delete", "key": "k", field: yes});
 
-    let mut operations = vec![claim(0, yes)];
+    // Only beside a 0 is a result of 1 known to be a yes.
+    let mut operations = vec![claim(0, yes), claim(1, no)];
     for _ in 0..=random.below(2) {
         operations.extend([delete.clone(), claim(operations.len(), yes)]);
         operations.extend((random.below(2) == 0).then(|| claim(operations.len(), no)));
