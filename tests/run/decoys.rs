@@ -265,6 +265,9 @@ fn mariadb_keeps_its_decoys() {
                    /* A */ INSERT INTO own VALUES ('x'); -- expect: error";
     store.replays_cleanly(trigger, &[], 0, "0 of 2");
 
+    let skipped = "/* A */ BEGIN; SIGNAL SQLSTATE '45000'; -- expect: error\n/* A */ USE scratch; COMMIT; DELETE FROM ledger;";
+    store.replays_cleanly(skipped, &[], 2, "s.sql:2: this statement was left out");
+
     // With escapes, this statement would end before its WHERE.
     let backslash = "/* A */ UPDATE ledger SET note = 'a\\' # it's; \n WHERE k > 100; -- expect: 0 changed";
     let mode = "SET sql_mode = NO_BACKSLASH_ESCAPES";

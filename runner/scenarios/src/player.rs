@@ -5,6 +5,7 @@
 //! only the order: one thread counts the ticks, before it sends and after it receives, so each interval contains the real one.
 
 use crate::event::{Event, Reply};
+use crate::expectation::is_error;
 use crate::script::{Line, Script};
 use crate::session::{self, Job, Response};
 use crate::statement::Statement;
@@ -282,6 +283,15 @@ impl Play<'_> {
         let state = &mut self.sessions[line.session];
         if state.is_skipping {
             state.is_skipping = !line.statement.ends_transaction();
+            if line.chooses_schema() && !line.expected.as_deref().is_some_and(is_error) {
+                let event = self.add_event(index);
+                self.complete(
+                    event,
+                    Err(Error::Fatal(
+                        "this statement was left out, because its transaction had failed".into(),
+                    )),
+                );
+            }
             return;
         }
 
@@ -295,7 +305,13 @@ impl Play<'_> {
         state.is_in_transaction &= !matches!(job, Job::End(_));
         state.activity = Activity::Running { event: self.events.len(), since: Instant::now() };
 
-        let (session, start) = (line.session, self.tick());
+        self.add_event(index);
+        self.player.send(line.session, job);
+    }
+
+    /// Adds the event of a line that begins now, and returns its place.
+    fn add_event(&mut self, index: usize) -> usize {
+        let (session, start) = (self.script.lines[index].session, self.tick());
         self.events.push(Event {
             session,
             line: Some(index),
@@ -304,7 +320,7 @@ impl Play<'_> {
             has_waited: false,
             result: Err(no_response()),
         });
-        self.player.send(session, job);
+        self.events.len() - 1
     }
 
     /// Returns when each statement has ended or waits.

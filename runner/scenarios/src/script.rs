@@ -153,10 +153,11 @@ impl Script {
         self
     }
 
-    /// Whether an error shows that the store does not understand a statement, which then tests nothing.
+    /// Whether an error ends the script: the store does not understand the statement, or later ones would reach other tables.
     pub(crate) fn is_mistake(&self, line: &Line, error: &Error) -> bool {
         match error {
             _ if line.expected.as_deref().is_some_and(expectation::is_error) => false,
+            _ if line.chooses_schema() => true,
             Error::Fatal(_) | Error::OutOfStep(_) => true,
             Error::Missing(_) => self.unknown_meaning.is_some(),
             error => ["syntax error", "parser error", "sql syntax"]

@@ -5,7 +5,7 @@ mod replay;
 mod verdicts;
 
 use super::display::{self, Display};
-use super::file::{self, HistoryFile};
+use super::file::HistoryFile;
 use super::system::Plan;
 use super::{CHECK_TIME, RunArgs, qualify, tell_remains};
 use crate::Failure;
@@ -225,7 +225,6 @@ fn conclude(
     summary: &Summary,
     console: &mut Console<'_>,
 ) -> Result<Exit, Failure> {
-    file::spare(&args.results.files().collect::<Vec<_>>(), &[]).map_err(Failure::Usage)?;
     let mut whole = verdicts.outcomes(&path.to_string_lossy(), report.tally.unchecked);
     let any = verdicts.any();
     if any.is_some() {

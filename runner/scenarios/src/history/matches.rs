@@ -14,7 +14,7 @@ pub(super) fn in_serial_run(mut rows: Rows, transactions: &[Transaction<'_>]) ->
     for sent in transactions.iter().flat_map(|transaction| &transaction.statements) {
         match &sent.line.statement {
             Statement::Insert { rows: new, .. } if sent.changed() != Some(0) => {
-                rows.extend(new.iter().copied())
+                rows.extend(new.iter().copied());
             }
             Statement::Change(change) => _ = matches.insert(sent.event.start, apply(change, &mut rows)),
             Statement::Savepoint(name) => savepoints.push((name, rows.clone())),

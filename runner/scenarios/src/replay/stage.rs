@@ -121,7 +121,7 @@ impl<'a> Stage<'a> {
         };
         let is_unset = |line: &&Line| {
             line.session > 0
-                && !script.lines.iter().any(|other| other.session == line.session && other.has_verb(&["set"]))
+                && !script.lines.iter().any(|other| other.session == line.session && other.chooses_schema())
         };
 
         let other = self.catalog.at_home(written);

@@ -33,6 +33,12 @@ impl Line {
         words(&self.code).any(|word| wanted.contains(&word))
     }
 
+    /// Whether it chooses the tables that names stand for in its session.
+    pub(crate) fn chooses_schema(&self) -> bool {
+        let is_lasting_set = self.has_verb(&["set"]) && self.may_change_session();
+        self.has_verb(&["use"]) || is_lasting_set && self.mentions(&["search_path", "schema"])
+    }
+
     /// Whether it may give another meaning to the statements of its session's later transactions.
     pub(crate) fn may_change_session(&self) -> bool {
         match self.statement {
