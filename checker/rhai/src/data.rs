@@ -14,25 +14,6 @@ pub(crate) struct Unknown;
 #[derive(Clone, Debug)]
 pub(crate) struct AnyOf(pub(crate) Array);
 
-/// An integer that differs from the other symbols, and from the constants of the definition.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) struct Symbol(pub(crate) u8);
-
-impl Symbol {
-    /// Among JSON values, a symbol is a big integer whose only digit is a letter.
-    const FIRST: u32 = 0x100;
-
-    pub(crate) fn datum(self) -> Datum {
-        Datum::Big(char::from_u32(Self::FIRST + u32::from(self.0)).into_iter().collect::<String>().into())
-    }
-
-    /// The symbol that the digits of a big integer stand for.
-    pub(crate) fn of(digits: &str) -> Option<Self> {
-        let number = u32::from(digits.chars().next()?).checked_sub(Self::FIRST)?;
-        u8::try_from(number).ok().map(Self)
-    }
-}
-
 /// A value as scripts see it. Integers of more than 64 bits become texts.
 pub(crate) fn dynamic(datum: &Datum) -> Dynamic {
     match datum {
@@ -40,10 +21,7 @@ pub(crate) fn dynamic(datum: &Datum) -> Dynamic {
         Datum::Bool(value) => (*value).into(),
         Datum::Int(int) => Dynamic::from_int(*int as INT),
         Datum::Float(float) => Dynamic::from_float(*float as FLOAT),
-        Datum::Big(digits) => {
-            Symbol::of(digits).map_or_else(|| ImmutableString::from(&**digits).into(), Dynamic::from)
-        }
-        Datum::Text(text) => ImmutableString::from(&**text).into(),
+        Datum::Big(text) | Datum::Text(text) => ImmutableString::from(&**text).into(),
         Datum::List(items) => items.iter().map(dynamic).collect::<Array>().into(),
         Datum::Map(pairs) => {
             pairs.iter().map(|(name, value)| ((&**name).into(), dynamic(value))).collect::<Map>().into()
@@ -94,9 +72,6 @@ fn shallow(value: Dynamic, deepest: usize) -> Result<Datum, String> {
         let pairs = value.cast::<Map>().into_iter();
         let pairs = pairs.map(|(name, value)| Ok((Box::from(name.as_str()), shallow(value, deeper)?)));
         return pairs.collect::<Result<_, String>>().map(Datum::map);
-    }
-    if let Some(symbol) = value.read_lock::<Symbol>() {
-        return Ok(symbol.datum());
     }
     if value.is::<Unknown>() {
         return Err(

@@ -1,7 +1,7 @@
 //! The script engine for definitions. It can only compute.
 
 use crate::data::AnyOf;
-use crate::{symbols, unknown};
+use crate::unknown;
 use rhai::packages::{Package, StandardPackage};
 use rhai::{Array, Engine};
 
@@ -26,6 +26,5 @@ pub(crate) fn engine() -> Engine {
 
     engine.register_type_with_name::<AnyOf>("any_of").register_fn("any_of", |states: Array| AnyOf(states));
     unknown::register(&mut engine);
-    symbols::register(&mut engine);
     engine
 }

@@ -3,7 +3,6 @@
 use crate::data::{AnyOf, Unknown, datum, dynamic};
 use crate::endless;
 use crate::footprint::{keys, merged, trespass};
-use crate::patterns::{Patterns, Step};
 use crate::script::{Argument, Program, Script, located};
 use crate::unknown::{assumed, in_every_way};
 use rhai::{Dynamic, EvalAltResult, ImmutableString, Scope};
@@ -16,16 +15,12 @@ use tribunal_history::spec::only_cells;
 /// The definition, and its first error.
 pub(crate) struct Instance {
     program: Arc<Program>,
-    patterns: Option<Patterns>,
     fault: OnceLock<CustomFault>,
 }
 
 impl fmt::Debug for Instance {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Instance")
-            .field("of", &self.program.name)
-            .field("fault", &self.fault)
-            .finish_non_exhaustive()
+        f.debug_struct("Instance").field("of", &self.program.name).field("fault", &self.fault).finish()
     }
 }
 
@@ -80,7 +75,7 @@ impl Script {
 
 impl Instance {
     pub(crate) fn new(program: Arc<Program>) -> Self {
-        Self { patterns: program.constants.clone().map(Patterns::new), program, fault: OnceLock::new() }
+        Self { program, fault: OnceLock::new() }
     }
 
     /// What the definition declares about a call.
@@ -141,23 +136,8 @@ impl Instance {
         _ = self.fault.set(CustomFault { text, call });
     }
 
-    /// The states after a call, from those of its pattern if that is known.
-    fn after_pattern(&self, step: Step<'_>, times: CallTimes) -> Result<Vec<Datum>, String> {
-        // A declaration may say that a list has no order. Then it is sorted, and symbols sort differently.
-        let may_be_sorted = self.program.declared.is_some() && matches!(step.2, Some(Datum::List(_)));
-        match &self.patterns {
-            Some(patterns) if !may_be_sorted => patterns.after(step, |step| self.after(step, Some(times))),
-            _ => self.after(step, Some(times)),
-        }
-    }
-
     /// The states after a call, each once.
-    pub(crate) fn after(
-        &self,
-        (state, call, result): Step<'_>,
-        times: Option<CallTimes>,
-    ) -> Result<Vec<Datum>, String> {
-        let asked = &Asked { state: Some(state), call: Some(call), result, times, given: None };
+    fn after(&self, asked: &Asked<'_>, state: &Datum) -> Result<Vec<Datum>, String> {
         let name = &self.program.name;
         let after = |after: Dynamic| match datum(after) {
             Ok(after) if is_answer(state, &after) => Err(format!(
@@ -186,7 +166,7 @@ impl Instance {
             |case: &&Datum| returns.is_none_or(|returns| returns != Returns::Nothing && returns.fits(case));
         for case in self.program.cases.iter().filter(|_| asked.result.is_none()).filter(may_be) {
             // The case may belong to another `switch`, and make no sense as a result.
-            let more = self.after((state, call, Some(case)), times).unwrap_or_default();
+            let more = self.after(&Asked { result: Some(case), ..*asked }, state).unwrap_or_default();
             found.extend(more.into_iter().filter(|after| !found.contains(after)).collect::<Vec<_>>());
         }
         Ok(found)
@@ -245,7 +225,8 @@ impl CustomType for Instance {
             return;
         }
 
-        match self.after_pattern((state, call, result), times) {
+        let asked = Asked { state: Some(state), call: Some(call), result, times: Some(times), given: None };
+        match self.after(&asked, state) {
             Ok(states)
                 if self.has_footprints() && states.iter().any(|state| !matches!(state, Datum::Map(_))) =>
             {
@@ -299,7 +280,8 @@ impl CustomType for Instance {
         result: Option<&Datum>,
         next: &mut Vec<Datum>,
     ) {
-        let states = self.after_pattern((state, call, result), times).and_then(|states| {
+        let asked = Asked { state: Some(state), call: Some(call), result, times: Some(times), given: None };
+        let states = self.after(&asked, state).and_then(|states| {
             let trespass = states.iter().find_map(|after| trespass(cells, writes, state, after));
             trespass.map_or(Ok(states), |what| Err(format!("{}: `step` {what}", self.program.name)))
         });

@@ -20,7 +20,7 @@
 //!
 //! `step` returns the state after a call, or nothing if the call cannot have had this result. For an unknown result it returns
 //! every state that some result leads to. The author of a type needs to know nothing about searches: each step is computed once,
-//! and cached, and so are steps that differ only in integers which the definition does not compute with.
+//! and cached.
 //!
 //! A definition can only compute. It has no files, no clock and no randomness, and its work and memory are [limited](Script).
 
@@ -32,9 +32,7 @@ mod endless;
 mod engine;
 mod footprint;
 mod instance;
-mod patterns;
 mod script;
-mod symbols;
 mod unknown;
 
 pub use about::About;

@@ -60,9 +60,13 @@ pub struct Script {
     pub(crate) program: Arc<Program>,
 }
 
+/// Raise this when a spec may get other verdicts than before. A checkpoint identifies its run by the `Debug` form of the options, so
+/// saved results and searches are then checked again.
+const EVALUATOR_REVISION: u32 = 2;
+
 impl fmt::Debug for Script {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_tuple("Script").field(&self.program.name).finish()
+        f.debug_tuple("Script").field(&self.program.name).field(&EVALUATOR_REVISION).finish()
     }
 }
 
@@ -72,8 +76,6 @@ pub(crate) struct Program {
     pub(crate) engine: Engine,
     /// The values that a `switch` may ask an unknown result for.
     pub(crate) cases: Vec<tribunal_history::history::Datum>,
-    /// The integers that are written in it, if its steps can be run on [symbols](crate::symbols).
-    pub(crate) constants: Option<Arc<[i64]>>,
     pub(crate) tree: AST,
     pub(crate) source: Box<str>,
     pub(crate) declared: Option<&'static Definition>,
@@ -170,7 +172,7 @@ impl Script {
             let missing = || whole(name, format!("`{function}` is missing: write `fn {form} {{ … }}`"));
             arguments(function, known)?.ok_or_else(missing)
         };
-        let mut program = Program {
+        let program = Program {
             initial: needed("initial", "initial()", &[("given", Argument::Given)])?,
             step: needed("step", "step(state, f, value, result)", &timed)?,
             reads: arguments("reads", &call)?,
@@ -179,18 +181,12 @@ impl Script {
             explain: arguments("explain", &answered)?,
             picture: arguments("picture", &[Argument::STATE])?,
             cases: crate::cases::cases(&engine, source),
-            constants: crate::patterns::constants(source, &tree),
             declared,
             name: name.into(),
             engine,
             tree,
             source: source.into(),
         };
-
-        // A `switch` takes the default case for a symbol, and times are no part of a pattern.
-        if !program.cases.is_empty() || Argument::TIMES.iter().any(|&(_, time)| program.asks(time)) {
-            program.constants = None;
-        }
         Ok(Self { program: Arc::new(program) })
     }
 

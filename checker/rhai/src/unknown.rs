@@ -8,8 +8,7 @@
 //! if result == 1 { a } else if result == 2 { b } else { c }      runs: = 1 → a;  ≠ 1, = 2 → b;  ≠ 1, ≠ 2 → c
 //! ```
 
-use crate::data::{Symbol, Unknown, datum};
-use crate::symbols;
+use crate::data::{Unknown, datum};
 use rhai::{Dynamic, Engine};
 use std::cell::RefCell;
 use std::cmp::Ordering;
@@ -45,7 +44,6 @@ impl Way {
 
     fn equals(&mut self, value: Dynamic) -> bool {
         let Ok(value) = datum(value) else { return false };
-        symbols::compare_with(&value);
         if let Some(is) = &self.is {
             return *is == value;
         }
@@ -63,7 +61,6 @@ impl Way {
 
     /// Whether the comparison of the result with the value is true.
     fn compares(&mut self, value: Dynamic, fits: fn(Ordering) -> bool) -> bool {
-        symbols::spoil();
         match (&self.is, datum(value)) {
             (Some(is), Ok(value)) => fits(is.cmp(&value)),
             (_, value) => {
@@ -118,29 +115,16 @@ pub(crate) fn assumed() -> Vec<Datum> {
     })
 }
 
-/// Whether the unknown result equals a value in this run.
-fn equals(value: Dynamic) -> bool {
-    WAY.with_borrow_mut(|way| way.equals(value))
-}
-
 /// Adds comparisons with unknown results to the language.
 pub(crate) fn register(engine: &mut Engine) {
     engine.register_type_with_name::<Unknown>("unknown result");
     engine.register_fn("is_known", |_: Unknown| false).register_fn("is_known", |_: Dynamic| true);
+    let equals = |value: Dynamic| WAY.with_borrow_mut(|way| way.equals(value));
     engine
         .register_fn("==", move |_: Unknown, value: Dynamic| equals(value))
         .register_fn("==", move |value: Dynamic, _: Unknown| equals(value))
         .register_fn("!=", move |_: Unknown, value: Dynamic| !equals(value))
         .register_fn("!=", move |value: Dynamic, _: Unknown| !equals(value));
-
-    // A symbol has its own comparisons with any value, which must not be chosen here.
-    for (name, if_equal) in [("==", true), ("!=", false)] {
-        let fits = move |symbol: Symbol| equals(Dynamic::from(symbol)) == if_equal;
-        engine
-            .register_fn(name, move |symbol: Symbol, _: Unknown| fits(symbol))
-            .register_fn(name, move |_: Unknown, symbol: Symbol| fits(symbol));
-    }
-
     type Fits = fn(Ordering) -> bool;
     let orders: [(&str, &str, Fits); 4] = [
         ("<", ">", Ordering::is_lt),
