@@ -4,6 +4,7 @@
 //! was passed, the endless one has the most iterations since it began. The loops inside it end and begin again.
 
 use crate::engine::engine;
+use crate::tokens::tokens;
 use rhai::{Dynamic, INT, Position, Scope};
 use std::cell::RefCell;
 
@@ -65,10 +66,9 @@ fn marked(source: &str) -> (String, Vec<Loop>) {
     let (mut text, mut loops): (String, Vec<Loop>) = (String::new(), Vec::new());
     // For each open brace, the loop whose body it opens. Also a loop whose body is still to come.
     let (mut open, mut next): (Vec<Option<usize>>, Option<usize>) = (Vec::new(), None);
-    let (mut rest, mut line) = (source, 1);
-    while let Some(first) = rest.chars().next() {
-        let length = token(rest, first);
-        let (token, behind) = rest.split_at(length);
+    let mut line = 1;
+    for (start, token) in tokens(source) {
+        let behind = &source[start + token.len()..];
         text.push_str(token);
         match token {
             "loop" | "while" | "for" | "do" if !behind.trim_start().starts_with(':') => {
@@ -89,34 +89,8 @@ fn marked(source: &str) -> (String, Vec<Loop>) {
             _ => {}
         }
         line += token.matches('\n').count();
-        rest = behind;
     }
     (text, loops)
-}
-
-/// The length of the next token: a word, a text, a comment, or a character.
-fn token(rest: &str, first: char) -> usize {
-    let until =
-        |end: &str, from: usize| rest[from..].find(end).map_or(rest.len(), |at| from + at + end.len());
-    let quoted = |quote: char| {
-        let mut escaped = false;
-        let end = rest.char_indices().skip(1).find(|&(_, c)| {
-            let ends = c == quote && !escaped;
-            escaped = c == '\\' && !escaped;
-            ends
-        });
-        end.map_or(rest.len(), |(at, _)| at + 1)
-    };
-    match first {
-        '/' if rest.starts_with("//") => rest.find('\n').unwrap_or(rest.len()),
-        '/' if rest.starts_with("/*") => until("*/", 2),
-        '"' | '`' | '\'' => quoted(first),
-        '#' if rest.starts_with("#{") => 2,
-        c if c.is_alphanumeric() || c == '_' => {
-            rest.find(|c: char| !c.is_alphanumeric() && c != '_').unwrap_or(rest.len())
-        }
-        c => c.len_utf8(),
-    }
 }
 
 #[cfg(test)]

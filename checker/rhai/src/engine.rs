@@ -11,6 +11,9 @@ const OPERATIONS: u64 = 50_000;
 const ELEMENTS: usize = 4_000;
 const BYTES: usize = 1 << 20;
 
+/// How deeply expressions may nest.
+pub(crate) const DEPTH: usize = 64;
+
 /// Creates the script engine.
 pub(crate) fn engine() -> Engine {
     let mut engine = Engine::new_raw();
@@ -20,7 +23,7 @@ pub(crate) fn engine() -> Engine {
     engine.set_max_map_size(ELEMENTS);
     engine.set_max_string_size(BYTES);
     engine.set_max_call_levels(32);
-    engine.set_max_expr_depths(64, 64);
+    engine.set_max_expr_depths(DEPTH, DEPTH);
     // A step that prints is not a pure function, and would print only once for many calls.
     engine.disable_symbol("print").disable_symbol("debug").disable_symbol("eval").disable_symbol("import");
 

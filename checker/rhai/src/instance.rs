@@ -4,8 +4,9 @@ use crate::data::{AnyOf, Unknown, datum, dynamic};
 use crate::endless;
 use crate::footprint::{keys, merged, trespass};
 use crate::script::{Argument, Program, Script, located};
-use crate::unknown::{assumed, in_every_way};
+use crate::unknown::{self, assumed, in_every_way};
 use rhai::{Dynamic, EvalAltResult, ImmutableString, Scope};
+use std::collections::BTreeSet;
 use std::fmt;
 use std::sync::{Arc, OnceLock};
 use tribunal_history::history::{CallTimes, CustomCall, CustomFault, CustomType, Datum, NEVER};
@@ -89,7 +90,10 @@ impl Instance {
     /// # Errors
     /// If it fails: where, and why.
     fn ask(&self, function: &str, arguments: &[Argument], asked: &Asked<'_>) -> Result<Dynamic, String> {
-        let Program { engine, tree, name, source, .. } = &*self.program;
+        let Program { engine, tree, probed, name, source, .. } = &*self.program;
+        let is_probed = function == "step" && asked.result.is_none();
+        let tree = if is_probed { &probed.tree } else { tree };
+
         let declared = asked.call.and_then(|call| self.declared(call));
         let arguments =
             || arguments.iter().map(|&argument| asked.argument(argument, declared)).collect::<Vec<_>>();
@@ -100,6 +104,7 @@ impl Instance {
             let endless = matches!(inner, EvalAltResult::ErrorTooManyOperations(_))
                 .then(|| endless::place(source, function, arguments()));
             let place = endless.flatten().unwrap_or(inner.position());
+            let place = if is_probed { probed.original_position(place) } else { place };
             located(name, place, self.message(function, inner)).to_string()
         })
     }
@@ -138,6 +143,41 @@ impl Instance {
 
     /// The states after a call, each once.
     fn after(&self, asked: &Asked<'_>, state: &Datum) -> Result<Vec<Datum>, String> {
+        let states = match asked.result {
+            Some(_) => self.run_step(asked, state)?,
+            None => self.after_any_result(asked, state)?,
+        };
+
+        let mut distinct = Vec::new();
+        for state in states {
+            if !distinct.contains(&state) {
+                distinct.push(state);
+            }
+        }
+        Ok(distinct)
+    }
+
+    /// The states that some result of a call leads to.
+    fn after_any_result(&self, asked: &Asked<'_>, state: &Datum) -> Result<Vec<Datum>, String> {
+        let returns = asked.call.and_then(|call| self.declared(call)).map(|call| call.returns);
+        let may_be = |result: &Datum| {
+            returns.is_none_or(|returns| returns != Returns::Nothing && returns.fits(result))
+        };
+
+        let mut cases = BTreeSet::new();
+        let runs = in_every_way(|| {
+            let states = unknown::conclude(&self.program.name, self.run_step(asked, state), &may_be);
+            cases.extend(unknown::take_cases());
+            states
+        })?;
+
+        // A spec may throw for a result that the call cannot have had.
+        let known = |case| self.run_step(&Asked { result: Some(case), ..*asked }, state).unwrap_or_default();
+        Ok(runs.into_iter().chain(cases.iter().filter(|case| may_be(case)).map(known)).flatten().collect())
+    }
+
+    /// The states that one run of `step` returns.
+    fn run_step(&self, asked: &Asked<'_>, state: &Datum) -> Result<Vec<Datum>, String> {
         let name = &self.program.name;
         let after = |after: Dynamic| match datum(after) {
             Ok(after) if is_answer(state, &after) => Err(format!(
@@ -145,31 +185,13 @@ impl Instance {
             )),
             after => after.map_err(|why| format!("{name}: `step`: {why}")),
         };
-        let mut found: Vec<Datum> = Vec::new();
-        in_every_way(|| {
-            let answer = self.ask("step", &self.program.step, asked)?;
-            let states = match answer.try_cast_result::<AnyOf>() {
-                Ok(AnyOf(states)) => states,
-                Err(answer) if answer.is_unit() => return Ok(()),
-                Err(answer) => vec![answer],
-            };
-            states.into_iter().map(after).try_for_each(|after| {
-                let after = after?;
-                if !found.contains(&after) {
-                    found.push(after);
-                }
-                Ok(())
-            })
-        })?;
-        let returns = asked.call.and_then(|call| self.declared(call)).map(|call| call.returns);
-        let may_be =
-            |case: &&Datum| returns.is_none_or(|returns| returns != Returns::Nothing && returns.fits(case));
-        for case in self.program.cases.iter().filter(|_| asked.result.is_none()).filter(may_be) {
-            // The case may belong to another `switch`, and make no sense as a result.
-            let more = self.after(&Asked { result: Some(case), ..*asked }, state).unwrap_or_default();
-            found.extend(more.into_iter().filter(|after| !found.contains(after)).collect::<Vec<_>>());
-        }
-        Ok(found)
+
+        let states = match self.ask("step", &self.program.step, asked)?.try_cast_result::<AnyOf>() {
+            Ok(AnyOf(states)) => states,
+            Err(answer) if answer.is_unit() => Vec::new(),
+            Err(answer) => vec![answer],
+        };
+        states.into_iter().map(after).collect()
     }
 }
 
@@ -302,7 +324,7 @@ impl CustomType for Instance {
                 .map(|_| assumed())
                 .unwrap_or_default()
         };
-        [in_every_way(|| Ok(answer())).unwrap_or_default().concat(), self.program.cases.clone()].concat()
+        in_every_way(|| Ok([answer(), unknown::take_cases()].concat())).unwrap_or_default().concat()
     }
 
     fn observes(&self, call: &CustomCall) -> bool {

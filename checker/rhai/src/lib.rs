@@ -26,13 +26,14 @@
 
 mod about;
 mod builtin;
-mod cases;
 mod data;
 mod endless;
 mod engine;
 mod footprint;
 mod instance;
+mod probes;
 mod script;
+mod tokens;
 mod unknown;
 
 pub use about::About;

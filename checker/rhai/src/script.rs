@@ -2,6 +2,7 @@
 
 use crate::data::datum;
 use crate::engine::engine;
+use crate::probes::Probed;
 use rhai::{AST, Dynamic, Engine, EvalAltResult, ParseErrorType, Position, Scope};
 use std::fmt;
 use std::sync::Arc;
@@ -74,9 +75,9 @@ impl fmt::Debug for Script {
 pub(crate) struct Program {
     pub(crate) name: String,
     pub(crate) engine: Engine,
-    /// The values that a `switch` may ask an unknown result for.
-    pub(crate) cases: Vec<tribunal_history::history::Datum>,
     pub(crate) tree: AST,
+    /// What `step` runs for an unknown result.
+    pub(crate) probed: Probed,
     pub(crate) source: Box<str>,
     pub(crate) declared: Option<&'static Definition>,
     pub(crate) initial: Vec<Argument>,
@@ -137,7 +138,7 @@ impl Script {
     /// # Errors
     /// If the source is not a valid definition.
     pub fn new(name: &str, source: &str) -> Result<Self, ScriptError> {
-        let engine = engine();
+        let mut engine = engine();
         let tree = engine.compile(source).map_err(|error| {
             let EvalAltResult::ErrorParsing(kind, at) = *Box::<EvalAltResult>::from(error) else {
                 return whole(name, "it cannot be read".into());
@@ -180,7 +181,8 @@ impl Script {
             footprint: arguments("footprint", &call)?,
             explain: arguments("explain", &answered)?,
             picture: arguments("picture", &[Argument::STATE])?,
-            cases: crate::cases::cases(&engine, source),
+            probed: Probed::new(&mut engine, source)
+                .map_err(|error| located(name, error.1, error.0.to_string()))?,
             declared,
             name: name.into(),
             engine,

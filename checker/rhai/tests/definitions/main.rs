@@ -1,5 +1,7 @@
 //! Definitions give the same verdicts as the built-in types that they describe, and their errors are reported.
 
+mod as_written;
+
 use tribunal_checker::engine::{CheckError, Judgement, Options, check};
 use tribunal_checker::history::History;
 use tribunal_checker::model::Model;
@@ -156,7 +158,7 @@ fn what_is_no_definition_is_refused_where_it_is_read() {
 
 #[test]
 fn the_manual_s_example_sells_each_seat_once() {
-    let page = include_str!("../../../docs/own-types.md");
+    let page = include_str!("../../../../docs/own-types.md");
     let definition = page
         .split("```rust train.rhai\n")
         .nth(1)
