@@ -1,9 +1,11 @@
 //! Tests a concurrent object in this process: generates scenarios, runs them on threads, checks each run, and shrinks what fails.
 //!
-//! [`exploring`] is the loop of one test. [`generating`] makes scenarios from [`workloads`], and [`shrinking`] makes them smaller.
+//! [`exploring`] is the loop of one test. [`generating`] makes scenarios from [`workloads`], and [`shrinking`] makes them smaller,
+//! within the rules of [`admission`].
 //! [`checking`] gives one to an [`executor`], which is [`threads`] or shuttle, and checks its runs. If calls do not return, [`stall`]
 //! says whether they are only slow, and [`waiting`] whether the spec lets them wait.
 
+mod admission;
 mod checking;
 mod crew;
 mod executor;
@@ -32,7 +34,7 @@ pub use workloads::Workload;
 use crate::{Failure, Model, SequentialSpec, Trial};
 use executor::Executor;
 use exploring::Test;
-use generating::{Draw, Drawn, Request, fixed};
+use generating::{Draw, Drawn, Freedom, Request, fixed};
 use report::SEED;
 use roles::{Filter, Roles, Shared};
 use std::fmt;
@@ -69,6 +71,7 @@ use threads::Threads;
 pub struct Driver<S: SequentialSpec> {
     spec: S,
     draw: Box<Draw<S>>,
+    freedom: Freedom,
     only: Vec<Filter<S::Op>>,
     once: Vec<Filter<S::Op>>,
     fixed: Vec<Scenario<S::Op>>,
@@ -90,8 +93,9 @@ impl<S: Workload<Op: 'static> + 'static> Driver<S> {
     /// A driver with the built-in workload of a spec.
     #[must_use]
     pub fn new(spec: S) -> Self {
-        Self::drawing(spec, |spec, request| spec.draw(request).into_iter().map(fixed).collect())
-            .prefill(S::PREFILL)
+        let driver = Self::drawing(spec, |spec, request| spec.draw(request).into_iter().map(fixed).collect());
+        let freedom = if S::IS_UNCONSTRAINED { Freedom::Unconstrained } else { Freedom::OwnThread };
+        Self { freedom, prefill: S::PREFILL, ..driver }
     }
 }
 
@@ -120,6 +124,7 @@ impl<S: SequentialSpec<Op: 'static, Ret: 'static>> Driver<S> {
         Self {
             spec,
             draw: Box::new(draw),
+            freedom: Freedom::AnyThread,
             only: Vec::new(),
             once: Vec::new(),
             fixed: Vec::new(),

@@ -1,6 +1,7 @@
 //! One test: runs scenarios until one fails, and makes sure that a pass has proved something.
 
 use super::Driver;
+use super::admission::Admission;
 use super::checking::{Checker, Effort, Failed};
 use super::executor::Executor;
 use super::generating::{self, Draft, Rules, Shape};
@@ -120,7 +121,7 @@ impl<'a, S: SequentialSpec<Op: 'static, Ret: 'static>> Test<'a, S> {
 
             can_overlap |= scenario.is_concurrent();
             let shown = self.checker.run(&scenario, effort(seed, finishes, &scenario));
-            has_overlapped |= shown.map_err(|failed| self.shrink(draft, failed, seed, shape.filling > 0))?;
+            has_overlapped |= shown.map_err(|failed| self.shrink(draft, failed, seed, shape))?;
         }
 
         let role_threads = self.rules.owners.as_ref().map_or(0, Vec::len);
@@ -140,7 +141,7 @@ impl<'a, S: SequentialSpec<Op: 'static, Ret: 'static>> Test<'a, S> {
         Shape { threads: threads.unwrap_or(2 + number % 2), operations, filling }
     }
 
-    fn shrink(&self, draft: Draft<S::Op>, failed: Box<Failed<S>>, seed: u64, was_filled: bool) -> Failure {
+    fn shrink(&self, draft: Draft<S::Op>, failed: Box<Failed<S>>, seed: u64, shape: Shape) -> Failure {
         if !matches!(failed.finding.failure, Failure::Violated { .. }) {
             return self.failure(&failed, "");
         }
@@ -157,13 +158,23 @@ impl<'a, S: SequentialSpec<Op: 'static, Ret: 'static>> Test<'a, S> {
             }
         };
 
-        let shrinker =
-            Shrinker { checker: &self.checker, rules: &self.rules, seed, limit, progress: &progress };
+        let Driver { spec, draw, freedom, .. } = self.driver;
+        let sample = |seed| generating::generate(spec, &**draw, &self.rules, shape, seed).scenario();
+        let admission = Admission::new(spec, *freedom, self.rules.owners.is_some(), &failed.scenario, sample);
+
+        let shrinker = Shrinker {
+            checker: &self.checker,
+            rules: &self.rules,
+            admission,
+            seed,
+            limit,
+            progress: &progress,
+        };
         let (failed, ended) = shrinker.shrink(draft, failed);
 
         let mut about = report::smallest(&failed);
         about.extend(ended.map(|why| format!("\n  a smaller scenario may fail, too: {why}\n")));
-        if was_filled && !failed.scenario.is_concurrent() {
+        if shape.filling > 0 && !failed.scenario.is_concurrent() {
             about.push_str("\n  if the object is not meant to take so many keys or values, add `.prefill(0)` to the driver\n");
         }
         self.failure(&failed, &about)

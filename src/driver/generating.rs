@@ -61,6 +61,17 @@ pub(super) fn fixed<Op: Clone + 'static>(op: Op) -> Box<dyn Drawn<Op>> {
 
 pub(super) type Draw<S> = dyn Fn(&S, &Request<'_>) -> Vec<Box<dyn Drawn<<S as SequentialSpec>::Op>>>;
 
+/// Where an operation may go once it is drawn.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Freedom {
+    /// It was drawn for a thread. It may name that thread, or rely on its earlier calls.
+    OwnThread,
+    /// It was drawn without regard to its place, but the spec may forbid it in some states.
+    AnyThread,
+    /// Any thread may call it in any state.
+    Unconstrained,
+}
+
 /// A scenario that can be shrunk. Its entries are in the order of the scenario's steps.
 pub(super) struct Draft<Op>(pub(super) Vec<Entry<Op>>);
 

@@ -9,7 +9,7 @@ use super::scenario::Scenario;
 use crate::SequentialSpec;
 use std::collections::HashSet;
 
-/// The budget of [`can_finish`].
+/// The budget of [`explore`].
 const CONFIGURATIONS: usize = 20_000;
 
 /// The search has used up its budget.
@@ -76,7 +76,7 @@ pub(super) fn find<S: SequentialSpec>(
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Finishes {
     Always,
-    /// Under some schedule, this step waits for ever.
+    /// Under some schedule, this step never gets a result.
     NotAt(usize),
     Unknown,
 }
@@ -85,7 +85,20 @@ pub(super) fn can_finish<S: SequentialSpec>(spec: &S, scenario: &Scenario<S::Op>
     if !scenario.steps.iter().any(|step| spec.can_wait(&step.op)) {
         return Finishes::Always;
     }
+    explore(spec, scenario, &|_| true)
+}
 
+/// Like [`can_finish`], but only a blocking call waits for a state in which it has a result. Any other must not be made without.
+pub(super) fn can_finish_legally<S: SequentialSpec>(spec: &S, scenario: &Scenario<S::Op>) -> Finishes {
+    explore(spec, scenario, &|op| spec.can_wait(op))
+}
+
+/// Runs the spec under every schedule.
+fn explore<S: SequentialSpec>(
+    spec: &S,
+    scenario: &Scenario<S::Op>,
+    may_wait: &dyn Fn(&S::Op) -> bool,
+) -> Finishes {
     let lanes = scenario.lanes();
     let first: Vec<usize> = lanes.iter().map(|lane| lane.steps.start).collect();
     let mut stack = vec![(first, spec.initial())];
@@ -100,7 +113,11 @@ pub(super) fn can_finish<S: SequentialSpec>(spec: &S, scenario: &Scenario<S::Op>
         let mut can_move = false;
         let together = (current..lanes.len()).take_while(|&lane| lanes[lane].after == lanes[current].after);
         for lane in together.filter(is_unfinished) {
-            spec.step(&state, &scenario.steps[positions[lane]].op, None, &mut next);
+            let op = &scenario.steps[positions[lane]].op;
+            spec.step(&state, op, None, &mut next);
+            if next.is_empty() && !may_wait(op) {
+                return Finishes::NotAt(positions[lane]);
+            }
             can_move |= !next.is_empty();
 
             for state in next.drain(..) {

@@ -2,9 +2,10 @@
 //!
 //! A stall is only suspected here, because being sure takes seconds. The last one is confirmed before it is reported.
 
+use super::admission::Admission;
 use super::checking::{Checker, Effort, Failed};
 use super::generating::{Draft, Entry, Rules};
-use super::orders::{Finishes, can_finish};
+use super::orders::Finishes;
 use super::scenario::{Lane, Phase, Scenario, Step};
 use crate::{Failure, SequentialSpec};
 use std::collections::HashMap;
@@ -60,6 +61,7 @@ impl fmt::Display for Limit {
 pub(super) struct Shrinker<'a, S: SequentialSpec> {
     pub(super) checker: &'a Checker<'a, S>,
     pub(super) rules: &'a Rules<'a, S::Op>,
+    pub(super) admission: Admission<'a, S>,
     pub(super) seed: u64,
     pub(super) limit: Limit,
     /// Is told the size of the smallest scenario so far, and the time used.
@@ -83,6 +85,7 @@ impl<S: SequentialSpec> Shrinker<'_, S> {
             draft,
             certain: failed,
             suspected: None,
+            unproven: None,
             passed: HashMap::new(),
             batches: QUICK,
             batches_run: 0,
@@ -99,6 +102,11 @@ impl<S: SequentialSpec> Shrinker<'_, S> {
         shrinking.remove_operations();
         shrinking.simplify_operations();
 
+        if shrinking.unproven.is_some() {
+            shrinking
+                .ended
+                .get_or_insert("there are too many orders to tell whether a correct object passes it");
+        }
         let Some(mut suspected) = shrinking.suspected else { return (shrinking.certain, shrinking.ended) };
         if suspected.confirm.take().is_some_and(|confirm| confirm()) {
             return (suspected, shrinking.ended);
@@ -113,6 +121,8 @@ struct Shrinking<'a, S: SequentialSpec> {
     /// The last failure that needs no confirmation, and a later one that does.
     certain: Box<Failed<S>>,
     suspected: Option<Box<Failed<S>>>,
+    /// A still later one, in a scenario that is too large to tell whether the spec allows it. It only leads to smaller ones.
+    unproven: Option<Box<Failed<S>>>,
     /// Scenarios that did not fail, with the batches that they got.
     passed: HashMap<Scenario<S::Op>, usize>,
     /// The fewest batches of the current pass.
@@ -126,7 +136,7 @@ struct Shrinking<'a, S: SequentialSpec> {
 impl<S: SequentialSpec> Shrinking<'_, S> {
     /// The failure of the draft.
     fn last(&self) -> &Failed<S> {
-        self.suspected.as_ref().unwrap_or(&self.certain)
+        self.unproven.as_ref().or(self.suspected.as_ref()).unwrap_or(&self.certain)
     }
 
     fn fails(&mut self, steps: Vec<Step<S::Op>>) -> bool {
@@ -141,11 +151,8 @@ impl<S: SequentialSpec> Shrinking<'_, S> {
             return false;
         }
 
-        let finishes = can_finish(self.shrinker.checker.spec, &scenario);
-        let failed = match finishes {
-            Finishes::NotAt(_) => None,
-            _ => self.try_batches(&scenario, batches, finishes),
-        };
+        let finishes = self.shrinker.admission.admit(&scenario);
+        let failed = finishes.and_then(|finishes| self.try_batches(&scenario, batches, finishes));
         // A wrong result is certain, and is not given up for a mere suspicion.
         let failed = failed.filter(|failed| {
             matches!(failed.finding.failure, Failure::Violated { .. })
@@ -159,8 +166,11 @@ impl<S: SequentialSpec> Shrinking<'_, S> {
         }
 
         match failed {
-            Some(failed) if failed.confirm.is_some() => self.suspected = Some(failed),
-            Some(failed) => (self.certain, self.suspected) = (failed, None),
+            Some(failed) if finishes != Some(Finishes::Always) => self.unproven = Some(failed),
+            Some(failed) if failed.confirm.is_some() => {
+                (self.suspected, self.unproven) = (Some(failed), None)
+            }
+            Some(failed) => (self.certain, self.suspected, self.unproven) = (failed, None, None),
             None => {
                 self.passed.insert(scenario, batches);
                 return false;
@@ -271,17 +281,22 @@ impl<S: SequentialSpec> Shrinking<'_, S> {
     /// Tries to do without each pair, such as a push and its pop, until one goes.
     fn remove_pair(&mut self, longest: usize) -> bool {
         let size = self.draft.0.len();
-        let mut pairs =
-            (0..size).rev().flat_map(|second| (0..second).rev().map(move |first| [first, second]));
-        (4..=longest).contains(&size) && pairs.any(|pair| self.try_without(|index| pair.contains(&index)))
+        let pairs = (0..size).rev().flat_map(|second| (0..second).rev().map(move |first| [first, second]));
+
+        // Where calls only come in pairs, nothing else makes a long scenario shorter.
+        let has_protocol = self.shrinker.admission.has_protocol();
+        let is_tried = |&[first, second]: &[usize; 2]| {
+            (4..=longest).contains(&size) || has_protocol && first + 1 == second
+        };
+        pairs.filter(is_tried).any(|pair| self.try_without(|index| pair.contains(&index)))
     }
 
     /// An operation may be needed only to end a wait. Tries to do without each such one, by giving another to a thread that can
-    /// end the wait in its place. Roles are left alone, because an operation may depend on its handle.
+    /// end the wait in its place.
     fn remove_and_move(&mut self) -> bool {
         let scenario = self.draft.scenario();
         let size = scenario.steps.len();
-        if self.shrinker.rules.owners.is_some() || !(4..=THOROUGH_PAIRS).contains(&size) {
+        if !self.shrinker.admission.may_change_threads() || !(4..=THOROUGH_PAIRS).contains(&size) {
             return false;
         }
 
@@ -296,7 +311,7 @@ impl<S: SequentialSpec> Shrinking<'_, S> {
         (0..size).rev().any(|gone| {
             let mut rest = scenario.steps.clone();
             rest.remove(gone);
-            let ends_a_wait = can_finish(self.shrinker.checker.spec, &Scenario::of(rest)) != Finishes::Always;
+            let ends_a_wait = self.shrinker.admission.admit(&Scenario::of(rest)) != Some(Finishes::Always);
             ends_a_wait
                 && moves.iter().any(|&(moved, thread)| moved != gone && self.try_move(gone, moved, thread))
         })
@@ -328,7 +343,8 @@ impl<S: SequentialSpec> Shrinking<'_, S> {
         for (index, phase) in earlier.chain(indices.rev().map(|index| (index, Phase::After))) {
             let mut steps = self.draft.steps();
             if steps[index].phase == Phase::Parallel {
-                let thread = if self.shrinker.rules.owners.is_some() { steps[index].thread } else { 0 };
+                let thread =
+                    if self.shrinker.admission.may_change_threads() { 0 } else { steps[index].thread };
                 (steps[index].phase, steps[index].thread) = (phase, thread);
 
                 let moved = steps[index].clone();

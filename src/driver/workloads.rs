@@ -22,11 +22,17 @@ const KEYS: usize = 2;
 )]
 pub trait Workload: SequentialSpec {
     /// One operation for each of these threads, decided by the seed.
+    ///
+    /// Shrinking keeps each operation on its thread, and lets one variant of `Op` follow another there only if this function does.
     fn operations(seed: u64, threads: &[u32]) -> Vec<Self::Op>;
 
     /// The default of [`Driver::prefill`](super::Driver::prefill).
     #[doc(hidden)]
     const PREFILL: usize = 0;
+
+    /// Whether any thread may call any operation in any state.
+    #[doc(hidden)]
+    const IS_UNCONSTRAINED: bool = false;
 
     /// Like `operations`, for a workload that has options or can fill an object.
     #[doc(hidden)]
@@ -60,6 +66,8 @@ fn generate<Op>(
 }
 
 impl Workload for Counter {
+    const IS_UNCONSTRAINED: bool = true;
+
     fn operations(seed: u64, threads: &[u32]) -> Vec<Self::Op> {
         generate(Kind::Counter, seed, threads, |_, _, written| {
             written.map_or(CounterOp::Read, |value| CounterOp::Add { value: value.cast_signed() })
@@ -68,6 +76,8 @@ impl Workload for Counter {
 }
 
 impl Workload for Registers<u64, u64> {
+    const IS_UNCONSTRAINED: bool = true;
+
     fn operations(seed: u64, threads: &[u32]) -> Vec<Self::Op> {
         generate(Kind::Register, seed, threads, |operation, key, written| match (operation, written) {
             (Operation::Cas { old, .. }, _) => RegistersOp::cas(key, old.cast_unsigned(), written),
@@ -131,6 +141,8 @@ fn blocking(request: &Request<'_>) -> u8 {
 }
 
 impl Workload for Queue<u64> {
+    const IS_UNCONSTRAINED: bool = true;
+
     operations_of!(Self::new());
 
     fn draw(&self, request: &Request<'_>) -> Vec<Self::Op> {
@@ -139,6 +151,8 @@ impl Workload for Queue<u64> {
 }
 
 impl Workload for Stack<u64> {
+    const IS_UNCONSTRAINED: bool = true;
+
     operations_of!(Self::new());
 
     fn draw(&self, request: &Request<'_>) -> Vec<Self::Op> {
@@ -147,6 +161,8 @@ impl Workload for Stack<u64> {
 }
 
 impl Workload for PriorityQueue<u64> {
+    const IS_UNCONSTRAINED: bool = true;
+
     operations_of!(Self::new());
 
     /// Some values get a large offset, so that later ones are not always greater.
@@ -160,6 +176,8 @@ impl Workload for PriorityQueue<u64> {
 }
 
 impl Workload for BoundedQueue<u64> {
+    const IS_UNCONSTRAINED: bool = true;
+
     operations_of!(Self::new(1));
 
     fn draw(&self, request: &Request<'_>) -> Vec<Self::Op> {
@@ -173,6 +191,8 @@ impl Workload for BoundedQueue<u64> {
 }
 
 impl Workload for Channel<u64> {
+    const IS_UNCONSTRAINED: bool = true;
+
     operations_of!(Self::unbounded());
 
     /// Little happens on a closed channel, so it never closes in the first two operations.
@@ -191,6 +211,8 @@ impl Workload for Channel<u64> {
 }
 
 impl Workload for Semaphore {
+    const IS_UNCONSTRAINED: bool = true;
+
     operations_of!(Self::new(0));
 
     fn draw(&self, request: &Request<'_>) -> Vec<Self::Op> {
@@ -229,6 +251,7 @@ impl Workload for RwLock {
 }
 
 impl Workload for Map<u64, u64> {
+    const IS_UNCONSTRAINED: bool = true;
     const PREFILL: usize = 128;
 
     operations_of!(Self::new());
@@ -261,6 +284,7 @@ impl Workload for Map<u64, u64> {
 }
 
 impl Workload for Set<u64> {
+    const IS_UNCONSTRAINED: bool = true;
     const PREFILL: usize = Map::<u64, u64>::PREFILL;
 
     operations_of!(Self::new());

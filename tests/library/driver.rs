@@ -4,6 +4,7 @@ mod code;
 mod crates;
 mod injected;
 mod rules;
+mod shrunk;
 mod specs;
 mod waits;
 
