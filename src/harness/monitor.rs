@@ -48,7 +48,7 @@ impl<S: SequentialSpec> Monitor<S> {
     /// Begins a call. Its result is already known, because the stream is read with a delay.
     pub(super) fn invoke(&mut self, spec: &S, call: i64, op: S::Op, ret: Option<S::Ret>, returns: bool) {
         // A call that only observes and has no known result can never show anything.
-        if ret.is_some() || !spec.observes(&op, None) {
+        if ret.is_some() || !spec.is_trusted_read(&op, None) {
             self.pending.insert(call, (op, ret));
             self.endless.extend((!returns).then_some(call));
         }

@@ -10,11 +10,11 @@ use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::sync::OnceLock;
 
 /// Like [`Plain`](super::Plain), for a state that is a map from `K` to `V`. Each operation says which cells it touches, and
-/// footprints may overlap. Linearizability then costs little more than one step for each operation, however many clients run,
+/// footprints may overlap. Linearizability then costs about two steps for each operation, however many clients run,
 /// as long as few concurrent operations touch the same cells.
 ///
 /// An operation that reaches outside its footprint makes the check fail with [`CallError::Spec`](crate::CallError::Spec), which names
-/// the operation and the cell. A search skips calls whose footprints say that they cannot matter. Debug builds run those, too.
+/// the operation and the cell. Calls whose footprints say that they cannot matter are run too, to check that claim.
 ///
 /// # Examples
 /// A file system with `rename`, which no partition by name could express:
@@ -232,10 +232,13 @@ where
         }
     }
 
-    fn observes(&self, op: &Op, ret: Option<&Ret>) -> bool {
-        // A read without a result is dropped unseen. If it writes after all, that would hide a violation.
-        let must_run = cfg!(debug_assertions) && ret.is_none();
-        !must_run && (self.footprint)(op).0.iter().all(|(_, writes)| !writes)
+    fn observes(&self, op: &Op, _: Option<&Ret>) -> bool {
+        (self.footprint)(op).0.iter().all(|(_, writes)| !writes)
+    }
+
+    /// If a read without a result writes after all, dropping it would hide a violation.
+    fn is_trusted_read(&self, op: &Op, ret: Option<&Ret>) -> bool {
+        ret.is_some() && self.observes(op, ret)
     }
 
     fn explain(&self, state: &Self::State, op: &Op, _: Option<&Ret>) -> Option<String> {
@@ -247,9 +250,7 @@ where
     }
 
     fn cell_machine<'a>(&'a self, actions: &'a [(Op, Option<Ret>)]) -> Option<Box<dyn CellMachine + 'a>> {
-        if cfg!(debug_assertions) {
-            self.audit(actions.iter().map(|(op, _)| op));
-        }
+        self.audit(actions.iter().map(|(op, _)| op));
 
         let mut footprints = Footprints::default();
         actions.iter().for_each(|(op, _)| footprints.push((self.footprint)(op).0));

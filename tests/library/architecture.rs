@@ -138,6 +138,23 @@ fn no_clock_decides_what_an_explanation_says() {
 }
 
 #[test]
+fn debug_and_release_builds_run_the_same_checks() {
+    // A debug build fails there if tribunal itself has panicked while it explained a verdict, so that tests see the panic.
+    let exception = workspace().join("cli/src/commands/check/judge.rs");
+
+    for file in
+        crates().values().flat_map(|one| sources(&one.folder.join("src"))).filter(|file| !is_test(file))
+    {
+        let text = fs::read_to_string(&file).expect("a source");
+        let uses = without_tests(&text).matches("debug_assertions").count();
+        assert!(uses <= usize::from(file == exception), "{} depends on the build profile", file.display());
+    }
+
+    let next_to_users = ["src", "formats/src", "checker/rhai/src", "checker/src/problem/calls"];
+    assert_never_names(&next_to_users, &["debug_assert"], "check input and specs in every build");
+}
+
+#[test]
 fn a_match_on_every_variant_is_held_to_that() {
     for file in crates().values().flat_map(|one| sources(&one.folder.join("src"))) {
         let text = fs::read_to_string(&file).expect("a source");

@@ -196,9 +196,21 @@ fn an_operation_that_leaves_its_footprint_is_an_error() {
     }
 }
 
+#[test]
+fn a_read_without_a_result_does_not_explain_a_missing_version() {
+    let recorder = Recorder::default();
+    let (mut writer, mut reader) = (recorder.client(), recorder.client());
+    writer.invoke(("write", 1, 2, 5)).ok_at(0, 1);
+    drop(reader.invoke(("stat", 1, 2, 0)));
+    writer.invoke(("write", 1, 2, 6)).ok_at(0, 3);
+
+    let verdict =
+        check(&recorder.finish(), &Spec::new([], footprint, apply), Model::Linearizable, &Limits::default());
+    assert!(matches!(verdict, Ok(Verdict::Violated(_))), "{verdict:?}");
+}
+
 /// With a footprint that is wrong for one function, a check gives the verdict of the right spec, or an error that names the function.
 #[test]
-#[cfg(debug_assertions)]
 fn a_wrong_footprint_never_changes_a_verdict() {
     let right = Spec::new([], footprint, apply);
     let wrong: [FootprintOf; 4] = [

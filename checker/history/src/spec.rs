@@ -198,6 +198,13 @@ pub trait SequentialSpec: Send + Sync {
         size_of::<Self::State>()
     }
 
+    /// Whether a search may treat `op` as a read, and so drop it unseen if it has no result. A spec that checks its user's claims in
+    /// [`step`](Self::step) needs to see it.
+    #[doc(hidden)]
+    fn is_trusted_read(&self, op: &Self::Op, ret: Option<&Self::Ret>) -> bool {
+        self.observes(op, ret)
+    }
+
     /// The actions as operations on cells, if each has a footprint. The machine must mean the same as [`step`](Self::step).
     #[doc(hidden)]
     fn cell_machine<'a>(

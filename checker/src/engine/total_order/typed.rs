@@ -45,7 +45,8 @@ type Actions<S> = Vec<(<S as SequentialSpec>::Op, Option<<S as SequentialSpec>::
 pub(crate) fn decide<S: SequentialSpec>(typed: &TypedProblem<'_, S>) -> Verdict {
     let meter = Meter::start(typed.limits);
     let (actions, action) = typed.actions();
-    let observer: Vec<bool> = actions.iter().map(|(op, ret)| typed.spec.observes(op, ret.as_ref())).collect();
+    let observer: Vec<bool> =
+        actions.iter().map(|(op, ret)| typed.spec.is_trusted_read(op, ret.as_ref())).collect();
     let parts = if typed.model == Model::Sequential { vec![typed.order.to_vec()] } else { typed.parts() };
     let answers: Vec<_> = sync::map_numbers(parts.len(), |part| {
         let stopped = |reason| (reason, String::new());

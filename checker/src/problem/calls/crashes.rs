@@ -76,6 +76,10 @@ impl<S: SequentialSpec> SequentialSpec for Attempts<'_, S> {
         self.0.observes(&op.op, ret)
     }
 
+    fn is_trusted_read(&self, op: &Self::Op, ret: Option<&Self::Ret>) -> bool {
+        self.0.is_trusted_read(&op.op, ret)
+    }
+
     fn order_hint(&self, op: &Self::Op, ret: Option<&Self::Ret>) -> Option<i64> {
         self.0.order_hint(&op.op, ret)
     }
