@@ -181,6 +181,22 @@ fn a_search_that_was_killed_goes_on_from_what_it_knew() {
 }
 
 #[test]
+fn a_checkpoint_of_an_earlier_evaluator_of_specs_is_checked_again() {
+    let spec = "fn initial() { 0 } fn step(value, result) { let f = value; if result == switch f { 1..5 => true, _ => false } { 0 } }";
+    let history = r#"{"process":0,"f":"is-small","value":30,"result":false,"start":0,"end":1}
+{"process":0,"f":"is-small","value":3,"result":false,"start":2,"end":3}"#;
+    let folder = folder(&[("small.rhai", spec), ("h.jsonl", history)]);
+
+    // Release b1e34d2d wrote it for this command, with the verdict `consistent`.
+    std::fs::write(folder.path().join("c"), include_bytes!("../data/wrong-verdict.checkpoint")).unwrap();
+    let ran = run_in(
+        folder.path(),
+        &["check", "h.jsonl", "--spec", "small.rhai", "--format", "jsonl", "--checkpoint", "c"],
+    );
+    assert!(ran.code == 1 && ran.err.contains("everything was checked again"), "{}", ran.err);
+}
+
+#[test]
 fn a_checkpoint_of_another_run_is_refused_by_name() {
     let folder = folder(&[("a.jsonl", CONSISTENT), ("b.jsonl", VIOLATED)]);
     let check = |args: &[&str]| {
