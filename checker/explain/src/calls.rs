@@ -7,6 +7,7 @@ pub use outline::{Outline, OutlinedCall, saved_explanation};
 
 use self::scene::Scene;
 use crate::explanation::{Explanation, Lane, Name};
+use crate::self_check::assert_not_refuted;
 use crate::state::{Correction, State};
 use crate::text::{clean, width};
 use std::fmt::Debug;
@@ -16,7 +17,6 @@ use tribunal_checker::engine::{Call, VersionClash};
 use tribunal_checker::history::{Function, History, OpId, Outcome};
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SequentialSpec;
-use tribunal_claims::Fault;
 use tribunal_claims::calls::{CallOrder, Recorded};
 
 /// The longest text of an operation, a result or a state in a diagram, and in a sentence.
@@ -122,7 +122,7 @@ fn verified<S: SequentialSpec>(
         order.check(spec, &recorded, model.is_in_real_time())
     };
     let checked = check(true).or_else(|_| check(false));
-    debug_assert!(!matches!(checked, Err(Fault::Refuted(_))), "a false claim: {order:?}: {checked:?}");
+    assert_not_refuted(&order, &checked);
     checked.is_ok().then_some(order)
 }
 

@@ -13,13 +13,14 @@ pub(crate) mod transactions;
 mod transfers;
 
 use crate::minimise::Smallest;
+use crate::self_check::assert_not_refuted;
 use crate::subject::Subject;
 use tribunal_checker::certificate::Refutation;
 use tribunal_checker::certificate::verify::VerifyOptions;
 use tribunal_checker::engine::crashed;
 use tribunal_checker::history::OpId;
 use tribunal_checker::model::Model;
-use tribunal_claims::{At, Claim, Fault, Hint, Step, Verifier};
+use tribunal_claims::{At, Claim, Hint, Step, Verifier};
 
 /// The claims about one violation that the verifier has accepted. There is no other way to add one.
 pub(crate) struct Claims<'a> {
@@ -52,7 +53,7 @@ impl<'a> Claims<'a> {
     /// Adds a claim that was derived, and so must be true. Returns whether it was kept.
     pub(crate) fn assert(&mut self, claim: Claim) -> bool {
         let checked = self.verifier.accept(&claim);
-        debug_assert!(!matches!(checked, Err(Fault::Refuted(_))), "a false claim: {claim:?}: {checked:?}");
+        assert_not_refuted(&claim, &checked);
 
         match checked {
             Ok(()) => self.kept.push(claim),
