@@ -7,6 +7,7 @@ mod config;
 mod corpus;
 mod diagrams;
 mod exits;
+mod extremes;
 mod forms;
 mod generate;
 mod html;

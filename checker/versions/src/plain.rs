@@ -255,7 +255,9 @@ impl Store {
                 let group = own.iter().take_while(|event| event.revision == first.revision).count();
                 let (now, later) = own.split_at(group);
                 own = later;
-                if !self.silent(watch, next, first.revision - 1) || !self.is_told(watch, next, now) {
+                if !self.silent(watch, next, first.revision.saturating_sub(1))
+                    || !self.is_told(watch, next, now)
+                {
                     return false;
                 }
                 next = first.revision + 1;
@@ -277,7 +279,10 @@ impl Store {
     }
 
     fn log(&self, revision: Revision) -> &[Change] {
-        usize::try_from(revision - 2).ok().and_then(|place| self.log.get(place)).map_or(&[], Vec::as_slice)
+        usize::try_from(revision.saturating_sub(2))
+            .ok()
+            .and_then(|place| self.log.get(place))
+            .map_or(&[], Vec::as_slice)
     }
 
     /// Whether no watched key changed in these revisions.

@@ -203,7 +203,7 @@ impl Named<'_> {
             let refused = matches!(operation.outcome, Outcome::Answered(_, Answer::Compacted));
             let (asked, least) = match operation.request {
                 Request::Compact(asked) => (asked, asked),
-                Request::Range(_, asked) => (asked, asked + 1),
+                Request::Range(_, asked) => (asked, asked.saturating_add(1)),
                 _ => continue,
             };
             let explains = |(other, revision, by): &(usize, Revision, Operation<'_>)| {

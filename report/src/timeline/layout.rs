@@ -115,6 +115,9 @@ fn stretches(instants: &[Instant]) -> Vec<f64> {
     raw.iter().map(|&stretch| stretch.min(longest) as f64).collect()
 }
 
+/// Wider than any terminal, and small enough to be added up.
+const WIDEST_STEP: f64 = 1e6;
+
 /// The leftmost columns at a scale, and the columns in all.
 fn place(bars: &[Bar], instants: &[Instant], stretches: &[f64], scale: f64) -> (Vec<usize>, usize) {
     let index = |instant: Instant| instants.binary_search(&instant).expect("collected from these bars");
@@ -123,7 +126,7 @@ fn place(bars: &[Bar], instants: &[Instant], stretches: &[f64], scale: f64) -> (
     for at in 0..instants.len() {
         if at > 0 {
             #[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "small and positive")]
-            let step = (stretches[at - 1] * scale).round() as usize;
+            let step = (stretches[at - 1] * scale).round().min(WIDEST_STEP) as usize;
             columns[at] = columns[at - 1] + step.max(1);
         }
         for bar in bars.iter().filter(|bar| bar.end.is_some_and(|end| (end, 1) == instants[at])) {

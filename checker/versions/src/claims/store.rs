@@ -56,7 +56,8 @@ fn by_look_ups(store: &Store, violation: &Violation) -> Option<bool> {
         }
         Fault::Answer(Mismatch::Shape) => {
             let one = named(0)?;
-            place(&one).is_some_and(|place| place == revision || place - 1 == revision) && is_misshapen(&one)?
+            place(&one).is_some_and(|place| place == revision || place.checked_sub(1) == Some(revision))
+                && is_misshapen(&one)?
         }
         Fault::Answer(mismatch) => {
             let (one, past) = (named(0)?, Past::of(store, Some(operations[0])));

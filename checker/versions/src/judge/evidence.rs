@@ -212,7 +212,9 @@ fn joined(mut stretches: Vec<Stretch>) -> Vec<Stretch> {
     let mut joined: Vec<Stretch> = Vec::new();
     for stretch in stretches {
         match joined.last_mut() {
-            Some(before) if stretch.first <= before.last + 1 => before.last = before.last.max(stretch.last),
+            Some(before) if stretch.first <= before.last.saturating_add(1) => {
+                before.last = before.last.max(stretch.last)
+            }
             _ => joined.push(stretch),
         }
     }
@@ -227,7 +229,7 @@ fn alone(
     times: &mut Vec<(Revision, i64, u32)>,
 ) -> Result<Revision, Box<Violation>> {
     let mut events = watch.events;
-    let (mut reached, mut promised) = (0, watch.from - 1);
+    let (mut reached, mut promised) = (0, watch.from.saturating_sub(1));
     for response in watch.responses {
         let own;
         (own, events) = events.split_at(response.events as usize);

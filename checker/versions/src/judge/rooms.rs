@@ -197,14 +197,14 @@ impl Replay<'_, '_> {
         let told = self.plan.tells_versions && put;
         if let Some(earlier) = self.rooms.get_mut(pending as usize).filter(|room| told && room.version >= 0) {
             // The next reported version covers both rooms.
-            earlier.version += 1;
+            earlier.version = earlier.version.saturating_add(1);
             if room != NONE {
                 earlier.last = revision - 1;
                 self.rooms.pop();
             }
             room = pending;
         }
-        let version = if room == NONE && before >= 0 { before + 1 } else { -1 };
+        let version = if room == NONE && before >= 0 { before.saturating_add(1) } else { -1 };
         let cell = match put {
             true => Cell { modified: revision, seen: revision, version, room },
             false => Cell { modified: 0, seen: revision, version: 0, room: NONE },
@@ -232,7 +232,7 @@ impl Replay<'_, '_> {
         if let Some(room) = self.rooms.get_mut(room as usize)
             && room.version >= 0
         {
-            match version - 1 - room.version {
+            match version.saturating_sub(1).saturating_sub(room.version) {
                 0 => room.last = 0,
                 puts @ 1.. => room.need = Need::Puts(puts),
                 _ => room.need = Need::Delete,

@@ -73,6 +73,11 @@ impl Tally {
             End::Before(end) => end.0 as usize,
             End::Open => there.places(),
         };
+        // No store has such a count, so the replay rejects it. Sums of it could overflow.
+        if u32::try_from(count).is_err() {
+            return;
+        }
+
         let more = count - (there.before(to) - there.before(from));
         let now = Counted { from, to, at, more };
         let known = self.counted.iter().position(|counted| (counted.from, counted.to) == (from, to));

@@ -156,7 +156,7 @@ impl<'h> Certain<'h> {
             Effect::Put(value) => Sure {
                 modified: at,
                 value: Some(value),
-                version: version.map(|version| version + 1),
+                version: version.map(|version| version.saturating_add(1)),
                 at,
                 known: true,
             },

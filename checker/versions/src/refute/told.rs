@@ -185,7 +185,7 @@ impl Named<'_> {
 /// The promise that a watch breaks at a revision, whatever changes were made. The promises are: order, each event once, each
 /// revision in one message, only the watched keys, no event from before its start, and no late event after a notification.
 fn promised(watch: &Watch<'_>, revision: Revision) -> Option<&'static str> {
-    let (mut events, mut reached, mut complete) = (watch.events, 0, watch.from - 1);
+    let (mut events, mut reached, mut complete) = (watch.events, 0, watch.from.saturating_sub(1));
     let mut told: Vec<Key> = Vec::new();
     for response in watch.responses {
         let own;

@@ -234,6 +234,13 @@ impl<'p, 's> Search<'p, 's> {
             }
             return Err(violation);
         }
+
+        // Reused appends can fill a gap of any length. One that outlasts both the records and the budget is left to the exact search.
+        if self.reuses && tail > length(&self.plan.stream.records) && until.abs_diff(tail) > *self.left {
+            *self.left = 0;
+            return Err(Violation::new(Fault::Nobody { until }, tail, [op]));
+        }
+
         if self.dead_ends.contains_key(&tail) {
             let summary = self.summary(self.choices.len());
             if self.dead_ends[&tail].contains(&summary) {

@@ -124,7 +124,7 @@ fn comes_first(earlier: &Operation<'_>, later: &Operation<'_>) -> bool {
 fn stretch(operation: &Operation<'_>) -> Option<(Place, Place)> {
     match (operation.action, operation.outcome) {
         (Action::Append(append), Outcome::Done(tail)) if !append.records.is_empty() => {
-            Some((tail - append.records.len() as Place, tail))
+            Some((tail.saturating_sub(append.records.len() as Place), tail))
         }
         _ => None,
     }
@@ -224,7 +224,8 @@ pub fn refute(stream: &Stream, named: &[usize], place: Place) -> Result<String, 
                 length > 0
                     && operation.outcome == Outcome::Unknown
                     && operation.call <= deadline
-                    && expects.is_none_or(|expects| expects <= place && place < expects + length)
+                    && expects
+                        .is_none_or(|expects| expects <= place && place < expects.saturating_add(length))
             }
             _ => false,
         };

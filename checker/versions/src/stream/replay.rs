@@ -39,6 +39,12 @@ struct Facts<'s> {
 #[must_use]
 pub fn has_no_order(stream: &Stream) -> bool {
     let Some(facts) = Facts::of(stream) else { return true };
+
+    // A stream cannot be longer than all records that its operations mention.
+    if facts.deadlines.keys().next_back().is_some_and(|&tail| tail > stream.records.len() as Place) {
+        return true;
+    }
+
     let budget = BUDGET + 20 * stream.len();
     // It is much cheaper to let each append happen any number of times, and often that is not enough either.
     [false, true].into_iter().any(|is_exact| facts.replay(is_exact, budget) == Some(false))

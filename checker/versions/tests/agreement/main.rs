@@ -1,6 +1,7 @@
 //! The checker, the enumeration and the verifier agree on random histories, both correct and broken.
 
 mod claims;
+mod extremes;
 mod falsified;
 mod large;
 mod plant;

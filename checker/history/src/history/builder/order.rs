@@ -126,7 +126,7 @@ impl Marks {
         let mut order: Vec<(i64, usize)> = Vec::with_capacity(self.count);
         while let Some(&(place, index)) = runs.next() {
             let end = runs.peek().map_or(self.count, |&&(next, _)| next);
-            order.extend((place..end).zip(index..).map(|(place, index)| (index, place)));
+            order.extend((place..end).zip(0..).map(|(place, step)| (index.wrapping_add(step), place)));
         }
         order.sort_by_rank();
         if order.windows(2).any(|pair| pair[0].0 == pair[1].0) {

@@ -104,7 +104,7 @@ impl<'a> Past<'a> {
         for (&at, &effect) in self.changes.get(&key).into_iter().flat_map(|all| all.range(..=revision)) {
             let version = match state.filter(|_| self.is_quiet(key, since, at.saturating_sub(1))) {
                 Some(None) => 1,
-                Some(Some(before)) if before.version > 0 => before.version + 1,
+                Some(Some(before)) if before.version > 0 => before.version.saturating_add(1),
                 _ => 0,
             };
             since = at;

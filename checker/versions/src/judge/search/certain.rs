@@ -91,7 +91,7 @@ impl Search<'_, '_> {
         for revision in (1..=at).rev().take(FAR) {
             let before = self.plan.told(revision).iter().filter(|_| revision < at).find_map(counted);
             if let Some(before) = before {
-                return before + more != told;
+                return before.checked_add(more) != Some(told);
             }
             let Some(maker) = self.plan.maker(revision).map(|maker| self.operation(maker)) else {
                 return false;
