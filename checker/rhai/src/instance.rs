@@ -3,10 +3,10 @@
 use crate::data::{AnyOf, Unknown, datum, dynamic};
 use crate::endless;
 use crate::footprint::{keys, merged, trespass};
-use crate::patterns::{Patterns, Step};
 use crate::script::{Argument, Program, Script, located};
-use crate::unknown::{assumed, in_every_way};
+use crate::unknown::{self, assumed, in_every_way};
 use rhai::{Dynamic, EvalAltResult, ImmutableString, Scope};
+use std::collections::BTreeSet;
 use std::fmt;
 use std::sync::{Arc, OnceLock};
 use tribunal_history::history::{CallTimes, CustomCall, CustomFault, CustomType, Datum, NEVER};
@@ -16,16 +16,12 @@ use tribunal_history::spec::only_cells;
 /// The definition, and its first error.
 pub(crate) struct Instance {
     program: Arc<Program>,
-    patterns: Option<Patterns>,
     fault: OnceLock<CustomFault>,
 }
 
 impl fmt::Debug for Instance {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Instance")
-            .field("of", &self.program.name)
-            .field("fault", &self.fault)
-            .finish_non_exhaustive()
+        f.debug_struct("Instance").field("of", &self.program.name).field("fault", &self.fault).finish()
     }
 }
 
@@ -80,7 +76,7 @@ impl Script {
 
 impl Instance {
     pub(crate) fn new(program: Arc<Program>) -> Self {
-        Self { patterns: program.constants.clone().map(Patterns::new), program, fault: OnceLock::new() }
+        Self { program, fault: OnceLock::new() }
     }
 
     /// What the definition declares about a call.
@@ -94,7 +90,10 @@ impl Instance {
     /// # Errors
     /// If it fails: where, and why.
     fn ask(&self, function: &str, arguments: &[Argument], asked: &Asked<'_>) -> Result<Dynamic, String> {
-        let Program { engine, tree, name, source, .. } = &*self.program;
+        let Program { engine, tree, probed, name, source, .. } = &*self.program;
+        let is_probed = function == "step" && asked.result.is_none();
+        let tree = if is_probed { &probed.tree } else { tree };
+
         let declared = asked.call.and_then(|call| self.declared(call));
         let arguments =
             || arguments.iter().map(|&argument| asked.argument(argument, declared)).collect::<Vec<_>>();
@@ -105,6 +104,7 @@ impl Instance {
             let endless = matches!(inner, EvalAltResult::ErrorTooManyOperations(_))
                 .then(|| endless::place(source, function, arguments()));
             let place = endless.flatten().unwrap_or(inner.position());
+            let place = if is_probed { probed.original_position(place) } else { place };
             located(name, place, self.message(function, inner)).to_string()
         })
     }
@@ -141,23 +141,43 @@ impl Instance {
         _ = self.fault.set(CustomFault { text, call });
     }
 
-    /// The states after a call, from those of its pattern if that is known.
-    fn after_pattern(&self, step: Step<'_>, times: CallTimes) -> Result<Vec<Datum>, String> {
-        // A declaration may say that a list has no order. Then it is sorted, and symbols sort differently.
-        let may_be_sorted = self.program.declared.is_some() && matches!(step.2, Some(Datum::List(_)));
-        match &self.patterns {
-            Some(patterns) if !may_be_sorted => patterns.after(step, |step| self.after(step, Some(times))),
-            _ => self.after(step, Some(times)),
+    /// The states after a call, each once.
+    fn after(&self, asked: &Asked<'_>, state: &Datum) -> Result<Vec<Datum>, String> {
+        let states = match asked.result {
+            Some(_) => self.run_step(asked, state)?,
+            None => self.after_any_result(asked, state)?,
+        };
+
+        let mut distinct = Vec::new();
+        for state in states {
+            if !distinct.contains(&state) {
+                distinct.push(state);
+            }
         }
+        Ok(distinct)
     }
 
-    /// The states after a call, each once.
-    pub(crate) fn after(
-        &self,
-        (state, call, result): Step<'_>,
-        times: Option<CallTimes>,
-    ) -> Result<Vec<Datum>, String> {
-        let asked = &Asked { state: Some(state), call: Some(call), result, times, given: None };
+    /// The states that some result of a call leads to.
+    fn after_any_result(&self, asked: &Asked<'_>, state: &Datum) -> Result<Vec<Datum>, String> {
+        let returns = asked.call.and_then(|call| self.declared(call)).map(|call| call.returns);
+        let may_be = |result: &Datum| {
+            returns.is_none_or(|returns| returns != Returns::Nothing && returns.fits(result))
+        };
+
+        let mut cases = BTreeSet::new();
+        let runs = in_every_way(|| {
+            let states = unknown::conclude(&self.program.name, self.run_step(asked, state), &may_be);
+            cases.extend(unknown::take_cases());
+            states
+        })?;
+
+        // A spec may throw for a result that the call cannot have had.
+        let known = |case| self.run_step(&Asked { result: Some(case), ..*asked }, state).unwrap_or_default();
+        Ok(runs.into_iter().chain(cases.iter().filter(|case| may_be(case)).map(known)).flatten().collect())
+    }
+
+    /// The states that one run of `step` returns.
+    fn run_step(&self, asked: &Asked<'_>, state: &Datum) -> Result<Vec<Datum>, String> {
         let name = &self.program.name;
         let after = |after: Dynamic| match datum(after) {
             Ok(after) if is_answer(state, &after) => Err(format!(
@@ -165,31 +185,13 @@ impl Instance {
             )),
             after => after.map_err(|why| format!("{name}: `step`: {why}")),
         };
-        let mut found: Vec<Datum> = Vec::new();
-        in_every_way(|| {
-            let answer = self.ask("step", &self.program.step, asked)?;
-            let states = match answer.try_cast_result::<AnyOf>() {
-                Ok(AnyOf(states)) => states,
-                Err(answer) if answer.is_unit() => return Ok(()),
-                Err(answer) => vec![answer],
-            };
-            states.into_iter().map(after).try_for_each(|after| {
-                let after = after?;
-                if !found.contains(&after) {
-                    found.push(after);
-                }
-                Ok(())
-            })
-        })?;
-        let returns = asked.call.and_then(|call| self.declared(call)).map(|call| call.returns);
-        let may_be =
-            |case: &&Datum| returns.is_none_or(|returns| returns != Returns::Nothing && returns.fits(case));
-        for case in self.program.cases.iter().filter(|_| asked.result.is_none()).filter(may_be) {
-            // The case may belong to another `switch`, and make no sense as a result.
-            let more = self.after((state, call, Some(case)), times).unwrap_or_default();
-            found.extend(more.into_iter().filter(|after| !found.contains(after)).collect::<Vec<_>>());
-        }
-        Ok(found)
+
+        let states = match self.ask("step", &self.program.step, asked)?.try_cast_result::<AnyOf>() {
+            Ok(AnyOf(states)) => states,
+            Err(answer) if answer.is_unit() => Vec::new(),
+            Err(answer) => vec![answer],
+        };
+        states.into_iter().map(after).collect()
     }
 }
 
@@ -245,7 +247,8 @@ impl CustomType for Instance {
             return;
         }
 
-        match self.after_pattern((state, call, result), times) {
+        let asked = Asked { state: Some(state), call: Some(call), result, times: Some(times), given: None };
+        match self.after(&asked, state) {
             Ok(states)
                 if self.has_footprints() && states.iter().any(|state| !matches!(state, Datum::Map(_))) =>
             {
@@ -299,7 +302,8 @@ impl CustomType for Instance {
         result: Option<&Datum>,
         next: &mut Vec<Datum>,
     ) {
-        let states = self.after_pattern((state, call, result), times).and_then(|states| {
+        let asked = Asked { state: Some(state), call: Some(call), result, times: Some(times), given: None };
+        let states = self.after(&asked, state).and_then(|states| {
             let trespass = states.iter().find_map(|after| trespass(cells, writes, state, after));
             trespass.map_or(Ok(states), |what| Err(format!("{}: `step` {what}", self.program.name)))
         });
@@ -320,7 +324,7 @@ impl CustomType for Instance {
                 .map(|_| assumed())
                 .unwrap_or_default()
         };
-        [in_every_way(|| Ok(answer())).unwrap_or_default().concat(), self.program.cases.clone()].concat()
+        in_every_way(|| Ok([answer(), unknown::take_cases()].concat())).unwrap_or_default().concat()
     }
 
     fn observes(&self, call: &CustomCall) -> bool {

@@ -2,6 +2,7 @@
 
 use crate::data::datum;
 use crate::engine::engine;
+use crate::probes::Probed;
 use rhai::{AST, Dynamic, Engine, EvalAltResult, ParseErrorType, Position, Scope};
 use std::fmt;
 use std::sync::Arc;
@@ -60,9 +61,13 @@ pub struct Script {
     pub(crate) program: Arc<Program>,
 }
 
+/// Raise this when a spec may get other verdicts than before. A checkpoint identifies its run by the `Debug` form of the options, so
+/// saved results and searches are then checked again.
+const EVALUATOR_REVISION: u32 = 2;
+
 impl fmt::Debug for Script {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_tuple("Script").field(&self.program.name).finish()
+        f.debug_tuple("Script").field(&self.program.name).field(&EVALUATOR_REVISION).finish()
     }
 }
 
@@ -70,11 +75,9 @@ impl fmt::Debug for Script {
 pub(crate) struct Program {
     pub(crate) name: String,
     pub(crate) engine: Engine,
-    /// The values that a `switch` may ask an unknown result for.
-    pub(crate) cases: Vec<tribunal_history::history::Datum>,
-    /// The integers that are written in it, if its steps can be run on [symbols](crate::symbols).
-    pub(crate) constants: Option<Arc<[i64]>>,
     pub(crate) tree: AST,
+    /// What `step` runs for an unknown result.
+    pub(crate) probed: Probed,
     pub(crate) source: Box<str>,
     pub(crate) declared: Option<&'static Definition>,
     pub(crate) initial: Vec<Argument>,
@@ -135,7 +138,7 @@ impl Script {
     /// # Errors
     /// If the source is not a valid definition.
     pub fn new(name: &str, source: &str) -> Result<Self, ScriptError> {
-        let engine = engine();
+        let mut engine = engine();
         let tree = engine.compile(source).map_err(|error| {
             let EvalAltResult::ErrorParsing(kind, at) = *Box::<EvalAltResult>::from(error) else {
                 return whole(name, "it cannot be read".into());
@@ -170,7 +173,7 @@ impl Script {
             let missing = || whole(name, format!("`{function}` is missing: write `fn {form} {{ … }}`"));
             arguments(function, known)?.ok_or_else(missing)
         };
-        let mut program = Program {
+        let program = Program {
             initial: needed("initial", "initial()", &[("given", Argument::Given)])?,
             step: needed("step", "step(state, f, value, result)", &timed)?,
             reads: arguments("reads", &call)?,
@@ -178,19 +181,14 @@ impl Script {
             footprint: arguments("footprint", &call)?,
             explain: arguments("explain", &answered)?,
             picture: arguments("picture", &[Argument::STATE])?,
-            cases: crate::cases::cases(&engine, source),
-            constants: crate::patterns::constants(source, &tree),
+            probed: Probed::new(&mut engine, source)
+                .map_err(|error| located(name, error.1, error.0.to_string()))?,
             declared,
             name: name.into(),
             engine,
             tree,
             source: source.into(),
         };
-
-        // A `switch` takes the default case for a symbol, and times are no part of a pattern.
-        if !program.cases.is_empty() || Argument::TIMES.iter().any(|&(_, time)| program.asks(time)) {
-            program.constants = None;
-        }
         Ok(Self { program: Arc::new(program) })
     }
 
