@@ -168,7 +168,7 @@ impl<S: SequentialSpec> Shrinking<'_, S> {
         match failed {
             Some(failed) if finishes != Some(Finishes::Always) => self.unproven = Some(failed),
             Some(failed) if failed.confirm.is_some() => {
-                (self.suspected, self.unproven) = (Some(failed), None)
+                (self.suspected, self.unproven) = (Some(failed), None);
             }
             Some(failed) => (self.certain, self.suspected, self.unproven) = (failed, None, None),
             None => {

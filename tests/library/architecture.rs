@@ -139,8 +139,8 @@ fn no_clock_decides_what_an_explanation_says() {
 
 #[test]
 fn debug_and_release_builds_run_the_same_checks() {
-    // A debug build fails there if tribunal itself has panicked while it explained a verdict, so that tests see the panic.
-    let exception = workspace().join("cli/src/commands/check/judge.rs");
+    // It also needs a variable that only this workspace sets.
+    let exception = workspace().join("checker/explain/src/self_check.rs");
 
     for file in
         crates().values().flat_map(|one| sources(&one.folder.join("src"))).filter(|file| !is_test(file))

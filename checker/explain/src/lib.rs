@@ -17,7 +17,7 @@ mod minimise;
 mod missed;
 pub mod notation;
 mod overview;
-mod self_check;
+pub mod self_check;
 mod state;
 mod subject;
 pub mod text;

@@ -9,10 +9,13 @@ use tribunal_claims::Fault;
 /// `.cargo/config.toml` sets this variable.
 const ENABLED: &str = "TRIBUNAL_ASSERT_CLAIMS";
 
+/// Whether a flaw in an explanation is an error.
+#[must_use]
+pub fn is_enabled() -> bool {
+    cfg!(debug_assertions) && std::env::var_os(ENABLED).is_some()
+}
+
 pub(crate) fn assert_not_refuted(claim: &dyn Debug, checked: &Result<(), Fault>) {
     let is_refuted = matches!(checked, Err(Fault::Refuted(_)));
-    debug_assert!(
-        !is_refuted || std::env::var_os(ENABLED).is_none(),
-        "a false claim: {claim:?}: {checked:?}"
-    );
+    assert!(!(is_refuted && is_enabled()), "a false claim: {claim:?}: {checked:?}");
 }

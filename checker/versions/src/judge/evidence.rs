@@ -213,7 +213,7 @@ fn joined(mut stretches: Vec<Stretch>) -> Vec<Stretch> {
     for stretch in stretches {
         match joined.last_mut() {
             Some(before) if stretch.first <= before.last.saturating_add(1) => {
-                before.last = before.last.max(stretch.last)
+                before.last = before.last.max(stretch.last);
             }
             _ => joined.push(stretch),
         }

@@ -119,7 +119,7 @@ fn nothing_overflows_in_a_stream() {
 
         match stream::judge(&history, &Limits::default()) {
             stream::Verdict::Consistent(order) => {
-                assert!(!has_no_order && stream::verify(&history, &order).is_ok(), "{history:?}")
+                assert!(!has_no_order && stream::verify(&history, &order).is_ok(), "{history:?}");
             }
             stream::Verdict::Violated(violation) => {
                 assert!(has_no_order && !violation.sentence(&history).is_empty(), "{history:?}");

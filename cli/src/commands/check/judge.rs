@@ -407,7 +407,7 @@ impl Judge {
 
 /// A fault beside a verdict must not lose it. But a test must see the fault, and a false claim is one.
 fn note_fault(outcome: &mut Outcome, fault: &str) {
-    if cfg!(debug_assertions) {
+    if tribunal_explain::self_check::is_enabled() {
         *outcome = untold(outcome, fault);
     }
 }

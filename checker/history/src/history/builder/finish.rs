@@ -19,6 +19,7 @@ impl HistoryBuilder {
     /// # Complexity
     /// Linear where each process's operations come in the order of their starts; else O(n log n).
     pub fn finish(mut self) -> Result<History, HistoryError> {
+        self.check_renumbered()?;
         self.settle_deletes();
         self.settle_additions();
         let drains = self.settle_open()?;

@@ -20,7 +20,7 @@
 //! differ a little, so the gap must be more than 0.1 s (in nanoseconds), or a tenth of the recording.
 
 use super::HistoryBuilder;
-use crate::history::{Event, History, NEVER, ProcessId};
+use crate::history::{Event, History, HistoryError, NEVER, OpId, ProcessId};
 use tribunal_base::sort::Sort;
 
 /// What decides the order of the events of a history.
@@ -64,6 +64,8 @@ pub(super) struct Marks {
     is_full: bool,
     /// The instants of the events are their times.
     pub(super) by_time: bool,
+    /// The instants are no longer the positions.
+    is_renumbered: bool,
 }
 
 impl Marks {
@@ -252,9 +254,24 @@ impl HistoryBuilder {
             }
         };
         self.busy.forget();
+        self.marks.is_renumbered = true;
         self.columns.start.iter_mut().for_each(moved);
         self.columns.end.iter_mut().for_each(moved);
         self.events.iter_mut().filter_map(|Event { time, .. }| time.as_mut()).for_each(moved);
+    }
+
+    /// Refuses an order of events that puts a response before its invocation.
+    pub(super) fn check_renumbered(&self) -> Result<(), HistoryError> {
+        if !self.marks.is_renumbered {
+            return Ok(());
+        }
+
+        let mut spans = self.columns.start.iter().zip(&self.columns.end).enumerate();
+        let Some((index, (&start, &end))) = spans.find(|(_, (start, end))| end < start) else {
+            return Ok(());
+        };
+        let op = OpId::from_index(index);
+        Err(HistoryError::EndBeforeStart { op, line: self.lines.get(op), start, end })
     }
 }
 
@@ -364,6 +381,15 @@ mod tests {
             (1, false, 60, Some(1)),
         ];
         assert_eq!(list(&events).order_events(None), Some(EventOrder::Time));
+    }
+
+    #[test]
+    fn no_order_puts_a_response_before_its_invocation() {
+        for order in [EventOrder::Index, EventOrder::Time] {
+            let mut list = list(&[(0, true, 9, Some(5)), (0, false, 2, Some(1))]);
+            assert_eq!(list.order_events(Some(order)), Some(order));
+            assert!(matches!(list.finish(), Err(HistoryError::EndBeforeStart { .. })));
+        }
     }
 
     #[test]
