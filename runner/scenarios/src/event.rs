@@ -1,6 +1,5 @@
 //! A statement that was sent, with its result.
 
-use crate::expectation;
 use tribunal_drivers::sql::Row;
 use tribunal_runner::Error;
 
@@ -33,15 +32,6 @@ impl Event {
         let Err(Error::Refused(message)) = &self.result else { return false };
         let message = message.to_lowercase();
         message.contains("duplicate") || message.contains("unique constraint")
-    }
-
-    /// Its result as a script writes it.
-    pub(crate) fn outcome(&self) -> String {
-        expectation::written(&self.result)
-    }
-
-    pub(crate) fn meets(&self, expected: &str) -> bool {
-        expectation::is_met(expected, &self.result)
     }
 }
 

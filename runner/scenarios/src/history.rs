@@ -10,10 +10,10 @@ mod versions;
 
 pub(crate) use transactions::{Outcome, Transaction, group};
 
-use crate::SerialCheck;
 use crate::event::Event;
 use crate::expectation;
 use crate::script::{Script, ScriptError};
+use crate::serial_check::SerialCheck;
 use serde_json::{Map, Value, json};
 use std::fmt::Write as _;
 use steps::Steps;
@@ -154,13 +154,16 @@ fn unmet_expectation(script: &Script, events: &[Event]) -> Option<Operation> {
     script.lines.iter().enumerate().find_map(|(index, line)| {
         let expected = line.expected.as_ref()?;
         let event = events.iter().find(|event| event.line == Some(index));
-        if event.map_or_else(|| expectation::is_error(expected), |event| event.meets(expected)) {
+        if event.map_or_else(
+            || expectation::is_error(expected),
+            |event| expectation::is_met(expected, &event.result),
+        ) {
             return None;
         }
 
         let found = event.map_or_else(
             || "its transaction had failed".into(),
-            |event| format!("it gave {}", event.outcome()),
+            |event| format!("it gave {}", expectation::written(&event.result)),
         );
         let last = events.last().map_or(0, |last| last.end);
         let (start, end) = event.map_or((last + 1, last + 2), |event| (event.start, event.end));

@@ -25,6 +25,7 @@ mod report;
 mod scenario;
 mod script;
 mod serial;
+mod serial_check;
 mod session;
 mod statement;
 mod transcript;
@@ -35,7 +36,8 @@ pub use hunt::hunt;
 pub use replay::replay;
 pub use report::{Finding, Report, Tally};
 pub use script::{Script, ScriptError};
-pub use serial::{Precedence, SerialCheck};
+pub use serial::Precedence;
+pub use serial_check::SerialCheck;
 pub use tribunal_drivers::sql::Syntax;
 
 use std::num::NonZeroU32;

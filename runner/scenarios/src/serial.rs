@@ -12,12 +12,9 @@ use crate::event::Reply;
 use crate::history::{History, Outcome, Transaction, group};
 use crate::lane::Attempt;
 use crate::script::{Line, Script};
+use crate::serial_check::{RUNS, SerialCheck};
 use crate::statement::Statement;
-use std::fmt;
 use tribunal_drivers::sql::Database;
-
-/// The most serial runs for one violation: all orders of five transactions.
-const RUNS: usize = 120;
 
 /// What a serial order must keep. The strictest comes first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -28,37 +25,6 @@ pub enum Precedence {
     Session,
     /// Nothing.
     Free,
-}
-
-/// Why serial runs have not explained a violation.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum SerialCheck {
-    /// Every allowed order gives other results.
-    NoOrder,
-    /// An order gives the same results, but they are wrong.
-    WrongAlone,
-    /// An order gives the same results, but no history can be made of them.
-    Unclear,
-    /// The limit of runs was reached.
-    TooMany,
-    /// The search did not end, for this reason.
-    Incomplete(&'static str),
-}
-
-impl fmt::Display for SerialCheck {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::NoOrder => f.write_str(
-                "on this store, no allowed serial order of the committed transactions gives these results",
-            ),
-            Self::WrongAlone => f.write_str("the store gives these wrong results without concurrency too"),
-            Self::Unclear => f.write_str("the store gives these results without concurrency too"),
-            Self::TooMany => {
-                write!(f, "{RUNS} serial orders gave other results on this store; the rest were not run")
-            }
-            Self::Incomplete(reason) => write!(f, "not all serial orders were run, because {reason}"),
-        }
-    }
 }
 
 /// Runs a script serially from the state of its set-up, unless that has become impossible.

@@ -1,6 +1,7 @@
 //! What a run of a script did, as a script: the statements in the order in which they were sent, each with its result.
 
 use crate::event::{Event, Reply};
+use crate::expectation::{is_met, written};
 use crate::script::{Line, Script};
 use crate::statement::Statement;
 use std::fmt::Write as _;
@@ -73,9 +74,11 @@ fn printable(line: &Line, database: &Database) -> String {
 fn comment(event: &Event, line: Option<&Line>) -> String {
     let waits = if event.has_waited { "waits, then " } else { "" };
     match line.and_then(|line| line.expected.as_ref()) {
-        Some(expected) if event.meets(expected) => format!("  -- expect: {expected}"),
-        Some(expected) => format!("  -- expect: {expected}\n-- but it gave: {waits}{}", event.outcome()),
+        Some(expected) if is_met(expected, &event.result) => format!("  -- expect: {expected}"),
+        Some(expected) => {
+            format!("  -- expect: {expected}\n-- but it gave: {waits}{}", written(&event.result))
+        }
         None if matches!(event.result, Ok(Reply::Done)) && !event.has_waited => String::new(),
-        None => format!("  -- {waits}{}", event.outcome()),
+        None => format!("  -- {waits}{}", written(&event.result)),
     }
 }

@@ -18,6 +18,7 @@ use super::transactions::{Outcome, Sent, Transaction};
 use super::versions::{Versions, Written};
 use super::{Operation, name};
 use crate::event::one_line;
+use crate::expectation;
 use crate::statement::{Aggregate, Change, Column, Conflict, Expression, Filter, Statement, Test};
 use serde_json::{Map, Value, json};
 use std::collections::{BTreeMap, BTreeSet};
@@ -223,7 +224,10 @@ impl<'a> Steps<'a> {
         };
         states.retain(|state| function.of(keys.iter().zip(state).filter_map(number)) == result);
         let first = states.first().ok_or_else(|| {
-            format!("no rows that were written give the aggregate {}", self.sent.event.outcome())
+            format!(
+                "no rows that were written give the aggregate {}",
+                expectation::written(&self.sent.event.result)
+            )
         })?;
 
         for (place, &key) in keys.iter().enumerate() {
