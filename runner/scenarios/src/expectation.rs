@@ -1,6 +1,7 @@
 //! The notation of results, which reports write and `-- expect:` reads. Values are compared whole.
 
 use crate::event::{Reply, one_line};
+use crate::name;
 use std::collections::VecDeque;
 use tribunal_drivers::sql::Row;
 use tribunal_runner::Error;
@@ -67,9 +68,9 @@ fn can_be_bare(value: &str) -> bool {
 
 /// `'it''s'`, or with a control character `E'a\nb'`.
 fn quoted(value: &str) -> String {
-    let value = value.replace('\'', "''");
+    let value = name::quoted(value, "'");
     if !value.contains(char::is_control) {
-        return format!("'{value}'");
+        return value;
     }
 
     let escaped = value.chars().map(|c| match c {
@@ -77,7 +78,7 @@ fn quoted(value: &str) -> String {
         c if c.is_control() => format!("\\u{:04x}", u32::from(c)),
         c => c.into(),
     });
-    format!("E'{}'", escaped.collect::<String>())
+    format!("E{}", escaped.collect::<String>())
 }
 
 /// Whether a text lists exactly these rows. It is read along them, because a bare value may have commas of its own.

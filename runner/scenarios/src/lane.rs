@@ -163,9 +163,7 @@ impl Lane {
             // The name is the lane's own, so the table is too, whatever the result.
             let creation = Creation::of(&line.sql, self.database.syntax());
             self.tables.extend(creation.map(|creation| creation.name.to_string()));
-            self.player.set_up(line).map_err(|error| {
-                error.map(|message| format!("line {}: {}", line.number, one_line(message)))
-            })?;
+            self.player.set_up(line).map_err(|error| error.map(|message| line.error(&one_line(message))))?;
         }
 
         let events = self.player.play(&script, pace)?;

@@ -5,7 +5,6 @@
 //! only the order: one thread counts the ticks, before it sends and after it receives, so each interval contains the real one.
 
 use crate::event::{Event, Reply};
-use crate::expectation::is_error;
 use crate::script::{Line, Script};
 use crate::session::{self, Job, Response};
 use crate::statement::Statement;
@@ -283,7 +282,7 @@ impl Play<'_> {
         let state = &mut self.sessions[line.session];
         if state.is_skipping {
             state.is_skipping = !line.statement.ends_transaction();
-            if line.chooses_schema() && !line.expected.as_deref().is_some_and(is_error) {
+            if line.chooses_schema() && !line.expects_error() {
                 let event = self.add_event(index);
                 self.complete(
                     event,

@@ -12,7 +12,7 @@ use crate::script::Script;
 use crate::serial::{Rerun, SerialRuns};
 use crate::{Checker, REPLAYS, Settings, Watch};
 use catalog::Catalog;
-use stage::{Stage, at};
+use stage::Stage;
 use std::sync::Arc;
 use std::time::Instant;
 use tribunal_drivers::sql::Database;
@@ -84,7 +84,7 @@ impl Replays<'_> {
             };
             if let Some((line, error)) = attempt.errors().find(|(line, error)| script.is_mistake(line, error))
             {
-                return Err(at(line, &one_line(&error.to_string())));
+                return Err(line.error(&one_line(&error.to_string())));
             }
 
             let mut failure = None;

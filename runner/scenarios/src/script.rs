@@ -12,7 +12,6 @@ mod split;
 
 pub(crate) use line::{Line, words};
 
-use crate::expectation;
 use crate::statement::{self, Conflict, Statement, Table};
 use split::Piece;
 use std::collections::{BTreeMap, BTreeSet};
@@ -156,7 +155,7 @@ impl Script {
     /// Whether an error ends the script: the store does not understand the statement, or later ones would reach other tables.
     pub(crate) fn is_mistake(&self, line: &Line, error: &Error) -> bool {
         match error {
-            _ if line.expected.as_deref().is_some_and(expectation::is_error) => false,
+            _ if line.expects_error() => false,
             _ if line.chooses_schema() => true,
             Error::Fatal(_) | Error::OutOfStep(_) => true,
             Error::Missing(_) => self.unknown_meaning.is_some(),

@@ -53,18 +53,15 @@ impl<'a> Stage<'a> {
                 if sets_escapes
                     || first_row(&mut self.player, query).ok().flatten() != Some(vec![Some(result.into())])
                 {
-                    return Err(at(
-                        line,
-                        "a backslash stands before a quote, and the session's settings may give it another meaning; write the string without that",
+                    return Err(line.error("a backslash stands before a quote, and the session's settings may give it another meaning; write the string without that",
                     ));
                 }
             }
 
             if self.database.is_pooled() && line.has_verb(&["set", "reset"]) && line.may_change_session() {
-                return Err(at(
-                    line,
-                    "behind a pooler, this setting would not last; use SET LOCAL or --init-sql",
-                ));
+                return Err(
+                    line.error("behind a pooler, this setting would not last; use SET LOCAL or --init-sql")
+                );
             }
         }
         Ok(())
@@ -79,7 +76,7 @@ impl<'a> Stage<'a> {
 
         self.changed = self.sessions_to_replace(&script);
         for line in &script.setup {
-            self.set_up(line).map_err(|error| at(line, &one_line(&error.to_string())))?;
+            self.set_up(line).map_err(|error| line.error(&one_line(&error.to_string())))?;
         }
         self.check_one_table(&script)?;
 
@@ -129,7 +126,7 @@ impl<'a> Stage<'a> {
             Some(line) if matches!(self.catalog.look_up(&mut self.player, &other), Ok(Lookup::Found(_))) => {
                 let session = &script.sessions[line.session];
                 let cause = format!("{session} would use {other}, but the set-up has created {created}");
-                Err(at(line, &format!("{cause}; give its setting to all sessions with --init-sql")))
+                Err(line.error(&format!("{cause}; give its setting to all sessions with --init-sql")))
             }
             _ => Ok(()),
         }
@@ -158,9 +155,4 @@ impl<'a> Stage<'a> {
 /// In SQLite, a savepoint begins a transaction too.
 fn may_begin(line: &Line) -> bool {
     matches!(line.statement, Statement::Begin { .. } | Statement::Savepoint(_))
-}
-
-/// An error about a line.
-pub(super) fn at(line: &Line, message: &str) -> String {
-    format!("line {}: {message}", line.number)
 }

@@ -1,5 +1,6 @@
 //! One statement of a script, and what its words tell even if its meaning is not known.
 
+use crate::expectation::is_error;
 use crate::statement::Statement;
 
 /// The verbs that act on the store's data, and leave their session as it is.
@@ -23,6 +24,15 @@ pub(crate) struct Line {
 }
 
 impl Line {
+    /// An error about it.
+    pub(crate) fn error(&self, message: &str) -> String {
+        format!("line {}: {message}", self.number)
+    }
+
+    pub(crate) fn expects_error(&self) -> bool {
+        self.expected.as_deref().is_some_and(is_error)
+    }
+
     /// Whether its first word is one of these.
     pub(crate) fn has_verb(&self, verbs: &[&str]) -> bool {
         words(&self.code).next().is_some_and(|verb| verbs.contains(&verb))
