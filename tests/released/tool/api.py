@@ -56,7 +56,7 @@ def depend(package: Json, release: Release) -> None:
     manifest = API / "Cargo.toml"
     text = manifest.read_text()
     name = package["name"]
-    known = tomllib.loads(text)["dependencies"].get(name, {})
+    known = tomllib.loads(text)["dev-dependencies"].get(name, {})
 
     folder = Path(package["manifest_path"]).parent.relative_to(release.source)
     path = known.get("path", os.path.relpath(ROOT / folder, API))

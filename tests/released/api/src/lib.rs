@@ -3,6 +3,7 @@
 //! `tests/released/add COMMIT` writes a file in `releases/`, with the uses that no other file has, and the features in the manifest.
 //! Nothing here runs.
 
+#![cfg(test)]
 #![allow(unused, deprecated, clippy::all, reason = "the uses are generated, and only compiled")]
 
 include!("prelude.rs");

@@ -1,0 +1,21 @@
+//! How much a generating test tries: a sample under `cargo test`, and its full count under `tests/all`.
+
+use std::env;
+use std::str::FromStr;
+
+/// Returns `sample` under `cargo test`, and `full` under `tests/all`.
+pub fn by_tier<T>(sample: T, full: T) -> T {
+    if env::var_os("TRIBUNAL_FULL").is_some() { full } else { sample }
+}
+
+/// The number of cases to generate. It is chosen as in [`by_tier`], unless `TRIBUNAL_CASES` sets it.
+///
+/// # Panics
+///
+/// If that variable is not a number.
+pub fn cases<T: FromStr>(sample: T, full: T) -> T {
+    match env::var("TRIBUNAL_CASES") {
+        Ok(text) => text.parse().unwrap_or_else(|_| panic!("TRIBUNAL_CASES is {text:?}: write a number")),
+        Err(_) => by_tier(sample, full),
+    }
+}
