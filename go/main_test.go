@@ -2,7 +2,6 @@ package tribunal_test
 
 import (
 	"bytes"
-	"flag"
 	"fmt"
 	"io"
 	"os"
@@ -29,22 +28,10 @@ var program = func() string {
 	return path
 }()
 
-const noProgram = "SKIPPED: no program tribunal, neither in the variable TRIBUNAL nor in PATH"
-
-func TestMain(m *testing.M) {
-	flag.Parse()
-	if only := flag.Lookup("test.run"); program == "" && only.Value.String() == "" {
-		// Examples cannot skip themselves.
-		fmt.Fprintln(os.Stderr, noProgram)
-		only.Value.Set("^Test")
-	}
-	os.Exit(m.Run())
-}
-
 func needProgram(t *testing.T) {
 	t.Helper()
 	if program == "" {
-		t.Skip(noProgram)
+		t.Fatal("install tribunal: it is neither in the variable TRIBUNAL nor in PATH")
 	}
 }
 

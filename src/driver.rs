@@ -63,7 +63,7 @@ use threads::Threads;
 /// use tribunal::Driver;
 /// use tribunal::spec::{Stack, StackOp};
 ///
-/// Driver::new(Stack::new()).run(Mutex::<Vec<u64>>::default, |stack, op| match op {
+/// Driver::new(Stack::new()).seed(1).scenarios(10).run(Mutex::<Vec<u64>>::default, |stack, op| match op {
 ///     StackOp::Push { value } => { stack.lock().unwrap().push(value); None }
 ///     StackOp::Pop => stack.lock().unwrap().pop(),
 /// });
@@ -260,7 +260,7 @@ impl<S: SequentialSpec<Op: 'static, Ret: 'static>> Driver<S> {
     /// use tribunal::spec::{Channel, ChannelOp::*, ChannelRet::*};
     /// use tribunal::{Driver, Role};
     ///
-    /// Driver::new(Channel::bounded(2)).scenarios(10).run_roles(|| {
+    /// Driver::new(Channel::bounded(2)).seed(1).scenarios(10).run_roles(|| {
     ///     let (sender, receiver) = std::sync::mpsc::sync_channel(2);
     ///     let senders = Role::new([sender.clone(), sender], |op| matches!(op, Send { .. }), |sender, op| match op {
     ///         Send { value } => sender.send(value).map_or(Closed, |()| Sent),

@@ -256,7 +256,7 @@ mod tests {
 
     fn ended(handle: &StopHandle) -> Option<Stop> {
         let begin = Instant::now();
-        while handle.stopped().is_none() && begin.elapsed() < Duration::from_secs(5) {
+        while handle.stopped().is_none() && begin.elapsed() < Duration::from_secs(60) {
             std::thread::sleep(POLL);
         }
         handle.stopped()
@@ -264,6 +264,7 @@ mod tests {
 
     #[test]
     #[cfg(target_os = "linux")]
+    #[ignore = "slow: waits for memory to be freed"]
     fn too_much_memory_ends_the_work() {
         let watchdog = Watchdog::start(Some(1), Duration::MAX);
         let handle = watchdog.stop_handle();
@@ -272,6 +273,7 @@ mod tests {
     }
 
     #[test]
+    #[ignore = "slow: waits for several polls"]
     fn work_within_its_limits_goes_on() {
         let watchdog = Watchdog::start(Some(u64::MAX), Duration::MAX);
         let handle = watchdog.stop_handle();

@@ -18,7 +18,7 @@ use std::ops::Range;
 ///     .parallel(1, [StackOp::Pop])
 ///     .parallel(2, [StackOp::Pop]);
 ///
-/// Driver::new(Stack::new()).scenario(two_pops).run(Mutex::<Vec<u64>>::default, |stack, op| match op {
+/// Driver::new(Stack::new()).seed(1).scenario(two_pops).run(Mutex::<Vec<u64>>::default, |stack, op| match op {
 ///     StackOp::Push { value } => { stack.lock().unwrap().push(value); None }
 ///     StackOp::Pop => stack.lock().unwrap().pop(),
 /// });

@@ -4,6 +4,7 @@ use crate::support::{CONSISTENT, VIOLATED, folder, objects, run_in, slow, timele
 use std::path::Path;
 use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
+use tribunal_tiers::cases;
 
 /// Some easy histories, and one that no test waits for.
 fn mixed() -> tempfile::TempDir {
@@ -22,13 +23,15 @@ fn told(out: &str) -> Vec<String> {
 }
 
 #[test]
+#[ignore = "slow: waits for a timeout"]
 fn a_hard_history_is_judged_last_and_none_is_lost() {
     let folder = mixed();
     let files = ["a-hard.jsonl", "b.jsonl", "many.jsonl", "z.jsonl"];
+    // Each first attempt is long enough for an easy history on a busy machine.
     for limits in [
-        &["--timeout", "20ms", "--retry-unknown", "2"][..],
-        &["--total-timeout", "1s"],
-        &["--total-timeout", "1s", "--timeout", "50ms", "--retry-unknown", "1", "--memory", "256MiB"],
+        &["--timeout", "200ms", "--retry-unknown", "2"][..],
+        &["--total-timeout", "2s"],
+        &["--total-timeout", "2s", "--timeout", "200ms", "--retry-unknown", "1", "--memory", "256MiB"],
     ] {
         let ran = run_in(folder.path(), &[&["check", "--format", "jsonl"], limits, &files].concat());
         let histories = told(&ran.out);
@@ -39,11 +42,11 @@ fn a_hard_history_is_judged_last_and_none_is_lost() {
     let begin = Instant::now();
     let ran = run_in(
         folder.path(),
-        &[&["check", "--format", "jsonl", "--threads", "1", "--total-timeout", "1s"][..], &files].concat(),
+        &[&["check", "--format", "jsonl", "--threads", "1", "--total-timeout", "4s"][..], &files].concat(),
     );
     let took = begin.elapsed().as_secs_f64() * 1e3;
     let times: f64 = objects(&ran.out).iter().map(|result| result["elapsed_ms"].as_f64().unwrap()).sum();
-    assert!(times <= took && times > 600.0, "{times} ms of {took}");
+    assert!(times <= took && times > 0.6 * took, "{times} ms of {took}");
     // Once the time is up, unread input is reported too.
     let ran = run_in(
         folder.path(),
@@ -55,6 +58,7 @@ fn a_hard_history_is_judged_last_and_none_is_lost() {
 
 /// A history that a shard checks again still keeps its position.
 #[test]
+#[ignore = "slow: waits for a timeout"]
 fn shards_with_hard_histories_are_the_whole_run() {
     let folder = mixed();
     let files = ["a-hard.jsonl", "b.jsonl", "many.jsonl", "z.jsonl"];
@@ -81,6 +85,7 @@ fn batch(folder: &Path) {
 
 /// Killed at any moment, with `kill -9`, and started again: the same bytes as a run that nobody disturbed.
 #[test]
+#[ignore = "slow: waits for the moments at which it kills"]
 fn a_run_that_was_killed_goes_on_from_its_checkpoint() {
     let folder = folder(&[("bad.jsonl", VIOLATED)]);
     batch(folder.path());
@@ -92,7 +97,7 @@ fn a_run_that_was_killed_goes_on_from_its_checkpoint() {
         let mut again = args.to_vec();
         again.extend(["--format", format, "--checkpoint", &checkpoint, "--every", "1ms", "."]);
         // The number of kills: as many as requested, or few enough for daily runs.
-        let kills = std::env::var("TRIBUNAL_CASES").map_or(3, |cases| cases.parse().unwrap_or(3).min(1000));
+        let kills = cases(1_u64, 3).min(1000);
         for kill in 0..kills {
             let mut run = Command::new(env!("CARGO_BIN_EXE_tribunal"));
             let run = run.args(&again).current_dir(folder.path()).stdout(Stdio::null()).stderr(Stdio::null());
@@ -138,9 +143,10 @@ fn searching(more: &[&'static str]) -> Vec<&'static str> {
 /// One long search, stopped at random moments by `kill -9` or a gentler signal. It continues from its saved state and prints the
 /// same bytes.
 #[test]
+#[ignore = "slow: waits for the moments at which it kills"]
 fn a_search_that_was_killed_goes_on_from_what_it_knew() {
     // The number of moments: as many as requested, or few enough for daily runs, which also use a shorter search.
-    let kills = std::env::var("TRIBUNAL_CASES").map_or(2, |cases| cases.parse().unwrap_or(2).min(1000));
+    let kills = cases(2_u32, 2).min(1000);
     let folder = folder(&[("hard.jsonl", &hard(if kills > 2 { 9 } else { 8 }))]);
     let begin = Instant::now();
     let whole = run_in(folder.path(), &searching(&[]));
@@ -163,7 +169,8 @@ fn a_search_that_was_killed_goes_on_from_what_it_knew() {
             if kill % 2 == 0 {
                 run.kill().unwrap();
             } else {
-                let _ = Command::new("kill").arg(run.id().to_string()).status();
+                #[cfg(unix)]
+                crate::support::send_signal(&run, rustix::process::Signal::TERM);
             }
             run.wait().unwrap();
         }

@@ -1,6 +1,6 @@
 //! The forms that CI systems read: JUnit, annotations of GitHub, JSON by its schema.
 
-use crate::support::{CONSISTENT, UNTIMED, VIOLATED, folder, objects, run_in, slow};
+use crate::support::{CONSISTENT, NO_TIME, UNTIMED, VIOLATED, folder, objects, run_in, slow};
 use quick_xml::events::{BytesStart, Event};
 use serde_json::Value;
 use std::path::Path;
@@ -10,8 +10,11 @@ const NASTY: &str = r#"{"process":"]]><x>&\u0001\n::error::%0A","f":"write","key
 {"process":"q","f":"read","key":"k\"'","value":"::set-env name=X::%\r\n","start":12,"end":14}
 "#;
 
-const FILES: [&str; 6] =
-    ["good.jsonl", "bad.jsonl", "untimed.jsonl", "junk.jsonl", "nasty.jsonl", "slow.jsonl"];
+/// The files that get their results without a limit.
+const FILES: [&str; 5] = ["good.jsonl", "bad.jsonl", "untimed.jsonl", "junk.jsonl", "nasty.jsonl"];
+
+/// Adds a history that runs out of time. The others have time enough on a busy machine.
+const WITH_SLOW: &[&str] = &["slow.jsonl", "--timeout", "500ms"];
 
 fn files() -> tempfile::TempDir {
     let folder = folder(&[
@@ -26,10 +29,16 @@ fn files() -> tempfile::TempDir {
 }
 
 fn run(folder: &Path, format: &str, more: &[&str]) -> String {
-    let models = ["check", "-m", "linearizable,sequential", "--timeout", "150ms", "--format", format];
-    let ran = run_in(folder, &[&models[..], more, &FILES].concat());
+    let models = ["check", "-m", "linearizable,sequential", "--format", format];
+    let ran = run_in(folder, &[&models[..], &FILES, more].concat());
     assert_eq!(ran.code, 1, "{}", ran.err);
     ran.out
+}
+
+/// The report of two unknown verdicts, which `fail` or `warn`.
+fn unknowns(folder: &Path, format: &str, meaning: &str) -> String {
+    let check = ["check", "-m", "linearizable,sequential", "--timeout", NO_TIME, "slow.jsonl"];
+    run_in(folder, &[&check[..], &["--format", format, "--unknown", meaning]].concat()).out
 }
 
 /// An element's attributes by name.
@@ -62,42 +71,77 @@ fn cases(xml: &str) -> Vec<(String, String, Option<String>)> {
     }
 }
 
+/// The test cases of [`FILES`], and then those of the slow history, which end as `slow`.
+fn expected(slow: &str) -> [(String, String, Option<String>); 12] {
+    let rows = [
+        ("good.jsonl", "linearizable", ""),
+        ("good.jsonl", "sequential", ""),
+        ("bad.jsonl", "linearizable", "failure"),
+        ("bad.jsonl", "sequential", ""),
+        ("untimed.jsonl", "linearizable", "error"),
+        ("untimed.jsonl", "sequential", ""),
+        ("junk.jsonl", "linearizable", "error"),
+        ("junk.jsonl", "sequential", "error"),
+        ("nasty.jsonl", "linearizable", "failure"),
+        ("nasty.jsonl", "sequential", "failure"),
+        ("slow.jsonl", "linearizable", slow),
+        ("slow.jsonl", "sequential", slow),
+    ];
+    let ended = |how: &str| (!how.is_empty()).then(|| how.to_owned());
+    // Jenkins cuts names of classes at their last dot.
+    rows.map(|(class, name, how)| (class.replace('.', "_"), name.to_owned(), ended(how)))
+}
+
 #[test]
 fn junit_has_a_case_for_each_history_and_model() {
     let folder = files();
-    let expected = |slow: &str| {
-        let rows = [
-            ("good.jsonl", "linearizable", ""),
-            ("good.jsonl", "sequential", ""),
-            ("bad.jsonl", "linearizable", "failure"),
-            ("bad.jsonl", "sequential", ""),
-            ("untimed.jsonl", "linearizable", "error"),
-            ("untimed.jsonl", "sequential", ""),
-            ("junk.jsonl", "linearizable", "error"),
-            ("junk.jsonl", "sequential", "error"),
-            ("nasty.jsonl", "linearizable", "failure"),
-            ("nasty.jsonl", "sequential", "failure"),
-            ("slow.jsonl", "linearizable", slow),
-            ("slow.jsonl", "sequential", slow),
-        ];
-        let ended = |how: &str| (!how.is_empty()).then(|| how.to_owned());
-        // Jenkins cuts names of classes at their last dot.
-        rows.map(|(class, name, how)| (class.replace('.', "_"), name.to_owned(), ended(how)))
-    };
     let xml = run(folder.path(), "junit", &[]);
-    assert_eq!(cases(&xml), expected("error"));
-    assert!(xml.contains(r#"<testsuites name="tribunal" tests="12" failures="3" errors="5""#), "{xml}");
+    assert!(xml.contains(r#"<testsuites name="tribunal" tests="10" failures="3" errors="3""#), "{xml}");
     assert!(xml.contains("line 3 ✗ P1 read 1 from x (should be 2)"), "the text for people: {xml}");
-    let lenient = run(folder.path(), "junit", &["--unknown", "warn"]);
-    assert_eq!(cases(&lenient), expected("skipped"));
-    valid_junit(&xml);
-    valid_junit(&lenient);
+    for (meaning, ending) in [("fail", "error"), ("warn", "skipped")] {
+        assert_eq!(
+            [cases(&xml), cases(&unknowns(folder.path(), "junit", meaning))].concat(),
+            expected(ending)
+        );
+    }
 }
 
-/// Validates against the schemas in tests/data, ours and the one that Jenkins uses, if `xmllint` is installed.
-fn valid_junit(xml: &str) {
-    valid_by("junit.xsd", xml);
-    valid_by("junit-10.xsd", xml);
+#[test]
+#[ignore = "slow: waits for a timeout"]
+fn unknown_verdicts_are_counted_among_the_others() {
+    let (validator, folder) = (validator(), files());
+    let run = |format, more: &[&str]| run(folder.path(), format, &[WITH_SLOW, more].concat());
+
+    let xml = run("junit", &[]);
+    assert_eq!(cases(&xml), expected("error"));
+    assert!(xml.contains(r#"<testsuites name="tribunal" tests="12" failures="3" errors="5""#), "{xml}");
+    assert_eq!(cases(&run("junit", &["--unknown", "warn"])), expected("skipped"));
+
+    let out = run("github", &[]);
+    let (commands, plain): (Vec<&str>, Vec<&str>) = out.lines().partition(|line| line.starts_with("::"));
+    assert_eq!((commands.len(), plain), (8, vec!["tribunal: 4 of 12 verdicts are good"]), "{out}");
+
+    for more in [&[][..], &["--certificates", "none"]] {
+        let array: Value = serde_json::from_str(&run("json", more)).unwrap();
+        assert_eq!(array.as_array().unwrap().len(), 12);
+        valid(&validator, &array);
+    }
+}
+
+/// The schemas are in tests/data: ours, and the one that Jenkins uses.
+#[test]
+#[ignore = "needs xmllint"]
+fn junit_is_valid_by_its_schemas() {
+    let folder = files();
+    run_in(folder.path(), &["check", "--format", "jsonl", "-o", "results", "bad.jsonl"]);
+    for xml in [
+        run(folder.path(), "junit", WITH_SLOW),
+        run(folder.path(), "junit", &[WITH_SLOW, &["--unknown", "warn"]].concat()),
+        run_in(folder.path(), &["certify", "--format", "junit", "bad.jsonl", "results"]).out,
+    ] {
+        valid_by("junit.xsd", &xml);
+        valid_by("junit-10.xsd", &xml);
+    }
 }
 
 fn valid_by(schema: &str, xml: &str) {
@@ -107,11 +151,9 @@ fn valid_by(schema: &str, xml: &str) {
         .args(["--nonet", "--noout", "--schema"])
         .arg(schema)
         .arg(folder.path().join("junit.xml"))
-        .output();
-    match output {
-        Ok(output) => assert!(output.status.success(), "{}\n{xml}", String::from_utf8_lossy(&output.stderr)),
-        Err(_) => eprintln!("NOT TESTED: JUnit by its schema, because there is no `xmllint` here"),
-    }
+        .output()
+        .expect("install xmllint");
+    assert!(output.status.success(), "{}\n{xml}", String::from_utf8_lossy(&output.stderr));
 }
 
 #[test]
@@ -119,14 +161,14 @@ fn github_has_an_annotation_for_each_fault() {
     let folder = files();
     let out = run(folder.path(), "github", &[]);
     let (commands, plain): (Vec<&str>, Vec<&str>) = out.lines().partition(|line| line.starts_with("::"));
-    assert_eq!(plain, ["tribunal: 4 of 12 verdicts are good"]);
-    assert_eq!(commands.len(), 8, "{out}");
+    assert_eq!(plain, ["tribunal: 4 of 10 verdicts are good"]);
+    assert_eq!(commands.len(), 6, "{out}");
     let bad = "::error file=bad.jsonl,line=3,title=bad.jsonl%3A linearizable%3A violated::  P1";
     assert!(commands[0].starts_with(bad), "{out}");
     assert!(commands[0].contains("%0A") && commands[0].contains("━read 1━"), "it has the picture: {out}");
     assert!(out.contains("::error file=junk.jsonl,line=1,col=18,title="), "{out}");
     assert!(!out.contains("\n::set-env") && !out.contains('\r') && !out.contains('\u{1b}'), "{out}");
-    let lenient = run(folder.path(), "github", &["--unknown", "warn"]);
+    let lenient = unknowns(folder.path(), "github", "warn");
     assert_eq!(lenient.matches("::warning file=slow.jsonl,").count(), 2, "{lenient}");
 }
 
@@ -148,12 +190,12 @@ pub(crate) fn valid(validator: &jsonschema::Validator, value: &Value) {
 fn results_are_valid_by_the_published_schema() {
     let (validator, folder) = (validator(), files());
     for more in [&[][..], &["--certificates", "none"]] {
-        let lines = run(folder.path(), "jsonl", more);
+        let lines = run(folder.path(), "jsonl", more) + &unknowns(folder.path(), "jsonl", "fail");
         for result in objects(&lines) {
             valid(&validator, &result);
         }
         let array: Value = serde_json::from_str(&run(folder.path(), "json", more)).unwrap();
-        assert_eq!(array.as_array().unwrap().len(), 12);
+        assert_eq!(array.as_array().unwrap().len(), 10);
         valid(&validator, &array);
     }
     std::fs::write(folder.path().join("results"), run(folder.path(), "jsonl", &[])).unwrap();
@@ -165,7 +207,7 @@ fn results_are_valid_by_the_published_schema() {
 #[test]
 fn certificates_of_all_models_are_valid() {
     let (validator, folder) = (validator(), folder(&[]));
-    for litmus in tribunal_corpus::litmus::litmus() {
+    for litmus in tribunal_corpus::litmus::litmus().step_by(tribunal_tiers::by_tier(24, 1)) {
         let litmus = litmus.expect("a litmus history");
         let name = litmus.path.replace('/', "-");
         let file = std::fs::File::create(folder.path().join(format!("{name}.jsonl"))).unwrap();
@@ -257,7 +299,6 @@ fn certificates_are_test_cases_too() {
     let ran = run_in(folder.path(), &["certify", "--format", "junit", "bad.jsonl", "results"]);
     assert_eq!(ran.code, 0, "{}", ran.err);
     assert_eq!(cases(&ran.out), [("bad_jsonl".to_owned(), "linearizable".to_owned(), None)]);
-    valid_junit(&ran.out);
     let ran = run_in(folder.path(), &["certify", "--format", "github", "good.jsonl", "results"]);
     assert!(ran.code != 0 && ran.out.starts_with("::error file=good.jsonl,"), "{}", ran.out);
 }

@@ -1,6 +1,6 @@
 //! Exit codes: each, and which comes first.
 
-use crate::support::{CONSISTENT, UNTIMED, VIOLATED, folder, run_in, slow, tribunal};
+use crate::support::{CONSISTENT, NO_TIME, UNTIMED, VIOLATED, folder, run_in, slow, tribunal};
 use assert_cmd::Command;
 
 const FILES: &[(&str, &str)] = &[
@@ -96,17 +96,23 @@ fn no_operations_is_4() {
 
 #[test]
 fn unknown_is_3_or_a_warning() {
-    let folder = folder(&[("hard.jsonl", &slow()), ("bad.jsonl", VIOLATED), ("junk.jsonl", "[")]);
+    let folder = folder(&[("hard.jsonl", &slow()), ("junk.jsonl", "[")]);
     let run = |args: &[&str]| run_in(folder.path(), args);
-    let ran = run(&["check", "--timeout", "1ms", "--format", "jsonl", "hard.jsonl"]);
+    let ran = run(&["check", "--timeout", NO_TIME, "--format", "jsonl", "hard.jsonl"]);
     assert_eq!(ran.code, 3, "{}{}", ran.out, ran.err);
     assert!(ran.out.contains("\"verdict\":\"unknown\"") && ran.out.contains("\"reason\":\"timeout\""));
-    let ran = run(&["check", "--timeout", "1ms", "--unknown", "warn", "hard.jsonl"]);
+    let ran = run(&["check", "--timeout", NO_TIME, "--unknown", "warn", "hard.jsonl"]);
     assert_eq!(ran.code, 0, "{}{}", ran.out, ran.err);
     assert!(ran.out.contains("UNKNOWN") && ran.err.contains("warning: 1 verdict is unknown"), "{}", ran.err);
-    // Time enough for two operations on a machine that is busy.
-    assert_eq!(run(&["check", "--timeout", "500ms", "hard.jsonl", "bad.jsonl"]).code, 1);
-    assert_eq!(run(&["check", "--timeout", "1ms", "hard.jsonl", "junk.jsonl"]).code, 2);
+    assert_eq!(run(&["check", "--timeout", NO_TIME, "hard.jsonl", "junk.jsonl"]).code, 2);
+}
+
+#[test]
+#[ignore = "slow: waits for a timeout"]
+fn violated_comes_before_unknown() {
+    let folder = folder(&[("hard.jsonl", &slow()), ("bad.jsonl", VIOLATED)]);
+    // Time enough for three operations on a machine that is busy.
+    assert_eq!(run_in(folder.path(), &["check", "--timeout", "1s", "hard.jsonl", "bad.jsonl"]).code, 1);
 }
 
 #[test]

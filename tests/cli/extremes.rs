@@ -4,6 +4,7 @@
 use crate::support::{folder, objects, run_in};
 use serde_json::Value;
 use tribunal::SpecKind;
+use tribunal_tiers::by_tier;
 
 const EXTREMES: [i64; 6] = [i64::MIN, i64::MIN + 1, 1 << 32, 1 << 62, i64::MAX - 1, i64::MAX];
 
@@ -43,7 +44,7 @@ fn no_data_type_overflows() {
         let lines = objects(&run_in(folder.path(), &["generate", "--spec", kind.name(), "-n", "8"]).out);
         let Some(last_time) = lines.iter().filter_map(|line| line["end"].as_i64()).max() else { continue };
 
-        for seed in 0..8 {
+        for seed in 0..by_tier(2, 8) {
             let history: String =
                 lines.iter().map(|line| exaggerated(line.clone(), last_time, seed)).collect();
             std::fs::write(folder.path().join(format!("{kind}-{seed}.jsonl")), history).unwrap();

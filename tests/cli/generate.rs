@@ -1,6 +1,7 @@
 //! `generate`: its histories match its options.
 
 use crate::support::{folder, objects, run_in};
+use tribunal_tiers::by_tier;
 
 #[test]
 fn isolation_levels_have_transactions() {
@@ -30,10 +31,11 @@ fn isolation_levels_have_transactions() {
 fn transactions_whose_values_repeat_are_judged() {
     let folder = folder(&[]);
     let run = |args: &[&str]| run_in(folder.path(), args);
+    let size = by_tier("100", "1000");
     let levels = ["linearizable", "sequential", "strict-serializable", "serializable", "snapshot-isolation"];
     for (values, keys, info) in [("5", "5", "0"), ("100", "100", "0"), ("100", "100", "0.02")] {
         let args =
-            ["generate", "--spec", "multi-register", "-n", "1000", "-p", "8", "--seed", "3", "-o", "a.jsonl"];
+            ["generate", "--spec", "multi-register", "-n", size, "-p", "8", "--seed", "3", "-o", "a.jsonl"];
         let more = ["--values", values, "-k", keys, "--info", info];
         assert_eq!(run(&[&args[..], &more].concat()).code, 0);
         for level in levels {

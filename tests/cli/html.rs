@@ -1,5 +1,4 @@
-//! The page of `--format html`: its bounds and escapes, and how it behaves in a browser (headless Chromium; where there is
-//! none those tests say so loudly and test nothing).
+//! The page of `--format html`: its bounds and escapes, and how it behaves in a browser (headless Chromium).
 
 mod browser;
 mod clients;
@@ -41,6 +40,7 @@ fn no_text_of_a_history_becomes_markup() {
 }
 
 #[test]
+#[ignore = "slow: only large inputs reach the limit"]
 fn a_page_is_bounded_whatever_the_histories_hold() {
     const LIMIT: usize = 2_000_000;
     let wide = "<&'\\\"\u{fffd}".repeat(60);
@@ -99,8 +99,9 @@ fn sound(tab: &mut Tab<'_>) {
 }
 
 #[test]
+#[ignore = "needs chromium"]
 fn a_person_can_use_it() {
-    let Some(mut browser) = Browser::start() else { return };
+    let mut browser = Browser::start();
     let folder = folder(&[]);
     let args = ["generate", "-n", "3000", "-k", "3", "--violation", "stale-read", "-o", "h.jsonl"];
     assert_eq!(run_in(folder.path(), &args).code, 0);
@@ -174,8 +175,9 @@ fn a_person_can_use_it() {
 }
 
 #[test]
+#[ignore = "needs chromium"]
 fn hostile_text_and_many_histories_do_no_harm_in_a_browser() {
-    let Some(mut browser) = Browser::start() else { return };
+    let mut browser = Browser::start();
     let many: String = (0..30)
         .map(|i| format!("{{\"history\":\"{NASTY}{i}\"}}\n{}", if i == 20 { VIOLATED } else { CONSISTENT }))
         .collect();

@@ -1,5 +1,4 @@
-//! Runs the examples of `docs/other-languages.md`, and the tests of the Go module and of the JVM files. If a language is not
-//! installed, its tests are skipped with a clear notice.
+//! Runs the examples of `docs/other-languages.md`, and the tests of the Go module and of the JVM files.
 
 use std::io::Write;
 use std::path::{Path, PathBuf};
@@ -21,37 +20,22 @@ fn path() -> std::ffi::OsString {
     std::env::join_paths([own].into_iter().chain(std::env::split_paths(&others))).expect("a path")
 }
 
-/// Whether a command runs that every installation of a language has; says so if not.
-fn is_installed(command: &[&str]) -> bool {
-    let asked = Command::new(command[0])
-        .args(&command[1..])
-        .stdin(Stdio::null())
-        .stdout(Stdio::null())
-        .stderr(Stdio::null())
-        .status();
-    let is_there = asked.is_ok_and(|status| status.success());
-    if !is_there {
-        _ = writeln!(std::io::stderr(), "\nSKIPPED: there is no {}\n", command[0]);
-    }
-    is_there
+/// Runs a command of another language's tools.
+fn output_of(command: &mut Command) -> Output {
+    command.output().unwrap_or_else(|error| panic!("install {}: {error}", command.get_program().display()))
 }
 
-/// Runs a snippet; `None` if there is nothing to run it with.
-fn run(language: &str, file: &str, interpreter: &str) -> Option<Output> {
-    if !is_installed(&[interpreter, "--version"]) {
-        return None;
-    }
+/// Runs a snippet.
+fn run(language: &str, file: &str, interpreter: &str) -> Output {
     let directory = PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join(format!("snippet-{language}"));
     std::fs::create_dir_all(&directory).unwrap();
     std::fs::write(directory.join(file), snippet(language)).unwrap();
-    let output =
-        Command::new(interpreter).arg(file).current_dir(&directory).env("PATH", path()).output().unwrap();
-    Some(output)
+    output_of(Command::new(interpreter).arg(file).current_dir(&directory).env("PATH", path()))
 }
 
 /// First a yes, then a no.
 fn gives_both_verdicts(language: &str, file: &str, interpreter: &str) {
-    let Some(output) = run(language, file, interpreter) else { return };
+    let output = run(language, file, interpreter);
     let (out, err) = (String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr));
     assert!(output.status.success(), "{out}{err}");
     let mut lines = out.lines();
@@ -60,38 +44,45 @@ fn gives_both_verdicts(language: &str, file: &str, interpreter: &str) {
 }
 
 #[test]
+#[ignore = "needs python3"]
 fn python() {
     gives_both_verdicts("python", "check.py", "python3");
 }
 
 #[test]
+#[ignore = "needs node"]
 fn node() {
     gives_both_verdicts("javascript", "check.js", "node");
 }
 
-/// Runs the tests of a folder with this program; `asked` shows whether the language is installed.
-fn tests_of(folder: &str, asked: &[&str], command: &[&str]) {
-    if !is_installed(asked) {
-        return;
-    }
-    let output = Command::new(command[0])
-        .args(&command[1..])
-        .current_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join(folder))
-        .env("TRIBUNAL", env!("CARGO_BIN_EXE_tribunal"))
-        .output()
-        .unwrap();
+/// Runs the tests of a folder with this program.
+fn tests_of(folder: &str, command: &[&str]) {
+    let output = output_of(
+        Command::new(command[0])
+            .args(&command[1..])
+            .current_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join(folder))
+            .env("TRIBUNAL", env!("CARGO_BIN_EXE_tribunal")),
+    );
     let (out, err) = (String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr));
     assert!(output.status.success(), "{out}{err}");
 }
 
 #[test]
+#[ignore = "needs go"]
 fn go() {
-    tests_of("go", &["go", "version"], &["go", "test", "./..."]);
+    tests_of("go", &["go", "test", "./..."]);
 }
 
 #[test]
-fn java_and_clojure() {
-    tests_of("jvm", &["javac", "--version"], &["./test"]);
+#[ignore = "needs java, javac, bash, awk, grep, sed"]
+fn java() {
+    tests_of("jvm", &["bash", "./test", "java"]);
+}
+
+#[test]
+#[ignore = "needs clojure, java, bash, awk"]
+fn clojure() {
+    tests_of("jvm", &["bash", "./test", "clojure"]);
 }
 
 #[test]

@@ -1,13 +1,19 @@
 //! Threads, memory, signals.
 
-use crate::support::{VIOLATED, folder, run_in, slow, timeless};
+#[cfg(unix)]
+mod signals;
+
+use crate::support::{folder, run_in, slow, timeless};
 use rayon::prelude::*;
 use tribunal::{Function, Model, SpecKind};
+use tribunal_tiers::by_tier;
 
 #[test]
 fn the_same_bytes_at_any_number_of_threads() {
     let folder = folder(&[]);
-    for (i, spec) in ["register", "queue", "stack", "set", "counter", "mutex"].iter().enumerate() {
+    for (i, spec) in
+        ["register", "queue", "stack", "set", "counter", "mutex"].iter().enumerate().take(by_tier(2, 6))
+    {
         for violation in ["thin-air", "stale-read", "duplicate-removal", "double-hold", ""] {
             let name = format!("{spec}-{violation}.jsonl");
             let seed = i.to_string();
@@ -29,10 +35,10 @@ fn the_same_bytes_at_any_number_of_threads() {
     };
     for format in ["jsonl", "human"] {
         let one = report(format, "1");
-        assert!(one.1.lines().count() > 30, "{}", one.1);
+        assert!(one.1.lines().count() > by_tier(10, 30), "{}", one.1);
         // Where a heading is broken into lines depends on how many digits its time has.
         let words = |text: &str| text.split_whitespace().map(str::to_owned).collect::<Vec<_>>();
-        for threads in ["2", "8"] {
+        for threads in by_tier(&["8"][..], &["2", "8"]) {
             let other = report(format, threads);
             assert_eq!((other.0, words(&other.1)), (one.0, words(&one.1)), "{threads} threads");
         }
@@ -41,6 +47,7 @@ fn the_same_bytes_at_any_number_of_threads() {
 
 #[test]
 #[cfg(target_os = "linux")]
+#[ignore = "slow: the program waits for memory to be freed"]
 fn too_little_memory_is_unknown() {
     let folder = folder(&[]);
     run_in(folder.path(), &["generate", "-n", "2000", "-o", "a.jsonl"]);
@@ -51,6 +58,7 @@ fn too_little_memory_is_unknown() {
 
 /// The input never ends, so only a limit can.
 #[test]
+#[ignore = "slow: waits for a timeout"]
 fn reading_ends_at_the_timeout() {
     struct Endless(usize);
 
@@ -80,32 +88,6 @@ fn reading_ends_at_the_timeout() {
     }
 }
 
-/// A reader that waits for more is left behind.
-#[test]
-#[cfg(unix)]
-fn a_signal_ends_in_unknown() {
-    for signal in ["INT", "TERM"] {
-        let script = format!(
-            "mkfifo fifo; sleep 20 > fifo 2> /dev/null & writer=$!; \"$0\" check --format jsonl fifo & \
-             main=$!; sleep 1; kill -{signal} $main; wait $main; code=$?; kill $writer; exit $code"
-        );
-        let folder = folder(&[]);
-        let output = std::process::Command::new("bash")
-            .current_dir(folder.path())
-            .args(["-c", &script, env!("CARGO_BIN_EXE_tribunal")])
-            .output()
-            .unwrap();
-        let out = String::from_utf8_lossy(&output.stdout);
-        assert_eq!(
-            output.status.code(),
-            Some(3),
-            "{signal}: {out}{}",
-            String::from_utf8_lossy(&output.stderr)
-        );
-        assert!(out.contains("\"reason\":\"interrupted\""), "{out}");
-    }
-}
-
 /// Histories of every data type that take long: few values, many clients, unknown outcomes. Some types have no hard histories,
 /// and some cannot have few values.
 fn hard(folder: &std::path::Path, operations: &str) -> Vec<(&'static str, String)> {
@@ -132,6 +114,7 @@ fn ends(folder: &std::path::Path, args: &[&str], reason: &str) {
 
 /// Every data type against the models of one order, each also with its progress saved.
 #[test]
+#[ignore = "slow: waits for a timeout"]
 fn every_data_type_keeps_a_limit_of_time() {
     let folder = folder(&[]);
     let histories = hard(folder.path(), "20000");
@@ -149,6 +132,7 @@ fn every_data_type_keeps_a_limit_of_time() {
 
 /// Every model, of registers and of transactions.
 #[test]
+#[ignore = "slow: waits for a timeout"]
 fn every_model_keeps_a_limit_of_time() {
     let folder = folder(&[]);
     let histories = hard(folder.path(), "3000");
@@ -164,6 +148,7 @@ fn every_model_keeps_a_limit_of_time() {
 
 /// Every command that checks histories.
 #[test]
+#[ignore = "slow: waits for a timeout"]
 fn every_command_keeps_a_limit_of_time() {
     let folder = folder(&[("slow.jsonl", &slow())]);
     let path = folder.path();
@@ -193,6 +178,7 @@ fn every_command_keeps_a_limit_of_time() {
 
 #[test]
 #[cfg(target_os = "linux")]
+#[ignore = "slow: waits for a timeout"]
 fn every_data_type_keeps_a_limit_of_memory() {
     let folder = folder(&[]);
     hard(folder.path(), "3000").par_iter().for_each(|(_, name)| {
@@ -207,11 +193,12 @@ fn every_data_type_keeps_a_limit_of_memory() {
 /// A process that the system gives no more memory says so.
 #[test]
 #[cfg(target_os = "linux")]
+#[ignore = "slow: waits for a timeout"]
 fn addresses_that_are_used_up_are_no_abort() {
     let folder = folder(&[]);
     hard(folder.path(), "30000");
     let script = "ulimit -v 400000; exec \"$0\" check -m sequential --timeout 5s --format jsonl queue.jsonl multi-register.jsonl";
-    let output = std::process::Command::new("bash")
+    let output = std::process::Command::new("sh")
         .current_dir(folder.path())
         .args(["-c", script, env!("CARGO_BIN_EXE_tribunal")])
         .output()
@@ -220,30 +207,4 @@ fn addresses_that_are_used_up_are_no_abort() {
         String::from_utf8_lossy(&output.stdout).into_owned() + &String::from_utf8_lossy(&output.stderr);
     assert!(output.status.code().is_some_and(|code| code <= 3), "{:?} {told}", output.status);
     assert_eq!(told.matches("\"verdict\"").count(), 2, "{told}");
-}
-
-/// A signal stops all running work, and the results up to then are reported.
-#[test]
-#[cfg(unix)]
-fn a_signal_ends_every_data_type() {
-    let folder = folder(&[("first.jsonl", VIOLATED)]);
-    hard(folder.path(), "3000").par_iter().for_each(|(_, name)| {
-        for (model, more) in [("linearizable", ""), ("sequential", "--checkpoint")] {
-            let script = format!(
-                "\"$0\" check -m {model} --format jsonl first.jsonl {name} ${{1:+$1 {name}.c}} & \
-                 main=$!; sleep 0.3; kill -TERM $main; wait $main"
-            );
-            let output = assert_cmd::Command::new("bash")
-                .current_dir(folder.path())
-                .args(["-c", &script, env!("CARGO_BIN_EXE_tribunal"), more])
-                .timeout(std::time::Duration::from_secs(60))
-                .output()
-                .unwrap();
-            let out = String::from_utf8_lossy(&output.stdout);
-            assert!(matches!(output.status.code(), Some(0 | 1 | 3)), "{model} {name}: {out}");
-            assert_eq!(out.lines().count(), 2, "{model} {name}: {out}");
-            let first = if model == "linearizable" { "violated" } else { "consistent" };
-            assert!(out.starts_with("{\"history\":\"first.jsonl\"") && out.contains(first), "{out}");
-        }
-    });
 }

@@ -7,7 +7,6 @@ use crate::support::{folder, objects, tribunal};
 use serde_json::Value;
 use std::io::{BufRead, BufReader, Write};
 use std::process::{Child, Command, Stdio};
-use std::time::{Duration, Instant};
 
 /// Two writes, then a read of the first, and more.
 const STALE: &str = r#"{"type":"invoke","process":0,"f":"write","value":1}
@@ -101,6 +100,12 @@ fn exit_codes_are_those_of_check() {
     assert_eq!(monitor(&[], &good).0, 0);
     assert_eq!(monitor(&[], "").0, 4);
     assert_eq!(monitor(&["--require-ops", "9"], &good).0, 4);
+}
+
+#[test]
+#[ignore = "slow: the program waits for memory to be freed"]
+fn too_little_memory_is_unknown() {
+    let good: String = (1..=6).map(|number| line(STALE, number)).collect();
     let (code, result) = result(&["--memory", "1KiB"], &good);
     assert_eq!((code, &result["verdict"]), (3, &Value::from("unknown")), "{result}");
     assert_eq!(result["reason"], "memory");
@@ -182,6 +187,19 @@ fn running(args: &[&str]) -> (Child, BufReader<std::process::ChildStdout>) {
     (child, out)
 }
 
+/// Four lines: a whole history, and the header of the next. Its result shows that the monitor has read what was written with it.
+const PREAMBLE: &str = r#"{"history":"preamble"}
+{"type":"invoke","process":0,"f":"read"}
+{"type":"ok","process":0,"f":"read","value":null}
+{"history":"main"}
+"#;
+
+fn wait_for_preamble(out: &mut impl BufRead) {
+    let mut result = String::new();
+    out.read_line(&mut result).expect("a result");
+    assert!(result.contains("#preamble"), "{result}");
+}
+
 #[test]
 fn it_tells_while_the_writer_goes_on() {
     // A process that reads what it has overwritten: all guarantees together forbid it, none of them alone does.
@@ -205,15 +223,15 @@ fn it_tells_while_the_writer_goes_on() {
 
 #[test]
 fn a_file_is_followed_as_it_grows() {
-    let folder = folder(&[("a.jsonl", &STALE[..40])]);
+    let folder = folder(&[("a.jsonl", &[PREAMBLE, &STALE[..40]].concat())]);
     let path = folder.path().join("a.jsonl");
     let (mut child, mut out) = running(&["--follow", path.to_str().expect("a name")]);
-    std::thread::sleep(Duration::from_millis(150));
+    wait_for_preamble(&mut out);
     let mut file = std::fs::OpenOptions::new().append(true).open(&path).expect("the file");
     file.write_all(&STALE.as_bytes()[40..]).expect("it grows");
     let mut told = String::new();
     out.read_line(&mut told).expect("a result");
-    assert!(told.contains("\"violated\"") && told.contains("line 8"), "{told}");
+    assert!(told.contains("\"violated\"") && told.contains("line 12"), "{told}");
     assert_eq!(child.wait().expect("it ends").code(), Some(1));
 }
 
@@ -286,16 +304,15 @@ fn initial_values_of_single_keys_are_known_when_the_key_is() {
 fn a_signal_ends_in_unknown() {
     let (mut child, mut out) = running(&[]);
     let mut input = child.stdin.take().expect("a pipe");
-    input.write_all(line(STALE, 1).as_bytes()).expect("it reads");
-    std::thread::sleep(Duration::from_millis(300));
-    let begin = Instant::now();
-    let killed = Command::new("kill").args(["-INT", &child.id().to_string()]).status().expect("kill");
-    assert!(killed.success());
+    input.write_all([PREAMBLE, &line(STALE, 1)].concat().as_bytes()).expect("it reads");
+    wait_for_preamble(&mut out);
+    crate::support::send_signal(&child, rustix::process::Signal::INT);
     let mut told = String::new();
     out.read_line(&mut told).expect("a result");
     assert!(told.contains("\"unknown\"") && told.contains("\"interrupted\""), "{told}");
     assert_eq!(child.wait().expect("it ends").code(), Some(3));
-    assert!(begin.elapsed() < Duration::from_secs(20), "it does not wait for the writer");
+    // The input was open all along, so it has not waited for the writer.
+    drop(input);
 }
 
 /// A write, then a read of it, each event with an index; the read was written down first.

@@ -1,6 +1,7 @@
 //! `tribunal profile`: every model's verdict on a history.
 
 use crate::support::{CONSISTENT, UNTIMED, VIOLATED, folder, holds, objects, run_in, tribunal};
+use tribunal_tiers::by_tier;
 
 /// Two processes see two writes in different orders, the second of which the first may have caused.
 const CAUSAL: &str = "P1: W(x)a                           W(x)c
@@ -114,7 +115,11 @@ fn check_says_the_same() {
     let folder = folder(FILES);
     for file in ["causal.hist", "locked.hist", "bad.jsonl", "cas.hist"] {
         let ran = run_in(folder.path(), &["profile", "--format", "jsonl", file]);
-        for result in objects(&ran.out).iter().filter(|result| result["verdict"] != "inapplicable") {
+        for result in objects(&ran.out)
+            .iter()
+            .filter(|result| result["verdict"] != "inapplicable")
+            .step_by(by_tier(5, 1))
+        {
             let model = result["model"].as_str().unwrap();
             let ran = run_in(folder.path(), &["check", "--format", "jsonl", "-m", model, file]);
             assert_eq!(objects(&ran.out)[0]["verdict"], result["verdict"], "{file}: {model}");

@@ -102,7 +102,7 @@ fn bad_input_is_exit_2_and_names_the_field() {
 
 #[test]
 fn a_timeout_ends_undecided_with_exit_3() {
-    let args = ["--shape", "hierarchy:3^5", "--timeout", "0.001ms"];
+    let args = ["--shape", "hierarchy:3^5", "--timeout", crate::support::NO_TIME];
     let (code, result) = json(&args, "");
     assert_eq!((code, &result["verdict"]), (3, &"undecided".into()));
     assert_eq!(result["checks"][0]["reason"], "timeout");

@@ -3,6 +3,7 @@
 use crate::support::{folder, objects, run_in};
 use serde_json::{Value, json};
 use std::path::Path;
+use tribunal_tiers::cases;
 use unicode_width::UnicodeWidthStr;
 
 const TEXTS: &[&str] = &[
@@ -118,7 +119,7 @@ fn every_text_is_text_in_every_report() {
         assert!(!ran.err.contains("panicked"), "{}", ran.err);
         ran
     };
-    for round in 0..15 {
+    for round in 0..cases(1, 15) {
         std::fs::write(folder.join("h.jsonl"), history(&mut dice)).unwrap();
         let check = |format: &str| run(&["check", "--format", format, "h.jsonl"], 1).out;
         let human = check("human");

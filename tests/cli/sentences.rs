@@ -15,6 +15,7 @@ use crate::support::objects;
 use claims::Recording;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
+use tribunal_tiers::{by_tier, cases};
 
 fn run(command: &str, input: String) -> Vec<Value> {
     let mut out = Vec::new();
@@ -61,7 +62,7 @@ fn spoil(ops: &mut [Value], random: &mut impl FnMut(usize) -> usize) {
 
 #[test]
 fn every_sentence_is_true_of_the_whole_recording() {
-    let cases = std::env::var("TRIBUNAL_CASES").map_or(16, |cases| cases.parse().unwrap());
+    let cases = cases(3, 16);
     let types = "register counter append-list set queue stack priority-queue mutex semaphore reentrant-mutex bag at-least-once ids growing-ids bank echo bounded-queue";
     let others = [
         (
@@ -82,8 +83,9 @@ fn every_sentence_is_true_of_the_whole_recording() {
                 state = state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
                 (state >> 33) as usize % below
             };
-            // Of a long history a report looks at a part only.
-            let is_long = seed % 24 == 0
+            // Of a long history a report looks at a part only. Those take too long for the sample.
+            let is_long = by_tier(false, true)
+                && seed % 24 == 0
                 && models.starts_with("lin")
                 && ["register", "counter", "queue", "mutex"].contains(&spec);
             let (size, models) = if is_long { (2_500, "linearizable") } else { (14, models) };
@@ -122,7 +124,7 @@ fn every_sentence_is_true_of_the_whole_recording() {
     }
     println!("{} sentences of {} kinds: {kinds:#?}", kinds.values().sum::<usize>(), kinds.len());
     assert!(wrong.is_empty(), "false, or of an unknown kind:\n{}", wrong.join("\n"));
-    assert!(kinds.len() >= 55);
+    assert!(kinds.len() >= by_tier(30, 55));
 }
 
 #[test]

@@ -1,6 +1,6 @@
 //! A run in several jobs, and the jobs' results as one.
 
-use crate::support::{CONSISTENT, VIOLATED, folder, objects, run_in, slow, timeless};
+use crate::support::{CONSISTENT, NO_TIME, VIOLATED, folder, objects, run_in, slow, timeless};
 use std::path::Path;
 
 /// A file of many histories, and some of one.
@@ -140,8 +140,7 @@ fn merged_results_have_every_form() {
 fn the_options_of_the_run_go_with_it() {
     let folder = folder(&[("slow.jsonl", &slow()), ("good.jsonl", CONSISTENT)]);
     let run = |options: &[&str], merge: &[&str]| {
-        // The good one has its verdict on a busy machine, too.
-        let timeout = if options[0] == "good.jsonl" { "10s" } else { "1ms" };
+        let timeout = if options[0] == "good.jsonl" { "1h" } else { NO_TIME };
         let args = ["check", "--timeout", timeout, "--format", "jsonl", "--shard", "1/1", "-o", "results"];
         run_in(folder.path(), &[&args, options].concat());
         run_in(folder.path(), &[&["merge", "results"], merge].concat()).code

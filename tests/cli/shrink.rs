@@ -128,7 +128,7 @@ fn exports() {
     }
 }
 
-/// Graphviz must read it. Without Graphviz, checks that its brackets close and that its edges join declared nodes.
+/// Checks that its brackets close and that its edges join declared nodes.
 fn graph(path: &Path) {
     let dot = std::fs::read_to_string(path).unwrap();
     assert!(dot.starts_with("digraph violation {\n") && dot.ends_with("}\n"), "{dot}");
@@ -159,8 +159,17 @@ fn graph(path: &Path) {
         let (from, to) = (ends.next().unwrap(), ends.next().unwrap().split(' ').next().unwrap());
         assert!(nodes.contains(&from) && nodes.contains(&to), "{edge}");
     }
-    match std::process::Command::new("dot").arg("-Tsvg").arg(path).output() {
-        Ok(output) => assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr)),
-        Err(_) => eprintln!("NOT TESTED: that Graphviz reads the graph, because there is no `dot` here"),
-    }
+}
+
+#[test]
+#[ignore = "needs dot"]
+fn graphviz_reads_the_graph() {
+    let folder = folder(&[("bad.jsonl", &padded())]);
+    let ran = run_in(folder.path(), &["shrink", "bad.jsonl", "--export", "dot=graph.dot"]);
+    assert_eq!(ran.code, 1, "{}", ran.err);
+
+    let mut dot = std::process::Command::new("dot");
+    let output =
+        dot.arg("-Tsvg").arg(folder.path().join("graph.dot")).output().expect("install dot (Graphviz)");
+    assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
 }

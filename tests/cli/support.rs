@@ -5,6 +5,12 @@ use serde_json::Value;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+/// Ends a test that hangs. A test that passes never waits for it.
+pub(crate) const DEADLINE: Duration = Duration::from_secs(120);
+
+/// A `--timeout` that is over before a check begins, so it gives `unknown` without a wait.
+pub(crate) const NO_TIME: &str = "0.001ms";
+
 /// Two writes and a read of the one that was replaced.
 pub(crate) const VIOLATED: &str = r#"{"process":0,"f":"write","key":"x","value":1,"start":0,"end":9}
 {"process":0,"f":"write","key":"x","value":2,"start":14,"end":25}
@@ -24,7 +30,7 @@ pub(crate) const UNTIMED: &str =
 /// The program with arguments and a settled environment.
 pub(crate) fn tribunal(args: &[&str]) -> Command {
     let mut command = Command::new(env!("CARGO_BIN_EXE_tribunal"));
-    command.args(args).timeout(Duration::from_secs(120));
+    command.args(args).timeout(DEADLINE);
     for name in ["NO_COLOR", "COLUMNS", "LC_ALL", "LC_CTYPE"] {
         command.env_remove(name);
     }
@@ -47,6 +53,12 @@ pub(crate) fn run_in(folder: &Path, args: &[&str]) -> Ran {
         out: String::from_utf8(output.stdout).expect("text"),
         err: String::from_utf8(output.stderr).expect("text"),
     }
+}
+
+/// Sends a signal to a child that has not been waited for.
+#[cfg(unix)]
+pub(crate) fn send_signal(child: &std::process::Child, signal: rustix::process::Signal) {
+    rustix::process::kill_process(rustix::process::Pid::from_child(child), signal).expect("the child exists");
 }
 
 /// A folder with these files.

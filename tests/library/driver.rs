@@ -4,6 +4,7 @@ mod code;
 mod crates;
 mod injected;
 mod rules;
+mod seeded;
 mod shrunk;
 mod specs;
 mod waits;
@@ -17,18 +18,19 @@ use std::sync::atomic::Ordering::SeqCst;
 use std::sync::atomic::{AtomicI64, AtomicU32};
 use std::thread::yield_now;
 use std::time::Duration;
+use tribunal::Failure;
 use tribunal::spec::{
     Counter, CounterOp, Lock, LockOp, Map, MapOp, Plain, PriorityQueue, PriorityQueueOp, Queue, QueueOp, Set,
     SetOp, Stack, StackOp,
 };
-use tribunal::{Driver, Failure};
+use tribunal_tiers::by_tier;
 
 /// How far a test shrinks must not depend on the load of the machine.
 const UNLIMITED: Duration = Duration::MAX;
 
 #[test]
 fn seg_queue_is_linearizable() {
-    Driver::new(Queue::new()).run(SegQueue::new, |queue, op| match op {
+    seeded::driver(Queue::new()).scenarios(by_tier(6, 100)).run(SegQueue::new, |queue, op| match op {
         QueueOp::Enqueue { value } => {
             queue.push(value);
             None
@@ -39,7 +41,7 @@ fn seg_queue_is_linearizable() {
 
 #[test]
 fn dashmap_is_linearizable() {
-    Driver::new(Map::new()).run(DashMap::new, |map, op| match op {
+    seeded::driver(Map::new()).scenarios(by_tier(6, 100)).run(DashMap::new, |map, op| match op {
         MapOp::Get { key } => map.get(&key).map(|value| *value),
         MapOp::Insert { key, value } => map.insert(key, value),
         MapOp::Remove { key } => map.remove(&key).map(|(_, value)| value),
@@ -48,7 +50,7 @@ fn dashmap_is_linearizable() {
 
 #[test]
 fn the_other_workloads_pass_correct_objects() {
-    Driver::new(PriorityQueue::new()).scenarios(10).run(
+    seeded::driver(PriorityQueue::new()).scenarios(by_tier(4, 10)).run(
         Mutex::<BinaryHeap<u64>>::default,
         |heap, op| match op {
             PriorityQueueOp::Insert { value } => {
@@ -58,14 +60,17 @@ fn the_other_workloads_pass_correct_objects() {
             PriorityQueueOp::Poll => heap.lock().unwrap().pop(),
         },
     );
-    Driver::new(Lock::new()).scenarios(10).run(AtomicU32::default, |holder, op| match op {
+    seeded::driver(Lock::new()).scenarios(by_tier(4, 10)).run(AtomicU32::default, |holder, op| match op {
         LockOp::TryLock { owner } => holder.compare_exchange(0, owner + 1, SeqCst, SeqCst).is_ok(),
         LockOp::Unlock { owner } => holder.compare_exchange(owner + 1, 0, SeqCst, SeqCst).is_ok(),
     });
-    Driver::new(Counter::new()).scenarios(10).run_async(AtomicI64::default, async |sum, op| match op {
-        CounterOp::Add { value } => Some(sum.fetch_add(value, SeqCst) + value),
-        CounterOp::Read => Some(std::future::ready(sum.load(SeqCst)).await),
-    });
+    seeded::driver(Counter::new()).scenarios(by_tier(4, 10)).run_async(
+        AtomicI64::default,
+        async |sum, op| match op {
+            CounterOp::Add { value } => Some(sum.fetch_add(value, SeqCst) + value),
+            CounterOp::Read => Some(std::future::ready(sum.load(SeqCst)).await),
+        },
+    );
 }
 
 /// The message of a violation whose scenario has at most this many operations.
@@ -84,10 +89,11 @@ fn shrunk_to(most: usize, result: Result<(), Failure>) -> String {
 }
 
 #[test]
+#[ignore = "slow: real threads must hit a race"]
 fn a_lost_update_is_found() {
     shrunk_to(
         4,
-        Driver::new(Counter::new()).shrink_for(UNLIMITED).check(AtomicI64::default, |sum, op| match op {
+        seeded::driver(Counter::new()).shrink_for(UNLIMITED).check(AtomicI64::default, |sum, op| match op {
             CounterOp::Add { value } => {
                 let old = sum.load(SeqCst);
                 yield_now();
@@ -100,10 +106,11 @@ fn a_lost_update_is_found() {
 }
 
 #[test]
+#[ignore = "slow: real threads must hit a race"]
 fn a_check_before_an_act_is_found() {
     shrunk_to(
         4,
-        Driver::new(Set::new()).shrink_for(UNLIMITED).check(Mutex::<BTreeSet<u64>>::default, |set, op| {
+        seeded::driver(Set::new()).shrink_for(UNLIMITED).check(Mutex::<BTreeSet<u64>>::default, |set, op| {
             match op {
                 SetOp::Add { value } => {
                     let is_new = !set.lock().unwrap().contains(&value);
@@ -122,12 +129,13 @@ fn a_check_before_an_act_is_found() {
 struct Take(u32);
 
 #[test]
+#[ignore = "slow: real threads must hit a race"]
 fn a_racy_rate_limiter_is_found() {
     let bucket = Plain::new(20_u32, |tokens, Take(amount)| {
         tokens.checked_sub(*amount).map(|left| *tokens = left).is_some()
     });
     // Shrinking removes operations and never adds their amounts up. Any four of these overdraw the bucket, so no more are needed.
-    let driver = Driver::with_strategy(bucket, (6..=12_u32).prop_map(Take)).shrink_for(UNLIMITED);
+    let driver = seeded::with_strategy(bucket, (6..=12_u32).prop_map(Take)).shrink_for(UNLIMITED);
 
     let result = driver.check(
         || AtomicU32::new(20),
@@ -174,8 +182,9 @@ impl Cached {
 }
 
 #[test]
+#[ignore = "slow: shrinking explores many schedules"]
 fn a_stale_cache_is_found_and_repeats_exactly_under_shuttle() {
-    let check = || Driver::new(Map::new()).seed(1).check_with_shuttle(Cached::default, Cached::apply);
+    let check = || seeded::driver(Map::new()).check_with_shuttle(Cached::default, Cached::apply);
     assert_eq!(shrunk_to(4, check()), shrunk_to(4, check()));
 }
 
@@ -219,19 +228,23 @@ impl Treiber {
 }
 
 #[test]
+#[ignore = "slow: shrinking explores many schedules"]
 fn aba_is_found() {
-    shrunk_to(7, Driver::new(Stack::new()).seed(1).check_with_shuttle(Treiber::default, Treiber::apply));
+    shrunk_to(7, seeded::driver(Stack::new()).check_with_shuttle(Treiber::default, Treiber::apply));
 }
 
 #[test]
-fn a_panic_and_a_deadlock_fail_with_their_scenarios() {
-    let driver = || Driver::new(Counter::new()).hang_after(Duration::from_millis(200));
-    let panics = Driver::new(Counter::new())
+fn a_panic_fails_with_its_scenario() {
+    let panics = seeded::driver(Counter::new())
         .shrink_for(UNLIMITED)
         .check(|| (), |(), op| if op == CounterOp::Read { panic!("boom") } else { None });
     assert!(shrunk_to(1, panics).contains("panicked: boom"));
+}
 
-    let hangs = driver().check(
+#[test]
+#[ignore = "slow: waits until threads count as stalled"]
+fn a_deadlock_fails_with_its_scenario() {
+    let hangs = seeded::driver(Counter::new()).hang_after(Duration::from_millis(200)).check(
         || (),
         |(), _| loop {
             std::thread::park();

@@ -8,6 +8,7 @@ use tribunal::spec::{Cells, Footprint, View};
 use tribunal::{
     Call, CallError, Limits, Model, Outcome, Recorder, Seen, SequentialSpec, Verdict, Witness, check,
 };
+use tribunal_tiers::{by_tier, cases};
 
 /// A function, two names and a value.
 type Op = (&'static str, u8, u8, i64);
@@ -141,7 +142,6 @@ fn holds(spec: &Spec, calls: &[Call<Op, i64>]) -> bool {
 }
 
 fn medium_histories(count: u64) -> impl Iterator<Item = Vec<Call<Op, i64>>> {
-    let count = std::env::var("TRIBUNAL_CASES").map_or(count, |cases| cases.parse().unwrap());
     (0..count).map(|seed| {
         let mut random = fastrand::Rng::with_seed(!seed);
         let shape = Shape {
@@ -157,12 +157,12 @@ fn medium_histories(count: u64) -> impl Iterator<Item = Vec<Call<Op, i64>>> {
 fn verdicts_in_rust_are_those_of_the_oracle() {
     let spec = Spec::new([], footprint, apply);
     let mut verdicts = [0, 0];
-    for calls in medium_histories(200) {
+    for calls in medium_histories(cases(40, 200)) {
         let expected = oracle(&spec, &calls);
         assert_eq!(holds(&spec, &calls), expected, "{calls:?}");
         verdicts[usize::from(expected)] += 1;
     }
-    assert!(verdicts.iter().all(|&count| count > 30), "{verdicts:?}");
+    assert!(verdicts.iter().all(|&count| count > by_tier(6, 30)), "{verdicts:?}");
 }
 
 #[test]
@@ -311,9 +311,11 @@ fn lines(name: usize, calls: &[Call<Op, i64>]) -> String {
 #[test]
 fn verdicts_in_rhai_are_those_of_the_oracle_and_are_confirmed() {
     let spec = Spec::new([], footprint, apply);
-    let mut histories: Vec<_> = medium_histories(45).map(|calls| (oracle(&spec, &calls), calls)).collect();
-    let mut long = history(TYPES[0], 1_500, 100, Shape { clients: 20, unknown: 0.0, wrong: false }, 2);
-    long[1_200].ret = Some(77);
+    let mut histories: Vec<_> =
+        medium_histories(cases(3, 45)).map(|calls| (oracle(&spec, &calls), calls)).collect();
+    let (length, clients) = by_tier((50, 4), (1_500, 20));
+    let mut long = history(TYPES[0], length, 100, Shape { clients, unknown: 0.0, wrong: false }, 2);
+    long[length * 4 / 5].ret = Some(77);
     histories.push((false, long));
 
     let folder = tempfile::tempdir().unwrap();

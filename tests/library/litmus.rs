@@ -10,6 +10,7 @@ use tribunal_checker::naive::{NaiveError, NaiveOptions, judge};
 use tribunal_checker::spec::{SpecKind, infer};
 use tribunal_checker::verdict::Verdict;
 use tribunal_corpus::{Litmus, litmus};
+use tribunal_tiers::by_tier;
 
 /// Every litmus history.
 fn histories() -> impl Iterator<Item = Litmus> {
@@ -71,7 +72,7 @@ fn the_engine_agrees_and_proves_it() {
 #[test]
 fn every_verdict_on_every_history_is_certified() {
     let (mut judged, mut wrong) = (0, Vec::new());
-    for Litmus { path, history, .. } in histories() {
+    for Litmus { path, history, .. } in histories().step_by(by_tier(10, 1)) {
         for &model in Model::NAMED.iter().chain(Model::RECOVERY) {
             let Ok(judgement) = check(&history, model, &Options::default()) else { continue };
             judged += 1;
@@ -81,13 +82,13 @@ fn every_verdict_on_every_history_is_certified() {
         }
     }
     report(&wrong);
-    assert!(judged > 4000);
+    assert!(judged > by_tier(400, 4000));
 }
 
 #[test]
 fn profiles_agree_and_prove_it() {
     let (mut followed, mut unproved, mut wrong) = (0, 0, Vec::new());
-    for Litmus { path, history, expectations, .. } in histories() {
+    for Litmus { path, history, expectations, .. } in histories().step_by(by_tier(5, 1)) {
         let found =
             profile(&history, &[], &Options::default()).unwrap_or_else(|error| panic!("{path}: {error}"));
         for (model, holds) in expectations {
@@ -113,7 +114,7 @@ fn profiles_agree_and_prove_it() {
     }
     println!("{unproved} of {followed} verdicts that follow have no evidence of their own");
     report(&wrong);
-    assert!(followed > 1000 && unproved * 20 < followed, "{unproved} of {followed}");
+    assert!(followed > by_tier(200, 1000) && unproved * 20 < followed, "{unproved} of {followed}");
 }
 
 #[test]

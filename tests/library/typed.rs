@@ -7,6 +7,7 @@ use tribunal::spec::{Counter, Lock, Map, Plain, PriorityQueue, PriorityQueueOp, 
 use tribunal::{
     Call, Calls, Failure, Limits, Model, Require, SequentialSpec, Trial, Verdict, Workload, check,
 };
+use tribunal_tiers::{by_tier, cases};
 
 /// Checks random histories with a spec, and with its steps alone.
 fn agrees_with_its_steps<S>(spec: S, operations: impl Fn(u64, &[u32]) -> Vec<S::Op>, results: &[S::Ret])
@@ -17,7 +18,7 @@ where
         Plain::nondeterministic(spec.initial(), move |state, op, ret, next| spec.step(state, op, ret, next));
     let mut violations = 0;
 
-    for seed in 0..120 {
+    for seed in 0..cases(12, 120) {
         let shape = Shape { clients: 3, unknown: 0.1, wrong: seed % 2 == 1 };
         let calls = simulate(&spec, operations(seed, &[1, 2, 3].repeat(4)), results, shape, seed);
 
@@ -33,7 +34,7 @@ where
             violations += usize::from(!expected);
         }
     }
-    assert!(violations > 10, "{violations}");
+    assert!(violations > by_tier(0, 10), "{violations}");
 }
 
 #[test]
@@ -92,6 +93,7 @@ fn a_long_history_of_a_queue_is_decided_within_the_default_limits() {
 }
 
 #[test]
+#[ignore = "slow: waits for a timeout"]
 fn a_check_that_reaches_its_limit_says_what_would_help() {
     assert!(Trial::new().limits.timeout.is_some());
     let plain = Plain::new(VecDeque::new(), |queue: &mut VecDeque<i64>, op| match *op {
@@ -129,7 +131,7 @@ fn a_message_lists_what_it_cites_in_an_order_that_respects_time() {
     });
 
     let mut messages = 0;
-    for seed in 0..150 {
+    for seed in 0..cases(50, 150) {
         let mut random = fastrand::Rng::with_seed(seed);
         let keys = (0..random.usize(3..200)).map(|_| random.u8(..5)).collect();
         let calls = Calls::new(simulate(
@@ -167,5 +169,5 @@ fn a_message_lists_what_it_cites_in_an_order_that_respects_time() {
             );
         }
     }
-    assert!(messages > 20, "{messages}");
+    assert!(messages > by_tier(6, 20), "{messages}");
 }

@@ -197,6 +197,7 @@ mod tests {
     }
 
     #[test]
+    #[ignore = "slow: waits for a timeout"]
     fn a_reader_that_does_not_stop_is_left_behind() {
         assert_eq!(left_behind(u64::MAX, Some(Duration::ZERO)), Stop::Timeout);
         #[cfg(target_os = "linux")]

@@ -205,6 +205,7 @@ mod tests {
     }
 
     #[test]
+    #[ignore = "slow: waits for a timeout"]
     fn the_reader_waits_for_room_and_ends_with_the_reporter() {
         let buffer = Arc::new(ReorderBuffer::<u8>::new(2));
         assert_eq!((buffer.take(1), buffer.take(1)), (Some(0), Some(1)));

@@ -5,7 +5,7 @@ use std::io::{BufRead, BufReader, Write};
 use std::path::Path;
 use std::process::{Child, ChildStdin, Command, Stdio};
 use std::sync::mpsc::{Receiver, channel};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 /// How long the browser may take to answer.
 const PATIENCE: Duration = Duration::from_secs(60);
@@ -28,20 +28,15 @@ pub(crate) struct Tab<'a> {
 }
 
 impl Browser {
-    /// Starts one; `None`, and a loud notice, where there is none.
-    pub(crate) fn start() -> Option<Self> {
+    /// Starts the first one that is installed.
+    pub(crate) fn start() -> Self {
         let names = ["chromium", "chromium-browser", "google-chrome", "google-chrome-stable"];
         let found = names.iter().find(|name| {
             let tried =
                 Command::new(name).arg("--version").stdout(Stdio::null()).stderr(Stdio::null()).status();
             tried.is_ok_and(|status| status.success())
         });
-        let Some(program) = found else {
-            eprintln!(
-                "NOT TESTED: the HTML report in a browser, because there is no Chromium here (apt install chromium)"
-            );
-            return None;
-        };
+        let program = found.expect("install chromium");
         let profile = tempfile::tempdir().expect("a folder for its profile");
         let mut child = Command::new("sh")
             .args(["-c", "exec \"$@\" 3<&0 4>&1 0</dev/null 1>/dev/null 2>/dev/null", "sh", program])
@@ -78,7 +73,7 @@ impl Browser {
                 message.clear();
             }
         });
-        Some(Self { child, input, messages, next: 0, faults: Vec::new(), loaded: false, _profile: profile })
+        Self { child, input, messages, next: 0, faults: Vec::new(), loaded: false, _profile: profile }
     }
 
     /// Opens a file, and waits until it has been loaded.
@@ -187,7 +182,8 @@ impl Tab<'_> {
 
     /// Waits until a script gives this text.
     pub(crate) fn wait(&mut self, script: &str, text: &str) {
-        for _ in 0..200 {
+        let begin = Instant::now();
+        while begin.elapsed() < PATIENCE {
             if self.text(script) == text {
                 return;
             }

@@ -11,7 +11,8 @@ fn line(i: usize, all: usize) -> String {
     )
 }
 
-fn explore(all: usize) {
+/// A folder with the page of so many operations, which must keep its limit of size.
+fn bounded_page(all: usize) -> tempfile::TempDir {
     let mut text: String = (0..all).map(|i| line(i, all) + "\n").collect();
     for (time, rest) in [
         (100, r#""start-partition""#),
@@ -24,7 +25,12 @@ fn explore(all: usize) {
     }
     let folder = folder(&[("h.jsonl", &text)]);
     assert!(page(folder.path(), &["h.jsonl"], 1).len() < 2_000_000);
-    let Some(mut browser) = Browser::start() else { return };
+    folder
+}
+
+fn explore(all: usize) {
+    let folder = bounded_page(all);
+    let mut browser = Browser::start();
     let mut tab = browser.open(&folder.path().join("report.html"));
     sound(&mut tab);
     let stale = all / 2 + 1;
@@ -84,12 +90,19 @@ fn explore(all: usize) {
 }
 
 #[test]
+#[ignore = "slow: only a large input reaches the limit"]
+fn the_page_of_a_long_history_is_bounded() {
+    bounded_page(24_000);
+}
+
+#[test]
+#[ignore = "needs chromium"]
 fn more_operations_than_a_page_holds_in_full() {
     explore(24_000);
 }
 
 #[test]
-#[ignore = "takes a minute in a debug build"]
+#[ignore = "manual: takes a minute in a debug build"]
 fn a_million_operations() {
     explore(1_000_000);
 }

@@ -20,8 +20,9 @@ fn page(folder: &Path, words: &str) -> PathBuf {
 }
 
 #[test]
+#[ignore = "needs chromium, python3"]
 fn the_page_has_the_violation_its_messages_and_the_partitions() {
-    let Some(mut browser) = Browser::start() else { return };
+    let mut browser = Browser::start();
     let folder = folder(&[]);
 
     let words = "-w broadcast --node-count 3 --nemesis partition --nemesis-interval 100000 --seed 1 broadcast no-retry";
@@ -60,7 +61,7 @@ fn the_page_has_the_violation_its_messages_and_the_partitions() {
     }
     assert_eq!(tab.faults(), Vec::<String>::new());
 
-    let mut tab = browser.open(&page(folder.path(), "-w echo --node-count 1 echo markup"));
+    let mut tab = browser.open(&page(folder.path(), "-w echo --node-count 1 --seed 1 echo markup"));
     assert!(tab.text("document.querySelector('#messages').textContent").contains("<img src=x"));
     assert_eq!(tab.number("document.images.length + (window.pwned ?? 0)"), 0);
     assert_eq!(tab.faults(), Vec::<String>::new());

@@ -199,7 +199,7 @@ fn every_model_has_a_result_for_what_cannot_be_read() {
 
 /// A line of more bytes than any history's: ignored, not kept.
 #[test]
-#[ignore = "writes 1 GiB through a pipe; run with --ignored"]
+#[ignore = "manual: writes 1 GiB through a pipe"]
 fn a_line_of_a_gigabyte() {
     let script = "(head -c 1073741824 /dev/zero | tr '\\0' x; echo; echo '{}') | \"$0\" check --memory 512MiB --input-format jsonl -";
     let output = std::process::Command::new("sh")

@@ -6,6 +6,7 @@ mod made;
 
 use crate::support::{folder, run_in};
 use made::coarse;
+use tribunal_tiers::by_tier;
 
 /// A search would not get through any of these but the shortest.
 #[test]
@@ -28,7 +29,19 @@ fn every_data_type_is_decided_with_evidence() {
             let keys = if kind == "register" { "10" } else { "1" };
             let made = run_in(
                 folder.path(),
-                &["generate", "--spec", kind, "-n", "1000", "-p", "10", "-k", keys, "--info", lost],
+                &[
+                    "generate",
+                    "--spec",
+                    kind,
+                    "-n",
+                    by_tier("100", "1000"),
+                    "-p",
+                    "10",
+                    "-k",
+                    keys,
+                    "--info",
+                    lost,
+                ],
             );
             std::fs::write(folder.path().join("coarse.jsonl"), coarse(&made.out)).expect("a file");
             let ran = run_in(folder.path(), &["check", "--format", "json", "-o", "result", "coarse.jsonl"]);

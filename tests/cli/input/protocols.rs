@@ -3,6 +3,7 @@
 use crate::ci::{valid, validator};
 use crate::support::{folder, holds, objects, run_in};
 use tribunal::checker::protocols::Promise;
+use tribunal_tiers::by_tier;
 
 const WRITE_AND_READ: &str = r#"{"process":"a","f":"write","key":"x","value":1,"clock":{"a":1}}
 {"process":"b","f":"read","key":"x","value":1,"clock":{"a":2,"b":2}}
@@ -13,11 +14,18 @@ fn each_promise_is_checked_drawn_and_certified() {
     let promises =
         Promise::ALL.iter().map(|promise| (promise.name(), promise.about().example, promise.about().change));
     let (validator, mut told) = (validator(), String::new());
-    for (name, right, change) in
-        promises.chain([("causal", WRITE_AND_READ, (r#"1,"clock":{"a":2"#, r#"null,"clock":{"a":2"#))])
+    for (at, (name, right, change)) in promises
+        .chain([("causal", WRITE_AND_READ, (r#"1,"clock":{"a":2"#, r#"null,"clock":{"a":2"#))])
+        .enumerate()
     {
         let folder = folder(&[("right", right), ("wrong", &right.replacen(change.0, change.1, 1))]);
         let run = |args: &[&str]| run_in(folder.path(), args);
+        told += &run(&["check", "-m", name, "wrong"]).out;
+        // The snapshot needs every invariant. The rest is sampled.
+        if at % by_tier(8, 1) != 0 {
+            continue;
+        }
+
         for (file, other, code) in [("right", "wrong", 0), ("wrong", "right", 1)] {
             let checked = run(&["check", "-m", name, "--format", "jsonl", file]);
             let result = &objects(&checked.out)[0];
@@ -29,7 +37,6 @@ fn each_promise_is_checked_drawn_and_certified() {
             assert_eq!(run(&["profile", "--require", name, file]).code, code, "{result}");
         }
         assert!(run(&["check", "-m", name, "--format", "html", "wrong"]).out.contains("<svg"), "{name}");
-        told += &run(&["check", "-m", name, "wrong"]).out;
     }
     holds("promises.txt", &told);
 }

@@ -3,6 +3,7 @@
 use crate::support::{Ran, folder, objects, run_in};
 use serde_json::{Value, json};
 use std::path::Path;
+use tribunal_tiers::by_tier;
 
 /// A run of a correct store, in which no value is written twice.
 fn correct(spec: &str, seed: u64) -> Vec<Value> {
@@ -79,7 +80,7 @@ fn an_injected_mistake_is_named_by_check_and_by_inspect() {
     ];
 
     for spec in ["register", "queue", "stack"] {
-        for seed in 1..=3 {
+        for seed in 1..=by_tier(1, 3) {
             let records = correct(spec, seed);
             let clean = run(&["inspect"], &records);
             assert!(!clean.out.contains("note:"), "{spec} {seed}: {}", clean.out);
@@ -116,7 +117,7 @@ fn written_late(mut records: Vec<Value>) -> Vec<Value> {
 fn a_violation_that_only_the_order_of_events_causes_names_the_times() {
     let mut violated = 0;
     for spec in ["register", "queue", "stack"] {
-        for seed in 1..=5 {
+        for seed in 1..=by_tier(1, 5) {
             let events = written_late(correct(spec, seed));
             assert_eq!(run(&["check", "--order", "time"], &events).code, 0, "{spec} {seed}");
 
@@ -131,7 +132,7 @@ fn a_violation_that_only_the_order_of_events_causes_names_the_times() {
         }
     }
 
-    assert!(violated >= 5, "{violated}");
+    assert!(violated >= by_tier(1, 5), "{violated}");
 }
 
 /// Operations of these clients, one after the other. Each takes one unit of time and has ten to itself.

@@ -1,7 +1,6 @@
 //! The text for people, compared with files in tests/snapshots. `UPDATE_SNAPSHOTS=1 cargo test` rewrites them.
 
 use crate::support::{CONSISTENT, UNTIMED, VIOLATED, folder, holds, run_in, tribunal};
-use std::path::Path;
 
 /// Figures whose pictures and sentences differ in kind.
 const FIGURES: &[(&str, &str, &str)] = &[
@@ -76,11 +75,8 @@ fn narrow_and_plain_terminals() {
 /// The picture in a terminal, which `script` makes.
 #[test]
 #[cfg(target_os = "linux")]
+#[ignore = "needs script"]
 fn colours_are_for_terminals_that_want_them() {
-    if !Path::new("/usr/bin/script").exists() {
-        eprintln!("NOT TESTED: colours on a terminal, because there is no `script` here");
-        return;
-    }
     let folder = folder(&[("bad.jsonl", VIOLATED)]);
     let on_terminal = |variables: &str| {
         let command = format!("{variables} {} check bad.jsonl", env!("CARGO_BIN_EXE_tribunal"));
@@ -90,12 +86,17 @@ fn colours_are_for_terminals_that_want_them() {
             .env("TERM", "xterm")
             .env_remove("NO_COLOR")
             .output()
-            .unwrap();
+            .expect("install script (util-linux)");
         String::from_utf8_lossy(&output.stdout).into_owned()
     };
     assert!(on_terminal("").contains("\u{1b}["), "a terminal has colours");
     assert!(!on_terminal("NO_COLOR=1").contains("\u{1b}["));
     assert!(!on_terminal("TERM=dumb").contains("\u{1b}["));
+}
+
+#[test]
+fn a_pipe_gets_no_colours() {
+    let folder = folder(&[("bad.jsonl", VIOLATED)]);
     let piped = run_in(folder.path(), &["check", "bad.jsonl"]);
     assert!(!piped.out.contains('\u{1b}'));
 }

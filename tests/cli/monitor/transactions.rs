@@ -1,6 +1,7 @@
 //! Streams of transactions: at their end `monitor` says what `check` does.
 
 use super::*;
+use tribunal_tiers::cases;
 
 /// Numbers that look random, the same in every run.
 struct Random(u64);
@@ -67,7 +68,8 @@ fn stream(number: u64) -> String {
 
 #[test]
 fn their_end_is_judged_as_a_check_does() {
-    let text: String = (0..300).map(stream).collect();
+    let count = cases(30_usize, 300);
+    let text: String = (0..count as u64).map(stream).collect();
     for model in ["linearizable", "strict-serializable", "serializable", "read-committed"] {
         let told = |arguments: &[&str]| -> Vec<(String, String)> {
             let output = tribunal(&[arguments, &["-m", model, "--format", "jsonl", "-"]].concat())
@@ -81,6 +83,9 @@ fn their_end_is_judged_as_a_check_does() {
         let (checked, monitored) = (told(&["check"]), told(&["monitor", "--keep-going"]));
         assert_eq!(checked, monitored, "{model}");
         let violated = checked.iter().filter(|told| told.1 == "violated").count();
-        assert!(checked.len() == 300 && (5..250).contains(&violated), "{model}: {violated} violated");
+        assert!(
+            checked.len() == count && (count.div_ceil(60)..count * 5 / 6).contains(&violated),
+            "{model}: {violated} violated"
+        );
     }
 }

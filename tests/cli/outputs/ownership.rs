@@ -3,6 +3,7 @@
 use crate::support::{CONSISTENT, UNTIMED, VIOLATED, folder, run_in};
 use std::fs::{read, read_dir, remove_file, write};
 use std::path::Path;
+use tribunal_tiers::by_tier;
 
 /// Files that look somewhat like ours.
 const FOREIGN: &[&str] = &[
@@ -86,7 +87,9 @@ fn every_output_replaces_its_own_file_and_no_other() {
     let folder = folder.path();
     run_in(folder, &["check", "--format", "jsonl", "-o", "results", "good"]);
 
-    for ((command, file), foreign) in writers().into_iter().zip(FOREIGN.iter().cycle()) {
+    // The stride has no factor in common with the numbers of formats, so the sample varies them.
+    for ((command, file), foreign) in writers().into_iter().step_by(by_tier(5, 1)).zip(FOREIGN.iter().cycle())
+    {
         write(folder.join(file), foreign).unwrap();
         assert!(refuses(folder, &command, file), "{command} replaced {foreign}");
 

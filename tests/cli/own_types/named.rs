@@ -5,6 +5,7 @@ use serde_json::{Map, Value, json};
 use std::collections::BTreeSet;
 use tribunal::checker::spec::SpecKind;
 use tribunal::checker::spec::named::Example;
+use tribunal_tiers::by_tier;
 
 fn run(args: &[&str], text: &str) -> Ran {
     run_in(folder(&[("history", text)]).path(), &[args, &["history"]].concat())
@@ -94,14 +95,16 @@ fn claimed(example: &Example) -> &'static str {
 
 #[test]
 fn every_example_tells_its_type_and_gets_its_verdict_in_every_format() {
-    let mut wrong = Vec::new();
+    let (mut wrong, mut turn) = (Vec::new(), 0);
     for kind in SpecKind::NAMED {
         let examples = kind.definition().unwrap().examples;
         assert!(examples[0].is_right && examples.iter().any(|example| !example.is_right), "{kind}");
-        for example in examples {
+        for example in examples.iter().take(by_tier(2, usize::MAX)) {
             let (option, texts) = in_every_format(example);
-            for text in texts {
-                let found = verdict(option.as_deref().as_slice(), &text);
+            // In the sample, the formats take turns.
+            turn = (turn + 1) % texts.len();
+            for text in by_tier(&texts[turn..=turn], &texts) {
+                let found = verdict(option.as_deref().as_slice(), text);
                 if found != format!("{kind} {}", claimed(example)) {
                     wrong.push(format!("{}: {found}\n{text}", example.says));
                 }
@@ -114,7 +117,7 @@ fn every_example_tells_its_type_and_gets_its_verdict_in_every_format() {
 #[test]
 fn monitor_gives_every_example_its_verdict() {
     for kind in SpecKind::NAMED {
-        for example in kind.definition().unwrap().examples {
+        for example in kind.definition().unwrap().examples.iter().take(by_tier(2, usize::MAX)) {
             let (option, texts) = in_every_format(example);
             let option = option.unwrap_or_else(|| "--keep-going".into());
             let spec = format!("--spec={kind}");
@@ -131,14 +134,18 @@ fn monitor_gives_every_example_its_verdict() {
 #[test]
 fn a_twin_in_rhai_gives_the_examples_of_a_built_in_type_their_verdicts() {
     let (mut wrong, mut twins) = (Vec::new(), 0);
-    for kind in SpecKind::NAMED {
+    for (number, kind) in SpecKind::NAMED.iter().enumerate() {
         let source = run_in(folder(&[]).path(), &["specs", "--source", kind.name()]);
         twins += i32::from(source.code == 0);
-        for example in kind.definition().unwrap().examples.iter().filter(|_| source.code == 0) {
+        // The sample has one example of each type, and the formats take turns.
+        let examples = kind.definition().unwrap().examples.iter().take(by_tier(1, usize::MAX));
+        for example in examples.filter(|_| source.code == 0) {
             let (option, texts) = in_every_format(example);
             let names_type = option.as_ref().is_some_and(|option| option.starts_with("--spec"));
             let option = option.filter(|_| !names_type);
-            for (at, text) in texts.iter().enumerate() {
+            for (at, text) in
+                texts.iter().enumerate().filter(|(at, _)| by_tier(*at == number % texts.len(), true))
+            {
                 let folder = folder(&[
                     ("twin.rhai", &source.out),
                     ("tribunal.toml", "types = [\"twin.rhai\"]"),
@@ -172,7 +179,7 @@ fn a_twin_in_rhai_gives_the_examples_of_a_built_in_type_their_verdicts() {
 /// A built-in type and its twin check what the other one has made, so no definition is its own judge.
 #[test]
 fn histories_are_generated_from_a_definition() {
-    for kind in SpecKind::NAMED.iter().map(|kind| kind.name()) {
+    for kind in SpecKind::NAMED.iter().take(by_tier(1, usize::MAX)).map(|kind| kind.name()) {
         let folder = folder(&[("twin.rhai", &run_in(folder(&[]).path(), &["specs", "--source", kind]).out)]);
         let built_in =
             run_in(folder.path(), &["generate", "--spec", kind, "-n", "40", "-p", "3", "-o", "made.jsonl"]);
@@ -207,7 +214,7 @@ fn histories_are_generated_from_a_definition() {
 
 #[test]
 fn a_long_planted_violation_is_found_and_certified() {
-    for kind in SpecKind::NAMED.iter().map(|kind| kind.name()) {
+    for kind in SpecKind::NAMED.iter().step_by(by_tier(6, 1)).map(|kind| kind.name()) {
         let generate = |more: &[&str]| {
             run_in(
                 folder(&[]).path(),

@@ -50,7 +50,12 @@ fn commands(page: &str, language: &str, block: &str) -> Vec<(String, String)> {
             commands.dedup();
             commands
         }
-        "rust" => one(&format!("grep -q 'include_str!(\"../{page}\")' '{ROOT}/src/lib.rs' || exit 2")),
+        "rust" => {
+            let is_doctest =
+                include_str!("../../../src/lib.rs").contains(&format!("include_str!(\"../{page}\")"));
+            assert!(is_doctest, "src/lib.rs does not run the Rust snippets of {page}");
+            Vec::new()
+        }
         "toml" if block.contains("dependencies]") => one(
             "mkdir -p src; touch src/lib.rs; (printf '[workspace]\\n[package]\\nname=\"a\"\\n'; cat pasted) >Cargo.toml; cargo metadata --no-deps --offline",
         ),

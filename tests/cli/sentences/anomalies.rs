@@ -4,6 +4,7 @@ use super::run;
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 use tribunal::checker::isolation::Level;
+use tribunal_tiers::{by_tier, cases};
 
 /// A few transactions on a store that commits one after the other, but reads from any earlier state.
 fn transactions(seed: u64) -> Vec<Value> {
@@ -64,7 +65,7 @@ fn one_read_is_all(lines: &[Value], level: &str) -> bool {
 
 #[test]
 fn an_anomaly_breaks_the_level_that_it_is_said_to_break() {
-    let cases = std::env::var("TRIBUNAL_CASES").map_or(60, |cases| cases.parse().unwrap());
+    let cases = cases(10, 60);
     let levels: Vec<&str> = Level::ALL.iter().map(|level| level.name()).collect();
     let (mut names, mut proofs) = (BTreeSet::new(), BTreeSet::new());
 
@@ -98,5 +99,5 @@ fn an_anomaly_breaks_the_level_that_it_is_said_to_break() {
             }
         }
     }
-    assert!(names.len() >= 7 && proofs.len() >= 3, "{names:?} {proofs:?}");
+    assert!(names.len() >= by_tier(3, 7) && proofs.len() >= by_tier(2, 3), "{names:?} {proofs:?}");
 }

@@ -3,6 +3,7 @@
 use super::run;
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
+use tribunal_tiers::by_tier;
 
 const STALE: &str = "P1: W(x)1@[0,1] W(x)2@[2,3]\nP2: R(x)1@[4,5]\n";
 const BACKWARDS: &str = "P1: W(x)a W(x)b\nP2: R(x)b R(x)a\n";
@@ -188,7 +189,9 @@ fn no_number_in_a_claim_crashes_the_verifier() {
         let mut places = Vec::new();
         numbers(&result["explanation"]["claims"], "/explanation/claims".into(), &mut places);
 
-        for (place, number) in places.iter().flat_map(|place| [4, u32::MAX].map(|number| (place, number))) {
+        for (place, number) in
+            places.iter().flat_map(|place| [4, u32::MAX].map(|number| (place, number))).step_by(by_tier(9, 1))
+        {
             let mut forged = result.clone();
             *forged.pointer_mut(place).unwrap() = json!(number);
             let found = certify(&forged);

@@ -3,6 +3,7 @@
 use crate::support::{folder, objects, run_in, slow, tribunal};
 use std::sync::atomic::Ordering;
 use std::sync::{Arc, Mutex};
+use tribunal_tiers::by_tier;
 
 /// A stale read, each operation by this pattern.
 fn stale(pattern: &str) -> String {
@@ -34,9 +35,10 @@ fn ids_stand_beside_the_lines() {
 #[test]
 fn each_history_of_a_file_has_its_own_ids() {
     let one = |i| format!("{{\"history\":\"h{i}\"}}\n{}", stale(JSON).replace("r-", &format!("{i}-")));
-    let folder = folder(&[("h", &(0..300).map(one).collect::<String>())]);
+    let count = by_tier(20, 300);
+    let folder = folder(&[("h", &(0..count).map(one).collect::<String>())]);
     let results = objects(&run_in(folder.path(), &["check", "--format", "jsonl", "h"]).out);
-    assert_eq!(results.len(), 300);
+    assert_eq!(results.len(), count);
     for (i, result) in results.iter().enumerate() {
         assert_eq!(result["explanation"]["ids"]["2"]["request_id"], format!("{i}-3"));
     }
@@ -96,6 +98,7 @@ impl std::io::Write for Stalls {
 impl tribunal::cli::Terminal for Stalls {}
 
 #[test]
+#[ignore = "slow: progress is shown only after a second"]
 fn generate_shows_how_much_is_written() {
     let (_alive, ends) = std::sync::mpsc::channel();
     let seen = first_progress("tribunal generate -n 50000", "left", Stalls(1 << 20, ends));
@@ -103,6 +106,7 @@ fn generate_shows_how_much_is_written() {
 }
 
 #[test]
+#[ignore = "slow: progress is shown only after a second"]
 fn quorum_shows_its_step() {
     let command = "tribunal quorum -n 31 -r 1 -w 1 --delay exponential:1 --trials 10000000 --timeout 4s";
     let seen = first_progress(command, "simulating", Vec::new());
@@ -110,6 +114,7 @@ fn quorum_shows_its_step() {
 }
 
 #[test]
+#[ignore = "slow: progress is shown only after a second"]
 fn progress_names_the_count_and_the_procedure() {
     let (mut host, line) = (tribunal::cli::Host::default(), Arc::<Mutex<String>>::default());
     host.progress = Some(Arc::clone(&line));

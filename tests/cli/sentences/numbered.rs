@@ -12,6 +12,7 @@ use super::run;
 use crate::support::{folder, run_in};
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
+use tribunal_tiers::{by_tier, cases};
 
 /// Numbers below a bound, the same for each seed.
 fn random(mut state: u64) -> impl FnMut(usize) -> usize {
@@ -79,11 +80,11 @@ fn listed(format: &str, text: &str) -> Vec<(usize, String)> {
     out.lines().filter_map(line).collect()
 }
 
-/// Checks many histories, and demands so many kinds of headlines and of corrections.
+/// Checks many histories, and demands so many kinds of headlines and of corrections. The sample must find half of them.
 fn hold(system: &System, kinds: [usize; 2]) {
     let ((format, header), mut seen) = (system.format, [BTreeSet::new(), BTreeSet::new()]);
     let mut forged = BTreeSet::new();
-    for seed in 0..300 {
+    for seed in 0..cases(20, 300) {
         let ops = (system.history)(seed);
         let text = ops.iter().fold(header.to_owned(), |text, op| format!("{text}{op}\n"));
         let result =
@@ -132,6 +133,7 @@ fn hold(system: &System, kinds: [usize; 2]) {
             assert_eq!(said, format!("{} {}{correction}", who(op), (system.line)(op)), "{text}");
         }
     }
+    let kinds = kinds.map(|all| by_tier(all / 2, all));
     assert!(seen[0].len() >= kinds[0] && seen[1].len() >= kinds[1], "{seen:#?}");
 }
 

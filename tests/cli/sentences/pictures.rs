@@ -6,6 +6,7 @@ use serde_json::{Value, json};
 use std::collections::BTreeSet;
 use tribunal::SpecKind;
 use tribunal::checker::spec::named::Returns;
+use tribunal_tiers::by_tier;
 
 /// Collects what the violations among some results lack.
 #[derive(Default)]
@@ -46,6 +47,10 @@ fn every_data_type_has_a_lane_and_a_correction() {
                 ("eventual", 40, "eventual"),
                 ("serializable", 40, "serializable"),
             ] {
+                // The sample has one violation of each type.
+                if by_tier(survey.specs.contains(spec.name()), false) {
+                    break;
+                }
                 let keys = if spec == SpecKind::MultiRegister || model == "serializable" { 3 } else { 1 };
                 let lines = run(
                     &format!(
@@ -89,12 +94,17 @@ fn every_data_type_has_a_lane_and_a_correction() {
 fn every_model_has_a_lane_and_a_correction() {
     let mut survey = Survey::default();
     let folders = std::fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/corpus/litmus")).unwrap();
-    for file in folders.flat_map(|folder| std::fs::read_dir(folder.unwrap().path())).flatten() {
-        let (path, mut out) = (file.unwrap().path(), Vec::new());
+    let files = folders.flat_map(|folder| std::fs::read_dir(folder.unwrap().path())).flatten();
+    let mut paths: Vec<_> = files.map(|file| file.unwrap().path()).collect();
+    paths.sort();
+    for path in paths {
+        let mut out = Vec::new();
         let text = std::fs::read_to_string(&path).unwrap();
         let expected =
             text.lines().filter_map(|line| line.strip_prefix("expect:")).flat_map(|line| line.split(','));
-        let models: Vec<&str> = expected.filter_map(|one| one.trim().strip_suffix(" no")).collect();
+        let mut models: Vec<&str> = expected.filter_map(|one| one.trim().strip_suffix(" no")).collect();
+        // The sample has one violation of each model.
+        models.retain(|model| by_tier(!survey.models.contains(*model), true));
         if !models.is_empty() {
             let args = ["tribunal", "check", "--threads=1", "--format=jsonl", "-m", &models.join(","), "-"];
             tribunal::cli::Host::default().run(
@@ -157,7 +167,9 @@ fn own_types_and_timestamps_have_a_lane_and_a_correction() {
 #[test]
 fn corrections_of_named_types_are_true() {
     let mut tried = 0;
-    for (spec, seed) in SpecKind::NAMED.iter().flat_map(|spec| (0..12).map(move |seed| (spec, seed))) {
+    for (spec, seed) in
+        SpecKind::NAMED.iter().flat_map(|spec| (0..by_tier(1, 12)).map(move |seed| (spec, seed)))
+    {
         let lines = run(
             &format!("generate --spec {spec} -n 20 -p 3 --seed {seed} --violation thin-air"),
             String::new(),
@@ -202,5 +214,5 @@ fn corrections_of_named_types_are_true() {
             tried += 1;
         }
     }
-    assert!(tried >= 12, "{tried}");
+    assert!(tried >= by_tier(1, 12), "{tried}");
 }

@@ -1,11 +1,12 @@
 //! The code that a failure prints compiles, and is the scenario that failed.
 
 use super::injected::{Bug, under_shuttle};
+use super::seeded;
 use super::shrunk_to;
 use std::fmt::Debug;
 use std::hash::Hash;
+use tribunal::Failure;
 use tribunal::spec::{self, Channel, Plain};
-use tribunal::{Driver, Failure};
 
 /// A driver with this code added, and the code without white space.
 macro_rules! pasted {
@@ -16,7 +17,7 @@ macro_rules! pasted {
 
 #[test]
 fn the_code_of_a_lost_wake_up_is_a_regression_test() {
-    let (regression, code) = pasted!(Driver::new(Channel::bounded(1)), .scenario({
+    let (regression, code) = pasted!(seeded::driver(Channel::bounded(1)), .scenario({
         use tribunal::spec::ChannelOp::*;
         tribunal::Scenario::new().parallel(1, [Recv]).parallel(2, [TrySend { value: 7 }])
     }));
@@ -24,11 +25,11 @@ fn the_code_of_a_lost_wake_up_is_a_regression_test() {
         code.replace("[Recv]).parallel(2,[TrySend{value:7}]", "[TrySend{value:7}]).parallel(2,[Recv]");
 
     let operations = [spec::ChannelOp::Recv, spec::ChannelOp::TrySend { value: 7 }];
-    let generated = Driver::with_operations(Channel::bounded(1), operations).threads(2).seed(1);
+    let generated = seeded::with_operations(Channel::bounded(1), operations).threads(2);
     let message = shrunk_to(2, under_shuttle(&generated, Bug::LostWakeUp)).replace(char::is_whitespace, "");
     assert!(message.contains(&code) || message.contains(&mirrored), "{message}");
 
-    let regression = regression.scenarios(3).seed(1);
+    let regression = regression.scenarios(3);
     assert!(matches!(under_shuttle(&regression, Bug::LostWakeUp), Err(Failure::Violated { .. })));
     under_shuttle(&regression, Bug::None).unwrap();
 }
@@ -36,7 +37,7 @@ fn the_code_of_a_lost_wake_up_is_a_regression_test() {
 /// Asserts that the failure of an object that gets every operation wrong prints `op` as `code`.
 #[track_caller]
 fn assert_printed<Op: Clone + Eq + Hash + Debug + Send + Sync + 'static>(op: Op, code: &str) {
-    let driver = Driver::with_operations(Plain::new((), |(), _| true), [op]).seed(1);
+    let driver = seeded::with_operations(Plain::new((), |(), _| true), [op]);
     let message = driver.check_with_shuttle(|| (), |(), _| false).unwrap_err().to_string();
     assert!(message.contains(&format!("(0, [{code}])\n")), "{message}");
 }

@@ -1,20 +1,24 @@
 //! Published channels, queues and locks pass their ready specs.
 
+use super::seeded;
+use tribunal::Role;
 use tribunal::spec::{
     BoundedQueue, BoundedQueueOp, BoundedQueueRet, Channel, ChannelOp, ChannelRet, Plain, RwLock, RwLockOp,
     Semaphore, SemaphoreOp,
 };
-use tribunal::{Driver, Role};
+use tribunal_tiers::by_tier;
 
 /// Fewer than the default, to keep the suite short.
-const SCENARIOS: usize = 20;
+fn scenarios() -> usize {
+    by_tier(5, 20)
+}
 
 #[test]
 fn mpsc_of_the_standard_library() {
     use std::sync::mpsc::{TryRecvError, channel};
     use {ChannelOp::*, ChannelRet::*};
 
-    Driver::new(Channel::unbounded()).scenarios(SCENARIOS).run_roles(|| {
+    seeded::driver(Channel::unbounded()).scenarios(scenarios()).run_roles(|| {
         let (tx, rx) = channel();
         let senders = Role::new(
             [tx.clone(), tx],
@@ -42,7 +46,7 @@ fn mpsc_of_the_standard_library() {
 fn bounded_channel_of_crossbeam_closed_by_dropping_its_sender() {
     use {ChannelOp::*, ChannelRet::*};
 
-    Driver::new(Channel::bounded(1)).scenarios(SCENARIOS).run_roles(|| {
+    seeded::driver(Channel::bounded(1)).scenarios(scenarios()).run_roles(|| {
         let (tx, rx) = crossbeam_channel::bounded(1);
         let owns = |op: &_| matches!(op, Send { .. } | TrySend { .. } | Close);
         let sender = Role::new([Some(tx)], owns, |tx, op| match (op, &tx) {
@@ -67,20 +71,22 @@ fn oneshot_of_tokio() {
     use {ChannelOp::*, ChannelRet::*};
 
     let sends = |op: &_| matches!(op, Send { .. } | Close);
-    Driver::new(Channel::oneshot()).once(sends).once(|op| *op == Recv).scenarios(SCENARIOS).run_roles(|| {
-        let (tx, rx) = tokio::sync::oneshot::channel();
-        let sender = Role::new([Some(tx)], sends, |tx, op| match (op, tx.take().unwrap()) {
-            (Send { value }, tx) => tx.send(value).map_or(Closed, |()| Sent),
-            _ => Closed,
-        });
-        [sender, Role::new_async([rx], |op| *op == Recv, async |rx, _| rx.await.map_or(Closed, Received))]
-    });
+    seeded::driver(Channel::oneshot()).once(sends).once(|op| *op == Recv).scenarios(scenarios()).run_roles(
+        || {
+            let (tx, rx) = tokio::sync::oneshot::channel();
+            let sender = Role::new([Some(tx)], sends, |tx, op| match (op, tx.take().unwrap()) {
+                (Send { value }, tx) => tx.send(value).map_or(Closed, |()| Sent),
+                _ => Closed,
+            });
+            [sender, Role::new_async([rx], |op| *op == Recv, async |rx, _| rx.await.map_or(Closed, Received))]
+        },
+    );
 }
 
 #[test]
 fn semaphore_of_tokio() {
     let new = || tokio::sync::Semaphore::new(1);
-    Driver::new(Semaphore::new(1)).scenarios(SCENARIOS).run_async(new, async |semaphore, op| match op {
+    seeded::driver(Semaphore::new(1)).scenarios(scenarios()).run_async(new, async |semaphore, op| match op {
         SemaphoreOp::Acquire => semaphore.acquire().await.map(tokio::sync::SemaphorePermit::forget).is_ok(),
         SemaphoreOp::TryAcquire => semaphore.try_acquire().map(tokio::sync::SemaphorePermit::forget).is_ok(),
         SemaphoreOp::Release => {
@@ -94,7 +100,7 @@ fn semaphore_of_tokio() {
 fn ring_buffer_of_rtrb() {
     use {BoundedQueueOp::*, BoundedQueueRet::*};
 
-    Driver::new(BoundedQueue::new(2)).scenarios(SCENARIOS).run_roles(|| {
+    seeded::driver(BoundedQueue::new(2)).scenarios(scenarios()).run_roles(|| {
         let (producer, consumer) = rtrb::RingBuffer::new(2);
         let producer = Role::new(
             [producer],
@@ -110,7 +116,7 @@ fn ring_buffer_of_rtrb() {
 
 #[test]
 fn rw_lock_of_the_standard_library_whose_guards_are_not_send() {
-    Driver::new(RwLock::new()).scenarios(SCENARIOS).run_roles(|| {
+    seeded::driver(RwLock::new()).scenarios(scenarios()).run_roles(|| {
         let lock: &'static std::sync::RwLock<()> = Box::leak(Box::default());
         [Role::local(
             3,
@@ -149,7 +155,7 @@ fn work_stealing_deque_of_crossbeam() {
     });
     let operations = [Op::Push(1), Op::Push(2), Op::Push(3), Op::Pop, Op::Pop, Op::Steal];
 
-    Driver::with_operations(deque, operations).scenarios(SCENARIOS).run_roles(|| {
+    seeded::with_operations(deque, operations).scenarios(scenarios()).run_roles(|| {
         let worker = crossbeam_deque::Worker::new_lifo();
         let thieves = Role::new(
             [worker.stealer(), worker.stealer()],

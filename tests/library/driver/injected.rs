@@ -1,11 +1,13 @@
 //! Injected bugs of blocking objects are found and shrunk, on threads, in async code and under shuttle.
 
+use super::seeded;
 use super::{UNLIMITED, shrunk_to};
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::{Arc, Mutex};
 use std::task::{Poll, Waker};
 use tribunal::spec::{Channel, ChannelOp, ChannelRet, Map, MapOp, Semaphore, SemaphoreOp};
 use tribunal::{Calls, Driver, Failure, Role, Scenario};
+use tribunal_tiers::by_tier;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Bug {
@@ -78,7 +80,7 @@ channel!(OnThreads, std);
 channel!(UnderShuttle, shuttle);
 
 fn driver() -> Driver<Channel<u64>> {
-    Driver::new(Channel::bounded(1)).seed(1)
+    seeded::driver(Channel::bounded(1))
 }
 
 fn on_threads(driver: &Driver<Channel<u64>>, bug: Bug) -> Result<(), Failure> {
@@ -91,11 +93,12 @@ pub(super) fn under_shuttle(driver: &Driver<Channel<u64>>, bug: Bug) -> Result<(
 
 #[test]
 fn the_channel_without_a_bug_passes() {
-    on_threads(&driver().scenarios(20), Bug::None).unwrap();
-    under_shuttle(&driver().scenarios(6), Bug::None).unwrap();
+    on_threads(&driver().scenarios(by_tier(6, 20)), Bug::None).unwrap();
+    under_shuttle(&driver().scenarios(by_tier(2, 6)), Bug::None).unwrap();
 }
 
 #[test]
+#[ignore = "slow: real threads must hit a race"]
 fn a_lost_wake_up_is_found_on_threads() {
     let message =
         shrunk_to(5, on_threads(&driver().scenarios(10_000).shrink_for(UNLIMITED), Bug::LostWakeUp));
@@ -106,23 +109,27 @@ fn a_lost_wake_up_is_found_on_threads() {
 }
 
 #[test]
+#[ignore = "slow: real threads must hit a race"]
 fn a_message_lost_on_close_is_found_on_threads() {
     let message = shrunk_to(3, on_threads(&driver().shrink_for(UNLIMITED), Bug::LostOnClose));
     assert!(message.contains("not linearizable") && message.contains("Close"), "{message}");
 }
 
 #[test]
+#[ignore = "slow: shrinking explores many schedules"]
 fn a_close_that_wakes_one_is_found_under_shuttle() {
     let message = shrunk_to(3, under_shuttle(&driver(), Bug::CloseWakesOne));
     assert!(message.contains("is_closed: true") && message.contains("still waits"), "{message}");
 }
 
 #[test]
+#[ignore = "slow: shrinking explores many schedules"]
 fn a_sender_that_does_not_look_again_is_found_under_shuttle() {
     assert!(shrunk_to(5, under_shuttle(&driver(), Bug::NoSecondLook)).contains("it would wait"));
 }
 
 #[test]
+#[ignore = "slow: real threads must hit a race"]
 fn a_lost_waker_is_found_in_async_code() {
     // It has room for one waker, so a second waiter displaces the first.
     let new = || {
@@ -148,15 +155,17 @@ fn a_lost_waker_is_found_in_async_code() {
             },
         )]
     };
-    let message =
-        shrunk_to(6, Driver::new(Semaphore::new(0)).scenarios(10_000).shrink_for(UNLIMITED).check_roles(new));
+    let message = shrunk_to(
+        6,
+        seeded::driver(Semaphore::new(0)).scenarios(10_000).shrink_for(UNLIMITED).check_roles(new),
+    );
     assert!(message.contains("Acquire never returned"), "{message}");
 }
 
 #[test]
 fn a_bug_of_large_maps_is_found_with_a_filled_one() {
     let check = |driver: Driver<Map<u64, u64>>| {
-        driver.seed(1).shrink_for(UNLIMITED).check(Mutex::<BTreeMap<u64, u64>>::default, |map, op| {
+        driver.shrink_for(UNLIMITED).check(Mutex::<BTreeMap<u64, u64>>::default, |map, op| {
             let mut map = map.lock().unwrap();
             match op {
                 MapOp::Get { key } => map.get(&key).copied().filter(|_| map.len() < 20),
@@ -165,19 +174,20 @@ fn a_bug_of_large_maps_is_found_with_a_filled_one() {
             }
         })
     };
-    check(Driver::new(Map::new()).scenarios(20).prefill(0)).unwrap();
-    assert!(shrunk_to(21, check(Driver::new(Map::new()))).contains(".prefill(0)"));
+    check(seeded::driver(Map::new()).scenarios(by_tier(6, 20)).prefill(0)).unwrap();
+    assert!(shrunk_to(21, check(seeded::driver(Map::new()))).contains(".prefill(0)"));
 }
 
 #[test]
 fn without_a_filling_a_map_gets_two_keys() {
-    Driver::new(Map::new()).prefill(0).scenarios(30).run(<[Mutex<Option<u64>>; 2]>::default, |map, op| {
-        match op {
+    seeded::driver(Map::new()).prefill(0).scenarios(by_tier(6, 30)).run(
+        <[Mutex<Option<u64>>; 2]>::default,
+        |map, op| match op {
             MapOp::Get { key } => *map[key as usize].lock().unwrap(),
             MapOp::Insert { key, value } => map[key as usize].lock().unwrap().replace(value),
             MapOp::Remove { key } => map[key as usize].lock().unwrap().take(),
-        }
-    });
+        },
+    );
 }
 
 #[test]

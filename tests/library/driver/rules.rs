@@ -1,5 +1,6 @@
 //! Scenarios keep the rules of roles, `only` and `once`, and rules that leave nothing to test fail.
 
+use super::seeded;
 use std::cell::Cell;
 use std::collections::VecDeque;
 use std::sync::atomic::Ordering::SeqCst;
@@ -7,7 +8,7 @@ use std::sync::atomic::{AtomicI64, AtomicUsize};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 use tribunal::spec::{BoundedQueue, BoundedQueueOp, BoundedQueueRet, Counter, CounterOp};
-use tribunal::{Driver, Failure, Role, Scenario};
+use tribunal::{Failure, Role, Scenario};
 
 fn count(sum: &AtomicI64, op: CounterOp) -> Option<i64> {
     match op {
@@ -25,7 +26,7 @@ fn adder_and_reader() -> [Role<CounterOp, Option<i64>>; 2] {
 #[test]
 fn a_handle_stays_on_one_thread_and_gets_its_operations_once() {
     let adds = |op: &CounterOp| *op != CounterOp::Read;
-    Driver::new(Counter::new()).once(adds).scenarios(10).run_roles(|| {
+    seeded::driver(Counter::new()).once(adds).scenarios(10).run_roles(|| {
         let sum = Arc::new(AtomicI64::new(0));
         let adder = Role::new([(Arc::clone(&sum), Cell::new(false))], adds, |(sum, has_added), op| {
             assert!(op != CounterOp::Read && !has_added.replace(true));
@@ -60,7 +61,7 @@ fn roles_work_under_shuttle() {
             },
         )]
     };
-    super::shrunk_to(3, Driver::new(Counter::new()).seed(1).check_roles_with_shuttle(new));
+    super::shrunk_to(3, seeded::driver(Counter::new()).check_roles_with_shuttle(new));
 }
 
 #[test]
@@ -68,7 +69,7 @@ fn len_is_generated_only_on_request() {
     let lens = |spec| {
         let asked = Arc::new(AtomicUsize::new(0));
         let counter = Arc::clone(&asked);
-        Driver::new(spec).scenarios(10).seed(1).run(Mutex::<VecDeque<u64>>::default, move |queue, op| {
+        seeded::driver(spec).scenarios(10).run(Mutex::<VecDeque<u64>>::default, move |queue, op| {
             let mut queue = queue.lock().unwrap();
             counter.fetch_add(matches!(op, BoundedQueueOp::Len | BoundedQueueOp::IsEmpty).into(), SeqCst);
             match op {
@@ -92,7 +93,7 @@ fn len_is_generated_only_on_request() {
 
 #[test]
 fn a_test_of_nothing_fails_with_its_cause() {
-    let driver = || Driver::new(Counter::new()).scenarios(3);
+    let driver = || seeded::driver(Counter::new()).scenarios(3);
     let cases = [
         (
             driver().only(|_| false).check(AtomicI64::default, count),
@@ -121,7 +122,7 @@ fn a_test_of_nothing_fails_with_its_cause() {
 #[test]
 fn shrinking_ends_at_its_limit() {
     let failure =
-        Driver::new(Counter::new()).shrink_for(Duration::ZERO).check(|| (), |(), _| Some(-1)).unwrap_err();
+        seeded::driver(Counter::new()).shrink_for(Duration::ZERO).check(|| (), |(), _| Some(-1)).unwrap_err();
     assert!(failure.to_string().contains("shrinking reached its limit"), "{failure}");
 }
 
@@ -134,7 +135,7 @@ fn a_panic_while_the_object_is_dropped_fails() {
             assert!(self.0.load(SeqCst) == 0 || std::thread::panicking(), "not empty");
         }
     }
-    let result = Driver::new(Counter::new())
+    let result = seeded::driver(Counter::new())
         .shrink_for(super::UNLIMITED)
         .check(|| Fragile(AtomicI64::new(0)), |sum, op| count(&sum.0, op));
     assert!(super::shrunk_to(1, result).contains("not empty, while the object was dropped"));

@@ -1,5 +1,6 @@
 //! Whatever the bug, shrinking never misuses the object, and a correct object passes the scenario that it prints.
 
+use super::seeded;
 use proptest::prelude::*;
 use shuttle::sync::{Condvar, Mutex};
 use std::cell::RefCell;
@@ -9,6 +10,7 @@ use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
 use std::sync::{self, Arc};
 use tribunal::spec::{Channel, ChannelRet, Lock, LockOp, Plain, RwLock, RwLockOp, Semaphore};
 use tribunal::{Driver, Failure, Role, Scenario, SequentialSpec, Workload};
+use tribunal_tiers::{by_tier, cases};
 
 /// The scenario in a message, which consists of some of these operations.
 fn printed<Op: Clone + Debug>(message: &str, operations: &HashSet<Op>) -> Scenario<Op> {
@@ -125,7 +127,7 @@ fn assert_shrinks_soundly<S: SequentialSpec + 'static>(
         Arc::new(Subject { spec: spec(), results: Vec::from_iter(results), may_follow, operations, misuse });
 
     let mut failures = 0;
-    for seed in 0..std::env::var("TRIBUNAL_CASES").map_or(8, |cases| cases.parse().unwrap()) {
+    for seed in 0..cases(2, 8) {
         let (driver, has_roles) = (driver(spec()).scenarios(3).seed(seed), seed % 2 == 1);
         let Err(Failure::Violated { message }) = check(&driver, &subject, has_roles, Some(seed)) else {
             continue;
@@ -137,12 +139,12 @@ fn assert_shrinks_soundly<S: SequentialSpec + 'static>(
         assert!(result.is_ok(), "{message}\n{result:?}");
         assert_eq!(subject.misuse.get(), None, "{message}");
     }
-    assert!(failures > 1, "bugs were found");
+    assert!(failures > by_tier(0, 1), "bugs were found");
 }
 
 #[test]
 fn a_thread_stays_one_owner_of_a_lock() {
-    assert_shrinks_soundly(Lock::new, Driver::new, [true, false], |previous, op| {
+    assert_shrinks_soundly(Lock::new, seeded::driver, [true, false], |previous, op| {
         let owner = |&(LockOp::TryLock { owner } | LockOp::Unlock { owner }): &LockOp| owner;
         previous.is_none_or(|previous| owner(previous) == owner(op))
     });
@@ -155,7 +157,7 @@ fn ways_to_lock(owner: u32) -> [RwLockOp; 4] {
 
 #[test]
 fn an_unlock_keeps_its_lock() {
-    assert_shrinks_soundly(RwLock::new, Driver::new, [true, false], |previous, op| match *op {
+    assert_shrinks_soundly(RwLock::new, seeded::driver, [true, false], |previous, op| match *op {
         RwLockOp::Unlock { owner } => previous.is_some_and(|lock| ways_to_lock(owner).contains(lock)),
         _ => previous.is_none_or(|previous| matches!(previous, RwLockOp::Unlock { .. })),
     });
@@ -166,8 +168,8 @@ fn semaphores_and_channels_get_scenarios_that_they_pass() {
     use ChannelRet::*;
     let results = [Sent, Full, Empty, Closed].into_iter().chain((0..20).map(Received));
 
-    assert_shrinks_soundly(|| Channel::bounded(1), Driver::new, results, |_, _| true);
-    assert_shrinks_soundly(|| Semaphore::new(1), Driver::new, [true, false], |_, _| true);
+    assert_shrinks_soundly(|| Channel::bounded(1), seeded::driver, results, |_, _| true);
+    assert_shrinks_soundly(|| Semaphore::new(1), seeded::driver, [true, false], |_, _| true);
 }
 
 /// A reference count, which must not be decremented at zero. Operations are its changes, so their variants show no protocol.
@@ -199,7 +201,7 @@ impl Workload for References {
 
 #[test]
 fn a_call_keeps_what_its_precondition_needs() {
-    assert_shrinks_soundly(|| References, Driver::new, 0..20, |_, _| true);
+    assert_shrinks_soundly(|| References, seeded::driver, 0..20, |_, _| true);
 }
 
 #[test]
@@ -210,10 +212,10 @@ fn an_argument_is_not_simplified_to_one_that_the_spec_forbids() {
             std::mem::replace(is_used, true)
         })
     };
-    let driver = |spec| Driver::with_strategy(spec, any::<u32>());
+    let driver = |spec| seeded::with_strategy(spec, any::<u32>());
 
     // The first call is always wrong, so only the precondition stops the simplification.
-    let message = driver(spec()).seed(1).check_with_shuttle(|| (), |(), _| true).unwrap_err().to_string();
+    let message = driver(spec()).check_with_shuttle(|| (), |(), _| true).unwrap_err().to_string();
     let size: u32 = message.split_once("P0: ").unwrap().1.lines().next().unwrap().parse().unwrap();
     assert!((1 << 18..1 << 24).contains(&size), "{message}");
 }
@@ -243,7 +245,7 @@ fn thread_local_guards_pass_the_printed_scenario() {
     let operations = (0..4).flat_map(of_owner).collect();
 
     for seed in 0..6 {
-        let driver = Driver::new(RwLock::new()).seed(seed).shrink_for(super::UNLIMITED);
+        let driver = seeded::driver(RwLock::new()).seed(seed).shrink_for(super::UNLIMITED);
         let message = super::shrunk_to(2, check_with_local_guards(&driver, true));
         check_with_local_guards(&driver.scenarios(2).scenario(printed(&message, &operations)), false)
             .expect(&message);

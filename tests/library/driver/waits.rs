@@ -1,6 +1,7 @@
 //! Calls that wait: when that is right, what is said if not, and that a slow thread is not blamed.
 
 use super::injected::{Bug, OnThreads, UnderShuttle};
+use super::seeded;
 use std::collections::BTreeSet;
 use std::sync::atomic::Ordering::SeqCst;
 use std::sync::atomic::{AtomicBool, AtomicUsize};
@@ -8,6 +9,7 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 use tribunal::spec::{Channel, ChannelOp, ChannelRet, Plain, Semaphore, SemaphoreOp};
 use tribunal::{Driver, Failure, Scenario};
+use tribunal_tiers::cases;
 
 /// Two receivers and one message, so one receiver waits for ever.
 fn one_waits() -> Driver<Channel<u64>> {
@@ -15,10 +17,11 @@ fn one_waits() -> Driver<Channel<u64>> {
         .parallel(1, [ChannelOp::Recv])
         .parallel(2, [ChannelOp::Recv])
         .parallel(3, [ChannelOp::Send { value: 1 }]);
-    Driver::new(Channel::bounded(1)).scenario(scenario)
+    seeded::driver(Channel::bounded(1)).scenario(scenario)
 }
 
 #[test]
+#[ignore = "slow: waits until threads count as stalled"]
 fn a_call_that_must_wait_passes_and_leaves_few_threads() {
     static IN_CALLS: AtomicUsize = AtomicUsize::new(0);
 
@@ -29,16 +32,20 @@ fn a_call_that_must_wait_passes_and_leaves_few_threads() {
         ret
     });
     assert!((1..=16).contains(&IN_CALLS.load(SeqCst)), "{IN_CALLS:?}");
+}
 
+#[test]
+fn a_call_that_must_wait_passes_under_shuttle() {
     one_waits().run_with_shuttle(UnderShuttle::default, |channel, op| channel.apply(op, Bug::None));
 }
 
 #[test]
+#[ignore = "slow: waits until threads count as stalled"]
 fn a_future_that_must_wait_is_dropped() {
     let semaphore = Arc::new(tokio::sync::Semaphore::new(0));
     let scenario = Scenario::new().parallel(1, [SemaphoreOp::Acquire]).parallel(2, [SemaphoreOp::Acquire]);
 
-    let driver = Driver::new(Semaphore::new(0)).scenario(scenario).scenarios(20);
+    let driver = seeded::driver(Semaphore::new(0)).scenario(scenario).scenarios(20);
     driver.run_async(|| Arc::clone(&semaphore), async |semaphore, _| semaphore.acquire().await.is_ok());
     while Arc::strong_count(&semaphore) > 1 {
         std::thread::sleep(Duration::from_millis(1));
@@ -68,9 +75,9 @@ fn a_plain_spec_says_when_a_call_waits() {
         let gate = Plain::new(false, |is_open, op| *is_open |= *op == Op::Open)
             .waits_while(|is_open, op| *op == Op::Pass && !is_open);
         let driver =
-            Driver::with_operations(gate, [Op::Open, Op::Pass]).once(|op| *op == Op::Open).operations(1);
+            seeded::with_operations(gate, [Op::Open, Op::Pass]).once(|op| *op == Op::Open).operations(1);
 
-        driver.scenarios(20).seed(1).check_with_shuttle(
+        driver.scenarios(20).check_with_shuttle(
             <(Mutex<bool>, Condvar)>::default,
             move |(is_open, opened), op| {
                 let mut is_open = is_open.lock().unwrap();
@@ -89,6 +96,7 @@ fn a_plain_spec_says_when_a_call_waits() {
 }
 
 #[test]
+#[ignore = "slow: a thread sleeps for seconds"]
 fn a_slow_thread_is_not_a_lost_wake_up() {
     let scenario = Scenario::new().parallel(1, [ChannelOp::Recv]).parallel(2, [ChannelOp::Send { value: 1 }]);
     let delays: [fn(); 2] = [
@@ -103,7 +111,7 @@ fn a_slow_thread_is_not_a_lost_wake_up() {
 
     for delay in delays {
         let is_first = AtomicBool::new(true);
-        let driver = Driver::new(Channel::bounded(1)).scenario(scenario.clone()).scenarios(2);
+        let driver = seeded::driver(Channel::bounded(1)).scenario(scenario.clone()).scenarios(2);
         driver.run(OnThreads::default, move |channel, op| {
             let ret = channel.apply(op, Bug::None);
             if op != ChannelOp::Recv && is_first.swap(false, SeqCst) {
@@ -190,7 +198,7 @@ impl Flaky {
 
 #[test]
 fn verdicts_and_sentences_about_stalls_are_those_of_an_enumeration() {
-    let cases = std::env::var("TRIBUNAL_CASES").map_or(400, |cases| cases.parse().unwrap());
+    let cases = cases(100, 400);
     let mut kinds = [0; 4];
 
     for seed in 0..cases {
@@ -215,7 +223,7 @@ fn verdicts_and_sentences_about_stalls_are_those_of_an_enumeration() {
                 random: Mutex::new(random.lock().unwrap().fork()),
             }
         };
-        let driver = Driver::new(Semaphore::new(permits)).scenario(scenario).scenarios(1).seed(seed);
+        let driver = seeded::driver(Semaphore::new(permits)).scenario(scenario).scenarios(1).seed(seed);
         let message = driver.check_with_shuttle(new, Flaky::apply).err().map(|failure| failure.to_string());
 
         let mut seen = seen.lock().unwrap().clone();

@@ -13,9 +13,9 @@ type Store = Registers<String, u64>;
 
 /// Runs until it is killed, and says which writes have completed.
 #[test]
-#[ignore = "runs until it is killed"]
+#[ignore = "helper: runs until it is killed"]
 fn endless() {
-    let Some(path) = std::env::var_os("TRIBUNAL_TEST_STREAM") else { return };
+    let path = std::env::var_os("TRIBUNAL_TEST_STREAM").expect("another test starts this one");
     let recorder = Recorder::<Store>::streaming(Instant::now(), path).expect("a file");
     let store = Mutex::new(None);
     std::thread::scope(|scope| {

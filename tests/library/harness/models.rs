@@ -1,7 +1,6 @@
 //! Every model checks the recorded calls if it applies. If it does not, the assertion says so.
 
 use super::snapshot;
-use std::hash::{BuildHasher, RandomState};
 use tribunal::checker::model::Guarantees;
 use tribunal::spec::{Plain, RegisterCall, Registers, RegistersOp, RegistersRet};
 use tribunal::{
@@ -229,8 +228,8 @@ fn random(seed: u64) -> Calls<Store> {
 fn calls_are_judged_as_their_file_is() {
     use tribunal::SpecKind;
     let mut seen = [0_usize; 2];
-    let seed = RandomState::new().hash_one(0) >> 40;
-    for seed in seed..seed + 60 {
+    // Small seeds would begin with the same calls.
+    for seed in (1 << 23..).take(tribunal_tiers::cases(10, 60)) {
         let calls = random(seed);
         let history = calls.history().unwrap();
         // Several processes write each key, which regular and safe registers do not allow.
@@ -247,5 +246,5 @@ fn calls_are_judged_as_their_file_is() {
             }
         }
     }
-    assert!(seen.iter().all(|&count| count > 50), "both verdicts: {seen:?}");
+    assert!(seen.iter().all(|&count| count > tribunal_tiers::by_tier(8, 50)), "both verdicts: {seen:?}");
 }

@@ -8,7 +8,7 @@ use tribunal::{Model, assert_consistent};
 
 /// Fails: run by the tests below, in a process of its own.
 #[test]
-#[ignore = "fails on purpose"]
+#[ignore = "helper: fails on purpose"]
 fn fails() {
     println!("before the assertion");
     let run = || {
@@ -20,7 +20,7 @@ fn fails() {
 
 /// By a model about registers.
 #[test]
-#[ignore = "fails on purpose"]
+#[ignore = "helper: fails on purpose"]
 fn fails_causally() {
     let run = || {
         println!("the system ran");
@@ -46,7 +46,7 @@ fn a_violation_of_a_weaker_model_is_saved_and_judged_again() {
 }
 
 #[test]
-#[ignore = "fails on purpose"]
+#[ignore = "helper: fails on purpose"]
 fn fails_in_async_code() {
     async fn run() -> tribunal::Calls<Registers<String, u32>> {
         stale()

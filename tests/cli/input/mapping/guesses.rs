@@ -1,8 +1,9 @@
 //! A guessed data type does not convict without a word, and a pass that could not fail is no pass.
 
 use super::forms::{Form, Random, events};
-use super::trials::{TABLES, cases, check, in_turn};
+use super::trials::{TABLES, check, in_turn};
 use serde_json::{Value, json};
+use tribunal_tiers::cases;
 
 #[test]
 fn a_violation_of_a_guessed_type_names_the_type_that_holds() {
@@ -71,7 +72,7 @@ fn balances_are_found_in_any_shape() {
 #[test]
 fn an_excerpt_checks_the_elements_that_it_shows() {
     let mut random = Random(4);
-    for _ in 0..cases(8) {
+    for _ in 0..cases(8, 8) {
         let own: Vec<usize> = (0..2 + random.below(3)).collect();
         let mut wrong = own.clone();
         if random.below(2) == 0 {

@@ -3,6 +3,7 @@
 use super::forms::{FORMS, Form, Random, Record, content, events, of_every_type, read, text};
 use serde_json::{Value, json};
 use tribunal::formats::{Mapping, ReadOptions, inspect, read_bytes};
+use tribunal_tiers::{by_tier, cases};
 
 fn options(spec: &str) -> ReadOptions {
     let mut options = ReadOptions::new();
@@ -65,7 +66,7 @@ fn disguised(records: &[Record]) -> (Vec<Record>, Mapping) {
 
 #[test]
 fn a_mapping_undoes_other_names_in_every_format() {
-    for (spec, operations) in of_every_type() {
+    for (spec, operations) in of_every_type().into_iter().step_by(by_tier(4, 1)) {
         let expected = history(&operations, Form::Lines, &options(spec));
         for (form, as_events) in FORMS {
             let (records, mapping) = disguised(&records(&operations, spec, as_events));
@@ -149,7 +150,7 @@ fn is_redundant(name: &str, operation: &Record, spec: &str) -> bool {
 #[test]
 fn every_field_changes_the_history_or_is_named() {
     let (mut random, mut tried, mut silent) = (Random(60), 0, Vec::new());
-    for (spec, operations) in of_every_type() {
+    for (spec, operations) in of_every_type().into_iter().take(by_tier(4, usize::MAX)) {
         let options = options(spec);
         for (form, as_events) in FORMS {
             let records = records(&operations, spec, as_events);
@@ -184,7 +185,7 @@ fn every_field_changes_the_history_or_is_named() {
             }
         }
     }
-    assert!(tried > 2_000, "{tried}");
+    assert!(tried > by_tier(200, 2_000), "{tried}");
     assert!(silent.is_empty(), "{} of {tried}:\n{}", silent.len(), silent.join("\n"));
 }
 
@@ -218,10 +219,10 @@ fn in_own_words(random: &mut Random) -> Vec<Record> {
 #[test]
 fn the_inferred_mapping_reads_the_same_history_with_nothing_inferred() {
     let (mut random, mut compared) = (Random(4), 0);
-    let own = (0..150).map(|_| in_own_words(&mut random)).collect::<Vec<_>>();
+    let own = (0..cases(20, 150)).map(|_| in_own_words(&mut random)).collect::<Vec<_>>();
     let standard =
         of_every_type().into_iter().flat_map(|(spec, operations)| [events(&operations, spec), operations]);
-    for records in own.into_iter().chain(standard) {
+    for records in own.into_iter().chain(standard.step_by(by_tier(5, 1))) {
         for form in [Form::Lines, Form::Array, Form::Edn, Form::Csv] {
             let text = text(&records, form);
             let found = inspect(text.as_bytes(), "run", &ReadOptions::new()).expect("a format").remove(0);
@@ -242,7 +243,7 @@ fn the_inferred_mapping_reads_the_same_history_with_nothing_inferred() {
             compared += 1;
         }
     }
-    assert!(compared > 600, "{compared}");
+    assert!(compared > by_tier(80, 600), "{compared}");
 }
 
 /// Long files take the fast path for mapped lines, in pieces; the same records in EDN do not.

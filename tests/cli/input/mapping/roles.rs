@@ -1,12 +1,13 @@
 //! An unused field that would change the verdict is an error with its mapping. One that cannot matter is no error, and mostly no warning.
 
 use super::forms::{Form, Random, Record, text};
-use super::trials::{TABLES, assert_right_or_asks, cases, check, in_turn, unknown_name};
+use super::trials::{TABLES, assert_right_or_asks, check, in_turn, unknown_name};
 use crate::support::objects;
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 use tribunal::cli::Host;
 use tribunal_checker::spec::SpecKind;
+use tribunal_tiers::{by_tier, cases};
 
 /// A generated history without its header. `None` if it needs that, or if the type has no such violation.
 fn generated(spec: &str, seed: u64, more: &[&str]) -> Option<Vec<Record>> {
@@ -24,8 +25,10 @@ fn generated(spec: &str, seed: u64, more: &[&str]) -> Option<Vec<Record>> {
 #[test]
 fn a_renamed_field_changes_no_verdict_in_silence() {
     let (mut random, mut tried, mut asked) = (Random(75), 0, 0);
-    for seed in 0..cases(1) {
-        for spec in SpecKind::ALL.iter().chain(SpecKind::NAMED).map(|kind| kind.name()) {
+    for seed in 0..cases(1, 1) {
+        for spec in
+            SpecKind::ALL.iter().chain(SpecKind::NAMED).take(by_tier(6, usize::MAX)).map(|kind| kind.name())
+        {
             let Some(records) = generated(spec, seed, &["--fail", "0.1"]) else { continue };
             let args = ["--spec", spec];
             let code = check(&records, Form::Lines, "", &args).code;
@@ -41,7 +44,7 @@ fn a_renamed_field_changes_no_verdict_in_silence() {
             }
         }
     }
-    assert!(tried > 100 && asked > tried / 3, "{asked} of {tried}");
+    assert!(tried > by_tier(20, 100) && asked > tried / 3, "{asked} of {tried}");
 }
 
 /// A correct beginning of any length on the key `k`, which ends with the value 1000.
@@ -64,7 +67,7 @@ fn beginning(random: &mut Random, more: impl Fn(usize, bool) -> Value) -> Vec<Va
 #[test]
 fn a_field_with_a_role_is_asked_about_under_any_name() {
     let mut random = Random(7);
-    for _ in 0..cases(3) {
+    for _ in 0..cases(1, 3) {
         let (name, version) = (&*unknown_name(&mut random), "stamp_of_row");
         let plain = beginning(&mut random, |_, _| Value::Null);
         let in_column = beginning(&mut random, |_, _| json!({name: "a"}));
@@ -222,7 +225,7 @@ fn an_innocent_field_changes_no_verdict() {
     ];
 
     let mut random = Random(11);
-    for seed in 0..cases(1) {
+    for seed in 0..cases(1, 1) {
         for (spec, values) in [
             ("register", "unique"),
             ("register", "3"),

@@ -1,9 +1,10 @@
 //! The entries of a mapping that drop, split or rearrange records.
 
 use super::forms::{Form, Random, Record, content, of_every_type, read, text};
-use super::trials::{TABLES, assert_right_or_asks, cases, check, in_turn, records};
+use super::trials::{TABLES, assert_right_or_asks, check, in_turn, records};
 use serde_json::{Value, json};
 use tribunal::formats::{Mapping, ReadOptions, inspect, read_bytes};
+use tribunal_tiers::{by_tier, cases};
 
 /// The history of records by a mapping, which must be the same by the mapping that `inspect` prints.
 #[track_caller]
@@ -104,8 +105,8 @@ fn has_order(clients: &mut [Vec<(bool, usize)>], held: &[usize], is_queue: bool)
 #[test]
 fn the_items_of_a_batch_keep_their_order() {
     let (mut random, mut codes) = (Random(17), [0; 2]);
-    for case in 0..cases(120) {
-        let (put, take, is_queue) = [("enqueue", "dequeue", true), ("push", "pop", false)][case as usize % 2];
+    for case in 0..cases(30, 120) {
+        let (put, take, is_queue) = [("enqueue", "dequeue", true), ("push", "pop", false)][case % 2];
         let mut taken: Vec<usize> = (0..5).collect();
         (0..random.below(4)).for_each(|_| taken.swap(random.below(5), random.below(5)));
         let cut = 1 + random.below(4);
@@ -122,7 +123,7 @@ fn the_items_of_a_batch_keep_their_order() {
         assert_eq!(check(&all, Form::Lines, each, &[]).code, code, "{}", text(&all, Form::Lines));
         codes[code as usize] += 1;
     }
-    assert!(codes.iter().all(|&count| count > 5), "{codes:?}");
+    assert!(codes.iter().all(|&count| count > by_tier(1, 5)), "{codes:?}");
 }
 
 #[test]

@@ -1,9 +1,10 @@
 //! Rows of statements are the same history as their transactions.
 
 use super::forms::{Form, Random, Record, content, read, text};
-use super::trials::{TABLES, assert_right_or_asks, cases, check, in_turn};
+use super::trials::{TABLES, assert_right_or_asks, check, in_turn};
 use serde_json::{Value, json};
 use tribunal::formats::{Mapping, ReadOptions, inspect};
+use tribunal_tiers::cases;
 
 /// How a log shows its transactions.
 #[derive(Clone, Copy, Debug)]
@@ -67,7 +68,7 @@ fn statements_are_read_as_their_transactions() {
         (None, true, true),
         (None, false, true),
     ];
-    for (id, has_begins, has_ends) in styles.into_iter().cycle().take(styles.len() * cases(4) as usize) {
+    for (id, has_begins, has_ends) in styles.into_iter().cycle().take(styles.len() * cases(1, 4)) {
         let style = Style { id, has_begins, has_ends, function: ["op", "stmt"][random.below(2)] };
         let (transactions, rows) = both(style, &mut random);
         let expected =

@@ -8,10 +8,6 @@ use tribunal::formats::{Mapping, ReadOptions};
 /// The forms of whole operations.
 pub(super) const TABLES: [Form; 4] = [Form::Lines, Form::Csv, Form::Edn, Form::Frame];
 
-pub(super) fn cases(default: u64) -> u64 {
-    std::env::var("TRIBUNAL_CASES").ok().and_then(|cases| cases.parse().ok()).unwrap_or(default)
-}
-
 #[derive(Debug)]
 pub(super) struct Checked {
     pub(super) code: i32,

@@ -3,6 +3,7 @@
 use super::forms::{FORMS, Form, Record, events, text};
 use crate::support::{folder, run_in};
 use serde_json::{Value, json};
+use tribunal_tiers::by_tier;
 
 /// Checks these operations, which run one after the other, in every form of a file.
 #[track_caller]
@@ -18,7 +19,7 @@ fn assert_exit(code: i32, args: &[&str], operations: Value) {
     let Value::Array(operations) = operations else { panic!("a list") };
     let operations: Vec<Record> = operations.iter().enumerate().map(timed).collect();
 
-    for (form, as_events) in FORMS.into_iter().filter(|form| form.0 != Form::Frame) {
+    for (form, as_events) in FORMS.into_iter().filter(|form| form.0 != Form::Frame).step_by(by_tier(3, 1)) {
         let mut records = operations.clone();
         if as_events {
             records = events(&operations, "");

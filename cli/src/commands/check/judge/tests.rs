@@ -54,6 +54,7 @@ fn a_panic_is_the_error_of_its_history() {
 
 /// Histories that are checked beside it, or after it in the same file, still get their results.
 #[test]
+#[ignore = "slow: waits for a timeout"]
 fn a_check_that_does_not_end_is_left_behind() {
     let write = "{\"process\":0,\"f\":\"write\",\"value\":1,\"start\":0,\"end\":9}\n";
     let read = "{\"process\":1,\"f\":\"read\",\"value\":2,\"start\":10,\"end\":19}\n";
