@@ -14,6 +14,7 @@ mod drain;
 mod host;
 mod lifecycle;
 mod nemesis;
+mod quota;
 mod readiness;
 mod state;
 mod summary;
@@ -22,6 +23,7 @@ mod workers;
 
 pub use coverage::Coverage;
 pub use host::{Work, host};
+pub use quota::Quota;
 pub use summary::Summary;
 
 use crate::faults::{Fault, Targets};

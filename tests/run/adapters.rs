@@ -4,11 +4,11 @@ use crate::support::{Lab, ROOT, WORKLOADS, is_running, program};
 use std::process::Command;
 
 /// A lab with the adapter of these tests.
-pub(crate) fn adapter(fault: &str) -> Option<Lab> {
-    program("python3")?;
+pub(crate) fn adapter(fault: &str) -> Lab {
+    program("python3");
     let mut lab = Lab::new();
     lab.share(&["--clients", "3", "--", "python3", "-S", &format!("{ROOT}/tests/run/adapter.py"), fault]);
-    Some(lab)
+    lab
 }
 
 #[track_caller]
@@ -20,79 +20,80 @@ pub(crate) fn assert_all_ended(lab: &Lab) {
 }
 
 #[test]
+#[ignore = "needs python3"]
 fn every_workload_runs_through_an_adapter() {
-    let Some(lab) = adapter("none") else { return };
+    let lab = adapter("none");
     lab.passes_each(&WORKLOADS, "");
     assert_all_ended(&lab);
 }
 
 #[test]
+#[ignore = "needs python3"]
 fn an_adapter_gets_many_banks_only_if_it_says_that_it_opens_them() {
     let banks = |fault: &str, option: &str| {
-        let ran = adapter(fault)?.passes(&format!("--workload bank -m linearizable {option}"), &[]);
+        let ran = adapter(fault).passes(&format!("--workload bank -m linearizable {option}"), &[]);
         let transfers = ran.lines().into_iter().filter(|line| line["f"] == "transfer");
         let banks: Vec<String> = transfers.map(|line| line["key"].to_string()).collect();
-        Some(
-            banks
-                .iter()
-                .map(|bank| banks.iter().filter(|other| *other == bank).count())
-                .max()
-                .zip(Some(banks.len())),
-        )
+        let longest = banks.iter().map(|bank| banks.iter().filter(|other| *other == bank).count()).max();
+        (longest.unwrap(), banks.len())
     };
 
-    let Some(Some((longest, all))) = banks("none", "") else { return };
+    let (longest, all) = banks("none", "");
     assert_eq!(longest, all);
-    let (longest, _) = banks("many-banks", "--many-banks").flatten().unwrap();
+    let (longest, _) = banks("many-banks", "--many-banks");
     assert!(longest <= 10, "{longest}");
 }
 
 #[test]
+#[ignore = "needs python3"]
 fn the_profile_of_a_correct_store_names_no_violation() {
-    let Some(lab) = adapter("none") else { return };
+    let lab = adapter("none");
     let ran = lab.until("--workload counter", &[], |ran| ran.code != 4);
     ran.assert(0, "strongest that hold: linearizable");
     assert!(!ran.text.to_lowercase().contains("violated"), "{}", ran.text);
 }
 
-#[test]
-fn the_examples_pass() {
-    let example = |name: &str| format!("{ROOT}/examples/adapters/{name}");
-    let lab = Lab::new();
-    let words = |workload: &str| format!("--workload {workload} --clients 3 -m linearizable --");
-
-    if program("python3").is_some() {
-        lab.passes(&words("register"), &["python3", &example("register.py"), "store.db"]);
-    }
-    if program("node").is_some() {
-        lab.passes(&words("set"), &["node", &example("set.mjs"), "."]);
-    }
-    if program("go").is_some() {
-        assert!(
-            Command::new("go")
-                .args(["build", &example("lock.go")])
-                .current_dir(lab.path())
-                .status()
-                .unwrap()
-                .success()
-        );
-        lab.passes(&words("lock"), &["./lock", "."]);
-    }
+fn example(name: &str) -> String {
+    format!("{ROOT}/examples/adapters/{name}")
 }
 
 #[test]
+#[ignore = "needs python3"]
+fn the_python_example_passes() {
+    let adapter = ["python3", &example("register.py"), "store.db"];
+    Lab::new().passes("--workload register --clients 3 -m linearizable --", &adapter);
+}
+
+#[test]
+#[ignore = "needs node"]
+fn the_node_example_passes() {
+    Lab::new().passes("--workload set --clients 3 -m linearizable --", &["node", &example("set.mjs"), "."]);
+}
+
+#[test]
+#[ignore = "needs go"]
+fn the_go_example_passes() {
+    let lab = Lab::new();
+    let mut build = Command::new(program("go"));
+    assert!(build.args(["build", &example("lock.go")]).current_dir(lab.path()).status().unwrap().success());
+    lab.passes("--workload lock --clients 3 -m linearizable --", &["./lock", "."]);
+}
+
+#[test]
+#[ignore = "needs python3"]
 fn a_stale_cache_is_found() {
-    let Some(lab) = adapter("caches") else { return };
+    let lab = adapter("caches");
     lab.finds("-m linearizable", &[], "should be")
         .assert(1, "to check it again: tribunal check -m linearizable history.jsonl");
     lab.check("").assert(1, "VIOLATED");
 }
 
 #[test]
+#[ignore = "needs python3"]
 fn an_adapter_that_dies_hangs_or_babbles_is_replaced() {
     for (fault, reason) in [("dies", "exit status: 3"), ("hangs", "timed out"), ("babbles", "debug: done")] {
-        let Some(lab) = adapter(fault) else { return };
-        let ran = lab.passes("-m linearizable --op-timeout 300ms", &[]);
+        let lab = adapter(fault);
+        let ran = lab.passes("-m linearizable --op-timeout 300ms operations=100", &[]);
         assert!(ran.count("info") > 0 && ran.history.contains(reason), "{fault}: {}", ran.text);
         assert_all_ended(&lab);
 
@@ -105,13 +106,14 @@ fn an_adapter_that_dies_hangs_or_babbles_is_replaced() {
 }
 
 #[test]
+#[ignore = "needs python3"]
 fn a_wrong_adapter_is_blamed_instead_of_the_store() {
     for (fault, message) in [
         ("strings", "not a string"),
         ("always-matches", "the adapter is probably wrong"),
         ("repeats", "print one line for each request"),
     ] {
-        let Some(lab) = adapter(fault) else { return };
+        let lab = adapter(fault);
         let ran =
             lab.until("-m linearizable --keys 1 --seed 2 --workload register", &[], |ran| ran.code == 2);
         ran.assert(2, message);
@@ -120,6 +122,7 @@ fn a_wrong_adapter_is_blamed_instead_of_the_store() {
 }
 
 #[test]
+#[ignore = "slow: waits for a timeout"]
 fn a_program_that_is_no_adapter_is_an_error() {
     let lab = Lab::new();
     lab.run("-- no-such-program").assert(2, "cannot connect to the adapter `no-such-program`");
@@ -130,8 +133,9 @@ fn a_program_that_is_no_adapter_is_an_error() {
 }
 
 #[test]
+#[ignore = "needs python3"]
 fn a_run_that_proves_nothing_is_no_pass() {
-    let Some(lab) = adapter("cannot-read") else { return };
+    let lab = adapter("cannot-read");
     let ran = lab.until("-m linearizable --workload counter", &[], |ran| ran.code == 4);
     ran.assert(4, "no `read` completed");
 

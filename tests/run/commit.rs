@@ -8,9 +8,10 @@ use std::process::Command;
 const DATABASES: [&str; 2] = ["east", "west"];
 
 #[test]
+#[ignore = "needs postgres, setpriv, psql"]
 fn prepared_transactions_are_atomic_until_an_operator_rolls_one_back() {
     let lab = Lab::new();
-    let (Some(mut server), Some(psql)) = (servers::postgres(&lab), program("psql")) else { return };
+    let (mut server, psql) = (servers::postgres(&lab), program("psql"));
     server.command += " -c max_prepared_transactions=4";
     let _running = server.start();
 

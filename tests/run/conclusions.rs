@@ -7,9 +7,10 @@ use crate::support::Lab;
 const MAPPING: &str = r#"rules = [{ when = { f = "store" }, f = "write" }]"#;
 
 #[test]
+#[ignore = "needs python3"]
 fn a_pass_states_its_coverage_as_the_history_has_it() {
-    let Some(lab) = adapter("none") else { return };
-    let ran = lab.passes("-m linearizable --node a --node b --keys 1 --duration 300ms", &[]);
+    let lab = adapter("none");
+    let ran = lab.passes("-m linearizable --node a --node b --keys 1", &[]);
     for words in ["ok by client:", "by function: cas", "write-write", "read-write"] {
         ran.assert(0, words);
     }
@@ -26,22 +27,24 @@ fn a_pass_states_its_coverage_as_the_history_has_it() {
 }
 
 #[test]
+#[ignore = "needs python3"]
 fn a_client_or_a_node_that_completes_nothing_is_no_pass() {
-    let Some(lab) = adapter("one-client") else { return };
-    lab.run("-m linearizable --duration 300ms").assert(4, "2 of 3 clients completed nothing");
+    let lab = adapter("one-client");
+    lab.run("-m linearizable").assert(4, "2 of 3 clients completed nothing");
 
-    let lab = adapter("none").unwrap();
-    lab.run("-m linearizable --duration 300ms --node up --node down").assert(4, "down completed nothing");
+    let lab = adapter("none");
+    lab.run("-m linearizable --node up --node down").assert(4, "down completed nothing");
 
     Lab::new().run("sqlite:a.db sqlite:b.db").assert(2, "all URLs must lead to one store");
 }
 
 #[test]
+#[ignore = "needs python3"]
 fn the_clock_starts_when_all_are_ready() {
-    let Some(lab) = adapter("starts-slowly") else { return };
+    let lab = adapter("starts-slowly");
     lab.passes("-m linearizable --duration 300ms", &[]);
 
-    let lab = adapter("waits").unwrap();
+    let lab = adapter("waits");
     let server = ["--start", "rm -f ready; sleep 1; touch ready; exec sleep 600"];
     let ran = lab.passes("-m linearizable --duration 300ms --op-timeout 1m", &server);
     assert_eq!(ran.count("info"), 0);
@@ -51,11 +54,12 @@ fn the_clock_starts_when_all_are_ready() {
 }
 
 #[test]
+#[ignore = "needs python3"]
 fn the_words_of_an_error_do_not_change_its_outcome() {
-    let Some(lab) = adapter("misleads") else { return };
+    let lab = adapter("misleads");
     std::fs::write(lab.path().join("mapping.toml"), MAPPING).unwrap();
     for workload in ["conditional-write", "queue", "lock"] {
-        let ran = lab.passes(&format!("-m linearizable --workload {workload} --duration 500ms"), &[]);
+        let ran = lab.passes(&format!("-m linearizable --workload {workload}"), &[]);
         let (fail, info) = (ran.count("fail"), ran.count("info"));
         assert!(fail > 0);
 
@@ -68,29 +72,32 @@ fn the_words_of_an_error_do_not_change_its_outcome() {
 }
 
 #[test]
+#[ignore = "needs python3"]
 fn a_first_version_may_be_0() {
-    let Some(lab) = adapter("counts-from-0") else { return };
+    let lab = adapter("counts-from-0");
     lab.passes_each(&["conditional-write"], "");
 }
 
 #[test]
+#[ignore = "needs python3"]
 fn eventual_waits_for_a_store_that_lags_but_not_for_ever() {
-    let Some(lab) = adapter("lags") else { return };
+    let lab = adapter("lags");
     for workload in ["register", "set", "counter"] {
-        lab.passes(&format!("-m eventual --workload {workload} --duration 300ms --settle 1m"), &[]);
+        lab.passes(&format!("-m eventual --workload {workload} --settle 1m"), &[]);
         lab.check("-m eventual").assert(0, "consistent");
     }
 
-    let lab = adapter("never-catches-up").unwrap();
-    let ran = lab.finds("-m eventual --workload set --duration 300ms --settle 200ms", &[], "VIOLATED");
+    let lab = adapter("never-catches-up");
+    let ran = lab.finds("-m eventual --workload set --settle 200ms", &[], "VIOLATED");
     ran.assert(1, "the final reads still disagreed");
 }
 
 #[test]
+#[ignore = "needs python3"]
 fn what_was_recorded_before_an_error_is_checked() {
     let words = "-m linearizable --workload set --duration 1h --op-timeout 1m";
     for (fault, code, verdict) in [("ends", 2, "consistent"), ("loses-and-ends", 1, "VIOLATED")] {
-        let Some(lab) = adapter(fault) else { return };
+        let lab = adapter(fault);
         let ran = lab.run(words);
         ran.assert(code, verdict);
         ran.assert(code, "the run broke off: the adapter answered");
@@ -98,20 +105,22 @@ fn what_was_recorded_before_an_error_is_checked() {
 }
 
 #[test]
+#[ignore = "needs python3"]
 fn the_death_of_an_adapter_by_a_signal_is_reported() {
-    let Some(lab) = adapter("aborts") else { return };
-    let ran = lab.until("-m linearizable --duration 300ms", &[], |ran| ran.text.contains("crashed"));
+    let lab = adapter("aborts");
+    let ran = lab.until("-m linearizable operations=100", &[], |ran| ran.text.contains("crashed"));
     assert!(ran.text.contains("`python3` crashed") && ran.text.contains("SIGABRT"), "{}", ran.text);
 }
 
 #[test]
+#[ignore = "needs python3"]
 fn corrupt_or_vanished_data_is_a_violation() {
     for (fault, words, reason) in [
         ("impossible", "", "the checksum is wrong"),
         ("damages", "-m eventual --value-size 100", "came back damaged"),
         ("drops-an-account", "-m read-committed --workload bank", "account 3 is missing"),
     ] {
-        let Some(lab) = adapter(fault) else { return };
+        let lab = adapter(fault);
         lab.run(&format!("--duration 1h --op-timeout 1m {words}")).assert(1, reason);
         lab.check("").assert(1, reason);
     }

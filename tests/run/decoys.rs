@@ -26,14 +26,14 @@ struct Store {
 }
 
 impl Store {
-    fn postgres() -> Option<(Self, Server, Running)> {
+    fn postgres() -> (Self, Server, Running) {
         let lab = Lab::new();
-        let (server, client) = servers::postgres(&lab).zip(program("psql"))?;
+        let (server, client) = (servers::postgres(&lab), program("psql"));
         let running = server.start();
 
         let arguments = vec![server.url.clone(), "-XAtqc".into()];
         let store = Self { lab, dialect: Dialect::Postgres, url: server.url.clone(), client, arguments };
-        Some((store.filled(), server, running))
+        (store.filled(), server, running)
     }
 
     fn filled(self) -> Self {
@@ -100,8 +100,7 @@ impl Store {
     }
 
     fn survives_scripts(&self) {
-        let cases: u64 = std::env::var("TRIBUNAL_CASES").map_or(1, |cases| cases.parse().unwrap());
-        for seed in 0..25 * cases {
+        for seed in 0..25 * tribunal_tiers::cases(1, 1) {
             let Case { text, options, code, .. } = Case::draw(self.dialect, seed);
             self.replays_cleanly(
                 &text,
@@ -234,8 +233,9 @@ impl Case {
 }
 
 #[test]
+#[ignore = "needs python3"]
 fn sqlite_keeps_its_decoys() {
-    let Some(client) = program("python3") else { return };
+    let client = program("python3");
     let arguments = ["-S", "-c", SQLITE_CLIENT].map(String::from).into();
     let store =
         Store { lab: Lab::new(), dialect: Dialect::Sqlite, url: "sqlite:test.db".into(), client, arguments }
@@ -249,9 +249,10 @@ fn sqlite_keeps_its_decoys() {
 }
 
 #[test]
+#[ignore = "needs mariadbd, mariadb"]
 fn mariadb_keeps_its_decoys() {
     let lab = Lab::new();
-    let Some((server, client)) = servers::mariadb(&lab).zip(program("mariadb")) else { return };
+    let (server, client) = (servers::mariadb(&lab), program("mariadb"));
     let running = server.start();
     let arguments = format!("--no-defaults -h127.0.0.1 -P{} -uroot test -Ne", server.port);
     let arguments = arguments.split(' ').map(String::from).collect();
@@ -279,8 +280,9 @@ fn mariadb_keeps_its_decoys() {
 }
 
 #[test]
+#[ignore = "needs postgres, setpriv, psql"]
 fn postgresql_keeps_its_decoys() {
-    let Some((store, _, _running)) = Store::postgres() else { return };
+    let (store, _, _running) = Store::postgres();
     store.survives_scripts();
 
     let bodies = "CREATE TABLE own (k INTEGER);\n\
@@ -305,8 +307,9 @@ fn postgresql_keeps_its_decoys() {
 }
 
 #[test]
+#[ignore = "needs postgres, setpriv, psql, pgbouncer"]
 fn init_sql_holds_for_every_statement_with_and_without_a_pooler() {
-    let Some((mut store, server, _running)) = Store::postgres() else { return };
+    let (mut store, server, _running) = Store::postgres();
     store.query("CREATE TABLE scratch.archive (k INTEGER)");
     let init = ["--init-sql", "/* a; b */ SET search_path = scratch; DELETE FROM archive"];
     let script = format!(
@@ -317,16 +320,13 @@ fn init_sql_holds_for_every_statement_with_and_without_a_pooler() {
     let own_setting = "/* A */ VACUUM ledger; SET search_path = public; BEGIN; SELECT current_schema(); -- expect: (public)";
     store.replays_cleanly(&(script.clone() + own_setting), &init, 0, "0 of 2");
 
-    let Some(pooler) = servers::pgbouncer(&store.lab, &server) else { return };
+    let pooler = servers::pgbouncer(&store.lab, &server);
     let _pooler = pooler.start();
     for url in [&server.url, &pooler.url] {
         let words = format!(
             "{url} --workload scenarios --scenarios 5 --duration 1h --op-timeout 1m --clients 1 --serial --forms read,update"
         );
-        store
-            .lab
-            .run_with(&format!("{words} --seed 1 -m strict-serializable"), &init)
-            .assert(0, "consistent");
+        store.lab.run_with(&format!("{words} -m strict-serializable"), &init).assert(0, "consistent");
     }
 
     // The client would not find the decoys on a session that has kept the setting.

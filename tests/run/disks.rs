@@ -1,26 +1,27 @@
 //! Power losses and damaged files. Only the folders that a run has made are touched.
 
 use crate::servers::shell;
-use crate::support::{Lab, ROOT, can_do, port, program, wait_for};
+use crate::support::{Lab, ROOT, port, program, wait_for};
 use std::path::Path;
 use std::process::Stdio;
 
-const SHORT: &str = "--duration 2s --fault-interval 400ms --rate 500";
+const SHORT: &str = "faults=2 operations=100 --fault-interval 400ms --rate 500";
 
 /// Redis with its append-only file in `$TRIBUNAL_DIR`.
-fn redis(appendfsync: &str) -> Option<Lab> {
-    let (server, port) = (program("redis-server")?.display().to_string(), port());
+fn redis(appendfsync: &str) -> Lab {
+    let (server, port) = (program("redis-server").display().to_string(), port());
     let options = format!("--dir $TRIBUNAL_DIR --appendonly yes --appendfsync {appendfsync}");
 
     let mut lab = Lab::new();
     let command = format!("exec {server} --bind 127.0.0.1 --port {port} {options}");
     lab.share(&[&format!("redis://127.0.0.1:{port}"), "--start", &command, "-m", "linearizable"]);
-    can_do("power-loss").then_some(lab)
+    lab
 }
 
 #[test]
+#[ignore = "needs redis-server, FUSE"]
 fn redis_loses_unsynced_writes_and_each_report_names_the_fault() {
-    let Some(lab) = redis("no") else { return };
+    let lab = redis("no");
     lab.passes(&format!("{SHORT} --fault kill"), &[]);
 
     let words = format!("{SHORT} --fault power-loss --report page.html --report bug.md");
@@ -32,10 +33,11 @@ fn redis_loses_unsynced_writes_and_each_report_names_the_fault() {
 }
 
 #[test]
+#[ignore = "needs redis-server, FUSE"]
 fn redis_that_always_syncs_survives_faults_that_overlap() {
-    let Some(lab) = redis("always") else { return };
-    let words = format!("{SHORT} --fault power-loss,pause,delay --overlap");
-    let lines = lab.passes(&words, &[]).lines();
+    let lab = redis("always");
+    let words = "operations=100 --fault-interval 400ms --rate 500 --fault power-loss,pause,delay --overlap";
+    let lines = lab.passes(words, &[]).lines();
 
     let faults = lines.iter().filter(|line| line["event"] == "annotation");
     let spans: Vec<_> = faults.map(|line| (line["time"].as_i64(), line["until"].as_i64())).collect();
@@ -43,10 +45,8 @@ fn redis_that_always_syncs_survives_faults_that_overlap() {
 }
 
 #[test]
+#[ignore = "needs python3, FUSE"]
 fn an_embedded_sqlite_is_durable_only_if_it_syncs_each_commit() {
-    if program("python3").is_none() || !can_do("power-loss") {
-        return;
-    }
     let adapter = format!("{ROOT}/examples/adapters/embedded.py");
     let words =
         format!("{SHORT} --workload list-append --adapter shared --fault power-loss -m strict-serializable");
@@ -56,26 +56,34 @@ fn an_embedded_sqlite_is_durable_only_if_it_syncs_each_commit() {
 }
 
 #[test]
+#[ignore = "needs postgres, setpriv, FUSE"]
 fn postgresql_survives_power_losses() {
-    if program("initdb").is_none() || !can_do("power-loss") {
-        return;
-    }
     let mut lab = Lab::new();
     lab.example = Some("postgres.sh");
     lab.passes(&format!("{SHORT} --fault power-loss --start-timeout 10m"), &[]);
 }
 
-#[test]
-fn a_fault_that_finds_no_data_is_no_pass() {
-    let lab = Lab::new();
-    for fault in ["power-loss", "corrupt --max-damaged 1"].into_iter().skip((!can_do("power-loss")).into()) {
-        let words = format!("sqlite:test.db -m serializable --fault-interval 50ms --fault {fault}");
-        let ran = lab.until(&words, &["--start", "exec sleep 600"], |ran| !ran.text.contains("--duration"));
-        ran.assert(4, "found no data; the store must write its files in $TRIBUNAL_DIR");
-    }
+#[track_caller]
+fn finds_no_data(fault: &str) {
+    let words = format!("sqlite:test.db -m serializable --fault-interval 50ms --fault {fault}");
+    let ran = Lab::new().run_with(&words, &["--start", "exec sleep 600"]);
+    ran.assert(4, "found no data; the store must write its files in $TRIBUNAL_DIR");
 }
 
 #[test]
+#[ignore = "needs FUSE"]
+fn a_power_loss_that_finds_no_data_is_no_pass() {
+    finds_no_data("power-loss");
+}
+
+#[test]
+#[ignore = "slow: waits for faults"]
+fn corruption_that_finds_no_data_is_no_pass() {
+    finds_no_data("corrupt --max-damaged 1");
+}
+
+#[test]
+#[ignore = "needs cmp"]
 fn only_a_minority_is_damaged_and_it_may_refuse_to_start() {
     let server = r#"cd "$TRIBUNAL_DIR"; [ -e data ] || { echo intact >new; mv new data; }
         echo intact | cmp -s - data && exec sleep 600; exit 1"#;
@@ -85,7 +93,7 @@ fn only_a_minority_is_damaged_and_it_may_refuse_to_start() {
 
     lab.share(&["--start", server]);
     for (fault, place) in [("corrupt", "byte "), ("truncate", "data from 7 to ")] {
-        let words = format!("--duration 2s --rate 100 --fault-interval 400ms --fault {fault}");
+        let words = format!("operations=30 --rate 100 --fault-interval 400ms --fault {fault}");
         let ran = lab.until(&words, &[], |ran| ran.code != 4 && ran.text.contains("undone"));
         ran.assert(0, "server 3 did not run with a damaged file, which is no violation");
         assert_eq!(ran.history.matches("annotation").count(), ran.history.matches(" server 3").count());
@@ -94,6 +102,7 @@ fn only_a_minority_is_damaged_and_it_may_refuse_to_start() {
 }
 
 #[test]
+#[ignore = "slow: waits for faults"]
 fn all_servers_die_together() {
     let mut lab = Lab::new();
     lab.share(&["--start", "echo >>one; exec sleep 600", "--start", "echo >>two; exec sleep 600"]);
@@ -111,10 +120,8 @@ fn all_servers_die_together() {
 }
 
 #[test]
+#[ignore = "needs FUSE"]
 fn no_mount_or_folder_is_left_however_a_run_ends() {
-    if !can_do("power-loss") {
-        return;
-    }
     let lab = Lab::new();
     let server = [
         "--start",

@@ -24,10 +24,11 @@ fn finds_damaged_tables(lab: &Lab, words: &str, client: &str) {
 }
 
 #[test]
+#[ignore = "needs postgres, setpriv, psql, pgbouncer"]
 fn postgresql_is_tested_through_a_pooler_and_reports_show_what_it_got() {
     let lab = Lab::new();
-    let Some((mut server, psql)) = servers::postgres(&lab).zip(program("psql")) else { return };
-    let Some(pooler) = servers::pgbouncer(&lab, &server) else { return };
+    let (mut server, psql) = (servers::postgres(&lab), program("psql"));
+    let pooler = servers::pgbouncer(&lab, &server);
     server.command += &format!(" -c log_statement=all 2>{}/log", lab.path().display());
     let psql = |url: &str| format!("{} -Atq {url} -c", psql.display());
     let _server = server.start();
@@ -46,7 +47,11 @@ fn postgresql_is_tested_through_a_pooler_and_reports_show_what_it_got() {
     let settings = "SELECT current_setting('transaction_isolation'), current_setting('synchronous_commit')";
     assert_eq!(shell(&format!("{} \"{settings}\"", psql(&pooler.url))), "read committed|on\n");
 
-    lab.finds(&format!("{} --isolation repeatable-read -m serializable", pooler.url), &[], "G2-item");
+    lab.finds(
+        &format!("{} --isolation repeatable-read -m serializable operations=500", pooler.url),
+        &[],
+        "G2-item",
+    );
     lab.check("-m serializable --format human -o report.txt").assert(1, "");
     let (report, log) = (lab.read("report.txt"), lab.read("log"));
     let statements: Vec<&str> =
@@ -62,12 +67,13 @@ fn postgresql_is_tested_through_a_pooler_and_reports_show_what_it_got() {
 }
 
 #[test]
+#[ignore = "needs mariadbd, mariadb"]
 fn mariadb_is_tested_in_every_sql_mode() {
     let lab = Lab::new();
-    let Some((server, client)) = servers::mariadb(&lab).zip(program("mariadb")) else { return };
+    let (server, client) = (servers::mariadb(&lab), program("mariadb"));
     let _running = server.start();
 
-    let words = format!("{} --isolation serializable -m strict-serializable --duration 300ms", server.url);
+    let words = format!("{} --isolation serializable -m strict-serializable", server.url);
     for setting in ["sql_mode = ''", "sql_mode = ANSI", "sql_mode = ORACLE", "autocommit = 0"] {
         let ran = lab.passes(&words, &["--init-sql", &format!("SET {setting}")]);
         ran.assert(0, "MariaDB");
@@ -80,16 +86,17 @@ fn mariadb_is_tested_in_every_sql_mode() {
 }
 
 #[test]
+#[ignore = "needs redis-server, redis-cli"]
 fn an_aborted_transaction_of_redis_has_failed_and_damage_shows() {
     let mut lab = Lab::new();
-    let Some(server) = servers::redis(&lab, "") else { return };
+    let server = servers::redis(&lab, "");
     let _running = server.start();
     let redis = |command: &str| format!("redis-cli -p {} {command}", server.port);
     lab.share(&[&server.url]);
 
     // Without memory, Redis refuses to queue a write, and then aborts the EXEC.
     let (fault, heal) = (redis("config set maxmemory 1"), redis("config set maxmemory 0"));
-    let words = "--workload list-append -m strict-serializable --rate 500 --op-timeout 1m";
+    let words = "--workload list-append -m strict-serializable --rate 500 --op-timeout 1m faults=2";
     let ran = lab.passes(words, &["--fault-command", &fault, "--heal-command", &heal]);
     assert!(ran.count("fail") > 0 && ran.history.contains("maxmemory"), "{}", ran.text);
 
@@ -105,15 +112,16 @@ fn an_aborted_transaction_of_redis_has_failed_and_damage_shows() {
 }
 
 #[test]
+#[ignore = "needs redis-server, redis-cli"]
 fn a_replica_of_redis_converges_unless_it_is_detached() {
     let mut lab = Lab::new();
-    let Some(primary) = servers::redis(&lab, "--repl-diskless-sync-delay 0") else { return };
-    let replica = servers::redis(&lab, &format!("--replicaof 127.0.0.1 {}", primary.port)).unwrap();
+    let primary = servers::redis(&lab, "--repl-diskless-sync-delay 0");
+    let replica = servers::redis(&lab, &format!("--replicaof 127.0.0.1 {}", primary.port));
     let _running = [primary.start(), replica.start()];
     lab.share(&[&primary.url, "--read-url", &replica.url, "-m", "eventual"]);
 
     for workload in ["register", "set", "counter"] {
-        lab.passes(&format!("--workload {workload} --duration 300ms --settle 1m"), &[]);
+        lab.passes(&format!("--workload {workload} --settle 1m"), &[]);
     }
 
     let detach = format!("redis-cli -p {} replicaof no one", replica.port);
@@ -121,16 +129,14 @@ fn a_replica_of_redis_converges_unless_it_is_detached() {
         "--workload set --rate 500 --settle 200ms --heal-command true",
         &["--fault-command", &detach],
     );
-    // On a busy machine the run may end before its fault.
-    if ran.history.contains("fault command") {
-        ran.assert(1, &format!("at {}", replica.url));
-    }
+    ran.assert(1, &format!("at {}", replica.url));
 }
 
 #[test]
+#[ignore = "needs etcd, curl"]
 fn a_run_on_etcd_stays_within_its_own_prefix() {
     let lab = Lab::new();
-    let Some((members, curl)) = servers::etcd(&lab, 1).zip(program("curl")) else { return };
+    let (members, curl) = (servers::etcd(&lab, 1), program("curl"));
     let (url, _running) = (&members[0].url, members[0].start());
     let call = |method: &str, body: &str| {
         format!(

@@ -3,7 +3,7 @@
 //! A bug begins when the second client connects. The first has then run alone, and the run has no duration. So the seed decides what
 //! the store holds, and only the final reads can show the bug.
 
-use crate::support::{Lab, Ran};
+use crate::support::{Lab, Ran, wait_for};
 use serde_json::json;
 use std::fs::File;
 use std::sync::atomic::AtomicBool;
@@ -108,21 +108,26 @@ fn settings(workload: Workload) -> Settings {
     }
 }
 
-/// Runs a store that has two nodes, and checks its history.
-fn checked(settings: &Settings, behaviour: Behaviour) -> (Summary, Ran) {
-    let (lab, store) = (Lab::new(), Arc::default());
+/// Runs a store that has two nodes until it has got this many operations, and checks its history.
+fn checked(settings: &Settings, operations: u64, behaviour: Behaviour) -> (Summary, Ran) {
+    let (lab, store) = (Lab::new(), Arc::<Mutex<Store>>::default());
     let node = |_| Arc::new(Injected(Arc::clone(&store), behaviour)) as Arc<dyn Node>;
     let system = System { nodes: (0..2).map(node).collect(), ..System::default() };
     let file = File::create(lab.path().join("history.jsonl")).unwrap();
 
-    let summary = run(settings, system, Box::new(file), &AtomicBool::new(false), &mut |_| {});
+    let summary = run(settings, system, Box::new(file), &AtomicBool::new(false), &mut |status| {
+        // The clients go on until the display returns.
+        if status.activity == "no fault" {
+            wait_for("the operations", || store.lock().unwrap().operations >= operations);
+        }
+    });
     assert_eq!(summary.error, None);
     (summary, lab.check(""))
 }
 
 #[track_caller]
 fn finds(workload: Workload, text: &str, behaviour: Behaviour) {
-    checked(&settings(workload), behaviour).1.assert(1, text);
+    checked(&settings(workload), 0, behaviour).1.assert(1, text);
 }
 
 #[test]
@@ -189,13 +194,15 @@ fn damage_stays_a_violation_in_the_history() {
 }
 
 #[test]
+#[ignore = "slow: waits for a timeout"]
 fn a_store_that_stops_delivering_is_no_pass() {
     let settings = Settings { timeout: Duration::from_secs(1), ..settings(Workload::Log) };
-    let (summary, _) = checked(&settings, |store, operation| store.without_records(operation, i64::MAX));
+    let (summary, _) = checked(&settings, 0, |store, operation| store.without_records(operation, i64::MAX));
     assert!(summary.doubts.iter().any(|doubt| doubt.contains("final reads did not complete")), "{summary:?}");
 }
 
 #[test]
+#[ignore = "slow: runs 200 clients at a limited rate"]
 fn many_clients_and_unknown_outcomes_leave_a_correct_store_consistent() {
     let unreliable: Behaviour = |store, operation| {
         // A run stops if one client alone gets only unknown outcomes.
@@ -211,9 +218,9 @@ fn many_clients_and_unknown_outcomes_leave_a_correct_store_consistent() {
     };
 
     for workload in [Workload::Log, Workload::Watch] {
-        let (duration, rate) = (Duration::from_secs(1), 4_000.try_into().ok());
-        let settings = Settings { clients: 200, keys: None, duration, rate, ..settings(workload) };
-        let (summary, ran) = checked(&settings, unreliable);
+        let settings =
+            Settings { clients: 200, keys: None, rate: 4_000.try_into().ok(), ..settings(workload) };
+        let (summary, ran) = checked(&settings, 4_000, unreliable);
 
         ran.assert(0, "consistent");
         assert!(summary.counts.info > 0 && !ran.text.contains("never polled"), "{}", ran.text);

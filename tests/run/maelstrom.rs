@@ -1,24 +1,30 @@
 //! `tribunal maelstrom test`, on the nodes of `node.py`: for each workload a right one, and one with a typical bug.
 
-use crate::support::{Lab, ROOT, Ran, is_running, program, wait_for};
+use crate::support::{Lab, ROOT, Ran, is_running, program, take_count, wait_for};
 use serde_json::Value;
 use std::collections::BTreeMap;
 use std::process::{Command, Stdio};
 
 /// Later options replace these. No reply is late, however busy the machine is.
-const USUAL: &str = "--node-count 3 --rate 150 --op-timeout 120 --start-timeout 120";
+const USUAL: &str = "--node-count 3 --rate 150 --time-limit 300 --op-timeout 120 --start-timeout 120";
 
 /// The first partition lasts as long as the clients run.
 const CUT: &str = "--nemesis partition --nemesis-interval 100000 --seed 1";
 
+/// The default of `operations=N`.
+const OPERATIONS: u64 = 75;
+
 struct Cluster(Lab);
 
 impl Cluster {
-    fn new() -> Option<Self> {
-        program("python3").map(|_| Self(Lab::new()))
+    fn new() -> Self {
+        program("python3");
+        Self(Lab::new())
     }
 
-    fn command(&self, seconds: f64, words: &str) -> Command {
+    /// The clients make `operations=N` requests, unless the words have a `--time-limit`. Each attempt after attempt 0 has the
+    /// next seed, and three times the requests and the time to recover.
+    fn command(&self, attempt: u32, words: &str) -> Command {
         let mut command = Command::new(env!("CARGO_BIN_EXE_tribunal"));
         command.current_dir(self.0.path()).args([
             "maelstrom",
@@ -26,31 +32,39 @@ impl Cluster {
             "--bin",
             &format!("{ROOT}/tests/run/node.py"),
         ]);
-        let words = format!("{USUAL} --time-limit {seconds} --recovery-time {seconds} {words}");
-        command.args(words.split_whitespace());
+
+        let scale = 3_u32.pow(attempt);
+        let mut words: Vec<&str> = words.split_whitespace().collect();
+        if !words.contains(&"--time-limit") {
+            let operations = take_count(&mut words, "operations=").unwrap_or(OPERATIONS) * u64::from(scale);
+            command.env("TRIBUNAL_TEST_OPERATIONS", operations.to_string());
+        }
+
+        let usual = format!("{USUAL} --seed {} --recovery-time {}", attempt + 1, f64::from(scale) / 2.0);
+        command.args(usual.split_whitespace()).args(words);
         command
     }
 
-    fn run_for(&self, seconds: f64, words: &str) -> Ran {
-        let ran = self.0.ran(&self.command(seconds, words).output().unwrap());
+    fn run(&self, attempt: u32, words: &str) -> Ran {
+        let ran = self.0.ran(&self.command(attempt, words).output().unwrap());
         let history = std::fs::read_to_string(self.0.path().join("store/latest/history.jsonl"));
         Ran { history: history.unwrap_or_default(), ..ran }
     }
 
-    /// On a busy machine a short test may show too little. It is then repeated for longer.
+    /// No seed decides how the nodes interleave, so a short test may show too little. It is then repeated for longer.
     #[track_caller]
     fn gives(&self, words: &str, code: i32, text: &str) -> Ran {
-        let mut seconds = 0.5;
+        let mut attempt = 0;
         loop {
-            let ran = self.run_for(seconds, words);
+            let ran = self.run(attempt, words);
             // Only `eventual` depends on how much time the nodes get.
             let is_refuted =
                 code == 0 && ran.text.contains("VIOLATED") && !ran.text.contains("eventual: VIOLATED");
-            if ran.code == code && ran.text.contains(text) || is_refuted || seconds > 10.0 {
+            if ran.code == code && ran.text.contains(text) || is_refuted || attempt == 3 {
                 ran.assert(code, text);
                 return ran;
             }
-            seconds *= 3.0;
+            attempt += 1;
         }
     }
 
@@ -86,23 +100,30 @@ impl Cluster {
 }
 
 #[test]
+#[ignore = "needs python3"]
 fn every_echo_must_come_and_be_right() {
-    let Some(cluster) = Cluster::new() else { return };
+    let cluster = Cluster::new();
     cluster.tells_apart("echo", "--node-count 1", "markup", "linearizable: VIOLATED");
 
-    let ran = cluster.gives("-w echo --node-count 1 --op-timeout 0.2 echo silent", 1, "every-echo: MISSED");
+    let ran = cluster.gives(
+        "-w echo --node-count 1 --op-timeout 0.2 operations=6 echo silent",
+        1,
+        "every-echo: MISSED",
+    );
     assert!(ran.text.contains("timed out") && ran.count("info") > 0, "{}", ran.text);
 }
 
 #[test]
+#[ignore = "needs python3"]
 fn ids_must_be_unique() {
-    let Some(cluster) = Cluster::new() else { return };
+    let cluster = Cluster::new();
     cluster.tells_apart("unique-ids", &format!("{CUT} --availability total"), "counter", "VIOLATED");
 }
 
 #[test]
+#[ignore = "needs python3"]
 fn sets_must_survive_a_partition() {
-    let Some(cluster) = Cluster::new() else { return };
+    let cluster = Cluster::new();
     for workload in ["broadcast", "g-set"] {
         let ran = cluster.tells_apart(workload, CUT, "no-retry", "was lost");
         assert!(!ran.text.contains("stricter"), "{}", ran.text);
@@ -120,15 +141,17 @@ fn sets_must_survive_a_partition() {
 }
 
 #[test]
+#[ignore = "needs python3"]
 fn counters_must_add_up() {
-    let Some(cluster) = Cluster::new() else { return };
+    let cluster = Cluster::new();
     cluster.tells_apart("g-counter", "--latency 5", "no-cas", "eventual: VIOLATED");
     cluster.tells_apart("pn-counter", CUT, "max", "eventual: VIOLATED");
 }
 
 #[test]
+#[ignore = "needs python3"]
 fn only_lin_kv_makes_a_proxy_linearizable() {
-    let Some(cluster) = Cluster::new() else { return };
+    let cluster = Cluster::new();
     cluster.tells_apart("lin-kv", "--concurrency 2n", "seq-kv", "linearizable: VIOLATED");
     cluster.gives("lin-kv lww-kv", 1, "linearizable: VIOLATED");
     cluster.0.tribunal("certify store/latest/history.jsonl store/latest/results.json").assert(0, "verified");
@@ -139,15 +162,17 @@ fn only_lin_kv_makes_a_proxy_linearizable() {
 }
 
 #[test]
+#[ignore = "needs python3"]
 fn every_send_must_be_polled_at_its_offset() {
-    let Some(cluster) = Cluster::new() else { return };
+    let cluster = Cluster::new();
     cluster.tells_apart("kafka", &format!("{CUT} --latency 3 --key-count 2"), "no-cas", "VIOLATED");
     cluster.gives("-w kafka kafka off-by-one", 1, "every-send-polled: MISSED: no poll returned message");
 }
 
 #[test]
+#[ignore = "needs python3"]
 fn transactions_are_held_to_their_level() {
-    let Some(cluster) = Cluster::new() else { return };
+    let cluster = Cluster::new();
     cluster.tells_apart("txn-list-append", "--latency 5", "no-cas", "strict-serializable: VIOLATED");
     cluster.tells_apart("txn-rw-register", "", "local", "strict-serializable: VIOLATED");
 
@@ -174,8 +199,9 @@ fn transactions_are_held_to_their_level() {
 }
 
 #[test]
+#[ignore = "needs python3"]
 fn a_stricter_verdict_says_so() {
-    let Some(cluster) = Cluster::new() else { return };
+    let cluster = Cluster::new();
     for (words, habit) in [
         ("-w broadcast broadcast twice", "only asks that the very last read"),
         ("lin-kv forgets", "checks neither a read that finds nothing"),
@@ -191,8 +217,9 @@ fn a_stricter_verdict_says_so() {
 }
 
 #[test]
+#[ignore = "needs python3"]
 fn an_earlier_read_never_passes_for_a_final_one() {
-    let Some(cluster) = Cluster::new() else { return };
+    let cluster = Cluster::new();
     let ran = cluster.gives(
         &format!("-w g-set {CUT} --recovery-time 1.2 --time-limit 0.5 g-set no-final-read"),
         1,
@@ -202,8 +229,9 @@ fn an_earlier_read_never_passes_for_a_final_one() {
 }
 
 #[test]
+#[ignore = "needs python3"]
 fn the_figures_are_those_of_the_messages_and_gates_hold_them() {
-    let Some(cluster) = Cluster::new() else { return };
+    let cluster = Cluster::new();
     let words =
         "-w broadcast --topology line --latency 40 --max-msgs-per-op 100000 --max-stable-latency 1 broadcast";
     let ran = cluster.gives(words, 1, "stable-latency: MISSED");
@@ -237,10 +265,14 @@ fn the_figures_are_those_of_the_messages_and_gates_hold_them() {
 }
 
 #[test]
+#[ignore = "needs python3"]
 fn the_seed_fixes_requests_and_partitions() {
-    let Some(cluster) = Cluster::new() else { return };
+    let cluster = Cluster::new();
     let schedule = |seed: u32| {
-        let ran = cluster.run_for(0.5, &format!("-w txn-rw-register --concurrency 1 --nemesis partition --nemesis-interval 0.02 --seed {seed} txn local"));
+        // Partitions follow the clock, so only runs of one duration have the same number.
+        let partitions = "--time-limit 0.5 --nemesis partition --nemesis-interval 0.02";
+        let ran = cluster
+            .run(0, &format!("-w txn-rw-register --concurrency 1 {partitions} --seed {seed} txn local"));
         let of =
             |field: &str| ran.lines().iter().filter_map(|line| line.get(field).cloned()).collect::<Vec<_>>();
         [of("value"), of("text")]
@@ -253,8 +285,9 @@ fn the_seed_fixes_requests_and_partitions() {
 }
 
 #[test]
+#[ignore = "needs python3"]
 fn each_mistake_of_a_node_is_explained() {
-    let Some(cluster) = Cluster::new() else { return };
+    let cluster = Cluster::new();
     for (words, code, text) in [
         ("echo crash", 2, "KeyError: 'the third echo'"),
         ("echo exit", 2, "n0 exited, but a node must run until it is ended"),
@@ -274,15 +307,16 @@ fn each_mistake_of_a_node_is_explained() {
             "n0 floods the network: the messages in flight have reached the limit of 128 MiB",
         ),
     ] {
-        cluster.gives(&format!("-w echo --node-count 1 {words}"), code, text);
+        cluster.gives(&format!("-w echo --node-count 1 operations=6 {words}"), code, text);
         assert!(!cluster.processes("n0").iter().any(|id| is_running(id)), "{words}");
         assert!(cluster.read("report.html").contains("Space-time diagram"), "{words}");
     }
 }
 
 #[test]
+#[ignore = "needs python3"]
 fn a_node_hears_from_its_peers_once_it_has_started() {
-    let Some(cluster) = Cluster::new() else { return };
+    let cluster = Cluster::new();
     cluster.gives("-w unique-ids --node-count 2 start slow", 0, "valid");
 
     let messages = cluster.messages();
@@ -293,9 +327,10 @@ fn a_node_hears_from_its_peers_once_it_has_started() {
 }
 
 #[test]
+#[ignore = "needs python3"]
 fn a_signal_ends_the_nodes_and_what_they_started() {
-    let Some(cluster) = Cluster::new() else { return };
-    let mut command = cluster.command(600.0, "-w unique-ids --node-count 1 start child");
+    let cluster = Cluster::new();
+    let mut command = cluster.command(0, "--time-limit 600 -w unique-ids --node-count 1 start child");
     let child = command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
     wait_for("the node's child", || cluster.processes("n0").len() == 2);
 
@@ -305,8 +340,9 @@ fn a_signal_ends_the_nodes_and_what_they_started() {
 }
 
 #[test]
+#[ignore = "needs python3"]
 fn options_mean_what_they_mean_in_maelstrom() {
-    let Some(cluster) = Cluster::new() else { return };
+    let cluster = Cluster::new();
     let words = "-w echo --node-count 1 --test-count 2 --log-stderr --log-net-send --log-net-recv echo";
     let ran = cluster.gives(words, 0, "n0: n0 is process");
     assert!(
@@ -332,6 +368,6 @@ fn options_mean_what_they_mean_in_maelstrom() {
         ("--bin python3", "does not search PATH"),
         ("--bin store/latest/summary.json", "chmod +x"),
     ] {
-        cluster.run_for(0.5, words).assert(2, text);
+        cluster.run(0, words).assert(2, text);
     }
 }

@@ -1,4 +1,5 @@
-//! `tribunal run`, against adapters and real servers. A test whose server is not installed says so and passes.
+//! `tribunal run`, against adapters and real servers. A test that needs a program or waits for a clock is ignored, and
+//! `tests/all` runs it.
 
 #![cfg(unix)]
 

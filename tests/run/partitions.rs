@@ -1,27 +1,32 @@
 //! Partitions between servers. They listen only inside the namespaces of their run.
 
-use crate::support::{Lab, ROOT, can_do, program};
+use crate::support::{Lab, ROOT, program};
 use std::process::Command;
 
-fn etcd() -> Option<Lab> {
-    program("etcd")?;
+fn etcd() -> Lab {
+    program("etcd");
     let mut lab = Lab::new();
     lab.example = Some("etcd.sh");
     lab.share(&["--op-timeout", "300ms", "--start-timeout", "10m"]);
-    can_do("isolate").then_some(lab)
+    lab
 }
 
 #[test]
-fn etcd_is_linearizable_unless_an_isolated_member_serves_serializable_reads() {
-    let Some(lab) = etcd() else { return };
-    let faults = if can_do("power-loss") { "split,one-way,power-loss-all" } else { "split,one-way" };
-
-    let ran = lab
-        .passes(&format!("--duration 4s --rate 300 --fault {faults} --overlap --fault-interval 300ms"), &[]);
+#[ignore = "needs etcd, ip, network namespaces, FUSE"]
+fn etcd_is_linearizable_under_partitions_and_power_losses() {
+    let faults = "--fault split,one-way,power-loss-all --overlap --fault-interval 300ms";
+    let ran = etcd().passes(&format!("--rate 300 {faults}"), &[]);
     assert!(
         ran.history.contains("split servers ") && ran.history.contains("one-way: no packets from server ")
     );
-    lab.finds("--duration 2s --rate 300 --fault isolate --isolation serializable", &[], "isolate server ");
+}
+
+#[test]
+#[ignore = "needs etcd, ip, network namespaces"]
+fn an_isolated_member_of_etcd_serves_stale_serializable_reads() {
+    let words =
+        "faults=2 operations=50 --fault-interval 500ms --rate 300 --fault isolate --isolation serializable";
+    etcd().finds(words, &[], "isolate server ");
 }
 
 /// A server that greets all servers again and again, and logs whom it has heard in each round.
@@ -47,10 +52,8 @@ while True:
 "#;
 
 #[test]
+#[ignore = "needs python3, ip, network namespaces"]
 fn a_partition_cuts_the_servers_that_it_names() {
-    if program("python3").is_none() || !can_do("isolate") {
-        return;
-    }
     let mut lab = Lab::new();
     std::fs::write(lab.path().join("gossip.py"), GOSSIP).unwrap();
     (0..3).for_each(|_| lab.share(&["--start", "exec python3 -S gossip.py"]));
@@ -69,7 +72,7 @@ fn a_partition_cuts_the_servers_that_it_names() {
         (1..=3).any(|server| history.contains(&format!("isolate server {server}")) && is_cut_off(server))
     };
 
-    let words = "-m linearizable --duration 3s --rate 100 --fault isolate --fault-interval 700ms";
+    let words = "-m linearizable faults=2 operations=30 --rate 100 --fault isolate --fault-interval 700ms";
     let ran = lab.until(words, &[], |ran| ran.code != 4 && is_shown(&ran.history));
     ran.assert(0, "consistent");
     assert!(is_shown(&ran.history), "{}", ran.text);
@@ -84,17 +87,11 @@ fn a_partition_needs_servers_and_their_addresses() {
 }
 
 #[test]
+#[ignore = "needs unshare, mount, user namespaces"]
 fn a_machine_that_cannot_do_a_fault_says_so_before_any_server_starts() {
     // The restrictions hold only inside these namespaces.
     let restrict = "mount -t tmpfs none /dev && echo 0 >/proc/sys/user/max_net_namespaces";
-    let restricted = |then: &str| {
-        let mut command = Command::new("unshare");
-        command.args(["-Urm", "sh", "-c", &format!("{restrict} && touch /dev/null && {then}"), "sh"]);
-        command
-    };
-    if !restricted("true").output().is_ok_and(|output| output.status.success()) {
-        return crate::support::skip("this machine allows no user namespaces");
-    }
+    let script = format!(r#"{restrict} && touch /dev/null && exec "$@""#);
 
     let lab = Lab::new();
     for (fault, advice) in
@@ -104,7 +101,8 @@ fn a_machine_that_cannot_do_a_fault_says_so_before_any_server_starts() {
             &format!("--fault {fault}"),
             &["--start", "touch up", "--start", "touch up", "--", "true"],
         );
-        let mut command = restricted(r#"exec "$@""#);
+        let mut command = Command::new(program("unshare"));
+        command.args(["-Urm", "sh", "-c", &script, "sh"]);
         command.arg(run.get_program()).args(run.get_args()).current_dir(lab.path()).env("TMPDIR", lab.path());
 
         lab.ran(&command.output().unwrap()).assert(2, advice);

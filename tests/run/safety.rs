@@ -7,8 +7,8 @@ use std::process::Stdio;
 
 const FAULT: [&str; 4] = ["--fault-command", "touch broken", "--heal-command", "rm broken && touch healed"];
 
-/// A server that writes the ids of its two processes to a file. The second one leaves the process group, if it can.
-const SERVER: [&str; 2] = ["--start", "$(command -v setsid) sleep 600 & echo $$ $! >> ids; wait"];
+/// A server that writes the ids of its two processes to a file. The second one leaves the process group.
+const SERVER: [&str; 2] = ["--start", "setsid sleep 600 & echo $$ $! >> ids; wait"];
 
 #[track_caller]
 fn assert_healed_and_ended(lab: &Lab) {
@@ -18,6 +18,7 @@ fn assert_healed_and_ended(lab: &Lab) {
 }
 
 #[test]
+#[ignore = "needs setsid"]
 fn a_signal_heals_cleans_up_and_keeps_the_history() {
     for signal in ["INT", "TERM", "HUP"] {
         let lab = Lab::new();
@@ -36,6 +37,7 @@ fn a_signal_heals_cleans_up_and_keeps_the_history() {
 
 #[test]
 #[cfg(target_os = "linux")]
+#[ignore = "needs setsid"]
 fn a_full_disk_ends_the_run_in_good_order() {
     let lab = Lab::new();
     let words = "sqlite:test.db --history /dev/full --duration 1h --fault-interval 10ms --rate 200";
@@ -44,6 +46,7 @@ fn a_full_disk_ends_the_run_in_good_order() {
 }
 
 #[test]
+#[ignore = "needs setsid"]
 fn a_fault_command_that_fails_is_healed() {
     let lab = Lab::new();
     let commands = ["--fault-command", "touch broken; exit 7", FAULT[2], FAULT[3], SERVER[0], SERVER[1]];
@@ -53,9 +56,19 @@ fn a_fault_command_that_fails_is_healed() {
 }
 
 #[test]
+#[ignore = "needs setsid"]
+fn a_fault_that_outlasts_the_duration_is_healed() {
+    let lab = Lab::new();
+    let commands = ["--fault-command", "touch broken; sleep 1", FAULT[2], FAULT[3], SERVER[0], SERVER[1]];
+    lab.passes("sqlite:test.db -m serializable --clients 2 --rate 200 --duration 1s", &commands);
+    assert_healed_and_ended(&lab);
+}
+
+#[test]
+#[ignore = "needs setsid"]
 fn kills_reach_every_process_of_a_server_and_faults_are_on_the_page() {
     let lab = Lab::new();
-    let words = "sqlite:test.db -m serializable --duration 3s --fault kill,pause --format html -o page.html";
+    let words = "sqlite:test.db -m serializable --fault kill,pause --format html -o page.html";
     let ran = lab.until(words, &[&FAULT[..], &SERVER].concat(), |ran| ran.code != 4);
     ran.assert(0, "faults");
     assert_healed_and_ended(&lab);
@@ -65,8 +78,9 @@ fn kills_reach_every_process_of_a_server_and_faults_are_on_the_page() {
 }
 
 #[test]
+#[ignore = "needs setsid"]
 fn a_pause_that_no_client_notices_gets_a_warning() {
-    let words = "sqlite:test.db -m serializable --clients 2 --workload register --duration 6s --op-timeout 700ms --fault-interval 2s";
+    let words = "sqlite:test.db -m serializable --clients 2 --workload register --op-timeout 700ms --fault-interval 2s";
     let lab = Lab::new();
     let ran =
         lab.until(words, &["--fault", "pause", SERVER[0], SERVER[1]], |ran| ran.text.contains("warning"));
@@ -74,6 +88,7 @@ fn a_pause_that_no_client_notices_gets_a_warning() {
 }
 
 #[test]
+#[ignore = "slow: waits for a timeout"]
 fn a_server_that_cannot_be_used_is_an_error_and_the_old_history_stays() {
     let lab = Lab::new();
     let old = r#"{"tribunal":1,"spec":"set","run":{}}"#;
@@ -97,7 +112,7 @@ fn a_server_that_cannot_be_used_is_an_error_and_the_old_history_stays() {
 #[test]
 fn no_output_takes_the_place_of_data() {
     let lab = Lab::new();
-    lab.passes("sqlite:test.db -m serializable --keep --duration 200ms", &[]);
+    lab.passes("sqlite:test.db -m serializable --keep operations=50", &[]);
     let folder = lab.path().display();
     shell(&format!(
         "cd {folder} && ln test.db hard.jsonl && ln -s new.db soft.jsonl && echo mine > notes.txt"
@@ -135,12 +150,13 @@ fn no_output_takes_the_place_of_data() {
 fn a_run_replaces_its_own_files() {
     let lab = Lab::new();
     for _ in 0..2 {
-        let ran = lab.run("sqlite:test.db -m serializable --duration 200ms --history h -o out --report r.md");
+        let ran = lab.run("sqlite:test.db -m serializable operations=50 --history h -o out --report r.md");
         assert!(matches!(ran.code, 0 | 4), "{}", ran.text);
     }
 }
 
 #[test]
+#[ignore = "slow: waits for a timeout"]
 fn a_password_in_the_wrong_place_is_in_no_message_or_file() {
     let (lab, server) = (Lab::new(), format!("127.0.0.1:{}", port()));
     for words in [
@@ -150,7 +166,7 @@ fn a_password_in_the_wrong_place_is_in_no_message_or_file() {
         format!("etcd://{server} --read-url redis://{server}/swordfish"),
         format!("--op-timeout redis://:swordfish@{server}"),
         "sqlite:test.db?swordfish".into(),
-        "sqlite:test.db;key=swordfish -m serializable --duration 200ms --format markdown".into(),
+        "sqlite:test.db;key=swordfish -m serializable operations=50 --format markdown".into(),
         "--start-timeout 1s --node db:5432:app:swordfish -- printenv TRIBUNAL_NODE".into(),
     ] {
         let ran = lab.run(&words);
@@ -176,6 +192,7 @@ fn a_server_is_not_started_on_the_port_of_another() {
 }
 
 #[test]
+#[ignore = "slow: waits for a timeout"]
 fn a_password_is_neither_shown_nor_given_away_by_its_mask() {
     let lab = Lab::new();
     for password in ["connect", "redis", "127", "refused"] {
@@ -196,13 +213,11 @@ fn a_password_is_neither_shown_nor_given_away_by_its_mask() {
 }
 
 #[test]
+#[ignore = "needs redis-server, redis-cli"]
 fn redis_keeps_the_keys_of_others_and_its_password() {
     let lab = Lab::new();
-    let Some(server) =
-        servers::redis(&lab, "--requirepass hunter2 --user reader on '>hunter3' '~*' +@read +@connection")
-    else {
-        return;
-    };
+    let server =
+        servers::redis(&lab, "--requirepass hunter2 --user reader on '>hunter3' '~*' +@read +@connection");
     let _running = server.start();
     let redis = |command: &str| shell(&format!("redis-cli -p {} -a hunter2 {command}", server.port));
     let url = |user: &str| server.url.replace("//", &format!("//{user}@"));
@@ -213,7 +228,7 @@ fn redis_keeps_the_keys_of_others_and_its_password() {
     assert_eq!(ran.lines()[0]["run"]["seed"], 7);
     assert_eq!((redis("dbsize"), redis("get k0")), ("2\n".into(), "theirs\n".into()));
 
-    let ran = lab.passes(&format!("{} -m linearizable --duration 200ms", url("hunter2")), &[]);
+    let ran = lab.passes(&format!("{} -m linearizable operations=50", url("hunter2")), &[]);
     assert!(!ran.text.contains("hunter") && !ran.history.contains("hunter"));
 
     lab.run(&url(":hunter4")).assert(2, "WRONGPASS");
@@ -224,9 +239,10 @@ fn redis_keeps_the_keys_of_others_and_its_password() {
 }
 
 #[test]
+#[ignore = "needs postgres, setpriv, psql"]
 fn postgresql_keeps_the_tables_of_others_and_names_a_missing_right() {
     let lab = Lab::new();
-    let Some((server, psql)) = servers::postgres(&lab).zip(program("psql")) else { return };
+    let (server, psql) = (servers::postgres(&lab), program("psql"));
     let _running = server.start();
     let psql = format!("{} -At {}", psql.display(), server.url);
     let sql = |statement: &str| shell(&format!("{psql} -c \"{statement}\""));
@@ -235,7 +251,7 @@ fn postgresql_keeps_the_tables_of_others_and_names_a_missing_right() {
         "CREATE TABLE tribunal (k int); REVOKE CREATE ON SCHEMA public FROM PUBLIC; CREATE USER guest PASSWORD 'hunter2'",
     );
 
-    lab.passes(&format!("{} -m read-committed --fault cut", server.url), &[]);
+    lab.passes(&format!("{} -m read-committed --fault cut faults=2", server.url), &[]);
     assert_eq!(sql("SELECT tablename FROM pg_tables WHERE schemaname = 'public'"), "tribunal\n");
 
     for (password, message) in

@@ -5,46 +5,35 @@ use crate::servers::{self, shell};
 use crate::support::{Lab, ROOT, Ran, program};
 use serde_json::Value;
 use std::collections::BTreeSet;
-use std::io::Write;
 use std::path::PathBuf;
-use std::process::Command;
+use tribunal_tiers::{by_tier, cases};
 
 /// The options for this many scenarios. `TRIBUNAL_CASES` multiplies them.
 pub(crate) fn scenarios(count: usize) -> String {
-    let factor: usize = std::env::var("TRIBUNAL_CASES").map_or(1, |cases| cases.parse().unwrap());
-    format!("--workload scenarios --duration 1h --op-timeout 1m --scenarios {} --seed 1", count * factor)
+    format!("--workload scenarios --duration 1h --op-timeout 1m --scenarios {}", count * cases(1, 1))
 }
 
 /// A lab with SQLite behind an adapter that has this bug or habit.
-pub(crate) fn sqlite_with(habit: &str) -> Option<Lab> {
+pub(crate) fn sqlite_with(habit: &str) -> Lab {
     adapter_with(habit, "sqlite")
 }
 
 /// The same adapter, which gets this dialect.
-pub(crate) fn adapter_with(habit: &str, dialect: &str) -> Option<Lab> {
-    program("python3")?;
+pub(crate) fn adapter_with(habit: &str, dialect: &str) -> Lab {
+    program("python3");
     let mut lab = Lab::new();
     let adapter = format!("{ROOT}/tests/run/sql_adapter.py");
     lab.share(&["--adapter", "sql", "--dialect", dialect, "--", "python3", "-S", &adapter, habit]);
-    Some(lab)
+    lab
 }
 
 /// A lab with the adapter for DuckDB. `DUCKDB_PYTHON` may name the interpreter that has its package.
-pub(crate) fn duckdb() -> Option<Lab> {
+pub(crate) fn duckdb() -> Lab {
     let python = std::env::var("DUCKDB_PYTHON").unwrap_or_else(|_| "python3".into());
-    if !Command::new(&python)
-        .args(["-c", "import duckdb"])
-        .output()
-        .is_ok_and(|output| output.status.success())
-    {
-        _ = writeln!(std::io::stderr(), "\nSKIPPED: the Python package duckdb is not installed");
-        return None;
-    }
-
     let mut lab = Lab::new();
     let adapter = format!("{ROOT}/examples/adapters/duckdb_sql.py");
     lab.share(&["--adapter", "sql", "--dialect", "postgres", "--", &python, &adapter]);
-    Some(lab)
+    lab
 }
 
 /// The scripts that the runs of a lab have saved.
@@ -81,7 +70,7 @@ fn shows_anomalies(lab: &Lab, words: &str, expected: &[&str]) {
 #[test]
 fn sqlite_is_strict_serializable_and_keeps_no_table() {
     let lab = Lab::new();
-    let ran = lab.run(&format!("sqlite:test.db {}", scenarios(80)));
+    let ran = lab.run(&format!("sqlite:test.db {}", scenarios(by_tier(20, 80))));
     ran.assert(0, "strongest that hold: strict-serializable");
     ran.assert(0, "skipped: for-update (not in the dialect sqlite)");
     lab.check("-m strict-serializable").assert(0, "consistent");
@@ -98,7 +87,7 @@ fn a_seed_gives_the_same_scenarios() {
     let lab = Lab::new();
     let operations = |seed: u32| {
         let words = format!(
-            "sqlite:test.db --workload scenarios --duration 1h --scenarios 10 -m serializable --seed {seed}"
+            "sqlite:test.db --workload scenarios --op-timeout 1m --scenarios 10 -m serializable --seed {seed}"
         );
         // The order of a history does not depend on time where no statement waits.
         let lines = lab.run(&words).lines().into_iter().filter(|line| line["f"] == "txn");
@@ -109,6 +98,7 @@ fn a_seed_gives_the_same_scenarios() {
 }
 
 #[test]
+#[ignore = "needs python3"]
 fn injected_bugs_are_found_shrunk_and_replayed() {
     // Each bug with the forms that it needs. docs/scenarios.md has the times with all forms.
     let bugs = [
@@ -125,10 +115,10 @@ fn injected_bugs_are_found_shrunk_and_replayed() {
         ("commit-loses-delete", "read,delete"),
         ("deleted-key-is-duplicate", "delete-insert"),
     ];
-    let Some(correct) = sqlite_with("none") else { return };
+    let correct = sqlite_with("none");
 
     for (number, (bug, forms)) in bugs.into_iter().enumerate() {
-        let lab = sqlite_with(bug).unwrap();
+        let lab = sqlite_with(bug);
         // A short run shrinks few failures.
         let run = |count| lab.run(&format!("{} --forms {forms} -m strict-serializable", scenarios(count)));
         let ran = [15, 100, 1_000].into_iter().map(run).find(|ran| ![0, 4].contains(&ran.code)).expect(bug);
@@ -150,8 +140,9 @@ fn injected_bugs_are_found_shrunk_and_replayed() {
 }
 
 #[test]
+#[ignore = "needs python3"]
 fn every_report_has_the_script() {
-    let Some(lab) = sqlite_with("savepoint-keeps-writes") else { return };
+    let lab = sqlite_with("savepoint-keeps-writes");
     let reports = ["r.md", "r.html", "r.xml", "r.txt", "r.json"];
     let options = reports.map(|report| format!("--report {report}")).join(" ");
 
@@ -177,10 +168,10 @@ fn every_report_has_the_script() {
 }
 
 #[test]
+#[ignore = "needs python3"]
 fn a_statement_without_a_reply_does_not_hang_the_run() {
-    let Some(lab) = sqlite_with("loses-a-request") else { return };
-    let ran =
-        lab.run("--workload scenarios --duration 1h --scenarios 12 --seed 1 --forms update -m serializable");
+    let lab = sqlite_with("loses-a-request");
+    let ran = lab.run("--workload scenarios --duration 1h --scenarios 12 --forms update -m serializable");
     ran.assert(0, "a statement hung or had an unknown outcome");
     ran.assert(0, "scenarios: 12 in");
 }
@@ -205,9 +196,10 @@ fn options_that_do_not_fit_are_refused() {
 }
 
 #[test]
+#[ignore = "needs postgres, setpriv, psql"]
 fn postgresql_is_serializable_except_for_do_nothing() {
     let mut lab = Lab::new();
-    let Some(server) = servers::postgres(&lab) else { return };
+    let server = servers::postgres(&lab);
     let _running = server.start();
     lab.share(&[&server.url, "--start-timeout", "2m", "--clients", "3"]);
 
@@ -234,7 +226,7 @@ fn postgresql_is_serializable_except_for_do_nothing() {
         replay(&lab, &format!("postgresql/{script}"), "").assert(1, "2 of 2 replays failed");
     }
 
-    let psql = program("psql").unwrap().display().to_string();
+    let psql = program("psql").display().to_string();
     assert_eq!(
         shell(&format!(
             "{psql} {} -Atc \"SELECT count(*) FROM pg_tables WHERE schemaname = 'public'\"",
@@ -245,9 +237,10 @@ fn postgresql_is_serializable_except_for_do_nothing() {
 }
 
 #[test]
+#[ignore = "needs mariadbd"]
 fn mariadb_misses_a_conflict_through_an_index() {
     let mut lab = Lab::new();
-    let Some(server) = servers::mariadb(&lab) else { return };
+    let server = servers::mariadb(&lab);
     let _running = server.start();
     lab.share(&[&server.url, "--start-timeout", "2m", "--clients", "3"]);
 
@@ -265,8 +258,9 @@ fn mariadb_misses_a_conflict_through_an_index() {
 }
 
 #[test]
+#[ignore = "needs duckdb"]
 fn duckdb_loses_an_update() {
-    let Some(lab) = duckdb() else { return };
+    let lab = duckdb();
     let ran = lab.run(&format!("{} --serial --clients 1 -m strict-serializable", scenarios(20)));
     ran.assert(0, "skipped: savepoint");
 

@@ -110,18 +110,19 @@ fn an_expectation_is_met_by_its_own_values_alone() {
 }
 
 /// Replays a script once on an adapter that accepts everything, and returns the statements that this got.
-fn sent(script: &str, dialect: &str) -> Option<(Ran, Vec<String>)> {
-    let lab = adapter_with("does-nothing", dialect)?;
+fn sent(script: &str, dialect: &str) -> (Ran, Vec<String>) {
+    let lab = adapter_with("does-nothing", dialect);
     std::fs::write(lab.path().join("s.sql"), script).unwrap();
     let ran = lab.run("--replay s.sql --scenarios 1 --op-timeout 1m");
     ran.assert(0, "all expectations were met");
 
     let requests = lab.read("requests.jsonl");
     let requests = requests.lines().map(|line| serde_json::from_str::<serde_json::Value>(line).unwrap());
-    Some((ran, requests.map(|request| request["sql"].as_str().unwrap().into()).collect()))
+    (ran, requests.map(|request| request["sql"].as_str().unwrap().into()).collect())
 }
 
 #[test]
+#[ignore = "needs python3"]
 fn statements_are_sent_byte_for_byte() {
     for (dialect, name) in
         [(Dialect::Postgres, "postgres"), (Dialect::MySql, "mysql"), (Dialect::Sqlite, "sqlite")]
@@ -139,19 +140,20 @@ fn statements_are_sent_byte_for_byte() {
             }
         }
 
-        let Some((_, mut received)) = sent(&script, name) else { return };
+        let (_, mut received) = sent(&script, name);
         received.retain(|sql| sql.starts_with("UPDATE"));
         assert_eq!(received, statements);
     }
 }
 
 #[test]
+#[ignore = "needs python3"]
 fn without_a_catalogue_a_table_is_dropped_only_if_its_name_means_the_same() {
     for (last, is_dropped) in
         [("", true), ("/* A */ USE other;", true), ("USE other;", false), ("/* A */ CALL p();", false)]
     {
         let script = format!("{TABLE}/* A */ SELECT 1; -- expect: ok\n{last}");
-        let Some((ran, received)) = sent(&script, "mysql") else { return };
+        let (ran, received) = sent(&script, "mysql");
         assert_eq!(received.iter().any(|sql| sql == "DROP TABLE IF EXISTS t"), is_dropped, "{last}");
         assert_eq!(ran.text.contains("the table t was not dropped"), !is_dropped, "{}", ran.text);
     }

@@ -16,8 +16,9 @@ fn serial_runs(lab: &Lab) -> usize {
 }
 
 #[test]
+#[ignore = "needs python3"]
 fn a_store_that_validates_only_results_is_strict_serializable() {
-    let Some(lab) = sqlite_with("validates-results") else { return };
+    let lab = sqlite_with("validates-results");
     for forms in ["all", "read-index,aggregate,update,upsert,delete,insert-ignore"] {
         let words = format!("{} --forms {forms} --clients 1 -m strict-serializable", scenarios(150));
         lab.run(&words).assert(0, "consistent");
@@ -26,8 +27,9 @@ fn a_store_that_validates_only_results_is_strict_serializable() {
 }
 
 #[test]
+#[ignore = "needs python3"]
 fn that_a_row_exists_says_nothing_about_its_value() {
-    let Some(lab) = sqlite_with("validates-results") else { return };
+    let lab = sqlite_with("validates-results");
     for statement in [
         "SELECT k FROM t WHERE k = 2",
         "SELECT k FROM t WHERE v > 15",
@@ -63,8 +65,9 @@ fn an_ignored_row_may_have_broken_another_constraint() {
 }
 
 #[test]
+#[ignore = "needs python3"]
 fn results_that_a_serial_order_gives_are_no_finding() {
-    let Some(lab) = sqlite_with("validates-results") else { return };
+    let lab = sqlite_with("validates-results");
     // When A's DELETE ran, only row 1 matched. After B, only row 2 does.
     let lines = "/* A */ BEGIN; DELETE FROM t WHERE v < 15;\n\
                  /* B */ BEGIN; UPDATE t SET v = 60 WHERE k = 1; UPDATE t SET v = 5 WHERE k = 2; COMMIT;\n\
@@ -78,8 +81,9 @@ fn results_that_a_serial_order_gives_are_no_finding() {
 }
 
 #[test]
+#[ignore = "needs python3"]
 fn each_allowed_order_is_run_up_to_the_limit() {
-    let Some(lab) = sqlite_with("savepoint-keeps-writes") else { return };
+    let lab = sqlite_with("savepoint-keeps-writes");
     // Every order gives the same wrong result, so none rules out another.
     let wrong =
         "/* A */ BEGIN; SAVEPOINT p; UPDATE t SET v = 41 WHERE k = 1; ROLLBACK TO p; SELECT * FROM t;\n";
@@ -97,8 +101,9 @@ fn each_allowed_order_is_run_up_to_the_limit() {
 }
 
 #[test]
+#[ignore = "needs python3"]
 fn a_failure_of_isolation_says_that_no_order_explains_it() {
-    let Some(lab) = sqlite_with("scan-reads-dirty") else { return };
+    let lab = sqlite_with("scan-reads-dirty");
     let lines =
         "/* A */ BEGIN; UPDATE t SET v = 41 WHERE k = 1;\n/* B */ SELECT k, v FROM t;\n/* A */ ROLLBACK;";
     replay(&lab, lines, "-m serializable").assert(1, NO_ORDER);

@@ -54,9 +54,8 @@ fn is_root(lab: &Lab) -> bool {
 }
 
 /// The user `tester` needs no password. All others need theirs.
-pub(crate) fn postgres(lab: &Lab) -> Option<Server> {
-    let [initdb, postgres] =
-        [program("initdb")?, program("postgres")?].map(|path| path.display().to_string());
+pub(crate) fn postgres(lab: &Lab) -> Server {
+    let [initdb, postgres] = [program("initdb"), program("postgres")].map(|path| path.display().to_string());
     let data = lab.path().join("postgres").display().to_string();
     let port = port();
 
@@ -67,16 +66,16 @@ pub(crate) fn postgres(lab: &Lab) -> Option<Server> {
     let access = "host all tester 127.0.0.1/32 trust\nhost all all 127.0.0.1/32 scram-sha-256\n";
     std::fs::write(format!("{data}/pg_hba.conf"), access).unwrap();
 
-    Some(Server {
+    Server {
         url: format!("postgres://tester@127.0.0.1:{port}/postgres"),
         port,
         command: format!("{user}{postgres} -D {data} -p {port} -h 127.0.0.1 -k '' -c fsync=off"),
-    })
+    }
 }
 
 /// PgBouncer in transaction mode, with fewer sessions than a run has clients.
-pub(crate) fn pgbouncer(lab: &Lab, postgres: &Server) -> Option<Server> {
-    let pgbouncer = program("pgbouncer")?.display().to_string();
+pub(crate) fn pgbouncer(lab: &Lab, postgres: &Server) -> Server {
+    let pgbouncer = program("pgbouncer").display().to_string();
     let file = lab.path().join("pgbouncer.ini");
     let port = port();
     let settings = format!(
@@ -88,46 +87,46 @@ pub(crate) fn pgbouncer(lab: &Lab, postgres: &Server) -> Option<Server> {
     std::fs::write(&file, settings).unwrap();
 
     let user = if is_root(lab) { "-u postgres" } else { "" };
-    Some(Server {
+    Server {
         url: format!("postgres://tester@127.0.0.1:{port}/postgres"),
         port,
         command: format!("{pgbouncer} {user} {}", file.display()),
-    })
+    }
 }
 
-pub(crate) fn mariadb(lab: &Lab) -> Option<Server> {
+pub(crate) fn mariadb(lab: &Lab) -> Server {
     let [install, server] =
-        [program("mariadb-install-db")?, program("mariadbd")?].map(|path| path.display().to_string());
+        [program("mariadb-install-db"), program("mariadbd")].map(|path| path.display().to_string());
     let data = lab.path().join("mariadb").display().to_string();
     let port = port();
 
     let user = if is_root(lab) { "--user=root" } else { "" };
     let options = format!("--no-defaults {user} --datadir={data} --innodb-log-file-size=16M");
     shell(&format!("{install} {options} --auth-root-authentication-method=normal"));
-    Some(Server {
+    Server {
         url: format!("mysql://root@127.0.0.1:{port}/test"),
         port,
         command: format!(
             "{server} {options} --bind-address=127.0.0.1 --port={port} --socket={data}/socket --innodb-flush-log-at-trx-commit=2"
         ),
-    })
+    }
 }
 
-pub(crate) fn redis(lab: &Lab, options: &str) -> Option<Server> {
-    let server = program("redis-server")?.display().to_string();
+pub(crate) fn redis(lab: &Lab, options: &str) -> Server {
+    let server = program("redis-server").display().to_string();
     let port = port();
     let data = lab.path().join(format!("redis-{port}"));
     std::fs::create_dir(&data).unwrap();
 
-    Some(Server {
+    Server {
         url: format!("redis://127.0.0.1:{port}"),
         port,
         command: format!("{server} --bind 127.0.0.1 --port {port} --dir {} {options}", data.display()),
-    })
+    }
 }
 
-pub(crate) fn etcd(lab: &Lab, members: usize) -> Option<Vec<Server>> {
-    let etcd = program("etcd")?.display().to_string();
+pub(crate) fn etcd(lab: &Lab, members: usize) -> Vec<Server> {
+    let etcd = program("etcd").display().to_string();
     let peers: Vec<String> = (0..members).map(|_| format!("http://127.0.0.1:{}", port())).collect();
     let cluster: Vec<String> =
         peers.iter().enumerate().map(|(member, peer)| format!("m{member}={peer}")).collect();
@@ -143,12 +142,12 @@ pub(crate) fn etcd(lab: &Lab, members: usize) -> Option<Vec<Server>> {
         );
         Server { url: format!("etcd://127.0.0.1:{port}"), port, command }
     };
-    Some(peers.iter().enumerate().map(member).collect())
+    peers.iter().enumerate().map(member).collect()
 }
 
 /// SeaweedFS with the bucket `test`. The lab gets its keys.
-pub(crate) fn s3(lab: &mut Lab) -> Option<(Server, Running)> {
-    let weed = program("weed")?.display().to_string();
+pub(crate) fn s3(lab: &mut Lab) -> (Server, Running) {
+    let weed = program("weed").display().to_string();
     let data = lab.path().display().to_string();
     let identity = r#"{"identities":[{"name":"tester","actions":["Admin","Read","Write","List"],
         "credentials":[{"accessKey":"tester","secretKey":"hunter2hunter2"}]}]}"#;
@@ -169,5 +168,5 @@ pub(crate) fn s3(lab: &mut Lab) -> Option<(Server, Running)> {
     shell(&format!(
         "echo s3.bucket.create -name test | {weed} shell -master=127.0.0.1:{master}.{master_grpc}"
     ));
-    Some((server, running))
+    (server, running)
 }

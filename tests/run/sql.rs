@@ -14,9 +14,10 @@ fn statements(lab: &Lab) -> String {
 }
 
 #[test]
+#[ignore = "needs python3"]
 fn every_workload_runs_through_an_adapter_that_takes_sql() {
-    let Some(lab) = sqlite_with("none") else { return };
-    lab.passes_each(&WORKLOADS, "--clients 3 --rate 300");
+    let lab = sqlite_with("none");
+    lab.passes_each(&WORKLOADS, "--clients 3 --rate 300 operations=60");
 
     let requests = requests(&lab);
     let ids: BTreeSet<u64> = requests.iter().map(|request| request["id"].as_u64().unwrap()).collect();
@@ -32,18 +33,20 @@ fn every_workload_runs_through_an_adapter_that_takes_sql() {
 }
 
 #[test]
+#[ignore = "needs python3"]
 fn a_reply_that_lacks_its_result_ends_the_run() {
-    let Some(lab) = sqlite_with("omits-changed") else { return };
+    let lab = sqlite_with("omits-changed");
     for workload in ["register", "scenarios"] {
         lab.run(&format!("--workload {workload}")).assert(2, r#"expected "changed""#);
     }
 }
 
 #[test]
+#[ignore = "needs python3"]
 fn forms_change_the_statements_only_if_they_are_asked_for() {
-    let Some(lab) = sqlite_with("none") else { return };
+    let lab = sqlite_with("none");
     let signs = ["WHERE s = ", "BETWEEN", "SAVEPOINT", "DO NOTHING", "\nUPDATE "];
-    let words = "--clients 3 --rate 300 --duration 500ms -m strict-serializable";
+    let words = "--clients 3 --rate 300 operations=150 -m strict-serializable";
 
     for workload in ["list-append", "rw-register"] {
         lab.passes(&format!("--workload {workload} {words}"), &[]);
@@ -54,12 +57,16 @@ fn forms_change_the_statements_only_if_they_are_asked_for() {
         assert!(signs.iter().all(|sign| statements(&lab).contains(sign)));
     }
 
-    let lab = sqlite_with("savepoint-keeps-writes").unwrap();
+    let lab = sqlite_with("savepoint-keeps-writes");
     lab.finds(&format!("{words} --forms savepoint"), &[], "ROLLBACK TO SAVEPOINT p");
 }
 
 #[test]
+#[ignore = "needs duckdb"]
 fn duckdb_runs_a_workload_under_load() {
-    let Some(lab) = duckdb() else { return };
-    lab.passes("--workload bank --clients 3 --rate 100 --op-timeout 1m -m snapshot-isolation", &[]);
+    let lab = duckdb();
+    lab.passes(
+        "--workload bank --clients 3 --rate 100 operations=60 --op-timeout 1m -m snapshot-isolation",
+        &[],
+    );
 }

@@ -1,7 +1,11 @@
 //! Running the command in a folder of its own.
+//!
+//! A run has a fixed seed and ends after a count, which two words among its options can change: each kind of fault gets `faults=N`
+//! turns, and then `operations=N` operations complete. A run with `--duration` has no count. That is for tests about time, and for
+//! runs that an error or a signal ends.
 
+use rustix::process::{Pid, test_kill_process};
 use serde_json::Value;
-use std::io::Write;
 use std::net::TcpListener;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
@@ -23,8 +27,11 @@ pub(crate) const WORKLOADS: [&str; 9] = [
     "conditional-write",
 ];
 
-/// A run that waits for an anomaly is repeated at most this often.
-const ATTEMPTS: usize = 12;
+/// No seed decides how clients interleave, so a run that waits for an anomaly gets this many attempts.
+const ATTEMPTS: u64 = 13;
+
+/// The default of `operations=N`.
+const OPERATIONS: u64 = 200;
 
 /// A working directory, and the arguments that all its runs share.
 pub(crate) struct Lab {
@@ -63,18 +70,40 @@ impl Lab {
 
     /// `words` are split at spaces, and `rest` is not.
     pub(crate) fn command(&self, words: &str, rest: &[&str]) -> Command {
+        self.command_with_seed(1, words, rest)
+    }
+
+    fn command_with_seed(&self, seed: u64, words: &str, rest: &[&str]) -> Command {
         _ = std::fs::remove_file(self.path().join("history.jsonl"));
         let mut command = self.launcher();
         command.current_dir(self.path()).envs(self.variables.iter().copied()).env("LANG", "C.UTF-8");
 
-        // An unoptimised check on a busy machine needs fewer operations and more time.
-        command.args(["--timeout", "5m"]);
-        for (option, default) in [("--history", "history.jsonl"), ("--duration", "1s"), ("--rate", "2000")] {
-            if !words.contains(&format!("{option} ")) {
+        let mut words: Vec<&str> = words.split_whitespace().collect();
+        if !words.contains(&"--duration") {
+            let operations = take_count(&mut words, "operations=").unwrap_or(OPERATIONS);
+            let faults = take_count(&mut words, "faults=").unwrap_or(1);
+            command.env("TRIBUNAL_TEST_OPERATIONS", operations.to_string());
+            command.env("TRIBUNAL_TEST_FAULTS", faults.to_string());
+
+            // This duration only ends a run that is stuck, so the length of a fault must not follow from it.
+            command.args(["--duration", "2m"]);
+            if !words.contains(&"--fault-interval") {
+                command.args(["--fault-interval", "250ms"]);
+            }
+        }
+
+        for (option, default) in [
+            ("--history", "history.jsonl"),
+            ("--seed", &seed.to_string()),
+            // An unoptimised check on a busy machine needs fewer operations and more time.
+            ("--rate", "2000"),
+            ("--timeout", "5m"),
+        ] {
+            if !words.contains(&option) {
                 command.args([option, default]);
             }
         }
-        command.args(words.split_whitespace()).args(rest).args(&self.arguments);
+        command.args(words).args(rest).args(&self.arguments);
         command
     }
 
@@ -134,7 +163,7 @@ impl Lab {
         assert!(ran.count("impossible") > 0, "{}", ran.text);
     }
 
-    /// Runs a correct system. On a busy machine a short run may prove too little, and is then repeated.
+    /// Runs a correct system. A run that proves too little, as when no operations overlap, is repeated.
     #[track_caller]
     pub(crate) fn passes(&self, words: &str, rest: &[&str]) -> Ran {
         let ran = self.until(words, rest, |ran| ran.code != 4);
@@ -142,10 +171,10 @@ impl Lab {
         ran
     }
 
-    /// Repeats a run until `is_done`, and returns the last one.
+    /// Repeats a run with the next seed until `is_done`, and returns the last one.
     pub(crate) fn until(&self, words: &str, rest: &[&str], is_done: impl Fn(&Ran) -> bool) -> Ran {
-        let mut runs = (0..ATTEMPTS).map(|_| self.run_with(words, rest));
-        runs.find(is_done).unwrap_or_else(|| self.run_with(words, rest))
+        let run = |seed| self.ran(&self.command_with_seed(seed, words, rest).output().unwrap());
+        (1..ATTEMPTS).map(run).find(is_done).unwrap_or_else(|| run(ATTEMPTS))
     }
 
     /// Repeats a run until it shows a violation.
@@ -160,7 +189,7 @@ impl Lab {
     #[track_caller]
     pub(crate) fn passes_each(&self, workloads: &[&str], words: &str) {
         for workload in workloads {
-            self.passes(&format!("--workload {workload} --duration 300ms -m linearizable {words}"), &[]);
+            self.passes(&format!("--workload {workload} -m linearizable {words}"), &[]);
             self.check("").assert(0, "consistent");
         }
     }
@@ -186,33 +215,21 @@ impl Ran {
     }
 }
 
-/// Finds a program, or says that the test is skipped.
-pub(crate) fn program(name: &str) -> Option<PathBuf> {
+/// Removes a word such as `operations=50`, and returns its number.
+pub(crate) fn take_count(words: &mut Vec<&str>, prefix: &str) -> Option<u64> {
+    let place = words.iter().position(|word| word.starts_with(prefix))?;
+    Some(words.remove(place)[prefix.len()..].parse().unwrap())
+}
+
+/// Finds a program that the test needs.
+pub(crate) fn program(name: &str) -> PathBuf {
     let path = std::env::var_os("PATH").unwrap_or_default();
     let postgres = std::fs::read_dir("/usr/lib/postgresql").into_iter().flatten().flatten();
     let folders = std::env::split_paths(&path).chain(postgres.map(|version| version.path().join("bin")));
 
     let found =
         folders.chain(["/usr/sbin".into()]).map(|folder| folder.join(name)).find(|file| file.is_file());
-    if found.is_none() {
-        skip(&format!("{name} is not installed"));
-    }
-    found
-}
-
-pub(crate) fn skip(reason: &str) {
-    // The test harness would hide what `eprintln!` prints.
-    _ = writeln!(std::io::stderr(), "\nSKIPPED: {reason}");
-}
-
-/// Whether this machine can do a fault. If not, it says that the test is skipped.
-pub(crate) fn can_do(fault: &str) -> bool {
-    let ran = Lab::new().run(&format!("--fault {fault} --start true --start true -- true"));
-    let cannot = ran.text.contains(&format!("--fault {fault} ")) || ran.text.contains("private network");
-    if cannot {
-        skip(&ran.text);
-    }
-    !cannot
+    found.unwrap_or_else(|| panic!("install {name}"))
 }
 
 /// A free port. It is below the range from which the system gives ports to clients, so it stays free while its server is down.
@@ -242,6 +259,10 @@ pub(crate) fn wait_for(what: &str, mut has_happened: impl FnMut() -> bool) {
 
 /// Whether a process exists and is no zombie.
 pub(crate) fn is_running(id: &str) -> bool {
-    let state = Command::new("ps").args(["-o", "stat=", "-p", id.trim()]).output().unwrap().stdout;
-    state.trim_ascii().first().is_some_and(|&state| state != b'Z')
+    let id: i32 = id.trim().parse().unwrap();
+    match std::fs::read_to_string(format!("/proc/{id}/stat")) {
+        Ok(stat) => stat.rsplit_once(") ").is_some_and(|(_, state)| !state.starts_with('Z')),
+        // Not every system has `/proc`.
+        Err(_) => test_kill_process(Pid::from_raw(id).unwrap()).is_ok(),
+    }
 }

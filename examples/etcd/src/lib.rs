@@ -28,13 +28,6 @@ pub struct Server {
     directory: PathBuf,
 }
 
-/// True if there is an `etcd` to start.
-#[must_use]
-pub fn is_installed() -> bool {
-    let run = Command::new("etcd").arg("--version").stdout(Stdio::null()).stderr(Stdio::null()).status();
-    run.is_ok_and(|status| status.success())
-}
-
 impl Server {
     /// Starts a server that keeps its files in `directory`. Its messages go to a file beside that directory, with the extension
     /// `log`.
@@ -103,4 +96,5 @@ fn spawn(directory: &Path, clients: SocketAddr, peers: SocketAddr) -> io::Result
         .stdout(Stdio::null())
         .stderr(File::options().create(true).append(true).open(directory.with_extension("log"))?)
         .spawn()
+        .map_err(|error| io::Error::new(error.kind(), format!("cannot start etcd: {error}")))
 }

@@ -30,17 +30,6 @@ pub struct Server {
     disk: Disk,
 }
 
-/// True if there is a `redis-server` to start.
-#[must_use]
-pub fn is_installed() -> bool {
-    Command::new("redis-server")
-        .arg("--version")
-        .stdout(Stdio::null())
-        .stderr(Stdio::null())
-        .status()
-        .is_ok_and(|status| status.success())
-}
-
 impl Server {
     /// Starts a server that keeps its files in `directory`.
     ///
@@ -100,6 +89,7 @@ fn spawn(directory: &Path, address: SocketAddr, disk: Disk) -> io::Result<Child>
         .stdout(Stdio::null())
         .stderr(Stdio::null())
         .spawn()
+        .map_err(|error| io::Error::new(error.kind(), format!("cannot start redis-server: {error}")))
 }
 
 /// A connection.

@@ -17,16 +17,9 @@ use tempfile::TempDir;
 const NAMES: [&str; 5] = ["a", "b", "c", "sub/a", "sub/d"];
 
 /// The disk comes first, so that it is dropped first.
-fn mounted() -> Option<(Disk, TempDir)> {
+fn mounted() -> (Disk, TempDir) {
     let folder = tempfile::tempdir().unwrap();
-    match Disk::mount(folder.path()) {
-        Ok(disk) => Some((disk, folder)),
-        Err(error) => {
-            // The test harness would hide what `eprintln!` prints.
-            _ = writeln!(io::stderr(), "\nSKIPPED: this machine cannot mount FUSE: {error}");
-            None
-        }
-    }
+    (Disk::mount(folder.path()).expect("this machine can mount FUSE"), folder)
 }
 
 #[derive(Default)]
@@ -183,10 +176,10 @@ fn files(folder: &Path) -> BTreeMap<PathBuf, Vec<u8>> {
 }
 
 #[test]
+#[ignore = "needs FUSE"]
 fn generated_calls_and_power_losses_leave_what_the_model_has() {
-    let cases = std::env::var("TRIBUNAL_CASES").map_or(8, |cases| cases.parse().unwrap());
-    for seed in 0..cases {
-        let Some((disk, folder)) = mounted() else { return };
+    for seed in 0..tribunal_tiers::cases(2, 8) {
+        let (disk, folder) = mounted();
         fs::create_dir(folder.path().join("sub")).unwrap();
         let (root, random) = (folder.path().into(), Rng::with_seed(seed));
         let mut pair = Pair { disk: &disk, root, random, names: BTreeMap::new(), contents: Vec::new() };
@@ -206,8 +199,9 @@ fn generated_calls_and_power_losses_leave_what_the_model_has() {
 }
 
 #[test]
+#[ignore = "needs FUSE"]
 fn memory_is_bounded_by_the_unsynced_overwrites() -> io::Result<()> {
-    let Some((disk, folder)) = mounted() else { return Ok(()) };
+    let (disk, folder) = mounted();
     let saved = || locked(&disk.tree).saved_bytes() as u64;
     let mut file = File::create(folder.path().join("log"))?;
 
@@ -224,9 +218,10 @@ fn memory_is_bounded_by_the_unsynced_overwrites() -> io::Result<()> {
 }
 
 #[test]
+#[ignore = "needs FUSE"]
 fn locks_links_modes_and_removed_files_work_as_elsewhere() -> io::Result<()> {
     use rustix::fs::{FlockOperation, flock};
-    let Some((disk, folder)) = mounted() else { return Ok(()) };
+    let (disk, folder) = mounted();
     let at = |name: &str| folder.path().join(name);
 
     fs::create_dir(at("old"))?;
@@ -237,9 +232,10 @@ fn locks_links_modes_and_removed_files_work_as_elsewhere() -> io::Result<()> {
     file.write_all_at(b"synced", 0)?;
     file.sync_all()?;
     let hole = FallocateFlags::PUNCH_HOLE | FallocateFlags::KEEP_SIZE;
-    if rustix::fs::fallocate(&file, hole, 0, 3).is_ok() {
-        assert_eq!(fs::read(at("old/file"))?, b"\0\0\0ced");
-    }
+    // The mount can punch a hole if the file system beneath it can.
+    let has_holes = rustix::fs::fallocate(tempfile::tempfile()?, hole, 0, 3).is_ok();
+    assert_eq!(rustix::fs::fallocate(&file, hole, 0, 3).is_ok(), has_holes);
+    assert_eq!(fs::read(at("old/file"))?, if has_holes { b"\0\0\0ced" } else { b"synced" });
     fs::rename(at("old"), at("new"))?;
     std::os::unix::fs::symlink("new/file", at("link"))?;
     disk.lose_power()?;
@@ -254,8 +250,9 @@ fn locks_links_modes_and_removed_files_work_as_elsewhere() -> io::Result<()> {
 }
 
 #[test]
+#[ignore = "needs FUSE"]
 fn it_is_unmounted_while_a_file_is_open() -> io::Result<()> {
-    let Some((disk, folder)) = mounted() else { return Ok(()) };
+    let (disk, folder) = mounted();
     let device = |path: &Path| path.metadata().map(|found| found.dev());
     let outside = device(&std::env::temp_dir())?;
     let _open = File::create(folder.path().join("file"))?;

@@ -14,7 +14,7 @@ use serde_json::{Map, Value, json};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 use tribunal_runner::Recorder;
-use tribunal_runner::run::Status;
+use tribunal_runner::run::{Quota, Status};
 
 /// How often timeouts, the nodes' processes and the interrupt are looked at.
 const TICK: i64 = 20_000_000;
@@ -197,16 +197,18 @@ impl Test<'_> {
         let mut gaps = self.settings.random("gaps");
         let mean_gap = Duration::try_from_secs_f64(rate.recip()).ok().map(nanos);
         let mut next_request = if mean_gap.is_some() { begin } else { end };
+        let mut requests_left = Quota::from_environment().map_or(u64::MAX, |quota| quota.operations);
 
         loop {
             let now = self.network.now();
             while let Some((_, cut)) = changes.next_if(|change| begin + change.0 <= now.min(end)) {
                 self.change_network(cut);
             }
-            if now >= end {
+            if now >= end || requests_left == 0 {
                 return Ok(());
             }
-            while next_request <= now && self.clients.any_is_idle() {
+            while requests_left > 0 && next_request <= now && self.clients.any_is_idle() {
+                requests_left -= 1;
                 self.clients.invoke_next(&mut self.network);
                 next_request = next_request.max(now - LAG)
                     + Distribution::Uniform.draw(mean_gap.unwrap_or(0), &mut gaps);

@@ -124,7 +124,6 @@ fn neighbour(address: Ipv4Addr, is_cut: bool) -> String {
 mod tests {
     use super::*;
     use rustix::net::SocketType;
-    use std::io::Write;
     use std::net::{TcpListener, UdpSocket};
     use std::time::Duration;
 
@@ -161,38 +160,38 @@ mod tests {
     }
 
     #[test]
-    fn a_cut_drops_one_direction_and_spares_the_clients() {
-        for create in [Namespace::privileged, Namespace::unprivileged] {
-            let network = match create().and_then(|clients| Network::around(clients, CLIENTS, &SERVERS)) {
-                Ok(network) => network,
-                Err(error) => {
-                    // The test harness would hide what `eprintln!` prints.
-                    _ = writeln!(io::stderr(), "\nSKIPPED: this machine allows no such namespaces: {error}");
-                    continue;
-                }
-            };
-            let sockets = [0, 1, 2].map(|server| UdpSocket::from(bound(&network, server, SocketType::DGRAM)));
-            sockets
-                .iter()
-                .for_each(|socket| socket.set_read_timeout(Some(Duration::from_secs(120))).unwrap());
-            let listener = bound(&network, 1, SocketType::STREAM);
-            rustix::net::listen(&listener, 1).unwrap();
+    #[ignore = "needs ip, privileged namespaces"]
+    fn cuts_work_in_privileged_namespaces() {
+        a_cut_drops_one_direction_and_spares_the_clients(Namespace::privileged().unwrap());
+    }
 
-            // A bridge may take a moment to use a new port, and TCP waits for that.
-            for address in SERVERS {
-                let refusal = network.connect((address, 8000).into()).unwrap_err();
-                assert_eq!(refusal.kind(), io::ErrorKind::ConnectionRefused);
-            }
-            assert_links(&sockets, &[], 0);
+    #[test]
+    #[ignore = "needs ip, user namespaces"]
+    fn cuts_work_in_user_namespaces() {
+        a_cut_drops_one_direction_and_spares_the_clients(Namespace::unprivileged().unwrap());
+    }
 
-            let cuts = [(0, 1), (1, 2), (2, 1)];
-            network.set_cuts(&cuts.into()).unwrap();
-            assert_links(&sockets, &cuts, 1);
-            let _client = network.connect((SERVERS[1], 7000).into()).unwrap();
-            assert_eq!(TcpListener::from(listener).accept().unwrap().1.ip(), CLIENTS);
+    fn a_cut_drops_one_direction_and_spares_the_clients(clients: Namespace) {
+        let network = Network::around(clients, CLIENTS, &SERVERS).unwrap();
+        let sockets = [0, 1, 2].map(|server| UdpSocket::from(bound(&network, server, SocketType::DGRAM)));
+        sockets.iter().for_each(|socket| socket.set_read_timeout(Some(Duration::from_secs(120))).unwrap());
+        let listener = bound(&network, 1, SocketType::STREAM);
+        rustix::net::listen(&listener, 1).unwrap();
 
-            network.set_cuts(&BTreeSet::new()).unwrap();
-            assert_links(&sockets, &[], 2);
+        // A bridge may take a moment to use a new port, and TCP waits for that.
+        for address in SERVERS {
+            let refusal = network.connect((address, 8000).into()).unwrap_err();
+            assert_eq!(refusal.kind(), io::ErrorKind::ConnectionRefused);
         }
+        assert_links(&sockets, &[], 0);
+
+        let cuts = [(0, 1), (1, 2), (2, 1)];
+        network.set_cuts(&cuts.into()).unwrap();
+        assert_links(&sockets, &cuts, 1);
+        let _client = network.connect((SERVERS[1], 7000).into()).unwrap();
+        assert_eq!(TcpListener::from(listener).accept().unwrap().1.ip(), CLIENTS);
+
+        network.set_cuts(&BTreeSet::new()).unwrap();
+        assert_links(&sockets, &[], 2);
     }
 }

@@ -1,6 +1,6 @@
 //! Injects faults by their schedule while the clients run, and records them.
 
-use super::{CONNECT, Run, Settings, Stop, System, TICK};
+use super::{CONNECT, Quota, Run, Settings, Stop, System, TICK};
 use crate::faults::{Change, Fault, Injection, Schedule, Step};
 use std::time::Instant;
 
@@ -23,7 +23,9 @@ impl Run<'_> {
             return Err(format!("the fault `{}` has nothing to act on", fault.name()).into());
         }
 
-        for round in Schedule::new(kinds, *fault_interval, *overlaps, *seed) {
+        let quota = Quota::from_environment();
+        let rounds = quota.map_or(usize::MAX, |quota| quota.faults.saturating_mul(kinds.len()));
+        for round in Schedule::new(kinds, *fault_interval, *overlaps, *seed).take(rounds) {
             // A system that is broken again before it has recovered tests nothing.
             if !self.await_progress(end)? {
                 break;
@@ -44,7 +46,22 @@ impl Run<'_> {
         if self.system.targets.are_all_lost() {
             return Ok(());
         }
-        self.wait(end.saturating_duration_since(Instant::now()), "no fault")
+        match quota {
+            Some(quota) => self.await_quota(quota, end),
+            None => self.wait(end.saturating_duration_since(Instant::now()), "no fault"),
+        }
+    }
+
+    fn await_quota(&mut self, quota: Quota, end: Instant) -> Result<(), Stop> {
+        let before = self.workers.counts().ok;
+        while Instant::now() < end {
+            self.wait(TICK, "no fault")?;
+            let state = self.workers.lock();
+            if quota.is_met(state.history.counts.ok - before, &state.coverage.clients) {
+                break;
+            }
+        }
+        Ok(())
     }
 
     /// Waits until another operation completes. Returns whether one did.

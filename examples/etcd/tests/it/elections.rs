@@ -1,15 +1,12 @@
 //! The elections of a server are read from its own messages.
 
-use std::io::{self, Write};
-use tribunal_example_etcd::{Server, is_installed};
+use std::io;
+use tribunal_example_etcd::Server;
 use tribunal_example_protocols::violation;
 
 #[test]
+#[ignore = "needs etcd"]
 fn terms_grow_over_a_crash_unless_the_disk_is_lost() -> io::Result<()> {
-    if !is_installed() {
-        _ = writeln!(std::io::stderr(), "\nSKIPPED: etcd is not installed\n");
-        return Ok(());
-    }
     let directory = tempfile::tempdir()?;
     let data = directory.path().join("data");
     let check =

@@ -1,5 +1,4 @@
 //! Clients and watchers of an etcd that is killed during the run, and of an etcd behind a cache that is never invalidated.
-//! Skipped with a message if `etcd` is not installed.
 
 use std::net::SocketAddr;
 use std::path::PathBuf;
@@ -7,22 +6,16 @@ use std::sync::Mutex;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 use tribunal::versions::{Limits, Outcome, Verdict, judge, verify};
-use tribunal_example_etcd::{Ask, Called, Proxy, Seen, Server, ask, history, is_installed, watch};
+use tribunal_example_etcd::{Ask, Called, Proxy, Seen, Server, ask, history, watch};
 
 const CLIENTS: i64 = 5;
 const KEYS: u64 = 6;
 
-fn server(name: &str) -> Option<Server> {
-    if !is_installed() {
-        // Bypass the output capture of the test harness, because a skipped test must not look as if it ran.
-        use std::io::Write as _;
-        _ = writeln!(std::io::stderr(), "\nSKIPPED: etcd is not installed (apt install etcd-server)\n");
-        return None;
-    }
+fn server(name: &str) -> Server {
     let directory = PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join(name);
     _ = std::fs::remove_dir_all(&directory);
     std::fs::create_dir_all(&directory).expect("a directory");
-    Some(Server::start(&directory).expect("a server"))
+    Server::start(&directory).expect("a server")
 }
 
 /// What all clients and watchers of a run share.
@@ -105,8 +98,9 @@ impl Run {
 }
 
 #[test]
+#[ignore = "needs etcd"]
 fn what_etcd_told_survives_kill_9() {
-    let Some(mut server) = server("etcd-kill") else { return };
+    let mut server = server("etcd-kill");
     let (run, address) = (Run::new(), server.address());
     std::thread::scope(|scope| {
         for client in 0..CLIENTS {
@@ -116,7 +110,7 @@ fn what_etcd_told_survives_kill_9() {
         scope.spawn(|| run.watcher(address, CLIENTS));
         run.until(300);
         server.crash().expect("a restart");
-        run.until(600);
+        run.until(run.answered.load(Ordering::Relaxed) + 300);
         run.done.store(true, Ordering::Relaxed);
     });
     let history = history(&run.calls.into_inner().unwrap(), &run.watches.into_inner().unwrap());
@@ -131,8 +125,9 @@ fn what_etcd_told_survives_kill_9() {
 }
 
 #[test]
+#[ignore = "needs etcd"]
 fn a_cache_that_nobody_empties_is_convicted() {
-    let Some(server) = server("etcd-stale") else { return };
+    let server = server("etcd-stale");
     let (run, proxy) = (Run::new(), Proxy::start(server.address()).expect("a proxy"));
     std::thread::scope(|scope| {
         for client in 0..CLIENTS {

@@ -1,30 +1,17 @@
-//! Clients call a server that is killed during the run. Skipped with a message if `redis-server` is not installed.
+//! Clients call a server that is killed during the run.
 
 use std::path::PathBuf;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 use tribunal::spec::{Registers, RegistersOp, RegistersRet};
 use tribunal::{Calls, Failure, Model, Outcome, Recorder, Require, Trial, assert_consistent};
-use tribunal_example_redis::{Client, Disk, Server, is_installed};
+use tribunal_example_redis::{Client, Disk, Server};
 
 type Store = Registers<String, u64>;
 
 const CLIENTS: u64 = 6;
 /// Enough keys that, after the restart, some key is read before it is written again.
 const KEYS: u64 = 16;
-
-fn skipped() -> bool {
-    if !is_installed() {
-        // Bypass the output capture of the test harness, because a skipped test must not look as if it ran.
-        use std::io::Write as _;
-        _ = writeln!(
-            std::io::stderr(),
-            "\nSKIPPED: redis-server is not installed (apt install redis-server)\n"
-        );
-        return true;
-    }
-    false
-}
 
 fn run(disk: Disk, name: &str) -> Calls<Store> {
     let directory = PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join(name);
@@ -85,10 +72,8 @@ fn run(disk: Disk, name: &str) -> Calls<Store> {
 }
 
 #[test]
+#[ignore = "needs redis-server"]
 fn what_was_acknowledged_survives_kill_9() {
-    if skipped() {
-        return;
-    }
     let require = Require::default().operations(600).ok_share(0.9).keys(16).telling(100);
     let calls = run(Disk::Log, "redis-log");
     assert!(calls.iter().any(|call| call.outcome == Outcome::Ok));
@@ -96,10 +81,8 @@ fn what_was_acknowledged_survives_kill_9() {
 }
 
 #[test]
+#[ignore = "needs redis-server"]
 fn a_server_without_a_log_forgets() {
-    if skipped() {
-        return;
-    }
     let calls = run(Disk::Nothing, "redis-nothing");
     let failure = Trial::new().judge(&calls, &Store::new(), Model::Linearizable).unwrap_err();
     assert!(matches!(failure, Failure::Violated { .. }), "{failure}");

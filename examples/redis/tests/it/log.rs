@@ -1,15 +1,12 @@
 //! The append-only file of a killed server is checked against what the server holds after its restart.
 
-use std::io::{self, Write};
+use std::io;
 use tribunal_example_protocols::violation;
-use tribunal_example_redis::{Client, Disk, Server, is_installed};
+use tribunal_example_redis::{Client, Disk, Server};
 
 #[test]
+#[ignore = "needs redis-server"]
 fn a_restart_redoes_the_log_unless_it_is_switched_off() -> io::Result<()> {
-    if !is_installed() {
-        _ = writeln!(std::io::stderr(), "\nSKIPPED: redis-server is not installed\n");
-        return Ok(());
-    }
     let directory = tempfile::tempdir()?;
     let server = Server::start(directory.path(), Disk::Log)?;
     let mut client = Client::connect(server.address())?;
