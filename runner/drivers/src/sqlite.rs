@@ -36,11 +36,16 @@ fn open(file: &Url, _: Purpose) -> Result<Box<dyn Connection>, Error> {
     let url = format!("sqlite://{}{separator}mode=rwc", &file[Position::BeforePath..]);
     let mut connection = connection::open::<Sqlite>(url.parse(), classify, SqliteQueryResult::rows_affected)?;
 
-    // A writer that waits for long starves, and then times out.
-    connection.execute("PRAGMA busy_timeout = 100")?;
     if is_new {
         connection.execute("PRAGMA journal_mode = WAL")?;
     }
+
+    // The last connection to close locks the file for a checkpoint, and sqlx closes in the background. A first read waits for that, and
+    // makes this connection count as open. If the file cannot be read, the caller's statements report it.
+    _ = connection.execute("PRAGMA schema_version");
+
+    // A writer that waits for long starves, and then times out.
+    connection.execute("PRAGMA busy_timeout = 100")?;
     Ok(connection)
 }
 
@@ -56,5 +61,25 @@ fn classify(error: &dyn DatabaseError) -> ErrorKind {
         // SQLITE_ERROR, SQLITE_PERM, SQLITE_READONLY, SQLITE_CANTOPEN
         Some(1 | 3 | 8 | 14) => Error::Fatal,
         _ => Error::Unknown,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn no_connection_closes_as_the_last_while_an_unused_one_is_open() {
+        let folder = tempfile::tempdir().unwrap();
+        let url = Url::from_file_path(folder.path().join("test.db")).unwrap();
+        let mut first = open(&url, Purpose::Workload).unwrap();
+        first.execute("CREATE TABLE t (k INTEGER)").unwrap();
+
+        let unused = open(&url, Purpose::Workload).unwrap();
+        first.close();
+
+        // The last connection removes the log while it has locked the file.
+        assert!(folder.path().join("test.db-wal").exists());
+        unused.close();
     }
 }
