@@ -51,7 +51,8 @@ fn a_diagram_fits_and_has_every_operation() {
     let mut drawn = 0;
     for &violation in Violation::ALL {
         for &spec in SpecKind::ALL {
-            for (model, seed) in MODELS.into_iter().flat_map(|model| [(model, 1), (model, 2)]) {
+            let runs = MODELS.into_iter().flat_map(|model| [(model, 1), (model, 2)]);
+            for (model, seed) in runs.step_by(tribunal_tiers::by_tier(5, 1)) {
                 let Some((history, explanation)) = explained(spec, model, violation, seed) else { continue };
                 for width in [40, 60, 100] {
                     assert_drawn(&history, &explanation, width);

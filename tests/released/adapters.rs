@@ -1,12 +1,11 @@
 //! Adapters, SQL scripts and Maelstrom nodes that were written for a release still run.
 
-use crate::{releases, tribunal};
+use crate::{command, releases};
 use std::fs;
-use std::io::Write;
 use std::path::{Path, PathBuf};
-use std::process::Command;
+use std::process::Output;
 
-/// On a busy machine a short run may prove too little, and is repeated at most this often.
+/// No seed decides how clients interleave, so a run that proves too little is repeated at most this often.
 const ATTEMPTS: usize = 20;
 
 /// The file of an adapter, and the options for its protocol.
@@ -16,19 +15,17 @@ const PLAIN: Adapter = ("adapter.py", &[]);
 const SHARED: Adapter = ("shared_adapter.py", &["--adapter", "shared"]);
 const SQL: Adapter = ("sql_adapter.py", &["--adapter", "sql", "--dialect", "sqlite"]);
 
-/// The releases that have this program, if there is a Python for it.
+/// The releases that have this program.
 fn releases_with(program: &str) -> Vec<PathBuf> {
-    let has_match_statement = Command::new("python3").args(["-S", "-c", "match 0:\n case _: pass"]).output();
-    if !has_match_statement.is_ok_and(|ran| ran.status.success()) {
-        // The test harness would hide what `eprintln!` prints.
-        _ = writeln!(std::io::stderr(), "\nSKIPPED: Python 3.10 is not installed");
-        return Vec::new();
-    }
-
     let found =
         Vec::from_iter(releases().into_iter().filter(|release| release.join("run").join(program).exists()));
     assert!(!found.is_empty(), "the adapters were found");
     found
+}
+
+/// Ends a run after this many operations. Its duration only ends one that is stuck.
+fn run_by_count(folder: &Path, arguments: &[&str], operations: u32) -> Output {
+    command(folder).args(arguments).env("TRIBUNAL_TEST_OPERATIONS", operations.to_string()).output().unwrap()
 }
 
 /// Runs the release's adapter until the exit code is `expected`. Only the code `tolerated` and a vacuous run may come before.
@@ -42,13 +39,19 @@ fn assert_exit(
 ) {
     let path = |name: &str| release.join("run").join(name).display().to_string();
     let (config, adapter) = (path("options.toml"), path(file));
-    let arguments =
-        [&["run", "--config", &config], protocol, options, &["--", "python3", "-SB", &adapter, mode]]
-            .concat();
 
-    for _ in 0..ATTEMPTS {
+    for seed in 1..=ATTEMPTS {
+        let seed = format!("--seed={seed}");
+        let arguments = [
+            &["run", "--config", &config, &seed, "--duration=2m"],
+            protocol,
+            options,
+            &["--", "python3", "-SB", &adapter, mode],
+        ]
+        .concat();
+
         let scratch = tempfile::tempdir().unwrap();
-        let ran = tribunal(scratch.path(), &arguments);
+        let ran = run_by_count(scratch.path(), &arguments, 100);
         let history = fs::read_to_string(scratch.path().join("history.jsonl")).unwrap_or_default();
         let said = String::from_utf8_lossy(&[ran.stdout, ran.stderr].concat()).into_owned();
 
@@ -60,10 +63,11 @@ fn assert_exit(
         }
         assert!([Some(4), tolerated].contains(&ran.status.code()), "{arguments:?}: {}: {said}", ran.status);
     }
-    panic!("{arguments:?} never exited with {expected}");
+    panic!("{adapter} {mode} {options:?} never exited with {expected}");
 }
 
 #[test]
+#[ignore = "needs python3"]
 fn a_released_adapter_runs_every_released_workload() {
     for (adapter, lacking) in [(PLAIN, "scenarios"), (SHARED, "scenarios"), (SQL, "log")] {
         for release in releases_with(adapter.0) {
@@ -78,6 +82,7 @@ fn a_released_adapter_runs_every_released_workload() {
 }
 
 #[test]
+#[ignore = "needs python3"]
 fn lost_updates_behind_a_released_adapter_are_found() {
     for adapter in [PLAIN, SHARED] {
         for release in releases_with(adapter.0) {
@@ -90,13 +95,14 @@ fn lost_updates_behind_a_released_adapter_are_found() {
 fn assert_told_apart(arguments: &[&str]) {
     for (mode, code) in [("correct", 0), ("lossy", 1)] {
         let scratch = tempfile::tempdir().unwrap();
-        let ran = tribunal(scratch.path(), &[arguments, &[mode]].concat());
+        let ran = run_by_count(scratch.path(), &[arguments, &[mode]].concat(), 200);
         let said = String::from_utf8_lossy(&[ran.stdout, ran.stderr].concat()).into_owned();
         assert_eq!(ran.status.code(), Some(code), "{arguments:?} {mode}: {said}");
     }
 }
 
 #[test]
+#[ignore = "needs python3"]
 fn released_scripts_keep_their_verdicts() {
     for release in releases_with(SQL.0) {
         for script in ["saved/1.sql", "written.sql"] {
@@ -109,8 +115,9 @@ fn released_scripts_keep_their_verdicts() {
 }
 
 #[test]
+#[ignore = "needs python3"]
 fn a_released_maelstrom_node_keeps_its_verdicts() {
-    let options = "maelstrom test --node-count=2 --concurrency=2n --time-limit=2 --rate=100 --seed=1 --op-timeout=60 --start-timeout=120";
+    let options = "maelstrom test --node-count=2 --concurrency=2n --time-limit=120 --rate=100 --seed=1 --op-timeout=60 --start-timeout=120";
     for release in releases_with("node.py") {
         let node = release.join("run/node.py").display().to_string();
         assert_told_apart(&Vec::from_iter(options.split(' ').chain(["--bin", &node])));

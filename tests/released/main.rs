@@ -26,10 +26,15 @@ fn releases() -> Vec<PathBuf> {
     folders
 }
 
+fn command(folder: &Path) -> Command {
+    let mut command = Command::new(env!("CARGO_BIN_EXE_tribunal"));
+    command.current_dir(folder).stdin(Stdio::null());
+    command
+}
+
 /// Runs today's program.
 fn tribunal(folder: &Path, arguments: &[impl AsRef<std::ffi::OsStr>]) -> Output {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_tribunal"));
-    command.args(arguments).current_dir(folder).stdin(Stdio::null()).output().expect("the program runs")
+    command(folder).args(arguments).output().expect("the program runs")
 }
 
 #[test]
@@ -47,7 +52,7 @@ fn saved_calls_open_whole() {
 }
 
 #[test]
-#[ignore = "fails on purpose, in a process of its own"]
+#[ignore = "helper: fails on purpose, in a process of its own"]
 fn replayed() {
     // Without calls the assertion would fail too, but for another reason.
     assert_consistent!(Calls::<Store>::new(Vec::new()), Store::new(), Model::Linearizable, Trial::new(),);

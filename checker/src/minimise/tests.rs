@@ -170,7 +170,7 @@ fn of_locks() -> impl Strategy<Value = History> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: crate::testing::cases(250), ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { cases: tribunal_tiers::cases(25, 250), ..ProptestConfig::default() })]
 
     #[test]
     fn steps_are_sound_for_every_data_type((kind, history) in one_view_histories()) {

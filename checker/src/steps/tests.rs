@@ -83,7 +83,7 @@ fn shown(history: &History) -> String {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::with_cases(600) })]
+    #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::with_cases(tribunal_tiers::cases(60, 600)) })]
 
     /// The order is one, and nothing else could have been found than what is said.
     #[test]

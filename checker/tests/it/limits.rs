@@ -57,6 +57,7 @@ impl CustomType for Endless {
 }
 
 #[test]
+#[ignore = "slow: waits for a timeout"]
 fn a_check_returns_though_a_step_does_not() {
     let mut builder = HistoryBuilder::new();
     let (process, whole) = (builder.process_int(0), builder.anonymous_key());

@@ -13,8 +13,9 @@ use tribunal_checker::history::{
 use tribunal_checker::limits::Limits;
 use tribunal_checker::model::{Guarantees, Model};
 use tribunal_checker::spec::{SpecKind, infer};
-use tribunal_checker::testing::{self, Registers, cases};
+use tribunal_checker::testing::{self, Registers};
 use tribunal_checker::verdict::Verdict;
+use tribunal_tiers::cases;
 
 /// The events of a timed history, in the order of time: (operation, whether it is its answer).
 fn events(history: &History) -> Vec<(OpId, bool)> {
@@ -270,7 +271,7 @@ fn by_program_order() -> impl Strategy<Value = Model> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(cases(60)))]
+    #![proptest_config(ProptestConfig::with_cases(cases(10, 60)))]
 
     #[test]
     fn registers_of_unique_values(history in registers(200, false)) {

@@ -224,7 +224,7 @@ fn options(kind: SpecKind, threads: usize) -> Options {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(tribunal_checker::testing::cases(2000)))]
+    #![proptest_config(ProptestConfig::with_cases(tribunal_tiers::cases(200, 2000)))]
 
     #[test]
     fn the_engine_agrees_with_the_definitions(

@@ -249,7 +249,7 @@ fn what_contradicts_itself_is_refused() {
 /// number of seeds.
 #[test]
 fn small_histories_take_little() {
-    let cases = std::env::var("TRIBUNAL_CASES").ok().and_then(|cases| cases.parse().ok()).unwrap_or(3);
+    let cases = tribunal_tiers::cases(1, 3);
     let limits = Limits { memory: Some(1 << 19), ..Limits::default() };
     for seed in 0..cases {
         for &spec in SpecKind::ALL {

@@ -35,11 +35,10 @@ fn count(text: &str, what: &[&str]) -> usize {
 }
 
 #[test]
+#[ignore = "manual: reads the folder that TRIBUNAL_CORPORA names"]
 fn every_call_is_an_operation() {
-    let Some(folder) = std::env::var_os("TRIBUNAL_CORPORA") else {
-        eprintln!("SKIPPED: set TRIBUNAL_CORPORA to the folder of the corpora");
-        return;
-    };
+    let folder =
+        std::env::var_os("TRIBUNAL_CORPORA").expect("TRIBUNAL_CORPORA names the folder of the corpora");
     let mut paths = Vec::new();
     files(Path::new(&folder), &mut paths);
     paths.sort();

@@ -13,7 +13,11 @@ type Record = Map<String, Value>;
 
 fn config() -> ProptestConfig {
     let rng_seed = proptest::test_runner::RngSeed::Fixed(1);
-    ProptestConfig { failure_persistence: None, rng_seed, ..ProptestConfig::with_cases(40) }
+    ProptestConfig {
+        failure_persistence: None,
+        rng_seed,
+        ..ProptestConfig::with_cases(tribunal_tiers::cases(10, 40))
+    }
 }
 
 /// One client writes, and another reads all. In a wrong history, the first record is missing from that read.

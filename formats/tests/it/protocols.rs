@@ -18,7 +18,7 @@ use tribunal_checker::verdict::Verdict;
 use tribunal_formats::{ReadOptions, certificate, read_bytes};
 
 fn config() -> ProptestConfig {
-    let cases = std::env::var("TRIBUNAL_CASES").map_or(300, |cases| cases.parse().expect("a number"));
+    let cases = tribunal_tiers::cases(20, 300);
     let rng_seed = proptest::test_runner::RngSeed::Fixed(1);
     ProptestConfig { failure_persistence: None, rng_seed, ..ProptestConfig::with_cases(cases) }
 }

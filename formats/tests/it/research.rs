@@ -10,7 +10,7 @@ use tribunal_checker::verdict::Verdict;
 use tribunal_formats::{Format, ReadOptions, Recording, read_bytes};
 
 fn config() -> ProptestConfig {
-    let cases = std::env::var("TRIBUNAL_CASES").map_or(100, |cases| cases.parse().expect("a number"));
+    let cases = tribunal_tiers::cases(20, 100);
     let rng_seed = proptest::test_runner::RngSeed::Fixed(1);
     ProptestConfig { failure_persistence: None, rng_seed, ..ProptestConfig::with_cases(cases) }
 }

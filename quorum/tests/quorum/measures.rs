@@ -134,7 +134,7 @@ proptest! {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(256))]
+    #![proptest_config(ProptestConfig::with_cases(tribunal_tiers::cases(64, 256)))]
 
     #[test]
     fn answers_under_small_limits_are_right_or_absent(

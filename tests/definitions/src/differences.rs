@@ -30,9 +30,3 @@ impl Differences {
         assert!(all.is_empty(), "{} kinds of differences", all.len());
     }
 }
-
-/// How many seeds a test tries: `TRIBUNAL_CASES`, or a few.
-#[must_use]
-pub fn cases(few: u64) -> u64 {
-    std::env::var("TRIBUNAL_CASES").ok().and_then(|cases| cases.parse().ok()).unwrap_or(few)
-}

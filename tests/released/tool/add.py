@@ -77,7 +77,7 @@ def main() -> None:
 
     api.add(release)
     store(release)
-    print(f"added {release.name}; now run: cargo test --workspace --all-features --test released --lib")
+    print(f"added {release.name}; now run: tests/all rust --test released --lib")
 
 
 if __name__ == "__main__":

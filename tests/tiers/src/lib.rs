@@ -3,9 +3,15 @@
 use std::env;
 use std::str::FromStr;
 
+/// Whether `tests/all` runs this test.
+#[must_use]
+pub fn is_full() -> bool {
+    env::var_os("TRIBUNAL_FULL").is_some()
+}
+
 /// Returns `sample` under `cargo test`, and `full` under `tests/all`.
 pub fn by_tier<T>(sample: T, full: T) -> T {
-    if env::var_os("TRIBUNAL_FULL").is_some() { full } else { sample }
+    if is_full() { full } else { sample }
 }
 
 /// The number of cases to generate. It is chosen as in [`by_tier`], unless `TRIBUNAL_CASES` sets it.

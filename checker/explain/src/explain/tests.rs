@@ -21,7 +21,7 @@ fn planted() -> impl Iterator<Item = (History, Model, SpecKind)> {
             [Model::Linearizable, Model::Sequential, Model::Causal, Model::CausalConvergent, Model::Fifo];
         SpecKind::ALL.iter().flat_map(move |&spec| {
             models.into_iter().flat_map(move |model| {
-                (1..=2).filter_map(move |seed| {
+                (1..=tribunal_tiers::by_tier(1, 2)).filter_map(move |seed| {
                     let plan = Generate {
                         operations: 40,
                         keys: 2,
@@ -66,7 +66,7 @@ fn an_explanation_is_about_the_operations_that_matter() {
     let count = |is_it: fn(&Explanation) -> bool| EXPLAINED.iter().filter(|one| is_it(&one.1)).count();
     let (complete, circles) = (count(|told| told.complete), count(|told| told.circle));
     assert!(complete > 50 && complete * 10 > EXPLAINED.len() * 9, "{complete} of {}", EXPLAINED.len());
-    assert!(circles > 5, "{circles}");
+    assert!(circles > tribunal_tiers::by_tier(2, 5), "{circles}");
 }
 
 /// Small consistent histories of every data type, with the model that they satisfy.
@@ -94,14 +94,14 @@ fn consistent(seeds: usize) -> impl Iterator<Item = (History, Model, SpecKind)> 
 #[test]
 fn no_operation_of_a_consistent_history_has_a_reason() {
     let mut asked = 0;
-    for (history, model, spec) in consistent(400) {
+    for (history, model, spec) in consistent(tribunal_tiers::by_tier(40, 400)) {
         for op in history.ops() {
             let reason = reasons::of(Subject { history: &history, model, spec }, op, &[]);
             assert!(reason.is_none(), "{spec} {model}: {} {reason:?}", words(&history, op));
             asked += 1;
         }
     }
-    assert!(asked > 10_000, "{asked}");
+    assert!(asked > tribunal_tiers::by_tier(1_000, 10_000), "{asked}");
 }
 
 /// Each reason, with the operations `a` and `b` and the number `n` in all its places.
@@ -158,7 +158,7 @@ fn forged_reasons(a: OpId, b: OpId, n: usize) -> Vec<Because> {
 #[test]
 fn the_verifier_accepts_no_reason_in_a_consistent_history() {
     let mut forged = 0;
-    for (history, model, spec) in consistent(12) {
+    for (history, model, spec) in consistent(tribunal_tiers::by_tier(2, 12)) {
         let verifier = Verifier::new(&history, model, spec, VerifyOptions::default());
         let pairs = history.ops().flat_map(|operation| history.ops().map(move |a| (operation, a)));
 
@@ -171,7 +171,7 @@ fn the_verifier_accepts_no_reason_in_a_consistent_history() {
             }
         }
     }
-    assert!(forged > 500_000, "{forged}");
+    assert!(forged > tribunal_tiers::by_tier(50_000, 500_000), "{forged}");
 }
 
 #[test]

@@ -13,7 +13,7 @@ use tribunal_protocols::diagram::Diagram;
 use tribunal_protocols::{Options, Promise, Promises, Topic, Verdict, check, check_with_reason, definition};
 
 fn cases() -> usize {
-    std::env::var("TRIBUNAL_CASES").map_or(3_000, |cases| cases.parse().expect("a number"))
+    tribunal_tiers::cases(300, 3_000)
 }
 
 fn agree(topics: &[Topic], make: fn(&mut Dice) -> Vec<Row>) {

@@ -133,7 +133,7 @@ fn assert_unknown_is_any_of(results: &[Datum], source: &str) {
 
 #[test]
 fn an_unknown_result_leads_to_the_states_of_all_known_ones() {
-    let cases = std::env::var("TRIBUNAL_CASES").map_or(200, |cases| cases.parse().unwrap());
+    let cases = tribunal_tiers::cases(40, 200);
     for seed in 0..cases {
         let random = &mut Rng::with_seed(seed);
         let x = pick(random, &VARIABLES);

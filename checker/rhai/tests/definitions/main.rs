@@ -38,7 +38,7 @@ fn definitions_of_built_in_types_judge_as_these_do() {
     let (mut judged, mut violated) = (0, 0);
     for (kind, definition) in kinds {
         let script = Script::new(kind.name(), definition).expect("a definition");
-        for seed in 0..30 {
+        for seed in 0..tribunal_tiers::cases(8, 30) {
             let planted = Violation::of(kind);
             let wanted = Generate {
                 operations: 14,
@@ -69,7 +69,10 @@ fn definitions_of_built_in_types_judge_as_these_do() {
             }
         }
     }
-    assert!(judged > 250 && violated > 40, "{judged} histories, {violated} of them violated");
+    assert!(
+        judged > tribunal_tiers::by_tier(60, 250) && violated > tribunal_tiers::by_tier(10, 40),
+        "{judged} histories, {violated} of them violated"
+    );
 }
 
 /// Gives out numbers, each once, in no order that matters.

@@ -7,12 +7,13 @@ use crate::history::{Datum, Function, History, HistoryBuilder, Micro, Operation,
 use crate::model::Model;
 use crate::naive::{NaiveError, NaiveOptions, judge};
 use crate::spec::SpecKind;
-use crate::testing::{cases, of_kind};
+use crate::testing::of_kind;
 use crate::verdict::Verdict;
 use proptest::prelude::*;
+use tribunal_tiers::cases;
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(cases(600)))]
+    #![proptest_config(ProptestConfig::with_cases(cases(120, 600)))]
 
     #[test]
     fn the_scan_agrees_with_the_definition(

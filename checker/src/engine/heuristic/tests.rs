@@ -14,9 +14,10 @@ use crate::naive::{NaiveOptions, NaiveVerdict, judge};
 use crate::problem::parts::split;
 use crate::problem::{Item, Problem, interval};
 use crate::spec::{SpecKind, kept};
-use crate::testing::{cases, history, of_kind};
+use crate::testing::{history, of_kind};
 use proptest::strategy::{Strategy, ValueTree};
 use proptest::test_runner::TestRunner;
+use tribunal_tiers::cases;
 use tribunal_transactions::engine::Trial;
 use tribunal_transactions::history::{Builder, History as Transactions, NIL, Outcome};
 use tribunal_transactions::level::{Isolation, Level};
@@ -30,7 +31,7 @@ fn judged(kind: SpecKind, model: Model) -> impl Iterator<Item = (History, bool)>
     let (mut runner, histories) =
         (TestRunner::deterministic(), of_kind(kind, 8, model.needs_times().then_some(true)));
     let options = NaiveOptions { spec: Some(kind), ..NaiveOptions::default() };
-    (0..cases(200)).filter_map(move |_| {
+    (0..cases(40, 200)).filter_map(move |_| {
         let history = histories.new_tree(&mut runner).unwrap().current();
         let holds = matches!(judge(&history, model, &options).ok()?, NaiveVerdict::Consistent(_));
         Some((history, holds))
@@ -194,7 +195,7 @@ fn with_snapshots(runner: &mut TestRunner) -> Transactions {
 #[test]
 fn orders_with_snapshots_are_verified_and_most_are_found() {
     let (mut runner, mut wanted, mut found) = (TestRunner::deterministic(), 0, 0);
-    for _ in 0..cases(300) {
+    for _ in 0..cases(60, 300) {
         let history = with_snapshots(&mut runner);
         let (trial, satisfied) = (Trial::new(&history).unwrap(), satisfied(&history, Level::ALL));
         for &level in Level::ALL {
@@ -267,11 +268,11 @@ fn long_register(seed: u32) -> History {
 #[test]
 fn orders_of_stretches_are_joined_to_a_legal_order() {
     let mut joined = 0;
-    for history in (0..cases(300)).map(long_register) {
+    for history in (0..cases(60, 300)).map(long_register) {
         if let Some(Ok(order)) = swept(&history, true) {
             assert_verified(&history, Model::Linearizable, SpecKind::Register, order);
             joined += 1;
         }
     }
-    assert!(joined > cases(300) / 4, "{joined}");
+    assert!(joined > cases(60, 300) / 4, "{joined}");
 }

@@ -7,9 +7,10 @@ use crate::history::{Function, History, Outcome};
 use crate::isolation::Level;
 use crate::model::Model;
 use crate::spec::SpecKind;
-use crate::testing::{cases, history, of_kind};
+use crate::testing::{history, of_kind};
 use crate::verdict::Verdict;
 use proptest::prelude::*;
+use tribunal_tiers::cases;
 
 fn level(name: &str) -> Model {
     Model::Isolation(Level::from_name(name).expect("a level"))
@@ -47,7 +48,7 @@ fn plain(history: &History) -> bool {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::with_cases(cases(300)) })]
+    #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::with_cases(cases(60, 300)) })]
 
     #[test]
     fn one_view_is_serializability(history in of_kind(SpecKind::MultiRegister, 7, Some(true))) {

@@ -228,8 +228,9 @@ mod tests {
     use crate::certificate::verify::{Verification, VerifyOptions, verify};
     use crate::evidence::Certificate;
     use crate::spec::SpecKind;
-    use crate::testing::{Registers, cases, history, registers};
+    use crate::testing::{Registers, history, registers};
     use proptest::prelude::*;
+    use tribunal_tiers::cases;
 
     const MODELS: [Model; 7] = [
         Model::Causal,
@@ -267,7 +268,7 @@ mod tests {
     }
 
     proptest! {
-        #![proptest_config(ProptestConfig::with_cases(cases(400)))]
+        #![proptest_config(ProptestConfig::with_cases(cases(80, 400)))]
 
         #[test]
         fn witnesses_are_verified(

@@ -336,8 +336,9 @@ mod tests {
     use crate::evidence::Certificate;
     use crate::model::Model;
     use crate::spec::SpecKind;
-    use crate::testing::{Registers, cases, history, registers};
+    use crate::testing::{Registers, history, registers};
     use proptest::prelude::*;
+    use tribunal_tiers::cases;
 
     fn explained(history: &History) -> bool {
         let (scope, meter) = (Scope::new(history, Model::Processor), &Meter::unlimited());
@@ -360,7 +361,7 @@ mod tests {
     }
 
     proptest! {
-        #![proptest_config(ProptestConfig::with_cases(cases(400)))]
+        #![proptest_config(ProptestConfig::with_cases(cases(80, 400)))]
 
         #[test]
         fn views_are_verified(

@@ -144,7 +144,7 @@ fn one_writer(values: u8) -> impl Strategy<Value = History> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::with_cases(crate::testing::cases(96)) })]
+    #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::with_cases(tribunal_tiers::cases(20, 96)) })]
 
     #[test]
     fn as_defined(history in registers(Registers { operations: 9, timed: Some(true), ..Registers::default() })) {

@@ -151,7 +151,7 @@ const RECIPES: &[Recipe] = &[
 ];
 
 fn rounds() -> u64 {
-    u64::from(crate::testing::cases(100))
+    tribunal_tiers::cases::<u64>(20, 100)
 }
 
 /// Whatever the polynomial algorithms decide, the search decides in the same way.
@@ -230,7 +230,8 @@ fn clocks_agree_with_search() {
         }
     }
     assert!(
-        std::env::var("TRIBUNAL_MODEL").is_ok() || decided.iter().all(|&times| times > 100),
+        std::env::var("TRIBUNAL_MODEL").is_ok()
+            || decided.iter().all(|&times| times > tribunal_tiers::by_tier(20, 100)),
         "{decided:?}"
     );
 }
@@ -293,7 +294,10 @@ fn assumptions_agree_with_the_definition() {
         }
     }
     let one_model = std::env::var("TRIBUNAL_MODEL").is_ok();
-    assert!(one_model || decided.iter().all(|&times| times > 100), "{decided:?}");
+    assert!(
+        one_model || decided.iter().all(|&times| times > tribunal_tiers::by_tier(20, 100)),
+        "{decided:?}"
+    );
 }
 
 /// Checks that the verdict is the definition's and that the verifier does not refute the evidence. Returns how much it verified.

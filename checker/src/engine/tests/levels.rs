@@ -8,9 +8,10 @@ use crate::model::Model;
 use crate::naive::{NaiveOptions, judge};
 use crate::shrink::{ShrinkOptions, shrink};
 use crate::spec::SpecKind;
-use crate::testing::{Registers, cases, history, of_kind, registers};
+use crate::testing::{Registers, history, of_kind, registers};
 use crate::verdict::Verdict;
 use proptest::prelude::*;
+use tribunal_tiers::cases;
 
 /// Assigns levels to the operations of a history. Operations that change something are mostly strong.
 fn with_levels(history: History, levels: &[u8]) -> History {
@@ -54,7 +55,7 @@ fn agree(history: &History, kind: SpecKind) -> Result<(), TestCaseError> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::with_cases(cases(300)) })]
+    #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::with_cases(cases(60, 300)) })]
 
     #[test]
     fn registers_agree_with_the_definition(

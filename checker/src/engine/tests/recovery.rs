@@ -9,9 +9,10 @@ use crate::history::{History, OpId};
 use crate::model::{Model, implied};
 use crate::naive::{NaiveOptions, judge};
 use crate::spec::SpecKind;
-use crate::testing::{cases, crashing};
+use crate::testing::crashing;
 use crate::verdict::Verdict;
 use rayon::prelude::*;
+use tribunal_tiers::cases;
 
 /// The history as readable text.
 fn text(history: &History) -> String {
@@ -46,7 +47,7 @@ fn holds(history: &History, kind: SpecKind, model: Model, seed: u64) -> bool {
 
 /// Checks random histories of a data type, and counts how many satisfy each model.
 fn agree(kind: SpecKind) {
-    let cases = u64::from(cases(250));
+    let cases = cases::<u64>(250, 250);
     let judged = (0..cases).into_par_iter().map(|seed| {
         let history = crashing(kind, 2 + seed % 5, seed);
         let holds: Vec<bool> =

@@ -7,9 +7,10 @@ use crate::isolation::Level;
 use crate::limits::{Limits, SavedSearches};
 use crate::model::{Guarantees, Model};
 use crate::spec::SpecKind;
-use crate::testing::{cases, crashing};
+use crate::testing::crashing;
 use std::sync::Arc;
 use std::time::Duration;
+use tribunal_tiers::cases;
 
 /// Interrupts a check a few times, early or late, and resumes it. Returns whether it saved anything to resume from.
 fn disturb(history: &History, model: Model, options: &Options, seed: u64) -> bool {
@@ -28,6 +29,7 @@ fn disturb(history: &History, model: Model, options: &Options, seed: u64) -> boo
 
 /// The procedures for one order of everything, each on histories that are hard enough to be saved.
 #[test]
+#[ignore = "slow: ends checks by timeouts"]
 fn a_check_that_was_ended_gives_the_same() {
     let kinds =
         [SpecKind::Register, SpecKind::MultiRegister, SpecKind::Queue, SpecKind::Set, SpecKind::Counter];
@@ -38,7 +40,7 @@ fn a_check_that_was_ended_gives_the_same() {
         Model::BufferedDurableLinearizable,
     ];
     let mut saved = 0;
-    for seed in 0..u64::from(cases(150)) {
+    for seed in 0..cases::<u64>(150, 150) {
         let kind = kinds[seed as usize % kinds.len()];
         let history = crashing(kind, 12 + seed % 20, seed);
         let options = Options { spec: Some(kind), ..Options::default() };
@@ -49,6 +51,7 @@ fn a_check_that_was_ended_gives_the_same() {
 
 /// The procedures for several orders, and for transactions, where values repeat: assumed sources, and the search.
 #[test]
+#[ignore = "slow: ends checks by timeouts"]
 fn a_check_of_several_orders_that_was_ended_gives_the_same() {
     let level = |name| Model::Isolation(Level::from_name(name).unwrap());
     let models = [
@@ -63,7 +66,7 @@ fn a_check_of_several_orders_that_was_ended_gives_the_same() {
         level("snapshot-isolation"),
     ];
     let mut saved = vec![0; models.len()];
-    for seed in 1..=u64::from(cases(60)) {
+    for seed in 1..=cases::<u64>(60, 60) {
         let (operations, cas) = if seed % 2 == 0 { (14, 20) } else { (40, 0) };
         let recipe =
             Recipe { operations, processes: 4, keys: 2, values: 3, cas, info: 10, syncs: 0, timed: false };

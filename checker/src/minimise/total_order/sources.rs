@@ -283,16 +283,17 @@ pub(super) fn mismatched(history: &History, op: OpId) -> bool {
 mod tests {
     use super::*;
     use crate::spec::SpecKind;
-    use crate::testing::{cases, of_kind};
+    use crate::testing::of_kind;
     use proptest::strategy::{Strategy, ValueTree};
     use proptest::test_runner::TestRunner;
+    use tribunal_tiers::cases;
 
     #[test]
     fn what_has_its_sources_among_recent_operations_has_them_all() {
         let (mut runner, histories) =
             (TestRunner::deterministic(), of_kind(SpecKind::Register, 16, Some(true)));
         let (model, mut cut_off) = (Model::Linearizable, 0);
-        for _ in 0..cases(1000) {
+        for _ in 0..cases(200, 1000) {
             let history = histories.new_tree(&mut runner).unwrap().current();
             let all = sort::sorted(history.ops(), |op| history.start(op));
             let (ops, horizon) = recent(&history, model, &all, 1);

@@ -11,7 +11,8 @@ use tribunal_checker::engine::{Options, check};
 use tribunal_checker::history::History;
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecKind;
-use tribunal_checker::testing::{Registers, cases, of_kind, registers};
+use tribunal_checker::testing::{Registers, of_kind, registers};
+use tribunal_tiers::cases;
 
 /// No history of up to eight operations may need more requests for memory.
 const MOST: u64 = 20_000;
@@ -42,7 +43,7 @@ fn judge(model: Model, kind: SpecKind, histories: impl Strategy<Value = History>
     let mut runner = TestRunner::deterministic();
     let options = Options { spec: Some(kind), ..Options::default() };
     let mut most = 0;
-    for _ in 0..cases(60) {
+    for _ in 0..cases(10, 60) {
         let history = histories.new_tree(&mut runner).expect("a history").current();
         let before = REQUESTS.get();
         let judged = check(&history, model, &options);

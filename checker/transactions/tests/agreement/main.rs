@@ -16,11 +16,6 @@ use tribunal_transactions::level::{Isolation, Level};
 use tribunal_transactions::verify::Fault;
 use tribunal_transactions::{naive, verify};
 
-/// How many histories are compared: `TRIBUNAL_CASES`, or a small number for everyday runs.
-fn cases(usual: u64) -> u64 {
-    std::env::var("TRIBUNAL_CASES").ok().and_then(|cases| cases.parse().ok()).unwrap_or(usual)
-}
-
 fn show(history: &History) -> String {
     let mut text = String::new();
     for t in history.transactions() {
@@ -77,7 +72,7 @@ fn searches_differ(history: &History, trial: &Trial<'_>, level: Level, holds: bo
 #[test]
 fn engine_enumerator_and_verifier_agree() {
     let mut holds = vec![0; Level::ALL.len()];
-    let cases = cases(400);
+    let cases = tribunal_tiers::cases(80, 400);
     let first: u64 = std::env::var("TRIBUNAL_SEED").ok().and_then(|seed| seed.parse().ok()).unwrap_or(0);
     // The smallest history for each kind of disagreement, so that one run reports all kinds.
     let mut wrong: BTreeMap<String, (usize, u64, String)> = BTreeMap::new();

@@ -1,6 +1,6 @@
 //! A search that is stopped after any round and then resumed reaches the same verdict.
 
-use super::{Random, cases, random, show};
+use super::{Random, random, show};
 use std::sync::{Mutex, PoisonError};
 use tribunal_transactions::engine::{Limits, Memory, Trial, Verdict};
 use tribunal_transactions::level::Level;
@@ -33,9 +33,10 @@ fn judge(trial: &Trial<'_>, level: Level, before: Option<Vec<u32>>) -> (Verdict,
 }
 
 #[test]
+#[ignore = "slow: few histories need a second round"]
 fn a_search_goes_on_from_any_of_its_rounds() {
     let mut rounds = 0;
-    for seed in 0..cases(300) {
+    for seed in 0..tribunal_tiers::cases(300, 300) {
         let history = random::history(&mut Random(seed), 7);
         let trial = Trial::new(&history).unwrap();
         for &level in Level::ALL {

@@ -132,7 +132,7 @@ fn plant(random: &mut Random, drafts: &mut Vec<Draft>) {
 
 #[test]
 fn judge_enumeration_and_verifier_agree() {
-    let cases = std::env::var("TRIBUNAL_CASES").ok().and_then(|cases| cases.parse().ok()).unwrap_or(3000);
+    let cases = tribunal_tiers::cases(600, 3000);
     let (mut violated, mut proved) = (0, 0);
     for seed in 1..=cases {
         let random = &mut Random(seed);

@@ -8,7 +8,7 @@ use tribunal_versions::{Limits, Verdict, Violation, judge};
 
 #[test]
 fn true_violations_pass_and_forged_ones_do_not() {
-    let cases = std::env::var("TRIBUNAL_CASES").ok().and_then(|cases| cases.parse().ok()).unwrap_or(4000);
+    let cases = tribunal_tiers::cases(800, 4000);
     // By kind: how many were confirmed, and how many were left open.
     let (mut kinds, mut wrong) = (BTreeMap::<String, [u32; 2]>::new(), BTreeMap::new());
 

@@ -11,7 +11,7 @@ const EXTREMES: [i64; 4] = [i64::MIN, i64::MIN + 1, i64::MAX - 1, i64::MAX];
 
 /// Runs all cases, so that one test shows every place that panics.
 fn for_each_seed(case: fn(&mut Random)) {
-    let cases = std::env::var("TRIBUNAL_CASES").ok().and_then(|cases| cases.parse().ok()).unwrap_or(4000);
+    let cases = tribunal_tiers::cases(800, 4000);
     let failed: Vec<u64> =
         (0..cases).filter(|&seed| catch_unwind(|| case(&mut Random::new(seed))).is_err()).collect();
     assert!(failed.is_empty(), "seeds {failed:?}");

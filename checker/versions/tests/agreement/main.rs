@@ -56,7 +56,7 @@ fn tried(draft: &Draft, whole: bool, proved: &mut u64) -> Result<Option<bool>, (
 
 #[test]
 fn judge_enumeration_and_verifier_agree() {
-    let cases = std::env::var("TRIBUNAL_CASES").ok().and_then(|cases| cases.parse().ok()).unwrap_or(3000);
+    let cases = tribunal_tiers::cases(600, 3000);
     let (mut violated, mut unknown, mut proved) = (0, 0, 0);
     // The smallest history for each way to disagree.
     let mut wrong: BTreeMap<&str, (usize, String)> = BTreeMap::new();
@@ -94,8 +94,7 @@ fn judge_enumeration_and_verifier_agree() {
 /// them without trying them all, within the steps per operation that every history is allowed.
 #[test]
 fn long_histories_take_a_few_steps_for_each_operation() {
-    let histories: u64 =
-        std::env::var("TRIBUNAL_CASES").ok().and_then(|cases| cases.parse().ok()).unwrap_or(1000) / 1000;
+    let histories: u64 = tribunal_tiers::cases::<u64>(1000, 1000).div_ceil(1000);
     let limits = Limits { steps: 0, ..Limits::default() };
     let loads = [large::Load::Conditional, large::Load::Watched];
     for (seed, load) in (1..=histories).zip(loads.into_iter().cycle()) {

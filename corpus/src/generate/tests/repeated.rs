@@ -74,7 +74,7 @@ fn one_key_that_repeats_values_does_not_make_the_others_hard() {
 
 #[test]
 fn processor_is_decided_where_every_value_repeats() {
-    for seed in 1..=4 {
+    for seed in 1..=tribunal_tiers::cases(1, 4) {
         let options = Generate {
             model: Model::Processor,
             operations: 400,

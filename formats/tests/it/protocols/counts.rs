@@ -198,6 +198,7 @@ fn long_history(wrong: i64) -> String {
 }
 
 #[test]
+#[ignore = "slow: checks long histories"]
 fn a_long_history_of_blind_writes_gets_a_verdict() {
     for level in ["read-committed", "snapshot-isolation", "strict-serializable"] {
         assert_eq!(verdict(&long_history(0), level), Ok(true), "{level}");

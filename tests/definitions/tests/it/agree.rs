@@ -8,11 +8,12 @@ use tribunal::checker::engine::{Options, ProfileAnswer as Answer, check, profile
 use tribunal::checker::verdict::Verdict;
 use tribunal::formats::{Format, ReadOptions, read_bytes, write};
 use tribunal::{Certificate, Model, ShrinkOptions, shrink};
-use tribunal_definitions::differences::{Differences, cases};
+use tribunal_definitions::differences::Differences;
 use tribunal_definitions::generate::{Random, SPECS, history, transactions};
 use tribunal_definitions::named::NAMED;
 use tribunal_definitions::record::History;
 use tribunal_definitions::satisfies;
+use tribunal_tiers::cases;
 
 const MODELS: &[&str] = &[
     "strict",
@@ -116,7 +117,7 @@ fn compare(models: &[&str], cases: u64, make: &(dyn Fn(u64) -> Vec<(String, Stri
 
 #[test]
 fn check_says_what_the_definitions_say() {
-    compare(MODELS, cases(200), &|seed| {
+    compare(MODELS, cases(20, 200), &|seed| {
         let of = |(at, spec): (usize, &&str)| {
             (spec.to_string(), history(&mut Random(seed << 8 | at as u64), spec))
         };
@@ -128,7 +129,7 @@ fn check_says_what_the_definitions_say() {
 fn named_types_say_what_the_definitions_say() {
     let is_one_order = |name: &&str| Model::from_name(name).is_some_and(Model::is_one_view);
     let models: Vec<&str> = MODELS.iter().copied().filter(is_one_order).collect();
-    compare(&models, cases(100), &|seed| {
+    compare(&models, cases(10, 100), &|seed| {
         NAMED.iter().map(|spec| (spec.to_string(), history(&mut Random(seed << 8), spec))).collect()
     });
 }
@@ -140,7 +141,7 @@ fn named_types_say_the_same_in_every_command() {
 
 #[test]
 fn levels_say_what_the_definitions_say() {
-    compare(LEVELS, 4 * cases(200), &|seed| {
+    compare(LEVELS, 4 * cases(20, 200), &|seed| {
         vec![("transactions".into(), transactions(&mut Random(seed << 8)))]
     });
 }
@@ -248,7 +249,7 @@ fn every_command_says_the_same() {
 
 fn every_command(specs: &[&str]) {
     let differences = Differences::default();
-    (0..cases(200) / 4).into_par_iter().for_each(|seed| {
+    (0..cases(12, 200) / 4).into_par_iter().for_each(|seed| {
         for (at, spec) in specs.iter().enumerate() {
             let text = history(&mut Random(seed << 8 | at as u64), spec);
             other_doors(&text).into_iter().for_each(|what| differences.add(format!("{spec}, {what}"), &text));

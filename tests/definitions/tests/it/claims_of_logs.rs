@@ -5,9 +5,10 @@ use std::collections::BTreeMap;
 use tribunal::History;
 use tribunal::formats::{ReadOptions, read_bytes};
 use tribunal::versions::{Limits, claims, log, stream};
-use tribunal_definitions::differences::{Differences, cases};
+use tribunal_definitions::differences::Differences;
 use tribunal_definitions::generate::Random;
 use tribunal_definitions::logs::{broker, mutate::mutate, stream_server, text};
+use tribunal_tiers::cases;
 
 fn read(lines: &[Value]) -> Option<History> {
     read_bytes(text(lines).as_bytes(), "case", &ReadOptions::new()).ok()?.remove(0).history.ok()
@@ -40,7 +41,7 @@ fn answers(history: &History, right: &History) -> Vec<(String, Option<bool>, Opt
 fn true_violations_pass_and_forged_ones_do_not() {
     let (differences, mut kinds) = (Differences::default(), BTreeMap::<String, [u32; 2]>::new());
 
-    for seed in 0..cases(1_200) {
+    for seed in 0..cases(120, 1_200) {
         let random = &mut Random(seed);
         let length = 6 + random.below(20) as usize;
         let mut lines = match seed % 3 {

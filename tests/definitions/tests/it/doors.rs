@@ -13,11 +13,12 @@ use tribunal::checker::verdict::Verdict;
 use tribunal::formats::{ReadOptions, read_bytes};
 use tribunal::spec::Registers;
 use tribunal::{Calls, Limits, Model, check};
-use tribunal_definitions::differences::{Differences, cases};
+use tribunal_definitions::differences::Differences;
 use tribunal_definitions::generate::{Random, SPECS, history, longer};
 use tribunal_definitions::named::NAMED;
 use tribunal_definitions::record::History;
 use tribunal_definitions::satisfies;
+use tribunal_tiers::cases;
 
 /// Runs the program, and gives its exit code and what it printed.
 pub(crate) fn run(args: &[&str], input: &str) -> (i32, String) {
@@ -47,12 +48,12 @@ fn models_side_by_side_say_the_same_each_time() {
     let first = judge(0);
     assert_eq!(first.len(), 14);
     assert!(first[0].contains("violated"), "{first:?}");
-    assert!((0..cases(200)).into_par_iter().map(judge).all(|again| again == first));
+    assert!((0..cases(5, 200)).into_par_iter().map(judge).all(|again| again == first));
 }
 
 /// Does something with each of many random histories.
-fn each(shares: u64, judge: &(dyn Fn(&str, &str) + Sync)) {
-    (0..cases(200).div_ceil(shares)).into_par_iter().for_each(|seed| {
+fn each(seeds: u64, judge: &(dyn Fn(&str, &str) + Sync)) {
+    (0..seeds).into_par_iter().for_each(|seed| {
         for (at, spec) in SPECS.iter().enumerate() {
             judge(spec, &history(&mut Random(seed << 8 | at as u64), spec));
         }
@@ -99,7 +100,7 @@ fn events(text: &str) -> Vec<String> {
 #[test]
 fn monitor_says_what_check_says_at_every_event() {
     let differences = Differences::default();
-    each(10, &|spec, text| {
+    each(cases::<u64>(10, 200).div_ceil(10), &|spec, text| {
         let events = events(text);
         for model in ["linearizable", "sequential"] {
             for until in 2..=events.len() {
@@ -138,7 +139,7 @@ fn a_built_in_type_printed_as_a_definition_says_the_same() {
     }
     assert!(sources.len() > 8);
     let differences = Differences::default();
-    each(4, &|spec, text| {
+    each(cases::<u64>(20, 200).div_ceil(4), &|spec, text| {
         let Some(file) = sources.get(spec) else { return };
         // A definition is about plain calls (docs/own-types.md).
         let more = ["versions", "level", "mode", "until", "drain", "permits", "fence", "flush", "sync"];
@@ -171,7 +172,7 @@ fn the_verifier_confirms_exactly_the_violations_of_calls_by_name() {
         exhausted: true,
     });
     let (differences, counts) = (Differences::default(), Mutex::new([0; 3]));
-    (0..cases(100)).into_par_iter().for_each(|seed| {
+    (0..cases(10, 100)).into_par_iter().for_each(|seed| {
         for (at, spec) in NAMED.iter().enumerate() {
             let random = &mut Random(seed << 8 | at as u64);
             let is_long = seed % 4 == 0;
@@ -216,7 +217,7 @@ fn generated_calls_by_name_are_what_they_claim() {
     let differences = Differences::default();
     NAMED.par_iter().for_each(|spec| {
         let mut planted = 0;
-        for seed in 0..cases(20) {
+        for seed in 0..cases(8, 20) {
             for model in ["linearizable", "sequential", "strict"]
                 .into_iter()
                 .filter(|&model| (*spec, model) != ("barrier", "strict"))
@@ -256,7 +257,7 @@ fn generated_calls_by_name_are_what_they_claim() {
                 }
             }
         }
-        assert!(planted > cases(20), "{spec}: {planted}");
+        assert!(planted > cases(8, 20), "{spec}: {planted}");
     });
     differences.tell(|_, text| text.to_owned());
 }
@@ -266,7 +267,7 @@ fn typed_calls_get_the_same_verdicts() {
     let folder = tempfile::tempdir().expect("a folder");
     let differences = Differences::default();
     let judged = Mutex::new(0);
-    each(1, &|spec, text| {
+    each(cases(200, 200), &|spec, text| {
         // A typed store starts empty, each of its reads has a result, and nothing expires.
         let is_read =
             |line: &str| line.contains("\"read\"") && !line.contains("\"value\"") && !line.contains("info");

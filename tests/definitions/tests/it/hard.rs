@@ -49,6 +49,7 @@ fn holds(name: &str, history: &History, model: &str, procedure: &str) -> bool {
 }
 
 #[test]
+#[ignore = "slow: checks hard histories"]
 fn few_values_and_many_clients() {
     let cases = [
         ("-n 3000 -p 40 --values 5 --cas 0.3 --mismatches --info 0.1", "linearizable", "sweep"),
@@ -100,7 +101,7 @@ fn few_values_and_many_clients() {
 #[test]
 fn a_sweep_finds_the_order_beside_compare_and_set_and_unknown_outcomes() {
     let kinds = ["--values 30 --cas 0.7 --mismatches", "--cas 0.3 --mismatches", "--values 1000 --cas 0.7"];
-    (0..3 * tribunal_definitions::differences::cases(12) as usize).into_par_iter().for_each(|case| {
+    (0..3 * tribunal_tiers::cases::<usize>(1, 12)).into_par_iter().for_each(|case| {
         let options = format!("-n 5000 -p 5 --info 0.05 {} --seed {}", kinds[case % 3], 1 + case / 3);
         assert!(holds(&options, &history(&generated(&options)), "linearizable", "sweep"));
     });
@@ -151,6 +152,7 @@ fn crowd(length: i64, mut operation: impl FnMut(i64, &mut Random) -> Value) -> V
 }
 
 #[test]
+#[ignore = "slow: checks hard histories"]
 fn many_small_banks_are_decided_one_by_one() {
     for loses in [false, true] {
         let mut balances = [100; 3];
@@ -286,6 +288,7 @@ fn the_order_that_is_found_does_not_depend_on_the_threads() {
 
 /// Two removals or appends exchange their values, which often makes a violation.
 #[test]
+#[ignore = "slow: checks hard histories"]
 fn repeated_values_get_the_verdict_of_the_complete_search() {
     // The options, the function, the procedure that is left out, and the one that is tested.
     let kinds = [
@@ -323,7 +326,7 @@ fn repeated_values_get_the_verdict_of_the_complete_search() {
             };
             Some((holds, with.asked().iter().any(|asked| asked.name == tested && asked.answers > 0)))
         };
-        let seeds = 0..tribunal_definitions::differences::cases(40) as usize;
+        let seeds = 0..tribunal_tiers::cases(40, 40);
         let verdicts: Vec<_> = seeds.into_par_iter().filter_map(verdict).collect();
         assert!(
             verdicts.contains(&(true, true)) && verdicts.iter().any(|one| !one.0),
@@ -334,6 +337,7 @@ fn repeated_values_get_the_verdict_of_the_complete_search() {
 
 /// Many values are inside, but each of them is also taken around that time.
 #[test]
+#[ignore = "slow: checks hard histories"]
 fn a_wrong_empty_answer_is_found_by_counting_and_explained() {
     ["queue", "stack", "priority-queue", "bag"].par_iter().for_each(|spec| {
         let mut lines = generated(&format!("-n 3000 -p 40 --values 5 --spec {spec}"));
@@ -378,11 +382,12 @@ fn an_unknown_result_says_what_to_record() {
 /// Long histories of each named type in which two late answers are exchanged. They are too long to be enumerated, so the complete search
 /// gives the expected verdict, and the verifier checks each order.
 #[test]
+#[ignore = "slow: checks hard histories"]
 fn long_histories_of_named_types_agree_with_the_complete_search() {
     let named = tribunal_definitions::named::NAMED;
     let cases: Vec<_> = named
         .iter()
-        .flat_map(|spec| (0..tribunal_definitions::differences::cases(4)).map(move |seed| (spec, seed)))
+        .flat_map(|spec| (0..tribunal_tiers::cases(4, 4)).map(move |seed| (spec, seed)))
         .collect();
     let verdict = |&(spec, seed): &(&&str, u64)| {
         let options = format!("-n 400 -p 4 --spec {spec} --seed {seed}");

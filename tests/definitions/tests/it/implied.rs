@@ -13,9 +13,10 @@ use tribunal::checker::model::{Model, implied};
 use tribunal::checker::spec::SpecKind;
 use tribunal::checker::verdict::Verdict;
 use tribunal::formats::{ReadOptions, read_bytes};
-use tribunal_definitions::differences::{Differences, cases};
+use tribunal_definitions::differences::Differences;
 use tribunal_definitions::generate::{Random, SPECS, Shape, simulate_from};
 use tribunal_definitions::named::NAMED;
+use tribunal_tiers::cases;
 
 fn read(text: &str) -> Option<History> {
     read_bytes(text.as_bytes(), "case", &ReadOptions::new()).ok()?.remove(0).history.ok()
@@ -121,7 +122,9 @@ fn is_linearizable(text: &str, spec: Option<SpecKind>) -> bool {
 fn a_linearizable_object_satisfies_all_weaker_models() {
     let passes = Passes::default();
     [SPECS, NAMED].concat().into_par_iter().for_each(|spec| {
-        for seed in 0..if states(spec).is_empty() { cases(100) / 25 } else { cases(100) } {
+        for seed in
+            0..if states(spec).is_empty() { cases::<u64>(10, 100).div_ceil(25) } else { cases(10, 100) }
+        {
             let random = &mut Random(seed);
             let mut lines = correct_history(random, spec);
             let declared = text_of(&lines);
@@ -173,7 +176,7 @@ fn serial_transactions(random: &mut Random, change: &str) -> String {
 #[test]
 fn serial_transactions_satisfy_all_levels() {
     let passes = Passes::default();
-    for seed in 0..cases(40) {
+    for seed in 0..cases(4, 40) {
         let random = &mut Random(seed);
         for change in ["inc", "append"] {
             passes.expect(change, &serial_transactions(random, change), None, random);
@@ -216,7 +219,7 @@ fn step(state, f, value, result) { if f == "choose" { #{ at: value } } else if r
     std::fs::write(&spec, KNOB).unwrap();
 
     let mut violated = 0;
-    for seed in 0..cases(60) {
+    for seed in 0..cases(6, 60) {
         let random = &mut Random(seed);
         let lines: Vec<Value> = (0..3 + random.below(5))
             .map(|process| {
@@ -236,5 +239,5 @@ fn step(state, f, value, result) { if f == "choose" { #{ at: value } } else if r
         let (code, said) = run(&["certify", "--spec", &spec, &history, &results], "");
         assert_eq!(code, 0, "{said}\n{text}");
     }
-    assert!(violated > cases(60) / 4, "{violated}");
+    assert!(violated > cases(6, 60) / 4, "{violated}");
 }

@@ -13,14 +13,13 @@ use tribunal::checker::limits::Procedures;
 use tribunal::checker::model::Model;
 use tribunal::checker::verdict::Verdict;
 use tribunal::formats::{ReadOptions, read_bytes};
-use tribunal_definitions::differences::{Differences, cases};
+use tribunal_definitions::differences::Differences;
 use tribunal_definitions::generate::{Random, SPECS, Shape, simulate};
 use tribunal_definitions::named::NAMED;
 use tribunal_definitions::record::History;
 use tribunal_definitions::search::search;
+use tribunal_tiers::{by_tier, cases, is_full};
 
-/// The steps of the plain search. Unoptimised, they are slow.
-const STEPS: u64 = if cfg!(debug_assertions) { 1 << 10 } else { 1 << 14 };
 /// The memory of a check. It ends a search after the same steps on every machine, which a timeout would not.
 const MEMORY: u64 = 1 << 26;
 
@@ -57,13 +56,13 @@ impl Comparison {
     /// Simulates one history, and checks it with the program, the verifier and the plain search.
     fn compare(&self, spec: &'static str, model: &str, shape: Shape, random: &mut Random) {
         let text = simulate(random, spec, shape);
-        let searched = search(&History::read(&text), model, STEPS).is_consistent;
+        let searched = search(&History::read(&text), model, by_tier(1 << 10, 1 << 14)).is_consistent;
         let differs = |what: &str| self.differences.add(format!("{spec} {model}: {what}"), &text);
         if !shape.is_faulty && searched == Some(false) {
             return differs("the plain search refutes a correct object");
         }
-        // Unoptimised, the program would take minutes for some of the histories that the plain search cannot decide.
-        if searched.is_none() && cfg!(debug_assertions) {
+        // The histories that the plain search cannot decide are the hard ones, which only the second tier checks.
+        if searched.is_none() && !is_full() {
             return;
         }
 
@@ -128,16 +127,17 @@ fn compare(specs: &[&'static str], model: &str, seeds: u64, shape: impl Fn(&mut 
 
 #[test]
 fn linearizable_objects() {
-    compare(&[SPECS, NAMED].concat(), "linearizable", cases(8), Shape::random);
+    compare(&[SPECS, NAMED].concat(), "linearizable", cases(1, 8), Shape::random);
 }
 
 #[test]
 fn sequential_objects() {
-    compare(&[SPECS, NAMED].concat(), "sequential", cases(4), Shape::random);
+    compare(&[SPECS, NAMED].concat(), "sequential", cases(1, 4), Shape::random);
 }
 
 /// The other procedures begin with an unlucky choice here, and take seconds or for ever.
 #[test]
+#[ignore = "slow: checks hard histories"]
 fn the_plain_search_is_a_floor() {
     for (spec, seed) in [("stack", 0x1a06), ("priority-queue", 0x1d07), ("bag", 0x3508)] {
         let random = &mut Random(seed);
@@ -169,7 +169,7 @@ fn slow_operations_on_few_values() {
     compare(
         &["queue", "stack", "priority-queue", "bag", "register", "counter"],
         "linearizable",
-        10 * cases(10),
+        10 * cases(1, 10),
         shape,
     );
 }
@@ -178,7 +178,7 @@ fn slow_operations_on_few_values() {
 #[test]
 fn removals_without_a_result_need_no_search() {
     ["queue", "stack", "bag"].into_par_iter().for_each(|spec| {
-        for seed in 0..cases(4) {
+        for seed in 0..cases(1, 4) {
             let random = &mut Random(seed);
             let is_faulty = seed % 2 == 1;
             let fixed = Shape {

@@ -8,9 +8,10 @@ use tribunal::checker::engine::{Options, check};
 use tribunal::checker::verdict::Verdict;
 use tribunal::formats::{ReadOptions, read_bytes};
 use tribunal::{Certificate, Model};
-use tribunal_definitions::differences::{Differences, cases};
+use tribunal_definitions::differences::Differences;
 use tribunal_definitions::generate::Random;
 use tribunal_definitions::logs::{broker, mutate::mutate, partitions, stream, stream_server, text};
+use tribunal_tiers::cases;
 
 type Oracle = fn(&str) -> Option<bool>;
 
@@ -56,7 +57,7 @@ fn shrunk(text: &str, what: &str, oracle: Oracle) -> String {
 }
 
 fn compare(name: &str, simulate: fn(&mut Random, usize) -> Vec<Value>, oracle: Oracle) {
-    let (cases, differences) = (cases(200), Differences::default());
+    let (cases, differences) = (cases(20, 200), Differences::default());
     let [violated, confirmed, unknown, undecided] = [(); 4].map(|()| AtomicU64::new(0));
     (0..cases).into_par_iter().for_each(|seed| {
         let random = &mut Random(seed);

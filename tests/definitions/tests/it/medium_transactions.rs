@@ -1,6 +1,6 @@
 //! Compares the program with a plain search, on histories of 10 to 300 transactions.
 //!
-//! With `TRIBUNAL_CASES`, the program also checks the histories that are too hard for the plain search. Only their evidence can be
+//! In the second tier, the program also checks the histories that are too hard for the plain search. Only their evidence can be
 //! checked then.
 
 use rayon::prelude::*;
@@ -13,10 +13,11 @@ use tribunal::checker::isolation::Level;
 use tribunal::checker::verdict::Verdict;
 use tribunal::formats::{ReadOptions, read_bytes};
 use tribunal::{Certificate, Model};
-use tribunal_definitions::differences::{Differences, cases};
+use tribunal_definitions::differences::Differences;
 use tribunal_definitions::generate::{Random, Run, WORKLOADS, simulated};
 use tribunal_definitions::record::History;
 use tribunal_definitions::serial::explains;
+use tribunal_tiers::{by_tier, cases, is_full};
 
 const LEVELS: &[&str] = &[
     "serializable",
@@ -30,12 +31,6 @@ const LEVELS: &[&str] = &[
     "strong-session-prefix-consistency",
     "strong-prefix-consistency",
 ];
-
-/// The seeds of an everyday run.
-const FEW: u64 = 12;
-
-/// The steps of a short search, in an everyday run and in a long one.
-const SHORT: [u64; 2] = [30_000, 500_000];
 
 #[derive(Clone, Copy, Default)]
 struct Tally {
@@ -56,12 +51,11 @@ struct Comparison {
 impl Comparison {
     fn compare(&self, workload: &'static str, run: &Run, name: &str) {
         let level = Level::from_name(name).expect("a level");
-        let is_long = cases(FEW) > FEW;
         if level.needs_times() && !run.is_timed {
             return;
         }
-        let expected = explains(&History::read(&run.text), name, SHORT[usize::from(is_long)]);
-        if expected.is_none() && !is_long {
+        let expected = explains(&History::read(&run.text), name, by_tier(30_000, 500_000));
+        if expected.is_none() && !is_full() {
             return;
         }
 
@@ -107,7 +101,7 @@ impl Comparison {
 #[test]
 fn verdicts_and_evidence_hold_on_medium_histories() {
     let comparison = Comparison::default();
-    (0..cases(FEW)).into_par_iter().for_each(|seed| {
+    (0..cases(2, 12)).into_par_iter().for_each(|seed| {
         for (at, workload) in (0..).zip(WORKLOADS) {
             let mut random = Random(seed << 8 | at);
             let run = simulated(&mut random, workload);

@@ -9,11 +9,12 @@ use tribunal::checker::engine::{Options, PROCEDURES, answer, procedure_named};
 use tribunal::checker::limits::Procedures;
 use tribunal::checker::verdict::Verdict;
 use tribunal::formats::{ReadOptions, read_bytes};
-use tribunal_definitions::differences::{Differences, cases};
+use tribunal_definitions::differences::Differences;
 use tribunal_definitions::generate::{Random, SPECS, history, longer, transactions};
 use tribunal_definitions::named::NAMED;
 use tribunal_definitions::record::History;
 use tribunal_definitions::satisfies;
+use tribunal_tiers::cases;
 
 const MODELS: &[&str] = &["linearizable", "sequential", "causal", "processor", "weak", "client-centric"];
 const LEVELS: &[&str] = &["strong-serializable", "serializable", "snapshot-isolation", "read-atomic"];
@@ -96,7 +97,7 @@ fn optional() -> Vec<&'static str> {
 #[test]
 fn short_histories_get_the_verdict_of_the_definitions() {
     let (names, differences) = (optional(), Differences::default());
-    (0..cases(100)).into_par_iter().for_each(|seed| {
+    (0..cases(10, 100)).into_par_iter().for_each(|seed| {
         let mut random = Random(seed << 8 | 0xff);
         for (at, spec) in SPECS.iter().chain(&["transactions"]).enumerate() {
             let mut draws = Random(seed << 8 | at as u64);
@@ -119,9 +120,10 @@ fn short_histories_get_the_verdict_of_the_definitions() {
 }
 
 #[test]
+#[ignore = "slow: both verdicts for each type take many histories"]
 fn named_types_get_the_verdict_of_the_complete_search() {
     let (differences, verdicts) = (Differences::default(), Mutex::new(BTreeSet::new()));
-    (0..cases(40)).into_par_iter().for_each(|seed| {
+    (0..cases(40, 40)).into_par_iter().for_each(|seed| {
         for spec in NAMED {
             let text = longer(&mut Random(seed << 8), spec);
             let (expected, _) =
@@ -173,7 +175,7 @@ fn rounds(random: &mut Random) -> String {
 #[test]
 fn rounds_of_barriers_get_the_verdict_of_the_complete_search() {
     let (differences, verdicts) = (Differences::default(), Mutex::new(BTreeSet::new()));
-    (0..cases(300)).into_par_iter().for_each(|seed| {
+    (0..cases(30, 300)).into_par_iter().for_each(|seed| {
         let text = rounds(&mut Random(seed << 8));
         let (expected, _) = judged(&text, "linearizable", &["ties", "direct-calls"]);
         let (said, _) = judged(&text, "linearizable", &[]);

@@ -7,7 +7,7 @@ use crate::history::{Function, History, HistoryBuilder, Micro, Operation, Outcom
 use crate::limits::Meter;
 use crate::model::{Guarantees, Model};
 use crate::spec::SpecKind;
-use crate::testing::cases;
+use tribunal_tiers::cases;
 
 /// Numbers that look random.
 struct Dice(u64);
@@ -157,7 +157,7 @@ fn follow(stream: &mut Stream, model: Model, events: usize) -> usize {
 #[test]
 fn every_prefix_is_judged_as_a_check_does() {
     for model in models() {
-        for seed in 0..u64::from(cases(24)) {
+        for seed in 0..cases::<u64>(4, 24) {
             let mut stream = Stream::new(model, seed, 3, 2);
             stream.crashes = seed % 2 == 0;
             let lost = follow(&mut stream, model, 60);
@@ -174,7 +174,7 @@ fn every_prefix_is_judged_as_a_check_does() {
 #[test]
 fn what_is_let_go_changes_no_answer() {
     for model in models() {
-        let (mut lost, all) = (0, u64::from(cases(24)));
+        let (mut lost, all) = (0, cases::<u64>(4, 24));
         for seed in 0..all {
             let mut stream = Stream::new(model, seed, 3, 2);
             stream.crashes = seed % 2 == 0;
@@ -186,6 +186,7 @@ fn what_is_let_go_changes_no_answer() {
 }
 
 #[test]
+#[ignore = "slow: checks a long stream"]
 fn a_long_stream_takes_little_and_old_values_are_known() {
     for model in models() {
         let mut stream = Stream::new(model, 1, 4, 3);

@@ -23,7 +23,7 @@ const MEMORY: u64 = 1 << 26;
 
 /// Checks random histories. The monitor must decide at least `share` percent.
 fn agree(kind: SpecKind, share: u64) {
-    let cases = u64::from(crate::testing::cases(200));
+    let cases = tribunal_tiers::cases::<u64>(200, 200);
     let judged = (0..cases).into_par_iter().flat_map_iter(|seed| {
         let mut random = Random::new(seed);
         // Some histories are too long to enumerate.

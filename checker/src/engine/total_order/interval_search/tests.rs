@@ -139,7 +139,7 @@ fn answer<M: Mask>(cx: Context<'_>, mut run: impl FnMut() -> Progress) -> Option
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(10_000))]
+    #![proptest_config(ProptestConfig::with_cases(tribunal_tiers::cases(1000, 10_000)))]
     #[test]
     fn searches_agree_with_the_definition(operations in prop::collection::vec(operation(), 1..8)) {
         let (items, actions) = items(operations);
@@ -186,6 +186,7 @@ fn crowd(reads: &[u8]) -> (Vec<Item>, Vec<Action>) {
 }
 
 #[test]
+#[ignore = "slow: runs a long search four times"]
 fn any_number_of_threads_finds_the_same() {
     for reads in [&[3, 5, 1, 7, 9, 2][..], &[3, 5, 1, 7, 9, 3]] {
         let (items, actions) = crowd(reads);

@@ -17,7 +17,7 @@ use rustc_hash::FxHashSet;
 
 /// How many problems each property is tried on: `TRIBUNAL_CASES`, else few.
 fn cases() -> u32 {
-    std::env::var("TRIBUNAL_CASES").ok().and_then(|cases| cases.parse().ok()).unwrap_or(256)
+    tribunal_tiers::cases(256, 256)
 }
 
 /// Writes to each key, each with its own reader, all in separate chains. `before` selects pairs of writes and readers of other

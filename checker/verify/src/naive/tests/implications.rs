@@ -63,7 +63,7 @@ fn implies(history: &History, stronger: Model, weaker: Model) {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(crate::testing::cases(96)))]
+    #![proptest_config(ProptestConfig::with_cases(tribunal_tiers::cases(20, 96)))]
 
     #[test]
     fn stronger_models_imply_weaker_ones(history in registers(Registers::default())) {

@@ -157,7 +157,7 @@ fn satisfies(
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(64))]
+    #![proptest_config(ProptestConfig::with_cases(tribunal_tiers::cases(10, 64)))]
 
     #[test]
     fn least_visible_sets_are_enough(

@@ -126,7 +126,7 @@ fn events(steps: &[Step], functions: [&'static str; 2], layout: &str) -> Vec<Str
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(4000))]
+    #![proptest_config(ProptestConfig::with_cases(tribunal_tiers::cases(400, 4000)))]
 
     #[test]
     fn it_does_not_matter_how_the_event_before_was_printed(
@@ -156,7 +156,7 @@ proptest! {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(800))]
+    #![proptest_config(ProptestConfig::with_cases(tribunal_tiers::cases(80, 800)))]
 
     #[test]
     fn it_does_not_matter_what_was_read_ahead(

@@ -340,8 +340,8 @@ mod tests {
     use crate::model::Model;
     use crate::naive::{NaiveOptions, judge};
     use crate::spec::{Decoder, SpecKind};
-    use crate::testing::cases;
     use proptest::prelude::*;
+    use tribunal_tiers::cases;
 
     /// The amount (0: a read), when it takes effect, its interval around that, whether it returned, and by how much a read is
     /// wrong.
@@ -374,7 +374,7 @@ mod tests {
     }
 
     proptest! {
-        #![proptest_config(ProptestConfig::with_cases(cases(600)))]
+        #![proptest_config(ProptestConfig::with_cases(cases(120, 600)))]
 
         #[test]
         fn amounts_agree_with_the_definition(raws in prop::collection::vec(raw(), 0..10)) {

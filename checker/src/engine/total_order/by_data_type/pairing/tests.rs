@@ -9,8 +9,8 @@ use crate::limits::Meter;
 use crate::model::Model;
 use crate::naive::{NaiveOptions, judge};
 use crate::spec::{Decoder, SpecKind};
-use crate::testing::cases;
 use proptest::prelude::*;
+use tribunal_tiers::cases;
 
 const MODEL: Model = Model::Linearizable;
 
@@ -139,7 +139,7 @@ fn many_lost_pops_clear_the_way_at_once() {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(cases(600)))]
+    #![proptest_config(ProptestConfig::with_cases(cases(120, 600)))]
 
     #[test]
     fn queues_are_paired(raws in prop::collection::vec(raw(0.08), 0..10)) {

@@ -229,10 +229,10 @@ mod tests {
     use crate::history::{HistoryBuilder, Micro, Operation};
     use crate::model::Model;
     use crate::naive::{NaiveOptions, judge};
-    use crate::testing::cases;
     use proptest::prelude::*;
     use proptest::test_runner::{Config, TestRunner};
     use std::cell::Cell;
+    use tribunal_tiers::cases;
 
     /// Process, key, value (odd: written), the instants before and within it, and its outcome.
     type Draft = (i64, i64, i64, i64, i64, u8);
@@ -268,7 +268,7 @@ mod tests {
     fn what_is_accepted_is_linearizable() {
         let (accepted, consistent) = (Cell::new(0), Cell::new(0));
         let draft = (0..3_i64, 0..2_i64, 0..10_i64, 0..4_i64, 0..7_i64, 0..10_u8);
-        let config = Config { failure_persistence: None, ..Config::with_cases(cases(2000)) };
+        let config = Config { failure_persistence: None, ..Config::with_cases(cases(400, 2000)) };
         let threads = rayon::ThreadPoolBuilder::new().num_threads(3).build().unwrap();
         let one = rayon::ThreadPoolBuilder::new().num_threads(1).build().unwrap();
         let run = TestRunner::new(config).run(&prop::collection::vec(draft, 1..7), |drafts| {

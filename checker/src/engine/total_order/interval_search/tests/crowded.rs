@@ -37,7 +37,7 @@ fn history(below: &mut dyn FnMut(u64) -> u64) -> (Vec<Item>, Vec<Action>) {
 #[test]
 fn what_is_held_costs_no_answer() {
     let mut below = random();
-    let (mut found, rounds) = (0, crate::testing::cases(4_000));
+    let (mut found, rounds) = (0, tribunal_tiers::cases(800, 4_000));
     for _ in 0..rounds {
         let (items, actions) = history(&mut below);
         let (problem, meter, register) =

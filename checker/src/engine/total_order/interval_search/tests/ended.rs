@@ -10,9 +10,9 @@ use crate::engine::total_order::saving::traced::Traced;
 use crate::limits::{Limits, Meter, SavedSearches, Stop};
 use crate::problem::{Item, Problem};
 use crate::spec::{Interned, Machine, NextStates, Register, SequentialSpec};
-use crate::testing::cases;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use tribunal_tiers::by_tier;
 
 /// Stops the search after a given number of steps.
 struct Ending<'a> {
@@ -67,7 +67,7 @@ fn an_ended_search_goes_on_to_the_same_answer() {
         let (items, actions) = crowd(&reads);
         let (expected, never) = pool.install(|| resumed(&items, &actions, u64::MAX));
         assert_eq!(never, 0);
-        let steps = if cases(1) > 1 { 30_011 } else { 100_003 };
+        let steps = by_tier(100_003, 30_011);
         let (answer, ended) = pool.install(|| resumed(&items, &actions, steps));
         assert_eq!(answer, expected, "{reads:?}, ended every {steps} steps");
         assert!(ended > 2, "{reads:?} is too easy: {ended}");

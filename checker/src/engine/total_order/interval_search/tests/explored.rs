@@ -58,7 +58,7 @@ fn every_interleaving_gives_the_same_answer() {
         assert_eq!(matches!(expected.0, Searched::Found(_)), !stale);
         assert_eq!(expected.1, !stale);
         assert!(expected.2 > 500, "enough to share: {} configurations", expected.2);
-        explored::explore(7, 8, move || assert_eq!(answers(stale), expected));
+        explored::explore(7, tribunal_tiers::by_tier(1, 8), move || assert_eq!(answers(stale), expected));
     }
 }
 

@@ -40,7 +40,7 @@ fn record(below: &mut dyn FnMut(u64) -> u64) -> History {
 fn a_hunch_is_true_and_can_be_verified() {
     let (mut below, meter) = (random(), Meter::unlimited());
     let (mut right, mut consistent) = (0, 0);
-    for _ in 0..crate::testing::cases(150) {
+    for _ in 0..tribunal_tiers::cases(150, 150) {
         let history = record(&mut below);
         let ops: Vec<OpId> = history.ops().collect();
         let Some(found) = search_alone(&history, Model::Linearizable, SpecKind::Register) else { continue };

@@ -202,7 +202,7 @@ fn consistent(history: &History, model: Model, spec: SpecKind) -> bool {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(crate::testing::cases(64)))]
+    #![proptest_config(ProptestConfig::with_cases(tribunal_tiers::cases(10, 64)))]
 
     #[test]
     fn no_core_speaks_against_a_consistent_history(

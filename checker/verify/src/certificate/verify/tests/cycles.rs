@@ -292,7 +292,7 @@ fn the_search_finds_cycles() {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(crate::testing::cases(5)))]
+    #![proptest_config(ProptestConfig::with_cases(tribunal_tiers::cases(1, 5)))]
 
     #[test]
     fn no_cycle_speaks_against_a_consistent_history(

@@ -132,7 +132,7 @@ fn no_step_refutes_the_consistent(history: &History) -> Result<(), TestCaseError
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(crate::testing::cases(32)))]
+    #![proptest_config(ProptestConfig::with_cases(tribunal_tiers::cases(6, 32)))]
 
     #[test]
     fn no_step_speaks_against_a_consistent_history(history in registers(Registers { operations: 8, ..Registers::default() })) {

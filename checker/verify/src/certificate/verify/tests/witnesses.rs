@@ -99,7 +99,7 @@ fn check_all(history: &History, which: usize, how: u8) -> Result<(), TestCaseErr
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(crate::testing::cases(64)))]
+    #![proptest_config(ProptestConfig::with_cases(tribunal_tiers::cases(10, 64)))]
 
     #[test]
     fn of_registers(history in registers(Registers::default()), which in any::<usize>(), how: u8) {
