@@ -2,6 +2,7 @@
 
 mod graph;
 mod modules;
+mod skips;
 
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};

@@ -1,6 +1,6 @@
 //! The stable interface: the library's dependencies, and the oldest compiler that builds it.
 //!
-//! `UPDATE_SNAPSHOTS=1 cargo test --test library face` rewrites the page of licences. `released/api` holds the library's exports.
+//! `UPDATE_SNAPSHOTS=1 tests/all rust --test library face` rewrites the page of licences. `released/api` holds the library's exports.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -88,8 +88,8 @@ fn a_harness_builds_little() {
 
 /// The components of the program and their licences. Anyone who distributes a binary has to list them.
 #[test]
+#[ignore = "slow: downloads the crates that only other systems need"]
 fn the_page_of_licences_is_whole() {
-    // This downloads the crates that only other systems need, if they are missing.
     let out = Command::new(env!("CARGO"))
         .current_dir(root())
         .args(["tree", "--locked", "-p", "tribunal", "--target", "all"])
@@ -160,7 +160,7 @@ fn no_dependency_needs_a_later_compiler() {
 
 /// `rustup toolchain install` of the version in the manifest makes this worth running.
 #[test]
-#[ignore = "needs the oldest compiler, and builds with it"]
+#[ignore = "manual: builds with the oldest compiler"]
 fn the_oldest_compiler_builds_it() {
     let toolchain = format!("+{}", oldest());
     let target = Path::new(env!("CARGO_TARGET_TMPDIR")).join("oldest");

@@ -10,4 +10,6 @@ mod harness;
 mod litmus;
 mod shrink;
 mod simulation;
+#[cfg(unix)]
+mod tiers;
 mod typed;

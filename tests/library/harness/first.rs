@@ -6,7 +6,7 @@ use tribunal::spec::{Queue, QueueOp};
 /// Runs random scenarios on threads, checks each run, and shrinks one that fails.
 #[test]
 fn the_queue_is_linearizable() {
-    Driver::new(Queue::new()).run(Mutex::<VecDeque<_>>::default, |queue, op| match op {
+    Driver::new(Queue::new()).seed(1).run(Mutex::<VecDeque<_>>::default, |queue, op| match op {
         QueueOp::Enqueue { value } => {
             queue.lock().unwrap().push_back(value);
             None

@@ -1,0 +1,117 @@
+//! `tests/all` runs every test that can run and reports the others, on the build that `cargo test` made.
+
+use std::collections::BTreeSet;
+use std::fs;
+use std::process::Command;
+use tempfile::TempDir;
+
+const ROOT: &str = env!("CARGO_MANIFEST_DIR");
+
+/// One test of each kind. Those that must not run would fail, and one name is a part of another.
+const TESTS: &str = r#"
+    #[test] fn quick() { assert!(std::env::var_os("TRIBUNAL_FULL").is_some()) }
+    #[test] #[ignore = "slow: waits"] fn parent_of_child() {}
+    #[test] #[ignore = "needs sh, cargo"] fn present() {}
+    #[test] #[ignore = "needs sh, no-such-server"] fn absent() { panic!() }
+    #[test] #[ignore = "needs user namespaces"] fn refused() { panic!() }
+    #[test] #[ignore = "helper: fails on purpose"] fn child() { panic!() }
+    #[test] #[ignore = "manual: takes a day"] fn long() { panic!() }
+"#;
+
+/// A crate with some tests, on a machine where `unshare` fails.
+struct Project(TempDir);
+
+impl Project {
+    fn new(tests: &str) -> Self {
+        let folder = tempfile::tempdir().unwrap();
+        let manifest = "[workspace]\n[package]\nname = 'small'\nedition = '2024'\n[lib]\npath = 'lib.rs'\n";
+        fs::write(folder.path().join("Cargo.toml"), manifest).unwrap();
+        fs::write(folder.path().join("lib.rs"), tests).unwrap();
+
+        for program in ["unshare", "ip"] {
+            std::os::unix::fs::symlink("/usr/bin/false", folder.path().join(program)).unwrap();
+        }
+        Self(folder)
+    }
+
+    /// Returns whether `tests/all` succeeded, and what it printed.
+    fn run(&self, options: &[&str], filters: &[&str]) -> (bool, String) {
+        let folder = self.0.path().display();
+        let output = Command::new(format!("{ROOT}/tests/all"))
+            .args(options)
+            .args(["rust", &format!("--manifest-path={folder}/Cargo.toml"), "--"])
+            .args(filters)
+            .env("CARGO_TARGET_DIR", format!("{folder}/target"))
+            .env("PATH", format!("{folder}:{}", std::env::var("PATH").unwrap()))
+            .env_remove("TRIBUNAL_FULL")
+            .output()
+            .unwrap();
+        (output.status.success(), String::from_utf8([output.stdout, output.stderr].concat()).unwrap())
+    }
+}
+
+#[test]
+#[ignore = "needs python3"]
+fn a_test_that_cannot_run_is_ignored_with_its_reason() {
+    let (succeeded, text) = Project::new(TESTS).run(&[], &[]);
+
+    assert!(succeeded, "{text}");
+    for part in [
+        "ok. 3 passed",
+        "4 ignored",
+        "ignored, no-such-server is not installed\n    absent\n",
+        "ignored, the kernel refuses user namespaces",
+        "ignored, manual: takes a day\n    long\n",
+    ] {
+        assert!(text.contains(part), "no `{part}` in: {text}");
+    }
+}
+
+#[test]
+#[ignore = "needs python3"]
+fn a_strict_run_fails_for_a_missing_program_but_not_for_a_refusal() {
+    let project = Project::new(TESTS);
+
+    let (succeeded, text) = project.run(&["--strict"], &[]);
+    assert!(!succeeded && text.contains("FAILED: no-such-server is not installed"), "{text}");
+
+    let (succeeded, text) = project.run(&["--strict"], &["--exact", "refused", "present"]);
+    assert!(succeeded && text.contains("1 passed") && text.contains("1 ignored"), "{text}");
+}
+
+#[test]
+#[ignore = "needs python3"]
+fn a_failed_test_or_an_unknown_reason_fails_the_run() {
+    for (test, message) in [
+        (r#"#[test] #[ignore = "slow: waits"] fn bad() { panic!() }"#, "1 failed"),
+        (r#"#[test] #[ignore = "slow: waits"] fn bad() { std::process::abort() }"#, "running 1 test"),
+        ("//! ```\n//! panic!()\n//! ```", "1 failed"),
+        (r#"#[test] #[ignore = "flaky"] fn bad() {}"#, "bad: the reason in #[ignore] must start with"),
+        ("#[test] #[ignore] fn bad() {}", "bad: the reason in #[ignore] must start with"),
+    ] {
+        let (succeeded, text) = Project::new(test).run(&[], &[]);
+        assert!(!succeeded && text.contains(message), "{test}: {text}");
+    }
+}
+
+/// The crates that Cargo builds for the tests of a selection, each with its features.
+fn built_for(selection: &[&str]) -> BTreeSet<String> {
+    let output = Command::new(env!("CARGO"))
+        .current_dir(ROOT)
+        .args(["tree", "--offline", "--locked", "--prefix", "none", "--format", "{p} {f}"])
+        .args(selection)
+        .output()
+        .unwrap();
+    assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+
+    String::from_utf8_lossy(&output.stdout).lines().map(|line| line.replace(" (*)", "")).collect()
+}
+
+#[test]
+fn both_tiers_share_one_build() {
+    let (first, second) = (built_for(&[]), built_for(&["--workspace", "--all-features"]));
+    assert!(first.len() > 100, "the crates were listed");
+
+    let built_twice: Vec<&String> = first.difference(&second).collect();
+    assert!(built_twice.is_empty(), "add their other features in tests/tiers/Cargo.toml: {built_twice:?}");
+}

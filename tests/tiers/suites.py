@@ -1,0 +1,89 @@
+"""Runs the tests of both tiers, with generating tests at their full counts, and lists those that did not run."""
+
+import argparse
+import json
+import os
+import subprocess
+import sys
+import tempfile
+from pathlib import Path
+
+import not_run
+from prerequisites import first_obstacle
+
+HERE = Path(__file__).resolve().parent
+
+# What each suite needs. A Rust test names its own needs.
+NEEDS = {
+    "rust": [],
+    "python": ["java", "redis-server"],
+    "web": ["rustup", "npm", "chromium"],
+}
+
+
+def commands(suite: str, arguments: list[str], log: Path) -> list[list[str]]:
+    """The commands that run a suite."""
+    if suite == "python":
+        return [["python/test", "-rs", "-m", "heavy or not heavy", *arguments]]
+
+    if suite == "web":
+        # The page is compared with the native program.
+        program = Path(os.environ.get("CARGO_TARGET_DIR", "target"), "debug/tribunal").resolve()
+        return [
+            ["cargo", "test", "--no-run", "--test", "cli"],
+            ["web/build"],
+            ["env", f"TRIBUNAL={program}", "npm", "test", "--prefix", "web", *arguments],
+        ]
+
+    runner = json.dumps([sys.executable, "-B", str(HERE / "executable.py"), str(log)], ensure_ascii=False)
+    config = f'target."cfg(all())".runner={runner}'
+    return [
+        ["cargo", "test", "--workspace", "--all-features", "--no-fail-fast", "--config", config, *arguments]
+    ]
+
+
+def parse_arguments() -> argparse.Namespace:
+    """Reads the command line."""
+    parser = argparse.ArgumentParser(prog="tests/all", description=__doc__)
+    parser.add_argument("--strict", action="store_true", help="fail if a prerequisite is not installed")
+    parser.add_argument("suite", nargs="?", choices=NEEDS, help="run only this suite")
+    parser.add_argument(
+        "arguments", nargs=argparse.REMAINDER, help="passed to cargo test, pytest or npm test"
+    )
+    options = parser.parse_args()
+
+    # argparse drops a leading `--`, which Cargo needs.
+    if options.suite:
+        options.arguments = sys.argv[sys.argv.index(options.suite) + 1 :]
+    return options
+
+
+def main() -> int:
+    """Runs the suites, and returns the exit code."""
+    options = parse_arguments()
+    os.chdir(HERE.parent.parent)
+    # `.cargo/config.toml` sets the second one only for the tests that Cargo starts.
+    os.environ.update(TRIBUNAL_FULL="1", TRIBUNAL_ASSERT_CLAIMS="1")
+
+    failures = []
+    with tempfile.NamedTemporaryFile() as file:
+        log = Path(file.name)
+        for suite in [options.suite] if options.suite else NEEDS:
+            if obstacle := first_obstacle(NEEDS[suite]):
+                not_run.add(log, f"the {suite} suite", obstacle)
+            elif any(subprocess.call(command) != 0 for command in commands(suite, options.arguments, log)):
+                failures.append(f"the {suite} suite")
+        ignored = not_run.read(log)
+
+    for obstacle, tests in ignored.items():
+        print(f"ignored, {obstacle.reason}", *tests, sep="\n    ")
+        if options.strict and obstacle.is_installable:
+            failures.append(obstacle.reason)
+
+    for failure in failures:
+        print(f"FAILED: {failure}")
+    return 1 if failures else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())
