@@ -12,7 +12,8 @@ fn a_followed_file_may_be_written_anew() {
     for (before, replaces) in [(good.as_str(), false), (torn, false), (good.as_str(), true)] {
         let folder = folder(&[("a.jsonl", &[PREAMBLE, before].concat())]);
         let path = folder.path().join("a.jsonl");
-        let (mut child, mut out) = running(&["--follow", path.to_str().expect("a name")]);
+        // A monitor that misses the change must not wait for ever.
+        let (mut child, mut out) = running(&["--follow", "--idle", "60s", path.to_str().expect("a name")]);
         wait_for_preamble(&mut out);
         if replaces {
             std::fs::write(folder.path().join("b"), STALE).expect("a file");

@@ -2,6 +2,7 @@
 //! whatever the encoding of the input.
 
 use super::tail::{Anew, Tail};
+use std::fs::File;
 use std::io::{self, ErrorKind, Read};
 use std::path::Path;
 use std::sync::Arc;
@@ -67,8 +68,12 @@ impl Lines {
 
     /// The lines of a file. With `follow`, waits for more lines at its end.
     pub(super) fn of_file(path: &Path, follow: bool) -> Result<Self, String> {
-        let tail = Tail::open(path).map_err(|error| format!("cannot read {}: {error}", path.display()))?;
-        Self::start(if follow { Input::Followed(tail) } else { Input::Stream(Box::new(tail)) })
+        let input = if follow {
+            Tail::open(path).map(Input::Followed)
+        } else {
+            File::open(path).map(|file| Input::Stream(Box::new(file) as _))
+        };
+        Self::start(input.map_err(|error| format!("cannot read {}: {error}", path.display()))?)
     }
 
     fn start(input: Input<Box<dyn Read + Send>>) -> Result<Self, String> {

@@ -1,8 +1,7 @@
 //! A file that is followed while others write it: it may be cut and written anew, or another one may take its place.
 //!
-//! At its end, the file is polled. It counts as a different file in three cases: its path now leads to another file, it is
-//! shorter than the bytes read, or it has grown but no longer holds the first and last bytes read. If a file was replaced, its
-//! rest is read before the new one.
+//! At its end, the file is polled. It counts as a different file if its path now leads to another file, or if it no longer holds
+//! the first and last bytes read. If a file was replaced, its rest is read before the new one.
 
 use std::fs::{File, Metadata};
 use std::io::{self, ErrorKind, Read, Seek, SeekFrom};
@@ -44,7 +43,7 @@ impl Tail {
         if !old.is_file() {
             return Ok(None);
         }
-        if old.len() < self.position || old.len() > self.position && !self.holds_what_was_read()? {
+        if !self.holds_what_was_read()? {
             self.file.rewind()?;
             self.forget();
             return Ok(Some(Anew::Cut));
@@ -83,6 +82,16 @@ impl Tail {
 impl Read for Tail {
     fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
         let count = self.file.read(buffer)?;
+
+        // The file may have been rewritten since the last read. Then these bytes come from the middle of another text, so the old text
+        // ends here, and `begin_anew` finds out why.
+        if count > 0 && self.file.metadata()?.is_file() {
+            if !self.holds_what_was_read()? {
+                return Ok(0);
+            }
+            self.file.seek(SeekFrom::Start(self.position + count as u64))?;
+        }
+
         let new = &buffer[..count];
         self.position += count as u64;
         self.first.extend(new.iter().take(MARK - self.first.len()));
@@ -114,6 +123,25 @@ mod tests {
         let mut text = String::new();
         tail.read_to_string(&mut text).unwrap();
         text
+    }
+
+    #[test]
+    fn a_rewrite_is_noticed_at_any_position_and_length() {
+        let folder = tempfile::tempdir().unwrap();
+        let path = folder.path().join("a");
+        for position in 1..=4 {
+            for length in 0..8 {
+                fs::write(&path, "aaaa").unwrap();
+                let mut tail = Tail::open(&path).unwrap();
+                tail.read_exact(&mut vec![0; position]).unwrap();
+
+                let text = "b".repeat(length);
+                fs::write(&path, &text).unwrap();
+                assert_eq!(rest(&mut tail), "");
+                assert_eq!(tail.begin_anew().unwrap(), Some(Anew::Cut));
+                assert_eq!(rest(&mut tail), text);
+            }
+        }
     }
 
     #[test]
