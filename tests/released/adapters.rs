@@ -75,7 +75,9 @@ fn a_released_adapter_runs_every_released_workload() {
             let workloads =
                 flags.lines().find_map(|line| line.strip_prefix("run --workload ")).expect("a list");
             for workload in workloads.split(' ').filter(|workload| ![lacking, "watch"].contains(workload)) {
-                assert_exit(&release, adapter, &["--workload", workload], "correct", 0, None);
+                let mut options = vec!["--workload", workload];
+                options.extend((workload == "scenarios").then_some("--scenarios=10"));
+                assert_exit(&release, adapter, &options, "correct", 0, None);
             }
         }
     }
