@@ -130,7 +130,18 @@ impl<'a> Evidence<'a> {
 /// Where evidence goes, and whether the user chose that.
 fn directory(trial: &Trial) -> (PathBuf, bool) {
     let reports = trial.report_dir.clone().or_else(|| env::var_os(REPORT_DIR).map(PathBuf::from));
-    reports.map_or_else(|| (env::temp_dir().join("tribunal"), false), |reports| (reports, true))
+    reports.map_or_else(|| (temporary_directory(), false), |reports| (reports, true))
+}
+
+/// Users of one machine share its temporary folder, so the usual place in it may belong to another user.
+fn temporary_directory() -> PathBuf {
+    let (usual, own_name) = (env::temp_dir().join("tribunal"), format!("tribunal-{}", std::process::id()));
+
+    let probe = usual.join(&own_name);
+    match fs::create_dir(&probe).and_then(|()| fs::remove_dir(&probe)) {
+        Err(error) if error.kind() == std::io::ErrorKind::PermissionDenied => usual.with_file_name(own_name),
+        _ => usual,
+    }
 }
 
 /// A name for a history of a test that no other failure has.
