@@ -114,6 +114,18 @@ fn the_stages_of_the_engine_depend_one_way() {
 }
 
 #[test]
+fn the_engines_wait_for_threads_in_one_module() {
+    let crates = ["", "transactions/", "versions/", "protocols/", "history/", "verify/", "explain/"];
+    for folder in crates.map(|name| format!("checker/{name}src")) {
+        assert_never_names(
+            &[&folder],
+            &["rayon"],
+            "use checker/base/src/threads.rs, which keeps checks apart",
+        );
+    }
+}
+
+#[test]
 fn reports_check_nothing() {
     let crates = crates();
     let needs = &crates["tribunal-report"].needs;

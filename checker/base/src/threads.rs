@@ -1,5 +1,8 @@
 //! Work shared by the threads of rayon's current pool, and the locks between them. Helper threads inherit the
 //! [limits](crate::limits) of the thread that called.
+//!
+//! While a thread of a pool waits, rayon gives it other jobs, which may be other checks of the same program. They must not run
+//! under its limits. So a thread waits [`apart`] from its own work, and the engines reach rayon only through this module.
 
 mod grown;
 mod locks;
@@ -7,9 +10,9 @@ mod share;
 
 pub use grown::Grown;
 pub use locks::{Mutex, RwLock};
-pub use share::{each, filter, filter_map, find_first, map_numbers, try_map, try_map_with};
+pub use share::{each, filter, filter_map, find_first, map_numbers, map_with, try_map, try_map_with};
 
-use crate::limits::Here;
+use crate::limits::{Here, apart};
 
 /// How many threads may share work.
 pub fn count() -> usize {
@@ -19,11 +22,7 @@ pub fn count() -> usize {
 /// Does both at the same time.
 pub fn join<A: Send, B: Send>(a: impl FnOnce() -> A + Send, b: impl FnOnce() -> B + Send) -> (A, B) {
     let here = Here::new();
-    let b = |context: rayon::FnContext| {
-        let _entered = context.migrated().then(|| here.enter());
-        b()
-    };
-    rayon::join_context(|_| a(), b)
+    apart(|| rayon::join(|| here.during(a), || here.during(b)))
 }
 
 /// Runs `work` in a pool of this many threads. Uses the current pool if there is no number, or if the system cannot create threads.
@@ -70,8 +69,44 @@ fn install(threads: Option<usize>, work: &mut (dyn FnMut() + Send)) {
     };
 
     let here = Here::new();
-    pool.install(|| {
-        let _entered = here.enter();
-        work();
-    });
+    apart(|| pool.install(|| here.during(work)));
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::limits::{briefly, is_brief};
+    use std::sync::mpsc::channel;
+    use std::sync::{Barrier, OnceLock};
+
+    type Work<'a> = &'a (dyn Fn() + Sync);
+
+    /// `share` runs its argument on the calling thread and on a helper. The helper then waits for a new job, which only the
+    /// waiting caller is free to take. Returns whether that job ran in the caller's context.
+    fn leaks(threads: usize, share: impl Fn(Work<'_>) + Sync) -> bool {
+        let pool = rayon::ThreadPoolBuilder::new().num_threads(threads).build().unwrap();
+        let (both, leaked) = (Barrier::new(threads), OnceLock::new());
+
+        pool.install(|| {
+            let caller = std::thread::current().id();
+            let work = || {
+                assert!(is_brief(), "the caller's own work keeps the context");
+                both.wait();
+                if std::thread::current().id() != caller {
+                    let (sender, receiver) = channel();
+                    pool.spawn(move || sender.send(is_brief()).unwrap());
+                    leaked.set(receiver.recv().unwrap()).unwrap();
+                }
+            };
+            briefly(|| share(&work));
+        });
+        leaked.into_inner().unwrap()
+    }
+
+    #[test]
+    fn a_waiting_thread_runs_other_jobs_without_its_limits() {
+        assert!(!leaks(2, |work| _ = join(work, work)));
+        assert!(!leaks(2, |work| _ = map_numbers(2, |_| work())));
+        assert!(!leaks(1, |work| in_pool(Some(2), work)));
+    }
 }

@@ -15,11 +15,11 @@ pub(crate) use faults::Fault;
 use crate::history::{History, HistoryError, Outcome};
 use by_key::ByKey;
 use faults::Suspect;
-use rayon::prelude::*;
 use rustc_hash::{FxHashMap, FxHashSet};
 use std::ops::Range;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
+use tribunal_base::threads;
 
 /// No transaction, no version.
 pub(crate) const NONE: u32 = u32::MAX;
@@ -136,10 +136,12 @@ impl Sources {
         let mut by_key = ByKey::new(history);
         let has_lists = by_key.is_list.contains(&true);
         let mut reads = std::mem::take(&mut by_key.reads.items);
-        let parts = together(&by_key, &mut reads);
+        let mut parts: Vec<_> = together(&by_key, &mut reads).into_iter().map(|part| (part, None)).collect();
+        threads::each(&mut parts, |_, ((keys, reads), resolved)| {
+            *resolved = Some(resolve(history, &by_key, keys.clone(), reads, has_lists));
+        });
         let parts =
-            parts.into_par_iter().map(|(keys, reads)| resolve(history, &by_key, keys, reads, has_lists));
-        let parts = parts.collect::<Vec<_>>().into_iter().collect::<Result<Vec<Part>, _>>()?;
+            parts.into_iter().filter_map(|(_, resolved)| resolved).collect::<Result<Vec<Part>, _>>()?;
         let presence = history.transactions().map(|t| match history.outcome(t) {
             Outcome::Committed => Presence::Yes,
             Outcome::Aborted | Outcome::Unknown => Presence::No,

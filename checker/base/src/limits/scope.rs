@@ -68,6 +68,12 @@ impl Here {
     pub fn enter(&self) -> Entered {
         Entered(HERE.replace(self.clone()))
     }
+
+    /// Runs work under this context.
+    pub(crate) fn during<T>(&self, work: impl FnOnce() -> T) -> T {
+        let _entered = self.enter();
+        work()
+    }
 }
 
 impl Drop for Entered {

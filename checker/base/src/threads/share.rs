@@ -3,7 +3,6 @@
 //! Callers pass their own closures, and rayon's machinery would be compiled for each of them. That once made up a tenth of this
 //! crate's code. So it is compiled only for [`spread`], which calls through a pointer.
 
-use crate::limits::Here;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Mutex, PoisonError};
 
@@ -16,14 +15,13 @@ fn spread(count: usize, work: &(dyn Fn(&mut dyn Iterator<Item = usize>) + Sync))
     fn fork(threads: usize, work: &(dyn Fn() + Sync)) {
         match threads {
             0 | 1 => work(),
-            _ => _ = rayon::join(|| fork(threads / 2, work), || fork(threads - threads / 2, work)),
+            _ => _ = super::join(|| fork(threads / 2, work), || fork(threads - threads / 2, work)),
         }
     }
-    let (threads, next, here) = (rayon::current_num_threads(), AtomicUsize::new(0), Here::new());
+    let (threads, next) = (rayon::current_num_threads(), AtomicUsize::new(0));
     let length = count.div_ceil(threads * TURNS);
     let take = || Some(next.fetch_add(length, Ordering::Relaxed)).filter(|&first| first < count);
     fork(threads.min(count), &|| {
-        let _entered = here.enter();
         work(&mut std::iter::from_fn(take).flat_map(|first| first..count.min(first + length)));
     });
 }
@@ -66,6 +64,17 @@ pub fn try_map<R: Send, E: Send>(
     work: impl Fn(usize) -> Result<R, E> + Sync,
 ) -> Result<Vec<R>, E> {
     try_map_with(count, || (), |(), index| work(index))
+}
+
+/// [`try_map_with`] where nothing fails.
+pub fn map_with<S, R: Send>(
+    count: usize,
+    state: impl Fn() -> S + Sync,
+    work: impl Fn(&mut S, usize) -> R + Sync,
+) -> Vec<R> {
+    let Ok(made) =
+        try_map_with(count, state, |own, index| Ok::<R, std::convert::Infallible>(work(own, index)));
+    made
 }
 
 /// [`try_map`] where nothing fails.

@@ -16,7 +16,7 @@ use super::clocks::Clocks;
 use crate::graph::Edge;
 use crate::history::Outcome;
 use crate::sources::NONE;
-use rayon::prelude::*;
+use tribunal_base::threads;
 
 /// A version in a session's past: the chain of its transaction, and the place in that chain.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -63,13 +63,13 @@ pub(super) fn behind(
 ) -> Vec<Edge> {
     let keys = attempt.scene.history.keys() as usize;
     let fresh = || Fresh { of: vec![Vec::new(); keys], touched: Vec::new() };
-    let sessions = (0..attempt.scene.history.sessions()).into_par_iter();
-    let edges = sessions.map_init(fresh, |fresh, session| {
-        let edges = of_session(attempt, accesses, clocks, session, fresh, &tell);
+    let sessions = attempt.scene.history.sessions() as usize;
+    let edges = threads::map_with(sessions, fresh, |fresh, session| {
+        let edges = of_session(attempt, accesses, clocks, session as u32, fresh, &tell);
         fresh.clear();
         edges
     });
-    edges.collect::<Vec<_>>().concat()
+    edges.concat()
 }
 
 fn of_session(

@@ -106,7 +106,7 @@ impl ByKey {
     /// Writes and reads are put in their places side by side.
     pub(super) fn new(history: &History) -> Self {
         let middle = history.len() as u32 / 2;
-        let (counts, others) = rayon::join(
+        let (counts, others) = tribunal_base::threads::join(
             || Counts::new(history, 0..middle),
             || Counts::new(history, middle..history.len() as u32),
         );
@@ -114,7 +114,7 @@ impl ByKey {
         // Room for the initial versions.
         versions[1..].iter_mut().for_each(|count| *count += 1);
         let blank = Version { transaction: NONE, key: 0, value: 0 };
-        let ((versions, elements, by_op), (reads, suspects)) = rayon::join(
+        let ((versions, elements, by_op), (reads, suspects)) = tribunal_base::threads::join(
             || written(history, Rows::new(versions, blank), Rows::new(elements, Appended::default())),
             || read(history, Rows::new(reads, Read::new(NONE, 0, 0))),
         );

@@ -21,7 +21,7 @@ use crate::engine::clocks::Clocks;
 use crate::graph::Edge;
 use crate::history::Outcome;
 use crate::sources::NONE;
-use rayon::prelude::*;
+use tribunal_base::threads;
 
 /// Buffers that are reused for each key.
 struct Room {
@@ -44,8 +44,8 @@ pub(in crate::engine) fn latest(
         versions: Vec::new(),
         chains: Vec::new(),
     };
-    let keys = (0..history.keys()).into_par_iter();
-    keys.map_init(room, |room, key| room.of_key(attempt, clocks, key, &tell)).collect::<Vec<_>>().concat()
+    let keys = history.keys() as usize;
+    threads::map_with(keys, room, |room, key| room.of_key(attempt, clocks, key as u32, &tell)).concat()
 }
 
 impl Room {

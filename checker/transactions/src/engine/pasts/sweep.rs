@@ -16,8 +16,8 @@ use crate::graph::Graph;
 use crate::sources::Sources;
 use bitvec::order::Lsb0;
 use bitvec::view::BitView;
-use rayon::prelude::*;
 use std::ops::Range;
+use tribunal_base::threads;
 
 /// The number of versions in a block.
 const WIDTH: usize = 512;
@@ -87,8 +87,9 @@ pub(in super::super) fn sweep<T: Send>(
         // Using other threads would take longer.
         return of_block(&mut empty(), versions);
     }
-    let blocks = versions.par_chunks(WIDTH).map_init(empty, of_block);
-    blocks.collect::<Vec<_>>().into_iter().flatten().collect()
+    let blocks = Vec::from_iter(versions.chunks(WIDTH));
+    let found = threads::map_with(blocks.len(), empty, |behind, at| of_block(behind, blocks[at]));
+    found.into_iter().flatten().collect()
 }
 
 #[inline]

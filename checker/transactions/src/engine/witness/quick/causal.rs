@@ -18,7 +18,7 @@
 use super::{Chain, Order, Quick};
 use crate::engine::clocks::Clocks;
 use crate::history::Outcome;
-use rayon::prelude::*;
+use tribunal_base::threads;
 
 /// What is known of the last order.
 pub(super) struct Causal {
@@ -101,12 +101,12 @@ impl Causal {
         let room = || (vec![0; history.keys() as usize], vec![0; clocks.width()]);
         let chains: Vec<Chain> =
             (0..clocks.width() as u32).map(|chain| quick.chain(clocks.of(chain))).collect();
-        let found = (0..history.sessions()).into_par_iter().map_init(room, |(latest, seen), session| {
+        let found = threads::map_with(history.sessions() as usize, room, |(latest, seen), session| {
             latest.fill(0);
             seen.fill(0);
             let mut found = Vec::new();
             let mut left = 8 * history.all_ops().len() / history.sessions() as usize;
-            for &transaction in clocks.of(session) {
+            for &transaction in clocks.of(session as u32) {
                 if history.outcome(transaction) != Outcome::Committed {
                     continue;
                 }
@@ -132,7 +132,7 @@ impl Causal {
             }
             Some((found, left > 0))
         });
-        let found: Vec<(Vec<Order>, bool)> = found.collect::<Option<_>>()?;
+        let found: Vec<(Vec<Order>, bool)> = found.into_iter().collect::<Option<_>>()?;
         let is_all = found.iter().all(|(_, is_all)| *is_all);
         Some((found.into_iter().flat_map(|(found, _)| found).collect(), is_all))
     }
