@@ -5,6 +5,7 @@
 //! error.
 
 mod args;
+mod batch;
 #[cfg_attr(not(feature = "check"), path = "commands/only_check.rs")]
 mod commands;
 mod config;
@@ -17,7 +18,6 @@ mod exit;
 mod host;
 mod inputs;
 mod memory;
-mod pipeline;
 mod process;
 mod progress;
 mod shard;

@@ -13,9 +13,9 @@ mod series;
 
 use super::Failure;
 use crate::args::{LimitArgs, OutputArgs, ReadArgs, UnknownArg, model_parser};
+use crate::batch::{Folders, Reading, Work, in_order};
 use crate::console::{Console, Output, file};
 use crate::exit::{Exit, Tally};
-use crate::pipeline::{Folders, Reading, Work, in_order};
 use crate::progress::Progress;
 use crate::report::{Joiner, Look, Piece, Renderer, ReportFormat};
 use crate::shard::{Closing, Shard};

@@ -20,10 +20,10 @@ use answers::{error, fill, inapplicable, untold};
 pub(super) use sources::Sources;
 
 use crate::args::{ReadArgs, clocked};
+use crate::batch::{Fault, ReadHistory};
 use crate::caught;
 use crate::desk::Desk;
 use crate::exit::Tally;
-use crate::pipeline::{Fault, ReadHistory};
 use crate::report::{Answer, Carried, NOTHING, Outcome, Piece, Renderer, ReportFormat, Size, Totals};
 use crate::shard::Shard;
 use crate::substance;

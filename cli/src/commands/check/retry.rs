@@ -4,10 +4,10 @@
 use super::Report;
 use super::judge::{Case, Judge, Question};
 use super::judged::{Judged, Open, is_open};
+use crate::batch::{self, Fault, ReadHistory, read_again};
 use crate::console::Output;
 use crate::desk::Desk;
 use crate::inputs::Timer;
-use crate::pipeline::{self, Fault, ReadHistory, read_again};
 use crate::report::Outcome;
 use rayon::ThreadPool;
 use std::io;
@@ -67,7 +67,7 @@ impl Report {
         if open.is_empty() {
             return Ok(());
         }
-        let mut pool = pipeline::threads(threads)?;
+        let mut pool = batch::threads(threads)?;
         for round in 1..=rounds {
             open.sort_by_rank_of(|(position, open)| (open.size(), *position));
             let mut waiting = u32::try_from(open.len()).unwrap_or(u32::MAX);
@@ -87,7 +87,7 @@ impl Report {
                 let judged = match judged {
                     Ok(judged) => judged,
                     Err(stop) => {
-                        pool = pipeline::threads(threads)?;
+                        pool = batch::threads(threads)?;
                         let mut outcomes = judge.unread(&name, &Fault::LeftBehind(stop), &desk);
                         // Earlier answers are kept.
                         for known in known.into_iter().filter(|outcome| !is_open(outcome)) {

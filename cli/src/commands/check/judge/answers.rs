@@ -1,9 +1,9 @@
 //! Converts the answers of the engine and the readers to results.
 
 use super::{Case, Judge};
+use crate::batch::Fault;
 use crate::desk::Desk;
 use crate::doubts::{self, Checked, Finding, Question};
-use crate::pipeline::Fault;
 use crate::report::{Answer, Kind, Outcome};
 use tribunal_checker::engine::{CheckError, Judgement, Options};
 use tribunal_checker::limits::Stop;
