@@ -6,11 +6,11 @@
 mod error;
 mod read;
 mod transactions;
-mod write;
 
 pub use error::CertificateError;
 pub use read::read;
-pub use write::{write_refutation, write_witness};
+#[doc(inline)]
+pub use tribunal_history::evidence::json::{write_refutation, write_witness};
 
 #[cfg(test)]
 mod tests;

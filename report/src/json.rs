@@ -9,7 +9,7 @@ use super::{Answer, Explanation, Outcome};
 use serde::Serialize;
 use serde_json::value::RawValue;
 use std::collections::BTreeMap;
-use tribunal_formats::certificate;
+use tribunal_history::evidence::json as certificate;
 use tribunal_history::evidence::{Edge, Why};
 use tribunal_history::history::{History, OpId};
 

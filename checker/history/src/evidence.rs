@@ -2,6 +2,8 @@
 //!
 //! All evidence uses operation ids. An `info` operation appears everywhere in a certificate (it happened) or nowhere.
 
+#[doc(hidden)]
+pub mod json;
 pub mod rules;
 
 use crate::history::{History, KeyId, OpId, ProcessId};

@@ -1,8 +1,12 @@
-//! Certificates to JSON.
+//! Certificates to JSON. They are written here, because a report needs no reader of files.
 
+mod transactions;
+
+pub use transactions::PLAIN;
+
+use crate::evidence::{Edge, ReadsFrom, Refutation, Staleness, View, Why, Witness};
+use crate::history::{Datum, History, OpId};
 use std::fmt::{Display, Write};
-use tribunal_history::evidence::{Edge, ReadsFrom, Refutation, Staleness, View, Why, Witness};
-use tribunal_history::history::{Datum, History, OpId};
 
 /// Evidence of consistency as a JSON object.
 #[must_use]
@@ -31,7 +35,7 @@ pub fn write_witness(history: &History, witness: &Witness) -> String {
         ]),
         Witness::FinalReads(reads) => object([("final_reads", ids(reads))]),
         Witness::Clocked { model, encoded } => {
-            let of = tribunal_history::model::clocks::encode(history, *model);
+            let of = crate::model::clocks::encode(history, *model);
             object([
                 ("clocked", text(model.name())),
                 ("encoded", write_witness(of.as_ref().map_or(history, |of| &of.0), encoded)),
@@ -39,12 +43,11 @@ pub fn write_witness(history: &History, witness: &Witness) -> String {
         }
         Witness::Logs => object([("logs", "true".to_owned())]),
         Witness::Omitted => object([("omitted", "true".to_owned())]),
-        Witness::Transactions(witnessed) => super::transactions::write_witness(witnessed),
+        Witness::Transactions(witnessed) => transactions::write_witness(witnessed),
         Witness::Recovered { view, crashes } => {
             let crashes = crashes.iter().map(|crash| format!("[{},{}]", crash.after, crash.back_to));
             object([("view", ids(view)), ("crashes", list(crashes))])
         }
-        other => unreachable!("a witness without a form: {other:?}"),
     }
 }
 
@@ -89,14 +92,13 @@ pub fn write_refutation(refutation: &Refutation) -> String {
         Refutation::Clocked { model, encoded, .. } => {
             object([("clocked", text(model.name())), ("encoded", write_refutation(encoded))])
         }
-        Refutation::Transactions(refuted) => super::transactions::write_refutation(refuted),
+        Refutation::Transactions(refuted) => transactions::write_refutation(refuted),
         Refutation::Versions { operations, revision, text: sentence } => object([
             ("kind", text("versions")),
             ("operations", ids(operations)),
             ("revision", revision.to_string()),
             ("text", text(sentence)),
         ]),
-        other => unreachable!("a kind of refutation without a form: {other:?}"),
     }
 }
 
@@ -111,7 +113,6 @@ fn edge(edge: &Edge) -> String {
         Why::Derived { rule, because } => {
             ("derived", Some(list(std::iter::once(text(rule)).chain(because.iter().map(OpId::to_string)))))
         }
-        other => unreachable!("a reason without a form: {other:?}"),
     };
     fields.push(("why", text(why)));
     fields.extend(because.map(|because| ("because", because)));
