@@ -1,10 +1,8 @@
 //! The options that several subcommands share.
 
-mod bank;
-mod clocked;
 mod mapping;
 
-pub(crate) use clocked::clocked;
+pub(crate) use tribunal_pipeline::clocked::clocked;
 
 use super::data_type::{DataType, DataTypeParser, Listed, ListedParser};
 use super::units;
@@ -23,6 +21,7 @@ use tribunal_checker::model::Model;
 use tribunal_checker::protocols::Promise;
 use tribunal_checker::spec::{SpecKind, infer};
 use tribunal_formats::{EventOrder, Format, Mapping, NilRead, ReadOptions, parse_value};
+use tribunal_pipeline::bank;
 
 // How histories are read.
 #[derive(Args, Clone)]

@@ -10,7 +10,6 @@ mod batch;
 mod commands;
 mod config;
 mod console;
-mod coverage;
 mod data_type;
 mod desk;
 mod doubts;
@@ -21,8 +20,6 @@ mod memory;
 mod process;
 mod progress;
 mod shard;
-mod signs;
-mod substance;
 mod units;
 mod watchdog;
 
@@ -41,6 +38,7 @@ use std::io::{self, ErrorKind, Read};
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::{Path, PathBuf};
 use tribunal_explain::text;
+use tribunal_pipeline::{coverage, signs, substance};
 use tribunal_report as report;
 
 /// Checks recorded histories for linearizability and other consistency models, and shows what is wrong.

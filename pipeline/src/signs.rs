@@ -10,12 +10,12 @@ mod order;
 mod timing;
 mod values;
 
-use crate::report::Explanation;
-use crate::report::who;
 use tribunal_base::sort::Sort;
 use tribunal_checker::history::{History, OpId};
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecKind;
+use tribunal_report::Explanation;
+use tribunal_report::who;
 
 /// Clocks that differ show anywhere in a history, so this many operations beside a counterexample are examined for them.
 const SAMPLE: usize = 1 << 13;
@@ -76,8 +76,7 @@ impl Signs {
 }
 
 /// One sentence for each mistake that a history shows signs of.
-#[cfg(feature = "check")]
-pub(crate) fn of_history(history: &History, spec: Option<SpecKind>) -> Vec<String> {
+pub fn of_history(history: &History, spec: Option<SpecKind>) -> Vec<String> {
     let operations: Vec<OpId> = history.ops().collect();
     let signs = Signs::of(history, spec, &operations).0.into_iter().map(|sign| sign.sentence);
 
@@ -85,7 +84,7 @@ pub(crate) fn of_history(history: &History, spec: Option<SpecKind>) -> Vec<Strin
 }
 
 /// The sentence about the mistake that a violation has the signature of, if there is one.
-pub(crate) fn of_violation(
+pub fn of_violation(
     history: &History,
     model: Model,
     spec: SpecKind,

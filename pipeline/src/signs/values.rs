@@ -1,10 +1,10 @@
 //! Signs in where a returned value came from: only a failed write, a write in another form, a later write, or none.
 
 use super::{Mistake, Signs, place};
-use crate::text::embed;
 use rustc_hash::{FxHashMap, FxHashSet};
 use tribunal_checker::history::{Datum, Function, History, KeyId, MicroOp, NEVER, OpId, Outcome, Value};
 use tribunal_checker::spec::SpecKind;
+use tribunal_explain::text::embed;
 
 /// At most this many values are traced, each element of a list counted.
 const MOST: usize = 1 << 18;

@@ -1,8 +1,8 @@
 //! What a pass did not test. A history can be consistent because the model's main constraint never applied to it.
 
-use crate::report::count;
 use tribunal_base::sort::Sort;
 use tribunal_checker::history::{Function, History, MicroOp, OpId, Outcome};
+use tribunal_report::count;
 
 /// A history with fewer operations is an example, whose author sees what it tests.
 const FEWEST: usize = 6;
@@ -15,7 +15,7 @@ const UNREAD: usize = 100;
 ///
 /// # Complexity
 /// Two passes over the times; a sort only if no two neighbours overlap.
-pub(crate) fn warnings(history: &History, needs_times: bool) -> Vec<String> {
+pub fn warnings(history: &History, needs_times: bool) -> Vec<String> {
     let mut warnings = Vec::from_iter(excused(history));
     if history.is_timed() && !history.is_protocol() {
         if needs_times && clock_stands_still(history) {
@@ -67,7 +67,7 @@ fn is_serial(history: &History) -> bool {
 }
 
 /// How many operations share an instant with another, of those whose end is known.
-pub(crate) fn overlapping(history: &History) -> usize {
+pub fn overlapping(history: &History) -> usize {
     let mut intervals: Vec<(i64, i64)> =
         ended(history).map(|op| (history.start(op), history.end(op))).collect();
     intervals.sort_by_rank();

@@ -7,7 +7,7 @@ use tribunal_checker::model::Model;
 
 /// The history with the times that a model uses. Models that measure time use the recorded clock, if there is one besides the
 /// order of events. The transfers of a bank are transactions to an isolation level, and where neither the data type nor the first balances are given.
-pub(crate) fn clocked(history: &History, model: Model, settle: i64) -> Cow<'_, History> {
+pub fn clocked(history: &History, model: Model, settle: i64) -> Cow<'_, History> {
     if history.first_impossible().is_some() {
         return Cow::Borrowed(history);
     }

@@ -1,16 +1,15 @@
 //! Decides whether there was anything to check. A history in which nothing could be wrong proves nothing, and must not look like
 //! a proof.
 
-use crate::report::{Answer, NOTHING, Outcome, count};
 use tribunal_checker::history::{Function, History, Outcome as Effect, Value};
-#[cfg(feature = "check")]
 use tribunal_checker::history::{HistoryBuilder, OpId};
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecKind;
+use tribunal_report::{Answer, NOTHING, Outcome, count};
 
 /// The kinds of recorded results that an order could contradict.
 #[derive(Clone, Copy, Default, Debug)]
-pub(crate) struct Substance {
+pub struct Substance {
     /// The result of a read, a removal or a cas, or an action of a replica.
     values: bool,
     /// A lock that was taken or released.
@@ -33,8 +32,7 @@ impl Substance {
     }
 
     /// Takes in an operation of a stream that was just answered.
-    #[cfg(feature = "check")]
-    pub(crate) fn answered(&mut self, stream: &HistoryBuilder, op: OpId) {
+    pub fn answered(&mut self, stream: &HistoryBuilder, op: OpId) {
         if !self.values {
             let micros = (0..stream.micro_count(op)).map(|index| stream.micro(op, index));
             let micros = micros.map(|micro| (micro.function, micro.value));
@@ -83,7 +81,7 @@ impl Substance {
     }
 
     /// Whether none of it matters to this data type and model. Then a history passes whatever happened.
-    pub(crate) fn is_lacking(self, spec: Option<SpecKind>, model: Model) -> bool {
+    pub fn is_lacking(self, spec: Option<SpecKind>, model: Model) -> bool {
         let locks =
             model.is_synchronised() || spec.is_none_or(|spec| spec.functions().contains(&Function::Acquire));
         !(self.values || self.locks && locks)
@@ -91,7 +89,7 @@ impl Substance {
 }
 
 /// Marks a result that is consistent only because there was nothing to check.
-pub(crate) fn without_pretence(outcome: &mut Outcome, history: &History) {
+pub fn without_pretence(outcome: &mut Outcome, history: &History) {
     let Answer::Consistent(_) = &outcome.answer else { return };
     if history.is_empty() {
         let message = "the history has no operations".to_owned();
@@ -110,7 +108,7 @@ pub(crate) fn without_pretence(outcome: &mut Outcome, history: &History) {
 }
 
 /// Whether a history passes whatever happened.
-pub(crate) fn proves_nothing(history: &History, spec: Option<SpecKind>, model: Model) -> bool {
+pub fn proves_nothing(history: &History, spec: Option<SpecKind>, model: Model) -> bool {
     !matches!(model, Model::Protocol(_))
         && (Substance::of(history).is_lacking(spec, model) || has_only_its_balances(history))
 }
