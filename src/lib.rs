@@ -40,8 +40,10 @@
 //! minor version.
 
 mod check;
+mod checking;
 mod driver;
 mod harness;
+pub mod report;
 pub mod spec;
 
 pub use tribunal_checker as checker;
@@ -75,6 +77,7 @@ pub use checker::spec::{SequentialSpec, SpecKind};
 #[doc(hidden)]
 pub use checker::verdict::Unknown;
 pub use checker::verdict::Verdict;
+pub use checking::Check;
 pub use driver::{Driver, Role, Scenario, Workload};
 #[doc(no_inline)]
 pub use harness::Census as Statistics;
@@ -82,6 +85,8 @@ pub use harness::{
     Annotation, Calls, Census, Client, Clock, During, Failure, Passed, Pending, Place, Recorder, Require,
     Saved, SavedError, SavedSpec, Seen, Trial, Watch, replay,
 };
+#[doc(inline)]
+pub use report::Report;
 
 /// Runs the README's examples as doctests.
 #[cfg(doctest)]

@@ -2,8 +2,6 @@
 
 mod mapping;
 
-pub(crate) use tribunal_pipeline::clocked::clocked;
-
 use super::data_type::{DataType, DataTypeParser, Listed, ListedParser};
 use super::units;
 use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
@@ -16,15 +14,14 @@ use std::num::NonZeroUsize;
 use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
-use tribunal_checker::history::{Datum, History, Value};
+use tribunal_checker::history::Datum;
 use tribunal_checker::model::Model;
 use tribunal_checker::protocols::Promise;
-use tribunal_checker::spec::{SpecKind, infer};
-use tribunal_formats::{EventOrder, Format, Mapping, NilRead, ReadOptions, parse_value};
-use tribunal_pipeline::bank;
+use tribunal_formats::{EventOrder, Format, Mapping, NilRead, ReadOptions};
+use tribunal_pipeline::read::Reader;
 
 // How histories are read.
-#[derive(Args, Clone)]
+#[derive(Args, Clone, Default)]
 #[command(next_help_heading = "Reading")]
 pub(crate) struct ReadArgs {
     /// Data type, such as register, queue, set or map (`tribunal specs` lists all), or a spec file: my-type.rhai [default: the header's,
@@ -74,7 +71,7 @@ pub(crate) struct ReadArgs {
     #[arg(long, hide = true, value_name = "TOML", value_parser = mapping::of_text, conflicts_with = "mapping")]
     mapping_text: Option<Arc<Mapping>>,
 
-    /// Refuse unused fields and skipped input, instead of warning
+    /// Refuse unused fields, skipped input, unmet `expect:` lines and histories without a result to check, instead of warning
     #[arg(long)]
     strict: bool,
 }
@@ -147,8 +144,8 @@ enum KeyedArg {
 }
 
 impl ReadArgs {
-    /// The options for the readers.
-    pub(crate) fn options(&self) -> ReadOptions {
+    /// The first stage of the pipeline.
+    pub(crate) fn reader(&self) -> Reader {
         let mut options = ReadOptions::new();
         options.format = self.input_format;
         options.keyed = self.keyed.map(|keyed| keyed != KeyedArg::No);
@@ -157,117 +154,32 @@ impl ReadArgs {
             OrderArg::Time => Some(EventOrder::Time),
             OrderArg::None => None,
         });
-        self.spec.iter().for_each(|of| of.ask_for(&mut options));
-        options.spec = self.asked().map(|spec| spec.name().to_owned());
-        options.types.extend(self.listed().filter_map(|(name, of)| Some((name.to_owned(), of.declared()?))));
         options.nil_read = self.nil_read.map(|meaning| match meaning {
             NilReadArg::Initial => NilRead::Initial,
             NilReadArg::Any => NilRead::Any,
         });
         let mapping = self.mapping.as_deref().or(self.mapping_text.as_deref());
         let options = options.mapping(mapping.cloned().unwrap_or_default());
-        let of_keys = if let Some(Datum::Map(pairs)) = &self.initial_of { &pairs[..] } else { &[] };
-        let initial = self.initial.iter().chain(of_keys.iter().map(|pair| &pair.1)).cloned().collect();
-        options.initial_values(initial).strict(self.strict).insist_on_keys(self.keyed == Some(KeyedArg::Yes))
+
+        Reader {
+            parsing: options.insist_on_keys(self.keyed == Some(KeyedArg::Yes)),
+            spec: self.spec.clone(),
+            types: self.types.clone(),
+            initial: self.initial.clone(),
+            initial_of: self.initial_of.clone(),
+            is_excerpt: self.excerpt,
+            is_unordered: matches!(self.order, Some(OrderArg::None)),
+            is_strict: self.strict,
+        }
     }
 
     pub(crate) fn is_strict(&self) -> bool {
         self.strict
     }
-
-    /// The definitions of `--types`, each once, by name. Of files with the same name, the later ones go by their paths.
-    fn listed(&self) -> impl Iterator<Item = (&str, &DataType)> {
-        self.types.iter().enumerate().filter_map(|(at, own)| {
-            let earlier = &self.types[..at];
-            let name = if earlier.iter().any(|other| other.stem == own.stem) { &own.path } else { &own.stem };
-            earlier.iter().all(|other| other.path != own.path).then_some((&**name, &own.of))
-        })
-    }
-
-    /// The data type that histories are checked as. A bank says so itself, because isolation levels take it as [transactions](clocked).
-    pub(crate) fn spec(&self) -> Option<SpecKind> {
-        self.asked().filter(|&spec| spec != SpecKind::Bank)
-    }
-
-    /// The data type that was asked for.
-    fn asked(&self) -> Option<SpecKind> {
-        match (self.spec.as_ref().map(DataType::kind), self.order) {
-            (Some(SpecKind::Queue), Some(OrderArg::None)) => Some(SpecKind::Bag),
-            (Some(SpecKind::PriorityQueue), Some(OrderArg::None)) => Some(SpecKind::PriorityBag),
-            (spec, _) => spec,
-        }
-    }
-
-    /// The initial value of every key, where one was asked for.
-    #[cfg(feature = "check")]
-    pub(crate) fn initial(&self) -> Option<Datum> {
-        self.initial.clone()
-    }
-
-    /// Applies the remaining options to a history that was read.
-    pub(crate) fn adapt(&self, history: History) -> History {
-        let history = match &self.initial {
-            Some(initial) => {
-                let initial = as_recorded(initial, &history);
-                history.with_initial(&initial)
-            }
-            None => history,
-        };
-        let history = match &self.initial_of {
-            // A bank is one object, and its accounts are no keys.
-            Some(balances) if bank::is_one(&history) && history.default_initial() == Value::NULL => {
-                history.with_initial(balances)
-            }
-            Some(Datum::Map(pairs)) => {
-                // The key is this text, or else the value that the text spells.
-                let of = |(name, value): &(Box<str>, Datum)| {
-                    let spelled = parse_value(name).map(|key| (key, value.clone()));
-                    [Some((Datum::Text(name.clone()), value.clone())), spelled]
-                };
-                history.with_initial_of(pairs.iter().flat_map(of).flatten())
-            }
-            _ => history,
-        };
-        let history = if self.excerpt { history.as_excerpt() } else { history };
-        let listed = self.listed().find(|own| history.declared_spec() == Some(own.0));
-        match self.spec.as_ref().or(listed.map(|own| own.1)) {
-            Some(of) => of.give(history),
-            // The unordered variant of the type can be chosen only once the type is known.
-            None if matches!(self.order, Some(OrderArg::None)) => match infer(&history) {
-                // A bag lacks the calls of the other two. That error is better than a verdict about order.
-                Ok(SpecKind::Queue | SpecKind::Deque | SpecKind::WorkQueue) => {
-                    history.with_spec(SpecKind::Bag.name())
-                }
-                Ok(SpecKind::PriorityQueue) if has_pairs(&history) => {
-                    history.with_spec(SpecKind::PriorityBag.name())
-                }
-                _ => history,
-            },
-            None => history,
-        }
-    }
-}
-
-/// Whether the elements of a queue are pairs of a priority and a value.
-fn has_pairs(history: &History) -> bool {
-    let values = history.ops().flat_map(|op| history.micros(op)).map(|micro| micro.value);
-    values.into_iter().any(|value| matches!(history.values().get(value), Some(Datum::List(_))))
-}
-
-/// A value as the reader has stored it: `0.0` is 0 where the floats of a data frame became integers.
-fn as_recorded(value: &Datum, history: &History) -> Datum {
-    match *value {
-        Datum::Float(float)
-            if float.fract() == 0.0 && float.abs() < 9e15 && history.values().find(value).is_none() =>
-        {
-            Datum::Int(float as i64)
-        }
-        _ => value.clone(),
-    }
 }
 
 // What a command may spend.
-#[derive(Args, Clone, Debug)]
+#[derive(Args, Clone, Default, Debug)]
 #[command(next_help_heading = "Limits")]
 pub(crate) struct LimitArgs {
     /// Threads [default: one for each core]
@@ -294,7 +206,7 @@ impl LimitArgs {
 }
 
 // Where output goes.
-#[derive(Args, Clone, Debug)]
+#[derive(Args, Clone, Default, Debug)]
 #[command(next_help_heading = "Output")]
 pub(crate) struct OutputArgs {
     /// Write to a file instead of standard output
@@ -306,10 +218,11 @@ pub(crate) struct OutputArgs {
 }
 
 /// What an unknown verdict means for the exit code.
-#[derive(ValueEnum, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, Debug)]
+#[derive(ValueEnum, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, Debug)]
 #[serde(rename_all = "lowercase")]
 pub(crate) enum UnknownArg {
     /// Exit with 3
+    #[default]
     Fail,
     /// Warn, and exit as if it were consistent
     Warn,

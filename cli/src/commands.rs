@@ -22,8 +22,8 @@ mod shrink;
 mod specs;
 
 use super::console::Console;
-use super::exit::Exit;
 use super::{Failure, caught};
+use crate::report::Exit;
 use clap::Subcommand;
 
 // Of most commands no more than the name is needed: their options are described when they are asked for. What describes a command

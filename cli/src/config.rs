@@ -3,7 +3,9 @@
 //! The file has a table for each command, with a key for each long option. Its entries become arguments in front of the command
 //! line's arguments, but only for options that the command line does not set. So both mean the same and are checked by the same
 //! code. `types` may stand before all tables. It then holds for each command that has this option. So does the
-//! table `[read]`, a [`Mapping`].
+//! table `[read]`, a [`Mapping`]. The tables `[[history]]` are [`rules`].
+
+mod rules;
 
 use super::Failure;
 use clap::error::ErrorKind;
@@ -13,6 +15,7 @@ use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 use toml::de::{DeTable, DeValue};
 use tribunal_formats::Mapping;
+use tribunal_pipeline::Rule;
 
 /// The file that is read where none is named.
 const FILE: &str = "tribunal.toml";
@@ -27,37 +30,54 @@ const MAPPING: &str = "mapping";
 /// The id of `--config` among the arguments.
 const OPTION: &str = "config_file";
 
-/// The command line with what the configuration adds. `args` has the program's name first; `program` makes the parser.
+/// The commands that take rules.
+const RULED: [&str; 3] = ["check", "profile", "monitor"];
+
+/// The command line with what the configuration adds, and its rules. `args` has the program's name first; `program` makes the parser.
 pub(crate) fn with_config(
     args: Vec<OsString>,
     program: impl FnOnce() -> Command,
-) -> Result<Vec<OsString>, Failure> {
+) -> Result<(Vec<OsString>, Vec<Rule>), Failure> {
     let names_one = |arg: &OsString| arg.to_string_lossy().starts_with("--config");
     if !args.iter().any(names_one) && !Path::new(FILE).is_file() {
-        return Ok(args);
+        return Ok((args, Vec::new()));
     }
     let mut program = program();
     program.build();
     let program = &program;
     // Errors on the command line are reported later, by the real parse.
-    let Ok(given) = program.clone().ignore_errors(true).try_get_matches_from(&args) else { return Ok(args) };
-    let Some((name, given_to)) = given.subcommand() else { return Ok(args) };
+    let Ok(given) = program.clone().ignore_errors(true).try_get_matches_from(&args) else {
+        return Ok((args, Vec::new()));
+    };
+    let Some((name, given_to)) = given.subcommand() else { return Ok((args, Vec::new())) };
     let command = program.find_subcommand(name).filter(|command| is_configurable(command));
-    let (Some(command), Some(place)) = (command, place_of(name, &args)) else { return Ok(args) };
+    let (Some(command), Some(place)) = (command, place_of(name, &args)) else {
+        return Ok((args, Vec::new()));
+    };
     let named = given.get_one::<PathBuf>(OPTION).or_else(|| given_to.get_one::<PathBuf>(OPTION)).cloned();
     let path = match named {
         Some(path) => path,
         None if Path::new(FILE).is_file() => FILE.into(),
-        None => return Ok(args),
+        None => return Ok((args, Vec::new())),
     };
     let file = path.display().to_string();
     let text = std::fs::read_to_string(&path)
         .map_err(|error| Failure::Usage(format!("cannot read {file}: {error}")))?;
     let reader = Reader { file, text: &text, program };
-    let added = reader.arguments(command, given_to).map_err(Failure::Usage)?;
+    let (added, mut rules) = reader.arguments(command, given_to).map_err(Failure::Usage)?;
     let mut all = args;
     all.splice(place..place, added);
-    Ok(all)
+
+    if !RULED.contains(&name) {
+        rules.clear();
+    }
+    // Only `check` lets the file choose models, and there too the command line comes first.
+    if name != "check" || given_to.value_source("models") == Some(ValueSource::CommandLine) {
+        for rule in &mut rules {
+            (rule.models, rule.adds_violated) = (Vec::new(), false);
+        }
+    }
+    Ok((all, rules))
 }
 
 /// Commands that only list things have nothing to configure.
@@ -78,8 +98,8 @@ fn place_of(name: &str, args: &[OsString]) -> Option<usize> {
     let mut at = 1;
     while let Some(arg) = args.get(at) {
         match arg.to_str() {
-            Some("--config") => at += 2,
-            Some(arg) if arg.starts_with("--config=") => at += 1,
+            Some("--config" | "--color") => at += 2,
+            Some(arg) if arg.starts_with("--config=") || arg.starts_with("--color=") => at += 1,
             Some(arg) if arg == name => return Some(at + 1),
             _ => return None,
         }
@@ -95,11 +115,11 @@ struct Reader<'a> {
 
 impl Reader<'_> {
     /// The arguments that the file sets for `command`, except those in `given`. The whole file must be valid.
-    fn arguments(&self, command: &Command, given: &ArgMatches) -> Result<Vec<OsString>, String> {
+    fn arguments(&self, command: &Command, given: &ArgMatches) -> Result<(Vec<OsString>, Vec<Rule>), String> {
         let table = DeTable::parse(self.text).map_err(|error| {
             self.at(error.span().map_or(0, |span| span.start), error.message().trim_end())
         })?;
-        let (mut added, mut mapping) = (Vec::new(), None);
+        let (mut added, mut mapping, mut rules) = (Vec::new(), None, Vec::new());
         for (name, value) in table.get_ref() {
             let at = name.span().start;
             let name: &str = name.get_ref();
@@ -110,6 +130,10 @@ impl Reader<'_> {
                     let is_beaten = given.value_source(TYPES) == Some(ValueSource::CommandLine);
                     added.extend(args.into_iter().filter(|_| !is_beaten).map(OsString::from));
                 }
+                continue;
+            }
+            if name == rules::TABLE {
+                rules = rules::read(value).map_err(|(at, what)| self.at(at, &what))?;
                 continue;
             }
             if name == READ {
@@ -124,7 +148,7 @@ impl Reader<'_> {
                 let known = self.program.get_subcommands().filter(|command| is_configurable(command));
                 let known: Vec<&str> = known.map(Command::get_name).collect();
                 let what = format!(
-                    "found `{name}`, expected a table for a command, such as [check]; commands are {}; [read] holds a mapping",
+                    "found `{name}`, expected a table for a command, such as [check]; commands are {}; [read] holds a mapping, and [[history]] known violations",
                     known.join(", ")
                 );
                 return Err(self.at(at, &what));
@@ -155,7 +179,7 @@ impl Reader<'_> {
             [MAPPING, "mapping_text"].iter().any(|id| given.try_contains_id(id).unwrap_or(false))
                 || added.iter().any(|argument| is(argument, "--mapping="));
         added.extend(mapping.filter(|_| !has_mapping).map(OsString::from));
-        Ok(added)
+        Ok((added, rules))
     }
 
     /// Checks whether the command accepts these values. Other arguments may be missing.

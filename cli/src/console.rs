@@ -5,12 +5,11 @@ pub(crate) mod ownership;
 
 use super::Failure;
 use super::args::OutputArgs;
-use super::exit::Exit;
 use super::host::{Host, Stdin};
 use super::inputs::{self, Input};
 use super::progress::{Meter, Progress, Screen};
 use super::watchdog::Watchdog;
-use crate::report::{Look, Role};
+use crate::report::{Exit, Look, Role};
 use crate::text::clean_lines;
 use file::NewFile;
 use ownership::Purpose;
@@ -48,6 +47,8 @@ pub(crate) struct Console<'a> {
     /// The program that embeds this one, if any.
     pub(crate) host: Option<Host>,
     pub(crate) meter: Arc<Meter>,
+    /// The `[[history]]` entries of `tribunal.toml`, if the command takes them.
+    pub(crate) rules: Vec<tribunal_pipeline::Rule>,
     pub(crate) stdout: &'a mut dyn Terminal,
     pub(crate) stderr: &'a mut dyn Terminal,
 }

@@ -5,79 +5,10 @@ use clap::error::ErrorKind;
 use clap::{Arg, Command};
 use std::ffi::OsStr;
 use std::path::Path;
-use tribunal_checker::history::History;
 use tribunal_checker::spec::SpecKind;
-use tribunal_checker::spec::named::Definition;
-use tribunal_formats::ReadOptions;
+pub(crate) use tribunal_pipeline::read::{DataType, Listed};
 #[cfg(feature = "scripts")]
 use tribunal_scripts::Script;
-
-/// The data type that histories are checked as.
-#[derive(Clone, Debug)]
-pub(crate) enum DataType {
-    /// A type that tribunal knows.
-    BuiltIn(SpecKind),
-    /// One that a file defines.
-    #[cfg(feature = "scripts")]
-    Defined {
-        script: Script,
-        #[expect(dead_code, reason = "runs are told apart by what is printed of their options")]
-        source: String,
-    },
-}
-
-impl DataType {
-    /// Its entry in the list of data types.
-    pub(crate) fn kind(&self) -> SpecKind {
-        match self {
-            Self::BuiltIn(kind) => *kind,
-            #[cfg(feature = "scripts")]
-            Self::Defined { .. } => SpecKind::Custom,
-        }
-    }
-
-    /// How its calls are read, if a file defines it and declares them.
-    pub(crate) fn declared(&self) -> Option<&'static Definition> {
-        match self {
-            Self::BuiltIn(_) => None,
-            #[cfg(feature = "scripts")]
-            Self::Defined { script, .. } => script.declared(),
-        }
-    }
-
-    /// Lets the readers take every history for one of this type.
-    pub(crate) fn ask_for(&self, options: &mut ReadOptions) {
-        let name = self.kind().name();
-        options.spec = Some(name.into());
-        options.types.extend(self.declared().map(|declared| (name.to_owned(), declared)));
-    }
-
-    /// Attaches the meaning of the calls to the history.
-    pub(crate) fn give(&self, history: History) -> History {
-        match self.instance() {
-            Some(of) => history.with_type(of),
-            None => history,
-        }
-    }
-
-    /// The meaning of the calls for one history, if a file defines it.
-    pub(crate) fn instance(&self) -> Option<std::sync::Arc<dyn tribunal_checker::history::CustomType>> {
-        match self {
-            Self::BuiltIn(_) => None,
-            #[cfg(feature = "scripts")]
-            Self::Defined { script, .. } => Some(script.for_history()),
-        }
-    }
-}
-
-/// A definition that can apply to histories without `--spec`.
-#[derive(Clone, Debug)]
-pub(crate) struct Listed {
-    /// The name of its file without the ending. A header may name it so.
-    pub(crate) stem: String,
-    pub(crate) path: String,
-    pub(crate) of: DataType,
-}
 
 /// Files that define a data type and declare its calls.
 #[derive(Clone)]

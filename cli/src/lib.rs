@@ -12,8 +12,6 @@ mod config;
 mod console;
 mod data_type;
 mod desk;
-mod doubts;
-mod exit;
 mod host;
 mod inputs;
 mod memory;
@@ -32,13 +30,12 @@ use clap::error::{ContextKind, ContextValue, ErrorKind as Misuse};
 use clap::{CommandFactory, Parser};
 use commands::Command;
 use console::Console;
-use exit::Exit;
+use report::Exit;
 use std::ffi::OsString;
 use std::io::{self, ErrorKind, Read};
-use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::{Path, PathBuf};
 use tribunal_explain::text;
-use tribunal_pipeline::{coverage, signs, substance};
+use tribunal_pipeline::caught;
 use tribunal_report as report;
 
 /// Checks recorded histories for linearizability and other consistency models, and shows what is wrong.
@@ -106,11 +103,19 @@ pub fn run<A: Into<OsString> + Clone>(
     stdout: &mut dyn Terminal,
     stderr: &mut dyn Terminal,
 ) -> i32 {
-    let mut console =
-        Console { stdin: Some(Box::new(stdin)), host: None, meter: Default::default(), stdout, stderr };
+    let mut console = Console {
+        stdin: Some(Box::new(stdin)),
+        host: None,
+        meter: Default::default(),
+        rules: Vec::new(),
+        stdout,
+        stderr,
+    };
     let args = args.into_iter().map(Into::into).collect();
-    let result = config::with_config(args, Cli::command)
-        .and_then(|args| execute(Cli::try_parse_from(args), &mut console));
+    let result = config::with_config(args, Cli::command).and_then(|(args, rules)| {
+        console.rules = rules;
+        execute(Cli::try_parse_from(args), &mut console)
+    });
     conclude(result, &mut console)
 }
 
@@ -141,6 +146,7 @@ impl Host {
             stdin: Some(Box::new(stdin)),
             host: Some(self),
             meter: Default::default(),
+            rules: Vec::new(),
             stdout,
             stderr,
         };
@@ -171,15 +177,6 @@ fn conclude(result: Result<Exit, Failure>, console: &mut Console<'_>) -> i32 {
         Err(Failure::Usage(message)) => console.complain(&message),
     };
     exit as i32
-}
-
-/// Runs some work, and turns a panic into an error message.
-fn caught<T>(work: impl FnOnce() -> T) -> Result<T, String> {
-    catch_unwind(AssertUnwindSafe(work)).map_err(|panic| {
-        let what = panic.downcast_ref::<String>().map(String::as_str);
-        let what = what.or_else(|| panic.downcast_ref::<&str>().copied()).unwrap_or("a panic");
-        format!("a fault in tribunal itself, please report it: {what}")
-    })
 }
 
 /// Help and version on standard output, anything else on standard error.

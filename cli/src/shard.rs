@@ -26,7 +26,7 @@ impl Shard {
 
 /// FNV-1a, its bits mixed once more (the finaliser of MurmurHash3), so that names that differ in one digit spread evenly. Part of the
 /// interface: jobs of different versions must agree.
-fn spread(name: &str) -> u64 {
+pub(crate) fn spread(name: &str) -> u64 {
     let fnv = |hash: u64, byte: u8| (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3);
     let mut hash = name.bytes().fold(0xcbf2_9ce4_8422_2325, fnv);
     for factor in [0xff51_afd7_ed55_8ccd, 0xc4ce_b9fe_1a85_ec53] {

@@ -5,10 +5,9 @@
 //! resident memory, a few dozen times a second; on too much memory it ends whatever is running then, so that the verdict
 //! is `unknown` and not a kill by the operating system. A second signal ends the process at once.
 
-use super::exit::Exit;
 use super::progress::Meter;
 use super::{memory, process};
-use crate::report::{Look, Role};
+use crate::report::{Exit, Look, Role};
 use std::io::{IsTerminal, stderr};
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError, Weak};

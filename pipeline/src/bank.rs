@@ -5,7 +5,7 @@ use tribunal_checker::history::{
 };
 
 /// Whether a history is that of one bank.
-pub fn is_one(history: &History) -> bool {
+pub(super) fn is_one(history: &History) -> bool {
     history.key_count() == 1 && history.has(Function::Transfer)
 }
 

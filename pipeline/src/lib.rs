@@ -1,8 +1,53 @@
-//! What a verdict means, beyond the answer of the engine.
+//! From a history to its report. The program, the library and the bindings all go through here, so they give the same answer.
+//!
+//! | stage | does |
+//! | --- | --- |
+//! | [`read`] | applies the user's options to what a parser found |
+//! | `decide` | asks the engine |
+//! | `qualify` | finds verdicts that rest on a guess, and passes that prove nothing |
+//! | `explain` | finds a small counterexample, and how much else is wrong |
+//! | `conclude` | compares the results with what the user requires, and makes a [`HistoryReport`] |
+//!
+//! A [`Pipeline`] has the settings, and `stages.rs` runs the stages in their order. Nothing here prints or handles signals: a caller
+//! that watches over the work does so as a [`Supervisor`].
+//!
+//! This crate is internal, and has no stable API.
 #![doc(hidden)]
 
-pub mod bank;
-pub mod clocked;
-pub mod coverage;
-pub mod signs;
-pub mod substance;
+mod bank;
+mod clocked;
+mod conclude;
+mod decide;
+mod explain;
+mod pipeline;
+mod profile;
+mod qualify;
+pub mod read;
+mod remarks;
+mod report;
+mod stages;
+mod supervisor;
+
+pub use clocked::clocked;
+pub use conclude::{Requirements, conclusion};
+#[cfg(feature = "formats")]
+pub use decide::unreadable;
+pub use decide::{error, fill, unfinished, unreported};
+#[cfg(feature = "formats")]
+pub use explain::attach_lines;
+pub use explain::{Violation, signs};
+pub use pipeline::{Case, Detail, Pipeline, Question, Rule};
+pub use qualify::{coverage, substance};
+pub use report::{HistoryReport, INLINE, carried_by_default};
+pub use supervisor::{Guard, Supervisor, Task};
+
+use std::panic::{AssertUnwindSafe, catch_unwind};
+
+/// Runs some work, and turns a panic into an error message.
+pub fn caught<T>(work: impl FnOnce() -> T) -> Result<T, String> {
+    catch_unwind(AssertUnwindSafe(work)).map_err(|panic| {
+        let what = panic.downcast_ref::<String>().map(String::as_str);
+        let what = what.or_else(|| panic.downcast_ref::<&str>().copied()).unwrap_or("a panic");
+        format!("a fault in tribunal itself, please report it: {what}")
+    })
+}

@@ -4,7 +4,7 @@ use super::finding::Finding;
 use super::human;
 use super::look::Look;
 use super::record::{Kind, Record, Shown};
-use super::{NOTHING, Outcome, ReportFormat, VACUOUS};
+use super::{Exit, NOTHING, Outcome, Problem, ReportFormat, VACUOUS};
 use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
 use std::collections::BTreeMap;
@@ -13,9 +13,13 @@ use tribunal_history::history::History;
 /// How text in files looks: no terminal, no colours.
 const LOOK: Look = Look { color: false, unicode: true, width: 100 };
 
+/// The verdict of a case that has a [`Problem`].
+pub(crate) const NO_PASS: &str = "no pass";
+
 /// How a test case ended.
-#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize, Debug)]
+#[derive(Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, Debug)]
 pub(crate) enum Status {
+    #[default]
     Passed,
     /// A violation, a refuted certificate.
     Failed,
@@ -28,7 +32,7 @@ pub(crate) enum Status {
 }
 
 /// A history and a model, as a test case.
-#[derive(Clone, Serialize, Deserialize, Debug)]
+#[derive(Clone, Default, Serialize, Deserialize, Debug)]
 pub struct Case {
     /// `PATH` or `PATH#NAME`.
     pub(crate) history: String,
@@ -70,6 +74,7 @@ impl Case {
         let status = match record.verdict {
             Kind::Consistent if record.vacuous => Status::Skipped,
             Kind::Consistent => Status::Passed,
+            Kind::Violated if record.known.is_some() => Status::Skipped,
             Kind::Violated => Status::Failed,
             Kind::Unknown if unknown_passes => Status::Skipped,
             Kind::Inapplicable if nothing => Status::Skipped,
@@ -92,13 +97,14 @@ impl Case {
             verdict: match record.verdict {
                 Kind::Inapplicable if nothing => human::told(NOTHING),
                 Kind::Consistent if record.vacuous => "vacuous",
+                Kind::Violated if record.known.is_some() => "known violation",
                 verdict => verdict.word(),
             }
             .into(),
             message: message(record),
             bound: record.bound(),
-            details: record.picture().unwrap_or_default(),
-            notes: record.notes.clone(),
+            details: record.picture().filter(|_| record.known.is_none()).unwrap_or_default(),
+            notes: record.notes.iter().map(ToString::to_string).collect(),
             line: record.error.as_ref().map_or_else(|| record.explanation.as_ref()?.line, |error| error.line),
             column: record.error.as_ref().and_then(|error| error.column),
             seconds: record.elapsed_ms.max(0.0) / 1e3,
@@ -108,6 +114,36 @@ impl Case {
             provenance: record.explanation.iter().flat_map(|shown| shown.provenance.clone()).collect(),
             options: None,
         }
+        .with_problems(&record.problems)
+    }
+
+    /// The case that stands for a whole run, whose exit code no other case explains.
+    #[cfg(feature = "verdict")]
+    pub(crate) fn of_run(reason: &str) -> Self {
+        Self {
+            model: "all histories".into(),
+            history: "tribunal".into(),
+            status: Status::Errored,
+            verdict: NO_PASS.into(),
+            message: reason.into(),
+            ..Self::default()
+        }
+    }
+
+    fn fails(&self) -> bool {
+        matches!(self.status, Status::Failed | Status::Errored)
+    }
+
+    fn with_problems(mut self, problems: &[Problem]) -> Self {
+        let Some(exit) = problems.iter().map(|problem| Exit::of(problem.kind)).min() else { return self };
+        let message = Vec::from_iter(problems.iter().map(|problem| &*problem.message)).join("; ");
+
+        if self.fails() {
+            self.notes.push(format!("{NO_PASS}: {message}"));
+            return self;
+        }
+        let status = if exit == Exit::Violated { Status::Failed } else { Status::Errored };
+        Self { status, verdict: NO_PASS.into(), message, ..self }
     }
 
     /// The case of an outcome of this run: with the picture, and the line to look at.
@@ -148,6 +184,9 @@ fn provenance(history: &History) -> BTreeMap<String, String> {
 /// What is wrong, in one line.
 fn message(record: &Record) -> String {
     let summary = record.summary.as_deref().unwrap_or_default();
+    if let Some(reason) = &record.known {
+        return format!("known violation ({reason}): {summary}");
+    }
     match (record.verdict, &record.error) {
         (Kind::Consistent, _) if record.vacuous => VACUOUS.to_owned(),
         (Kind::Consistent, _) => String::new(),

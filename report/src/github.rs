@@ -63,8 +63,8 @@ impl Annotations {
         kept.pop().map_or_else(String::new, |least| least.line)
     }
 
-    /// The annotations, and the last line.
-    pub(crate) fn finish(mut self) -> String {
+    /// The annotations, and the last line. `conclusion` explains an exit code that no verdict does.
+    pub(crate) fn finish(mut self, conclusion: Option<&str>) -> String {
         let mut text = String::new();
         for kept in [&mut self.errors, &mut self.warnings] {
             kept.sort_by_rank_of(|annotation| annotation.rank);
@@ -77,6 +77,9 @@ impl Annotations {
                 count(all, "verdict")
             );
             let _ = writeln!(text, "::notice title=tribunal::{}", data(&more));
+        }
+        if let Some(conclusion) = conclusion {
+            let _ = writeln!(text, "::error title=tribunal%3A no pass::{}", data(conclusion));
         }
         let _ = writeln!(text, "tribunal: {} of {} verdicts are good", self.passed, self.seen);
         text

@@ -26,7 +26,7 @@ mod timeline;
 pub use single::page;
 pub use svg::svg;
 
-use super::case::{Case, Status};
+use super::case::{Case, NO_PASS, Status};
 use super::human;
 use super::notation::{count, grouped};
 use super::{Outcome, Totals};
@@ -172,8 +172,8 @@ impl Page {
         self.sections.iter().enumerate().map(article).collect()
     }
 
-    /// The document.
-    pub(crate) fn finish(mut self, totals: &Totals) -> String {
+    /// The document. `conclusion` explains an exit code that no verdict does.
+    pub(crate) fn finish(mut self, totals: &Totals, conclusion: Option<&str>) -> String {
         self.settle();
         let several = self.seen > 1;
         let mut articles = self.articles();
@@ -205,6 +205,7 @@ impl Page {
         document(
             &title,
             &html! {
+                @if let Some(conclusion) = conclusion { p .sentence { span .word.small.bad { (NO_PASS) } " " (conclusion) "." } }
                 @if let Some(index) = index { (index) }
                 @for article in articles.iter().flatten() { (PreEscaped(article)) }
             },
@@ -284,6 +285,9 @@ fn article(section: &Section, several: bool) -> Markup {
                 @if let Some(case) = section.cases.iter().max_by_key(|case| case.facts.len()) {
                     p .facts { @for (what, value) in &case.facts { " " span { b { (value.parse().map_or_else(|_| value.clone(), rows::grouped)) } " " (unit(what, value)) } } }
                 }
+            }
+            @if let Some(case) = section.cases.iter().find(|case| case.verdict == NO_PASS) {
+                p .sentence { (shortened(&case.message, 600)) "." }
             }
             // A profile's picture says in one look what its table says in twenty rows.
             @if section.profile.is_some() {
@@ -399,6 +403,7 @@ fn gist(section: &Section) -> String {
 fn told(totals: &Totals) -> String {
     let kinds = [
         (totals.violated, "violated"),
+        (totals.known, "violated as expected"),
         (totals.errors, "in error"),
         (totals.unknown, "unknown"),
         (totals.consistent, "consistent"),

@@ -6,16 +6,13 @@ use super::notation::{clip, count, grouped, words};
 use super::record::Named;
 use super::record::{Kind, Record};
 use super::timeline::{draw, figure};
-use super::{Answer, Explanation, NOTHING, Outcome, Totals, VACUOUS};
+use super::{Answer, Explanation, NOTHING, Note, Outcome, Problem, Totals, VACUOUS};
 use crate::text::{clean, clean_lines};
 use tribunal_explain::Labelling;
 use tribunal_explain::State;
 use tribunal_history::history::{History, OpId};
 use tribunal_history::model::Model;
 use tribunal_protocols::diagram::Diagram;
-
-/// How the note begins that says which other data types fit. It stands right below the verdict.
-pub const GUESSED: &str = "the data type was guessed to be ";
 
 /// The results of one history.
 pub(crate) fn outcomes(outcomes: &[&Outcome], history: Option<&History>, look: &Look, walks: bool) -> String {
@@ -43,7 +40,7 @@ pub(crate) fn outcomes(outcomes: &[&Outcome], history: Option<&History>, look: &
         text.push_str(&format!("\n{}\n", figure::draw(&Diagram::of(log, &[]), look)));
     }
     text.push_str(&notes(outcomes.iter().copied(), history, look));
-    text
+    text + &problems(outcomes.iter().flat_map(|outcome| &outcome.problems), look)
 }
 
 /// The results of one history, from the results of another run.
@@ -59,7 +56,7 @@ pub(crate) fn records(records: &[&Record], look: &Look) -> String {
         }
     }
     text.push_str(&told_once(records.iter().flat_map(|record| record.notes.iter().cloned()), look));
-    text
+    text + &problems(records.iter().flat_map(|record| &record.problems), look)
 }
 
 /// A picture that another run drew. Its drawing is left out if it is too wide for this terminal.
@@ -84,22 +81,43 @@ pub(crate) fn notes<'a>(
 ) -> String {
     let labels = outcomes.clone().filter_map(|outcome| labels(outcome, history?));
     let notes = outcomes.flat_map(|outcome| outcome.notes.iter().cloned());
-    told_once(labels.chain(notes), look)
+    told_once(labels.map(Note::Info).chain(notes), look)
 }
 
 /// Each note once.
-fn told_once(notes: impl Iterator<Item = String>, look: &Look) -> String {
-    let mut told: Vec<String> = Vec::new();
+fn told_once(notes: impl Iterator<Item = Note>, look: &Look) -> String {
+    let mut told: Vec<Note> = Vec::new();
     for note in notes {
-        if !told.contains(&note) && !note.starts_with(GUESSED) {
+        // A guess stands right below its verdict.
+        if !told.contains(&note) && !matches!(note, Note::GuessedType(_)) {
             told.push(note);
         }
     }
-    let shown = |note: &String| match note.starts_with("warning: ") {
-        true => paragraph(&clean(note), "  ", look, Role::Doubt),
-        false => paragraph(&format!("note: {}", clean(note)), "  ", look, Role::Faint),
+    let shown = |note: &Note| match note.is_warning() {
+        true => paragraph(&clean(&note.to_string()), "  ", look, Role::Doubt),
+        false => paragraph(&clean(&format!("note: {note}")), "  ", look, Role::Faint),
     };
     told.iter().map(shown).collect()
+}
+
+/// The problems of a history, each once.
+pub(crate) fn problems<'a>(problems: impl Iterator<Item = &'a Problem>, look: &Look) -> String {
+    let mut shown: Vec<&Problem> = Vec::new();
+    let mut text = String::new();
+
+    for problem in problems {
+        if !shown.contains(&problem) {
+            shown.push(problem);
+            text += &paragraph(&format!("no pass: {}", clean(&problem.message)), "  ", look, Role::Bad);
+        }
+    }
+    text
+}
+
+/// The line about a violation that the user expects, if it is one.
+pub(crate) fn known(record: &Record, look: &Look) -> String {
+    let Some(reason) = &record.known else { return String::new() };
+    paragraph(&clean(&format!("known violation of {}: {reason}", record.model)), "  ", look, Role::Doubt)
 }
 
 /// Whether it is properly labelled, if that was asked.
@@ -120,6 +138,7 @@ pub(crate) fn totals(totals: &Totals, named: &Named, look: &Look) -> String {
         (totals.consistent, "consistent", Role::Good),
         (totals.vacuous, "vacuous", Role::Doubt),
         (totals.violated, "violated", Role::Bad),
+        (totals.known, "violated as expected", Role::Doubt),
         (totals.unknown, "unknown", Role::Doubt),
         (totals.inapplicable, "inapplicable", Role::Faint),
         (totals.errors, "in error", Role::Bad),
@@ -173,9 +192,15 @@ fn verdict(record: &Record, look: &Look) -> String {
             format!("{name}: {model}: {}{}", look.paint(role, &verdict), facts(&verdict))
         }
         Kind::Violated => {
-            let guess = record.notes.iter().filter(|note| note.starts_with(GUESSED));
-            let guess: String = guess.map(|note| paragraph(&clean(note), "  ", look, Role::Doubt)).collect();
-            format!("{name}: {model}: {}{}{guess}", look.paint(Role::Bad, "VIOLATED"), facts("VIOLATED"))
+            let guess = record.notes.iter().filter(|note| matches!(note, Note::GuessedType(_)));
+            let guess: String =
+                guess.map(|note| paragraph(&clean(&note.to_string()), "  ", look, Role::Doubt)).collect();
+            let known = known(record, look);
+            format!(
+                "{name}: {model}: {}{}{known}{guess}",
+                look.paint(Role::Bad, "VIOLATED"),
+                facts("VIOLATED")
+            )
         }
         Kind::Unknown => {
             let (unknown, why) = (look.paint(Role::Doubt, "UNKNOWN"), why());

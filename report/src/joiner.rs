@@ -7,7 +7,9 @@ use super::github::Annotations;
 use super::html::{Page, Section};
 use super::piece::{Piece, Renderer};
 use super::record::{Carried, Kind, Named, Record};
-use super::{Look, Outcome, ReportFormat, Totals, github, human, json, junit, markdown, profile};
+#[cfg(feature = "verdict")]
+use super::{Look, junit};
+use super::{Outcome, Problem, ReportFormat, Tally, Totals, github, human, json, markdown, profile};
 #[cfg(feature = "check")]
 use crate::text::clean_lines;
 use tribunal_explain::Overview;
@@ -17,9 +19,10 @@ impl Renderer {
     /// The results of one history, one for each model, with their certificates as `certificates` says.
     /// `history` is absent where it could not be read.
     #[cfg_attr(
-        not(feature = "check"),
+        all(feature = "verdict", not(feature = "check")),
         expect(clippy::only_used_in_recursion, reason = "only the page has an overview")
     )]
+    #[cfg_attr(not(feature = "verdict"), expect(unused_variables, reason = "only the page has an overview"))]
     pub fn render(
         &self,
         outcomes: &[Outcome],
@@ -33,13 +36,19 @@ impl Renderer {
                 Some(history) if outcomes.iter().any(|outcome| outcome.standing.is_some()) => {
                     let mut text = profile::human(outcomes, history, &self.look, self.quiet);
                     text.extend(self.walks.then(|| profile::counterexample(outcomes, history, &self.look)));
+                    text.extend(
+                        outcomes.iter().map(|outcome| human::known(&Record::of(outcome), &self.look)),
+                    );
+                    text +=
+                        &human::problems(outcomes.iter().flat_map(|outcome| &outcome.problems), &self.look);
                     vec![Piece::Text(text)]
                 }
                 _ => {
-                    let told = outcomes.iter().filter(|outcome| self.tells(outcome.verdict()));
+                    let told =
+                        outcomes.iter().filter(|outcome| self.tells(outcome.verdict(), &outcome.problems));
                     let told: Vec<&Outcome> = told.collect();
-                    let grave =
-                        gravest(outcomes.iter().map(|outcome| (outcome.answer.kind(), &outcome.history)));
+                    let news = outcomes.iter().filter(|outcome| outcome.known.is_none());
+                    let grave = gravest(news.map(|outcome| (outcome.answer.kind(), &outcome.history)));
                     vec![Piece::Told(human::outcomes(&told, history, &self.look, self.walks), grave)]
                 }
             },
@@ -49,6 +58,9 @@ impl Renderer {
             ReportFormat::Junit | ReportFormat::Github | ReportFormat::Markdown => each(&|outcome| {
                 Piece::Case(Box::new(Case::of_outcome(outcome, history, self.format, self.unknown_passes)))
             }),
+            #[cfg(not(feature = "verdict"))]
+            ReportFormat::Whole => unreachable!("only the program asks for this format"),
+            #[cfg(feature = "verdict")]
             ReportFormat::Whole => {
                 // The program that shows the text can display all characters, whatever the locale of this process.
                 let look = Look { color: false, unicode: true, ..self.look };
@@ -75,8 +87,10 @@ impl Renderer {
         match self.format {
             ReportFormat::Human => {
                 let records = || results.iter().map(|result| &result.0);
-                let told: Vec<&Record> = records().filter(|record| self.tells(record.verdict())).collect();
-                let grave = gravest(records().map(|record| (record.verdict, &record.history)));
+                let told: Vec<&Record> =
+                    records().filter(|record| self.tells(record.verdict(), &record.problems)).collect();
+                let news = records().filter(|record| record.known.is_none());
+                let grave = gravest(news.map(|record| (record.verdict, &record.history)));
                 vec![Piece::Told(human::records(&told, &self.look), grave)]
             }
             ReportFormat::Json | ReportFormat::Jsonl | ReportFormat::Whole => {
@@ -91,8 +105,8 @@ impl Renderer {
     }
 
     /// Whether a verdict is reported.
-    fn tells(&self, verdict: (Kind, bool)) -> bool {
-        !self.quiet || verdict != (Kind::Consistent, false)
+    fn tells(&self, verdict: (Kind, bool), problems: &[Problem]) -> bool {
+        !self.quiet || !problems.is_empty() || verdict != (Kind::Consistent, false)
     }
 
     /// A result as a JSON object, whatever the format: the content of a certificate's file.
@@ -166,19 +180,44 @@ impl Joiner {
         }
     }
 
-    /// The text after the last result.
+    /// The text after the last result, where each result that fails says so itself.
     pub fn end(&mut self, totals: &Totals) -> String {
+        self.end_with(totals, None)
+    }
+
+    /// The text after the last result of a check. Unless the exit code is 0, the report fails too and says why.
+    pub fn conclude(&mut self, tally: &Tally) -> String {
+        let passes = self.renderer.unknown_passes;
+        let conclusion =
+            tally.reason(passes).map(|reason| format!("Exit code {}: {reason}", tally.exit(passes) as u8));
+        self.end_with(&tally.totals, conclusion.as_deref())
+    }
+
+    fn end_with(&mut self, totals: &Totals, conclusion: Option<&str>) -> String {
         match self.renderer.format {
             ReportFormat::Json if self.first => "[]\n".into(),
             ReportFormat::Json => "]\n".into(),
             ReportFormat::Jsonl | ReportFormat::Whole => String::new(),
             ReportFormat::Human if self.renderer.quiet && self.named.kind.is_none() => String::new(),
             ReportFormat::Human => github::plain(&human::totals(totals, &self.named, &self.renderer.look)),
-            ReportFormat::Junit => junit::document(&self.cases),
-            ReportFormat::Markdown => markdown::document(&self.cases),
+            #[cfg(not(feature = "verdict"))]
+            ReportFormat::Junit => unreachable!("only the program asks for this format"),
+            #[cfg(feature = "verdict")]
+            ReportFormat::Junit => {
+                let is_explained = self.cases.iter().any(|case| case.verdict == super::case::NO_PASS);
+                self.cases.extend(conclusion.filter(|_| !is_explained).map(Case::of_run));
+                junit::document(&self.cases)
+            }
+            ReportFormat::Markdown => {
+                let conclusion = conclusion.map_or_else(String::new, |text| format!("**{text}.**\n\n"));
+                // It stands below the heading.
+                markdown::document(&self.cases).replacen("\n\n", &format!("\n\n{conclusion}"), 1)
+            }
             #[cfg(feature = "check")]
-            ReportFormat::Html => clean_lines(&std::mem::take(&mut self.page).finish(totals)).into_owned(),
-            ReportFormat::Github => std::mem::take(&mut self.annotations).finish(),
+            ReportFormat::Html => {
+                clean_lines(&std::mem::take(&mut self.page).finish(totals, conclusion)).into_owned()
+            }
+            ReportFormat::Github => std::mem::take(&mut self.annotations).finish(conclusion),
         }
     }
 }

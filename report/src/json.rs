@@ -1,6 +1,7 @@
 //! Results for programs: one JSON object for each history and model. `docs/schema/result.schema.json` describes them.
 
 mod claims;
+#[cfg(feature = "verdict")]
 pub(crate) mod whole;
 
 use super::record::Carried;

@@ -1,9 +1,8 @@
 //! Results for people and for programs, with one file for each output format. Reports draw what they are given, and check nothing.
 //!
 //! This crate is internal, and has no stable API.
-#![doc(hidden)]
+#![expect(missing_docs, reason = "the few types that `tribunal` exports are documented")]
 
-// The text diagram, which assertions print too.
 mod crashes;
 mod cycle;
 mod look;
@@ -15,50 +14,41 @@ pub use timeline::draw;
 pub use tribunal_explain::Explanation;
 use tribunal_explain::{self as explain, notation, text};
 
-#[cfg(feature = "verdict")]
 mod case;
-#[cfg(feature = "verdict")]
+mod exit;
 mod finding;
-#[cfg(feature = "verdict")]
 mod github;
-#[cfg(feature = "verdict")]
 mod human;
-#[cfg(feature = "verdict")]
 mod joiner;
-#[cfg(feature = "verdict")]
 mod json;
 #[cfg(feature = "verdict")]
 mod junit;
-#[cfg(feature = "verdict")]
 mod lattice;
-#[cfg(feature = "verdict")]
 mod levels;
-#[cfg(feature = "verdict")]
 mod markdown;
-#[cfg(feature = "verdict")]
 mod nemesis;
-#[cfg(feature = "verdict")]
+mod note;
 mod outcome;
-#[cfg(feature = "verdict")]
 mod piece;
-#[cfg(feature = "verdict")]
+mod problem;
 mod profile;
-#[cfg(feature = "verdict")]
 mod record;
-#[cfg(feature = "verdict")]
 mod script;
 
-#[cfg(feature = "verdict")]
 pub use {
+    exit::{Exit, Tally},
     github::plain,
-    human::{GUESSED, picture},
+    human::picture,
     joiner::Joiner,
     lattice::{Lines, draw as draw_lattice},
     look::{Color, color, colors_wanted},
     notation::{count, short, who},
+    note::{Mistake, Note},
     outcome::{Answer, NOTHING, Outcome, ReportFormat, Size, Standing, Totals, VACUOUS},
     piece::{Piece, Renderer},
+    problem::{Problem, ProblemKind},
     record::{Carried, Kind, Record},
+    tribunal_history::remark::Remark,
 };
 
 #[cfg(feature = "check")]

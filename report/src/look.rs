@@ -1,12 +1,10 @@
 //! How text for people may look: colours, characters, width.
 
-#[cfg(feature = "verdict")]
 mod terminal;
 
 pub(crate) use crate::text::width as plain_width;
 #[cfg(feature = "verdict")]
 use anstyle::{AnsiColor, Style};
-#[cfg(feature = "verdict")]
 pub use terminal::{Color, color, colors_wanted};
 
 /// How text for people may look.

@@ -1,6 +1,6 @@
 //! The result of one check as reports see it, and the totals of a run.
 
-use crate::Explanation;
+use crate::{Explanation, Note, Problem};
 use serde::{Deserialize, Serialize};
 use std::time::Duration;
 use tribunal_explain::{Labelling, Missing};
@@ -28,7 +28,11 @@ pub struct Outcome {
     pub explanation: Option<Explanation>,
     /// Further violations, drawn as text.
     pub examples: Vec<String>,
-    pub notes: Vec<String>,
+    pub notes: Vec<Note>,
+    /// Why it is no pass, whatever the verdict.
+    pub problems: Vec<Problem>,
+    /// For a violation that the user expects: the reason.
+    pub known: Option<String>,
     /// weak, release, entry: whether it is properly labelled.
     pub labelling: Option<Labelling>,
     /// k-atomic, delta-atomic: the least bound.
@@ -42,6 +46,7 @@ pub struct Outcome {
     /// How the times of the history were written.
     pub clock: Clock,
     /// The text of the input, if it can be read again.
+    #[cfg(feature = "verdict")]
     pub lines: Option<std::sync::Arc<tribunal_formats::Lines>>,
     /// The options of the command line that the verdict depends on.
     pub options: Vec<String>,
@@ -76,12 +81,15 @@ impl Outcome {
             explanation: None,
             examples: Vec::new(),
             notes: Vec::new(),
+            problems: Vec::new(),
+            known: None,
             labelling: None,
             staleness: None,
             missing: Vec::new(),
             settle: 0,
             standing: None,
             clock: Clock::Integers,
+            #[cfg(feature = "verdict")]
             lines: None,
             options: Vec::new(),
         }
@@ -156,6 +164,9 @@ pub struct Totals {
     /// Consistent, but no result could have been wrong.
     pub(crate) vacuous: usize,
     pub violated: usize,
+    /// Violated as the user expects. These do not count as violated.
+    #[serde(default)]
+    pub(crate) known: usize,
     pub unknown: usize,
     pub(crate) inapplicable: usize,
     pub errors: usize,
@@ -184,6 +195,7 @@ impl Totals {
         self.consistent += other.consistent;
         self.vacuous += other.vacuous;
         self.violated += other.violated;
+        self.known += other.known;
         self.unknown += other.unknown;
         self.inapplicable += other.inapplicable;
         self.errors += other.errors;
@@ -191,7 +203,8 @@ impl Totals {
 }
 
 /// An output format of results.
-#[derive(clap::ValueEnum, Clone, Copy, PartialEq, Eq, Debug)]
+#[cfg_attr(feature = "verdict", derive(clap::ValueEnum))]
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ReportFormat {
     /// For people: verdicts, and a diagram of each violation
     Human,
@@ -209,7 +222,7 @@ pub enum ReportFormat {
     #[cfg(feature = "check")]
     Html,
     /// For programs that have this one inside, and show results themselves: see `report/whole.rs`
-    #[value(hide = true)]
+    #[cfg_attr(feature = "verdict", value(hide = true))]
     Whole,
 }
 

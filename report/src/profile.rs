@@ -59,6 +59,9 @@ fn heading(outcomes: &[Outcome], look: &Look) -> String {
         explanation: None,
         answer: Answer::Unknown { reason: "", progress: String::new() },
         elapsed: outcomes.iter().map(|outcome| outcome.elapsed).sum::<Duration>(),
+        problems: Vec::new(),
+        known: None,
+        #[cfg(feature = "verdict")]
         lines: None,
         options: Vec::new(),
         ..outcomes[0]

@@ -2,7 +2,7 @@
 //! read from the results of another.
 
 pub use super::outcome::Kind;
-use super::{Answer, NOTHING, Outcome, VACUOUS};
+use super::{Answer, NOTHING, Note, Outcome, Problem, VACUOUS};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use tribunal_explain::{Labelling, Missing};
@@ -36,7 +36,7 @@ pub struct Record {
     pub(crate) because: Option<String>,
     /// In a profile: it holds, and no model that implies it does.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub(crate) strongest: bool,
+    pub strongest: bool,
     /// In a profile: it breaks, and no model that it implies does.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub(crate) weakest: bool,
@@ -67,8 +67,14 @@ pub struct Record {
     /// Two operations that conflict and are not ordered.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) race: Option<[u32; 2]>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty", deserialize_with = "crate::note::stored")]
+    pub(crate) notes: Vec<Note>,
+    /// Why it is no pass, whatever the verdict.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub(crate) notes: Vec<String>,
+    pub problems: Vec<Problem>,
+    /// For a violation that the user expects: the reason.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) known: Option<String>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) error: Option<Fault>,
     /// Only in a result that was read.
@@ -155,8 +161,13 @@ impl Record {
         (self.verdict, self.vacuous)
     }
 
+    /// Whether the check covered something that could have been wrong, even if it reached no verdict.
+    pub fn is_telling(&self) -> bool {
+        matches!(self.verdict, Kind::Consistent | Kind::Violated | Kind::Unknown) && !self.vacuous
+    }
+
     /// What an outcome says.
-    pub(crate) fn of(outcome: &Outcome) -> Self {
+    pub fn of(outcome: &Outcome) -> Self {
         let error = match &outcome.answer {
             Answer::Error { message, line, column } => Some(Fault {
                 message: message.clone(),
@@ -210,6 +221,8 @@ impl Record {
                 _ => None,
             },
             notes: outcome.notes.clone(),
+            problems: outcome.problems.clone(),
+            known: outcome.known.clone(),
             error,
             explanation: None,
         }

@@ -14,7 +14,6 @@
 
 mod arrows;
 mod canvas;
-#[cfg(feature = "verdict")]
 pub(crate) mod figure;
 mod layout;
 

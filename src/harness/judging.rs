@@ -166,7 +166,7 @@ impl Trial {
             (Verdict::Consistent(_), Some(judged)) => census.telling = Some(judged.telling()),
             _ => {}
         }
-        let mut lacking = self.require.lacking(&census);
+        let mut lacking = self.require.for_model(model).lacking(&census);
         if let Some(judged) =
             registers.as_ref().filter(|judged| judged.judgement.vacuous && !calls.is_empty())
             && self.require.telling > 0

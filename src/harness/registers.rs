@@ -6,15 +6,16 @@ use super::calls::Calls;
 use super::finding::Finding;
 use super::message;
 use super::trial::Trial;
-use crate::checker::engine::{self, built_in_history, register_history_after, register_kind};
+use crate::checker::engine::{built_in_history, register_history_after, register_kind};
 use crate::checker::history::MicroOp;
 use crate::{
-    CallError, Function, History, Judgement, Model, OpId, Options, Outcome, Refutation, SequentialSpec,
-    SpecKind, Value,
+    CallError, Function, History, Judgement, Model, OpId, Outcome, Refutation, SequentialSpec, SpecKind,
+    Value,
 };
 use std::borrow::Cow;
 use std::collections::HashSet;
-use tribunal_explain::make::{explain, in_own_words, settled, smallest};
+use tribunal_explain::make::{in_own_words, settled};
+use tribunal_pipeline::{Task, Violation};
 
 /// The calls as a history of a built-in type, and the engine's verdict on it.
 pub(super) struct Judged {
@@ -53,8 +54,9 @@ pub(super) fn judge_built_in<S: SequentialSpec>(
 
 impl Judged {
     fn new(trial: &Trial, kind: SpecKind, history: History, model: Model) -> Result<Self, CallError> {
-        let options = Options { spec: Some(kind), settle: trial.settle, limits: trial.limits.clone() };
-        let judgement = engine::check(&history, model, &options)?;
+        let task =
+            Task { history: &history, model, spec: Some(kind), settle: trial.settle, wants_witness: true };
+        let judgement = task.run(trial.limits.clone())?;
         Ok(Self { history, kind, judgement })
     }
 
@@ -67,9 +69,11 @@ impl Judged {
         refutation: &Refutation,
     ) -> Finding {
         let model = self.judgement.model;
+        let violation =
+            Violation { history: &self.history, model, spec: self.kind, settle: trial.settle, refutation };
+        let explanation = violation.explain(&trial.limits);
+
         let history = settled(Cow::Borrowed(&self.history), model).into_owned();
-        let smallest = smallest(&history, model, self.kind, refutation, trial.settle, &trial.limits);
-        let explanation = explain(&history, model, self.kind, refutation, &smallest);
         let explanation = in_own_words(spec, calls, &history, explanation);
         message::violation(calls, model, Some(history), explanation)
     }

@@ -34,7 +34,8 @@ pub struct Census {
 
 /// What a history must have to prove something.
 ///
-/// The default asks for one operation, one call whose result could have been wrong, and one pair that overlaps.
+/// The default asks for one operation, one call whose result could have been wrong, and one pair that overlaps. A model that
+/// needs no real time, such as causal, does without that one pair.
 #[derive(Clone, Copy, PartialEq, Debug)]
 #[non_exhaustive]
 pub struct Require {
@@ -97,6 +98,12 @@ impl Require {
     #[must_use]
     pub fn overlapping(self, overlapping: usize) -> Self {
         Self { overlapping, ..self }
+    }
+
+    /// Calls can violate a model without real time although none of them overlap.
+    pub(super) fn for_model(self, model: crate::Model) -> Self {
+        let is_waived = !model.needs_times() && self.overlapping == Self::default().overlapping;
+        if is_waived { self.overlapping(0) } else { self }
     }
 
     /// One sentence for each requirement that a history misses.

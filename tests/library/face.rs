@@ -20,6 +20,7 @@ const TREE: &[&str] = &[
     "tribunal-claims",
     "tribunal-explain",
     "tribunal-history",
+    "tribunal-pipeline",
     "tribunal-protocols",
     "tribunal-report",
     "tribunal-runner",

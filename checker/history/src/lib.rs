@@ -8,6 +8,7 @@ pub mod history;
 pub mod isolation;
 mod kept;
 pub mod model;
+pub mod remark;
 pub mod spec;
 #[cfg(any(test, feature = "testing"))]
 pub mod testing;

@@ -6,6 +6,7 @@ mod constants;
 mod guarantees;
 mod lattice;
 mod list;
+mod parse;
 mod protocols;
 #[doc(hidden)]
 pub mod unfit;
@@ -13,3 +14,4 @@ pub mod unfit;
 pub use guarantees::Guarantees;
 pub use lattice::{Condition, IMPLICATIONS, Implication, implied};
 pub use list::Model;
+pub use parse::ParseModelError;

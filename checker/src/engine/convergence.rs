@@ -24,6 +24,7 @@ use crate::sort;
 use crate::spec::{SpecError, SpecKind, kept};
 use crate::verdict::{Unknown, Verdict};
 use tribunal_base::sort::Sort;
+use tribunal_history::remark::Remark;
 
 /// The findings.
 #[derive(Default)]
@@ -85,10 +86,10 @@ pub(super) fn judge(history: &History, spec: SpecKind, options: &Options) -> Res
     };
     let place = |missing: &Missing| (!missing.lost, std::cmp::Reverse(missing.time), missing.change);
     sort::by(&mut found.missing, |a, b| place(a).cmp(&place(b)));
-    let notes =
-        [true, false].into_iter().filter_map(|lost| told(history, spec, &found.missing, lost)).collect();
-    let judgement = Judgement::new(Model::Eventual, spec, verdict, "scan");
-    Ok(Judgement { vacuous, missing: found.missing, notes, ..judgement })
+    let missing = [true, false].into_iter().filter_map(|lost| told(history, spec, &found.missing, lost));
+    let judgement =
+        Judgement::new(Model::Eventual, spec, verdict, "scan").with_remarks(missing.map(Remark::Missing));
+    Ok(Judgement { vacuous, missing: found.missing, ..judgement })
 }
 
 /// The number of elements that are named.

@@ -92,10 +92,9 @@ fn judgement(
         }
     };
     let method = if bridge.transactions.is_empty() { "nothing to judge" } else { "order of transactions" };
-    let mut judgement = Judgement::new(model, spec, verdict, method);
+    let mut judgement = Judgement::new(model, spec, verdict, method).with_remarks(bridge.overdraft.clone());
     judgement.vacuous =
         !history.ops().any(|op| history.outcome(op) == Outcome::Ok && !history.function(op).is_sync());
-    judgement.notes.extend(bridge.notes.iter().cloned());
     let aside = history.ops().filter(|&op| {
         history.function(op) == Function::Cas
             && history.outcome(op) == Outcome::Ok

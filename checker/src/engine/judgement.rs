@@ -7,6 +7,7 @@ use crate::limits::Limits;
 use crate::model::Model;
 use crate::spec::SpecKind;
 use crate::verdict::Verdict;
+use tribunal_history::remark::Remark;
 
 pub use crate::problem::error::CheckError;
 
@@ -43,6 +44,9 @@ pub struct Judgement {
     pub missing: Vec<Missing>,
     /// Further notes for the reader of the report: operations set aside, odd lock use.
     pub notes: Vec<String>,
+    /// Those of the notes that callers act on, as data.
+    #[doc(hidden)]
+    pub remarks: Vec<Remark>,
 }
 
 /// How long something was missing that had been there, or should have been.
@@ -68,13 +72,22 @@ impl Judgement {
             verdict => verdict.clone(),
         };
         let (missing, notes) = (self.missing.clone(), self.notes.clone());
-        Self { verdict, missing, notes, ..*self }
+        Self { verdict, missing, notes, remarks: self.remarks.clone(), ..*self }
     }
 
     /// Adds the notes that it does not have yet.
     pub(super) fn add_notes(&mut self, mut notes: Vec<String>) {
         notes.retain(|note| !self.notes.contains(note));
         self.notes.extend(notes);
+    }
+
+    /// Adds remarks, each with its note.
+    pub(super) fn with_remarks(mut self, remarks: impl IntoIterator<Item = Remark>) -> Self {
+        for remark in remarks {
+            self.notes.push(remark.to_string());
+            self.remarks.push(remark);
+        }
+        self
     }
 
     /// A result with a verdict and no further details.
@@ -89,6 +102,7 @@ impl Judgement {
             staleness: None,
             missing: Vec::new(),
             notes: Vec::new(),
+            remarks: Vec::new(),
         }
     }
 }

@@ -10,6 +10,7 @@ use crate::model::Model;
 use crate::problem::versions;
 use crate::spec::SpecKind;
 use crate::verdict::{Unknown, Verdict};
+use tribunal_history::remark::Remark;
 use tribunal_versions::log::{Log, Survey, decide};
 use tribunal_versions::stream::{self, Stream};
 use tribunal_versions::{Doubt, Limits, Verdict as Found, judge as judge_store};
@@ -35,18 +36,13 @@ pub(super) fn judge_log(log: &Log, model: Model, options: &Options) -> Judgement
     };
     let vacuous = !log.has_fetched_offsets() && (0..log.len()).all(|op| log.operation(op).polled.is_empty());
     let unseen = if vacuous { 0 } else { unseen };
-    let notes = (unseen > 0).then(|| {
-        let records = if unseen == 1 { "1 acknowledged record was".into() } else { format!("{unseen} acknowledged records were") };
-        format!("{records} never polled, at the ends of partitions: they may be lost; let consumers poll to the end")
-    });
+    let unpolled = (unseen > 0).then_some(Remark::Unpolled(unseen));
     let unplaced = (unplaced > 0).then(|| {
         format!("the order of polled records was not checked where they have a repeated value and no offset ({unplaced} of them): record their offsets")
     });
-    Judgement {
-        vacuous,
-        notes: notes.into_iter().chain(unplaced).collect(),
-        ..Judgement::new(model, SpecKind::Log, verdict, "offsets")
-    }
+    let mut judgement = Judgement::new(model, SpecKind::Log, verdict, "offsets").with_remarks(unpolled);
+    judgement.notes.extend(unplaced);
+    Judgement { vacuous, ..judgement }
 }
 
 /// Checks a stream with a tail.

@@ -4,12 +4,11 @@ mod claim;
 mod explanation;
 
 use super::{Failure, caught};
-use crate::args::{LimitArgs, OutputArgs, ReadArgs, clocked, model_parser};
+use crate::args::{LimitArgs, OutputArgs, ReadArgs, model_parser};
 use crate::console::{Console, Output};
-use crate::exit::Exit;
 use crate::host::Stdin;
 use crate::inputs::{self, Input};
-use crate::report::{Joiner, Look, Renderer, ReportFormat, Totals, Verification, Worth};
+use crate::report::{Exit, Joiner, Look, Renderer, ReportFormat, Totals, Verification, Worth};
 use crate::units;
 use crate::watchdog::{self, Watchdog};
 use claim::{Claim, claims};
@@ -24,6 +23,7 @@ use tribunal_checker::history::History;
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::{SpecKind, infer};
 use tribunal_formats::{Recording, certificate, read_path};
+use tribunal_pipeline::clocked;
 
 // The arguments of `certify`.
 #[derive(Args, Debug)]
@@ -137,7 +137,7 @@ type Emit<'e> = &'e mut dyn FnMut(Verification) -> ControlFlow<()>;
 impl Session<'_> {
     /// Reads the input and emits the result of each claim about its histories. Returns remarks about folders.
     fn read(&mut self, stdin: Stdin, emit: Emit<'_>) -> Vec<String> {
-        let options = self.args.read.options();
+        let options = self.args.read.reader().options();
         let (path, name) = split(&self.args.history);
         let (path, name) = (path.to_owned(), name.map(str::to_owned));
         let wanted = |recording: &Recording| {
@@ -181,7 +181,7 @@ impl Session<'_> {
         let Recording { name, history, .. } = recording;
         let model = self.args.model;
         let history = match history {
-            Ok(history) => self.args.read.adapt(history),
+            Ok(history) => self.args.read.reader().adapt(history),
             Err(error) => return emit(Verification::error(&name, model, error.to_string())),
         };
         let about = self.claims.iter().filter(|claim| claim.is_about(&name, model));
@@ -207,7 +207,7 @@ impl Session<'_> {
     fn verify_as_claimed(&self, name: &str, history: &History, claim: &Claim) -> Verification {
         let first = self.verify(name, history, claim);
         let may_differ =
-            matches!(first.worth, Worth::Refuted | Worth::Error) && self.args.read.spec().is_none();
+            matches!(first.worth, Worth::Refuted | Worth::Error) && self.args.read.reader().spec().is_none();
         let other = claim.spec.filter(|&spec| may_differ && infer(history).ok() != Some(spec));
 
         let again =
@@ -218,7 +218,7 @@ impl Session<'_> {
     /// The history of this name as one of this data type, if it is in a file.
     fn read_as(&self, name: &str, spec: SpecKind) -> Option<History> {
         let path = Some(Path::new(split(name).0)).filter(|path| path.is_file())?;
-        let mut options = self.args.read.options();
+        let mut options = self.args.read.reader().options();
         options.spec = Some(spec.name().to_owned());
 
         let mut found = None;
@@ -230,7 +230,7 @@ impl Session<'_> {
             ControlFlow::Break(())
         };
         read_path(path, &options, &mut keep).ok()?;
-        found.map(|history| self.args.read.adapt(history))
+        found.map(|history| self.args.read.reader().adapt(history))
     }
 
     fn verify(&self, name: &str, history: &History, claim: &Claim) -> Verification {
@@ -250,7 +250,7 @@ impl Session<'_> {
     }
 
     fn spec(&self, history: &History, claim: &Claim) -> Result<SpecKind, String> {
-        match self.args.read.spec().or(claim.spec) {
+        match self.args.read.reader().spec().or(claim.spec) {
             Some(spec) => Ok(spec),
             None => infer(history).map_err(|error| error.to_string()),
         }

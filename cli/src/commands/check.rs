@@ -15,31 +15,26 @@ use super::Failure;
 use crate::args::{LimitArgs, OutputArgs, ReadArgs, UnknownArg, model_parser};
 use crate::batch::{Folders, Reading, Work, in_order};
 use crate::console::{Console, Output, file};
-use crate::exit::{Exit, Tally};
 use crate::progress::Progress;
-use crate::report::{Joiner, Look, Piece, Renderer, ReportFormat};
+use crate::report::{Exit, Look, Piece, Problem, ReportFormat, Tally};
 use crate::shard::{Closing, Shard};
 use crate::{inputs, units, watchdog};
 use checkpoint::Checkpoint;
 use clap::Args;
-#[cfg(feature = "check")]
-pub(super) use judge::{Case, Substance, message};
-pub(super) use judge::{Judge, Question};
+pub(super) use judge::Judge;
 use judged::Judged;
 use pace::Pace;
 use procedures::ProcedureArgs;
-use reports::Further;
+use reports::Reports;
 use retry::Waiting;
 #[cfg(all(feature = "run", not(target_family = "wasm")))]
-pub(super) use series::{Example, report_series};
+pub(super) use series::{Example, report_series, report_without_history};
 use std::io::{self, ErrorKind};
 use std::path::PathBuf;
 use std::sync::{Arc, PoisonError};
 use std::time::Duration;
 use tribunal_checker::model::Model;
-
-/// Up to this many operations, results include their certificates by default.
-const INLINE: usize = 1_000;
+use tribunal_pipeline::{Detail, Pipeline, Question};
 
 // The arguments of `check`.
 #[derive(Args, Debug)]
@@ -61,7 +56,7 @@ pub(crate) struct CheckArgs {
 }
 
 // The arguments that `check` and `profile` share.
-#[derive(Args, Debug)]
+#[derive(Args, Default, Debug)]
 pub(crate) struct TrialArgs {
     #[command(flatten)]
     given: given::Given,
@@ -116,10 +111,14 @@ pub(crate) struct TrialArgs {
 
     #[command(flatten)]
     procedures: ProcedureArgs,
+
+    /// Why the run that has just recorded the history is no pass.
+    #[arg(skip)]
+    run_problems: Vec<Problem>,
 }
 
 // How results are shown, and where.
-#[derive(Args, Debug)]
+#[derive(Args, Clone, Default, Debug)]
 pub(crate) struct ResultArgs {
     /// Format of the results [default: human, or the one that the extension of --output names]
     #[arg(long, value_name = "FORM", help_heading = "Output")]
@@ -141,6 +140,10 @@ pub(crate) struct ResultArgs {
     #[arg(long, help_heading = "Output")]
     pub(super) explain: bool,
 
+    /// Give only verdicts, without the search for a small counterexample
+    #[arg(long, overrides_with_all = ["explain", "all"], help_heading = "Output")]
+    no_explain: bool,
+
     /// Where certificates go: `none`, `inline` in json and jsonl results, or a folder for one file each
     /// [default: inline up to 1,000 operations; beyond that those of violations, where they are small]
     #[arg(long, value_name = "WHERE", help_heading = "Output")]
@@ -150,8 +153,35 @@ pub(crate) struct ResultArgs {
     output: OutputArgs,
 }
 
+impl ResultArgs {
+    fn format(&self) -> ReportFormat {
+        let named = self.output.output.as_deref().and_then(ReportFormat::of_path);
+        self.format.or(named).unwrap_or(ReportFormat::Human)
+    }
+
+    fn detail(&self, look: Look) -> Detail {
+        match (self.no_explain, self.all) {
+            (true, _) => Detail::Verdicts,
+            (false, true) => Detail::AllViolations(look),
+            (false, false) => Detail::FirstViolation,
+        }
+    }
+
+    /// Makes the folder for certificates, if they go to one.
+    fn make_folder(&self) -> Result<(), Failure> {
+        let Some(Certificates::Folder(folder)) = &self.certificates else { return Ok(()) };
+        std::fs::create_dir_all(folder)
+            .map_err(|error| Failure::Usage(format!("cannot make {}: {error}", folder.display())))
+    }
+}
+
 #[cfg(all(feature = "run", not(target_family = "wasm")))]
 impl ResultArgs {
+    /// Whether the results go to standard output, as text for people.
+    pub(super) fn is_printed(&self) -> bool {
+        self.format() == ReportFormat::Human && self.output.output.is_none()
+    }
+
     /// The files that the results go to.
     pub(super) fn files(&self) -> impl Iterator<Item = &std::path::Path> {
         self.output.output.iter().chain(self.report.iter().map(|report| &report.0)).map(PathBuf::as_path)
@@ -166,17 +196,15 @@ impl TrialArgs {
         require_ops: usize,
         limits: LimitArgs,
         results: ResultArgs,
-    ) -> Result<Self, Failure> {
-        let none = Self::augment_args(clap::Command::new("check")).try_get_matches_from(["check"]);
-        let defaults: Result<Self, _> = none.and_then(|none| clap::FromArgMatches::from_arg_matches(&none));
-        let defaults = defaults.map_err(|error| Failure::Usage(error.to_string()))?;
-        Ok(Self { unknown, require_ops, limits, results, ..defaults })
+        run_problems: Vec<Problem>,
+    ) -> Self {
+        Self { unknown, require_ops, limits, results, run_problems, ..Self::default() }
     }
 }
 
 /// Where certificates go.
 #[derive(Clone, PartialEq, Eq, Debug)]
-enum Certificates {
+pub(crate) enum Certificates {
     None,
     Inline,
     Folder(PathBuf),
@@ -194,7 +222,7 @@ impl From<&str> for Certificates {
 
 /// Runs `check`.
 pub(super) fn run(args: CheckArgs, console: &mut Console<'_>) -> Result<Exit, Failure> {
-    try_all(args.histories, Question::of_models(args.models), args.trial, console)
+    try_all(args.histories, Question::of_models(&args.models), args.trial, console)
 }
 
 /// Checks histories and reports the results.
@@ -214,13 +242,8 @@ pub(super) fn try_all(
         )?;
         file::check_report(path)?;
     }
-    let named = args.results.output.output.as_deref().and_then(ReportFormat::of_path);
-    let format = args.results.format.or(named).unwrap_or(ReportFormat::Human);
     args.results.output.beside.clone_from(&args.checkpoint);
-    if let Some(Certificates::Folder(folder)) = &args.results.certificates {
-        std::fs::create_dir_all(folder)
-            .map_err(|error| Failure::Usage(format!("cannot make {}: {error}", folder.display())))?;
-    }
+    args.results.make_folder()?;
     let pace = Pace::new(args.limits.timeout, args.total_timeout);
     let rounds = args
         .retry_unknown
@@ -231,7 +254,7 @@ pub(super) fn try_all(
     let progress = console.progress_below(&histories, args.folders, &args.results.output);
     let sources = judge::Sources::new(&stdin.lines, &histories);
     let mut output = Output::open(&args.results.output, &mut *console.stdout)?;
-    let look = Look::detect(output.terminal);
+    let reader = args.read.reader();
     let threads = args.limits.threads();
     let folders = Folders::default();
     let reading = Reading {
@@ -240,16 +263,14 @@ pub(super) fn try_all(
         output: args.results.output.clone(),
         folders: Arc::clone(&folders),
         stdin,
-        options: args.read.options().threads(threads),
+        options: reader.options().threads(threads),
         threads,
         timeout: args.limits.timeout,
         watchdog: Arc::clone(&watchdog),
     };
     let unknown_passes = args.unknown == UnknownArg::Warn;
-    let renderer =
-        Renderer { format, look, unknown_passes, quiet: args.results.quiet, walks: args.results.explain };
-    let further = Further::all(&args.results.report, renderer);
-    let further_renderers: Vec<Renderer> = further.iter().map(|report| report.renderer).collect();
+    let reports = Reports::new(&args.results, args.unknown, output.terminal);
+    let (renderer, renderers) = (reports.renderer, reports.renderers());
     let required = match &question {
         Question::Models(_) => None,
         Question::Profile { required, .. } => Some(required.iter().map(Model::to_string).collect()),
@@ -259,29 +280,34 @@ pub(super) fn try_all(
         let options =
             (&question, args.settle, &args.read, renderer, &args.results.certificates, args.require_ops);
         // A checkpoint knows its run by this text, so options that are not given must not change it.
-        let has_later = args.results.all || !further.is_empty();
-        let later =
-            if has_later { format!("{:?}", (args.results.all, &further_renderers)) } else { String::new() };
+        let mut later = String::new();
+        if args.results.all || renderers.len() > 1 {
+            later += &format!("{:?}", (args.results.all, &renderers[1..]));
+        }
+        if args.results.no_explain || !console.rules.is_empty() {
+            later += &format!("{:?}", (args.results.no_explain, &console.rules));
+        }
         let (opened, found, warning) = Checkpoint::open(path, args.every, format!("{options:?}{later}"))?;
         (checkpoint, earlier, refused) = (Some(opened), Some(found), warning);
     }
-    let judge = Arc::new(Judge {
-        question,
+    let pipeline = Pipeline {
+        reader,
         settle: args.settle,
-        read: args.read,
-        options: args.given.0,
+        detail: args.results.detail(renderer.look),
+        require_ops: args.require_ops,
+        rules: std::mem::take(&mut console.rules),
+        run_problems: args.run_problems,
+        typed_options: args.given.0,
+        ..Pipeline::new(question)
+    };
+    let judge = Arc::new(Judge {
         pace,
         retries: rounds > 0,
         earlier,
-        watchdog,
-        renderer,
-        further: further_renderers,
-        shows_all: args.results.all,
-        certificates: args.results.certificates,
-        require_ops: args.require_ops,
         shard: args.shard,
         procedures: args.procedures,
         sources,
+        ..Judge::new(pipeline, args.limits.timeout, watchdog, renderers, args.results.certificates)
     });
     let worker = Arc::clone(&judge);
     let work: Work<Option<Judged>> = Arc::new(move |read| {
@@ -299,14 +325,11 @@ pub(super) fn try_all(
         required,
         tribunal: 1,
     });
-    let joiner = Joiner::new(renderer);
     let mut report = Report {
-        joiner,
-        further,
+        reports,
         tally: Tally::default(),
         progress,
         closing,
-        format,
         histories: 0,
         waiting: Waiting::default(),
         checkpoint,
@@ -338,13 +361,11 @@ pub(super) fn try_all(
 
 /// The report, as it is being written.
 struct Report {
-    joiner: Joiner,
-    further: Vec<Further>,
+    reports: Reports,
     tally: Tally,
     progress: Progress,
     /// For a shard: the closing object that is written at the end.
     closing: Option<Closing>,
-    format: ReportFormat,
     /// The number of histories in the input so far.
     histories: usize,
     /// The histories that will be checked again.
@@ -397,12 +418,7 @@ impl Report {
                 checkpoint.add(&mut judged);
             }
             self.tally.add(&judged.tally);
-            for piece in judged.results {
-                match piece {
-                    Piece::Further(report, piece) => self.further[report].add(*piece),
-                    piece => texts += &self.joiner.piece(piece),
-                }
-            }
+            texts += &self.reports.add(judged.results);
             files.extend(judged.files);
         }
         self.progress.aside(|| output.print(&texts))?;
@@ -416,12 +432,11 @@ impl Report {
         if let Some(closing) = &mut self.closing {
             closing.histories = self.histories;
             self.tally.elsewhere = closing.positions.is_empty() && closing.histories > 0;
-            if matches!(self.format, ReportFormat::Json | ReportFormat::Jsonl) {
-                output.print(&self.joiner.piece(Piece::Text(closing.to_json())))?;
+            if matches!(self.reports.renderer.format, ReportFormat::Json | ReportFormat::Jsonl) {
+                output.print(&self.reports.add(vec![Piece::Text(closing.to_json())]))?;
             }
         }
-        self.progress.aside(|| output.print(&self.joiner.end(&self.tally.totals)))?;
-        self.further.iter_mut().try_for_each(|report| report.write(&self.tally.totals))?;
+        self.reports.finish(&self.tally, &mut |end| self.progress.aside(|| output.print(end)))?;
         self.checkpoint.as_mut().map_or(Ok(()), Checkpoint::write)
     }
 }

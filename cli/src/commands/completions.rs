@@ -2,7 +2,7 @@
 
 use super::Failure;
 use crate::console::Console;
-use crate::exit::Exit;
+use crate::report::Exit;
 use clap::Args;
 use clap_complete::Shell;
 

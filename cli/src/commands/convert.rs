@@ -4,8 +4,8 @@ use super::{Failure, caught};
 use crate::args::{OutputArgs, ReadArgs, format_parser};
 use crate::console::ownership::Purpose;
 use crate::console::{Console, Output};
-use crate::exit::Exit;
 use crate::inputs::{self, Input};
+use crate::report::Exit;
 use clap::Args;
 use std::io::{self, Write};
 use std::ops::ControlFlow;
@@ -55,7 +55,7 @@ pub(super) fn run(args: &ConvertArgs, console: &mut Console<'_>) -> Result<Exit,
     let several = inputs.iter().filter(|input| !matches!(input, Input::End(_))).count() > 1;
     let (mut complaints, mut any, mut failed) = (Vec::new(), false, None);
     let mut warnings = Vec::new();
-    let remarks = inputs::read(&inputs, stdin, &args.read.options(), &mut |recording| {
+    let remarks = inputs::read(&inputs, stdin, &args.read.reader().options(), &mut |recording| {
         let recording = match recording {
             Ok(recording) => recording,
             Err(error) => {
@@ -126,7 +126,7 @@ fn convert(
     output: &mut Output<'_>,
 ) -> Result<(), Trouble> {
     let Recording { name, history, .. } = recording;
-    let history = args.read.adapt(history.map_err(|error| Trouble::Input(error.to_string()))?);
+    let history = args.read.reader().adapt(history.map_err(|error| Trouble::Input(error.to_string()))?);
     let history = if several { history.with_name(&name) } else { history };
     if args.format == Format::Native {
         return Ok(write(&history, args.format, output)?);

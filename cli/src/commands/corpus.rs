@@ -3,8 +3,7 @@
 use super::Failure;
 use crate::args::{OutputArgs, model_parser};
 use crate::console::{Console, Output};
-use crate::exit::Exit;
-use crate::report::{Look, Role};
+use crate::report::{Exit, Look, Role};
 use clap::builder::PossibleValuesParser;
 use clap::{Args, ValueEnum};
 use serde::Serialize;

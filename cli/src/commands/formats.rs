@@ -2,7 +2,7 @@
 
 use super::Failure;
 use crate::console::Console;
-use crate::exit::Exit;
+use crate::report::Exit;
 use tribunal_formats::Format;
 
 /// Runs `formats`.

@@ -4,11 +4,10 @@ use super::Failure;
 use crate::args::{OutputArgs, ReadArgs};
 use crate::console::ownership::Purpose;
 use crate::console::{Console, Output};
-use crate::exit::Exit;
+use crate::inputs;
 use crate::inputs::Input;
-use crate::report::count;
+use crate::report::{Exit, Note, count};
 use crate::text::clean;
-use crate::{coverage, inputs, signs};
 use clap::{Args, ValueEnum};
 use std::fmt::Write as _;
 use std::io::{self, Read};
@@ -17,6 +16,7 @@ use std::path::PathBuf;
 use tribunal_checker::history::{Clock, Datum, History, Outcome};
 use tribunal_checker::spec::infer;
 use tribunal_formats::{FormatError, Inspection, ReadOptions, Term, inspect, read_path};
+use tribunal_pipeline::{coverage, signs};
 
 /// An example is cut after this many characters.
 const EXAMPLE: usize = 100;
@@ -58,7 +58,7 @@ pub(super) fn run(args: &InspectArgs, console: &mut Console<'_>) -> Result<Exit,
     let paths = std::slice::from_ref(&args.history);
     inputs::check(paths)?;
     inputs::spare_below(paths, args.folders, &args.output)?;
-    let (options, mut inspections, mut exit) = (args.read.options(), Vec::new(), Exit::Good);
+    let (options, mut inspections, mut exit) = (args.read.reader().options(), Vec::new(), Exit::Good);
     for input in inputs::expand(paths, args.folders.with(&args.read), &args.output) {
         if let Err(error) = read(&input, &options, console, &mut inspections) {
             exit = console.complain(&error.to_string());
@@ -152,7 +152,7 @@ fn describe(
     read: &ReadArgs,
     text: &mut String,
 ) {
-    let history = recording.history.clone().ok().map(|history| read.adapt(history));
+    let history = recording.history.clone().ok().map(|history| read.reader().adapt(history));
     let mut facts = vec![("format", recording.format.name().to_owned())];
     facts.extend(history.iter().flat_map(self::facts));
 
@@ -163,19 +163,23 @@ fn describe(
     terms("field", fields, text);
     terms("function", functions, text);
 
-    let remarks: Vec<String> =
-        recording.notes.iter().cloned().chain(history.iter().flat_map(self::remarks)).collect();
+    let remarks: Vec<Note> = recording
+        .notes
+        .iter()
+        .map(|note| Note::of_text(note))
+        .chain(history.iter().flat_map(self::remarks))
+        .collect();
     if !remarks.is_empty() {
         text.push('\n');
     }
     for remark in remarks {
-        let label = if remark.starts_with("warning: ") { "" } else { "note: " };
-        _ = writeln!(text, "  {label}{}", clean(&remark));
+        let label = if remark.is_warning() { "" } else { "note: " };
+        _ = writeln!(text, "  {label}{}", clean(&remark.to_string()));
     }
 }
 
 /// What looks like a mistake in the recording, and what a pass would not test, one line each.
-fn remarks(history: &History) -> Vec<String> {
+fn remarks(history: &History) -> Vec<Note> {
     let mut remarks = signs::of_history(history, infer(history).ok());
     remarks.extend(coverage::warnings(history, true));
     remarks

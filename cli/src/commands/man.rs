@@ -2,7 +2,7 @@
 
 use super::Failure;
 use crate::console::{Console, file};
-use crate::exit::Exit;
+use crate::report::Exit;
 use clap::{Args, Command};
 use clap_mangen::Man;
 use std::path::PathBuf;

@@ -5,12 +5,16 @@ mod parts;
 use super::Failure;
 use crate::args::{OutputArgs, UnknownArg};
 use crate::console::{Console, Output};
-use crate::exit::{Exit, Tally};
-use crate::report::{Joiner, Kind, Look, NOTHING, Record, Renderer, ReportFormat, Totals};
+use crate::report::{Carried, Exit, Joiner, Look, ProblemKind, Record, Renderer, ReportFormat, Tally};
 use clap::Args;
 use parts::{Merged, Part};
+use serde_json::json;
+use serde_json::value::RawValue;
+use std::collections::HashMap;
 use std::io::Read;
 use std::path::{Path, PathBuf};
+use tribunal_checker::model::Model;
+use tribunal_pipeline::{Pipeline, Question, Requirements, error};
 
 // The arguments of `merge`.
 #[derive(Args, Debug)]
@@ -53,21 +57,34 @@ pub(super) fn run(args: &MergeArgs, console: &mut Console<'_>) -> Result<Exit, F
             read(path, &mut stdin).map_err(|error| Failure::Usage(format!("cannot read {name}: {error}")))?;
         parts.extend(Part::read(&name, &text).map_err(Failure::Usage)?);
     }
-    let Merged { histories, complaints, unknown, require_ops, required } = parts::merge(parts);
+    let Merged { mut histories, complaints, unknown, require_ops, required } = parts::merge(parts);
     drop(progress);
     let unknown_passes = args.unknown.or(unknown) == Some(UnknownArg::Warn);
-    let require_ops = args.require_ops.or(require_ops).unwrap_or(0);
+    let operations = args.require_ops.or(require_ops).unwrap_or(0);
+    let requirements = Requirements { models: required, operations, is_strict: false };
     let mut output = Output::open(&args.output, &mut *console.stdout)?;
     let look = Look::detect(output.terminal);
     let renderer = Renderer { format: args.format, look, unknown_passes, quiet: args.quiet, walks: false };
     let (mut joiner, mut tally) = (Joiner::new(renderer), Tally::default());
-    for results in &histories {
-        tally.add(&of(results, require_ops, required.as_deref()));
+    for results in &mut histories {
+        tally.add(&conclude(results, &requirements, args.require_ops.is_some()));
         for piece in renderer.render_records(results) {
             output.print(&joiner.piece(piece))?;
         }
     }
-    output.print(&joiner.end(&tally.totals))?;
+
+    // People read the complaints on standard error. For programs they are one more result.
+    if !complaints.is_empty() && args.format != ReportFormat::Human {
+        let model = histories.first().and_then(|results| results[0].0.model.parse().ok());
+        let pipeline = Pipeline::new(Question::of_models(&[model.unwrap_or(Model::Linearizable)]));
+        let report = pipeline.without_history("(merge)", &error(complaints.join("; ")));
+
+        tally.add(&report.tally);
+        for piece in report.render(&renderer, Carried::None) {
+            output.print(&joiner.piece(piece))?;
+        }
+    }
+    output.print(&joiner.conclude(&tally))?;
     output.finish()?;
     for complaint in &complaints {
         console.complain(complaint);
@@ -86,30 +103,32 @@ fn read(path: &Path, stdin: &mut dyn Read) -> std::io::Result<String> {
     }
 }
 
-/// The tally of a history, computed from its results.
-fn of(results: &[(Record, String)], require_ops: usize, required: Option<&[String]>) -> Tally {
-    let fails = |record: &Record| {
-        let counts = required.is_none_or(|required| required.contains(&record.model));
-        counts && record.verdict == Kind::Violated
-    };
-    let unfit = |record: &Record| {
-        let is_required = required.is_some_and(|required| required.contains(&record.model));
-        is_required && record.verdict == Kind::Inapplicable && record.reason.as_deref() != Some(NOTHING)
-    };
-    // In a profile without required models, all models count.
-    let judged = |record: &Record| {
-        let counts = required.is_none_or(|required| required.is_empty() || required.contains(&record.model));
-        let is_verdict = matches!(record.verdict, Kind::Consistent | Kind::Violated | Kind::Unknown);
-        counts && is_verdict && !record.vacuous
-    };
-    let records = || results.iter().map(|result| &result.0);
-    let read = |record: &Record| record.verdict == Kind::Consistent || record.method.is_some();
-    Tally {
-        totals: Totals::of(records().map(Record::verdict)),
-        fails: records().any(fails),
-        unfit: records().any(unfit),
-        any_operation: records().any(judged),
-        too_few: records().any(|record| read(record) && record.operations < require_ops),
-        elsewhere: false,
+/// Holds the stored results of a history to the requirements. With `has_own_minimum`, the jobs' `--require-ops` no longer counts.
+fn conclude(results: &mut [(Record, String)], requirements: &Requirements, has_own_minimum: bool) -> Tally {
+    let mut records = Vec::from_iter(results.iter().map(|(record, _)| record.clone()));
+    for record in records.iter_mut().filter(|_| has_own_minimum) {
+        record.problems.retain(|problem| problem.kind != ProblemKind::TooFewOperations);
     }
+    let tally = requirements.apply(&mut records, Vec::new());
+
+    for ((stored, json), record) in results.iter_mut().zip(records) {
+        if stored.problems != record.problems {
+            *json = with_problems(json, &record);
+            *stored = record;
+        }
+    }
+    tally
+}
+
+/// A stored result with the problems of `record`. Its other members keep their text and their order.
+fn with_problems(json: &str, record: &Record) -> String {
+    let members: HashMap<String, &RawValue> = serde_json::from_str(json).unwrap_or_default();
+    let mut members = Vec::from_iter(members.into_iter().filter(|(name, _)| name != "problems"));
+    members.sort_by_key(|(_, value)| value.get().as_ptr());
+
+    let mut texts = Vec::from_iter(members.iter().map(|(name, value)| format!("{}:{value}", json!(name))));
+    if !record.problems.is_empty() {
+        texts.push(format!("\"problems\":{}", json!(record.problems)));
+    }
+    format!("{{{}}}", texts.join(","))
 }

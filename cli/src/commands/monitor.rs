@@ -9,10 +9,9 @@ use super::Failure;
 use super::check::Judge;
 use crate::args::{LimitArgs, OutputArgs, ReadArgs, UnknownArg, model_parser};
 use crate::console::{Console, Output, Terminal};
-use crate::exit::{Exit, Tally};
 use crate::inputs;
 use crate::progress::Progress;
-use crate::report::{Answer, Joiner, Look, Outcome, Renderer, ReportFormat, Role, Totals};
+use crate::report::{Answer, Exit, Joiner, Look, Note, Outcome, Renderer, ReportFormat, Role, Tally};
 use crate::units;
 use crate::watchdog::{self, Watchdog};
 use by_name::{ByName, Moment};
@@ -28,6 +27,7 @@ use tribunal_checker::engine::online::Online;
 use tribunal_checker::history::{History, OpId};
 use tribunal_checker::model::Model;
 use tribunal_formats::{EventOrder, Followed, Follower, FormatError, ReadOptions};
+use tribunal_pipeline::{Pipeline, Question, unreadable};
 
 /// How often we look at signals and limits while we wait.
 const TICK: Duration = Duration::from_millis(50);
@@ -88,7 +88,7 @@ pub(crate) struct MonitorArgs {
 
 /// Runs `monitor`.
 pub(super) fn run(args: &MonitorArgs, console: &mut Console<'_>) -> Result<Exit, Failure> {
-    if args.read.options().order == Some(EventOrder::Time) {
+    if args.read.reader().options().order == Some(EventOrder::Time) {
         let what = "events are checked as they come, not in the order of their time: for that, run check --order time";
         return Err(Failure::Usage(what.into()));
     }
@@ -107,9 +107,14 @@ pub(super) fn run(args: &MonitorArgs, console: &mut Console<'_>) -> Result<Exit,
     let look = Look::detect(output.terminal);
     let unknown_passes = args.unknown == UnknownArg::Warn;
     let renderer = Renderer { format: args.format, look, unknown_passes, quiet: false, walks: false };
-    let judge =
-        Judge::of_one(args.model, args.read.clone(), args.limits.timeout, Arc::clone(&watchdog), renderer);
-    let options = args.read.options();
+    let pipeline = Pipeline {
+        reader: args.read.reader(),
+        require_ops: args.require_ops,
+        rules: std::mem::take(&mut console.rules),
+        ..Pipeline::new(Question::of_models(&[args.model]))
+    };
+    let judge = Judge::new(pipeline, args.limits.timeout, Arc::clone(&watchdog), vec![renderer], None);
+    let options = args.read.reader().options();
     let name = name.unwrap_or("-".into());
     let mut monitor = Monitor {
         name: &name,
@@ -123,14 +128,14 @@ pub(super) fn run(args: &MonitorArgs, console: &mut Console<'_>) -> Result<Exit,
         tally: Tally::default(),
         progress,
         output: &mut output,
-        follower: Follower::new(&name, &options, args.read.initial()).in_order().keeping(),
+        follower: Follower::new(&name, &options, args.read.reader().initial).in_order().keeping(),
         trial: None,
         by_name: None,
         passing: false,
     };
     monitor.follow(&lines)?;
     let Monitor { tally, progress, mut joiner, .. } = monitor;
-    output.print(&joiner.end(&tally.totals))?;
+    output.print(&joiner.conclude(&tally))?;
     output.finish()?;
     drop(progress);
     Ok(tally.conclude(unknown_passes, &mut |warning| console.warn(warning)))
@@ -191,7 +196,11 @@ impl Monitor<'_, '_> {
                     }
                 }
                 Came::Failed(why) => {
-                    self.tell_error(why.clone(), self.follower.line_number(), 0)?;
+                    self.tell_error(Answer::Error {
+                        message: why.clone(),
+                        line: self.follower.line_number(),
+                        column: 0,
+                    })?;
                     return Ok(());
                 }
                 Came::End => {
@@ -293,7 +302,8 @@ impl Monitor<'_, '_> {
         self.warn(&format!("{} {what}: reading it from its new beginning", self.name));
         self.notes.push(format!("behind line {} the file {what}", self.follower.line_number()));
         let goes_on = self.hear_held(true)? && self.conclude()?;
-        self.follower = Follower::new(self.name, self.options, self.args.read.initial()).in_order().keeping();
+        self.follower =
+            Follower::new(self.name, self.options, self.args.read.reader().initial).in_order().keeping();
         (self.trial, self.passing) = (None, false);
         self.notes = vec![format!("the file {what}: this is what it held from then on")];
         Ok(goes_on)
@@ -323,7 +333,7 @@ impl Monitor<'_, '_> {
             history = None;
         } else if matches!(outcome.answer, Answer::Violated(_)) && self.follower.is_timed() {
             // Nobody knows whether the log of an earlier client follows.
-            outcome.notes.push("events were taken in the order in which they came: check orders whole histories by their times".into());
+            outcome.notes.push(Note::Info("events were taken in the order in which they came: check orders whole histories by their times".into()));
         }
         let violated = matches!(outcome.answer, Answer::Violated(_));
         self.tell(&outcome, history.as_deref())?;
@@ -346,7 +356,9 @@ impl Monitor<'_, '_> {
         let Some((mut outcome, history)) = kept.check(self.judge, &self.follower, moment) else {
             return Ok(true);
         };
-        outcome.notes.extend(self.notes.drain(..).chain(self.follower.notes()));
+        outcome
+            .notes
+            .extend(self.notes.drain(..).chain(self.follower.notes()).map(|note| Note::of_text(&note)));
         self.tell(&outcome, history.as_ref())?;
         Ok(!matches!(outcome.answer, Answer::Violated(_)) || self.args.keep_going)
     }
@@ -363,13 +375,12 @@ impl Monitor<'_, '_> {
     }
 
     fn tell_fault(&mut self, error: &FormatError) -> Result<(), Failure> {
-        self.tell_error(super::check::message(error), error.line, error.column)
+        self.tell_error(unreadable(error))
     }
 
-    fn tell_error(&mut self, message: String, line: u64, column: u64) -> Result<(), Failure> {
+    fn tell_error(&mut self, answer: Answer) -> Result<(), Failure> {
         let name = self.follower.name();
-        let answer = Answer::Error { message, line, column };
-        let outcome = Outcome::new(&name, self.args.model, self.judge.read.spec(), answer);
+        let outcome = Outcome::new(&name, self.args.model, self.judge.pipeline.reader.spec(), answer);
         self.trial = None;
         self.tell(&outcome, None)
     }
@@ -377,16 +388,9 @@ impl Monitor<'_, '_> {
     /// Prints a result at once.
     fn tell(&mut self, outcome: &Outcome, history: Option<&History>) -> Result<(), Failure> {
         (self.passing, self.by_name) = (true, None);
-        let operations = outcome.size.operations;
-        let readable = !matches!(outcome.answer, Answer::Error { .. });
-        self.tally.add(&Tally {
-            totals: Totals::of([outcome.verdict()]),
-            fails: matches!(outcome.answer, Answer::Violated(_)),
-            any_operation: operations > 0 && outcome.is_telling(),
-            too_few: readable && operations < self.args.require_ops,
-            ..Tally::default()
-        });
-        let pieces = self.judge.render(std::slice::from_ref(outcome), history);
+        let report = self.judge.pipeline.conclude(vec![outcome.clone()], history.cloned());
+        self.tally.add(&report.tally);
+        let pieces = self.judge.render(&report);
         let text: String = pieces.into_iter().map(|piece| self.joiner.piece(piece)).collect();
         self.progress.aside(|| self.output.print(&text))?;
         // A user who follows the file sees the result now, not at the end of the stream.

@@ -4,7 +4,7 @@ mod check;
 
 use super::Failure;
 use super::console::Console;
-use super::exit::Exit;
+use crate::report::Exit;
 use clap::Subcommand;
 use std::ffi::OsString;
 

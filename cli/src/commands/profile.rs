@@ -1,13 +1,14 @@
 //! `tribunal profile`: every model's verdict.
 
 use super::Failure;
-use super::check::{Question, TrialArgs, try_all};
+use super::check::{TrialArgs, try_all};
 use crate::args::model_parser;
 use crate::console::Console;
-use crate::exit::Exit;
+use crate::report::Exit;
 use clap::Args;
 use std::path::PathBuf;
 use tribunal_checker::model::Model;
+use tribunal_pipeline::Question;
 
 // The arguments of `profile`.
 #[derive(Args, Debug)]

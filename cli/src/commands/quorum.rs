@@ -12,9 +12,8 @@ use tribunal_quorum::Verdict;
 use super::Failure;
 use crate::args::{Offered, OutputArgs};
 use crate::console::{Console, Output, file};
-use crate::exit::Exit;
 use crate::inputs;
-use crate::report::{Look, quorum as report};
+use crate::report::{Exit, Look, quorum as report};
 use crate::text::clean;
 use crate::units;
 

@@ -2,6 +2,7 @@
 
 mod adapters;
 mod args;
+mod conclusion;
 mod display;
 mod faults;
 mod file;
@@ -15,11 +16,12 @@ mod system;
 pub(super) use args::RunArgs;
 
 use super::Failure;
-use super::check::{Question, TrialArgs, try_all};
+use super::check::{TrialArgs, try_all};
 use crate::console::Console;
 use crate::console::file::check_report;
-use crate::exit::Exit;
+use crate::report::{Exit, Problem};
 use args::Task;
+use conclusion::Fallback;
 use display::Display;
 use file::HistoryFile;
 use std::path::{Path, PathBuf};
@@ -28,6 +30,7 @@ use std::sync::atomic::AtomicBool;
 use std::time::Duration;
 use system::Plan;
 use tribunal_checker::model::Model;
+use tribunal_pipeline::Question;
 use tribunal_runner::run::Summary;
 
 /// The default time limit of each model's check, if the run is shorter.
@@ -43,22 +46,33 @@ pub(super) fn run(mut args: RunArgs, console: &mut Console<'_>) -> Result<Exit, 
     }
 
     let plan = Plan::of(&args).map_err(Failure::Usage)?;
-    let Plan { settings, namespace, .. } = &plan;
-    let path = args.history.clone().unwrap_or_else(|| format!("{namespace}.jsonl").into());
+    let path = args.history.clone().unwrap_or_else(|| format!("{}.jsonl", plan.namespace).into());
     let file = HistoryFile::open(&path).map_err(Failure::Usage)?;
     let outputs: Vec<&Path> = [&*path].into_iter().chain(args.results.files()).collect();
     file::spare(&outputs, &plan.files(&args)).map_err(Failure::Usage)?;
     args.results.files().try_for_each(check_report)?;
 
     let interrupt = console.host.as_ref().map_or_else(signals, |host| Arc::clone(&host.interrupt));
-    if args.runs_scenarios() {
-        return scenarios::run(args, &plan, (&path, file), &interrupt, console);
+    let fallback = Fallback::new(&args, &path);
+    let run = if args.runs_scenarios() { scenarios::run } else { run_workload };
+    match run(args, &plan, (&path, file), &interrupt, console) {
+        Err(Failure::Usage(error)) => fallback.error(&error, console),
+        result => result,
     }
+}
 
+fn run_workload(
+    args: RunArgs,
+    plan: &Plan,
+    (path, file): (&Path, HistoryFile),
+    interrupt: &AtomicBool,
+    console: &mut Console<'_>,
+) -> Result<Exit, Failure> {
+    let Plan { settings, namespace, .. } = plan;
     let system = plan.system(&args).map_err(Failure::Usage)?;
     let folders: Vec<PathBuf> = system.targets.folders.iter().map(|folder| folder.path().into()).collect();
     let mut display = Display::new(console.stderr.is_terminal(), settings.duration);
-    let summary = tribunal_runner::run::run(settings, system, Box::new(file), &interrupt, &mut |status| {
+    let summary = tribunal_runner::run::run(settings, system, Box::new(file), interrupt, &mut |status| {
         display.show(status);
     });
     drop(display);
@@ -68,7 +82,7 @@ pub(super) fn run(mut args: RunArgs, console: &mut Console<'_>) -> Result<Exit, 
         console.tell(&format!("  skipped: {form}"));
     }
     tell_remains(&args, namespace, &summary, &folders, console);
-    conclude(args, &path, settings.duration, &summary, console)
+    conclude(args, path, settings.duration, &summary, console)
 }
 
 /// Names what the run leaves behind.
@@ -97,6 +111,11 @@ fn conclude(
     summary: &Summary,
     console: &mut Console<'_>,
 ) -> Result<Exit, Failure> {
+    let problems = conclusion::problems(summary, &args.models);
+    if summary.counts.total() > 0 && summary.is_history_whole {
+        conclusion::record(&problems, path, console);
+    }
+
     let has_results = summary.counts.ok + summary.counts.impossible > 0;
     if let Some(error) = summary.error.as_ref().filter(|_| !has_results || !summary.is_history_sound) {
         if summary.counts.total() > 0 && summary.is_history_whole {
@@ -105,8 +124,11 @@ fn conclude(
         return Err(Failure::Usage(error.clone()));
     }
     if summary.counts.total() == 0 {
-        console.warn("the run was interrupted before its first operation");
-        return Ok(Exit::Unknown);
+        return Fallback::new(&args, path).nothing_ran(
+            "the run was interrupted before its first operation",
+            true,
+            console,
+        );
     }
 
     console.tell(&format!(
@@ -114,17 +136,22 @@ fn conclude(
         path.display(),
         check_command(&args, path)
     ));
-    let exit = check(args, path, duration, console)?;
+    let is_seen = args.results.is_printed() && console.stdout.is_terminal();
+    let exit = check(args, path, duration, problems.clone(), console)?;
+    if !is_seen {
+        conclusion::warn(&problems, console);
+    }
     if summary.was_interrupted {
         console.warn("the run was interrupted, so its final reads are missing");
     }
-    Ok(qualify(exit, summary, console))
+    Ok(exit)
 }
 
 fn check(
     mut args: RunArgs,
     history: &Path,
     duration: Duration,
+    problems: Vec<Problem>,
     console: &mut Console<'_>,
 ) -> Result<Exit, Failure> {
     args.limits.timeout.get_or_insert(duration.max(CHECK_TIME));
@@ -133,30 +160,10 @@ fn check(
         args.results.explain |= !args.results.quiet;
         Question::Profile { required: Vec::new(), has_instants: false }
     } else {
-        Question::of_models(args.models)
+        Question::of_models(&args.models)
     };
-    let trial = TrialArgs::of_recorded(args.unknown, args.require_ops, args.limits, args.results)?;
+    let trial = TrialArgs::of_recorded(args.unknown, args.require_ops, args.limits, args.results, problems);
     try_all(vec![history.into()], question, trial, console)
-}
-
-/// A violation stands however the run went. A pass does not.
-fn qualify(exit: Exit, summary: &Summary, console: &mut Console<'_>) -> Exit {
-    for doubt in &summary.doubts {
-        console.warn(&format!("this run is no pass: {doubt}"));
-    }
-
-    if let Some(error) = &summary.error {
-        console.complain(&format!("the run broke off: {error}"));
-    }
-
-    match exit {
-        // Without `-m` no model is required, but an impossible response leaves none to name.
-        _ if exit == Exit::Violated || summary.counts.impossible > 0 => Exit::Violated,
-        _ if summary.error.is_some() => Exit::BadInput,
-        Exit::Good if summary.was_interrupted => Exit::Unknown,
-        Exit::Good if !summary.doubts.is_empty() => Exit::Empty,
-        other => other,
-    }
 }
 
 fn check_command(args: &RunArgs, history: &Path) -> String {

@@ -5,9 +5,8 @@ mod saved;
 use super::Failure;
 use crate::args::{OutputArgs, ReadArgs};
 use crate::console::{Console, Output};
-use crate::exit::Exit;
 use crate::inputs;
-use crate::report::{Explanation, Look, count, page, picture};
+use crate::report::{Exit, Explanation, Look, count, page, picture};
 use crate::text::clean;
 use clap::Args;
 use std::ops::ControlFlow;
@@ -67,13 +66,16 @@ fn read(args: &ShowArgs) -> Result<Shown, String> {
     }
 
     let mut first = None;
-    let read = read_path(&args.history, &args.read.options(), &mut |recording| {
+    let read = read_path(&args.history, &args.read.reader().options(), &mut |recording| {
         first = Some(recording.history);
         ControlFlow::Break(())
     });
     read.map_err(|error| error.to_string())?;
     let history = first.ok_or_else(|| format!("{}: there is no history", args.history.display()))?;
-    Ok(Shown { history: args.read.adapt(history.map_err(|error| error.to_string())?), violation: None })
+    Ok(Shown {
+        history: args.read.reader().adapt(history.map_err(|error| error.to_string())?),
+        violation: None,
+    })
 }
 
 fn text(name: &str, history: &History, violation: Option<(&str, &Explanation)>, look: &Look) -> String {

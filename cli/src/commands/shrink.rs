@@ -2,14 +2,13 @@
 
 mod exports;
 
+use super::check::Judge;
 use super::{Failure, caught};
-use crate::args::{LimitArgs, OutputArgs, ReadArgs, clocked, format_parser, model_parser};
+use crate::args::{LimitArgs, OutputArgs, ReadArgs, format_parser, model_parser};
 use crate::console::ownership::Purpose;
 use crate::console::{Console, Output, file};
-use crate::doubts::{Checked, Finding, Question};
-use crate::exit::{Exit, Tally};
 use crate::inputs::{self, Input};
-use crate::report::{Explanation, Look, count, picture, plain};
+use crate::report::{Answer, Exit, Explanation, Look, Outcome, Tally, VACUOUS, count, picture, plain};
 use crate::text::{clean, clean_lines};
 use crate::watchdog::{self, Watchdog};
 use clap::Args;
@@ -18,19 +17,15 @@ use std::io::Write;
 use std::ops::ControlFlow;
 use std::path::PathBuf;
 use std::sync::Arc;
-use std::time::Instant;
 use tribunal_base::sort::Sort;
 use tribunal_checker::certificate::Refutation;
-use tribunal_checker::engine::{self, Judgement, Options, violates};
+use tribunal_checker::engine::{Options, violates};
 use tribunal_checker::history::{Function, History, OpId};
-use tribunal_checker::limits::{Limits, Stop};
 use tribunal_checker::model::Model;
-use tribunal_checker::shrink::{ShrinkOptions, Shrunk, shrink};
+use tribunal_checker::shrink::Shrunk;
 use tribunal_checker::spec::{SpecKind, infer};
-use tribunal_checker::steps::steps;
-use tribunal_checker::verdict::Verdict;
-use tribunal_explain::make::{Numbered, Smallest, explain};
 use tribunal_formats::{Format, ReadOptions, Recording, WriteError, read_bytes, write};
+use tribunal_pipeline::{Case, Detail, Pipeline, Question, Supervisor, Violation, clocked};
 
 // The arguments of `shrink`.
 #[derive(Args, Debug)]
@@ -90,8 +85,15 @@ pub(super) fn run(args: &ShrinkArgs, console: &mut Console<'_>) -> Result<Exit, 
     };
     let mut output = Output::open_for(Purpose::History, &args.output, &mut *console.stdout)?;
     let look = Look::detect(console.stderr.is_terminal());
+    // The explanation is about the shrunk part, so it comes later.
+    let pipeline = Pipeline {
+        reader: args.read.reader(),
+        detail: Detail::Verdicts,
+        ..Pipeline::new(Question::of_models(&[args.model]))
+    };
     let mut session = Session {
         args,
+        judge: &Judge::new(pipeline, args.limits.timeout, Arc::clone(&watchdog), Vec::new(), None),
         lines,
         watchdog,
         look,
@@ -100,7 +102,7 @@ pub(super) fn run(args: &ShrinkArgs, console: &mut Console<'_>) -> Result<Exit, 
         exports: Exports::new(&args.exports),
     };
     let mut failed = None;
-    let options = args.read.options().threads(args.limits.threads());
+    let options = args.read.reader().options().threads(args.limits.threads());
     let read: Vec<Input> = inputs::expand(own, args.folders.with(&args.read), &args.output).collect();
     let watchdog = Arc::clone(&session.watchdog);
     let (folders, unread) =
@@ -138,6 +140,7 @@ pub(super) fn run(args: &ShrinkArgs, console: &mut Console<'_>) -> Result<Exit, 
 /// One run.
 struct Session<'a> {
     args: &'a ShrinkArgs,
+    judge: &'a Judge,
     watchdog: Arc<Watchdog>,
     lines: Arc<tribunal_formats::Lines>,
     look: Look,
@@ -169,91 +172,95 @@ impl Session<'_> {
     /// Checks a history, and shrinks it if it is violated.
     fn recording(&mut self, recording: Recording, output: &mut Output<'_>) -> Result<(), Failure> {
         let Recording { name, history, notes, .. } = recording;
-        for warning in notes.iter().filter(|note| note.starts_with("warning: ")) {
-            self.say(&name, warning);
-        }
+        let pipeline = &self.judge.pipeline;
         let history = match history {
-            Ok(history) => self.args.read.adapt(history),
+            Ok(history) => pipeline.reader.adapt(history),
             Err(error) => {
                 self.error(&error.to_string());
                 return Ok(());
             }
         };
-        self.tally.totals.histories += 1;
-        self.tally.any_operation |= !history.is_empty();
-        let (model, begin) = (self.args.model.on(&history), Instant::now());
-        let watchdog = Arc::clone(&self.watchdog);
-        let _step = watchdog.meter().step(format_args!("shrinking {name}"), None, self.args.limits.timeout);
-        let handle = self.watchdog.stop_handle();
-        let mut limits = self.watchdog.limits(self.args.limits.timeout, &handle);
-        limits.threads = Some(self.args.limits.threads());
-        let check = Options { spec: self.args.read.spec(), limits, ..Options::default() };
-        let (recorded, history) = (&history, clocked(&history, model, check.settle).into_owned());
-        let judgement = match engine::check(&history, model, &check) {
-            Ok(judgement) => judgement,
-            Err(error) => {
-                self.error(&format!("{name}: {error}"));
-                return Ok(());
-            }
-        };
-        let Judgement { spec, verdict, .. } = judgement;
-        let options = Options { spec: Some(spec), ..check.clone() };
-        let checked = Checked { history: recorded, notes: &notes, read: &self.args.read, model, options };
-        if matches!(verdict, Verdict::Violated(_))
-            && let Err(Question { message, line }) = checked.confirm(Finding::Violated)
-        {
-            self.error(&format!("{name}:{line}: {message}"));
+
+        let supervisor = &self.judge.supervisor(&name, Some(self.args.limits.threads()));
+        let outcomes = pipeline.outcomes(Case { name: &name, history: &history, notes: &notes, supervisor });
+        let report = pipeline.conclude(outcomes, Some(history.clone()));
+        let outcome = &report.outcomes[0];
+        if let Answer::Violated(Refutation::Promise { .. }) = outcome.answer {
+            self.error(&format!(
+                "{name}: a broken promise is not shrunk; `tribunal check` shows the few events that break it"
+            ));
             return Ok(());
         }
-        match verdict {
-            Verdict::Violated(Refutation::Promise { .. }) => {
-                self.error(&format!("{name}: a broken promise is not shrunk; `tribunal check` shows the few events that break it"));
-                Ok(())
-            }
-            Verdict::Consistent(_) => {
-                self.tally.totals.consistent += 1;
-                self.say(&name, &format!("{model}: consistent: there is nothing to shrink"));
+        self.tally.add(&report.tally);
+        self.describe(outcome);
+
+        let history = clocked(&history, outcome.model, outcome.settle);
+        match outcome.answer {
+            Answer::Violated(_) => self.shrink(&history, outcome, supervisor, output),
+            Answer::Consistent(_) | Answer::Inapplicable { .. } => {
                 Ok(self.exports.write(&history, None, &name)?)
             }
-            Verdict::Unknown(unknown) => {
-                self.tally.totals.unknown += 1;
-                let by_handle = handle.stopped().filter(|_| unknown.reason == Stop::Interrupted);
-                let reason = by_handle.unwrap_or(unknown.reason);
-                self.say(&name, &format!("{model}: UNKNOWN: {reason}; {}", unknown.progress));
-                Ok(())
-            }
-            Verdict::Violated(refutation) => {
-                self.tally.totals.violated += 1;
-                self.tally.fails = true;
-                let timeout = check.limits.timeout.map(|timeout| timeout.saturating_sub(begin.elapsed()));
-                let limits = Limits { timeout, ..check.limits };
-                let options =
-                    ShrinkOptions { check: Options { limits, ..check }, ..ShrinkOptions::default() };
-                let shrunk = shrink(&history, model, spec, &refutation, &options);
-                let is_plain = !matches!(refutation, Refutation::Clocked { .. });
-                let steps = is_plain
-                    .then(|| steps(&history, model, spec, &shrunk.operations, &options.check))
-                    .flatten();
-                let numbered = Numbered::of(&history, &options.check.limits);
-                let smallest = Smallest {
-                    part: Some(shrunk),
-                    steps,
-                    numbered,
-                    settle: options.check.settle,
-                    limits: options.check.limits.clone(),
-                };
-                let explanation = explain(&history, self.args.model, spec, &refutation, &smallest);
-                let Some(mut shrunk) = smallest.part else { return Ok(()) };
-                keep_sources(&history, &mut shrunk, &explanation.operations, |part| {
-                    violates(part, model, spec, &options.check) == Some(true)
-                });
-                self.tell(&name, &history, &shrunk, explanation)?;
-                if history.is_picture() {
-                    return Ok(());
-                }
-                watchdog.meter().aside(|| self.print(&name, &history, spec, &shrunk, output))
-            }
+            Answer::Unknown { .. } | Answer::Error { .. } => Ok(()),
         }
+    }
+
+    /// Says all about a result but its violation.
+    fn describe(&mut self, outcome: &Outcome) {
+        let Outcome { history: name, model, .. } = outcome;
+        for warning in outcome.notes.iter().filter(|note| note.is_warning()) {
+            self.say(name, &warning.to_string());
+        }
+
+        match &outcome.answer {
+            Answer::Violated(_) => {}
+            Answer::Consistent(_) => {
+                let verdict = if outcome.vacuous { VACUOUS } else { "consistent" };
+                self.say(name, &format!("{model}: {verdict}: there is nothing to shrink"));
+            }
+            Answer::Inapplicable { message, .. } => {
+                self.say(name, &format!("{model}: {message}: there is nothing to shrink"));
+            }
+            Answer::Unknown { reason, progress } => {
+                self.say(name, &format!("{model}: UNKNOWN: {reason}; {progress}"));
+            }
+            Answer::Error { message, line: 0, .. } => self.say("error", &format!("{name}: {message}")),
+            Answer::Error { message, line, .. } => self.say("error", &format!("{name}:{line}: {message}")),
+        }
+        for problem in &outcome.problems {
+            self.say(name, &format!("no pass: {}", problem.message));
+        }
+    }
+
+    /// Shrinks a violation in the time that its verdict has left.
+    fn shrink(
+        &mut self,
+        history: &History,
+        outcome: &Outcome,
+        supervisor: &dyn Supervisor,
+        output: &mut Output<'_>,
+    ) -> Result<(), Failure> {
+        let (Answer::Violated(refutation), Some(spec)) = (&outcome.answer, outcome.spec) else {
+            return Ok(());
+        };
+        let (name, model, settle) = (&outcome.history, outcome.model, outcome.settle);
+
+        let (mut limits, _guard) = supervisor.begin();
+        limits.timeout = limits.timeout.map(|timeout| timeout.saturating_sub(outcome.elapsed));
+        let watchdog = Arc::clone(&self.watchdog);
+        let _step = watchdog.meter().step(format_args!("shrinking {name}"), None, limits.timeout);
+
+        let (explanation, mut shrunk) =
+            Violation { history, model, spec, settle, refutation }.shrink(&limits);
+        let options = Options { spec: Some(spec), settle, limits };
+        keep_sources(history, &mut shrunk, &explanation.operations, |part| {
+            violates(part, model, spec, &options) == Some(true)
+        });
+
+        self.tell(name, history, &shrunk, explanation)?;
+        if history.is_picture() {
+            return Ok(());
+        }
+        watchdog.meter().aside(|| self.print(name, history, spec, &shrunk, output))
     }
 
     /// What was found, for people.

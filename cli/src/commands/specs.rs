@@ -5,7 +5,7 @@ mod by_name;
 use super::Failure;
 use crate::console::Console;
 use crate::data_type::{DataType, DataTypeParser};
-use crate::exit::Exit;
+use crate::report::Exit;
 use crate::text::clip;
 use clap::Args;
 use std::collections::BTreeMap;

@@ -44,7 +44,7 @@ static REPORTS: Beginnings = Beginnings::of(&[
     r"## tribunal: \d+ of ",
     r"## .*\n\n(.*\n)*?- History: `",
     r"tribunal: \d+ of \d+ verdicts are good\n",
-    r"(::(error|warning) .*?title=.*?%3A|(error|warning): .*?:) (violated|unknown|error|inapplicable|vacuous|consistent|refuted|unverified)",
+    r"(::(error|warning) .*?title=.*?%3A|(error|warning): .*?:) (violated|unknown|error|inapplicable|vacuous|consistent|refuted|unverified|no pass|known violation)",
     // Text: a verdict, a profile, a verification.
     r".+?: [a-z][\w+-]*: (consistent(, .*)?|VIOLATED)( |\n +)\(",
     r".+?: [a-z][\w+-]*: (UNKNOWN|does not apply|nothing to (check|judge)): ",

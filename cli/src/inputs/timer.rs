@@ -10,9 +10,7 @@ use std::sync::mpsc::{RecvTimeoutError, Sender, channel};
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::time::{Duration, Instant};
 use tribunal_checker::limits::Stop;
-
-/// Reading gets at least this long, so that even the shortest timeout gives a result for each history of a small file.
-const LEAST: Duration = Duration::from_millis(500);
+use tribunal_pipeline::read::LEAST_TIME;
 
 /// How often a waiting thread looks at the limits.
 const TICK: Duration = Duration::from_millis(20);
@@ -43,7 +41,7 @@ struct Turn {
 impl Timer {
     /// Starts the time of the first history.
     pub(crate) fn start(watchdog: &Arc<Watchdog>, timeout: Option<Duration>) -> Arc<Self> {
-        let timeout = timeout.map(|timeout| timeout.max(LEAST));
+        let timeout = timeout.map(|timeout| timeout.max(LEAST_TIME));
         let timer = Self { watchdog: Some(Arc::clone(watchdog)), timeout, ..Self::default() };
         timer.begin_turn();
         Arc::new(timer)

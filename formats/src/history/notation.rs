@@ -30,7 +30,7 @@ use item::What;
 use line::Line;
 use rustc_hash::FxHashMap;
 use std::ops::ControlFlow;
-use tribunal_history::history::Datum;
+use tribunal_history::history::{Datum, History};
 
 /// A verdict that an `expect:` line predicts.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -39,6 +39,12 @@ pub struct Expectation {
     pub model: String,
     /// Whether the history is consistent with it.
     pub holds: bool,
+}
+
+/// The verdicts that the `expect:` lines of a history predict.
+#[must_use]
+pub fn expectations(history: &History) -> &[Expectation] {
+    history.doubts::<Vec<Expectation>>().map_or(&[], Vec::as_slice)
 }
 
 /// A name of a process, key or lock: an integer where it is written as one, `()` is anonymous, anything else a text.

@@ -85,7 +85,7 @@ pub fn page(checked: Option<Section>, test: &Test) -> String {
 
     let mut page = Page::default();
     page.add(section);
-    clean_lines(&page.finish(&Totals::default())).into_owned()
+    clean_lines(&page.finish(&Totals::default(), None)).into_owned()
 }
 
 fn case(finding: &Finding, history: &str) -> Case {

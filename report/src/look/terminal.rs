@@ -10,7 +10,8 @@ const WIDEST: usize = 160;
 const NARROWEST: usize = 30;
 
 /// When text is coloured.
-#[derive(clap::ValueEnum, Clone, Copy, PartialEq, Eq, Default, Debug)]
+#[cfg_attr(feature = "verdict", derive(clap::ValueEnum))]
+#[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
 pub enum Color {
     /// On a terminal, unless NO_COLOR is set
     #[default]
@@ -69,6 +70,9 @@ fn utf8_locale() -> bool {
 
 fn width(terminal: bool) -> usize {
     let columns = env::var("COLUMNS").ok().and_then(|columns| columns.parse().ok());
+    #[cfg(not(feature = "verdict"))]
+    let of_terminal = || None;
+    #[cfg(feature = "verdict")]
     let of_terminal = || terminal_size::terminal_size().map(|(width, _)| usize::from(width.0));
     columns
         .or_else(|| if terminal { of_terminal() } else { None })

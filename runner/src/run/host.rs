@@ -28,5 +28,6 @@ pub fn host(settings: &Settings, system: System, interrupt: &AtomicBool, work: W
 
     let mut summary = run.finish();
     summary.doubts.clear();
+    summary.was_serial = false;
     summary
 }

@@ -36,6 +36,8 @@ pub struct Summary {
     pub left_behind: Option<String>,
     /// Why a consistent history would prove too little.
     pub doubts: Vec<String>,
+    /// No completed operation overlapped another. Whether that is a doubt depends on the model.
+    pub was_serial: bool,
     /// What else the user should know.
     pub warnings: Vec<String>,
     /// The faults that found what they act on.
@@ -74,7 +76,7 @@ impl Summary {
             self.doubts.push(format!("only {ok} of {} operations completed", self.counts.total()));
         }
         if overlapping == 0 {
-            self.doubts.push("no completed operation overlapped another".into());
+            self.was_serial = true;
         } else if self.coverage.write_write + self.coverage.read_write == 0 {
             self.warnings.push("no two operations met on a key; lower --keys, or raise --duration".into());
         }

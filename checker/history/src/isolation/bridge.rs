@@ -24,6 +24,7 @@ pub use rows::{Choice, Rows, bits};
 pub use unchanged::declaring;
 
 use crate::history::{Datum, Function, History, KeyId, MicroOp, OpId, Outcome, Value};
+use crate::remark::Remark;
 use keys::{Keys, State};
 use kinds::Kind;
 use lists::Lists;
@@ -88,8 +89,8 @@ pub struct Bridge {
     pub transactions: Transactions,
     /// For each transaction its operation.
     pub ops: Vec<OpId>,
-    /// Notes for the reader of the report.
-    pub notes: Vec<String>,
+    /// The balances below zero that were read.
+    pub overdraft: Option<Remark>,
     /// For each count of [`Rows`]: the position of its first read in its transaction.
     pub counts: Vec<u32>,
     /// For each recorded step of each transaction: the position at which it begins there. Only [`Bridge::traced`] fills it.
@@ -212,10 +213,10 @@ impl Bridge {
             }
         }
         recorded::orders(history, &steps.keys, &ops, &mut builder)?;
-        let notes = steps.notes();
+        let overdraft = steps.overdraft();
         let transactions = builder.finish().map_err(|error| tell(history, &ops, &error))?;
         let counts = cells.map_or_else(Vec::new, |cells| cells.positions);
-        Ok(Self { transactions, ops, notes, counts, positions })
+        Ok(Self { transactions, ops, overdraft, counts, positions })
     }
 
     /// Describes an error with the names of the recorded history.
@@ -408,14 +409,12 @@ impl Steps<'_> {
         Ok(())
     }
 
-    fn notes(&self) -> Vec<String> {
-        let Some((key, amount)) = self.below_zero else { return Vec::new() };
+    fn overdraft(&self) -> Option<Remark> {
+        let (key, amount) = self.below_zero?;
         let name = name_of(self.history, key.0);
         let others =
             if self.overdrawn > 1 { format!(", and {} more", self.overdrawn - 1) } else { String::new() };
-        vec![format!(
-            "balances below zero were read ({name}: {amount}{others}): no isolation level forbids that, the application may"
-        )]
+        Some(Remark::Overdraft(format!("{name}: {amount}{others}")))
     }
 }
 

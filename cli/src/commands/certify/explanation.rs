@@ -1,6 +1,5 @@
 //! Checks the claims of a stored explanation. Results of earlier releases have none.
 
-use crate::args::clocked;
 use serde::Deserialize;
 use serde_json::value::RawValue;
 use tribunal_checker::certificate::verify::{Verification, VerifyOptions};
@@ -8,6 +7,7 @@ use tribunal_checker::history::History;
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecKind;
 use tribunal_claims::{Claim, Fault, Verifier, settled};
+use tribunal_pipeline::clocked;
 
 #[derive(Deserialize)]
 struct Stored {

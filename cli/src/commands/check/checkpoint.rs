@@ -12,8 +12,7 @@ pub(super) use searches::Searches;
 use super::judged::{CertificateFile, Judged, Known};
 use crate::Failure;
 use crate::console::file;
-use crate::exit::Tally;
-use crate::report::Piece;
+use crate::report::{Piece, Tally};
 use form::{Content, Header, Unfit};
 use serde::{Deserialize, Serialize};
 use std::collections::HashMap;
@@ -22,6 +21,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 use tribunal_checker::history::History;
+use tribunal_pipeline::conclusion;
 
 /// The saved results of a history that was checked.
 #[derive(Serialize, Deserialize, Debug)]
@@ -54,9 +54,14 @@ impl Earlier {
     }
 }
 
-/// The name of a history and its fingerprint.
-pub(super) fn known(name: &str, history: &History) -> Known {
-    (name.to_owned(), history.fingerprint())
+/// The name of a history and its fingerprint. The lines that can only change the exit code count too, if there are any.
+pub(super) fn known(name: &str, history: &History, is_strict: bool) -> Known {
+    let expected = if is_strict { tribunal_formats::notation::expectations(history) } else { &[] };
+    let mut lines = conclusion::lines(&conclusion::read(history));
+    lines.extend(expected.iter().map(|one| format!("{} {}\n", one.model, one.holds)));
+
+    let beside = if lines.is_empty() { 0 } else { crate::shard::spread(&lines) };
+    (name.to_owned(), history.fingerprint() ^ u128::from(beside))
 }
 
 /// The checkpoint file while a run updates it.

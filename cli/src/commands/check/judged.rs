@@ -1,8 +1,7 @@
 //! The final or partial results of a history.
 
 use crate::console::file;
-use crate::exit::Tally;
-use crate::report::{Answer, Outcome, Piece};
+use crate::report::{Answer, Outcome, Piece, Tally};
 use serde::{Deserialize, Serialize};
 use std::io;
 use std::path::PathBuf;

@@ -28,13 +28,7 @@ struct Again {
 }
 
 impl Pace {
-    /// Each check has its time, whatever the others take.
-    #[cfg(feature = "check")]
-    pub(crate) fn each(timeout: Option<Duration>) -> Self {
-        Self::new(timeout, None)
-    }
-
-    /// Also limits the total time of all checks, starting now.
+    /// Limits the time of each check, and the total time of all, starting now.
     pub(super) fn new(each: Option<Duration>, total: Option<Duration>) -> Self {
         let end = total.and_then(|total| Instant::now().checked_add(total));
         Self { each, end, again: Mutex::new(None) }
@@ -88,8 +82,8 @@ mod tests {
 
     #[test]
     fn without_a_limit_of_the_run_each_round_gives_more() {
-        assert_eq!(Pace::each(None).time(), None);
-        let pace = Pace::each(Some(HOUR));
+        assert_eq!(Pace::new(None, None).time(), None);
+        let pace = Pace::new(Some(HOUR), None);
         assert_eq!(pace.time(), Some(HOUR));
         pace.judge_again(2, 7);
         assert!(pace.time().is_some_and(|time| time > 15 * HOUR && time <= 16 * HOUR));

@@ -1,14 +1,93 @@
-//! Further reports of a run, beside its output: `--report`, and the job summary of GitHub.
+//! The reports of a run: its output, those of `--report`, and the job summary of GitHub.
 
+use super::ResultArgs;
+use crate::args::UnknownArg;
 use crate::console::file;
-use crate::report::{Joiner, Look, Piece, Renderer, ReportFormat, Totals};
+use crate::report::{Joiner, Look, Piece, Renderer, ReportFormat, Tally};
 use std::fs::OpenOptions;
 use std::io::{self, Write};
 use std::path::PathBuf;
 
-/// One further report, while its pieces come.
-pub(super) struct Further {
+/// All reports, while their pieces come.
+pub(super) struct Reports {
+    /// That of the output.
     pub(super) renderer: Renderer,
+    joiner: Joiner,
+    further: Vec<Further>,
+    /// Text for people ends without totals.
+    pub(super) omits_totals: bool,
+}
+
+impl Reports {
+    pub(super) fn new(args: &ResultArgs, unknown: UnknownArg, is_terminal: bool) -> Self {
+        let renderer = Renderer {
+            format: args.format(),
+            look: Look::detect(is_terminal),
+            unknown_passes: unknown == UnknownArg::Warn,
+            quiet: args.quiet,
+            walks: args.explain && !args.no_explain,
+        };
+        Self {
+            renderer,
+            joiner: Joiner::new(renderer),
+            further: Further::all(&args.report, renderer),
+            omits_totals: false,
+        }
+    }
+
+    /// That of the output, and then the others.
+    pub(super) fn renderers(&self) -> Vec<Renderer> {
+        std::iter::once(self.renderer).chain(self.further.iter().map(|report| report.renderer)).collect()
+    }
+
+    /// Gives each piece to its report, and returns the text for the output.
+    pub(super) fn add(&mut self, pieces: Vec<Piece>) -> String {
+        let mut text = String::new();
+        for piece in pieces {
+            if let Piece::Further(number, piece) = piece {
+                let report = &mut self.further[number];
+                report.text += &report.joiner.piece(*piece);
+            } else {
+                text += &self.joiner.piece(piece);
+            }
+        }
+        text
+    }
+
+    /// Prints the end of the output, and writes the further reports even if that fails.
+    pub(super) fn finish(
+        &mut self,
+        tally: &Tally,
+        print: &mut dyn FnMut(&str) -> io::Result<()>,
+    ) -> io::Result<()> {
+        let omitted = self.omits_totals.then_some(ReportFormat::Human);
+        let end =
+            if omitted == Some(self.renderer.format) { String::new() } else { self.joiner.conclude(tally) };
+        let printed = print(&end);
+
+        for report in &mut self.further {
+            if omitted != Some(report.renderer.format) {
+                report.text += &report.joiner.conclude(tally);
+            }
+            report.write()?;
+        }
+        printed
+    }
+}
+
+/// The pieces of all reports, given [their renderers](Reports::renderers).
+pub(super) fn for_each(renderers: &[Renderer], render: impl Fn(&Renderer) -> Vec<Piece>) -> Vec<Piece> {
+    let mut rendered = renderers.iter().map(render);
+    let mut pieces = rendered.next().unwrap_or_default();
+    for (number, own) in rendered.enumerate() {
+        pieces.extend(own.into_iter().map(|piece| Piece::Further(number, Box::new(piece))));
+    }
+    pieces
+}
+
+/// One further report, while its pieces come.
+struct Further {
+    renderer: Renderer,
     path: PathBuf,
     /// The file has the text of other steps, which must stay.
     is_shared: bool,
@@ -26,7 +105,7 @@ pub(super) fn parse(text: &str) -> Result<(PathBuf, ReportFormat), String> {
 
 impl Further {
     /// The reports that go with an output.
-    pub(super) fn all(reports: &[(PathBuf, ReportFormat)], output: Renderer) -> Vec<Self> {
+    fn all(reports: &[(PathBuf, ReportFormat)], output: Renderer) -> Vec<Self> {
         let new = |path: PathBuf, format, is_shared| {
             let renderer = Renderer { format, look: Look::detect(false), ..output };
             Self { renderer, path, is_shared, joiner: Joiner::new(renderer), text: String::new() }
@@ -38,12 +117,7 @@ impl Further {
         asked.chain(summary.map(|path| new(path.into(), ReportFormat::Markdown, true))).collect()
     }
 
-    pub(super) fn add(&mut self, piece: Piece) {
-        self.text += &self.joiner.piece(piece);
-    }
-
-    pub(super) fn write(&mut self, totals: &Totals) -> io::Result<()> {
-        self.text += &self.joiner.end(totals);
+    fn write(&self) -> io::Result<()> {
         if !self.is_shared {
             return file::write(&self.path, |out| out.write_all(self.text.as_bytes()));
         }

@@ -2,7 +2,7 @@
 //! The hardest come last.
 
 use super::Report;
-use super::judge::{Case, Judge, Question};
+use super::judge::Judge;
 use super::judged::{Judged, Open, is_open};
 use crate::batch::{self, Fault, ReadHistory, read_again};
 use crate::console::Output;
@@ -19,6 +19,7 @@ use std::time::Duration;
 use tribunal_base::sort::Sort;
 use tribunal_checker::history::History;
 use tribunal_checker::limits::Stop;
+use tribunal_pipeline::Case;
 
 /// The total number of operations that waiting histories may keep in memory. The other histories are read again from their files.
 const HELD: usize = 1 << 19;
@@ -74,7 +75,7 @@ impl Report {
             for (position, open) in std::mem::take(&mut open) {
                 if judge.watchdog.over().is_some() {
                     let Open { outcomes, history, known, .. } = *open;
-                    self.print(vec![(position, judge.tell(&outcomes, history.as_ref(), known))], output)?;
+                    self.print(vec![(position, judge.tell(outcomes, history, known))], output)?;
                     continue;
                 }
                 judge.pace.judge_again(round, waiting);
@@ -94,7 +95,7 @@ impl Report {
                             let same = outcomes.iter_mut().find(|outcome| outcome.model == known.model);
                             same.into_iter().for_each(|outcome| *outcome = known.clone());
                         }
-                        vec![judge.tell(&outcomes, None, None)]
+                        vec![judge.tell(outcomes, None, None)]
                     }
                 };
                 let (again, done): (Vec<Judged>, Vec<Judged>) =
@@ -142,13 +143,13 @@ impl Judge {
         let Open { name, history, notes, outcomes, file, known } = open;
         let mut judged = Vec::new();
         let Some(history) = history else {
-            let Some(file) = file else { return vec![self.tell(&outcomes, None, None)] };
+            let Some(file) = file else { return vec![self.tell(outcomes, None, None)] };
             let whole = file.as_os_str() == name.as_str();
             let timer = Timer::start(&self.watchdog, self.pace.time());
             desk.read(&timer);
             let _ = read_again(
                 &file,
-                &self.read.options(),
+                &self.pipeline.reader.options(),
                 (&timer, self.watchdog.meter()),
                 &mut |read: ReadHistory| {
                     if whole || read.name == name {
@@ -160,30 +161,30 @@ impl Judge {
             );
             if judged.is_empty() {
                 // It is gone.
-                judged.push(self.tell(&outcomes, None, None));
+                judged.push(self.tell(outcomes, None, None));
             }
             return judged;
         };
-        let case = Case { name: &name, history: &history, notes: &notes, desk };
+        let supervisor = &self.supervisor_at(desk, &name, &history);
+        let case = Case { name: &name, history: &history, notes: &notes, supervisor };
         let mut outcomes = self.answered(case, outcomes);
         self.sources.attach(&mut outcomes, &history, file.as_deref());
         if !is_last && outcomes.iter().any(is_open) {
             let open = Open { name, history: Some(history), notes, outcomes, file, known };
             return vec![Judged { open: Some(Box::new(open)), ..Judged::default() }];
         }
-        vec![self.tell(&outcomes, Some(&history), known)]
+        vec![self.tell(outcomes, Some(history), known)]
     }
 
     /// The results of a history, checked again by the models whose answers are open; a profile is made anew.
-    fn answered(&self, case: Case<'_>, mut outcomes: Vec<Outcome>) -> Vec<Outcome> {
-        if !matches!(self.question, Question::Models(_)) {
-            return self.outcomes(case);
-        }
-        for outcome in outcomes.iter_mut().filter(|outcome| is_open(outcome)) {
-            let before = outcome.elapsed;
-            *outcome = self.check(case, outcome.model);
-            // Its time is all that was spent on it.
-            outcome.elapsed += before;
+    fn answered(&self, case: Case<'_>, before: Vec<Outcome>) -> Vec<Outcome> {
+        let (open, decided): (Vec<Outcome>, Vec<Outcome>) = before.into_iter().partition(is_open);
+        let mut outcomes = self.pipeline.outcomes_after(case, &decided);
+
+        // The time of a result is all that was spent on it.
+        for outcome in &mut outcomes {
+            let attempt = open.iter().find(|attempt| attempt.model == outcome.model);
+            outcome.elapsed += attempt.map_or(Duration::ZERO, |attempt| attempt.elapsed);
         }
         outcomes
     }

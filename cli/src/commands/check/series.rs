@@ -1,16 +1,15 @@
-//! The report of a series of small histories, such as scenarios: results that stand for all of them, and a few failures in full.
+//! The reports of a run that has no single history: a series of small ones, such as scenarios, or none at all.
 
-use super::judge::Case;
-use super::reports::Further;
-use super::{Certificates, Judge, TrialArgs};
+use super::reports::{self, Reports};
+use super::{Judge, ResultArgs, TrialArgs};
 use crate::Failure;
 use crate::args::UnknownArg;
 use crate::console::{Console, Output};
-use crate::desk::Desk;
-use crate::report::{Carried, Joiner, Look, Outcome, Piece, Renderer, ReportFormat, Totals};
+use crate::report::{Carried, Note, Outcome, Renderer, ReportFormat, Totals};
 use crate::watchdog;
 use tribunal_checker::history::History;
 use tribunal_checker::model::Model;
+use tribunal_pipeline::{Case, HistoryReport, Pipeline, Question};
 
 /// A history of a series that violates some models.
 pub(crate) struct Example {
@@ -20,71 +19,75 @@ pub(crate) struct Example {
     pub(crate) notes: Vec<String>,
 }
 
-/// Writes the results of the `whole` series, and then the examples. `any` is one of its histories.
+/// Writes the report of the `whole` series, and then the examples. `any` is one of its histories.
 pub(crate) fn report_series(
-    whole: &[Outcome],
+    whole: &HistoryReport,
     any: Option<&History>,
     examples: &[Example],
     args: TrialArgs,
     console: &mut Console<'_>,
 ) -> Result<(), Failure> {
-    let TrialArgs { results, limits, unknown, read, .. } = args;
+    let TrialArgs { results, limits, unknown, .. } = args;
     let watchdog = console.watch_over(limits.memory, watchdog::LATE);
     let mut output = Output::open(&results.output, &mut *console.stdout)?;
-    if let Some(Certificates::Folder(folder)) = &results.certificates {
-        std::fs::create_dir_all(folder)
-            .map_err(|error| Failure::Usage(format!("cannot make {}: {error}", folder.display())))?;
-    }
+    results.make_folder()?;
 
-    let named = results.output.output.as_deref().and_then(ReportFormat::of_path);
-    let renderer = Renderer {
-        format: results.format.or(named).unwrap_or(ReportFormat::Human),
-        look: Look::detect(output.terminal),
-        unknown_passes: unknown == UnknownArg::Warn,
-        quiet: results.quiet,
-        walks: results.explain,
-    };
-    let mut further = Further::all(&results.report, renderer);
-    let mut judge = Judge::of_one(Model::Linearizable, read, limits.timeout, watchdog, renderer);
-    judge.further = further.iter().map(|report| report.renderer).collect();
-    judge.certificates = results.certificates;
+    let mut reports = Reports::new(&results, unknown, output.terminal);
+    let pipeline =
+        Pipeline { detail: results.detail(reports.renderer.look), ..Pipeline::new(Question::of_models(&[])) };
+    let judge = Judge::new(pipeline, limits.timeout, watchdog, reports.renderers(), results.certificates);
 
     let mut pieces = Vec::new();
-    let mut totals = Totals::default();
-    if !whole.is_empty() {
+    let mut shown = Totals::default();
+    if !whole.outcomes.is_empty() {
         // No single history belongs to these results. But a terminal draws a profile only if it has one.
-        let render = |renderer: &Renderer| {
+        pieces = reports::for_each(&judge.renderers, |renderer| {
             let any = any.filter(|_| renderer.format == ReportFormat::Human);
-            Renderer { walks: false, ..*renderer }.render(whole, any, &Default::default(), Carried::None)
-        };
-        pieces = render(&renderer);
-        for (report, renderer) in judge.further.iter().enumerate() {
-            pieces.extend(render(renderer).into_iter().map(|piece| Piece::Further(report, Box::new(piece))));
-        }
-        totals = Totals::of(whole.iter().map(Outcome::verdict));
+            Renderer { walks: false, ..*renderer }.render(
+                &whole.outcomes,
+                any,
+                &Default::default(),
+                Carried::None,
+            )
+        });
+        shown = Totals::of(whole.outcomes.iter().map(Outcome::verdict));
     }
 
     for Example { name, history, models, notes } in examples {
-        let case = Case { name, history, notes, desk: &Desk::default() };
+        let case = Case { name, history, notes, supervisor: &judge.supervisor(name, None) };
         // The usual notes look for mistakes of a recorder, and count anomalies.
-        let check = |&model: &Model| Outcome { notes: notes.clone(), ..judge.check(case, model) };
-        let judged = judge.tell(&models.iter().map(check).collect::<Vec<_>>(), Some(history), None);
+        let notes = Vec::from_iter(notes.iter().cloned().map(Note::Info));
+        let outcomes =
+            models.iter().map(|&model| Outcome { notes: notes.clone(), ..judge.pipeline.check(case, model) });
+        let judged = judge.tell(outcomes.collect(), Some(history.clone()), None);
 
         judged.files.iter().try_for_each(super::judged::CertificateFile::write)?;
-        totals.add(&judged.tally.totals);
+        shown.add(&judged.tally.totals);
         pieces.extend(judged.results);
     }
 
-    let mut joiner = Joiner::new(renderer);
-    for piece in pieces {
-        match piece {
-            Piece::Further(report, piece) => further[report].add(*piece),
-            piece => output.print(&joiner.piece(piece))?,
-        }
-    }
+    let text = reports.add(pieces);
+    let mut tally = whole.tally;
+    tally.totals = shown;
     // For people, totals would count results, and look like a count of the series.
-    let shown = |format| if format == ReportFormat::Human { Totals::default() } else { totals };
-    output.print(&joiner.end(&shown(renderer.format)))?;
-    further.iter_mut().try_for_each(|report| report.write(&shown(report.renderer.format)))?;
+    reports.omits_totals = true;
+    reports.finish(&tally, &mut |end| output.print(&format!("{text}{end}")))?;
+    Ok(output.finish()?)
+}
+
+/// Writes a report for programs and to files. People have read the same on standard error.
+pub(crate) fn report_without_history(
+    report: &HistoryReport,
+    results: &ResultArgs,
+    console: &mut Console<'_>,
+) -> Result<(), Failure> {
+    let mut output = Output::open(&results.output, &mut *console.stdout)?;
+    let mut reports = Reports::new(results, UnknownArg::Fail, output.terminal);
+
+    let pieces = reports::for_each(&reports.renderers(), |renderer| report.render(renderer, Carried::None));
+    let text = reports.add(pieces);
+    reports.finish(&report.tally, &mut |end| {
+        if results.is_printed() { Ok(()) } else { output.print(&format!("{text}{end}")) }
+    })?;
     Ok(output.finish()?)
 }

@@ -172,14 +172,22 @@ fn shards(parts: Vec<Part>) -> Merged {
     merged
 }
 
-/// Each history's results with its place in the run; all histories have equally many.
+/// Each history's results with its place in the run.
 fn place(results: Vec<Found>, positions: &[usize]) -> Vec<(usize, Vec<Found>)> {
-    let each = (results.len() / positions.len().max(1)).max(1);
+    // A file may be named twice in a row. Then its first model comes again.
+    let runs = results.chunk_by(|(one, _), (next, _)| one.history == next.history).count();
+    let has_repeats = runs < positions.len();
+
     let mut placed: Vec<(usize, Vec<Found>)> = Vec::new();
-    for (i, found) in results.into_iter().enumerate() {
+    for found in results {
         match placed.last_mut() {
-            Some(last) if i % each > 0 => last.1.push(found),
-            _ => placed.push((positions.get(i / each).copied().unwrap_or(usize::MAX), vec![found])),
+            Some((_, last))
+                if last[0].0.history == found.0.history
+                    && !(has_repeats && last[0].0.model == found.0.model) =>
+            {
+                last.push(found);
+            }
+            _ => placed.push((positions.get(placed.len()).copied().unwrap_or(usize::MAX), vec![found])),
         }
     }
     placed

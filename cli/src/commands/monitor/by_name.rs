@@ -6,9 +6,8 @@
 //!
 //! Memory: the history. Time: about four checks of the whole history where the stream does not pause, and the bisection.
 
-use crate::commands::check::{Case, Judge, message};
-use crate::desk::Desk;
-use crate::report::{Answer, Outcome, Size, count};
+use crate::commands::check::Judge;
+use crate::report::{Answer, Note, Outcome, Size, count};
 use crate::watchdog::StopHandle;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -18,6 +17,7 @@ use tribunal_checker::limits::{Meter, Stop};
 use tribunal_checker::model::Model;
 use tribunal_checker::verdict::Verdict;
 use tribunal_formats::{Follower, Recording};
+use tribunal_pipeline::{Case, unreadable};
 
 /// The history is checked after each line, up to this many lines.
 const SHORT: usize = 16;
@@ -59,7 +59,8 @@ enum Shown {
 
 impl ByName {
     pub(super) fn begin(judge: &Judge, model: Model) -> Self {
-        let (options, handle) = judge.options();
+        let (limits, handle) = judge.limits();
+        let options = Options { spec: judge.pipeline.reader.spec(), settle: 0, limits };
         let meter = Meter::start(&options.limits);
         Self {
             model,
@@ -109,9 +110,9 @@ impl ByName {
         let (recording, line) = follower.read_kept(lines);
         let (mut outcome, history) = self.result(judge, recording);
         if matches!(outcome.answer, Answer::Violated(_)) {
-            outcome.notes.push(format!("line {line} proves it"));
+            outcome.notes.push(Note::Info(format!("line {line} proves it")));
             let is_timed = history.as_ref().is_some_and(History::has_clock) && moment != Moment::End;
-            outcome.notes.extend(is_timed.then(|| "events that had not come yet may have earlier times: check orders whole histories by their times".into()));
+            outcome.notes.extend(is_timed.then(|| Note::Info("events that had not come yet may have earlier times: check orders whole histories by their times".into())));
         }
         Some((outcome, history))
     }
@@ -122,7 +123,7 @@ impl ByName {
             return Shown::Stop(stop);
         }
         let Ok(history) = follower.read_kept(lines).0.history else { return Shown::Wrong };
-        let history = judge.read.adapt(history);
+        let history = judge.pipeline.reader.adapt(history);
         if self.model == Model::Linearizable && !history.has_levels() {
             self.options.limits.timeout = self.meter.left();
             match engine::answer(&history, self.model, &self.options).map(|checked| checked.verdict) {
@@ -141,15 +142,20 @@ impl ByName {
         let Recording { name, history, notes, .. } = recording;
         match history {
             Ok(history) => {
-                let history = judge.read.adapt(history);
-                let case = Case { name: &name, history: &history, notes: &notes, desk: &Desk::default() };
-                let outcome = Outcome { elapsed: self.begin.elapsed(), ..judge.check(case, self.model) };
+                let history = judge.pipeline.reader.adapt(history);
+                let case = Case {
+                    name: &name,
+                    history: &history,
+                    notes: &notes,
+                    supervisor: &judge.supervisor(&name, None),
+                };
+                let outcome =
+                    Outcome { elapsed: self.begin.elapsed(), ..judge.pipeline.check(case, self.model) };
                 (outcome, Some(history))
             }
             Err(error) => {
-                let answer =
-                    Answer::Error { message: message(&error), line: error.line, column: error.column };
-                (Outcome::new(&name, self.model, judge.read.spec(), answer), None)
+                let answer = unreadable(&error);
+                (Outcome::new(&name, self.model, judge.pipeline.reader.spec(), answer), None)
             }
         }
     }
@@ -158,7 +164,7 @@ impl ByName {
         let stop = self.handle.stopped().filter(|_| stop == Stop::Interrupted).unwrap_or(stop);
         let progress = format!("no violation in the first {}", count(self.size.operations, "operation"));
         let answer = Answer::Unknown { reason: stop.reason(), progress };
-        let outcome = Outcome::new(&follower.name(), self.model, judge.read.spec(), answer);
+        let outcome = Outcome::new(&follower.name(), self.model, judge.pipeline.reader.spec(), answer);
         Outcome { size: self.size, elapsed: self.begin.elapsed(), ..outcome }
     }
 }

@@ -2,20 +2,22 @@
 
 use super::MonitorArgs;
 use crate::Failure;
-use crate::commands::check::{Case, Judge, Substance, message};
-use crate::desk::Desk;
-use crate::report::{Answer, Outcome, Size};
+use crate::commands::check::Judge;
+use crate::report::{Answer, Note, Outcome, Size};
 use crate::watchdog::StopHandle;
 use std::collections::VecDeque;
 use std::sync::Arc;
 use std::time::Instant;
 use tribunal_checker::certificate::{Refutation, Witness};
+use tribunal_checker::engine::Options;
 use tribunal_checker::engine::online::{Online, OnlineError, Standing, Violation};
 use tribunal_checker::history::{History, HistoryBuilder, OpId};
 use tribunal_checker::limits::Stop;
 use tribunal_checker::model::Model;
 use tribunal_formats::FormatError;
 use tribunal_formats::suspects;
+use tribunal_pipeline::substance::Substance;
+use tribunal_pipeline::{Case, unreadable};
 
 /// A history being checked.
 pub(super) struct Trial {
@@ -38,14 +40,15 @@ pub(super) struct Trial {
 
 /// The replacement for a result that was found with events in the wrong order.
 pub(super) fn refused(outcome: Outcome, error: &FormatError) -> Outcome {
-    let answer = Answer::Error { message: message(error), line: error.line, column: error.column };
+    let answer = unreadable(error);
     Outcome { answer, explanation: None, notes: Vec::new(), ..outcome }
 }
 
 impl Trial {
     /// Begins a history without events.
     pub(super) fn begin(judge: &Judge, args: &MonitorArgs, name: String) -> Result<Self, Failure> {
-        let (options, handle) = judge.options();
+        let (limits, handle) = judge.limits();
+        let options = Options { spec: judge.pipeline.reader.spec(), settle: 0, limits };
         let online = Online::new(args.model, &options).map_err(|error| Failure::Usage(error.to_string()))?;
         let online = if args.unique_values { online.with_unique_values() } else { online };
         let lines = VecDeque::new();
@@ -146,7 +149,7 @@ impl Trial {
                 (Outcome { answer, ..self.outcome(stream) }, None)
             }
         };
-        outcome.notes.extend(notes);
+        outcome.notes.extend(notes.into_iter().map(|note| Note::of_text(&note)));
         (outcome, history)
     }
 
@@ -166,14 +169,14 @@ impl Trial {
             exhausted: true,
         });
         let mut outcome = Outcome { answer: none, ..self.outcome(stream) };
-        outcome.notes.push(format!(
+        outcome.notes.push(Note::Info(format!(
             "line {}, the answer to operation {}, proves it",
             self.line_of(violation.event),
             violation.operation
-        ));
+        )));
         let Some(prefix) = violation.prefix else { return (outcome, None) };
-        let (name, desk) = (&self.name, &Desk::default());
-        let checked = judge.check(Case { name, history: &prefix, notes, desk }, self.model);
+        let (name, supervisor) = (&self.name, &judge.supervisor(&self.name, None));
+        let checked = judge.pipeline.check(Case { name, history: &prefix, notes, supervisor }, self.model);
         if matches!(checked.answer, Answer::Error { .. }) && !suspects(&prefix, notes).is_empty() {
             return (Outcome { notes: Vec::new(), ..checked }, None);
         }

@@ -10,7 +10,7 @@ pub(in crate::commands) use args::MaelstromArgs;
 use super::display::Display;
 use crate::Failure;
 use crate::console::Console;
-use crate::exit::Exit;
+use crate::report::Exit;
 use crate::watchdog::{LATE, Watchdog};
 use args::{Action, TestArgs};
 use std::sync::Arc;
@@ -69,7 +69,10 @@ fn test(
         interrupt.store(false, Ordering::Relaxed);
     }
     let watchdog = Watchdog::start_under(args.limits.memory, Arc::clone(interrupt), LATE);
-    let verdict = Verdict::of(args, settings, &store, summary, watchdog)?;
+    let verdict = Verdict::of(args, settings, &store, summary, watchdog);
+    if verdict.has_history() {
+        super::conclusion::record(&verdict.problems(), &store.history(), console);
+    }
 
     // The files do not depend on whether anybody reads the output.
     let written = files::write(&verdict);

@@ -4,16 +4,16 @@ mod findings;
 mod replay;
 mod verdicts;
 
+use super::conclusion::{self, Fallback};
 use super::display::{self, Display};
 use super::file::HistoryFile;
 use super::system::Plan;
-use super::{CHECK_TIME, RunArgs, qualify, tell_remains};
+use super::{CHECK_TIME, RunArgs, tell_remains};
 use crate::Failure;
 use crate::args::UnknownArg;
 use crate::commands::check::{TrialArgs, report_series};
 use crate::console::Console;
-use crate::exit::{Exit, Tally as Results};
-use crate::report::{Answer, Outcome, Totals, count};
+use crate::report::{Answer, Exit, count};
 use findings::{Examples, failed_replays};
 use indicatif::HumanCount;
 use serde_json::{Value, json};
@@ -21,10 +21,11 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 use tribunal_explain::text::shell_word;
+use tribunal_pipeline::{Pipeline, Question};
 use tribunal_runner::About;
 use tribunal_runner::run::{Status, Summary};
 use tribunal_scenarios::{Report, Script, Settings, Tally};
-use verdicts::{Verdicts, is_violated};
+use verdicts::Verdicts;
 
 /// What the scenarios of a run gave.
 struct Ran {
@@ -88,10 +89,11 @@ pub(super) fn run(
     match (ran.filter(|ran| ran.report.tally.scenarios > 0), &summary.error) {
         (Some(ran), _) => conclude(args, &ran, script.as_ref(), (path, &plan.namespace), &summary, console),
         (None, Some(error)) => Err(Failure::Usage(error.clone())),
-        (None, None) => {
-            console.warn("the run ended before its first scenario");
-            Ok(if summary.was_interrupted { Exit::Unknown } else { Exit::Empty })
-        }
+        (None, None) => Fallback::new(&args, path).nothing_ran(
+            "the run ended before its first scenario",
+            summary.was_interrupted,
+            console,
+        ),
     }
 }
 
@@ -225,9 +227,13 @@ fn conclude(
     summary: &Summary,
     console: &mut Console<'_>,
 ) -> Result<Exit, Failure> {
-    let mut whole = verdicts.outcomes(&path.to_string_lossy(), report.tally.unchecked);
+    let whole = verdicts.outcomes(&path.to_string_lossy(), report.tally.unchecked);
     let any = verdicts.any();
+    let problems = conclusion::problems(summary, &args.models);
     if any.is_some() {
+        if verdicts.flush().is_ok() {
+            conclusion::record(&problems, path, console);
+        }
         let (command, path) = (super::check_command(&args, path), shell_word(&path.to_string_lossy()));
         console.tell(&format!(
             "histories: {path}; to check them again: {}\n",
@@ -245,34 +251,38 @@ fn conclude(
     };
     let examples = examples.of(&report.findings, console).map_err(Failure::Usage)?;
 
-    let mut results = Results {
-        totals: Totals::of(whole.iter().map(Outcome::verdict)),
-        fails: !verdicts.is_profile && whole.iter().any(|outcome| is_violated(&outcome.answer)),
-        // A store that has been fixed may abort the only transaction of a script that reads.
-        any_operation: whole.iter().any(Outcome::is_telling)
-            || script.is_some() && report.tally.counts.ok > 0,
-        too_few: whole.iter().any(|outcome| outcome.size.operations < args.require_ops),
-        ..Results::default()
+    let question = match verdicts.is_profile {
+        true => Question::Profile { required: Vec::new(), has_instants: false },
+        false => Question::of_models(&args.models),
     };
-    if let Some(unknown) = script.and_then(Script::unknown_meaning).filter(|_| !results.fails) {
-        results.any_operation = true;
-        whole[0].answer =
+    let pipeline =
+        Pipeline { require_ops: args.require_ops, run_problems: problems.clone(), ..Pipeline::new(question) };
+    let mut whole = pipeline.conclude(whole, None);
+
+    // A store that has been fixed may abort the only transaction of a script that reads.
+    whole.tally.any_operation |= script.is_some() && report.tally.counts.ok > 0;
+    if let Some(unknown) = script.and_then(Script::unknown_meaning).filter(|_| !whole.tally.fails) {
+        whole.tally.any_operation = true;
+        whole.outcomes[0].answer =
             Answer::Inapplicable { reason: "all expectations were met", message: unknown.to_string() };
     }
     if !verdicts.is_profile {
-        whole.retain(|outcome| !examples.iter().any(|example| example.models.contains(&outcome.model)));
+        whole
+            .outcomes
+            .retain(|outcome| !examples.iter().any(|example| example.models.contains(&outcome.model)));
     }
 
     let unknown_passes = args.unknown == UnknownArg::Warn;
-    let trial = TrialArgs::of_recorded(args.unknown, args.require_ops, args.limits, args.results)?;
+    let trial = TrialArgs::of_recorded(args.unknown, args.require_ops, args.limits, args.results, Vec::new());
     match report_series(&whole, any.as_ref(), &examples, trial, console) {
         // The verdict stands, although its reader has gone.
         Err(Failure::Io(error)) if error.kind() == std::io::ErrorKind::BrokenPipe => {}
         written => written?,
     }
-    let exit = results.conclude(unknown_passes, &mut |warning| console.warn(warning));
+    let exit = whole.tally.conclude(unknown_passes, &mut |warning| console.warn(warning));
     if summary.was_interrupted {
         console.warn("the run was interrupted");
     }
-    Ok(qualify(exit, summary, console))
+    conclusion::warn(&problems, console);
+    Ok(exit)
 }

@@ -3,7 +3,7 @@
 use crate::commands::Failure;
 use crate::console::Console;
 use crate::data_type::DataType;
-use crate::exit::Exit;
+use crate::report::Exit;
 use crate::text::clip;
 use tribunal_checker::engine::{Options, check};
 use tribunal_checker::model::Model;

@@ -1,13 +1,14 @@
 //! Makes a history of a figure's lines.
 
-use super::Wrong;
 use super::item::{Item, Operation as Written, What};
 use super::line::Line;
 use super::replica::Replicas;
 use super::row::{Clock, Row, micro_operations, operation};
+use super::{Expectation, Wrong};
 use crate::error::FormatError;
 use crate::header::Header;
 use crate::recording::{Recording, Source};
+use std::sync::Arc;
 use tribunal_history::history::{
     EventKind, Function, History, HistoryBuilder, Micro, Operation, Outcome, ProcessId,
 };
@@ -22,6 +23,7 @@ pub(super) struct Figure {
     /// Some line of operations holds a tab.
     tabbed: bool,
     rows: Vec<Row>,
+    expectations: Vec<Expectation>,
     begun: bool,
     error: Option<FormatError>,
 }
@@ -38,6 +40,7 @@ impl Figure {
             untimed: false,
             tabbed: false,
             rows: Vec::new(),
+            expectations: Vec::new(),
             begun: !name.is_empty(),
             error: None,
         }
@@ -58,8 +61,8 @@ impl Figure {
     pub(super) fn take(&mut self, line: Line, text: &str, number: u64, source: &Source<'_>) {
         self.begun |= line != Line::Blank;
         match line {
-            // Expectations are for tests of the checker.
-            Line::Blank | Line::Expect(_) | Line::History(_) => {}
+            Line::Blank | Line::History(_) => {}
+            Line::Expect(expectations) => self.expectations.extend(expectations),
             Line::Spec(spec) => self.header.spec = Some(spec),
             Line::Untimed => self.untimed = true,
             Line::Guards(guards) => {
@@ -121,7 +124,12 @@ impl Figure {
             }
         }
         self.header.apply(&mut self.builder);
-        source.finish(self.builder)
+        let history = source.finish(self.builder)?;
+        Ok(if self.expectations.is_empty() {
+            history
+        } else {
+            history.with_doubts(Arc::new(self.expectations))
+        })
     }
 }
 

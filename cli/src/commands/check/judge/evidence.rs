@@ -1,17 +1,28 @@
 //! Where certificates go: into results, or to files of their own.
 
 use super::Judge;
+use crate::commands::check::Certificates;
 use crate::commands::check::judged::CertificateFile;
-use crate::commands::check::{Certificates, INLINE};
-use crate::report::{Answer, Carried, Outcome, Renderer};
+use crate::report::{Answer, Carried, Outcome, Renderer, ReportFormat};
 use tribunal_checker::history::History;
+use tribunal_pipeline::{INLINE, carried_by_default};
+
+/// The most operations of a history whose witness goes anywhere.
+pub(super) fn witnesses_up_to(renderers: &[Renderer], certificates: Option<&Certificates>) -> Option<usize> {
+    let is_for_programs = renderers.iter().any(|renderer| renderer.format != ReportFormat::Human);
+    match certificates {
+        None => is_for_programs.then_some(INLINE),
+        Some(Certificates::Inline) => is_for_programs.then_some(usize::MAX),
+        Some(Certificates::Folder(_)) => Some(usize::MAX),
+        Some(Certificates::None) => None,
+    }
+}
 
 impl Judge {
     /// Which results carry their certificates.
     pub(super) fn carried(&self, operations: usize) -> Carried {
         match &self.certificates {
-            None if operations <= INLINE => Carried::All,
-            None => Carried::Small,
+            None => carried_by_default(operations),
             Some(Certificates::Inline) => Carried::All,
             Some(Certificates::None | Certificates::Folder(_)) => Carried::None,
         }

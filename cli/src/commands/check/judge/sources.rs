@@ -4,7 +4,7 @@ use crate::report::Outcome;
 use std::collections::HashMap;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, PoisonError};
-use tribunal_checker::history::{History, OpId};
+use tribunal_checker::history::History;
 use tribunal_formats::Lines;
 
 /// The texts of a run's inputs.
@@ -38,12 +38,6 @@ impl Sources {
             (None, Some(piped)) => Arc::clone(piped),
             (None, None) => return,
         };
-        let explanations = outcomes.iter().filter_map(|outcome| outcome.explanation.as_ref());
-        let shown: Vec<OpId> = explanations.flat_map(|told| told.operations.iter().copied()).collect();
-        let ids = if shown.is_empty() { Default::default() } else { lines.ids(history, &shown) };
-        for outcome in outcomes {
-            outcome.lines = Some(Arc::clone(&lines));
-            outcome.explanation.iter_mut().for_each(|told| told.ids.clone_from(&ids));
-        }
+        tribunal_pipeline::attach_lines(outcomes, history, &lines);
     }
 }

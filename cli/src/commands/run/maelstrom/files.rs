@@ -20,7 +20,7 @@ pub(super) fn write(verdict: &Verdict<'_>) -> io::Result<()> {
 
     let mut joiner = Joiner::new(renderer(ReportFormat::Json));
     let results: String =
-        verdict.render(renderer(ReportFormat::Json)).into_iter().map(|piece| joiner.piece(piece)).collect();
+        verdict.results(&renderer(ReportFormat::Json)).into_iter().map(|piece| joiner.piece(piece)).collect();
     save("results.json", results + &joiner.end(&Totals::default()))?;
     save("summary.json", format!("{:#}\n", summary(verdict)))?;
 

@@ -2,8 +2,7 @@
 
 use super::verdict::{Verdict, standing_word};
 use crate::console::Console;
-use crate::exit::Exit;
-use crate::report::{Joiner, Look, ReportFormat, Role, count, plain};
+use crate::report::{Exit, Joiner, Look, ReportFormat, Role, count, plain};
 use crate::text::clean;
 use indicatif::HumanCount;
 use std::io;

@@ -1,22 +1,19 @@
 //! The verdict on one test: that of the engine on its history, and its further requirements.
 
 use super::args::TestArgs;
-use crate::Failure;
-use crate::args::ReadArgs;
-use crate::commands::check::{Case, Judge};
-use crate::desk::Desk;
-use crate::exit::Exit;
-use crate::report::{Answer, Carried, Kind, Look, Outcome, Piece, Renderer, ReportFormat};
+use crate::commands::check::Judge;
+use crate::commands::run::conclusion;
+use crate::report::{
+    Answer, Carried, Exit, Kind, Look, Mistake, NOTHING, Note, Outcome, Piece, Problem, ProblemKind, Remark,
+    Renderer, ReportFormat, Tally,
+};
 use crate::watchdog::Watchdog;
-use clap::{Args, FromArgMatches};
-use std::ops::ControlFlow;
 use std::sync::Arc;
 use std::time::Duration;
 use tribunal_checker::history::{History, OpId};
-use tribunal_checker::model::Model;
 use tribunal_explain::Overview;
-use tribunal_formats::{Lines, read_path};
 use tribunal_maelstrom::{Requirement, Settings, Standing, Store, Summary, Workload};
+use tribunal_pipeline::{HistoryReport, Pipeline, Question, carried_by_default};
 
 /// The default time limit of each model's check.
 const CHECK_TIME: Duration = Duration::from_secs(60);
@@ -29,9 +26,7 @@ pub(super) struct Verdict<'a> {
     /// One for each model, unless there is no history to check.
     pub(super) outcomes: Vec<Outcome>,
     history: Option<History>,
-    read: ReadArgs,
-    timeout: Duration,
-    watchdog: Arc<Watchdog>,
+    pipeline: Pipeline,
 }
 
 impl<'a> Verdict<'a> {
@@ -41,9 +36,7 @@ impl<'a> Verdict<'a> {
         store: &'a Store,
         summary: Summary,
         watchdog: Arc<Watchdog>,
-    ) -> Result<Self, Failure> {
-        let none = ReadArgs::augment_args(clap::Command::new("check")).try_get_matches_from(["check"]);
-        let read = none.and_then(|none| ReadArgs::from_arg_matches(&none));
+    ) -> Self {
         let mut verdict = Self {
             settings,
             store,
@@ -51,13 +44,11 @@ impl<'a> Verdict<'a> {
             summary,
             outcomes: Vec::new(),
             history: None,
-            read: read.map_err(|error| Failure::Usage(error.to_string()))?,
-            timeout: args.limits.timeout.unwrap_or(CHECK_TIME),
-            watchdog,
+            pipeline: Pipeline::new(Question::of_models(&args.models())),
         };
 
         if !verdict.summary.calls.is_empty() && !verdict.summary.is_history_torn {
-            verdict.check(&args.models(), args.limits.threads())?;
+            verdict.check(args, watchdog);
         }
         // The engine's explanation says more about the same loss or cycle.
         if verdict.has(Kind::Violated) {
@@ -65,39 +56,54 @@ impl<'a> Verdict<'a> {
                 .requirements
                 .retain(|requirement| !["no-element-lost", "no-write-cycle"].contains(&requirement.name));
         }
-        Ok(verdict)
+        verdict.pipeline.run_problems = verdict.problems();
+        verdict
     }
 
     /// Checks the history as `check` would: from its file.
-    fn check(&mut self, models: &[Model], threads: usize) -> Result<(), Failure> {
-        let (path, mut recording) = (self.store.history(), None);
-        let read = read_path(&path, &self.read.options().threads(threads), &mut |read| {
-            recording = Some(read);
-            ControlFlow::Continue(())
-        });
-        read.map_err(|error| Failure::Usage(error.to_string()))?;
-        let recording = recording.ok_or_else(|| Failure::Usage(format!("{} is empty", path.display())))?;
-        let history = self.read.adapt(recording.history.map_err(|error| Failure::Usage(error.to_string()))?);
+    fn check(&mut self, args: &TestArgs, watchdog: Arc<Watchdog>) {
+        let timeout = args.limits.timeout.unwrap_or(CHECK_TIME);
+        let renderers = vec![Self::renderer(ReportFormat::Json, Look::detect(false))];
+        let judge = Judge::new(self.pipeline.clone(), Some(timeout), watchdog, renderers, None);
 
-        let judge = self.judge(Self::renderer(ReportFormat::Json, Look::detect(false)));
-        let case = Case {
-            name: &recording.name,
-            history: &history,
-            notes: &recording.notes,
-            desk: &Desk::default(),
-        };
-        let lines = Arc::new(Lines::of_file(path));
-        self.outcomes = models.iter().map(|model| judge.check(case, model.on(&history))).collect();
-        self.history = Some(history);
+        let supervisor = judge.supervisor("history", Some(args.limits.threads()));
+        let Some(report) = judge.pipeline.file(&self.store.history(), &supervisor).pop() else { return };
+        self.history = report.history;
 
-        for index in 0..self.outcomes.len() {
-            let stricter = self.stricter(&self.outcomes[index]);
-            let outcome = &mut self.outcomes[index];
-            outcome.lines = Some(Arc::clone(&lines));
-            outcome.notes = outcome.notes.iter().filter_map(|note| adapted(note)).collect();
-            outcome.notes.extend(stricter);
+        for mut outcome in report.outcomes {
+            outcome.notes.retain_mut(adapt);
+            outcome.notes.extend(self.stricter(&outcome).map(Note::Info));
+            self.outcomes.push(outcome);
         }
-        Ok(())
+    }
+
+    pub(super) fn has_history(&self) -> bool {
+        !self.outcomes.is_empty()
+    }
+
+    /// As for `run`: a violation stands however the test went, and a pass does not.
+    pub(super) fn problems(&self) -> Vec<Problem> {
+        let Summary { error, was_interrupted, .. } = &self.summary;
+        let mut problems = Vec::from_iter(conclusion::ending(error.as_deref(), *was_interrupted));
+
+        for requirement in self.requirements.iter().filter(|_| error.is_none()) {
+            let kind = match requirement.standing {
+                Standing::Met => continue,
+                Standing::Missed => ProblemKind::RunFailed,
+                Standing::Unknown => ProblemKind::RunIncomplete,
+            };
+            problems.push(Problem::new(kind, format!("{}: {}", requirement.name, requirement.text)));
+        }
+        problems
+    }
+
+    fn report(&self) -> HistoryReport {
+        if self.has_history() {
+            return self.pipeline.conclude(self.outcomes.clone(), self.history.clone());
+        }
+        let answer =
+            Answer::Inapplicable { reason: NOTHING, message: "no whole history was recorded".into() };
+        self.pipeline.without_history(&self.store.history().to_string_lossy(), &answer)
     }
 
     /// The note for a violation that rests on something that Maelstrom does not check.
@@ -133,51 +139,44 @@ impl<'a> Verdict<'a> {
         operations.iter().filter_map(|&op| self.summary.call_at(history.start(op))).collect()
     }
 
-    fn judge(&self, renderer: Renderer) -> Judge {
-        Judge::of_one(
-            Model::Linearizable,
-            self.read.clone(),
-            Some(self.timeout),
-            Arc::clone(&self.watchdog),
-            renderer,
-        )
-    }
-
     pub(super) fn renderer(format: ReportFormat, look: Look) -> Renderer {
         Renderer { format, look, unknown_passes: false, quiet: false, walks: false }
     }
 
-    /// The results of the models, as `check` renders them.
+    /// The results for programs, with the problems of the test.
+    pub(super) fn results(&self, renderer: &Renderer) -> Vec<Piece> {
+        let report = self.report();
+        report.render(renderer, carried_by_default(report.operations()))
+    }
+
+    /// The results of the models alone, for the text and the page. Those list all requirements themselves.
     pub(super) fn render(&self, renderer: Renderer) -> Vec<Piece> {
-        let Some(history) = &self.history else { return Vec::new() };
-        if renderer.shows_overview() && self.settings.workload == Workload::UniqueIds {
+        if !self.has_history() {
+            return Vec::new();
+        }
+        if let Some(history) = &self.history
+            && renderer.shows_overview()
+            && self.settings.workload == Workload::UniqueIds
+        {
             // A lane with all ids so far, after each operation, would take minutes and say nothing.
             let shown = self.outcomes.iter().find_map(|outcome| outcome.explanation.as_ref());
             let overview = Overview::around(history, shown.map_or(&[], |shown| &shown.operations));
             return renderer.render(&self.outcomes, Some(history), &overview, Carried::None);
         }
-        self.judge(renderer).render(&self.outcomes, Some(history))
+        let report = HistoryReport {
+            history: self.history.clone(),
+            outcomes: self.outcomes.clone(),
+            tally: Tally::default(),
+        };
+        report.render(&renderer, Carried::None)
     }
 
     fn has(&self, kind: Kind) -> bool {
         self.outcomes.iter().any(|outcome| outcome.answer.kind() == kind)
     }
 
-    /// As for `run`: a violation stands however the test went, and a pass does not.
     pub(super) fn exit(&self) -> Exit {
-        let any = |standing| self.requirements.iter().any(|requirement| requirement.standing == standing);
-
-        if self.has(Kind::Violated) || any(Standing::Missed) && self.summary.error.is_none() {
-            Exit::Violated
-        } else if self.summary.error.is_some() || self.has(Kind::Error) {
-            Exit::BadInput
-        } else if self.summary.was_interrupted || self.has(Kind::Unknown) || any(Standing::Unknown) {
-            Exit::Unknown
-        } else if self.outcomes.iter().any(Outcome::is_telling) {
-            Exit::Good
-        } else {
-            Exit::Empty
-        }
+        self.report().tally.exit(false)
     }
 
     /// The verdict in a word.
@@ -191,12 +190,17 @@ impl<'a> Verdict<'a> {
     }
 }
 
-/// A note of `check`, unless it is advice for those who record histories themselves, or the figures and requirements say the same.
-fn adapted(note: &str) -> Option<String> {
-    let beside_the_point =
-        ["no two operations overlap", "left from an earlier run", " time units", "never polled"];
-    let is_kept = !beside_the_point.iter().any(|words| note.contains(words));
-    is_kept.then(|| note.replace("; --all ", "; `tribunal check --all` "))
+/// Keeps a note of `check`, unless it is advice for those who record histories themselves, or the figures and requirements say the same.
+fn adapt(note: &mut Note) -> bool {
+    if let Note::Extent { more: Some(more), .. } = note {
+        *more = "`tribunal check --all`";
+    }
+    !matches!(
+        note,
+        Note::NoOverlap
+            | Note::Mistake(Mistake::OldData | Mistake::LeftOut | Mistake::Retry, _)
+            | Note::Observed(Remark::Missing(_) | Remark::Unpolled(_))
+    )
 }
 
 /// A requirement's standing in a word.

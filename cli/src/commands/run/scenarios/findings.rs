@@ -3,14 +3,11 @@
 use super::verdicts::{self, Verdicts, is_violated};
 use crate::commands::check::Example;
 use crate::console::{Console, file};
-use crate::report::{Answer, Outcome, count, who};
+use crate::report::{Outcome, count, who};
 use serde_json::{Value, json};
 use std::path::{Path, PathBuf};
 use tribunal_checker::history::History;
-use tribunal_checker::limits::Limits;
 use tribunal_checker::model::Model;
-use tribunal_checker::spec::SpecKind;
-use tribunal_explain::make::{explain, smallest};
 use tribunal_explain::text::shell_word;
 use tribunal_scenarios::Finding;
 
@@ -111,15 +108,7 @@ impl Examples<'_> {
 
     /// The checked sentence of a violation, and which session each transaction in it belongs to.
     fn headline(&self, history: &History, model: Model) -> Option<String> {
-        let model = tribunal_checker::isolation::meant_by(history, model).map_or(model, Model::Isolation);
-        let Answer::Violated(refutation) = self.verdicts.answer(history, model) else { return None };
-        let spec = SpecKind::MultiRegister;
-        let explained = crate::caught(|| {
-            let smallest = smallest(history, model, spec, &refutation, 0, &Limits::default());
-            explain(history, model, spec, &refutation, &smallest)
-        });
-
-        let explanation = explained.ok()?;
+        let explanation = self.verdicts.explanation(history, model)?;
         let numbered = explanation.names.iter().filter(|name| name.label.starts_with('T'));
         let mut sessions: Vec<String> =
             numbered.map(|name| format!("{} is {}", name.label, who(history, name.op))).collect();

@@ -23,11 +23,7 @@ pub(super) fn read(path: &Path, syntax: Syntax, required: &mut Vec<Model>) -> Re
     let script = Script::parse(text, syntax).map_err(|error| at(error.line, &error.message))?;
 
     if let Some((line, names)) = script.model() {
-        let model = |name: &str| {
-            Model::from_name(name.trim()).ok_or_else(|| {
-                at(line, &format!("`{}` is no model; `tribunal models` lists all", name.trim()))
-            })
-        };
+        let model = |name: &str| name.trim().parse::<Model>().map_err(|error| at(line, &error.to_string()));
         let own = names.split(',').map(model).collect::<Result<_, _>>()?;
         if required.is_empty() {
             *required = own;

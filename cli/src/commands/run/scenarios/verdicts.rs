@@ -2,22 +2,20 @@
 //!
 //! Without required models it checks the strongest isolation levels that still hold, and all others only if one of these does not.
 
-use crate::caught;
-use crate::report::{Answer, NOTHING, Outcome, Size, Standing};
-use crate::substance::proves_nothing;
+use crate::report::{Answer, Explanation, NOTHING, Outcome, Size, Standing};
 use std::collections::BTreeSet;
 use std::io::{BufWriter, Write};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 use tribunal_checker::certificate::{Refutation, Witness};
-use tribunal_checker::engine::{self, Options};
 use tribunal_checker::history::History;
 use tribunal_checker::isolation::{Level, Strength, meant_by};
 use tribunal_checker::limits::Limits;
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecKind;
-use tribunal_checker::verdict::Verdict;
 use tribunal_formats::{Format, ReadOptions, read_bytes};
+use tribunal_pipeline::substance::proves_nothing;
+use tribunal_pipeline::{Case, Pipeline, Question};
 use tribunal_scenarios::{Checker, Correct, History as Recorded, Precedence, Violation};
 
 /// The field `run` of the histories after the first, which has all settings.
@@ -28,7 +26,8 @@ const SPEC: SpecKind = SpecKind::MultiRegister;
 pub(super) struct Verdicts {
     /// No model is required, so all levels are tried.
     pub(super) is_profile: bool,
-    options: Options,
+    pipeline: Pipeline,
+    limits: Limits,
     state: Mutex<State>,
 }
 
@@ -73,7 +72,8 @@ impl Verdicts {
         let limits = Limits { timeout, threads: Some(1), ..Limits::default() };
         Self {
             is_profile: required.is_empty(),
-            options: Options { limits, ..Options::default() },
+            pipeline: Pipeline::new(Question::of_models(required)),
+            limits,
             state: Mutex::new(state),
         }
     }
@@ -124,17 +124,20 @@ impl Verdicts {
         state.answers.iter().enumerate().map(outcome).collect()
     }
 
+    /// The bare answer for one history. We wrote it, so it has no other reading, and only all together must prove something.
     pub(super) fn answer(&self, history: &History, model: Model) -> Answer {
-        let level = meant_by(history, model).map_or(model.on(history), Model::Isolation);
-        match caught(|| engine::answer(history, level, &self.options).map(|judgement| judgement.verdict)) {
-            Ok(Ok(Verdict::Consistent(_))) => Answer::Consistent(Witness::Omitted),
-            Ok(Ok(Verdict::Violated(refutation))) => Answer::Violated(refutation),
-            Ok(Ok(Verdict::Unknown(unknown))) => {
-                Answer::Unknown { reason: unknown.reason.reason(), progress: String::new() }
-            }
-            Ok(Err(error)) => Answer::Inapplicable { reason: error.reason(), message: error.to_string() },
-            Err(message) => Answer::Error { message, line: 0, column: 0 },
-        }
+        let outcome = self.pipeline.decide_or(self.case(history), level(history, model), |error| {
+            Answer::Inapplicable { reason: error.reason(), message: error.to_string() }
+        });
+        outcome.answer
+    }
+
+    pub(super) fn explanation(&self, history: &History, model: Model) -> Option<Explanation> {
+        self.pipeline.check(self.case(history), level(history, model)).explanation
+    }
+
+    fn case<'a>(&'a self, history: &'a History) -> Case<'a> {
+        Case { name: "scenario", history, notes: &[], supervisor: &self.limits }
     }
 
     fn answers(&self, history: &History, models: &[Model]) -> Vec<(Model, Answer)> {
@@ -269,6 +272,10 @@ pub(super) fn read(text: &str) -> Result<History, String> {
         format!("a fault in tribunal itself, please report it: {what}\n{text}")
     };
     history.map_err(|error| fault(&error))?.ok_or_else(|| fault(&"no history"))
+}
+
+fn level(history: &History, model: Model) -> Model {
+    meant_by(history, model).map_or(model.on(history), Model::Isolation)
 }
 
 /// A serial order that keeps this satisfies the model.

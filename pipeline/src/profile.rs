@@ -1,22 +1,25 @@
 //! A history checked against all models together.
 
-use super::{Case, Judge, error, fill, inapplicable, remarks};
 use crate::caught;
-use crate::report::{Answer, Outcome, Standing};
-use crate::substance::without_pretence;
+use crate::decide::{error, fill, inapplicable};
+use crate::pipeline::{Case, Pipeline};
+use crate::qualify::substance::without_pretence;
+use crate::remarks;
 use tribunal_checker::certificate::{Certificate, Staleness, Witness};
-use tribunal_checker::engine::{self, CheckError, Entry, Profile, ProfileAnswer};
+use tribunal_checker::engine::{self, CheckError, Entry, Options, Profile, ProfileAnswer};
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecKind;
 use tribunal_checker::verdict::Verdict;
+use tribunal_report::{Answer, Note, Outcome, Standing};
 
-impl Judge {
+impl Pipeline {
     /// The results of all models, each checked or settled by another.
     pub(super) fn profile(&self, case: Case<'_>, required: &[Model], has_instants: bool) -> Vec<Outcome> {
-        let options = self.options().0;
+        let options =
+            Options { spec: self.reader.spec(), settle: self.settle, limits: case.supervisor.begin().0 };
         let mut judged = |model| match model {
             Model::Strict if !has_instants => Err(CheckError::NoInstants),
-            _ => self.judged(case, model),
+            _ => self.judgement(case, model),
         };
         let result = caught(|| engine::profile_by(case.history, required, &options, &mut judged));
         let failed = match result {
@@ -26,27 +29,28 @@ impl Judge {
                     self.entry(outcome, entry, &profile, case)
                 };
                 let mut outcomes: Vec<Outcome> = profile.entries.iter().map(entry).collect();
-                // The other results follow from these.
-                let is_extreme =
-                    |model| profile.weakest.contains(&model) || profile.strongest.contains(&model);
-                let mut extremes = outcomes.iter_mut().filter(|outcome| is_extreme(outcome.model));
-                match extremes.find_map(|outcome| self.confirm(outcome, case).err()) {
+                let required = Vec::from_iter(required.iter().map(|model| model.on(case.history)));
+
+                // The other results follow from these, and decide no exit code.
+                let decisive = [&required[..], &profile.weakest, &profile.strongest].concat();
+                let mut decisive = outcomes.iter_mut().filter(|outcome| decisive.contains(&outcome.model));
+                match decisive.find_map(|outcome| self.confirm(outcome, case).err()) {
                     Some(question) => question,
-                    None => return self.explained(outcomes, case),
+                    None => return self.explained(outcomes, case, &required),
                 }
             }
             Ok(Err(error)) => inapplicable(&error),
             Err(fault) => error(fault),
         };
         let outcome = |model| Outcome { answer: failed.clone(), ..self.outcome(case, model) };
-        self.models().into_iter().map(outcome).collect()
+        self.models(case.name).into_iter().map(outcome).collect()
     }
 
     /// Explains the violations of a profile. A violation that follows from another one shares its explanation.
-    fn explained(&self, mut outcomes: Vec<Outcome>, case: Case<'_>) -> Vec<Outcome> {
+    fn explained(&self, mut outcomes: Vec<Outcome>, case: Case<'_>, required: &[Model]) -> Vec<Outcome> {
         let because = |outcome: &Outcome| outcome.standing.and_then(|standing| standing.because);
         for outcome in outcomes.iter_mut().filter(|outcome| because(outcome).is_none()) {
-            self.minimise(outcome, case, 0);
+            self.explain(outcome, case, 0);
         }
         for index in 0..outcomes.len() {
             let is_violated = matches!(outcomes[index].answer, Answer::Violated(_));
@@ -55,7 +59,7 @@ impl Judge {
                 outcomes[index].explanation = source.and_then(|source| source.explanation.clone());
             }
         }
-        remarks::add(&mut outcomes, case.history);
+        remarks::add(&mut outcomes, case.history, required);
         outcomes
     }
 
@@ -77,13 +81,21 @@ impl Judge {
                 outcome.answer = Answer::Inapplicable { reason, message };
             }
             (Some(judgement), _) if entry.because.is_none() => {
-                fill(&mut outcome, judgement, self.kept(&judgement.verdict, history));
+                fill(
+                    &mut outcome,
+                    if self.wants_evidence(history) {
+                        judgement.clone()
+                    } else {
+                        judgement.without_witness()
+                    },
+                );
             }
             (Some(judgement), _) => {
                 let own = model.is_one_view() || matches!(source.model, Model::Isolation(_));
                 let spec = if own { judgement.spec } else { SpecKind::Register };
                 outcome.spec = Some(spec);
                 outcome.method = Some("lattice");
+                outcome.notes.extend(judgement.remarks.iter().cloned().map(Note::Observed));
                 // Only linearizable implies that no read is stale.
                 outcome.staleness = match (model, &judgement.verdict) {
                     (Model::KAtomic(_), Verdict::Consistent(_)) => Some(Staleness::Versions(1)),

@@ -5,7 +5,7 @@ use tribunal_checker::history::{Function, History, Outcome as Effect, Value};
 use tribunal_checker::history::{HistoryBuilder, OpId};
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecKind;
-use tribunal_report::{Answer, NOTHING, Outcome, count};
+use tribunal_report::{Answer, NOTHING, Note, Outcome};
 
 /// The kinds of recorded results that an order could contradict.
 #[derive(Clone, Copy, Default, Debug)]
@@ -89,7 +89,7 @@ impl Substance {
 }
 
 /// Marks a result that is consistent only because there was nothing to check.
-pub fn without_pretence(outcome: &mut Outcome, history: &History) {
+pub(crate) fn without_pretence(outcome: &mut Outcome, history: &History) {
     let Answer::Consistent(_) = &outcome.answer else { return };
     if history.is_empty() {
         let message = "the history has no operations".to_owned();
@@ -98,7 +98,7 @@ pub fn without_pretence(outcome: &mut Outcome, history: &History) {
     } else if proves_nothing(history, outcome.spec, outcome.model) {
         outcome.vacuous = true;
         outcome.notes.extend(match has_only_its_balances(history) {
-            true => Some("the only read defines the balances, so no total could be wrong; give them with --initial, or read again".into()),
+            true => Some(Note::OnlyInitialBalances),
             false => without_results(history),
         });
     }
@@ -133,11 +133,9 @@ fn has_only_its_balances(history: &History) -> bool {
 }
 
 /// A hint for the user if results were not recorded, or were recorded under an unknown name.
-fn without_results(history: &History) -> Option<String> {
+fn without_results(history: &History) -> Option<Note> {
     let reads = history.ops().filter(|&op| {
         history.outcome(op) == Effect::Ok && history.micros(op).any(|micro| micro.function.returns_value())
     });
-    let reads = count(reads.count(), "operation");
-    (!reads.starts_with("0 "))
-        .then(|| format!("{reads} gave no result to check: a result belongs in \"value\", and in an excerpt its write must be there too"))
+    Some(reads.count()).filter(|&reads| reads > 0).map(Note::MissingResults)
 }

@@ -1,7 +1,7 @@
 //! A violation that depends on a field that nobody has explained is a question, not an accusation.
 
-use crate::args::clocked;
 use crate::caught;
+use crate::clocked::clocked;
 use rustc_hash::FxHashSet;
 use tribunal_checker::engine::{self, Options};
 use tribunal_checker::history::{Function, History, OpId, Value};

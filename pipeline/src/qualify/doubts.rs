@@ -5,13 +5,15 @@
 //! | an unused field that a role fits | an error, with the mapping of each reading |
 //! | an unused field that may be a refusal or an expiry ([`suspects`]) | the same, in place of a violation |
 //! | the data type, which was inferred | the violation names the type that holds |
-//! | whether a bank allows overdrafts | an error |
 
 mod suspects;
 
-use crate::args::{ReadArgs, clocked};
+use super::Question;
+use super::substance::proves_nothing;
 use crate::caught;
-use crate::substance::proves_nothing;
+use crate::clocked::clocked;
+use crate::pipeline::{Case, Pipeline};
+use crate::read::Reader;
 use tribunal_checker::engine::{self, Options};
 use tribunal_checker::history::{Datum, History};
 use tribunal_checker::limits::Limits;
@@ -19,6 +21,7 @@ use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecKind;
 use tribunal_checker::verdict::Verdict;
 use tribunal_formats::{Doubt, Reading, Sibling, Tried, doubts, siblings};
+use tribunal_report::{Answer, Note, Outcome};
 
 /// At most this many readings of one history are checked for one model.
 const READINGS: usize = 12;
@@ -32,7 +35,7 @@ const REREAD: usize = 1 << 14;
 
 /// What a check came to.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum Finding {
+enum Finding {
     Consistent,
     /// Consistent, but no result could have been wrong.
     Vacuous,
@@ -49,22 +52,58 @@ impl Finding {
     }
 }
 
-/// The error that replaces a verdict.
-#[derive(Debug)]
-pub(crate) struct Question {
-    pub(crate) message: String,
-    pub(crate) line: u64,
+/// Checks the other readings of a history, and adds to its result what they show.
+///
+/// # Errors
+/// If the verdict rests on a guess.
+pub(super) fn weigh(pipeline: &Pipeline, case: Case<'_>, outcome: &mut Outcome) -> Result<(), Question> {
+    let finding = match &mut outcome.answer {
+        Answer::Consistent(_) if outcome.vacuous => Finding::Vacuous,
+        Answer::Consistent(_) => Finding::Consistent,
+        Answer::Violated(_) => Finding::Violated,
+        Answer::Error { message, .. } if outcome.model.needs_times() => {
+            message.extend(times(case.history).map(|entries| format!("; or {entries}")));
+            return Ok(());
+        }
+        _ => return Ok(()),
+    };
+    let (limits, _guard) = case.supervisor.begin();
+    let checked = Checked {
+        history: case.history,
+        notes: case.notes,
+        read: &pipeline.reader,
+        model: outcome.model,
+        options: Options { spec: outcome.spec, settle: pipeline.settle, limits },
+    };
+
+    let settled = checked.confirm(finding).inspect_err(|_| {
+        // The error says all that the warnings about these fields do.
+        withdraw(outcome, doubts(case.history).iter().filter_map(|doubt| doubt.warning.as_deref()));
+    })?;
+    withdraw(outcome, settled);
+
+    if finding == Finding::Violated {
+        outcome.notes.extend(checked.other_types()?);
+    }
+    Ok(())
+}
+
+/// Removes some warnings of the reader from a result.
+fn withdraw<'a>(outcome: &mut Outcome, warnings: impl IntoIterator<Item = &'a str>) {
+    for warning in warnings.into_iter().map(Note::of_text) {
+        outcome.notes.retain(|note| *note != warning);
+    }
 }
 
 /// A history that has been checked by one model.
-pub(crate) struct Checked<'a> {
-    pub(crate) history: &'a History,
+struct Checked<'a> {
+    history: &'a History,
     /// The notes of its reader.
-    pub(crate) notes: &'a [String],
-    pub(crate) read: &'a ReadArgs,
-    pub(crate) model: Model,
+    notes: &'a [String],
+    read: &'a Reader,
+    model: Model,
     /// The options of the check, with the data type that it was checked as.
-    pub(crate) options: Options,
+    options: Options,
 }
 
 impl<'a> Checked<'a> {
@@ -72,7 +111,7 @@ impl<'a> Checked<'a> {
     ///
     /// # Errors
     /// If a reading changes it.
-    pub(crate) fn confirm(&self, finding: Finding) -> Result<Vec<&'a str>, Question> {
+    fn confirm(&self, finding: Finding) -> Result<Vec<&'a str>, Question> {
         let is_worth_trying = |reading: &&Reading| match reading.tried {
             Tried::Always => true,
             Tried::ForIsolation => {
@@ -143,14 +182,14 @@ impl<'a> Checked<'a> {
 
     /// The data type, if neither the options nor the history name it.
     fn inferred(&self) -> Option<SpecKind> {
-        self.options.spec.filter(|_| self.read.spec().is_none() && self.history.declared_spec().is_none())
+        self.options.spec.filter(|_| self.read.infers_type(self.history))
     }
 
-    /// For a violation: the sentence that names the data types which hold, if the type was inferred.
+    /// For a violation: the note that names the data types which hold, if the type was inferred.
     ///
     /// # Errors
     /// If only a map holds. The functions may then mean something else altogether.
-    pub(crate) fn other_types(&self) -> Result<Option<String>, Question> {
+    fn other_types(&self) -> Result<Option<Note>, Question> {
         let Some(spec) = self.inferred() else { return Ok(None) };
         let mut holding: Vec<Sibling> = Vec::new();
         for sibling in siblings(self.history, spec) {
@@ -177,25 +216,11 @@ impl<'a> Checked<'a> {
                 );
                 Err(Question { message, line: 0 })
             }
-            Some(_) => Ok(Some(format!(
-                "{}{guess}; the history is consistent as {}",
-                crate::report::GUESSED,
-                advice.join(", or as ")
-            ))),
+            Some(_) => {
+                let others = advice.join(", or as ");
+                Ok(Some(Note::GuessedType(format!("{guess}; the history is consistent as {others}"))))
+            }
         }
-    }
-
-    /// For a pass with these notes of the engine: the error, if only the guess that a bank is a set of counters allows an overdraft.
-    pub(crate) fn overdraft(&self, notes: &[String]) -> Option<Question> {
-        self.inferred().filter(|_| !matches!(self.model, Model::Isolation(_)))?;
-        let (overdraft, _) = notes
-            .iter()
-            .filter(|note| note.starts_with("balances below zero"))
-            .find_map(|note| note.split_once("): "))?;
-        let message = format!(
-            "the verdict depends on the data type: {overdraft}); if the bank forbids that, use --spec bank with its balances in --initial; if it allows that, -m strict-serializable"
-        );
-        Some(Question { message, line: 0 })
     }
 }
 
@@ -214,7 +239,7 @@ fn ask<'r>(
 }
 
 /// For a history without times: the entries for the unused fields that may be its times.
-pub(crate) fn times(history: &History) -> Option<String> {
+fn times(history: &History) -> Option<String> {
     let readings = doubts(history)
         .iter()
         .flat_map(|doubt| &doubt.readings)

@@ -3,9 +3,9 @@
 //! Keys are checked one by one where the model is local. For transactions, the history is checked again without the reads of the
 //! anomalies that were found. The budget counts operations.
 
-use super::{Case, Judge};
-use crate::args::clocked;
-use crate::report::{Answer, Outcome, count, picture};
+use super::Violation;
+use crate::clocked::clocked;
+use crate::pipeline::{Case, Detail, Pipeline};
 use std::collections::BTreeMap;
 use tribunal_checker::certificate::Refutation;
 use tribunal_checker::certificate::verify::VerifyOptions;
@@ -17,8 +17,9 @@ use tribunal_checker::model::Model;
 use tribunal_checker::spec::{Object, SpecKind, object_of};
 use tribunal_checker::verdict::Verdict;
 use tribunal_explain::Explanation;
-use tribunal_explain::make::{Census, explain, smallest};
+use tribunal_explain::make::Census;
 use tribunal_explain::notation::value;
+use tribunal_report::{Answer, Look, Note, Outcome, count, picture};
 
 /// The operations that all further checks may have together, and with `--all`.
 const BUDGET: usize = 200_000;
@@ -36,8 +37,9 @@ const TABLES: u64 = 32 << 20;
 /// This many keys are named, and shown with `--all`.
 const KEYS: usize = 10;
 
-struct Survey<'a> {
-    judge: &'a Judge,
+struct Survey {
+    /// How further examples are drawn, if they are wanted.
+    look: Option<Look>,
     model: Model,
     spec: SpecKind,
     options: Options,
@@ -47,25 +49,26 @@ struct Survey<'a> {
     examples: Vec<String>,
 }
 
-impl Judge {
+impl Pipeline {
     /// Adds a note about the extent of a violation, and with `--all` further examples.
-    pub(super) fn survey(&self, outcome: &mut Outcome, case: Case<'_>) {
+    pub(crate) fn survey(&self, outcome: &mut Outcome, case: Case<'_>) {
         let (Answer::Violated(refutation), Some(spec)) = (&outcome.answer, outcome.spec) else { return };
-        let (options, _handle) = self.begin(case);
-        let memory = Some(options.limits.memory.map_or(TABLES, |most| most.min(TABLES)));
+        let (limits, _guard) = case.supervisor.begin();
+        let look = if let Detail::AllViolations(look) = self.detail { Some(look) } else { None };
+        let memory = Some(limits.memory.map_or(TABLES, |most| most.min(TABLES)));
         // A check that outlasts the timeout is left behind with its report. So there must be time to end the last one.
-        let timeout = options.limits.timeout.map(|timeout| timeout.saturating_sub(3 * outcome.elapsed) / 2);
+        let timeout = limits.timeout.map(|timeout| timeout.saturating_sub(3 * outcome.elapsed) / 2);
 
         let mut survey = Survey {
-            judge: self,
+            look,
             model: outcome.model,
             spec,
             options: Options {
                 spec: Some(spec),
-                limits: Limits { memory, timeout, ..options.limits },
-                ..options
+                limits: Limits { memory, timeout, ..limits },
+                settle: self.settle,
             },
-            budget: if self.shows_all { BUDGET_FOR_ALL } else { BUDGET },
+            budget: if look.is_some() { BUDGET_FOR_ALL } else { BUDGET },
             is_partial: false,
             examples: Vec::new(),
         };
@@ -84,7 +87,7 @@ impl Judge {
     }
 }
 
-impl Survey<'_> {
+impl Survey {
     /// The refutation of a part, if the budget allows to find one.
     fn refute(&mut self, length: usize, part: impl FnOnce() -> History) -> Option<(History, Refutation)> {
         let has_time = self.options.limits.timeout.is_none_or(|timeout| !timeout.is_zero());
@@ -109,19 +112,24 @@ impl Survey<'_> {
     }
 
     fn show(&mut self, part: &History, refutation: &Refutation) {
-        if self.judge.shows_all {
-            let smallest =
-                smallest(part, self.model, self.spec, refutation, self.options.settle, &self.options.limits);
-            self.add_example(part, &explain(part, self.model, self.spec, refutation, &smallest));
+        if self.look.is_some() {
+            let violation = Violation {
+                history: part,
+                model: self.model,
+                spec: self.spec,
+                settle: self.options.settle,
+                refutation,
+            };
+            self.add_example(part, &violation.explain(&self.options.limits));
         }
     }
 
     fn add_example(&mut self, history: &History, explanation: &Explanation) {
-        let look = crate::report::Look { color: false, ..self.judge.renderer.look };
-        self.examples.push(picture(history, explanation, &look));
+        self.examples
+            .extend(self.look.map(|look| picture(history, explanation, &Look { color: false, ..look })));
     }
 
-    fn keys(&mut self, history: &History, first: &Refutation) -> Option<String> {
+    fn keys(&mut self, history: &History, first: &Refutation) -> Option<Note> {
         if history.key_count() < 2 || history.len() > 4 * self.budget {
             return None;
         }
@@ -149,18 +157,11 @@ impl Survey<'_> {
         let more = if failing.len() > KEYS { ", …" } else { "" };
         let verb = if failing.len() == 1 { "fails" } else { "fail" };
         let of = count(keys.len(), "key");
-        (keys.len() > 1).then(|| {
-            format!(
-                "{}{} of {of} {verb}: {}{more}{}",
-                self.bound(),
-                failing.len(),
-                names.join(", "),
-                self.advice(failing.len())
-            )
-        })
+        let text = format!("{} of {of} {verb}: {}{more}", failing.len(), names.join(", "));
+        (keys.len() > 1).then(|| self.note(failing.len(), failing.len(), &text))
     }
 
-    fn anomalies(&mut self, history: &History, first: &mut Explanation) -> Option<String> {
+    fn anomalies(&mut self, history: &History, first: &mut Explanation) -> Option<Note> {
         // A scan is one operation, but may have to look at every row.
         let rows = if has_looks(history) { history.key_count() } else { 0 };
         let cost = history.len().saturating_mul(1 + rows / ROWS_OF_AN_OPERATION);
@@ -175,31 +176,19 @@ impl Survey<'_> {
         }
 
         let counts = census.finish(first);
-        if self.judge.shows_all {
+        if self.look.is_some() {
             census.examples().iter().for_each(|example| self.add_example(history, example));
         }
 
         let total: usize = counts.iter().map(|(_, count)| count).sum();
         let each: Vec<String> = counts.iter().map(|(name, count)| format!("{count} {name}")).collect();
-        (total > 1).then(|| {
-            format!(
-                "{}{total} separate anomalies: {}{}",
-                self.bound(),
-                each.join(", "),
-                self.advice(counts.len())
-            )
-        })
+        let text = format!("{total} separate anomalies: {}", each.join(", "));
+        (total > 1).then(|| self.note(total, counts.len(), &text))
     }
 
-    fn bound(&self) -> &'static str {
-        if self.is_partial { "at least " } else { "" }
-    }
-
-    fn advice(&self, kinds: usize) -> &'static str {
-        if !self.judge.shows_all && (kinds > 1 || self.is_partial) {
-            "; --all shows an example of each"
-        } else {
-            ""
-        }
+    fn note(&self, found: usize, kinds: usize, text: &str) -> Note {
+        let bound = if self.is_partial { "at least " } else { "" };
+        let has_more = self.look.is_none() && (kinds > 1 || self.is_partial);
+        Note::extent(found, format!("{bound}{text}"), has_more.then_some("--all"))
     }
 }

@@ -2,7 +2,7 @@
 
 use tribunal_base::sort::Sort;
 use tribunal_checker::history::{Function, History, MicroOp, OpId, Outcome};
-use tribunal_report::count;
+use tribunal_report::Note;
 
 /// A history with fewer operations is an example, whose author sees what it tests.
 const FEWEST: usize = 6;
@@ -15,27 +15,20 @@ const UNREAD: usize = 100;
 ///
 /// # Complexity
 /// Two passes over the times; a sort only if no two neighbours overlap.
-pub fn warnings(history: &History, needs_times: bool) -> Vec<String> {
-    let mut warnings = Vec::from_iter(excused(history));
+pub fn warnings(history: &History, needs_times: bool) -> Vec<Note> {
+    let excused = history.excused_results();
+    let mut warnings = Vec::from_iter((excused > 0).then_some(Note::Excused(excused)));
+
     if history.is_timed() && !history.is_protocol() {
         if needs_times && clock_stands_still(history) {
-            warnings.push("no operation ends before another begins, so real time was not tested; record the times with a finer clock".into());
+            warnings.push(Note::CoarseClock);
         }
-        if history.len() >= FEWEST && is_serial(history) {
-            warnings.push("no two operations overlap, so concurrency was not tested".into());
+        if needs_times && history.len() >= FEWEST && is_serial(history) {
+            warnings.push(Note::NoOverlap);
         }
         warnings.extend(unread(history));
     }
-
-    warnings.into_iter().map(|warning| format!("warning: {warning}")).collect()
-}
-
-fn excused(history: &History) -> Option<String> {
-    let results = Some(history.excused_results()).filter(|&results| results > 0)?;
-    Some(format!(
-        "the excerpt leaves {} unchecked, or the part with values that no operation here wrote",
-        count(results, "result")
-    ))
+    warnings
 }
 
 /// The operations whose end is known.
@@ -83,7 +76,7 @@ pub fn overlapping(history: &History) -> usize {
 }
 
 /// The warning about writes that began after the last result was returned, so that their loss could not show.
-fn unread(history: &History) -> Option<String> {
+fn unread(history: &History) -> Option<Note> {
     // The operations of a store or a log only stand for its records, and a lock holds no data.
     if history.is_picture() || history.key_count() == 0 {
         return None;
@@ -103,11 +96,7 @@ fn unread(history: &History) -> Option<String> {
     let are_many = writes >= UNREAD || history.len() >= FEWEST && writes * UNREAD_ONE_IN >= history.len();
     let are_all = || writes > 0 && writes == history.ops().filter(is_write).count();
 
-    let them = if writes == 1 { "it" } else { "them" };
-    (are_many || are_all()).then(|| {
-        let writes = count(writes, "write");
-        format!("nothing was read after the last {writes}, so losing {them} would not show; end the run with a read of everything")
-    })
+    (are_many || are_all()).then_some(Note::UnreadWrites(writes))
 }
 
 /// Whether an operation returned something that depends on the state.

@@ -1,14 +1,17 @@
 //! What follows the evidence: what a pass did not test, and the recording mistake that a violation looks like.
 
-use crate::report::{Answer, Outcome};
-use crate::{caught, coverage, signs};
+use crate::caught;
+use crate::explain::signs;
+use crate::qualify::coverage;
 use tribunal_checker::history::History;
+use tribunal_checker::model::Model;
+use tribunal_report::{Answer, Note, Outcome};
 
-/// Adds the remarks to the results of one history.
-pub(super) fn add(outcomes: &mut [Outcome], history: &History) {
+/// Adds the remarks to the results of one history. In a profile, the `required` models get them too.
+pub(super) fn add(outcomes: &mut [Outcome], history: &History, required: &[Model]) {
     // Warnings differ only in whether the model needs times.
     let mut warnings = [None, None];
-    for outcome in outcomes.iter_mut().filter(|outcome| is_pass(outcome)) {
+    for outcome in outcomes.iter_mut().filter(|outcome| is_pass(outcome, required)) {
         let needs_times = outcome.model.needs_times();
         let warnings = warnings[usize::from(needs_times)]
             .get_or_insert_with(|| coverage::warnings(history, needs_times));
@@ -16,7 +19,7 @@ pub(super) fn add(outcomes: &mut [Outcome], history: &History) {
     }
 
     for outcome in outcomes.iter_mut().filter(|outcome| matches!(outcome.answer, Answer::Unknown { .. })) {
-        outcome.notes.extend(what_would_help(history));
+        outcome.notes.extend(what_would_help(history).map(Note::Info));
     }
 
     // In a profile, the other violations follow from the weakest.
@@ -49,8 +52,8 @@ fn what_would_help(history: &History) -> Option<String> {
 }
 
 /// Whether a result is a pass that a reader relies on. A vacuous one already says that nothing was tested.
-fn is_pass(outcome: &Outcome) -> bool {
+fn is_pass(outcome: &Outcome, required: &[Model]) -> bool {
     matches!(outcome.answer, Answer::Consistent(_))
         && !outcome.vacuous
-        && outcome.standing.is_none_or(|standing| standing.strongest)
+        && outcome.standing.is_none_or(|standing| standing.strongest || required.contains(&outcome.model))
 }

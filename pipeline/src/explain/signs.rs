@@ -14,32 +14,10 @@ use tribunal_base::sort::Sort;
 use tribunal_checker::history::{History, OpId};
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecKind;
-use tribunal_report::Explanation;
-use tribunal_report::who;
+use tribunal_report::{Explanation, Mistake, Note, who};
 
 /// Clocks that differ show anywhere in a history, so this many operations beside a counterexample are examined for them.
 const SAMPLE: usize = 1 << 13;
-
-/// A mistake in recording. Of two that fit, the earlier one says more.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-enum Mistake {
-    /// Numbers come back as strings, or strings as numbers.
-    Quoted,
-    /// Values come back inside rows of one column.
-    Tuples,
-    /// An operation that timed out is recorded as failed.
-    FailedTookEffect,
-    /// The clients do not share a clock.
-    Clocks,
-    /// A lock expired, and its lease is not recorded.
-    Lease,
-    /// The store was not empty at the start.
-    OldData,
-    /// A client library sent an operation twice.
-    Retry,
-    /// An operation that timed out is not recorded.
-    LeftOut,
-}
 
 /// The trace of a mistake.
 #[derive(Debug)]
@@ -75,26 +53,31 @@ impl Signs {
     }
 }
 
-/// One sentence for each mistake that a history shows signs of.
-pub fn of_history(history: &History, spec: Option<SpecKind>) -> Vec<String> {
+/// One note for each mistake that a history shows signs of.
+pub fn of_history(history: &History, spec: Option<SpecKind>) -> Vec<Note> {
     let operations: Vec<OpId> = history.ops().collect();
-    let signs = Signs::of(history, spec, &operations).0.into_iter().map(|sign| sign.sentence);
+    let signs = Signs::of(history, spec, &operations)
+        .0
+        .into_iter()
+        .map(|sign| Note::Mistake(sign.mistake, sign.sentence));
 
-    order::against_times(history, &operations).into_iter().chain(signs).collect()
+    let order =
+        order::against_times(history, &operations).map(|sentence| Note::Mistake(Mistake::Order, sentence));
+    order.into_iter().chain(signs).collect()
 }
 
-/// The sentence about the mistake that a violation has the signature of, if there is one.
-pub fn of_violation(
+/// The note about the mistake that a violation has the signature of, if there is one.
+pub(crate) fn of_violation(
     history: &History,
     model: Model,
     spec: SpecKind,
     explanation: &Explanation,
-) -> Option<String> {
+) -> Option<Note> {
     // If the order itself is in doubt, every other sign may only follow from that.
     if model.needs_times()
         && let Some(sentence) = order::against_times(history, &explanation.operations)
     {
-        return Some(sentence);
+        return Some(Note::Mistake(Mistake::Order, sentence));
     }
     if explanation.has_near_miss {
         return None;
@@ -113,12 +96,13 @@ pub fn of_violation(
     if sign.as_ref().is_none_or(|sign| sign.mistake >= Mistake::OldData)
         && let Some(advice) = initial::advice(history, model, spec, &wrong)
     {
-        return Some(advice);
+        return Some(Note::Mistake(Mistake::InitialValues, advice));
     }
-    sign.map(|sign| sign.sentence).or_else(|| clocks_differ(history).filter(|_| model.needs_times()))
+    let sign = sign.or_else(|| clocks_differ(history).filter(|_| model.needs_times()))?;
+    Some(Note::Mistake(sign.mistake, sign.sentence))
 }
 
-fn clocks_differ(history: &History) -> Option<String> {
+fn clocks_differ(history: &History) -> Option<Sign> {
     if history.is_picture() {
         return None;
     }
@@ -126,7 +110,7 @@ fn clocks_differ(history: &History) -> Option<String> {
     let mut signs = Signs::default();
     values::find(history, None, &first, &mut signs);
 
-    signs.0.into_iter().find(|sign| sign.mistake == Mistake::Clocks).map(|sign| sign.sentence)
+    signs.0.into_iter().find(|sign| sign.mistake == Mistake::Clocks)
 }
 
 /// An operation, as a sentence names it: `P1 on line 7`.

@@ -1,0 +1,97 @@
+//! Puts the stages of the pipeline under the program's watchdog, its display of progress and its checkpoint.
+
+use super::Judge;
+use crate::desk::Desk;
+use crate::report::Size;
+use crate::watchdog::StopHandle;
+use std::sync::Arc;
+use std::time::Duration;
+use tribunal_checker::engine::{self, CheckError, Judgement};
+use tribunal_checker::history::History;
+use tribunal_checker::limits::{Limits, Stop};
+use tribunal_checker::verdict::Verdict;
+use tribunal_pipeline::{Guard, Supervisor, Task};
+
+/// The work on one history.
+pub(crate) struct Supervised<'a> {
+    judge: &'a Judge,
+    name: &'a str,
+    /// Where a batch sees the work, so that it can go on without it.
+    desk: Option<(&'a Desk, Size)>,
+    /// The threads of a check, unless it runs in the pool of a batch.
+    threads: Option<usize>,
+}
+
+impl Judge {
+    /// For a history that the calling thread checks.
+    #[cfg(feature = "check")]
+    pub(crate) fn supervisor<'a>(&'a self, name: &'a str, threads: Option<usize>) -> Supervised<'a> {
+        Supervised { judge: self, name, desk: None, threads }
+    }
+
+    /// For a history of a batch.
+    pub(crate) fn supervisor_at<'a>(
+        &'a self,
+        desk: &'a Desk,
+        name: &'a str,
+        history: &History,
+    ) -> Supervised<'a> {
+        Supervised { judge: self, name, desk: Some((desk, Size::of(history))), threads: None }
+    }
+
+    /// The limits of work that begins now, and the handle that ends it.
+    pub(crate) fn limits(&self) -> (Limits, Arc<StopHandle>) {
+        let handle = self.watchdog.stop_handle();
+        (self.watchdog.limits(self.pace.time(), &handle), handle)
+    }
+}
+
+impl Supervised<'_> {
+    /// The batch can abandon the work as long as the handle is held.
+    fn limits(&self) -> (Limits, Arc<StopHandle>) {
+        let (limits, handle) = self.judge.limits();
+        if let Some((desk, size)) = self.desk {
+            desk.begin(size, &handle);
+        }
+        (Limits { threads: self.threads, ..limits }, handle)
+    }
+}
+
+impl Supervisor for Supervised<'_> {
+    fn begin(&self) -> (Limits, Guard) {
+        let (limits, handle) = self.limits();
+        (limits, Some(handle))
+    }
+
+    fn decide(&self, task: &Task<'_>) -> Result<Judgement, CheckError> {
+        let Self { judge, name, .. } = self;
+        let (limits, handle) = self.limits();
+        #[cfg(test)]
+        super::tests::hang(name);
+
+        let meter = judge.watchdog.meter();
+        let procedures = judge.procedures.begin(meter.is_shown());
+        let _step = meter.step(format_args!("{}: {name}", task.model), procedures.clone(), limits.timeout);
+
+        let searches = judge.earlier.as_ref().and_then(|earlier| earlier.searches.of(name));
+        let mut judgement = judge.procedures.during(procedures.as_ref(), || match &searches {
+            Some(searches) => engine::resume(task.history, task.model, &task.options(limits), searches),
+            None => task.run(limits),
+        })?;
+
+        // The engine sees only a flag, and the watchdog knows why it was raised.
+        if let Verdict::Unknown(unknown) = &mut judgement.verdict
+            && let Some(stop) = handle.stopped().filter(|_| unknown.reason == Stop::Interrupted)
+        {
+            unknown.reason = stop;
+        }
+        if let Some((desk, _)) = self.desk {
+            desk.note(&judgement);
+        }
+        Ok(judgement)
+    }
+
+    fn explaining(&self, timeout: Option<Duration>) -> Guard {
+        Some(self.judge.watchdog.meter().step(format_args!("explaining {}", self.name), None, timeout)?)
+    }
+}

@@ -1,0 +1,141 @@
+//! The last stage: what the user requires of the results.
+//!
+//! Whatever makes a result fail without changing its verdict becomes a [`Problem`] of that result. The exit code is then computed
+//! from the results alone, so no format can disagree with it, and `merge` finds it again in stored results.
+
+pub mod conclusion;
+
+use crate::pipeline::{Pipeline, Question};
+use crate::report::HistoryReport;
+use tribunal_checker::history::History;
+use tribunal_checker::model::Model;
+use tribunal_report::{Answer, Kind, NOTHING, Outcome, Problem, ProblemKind, Record, Tally, count};
+
+impl Pipeline {
+    /// The report of one history with these results.
+    pub fn conclude(&self, mut outcomes: Vec<Outcome>, history: Option<History>) -> HistoryReport {
+        outcomes.iter_mut().for_each(|outcome| self.compare_with_rules(outcome, history.as_ref()));
+
+        let models = match &self.question {
+            Question::Models(_) => None,
+            Question::Profile { required, .. } => {
+                Some(required.iter().map(|&model| meant(model, history.as_ref()).to_string()).collect())
+            }
+        };
+        let requirements =
+            Requirements { models, operations: self.require_ops, is_strict: self.reader.is_strict };
+        let mut of_run = self.run_problems.clone();
+        of_run.extend(history.iter().flat_map(conclusion::read));
+
+        let mut records: Vec<Record> = outcomes.iter().map(Record::of).collect();
+        let tally = requirements.apply(&mut records, of_run);
+        for (outcome, record) in outcomes.iter_mut().zip(records) {
+            outcome.problems = record.problems;
+        }
+        HistoryReport { history, outcomes, tally }
+    }
+
+    /// The report of an input that gave no history.
+    pub fn without_history(&self, name: &str, answer: &Answer) -> HistoryReport {
+        self.conclude(self.unchecked(name, answer), None)
+    }
+
+    /// Marks a known violation, or the absence of one.
+    fn compare_with_rules(&self, outcome: &mut Outcome, history: Option<&History>) {
+        let model = outcome.model;
+        let rule = self
+            .rules_for(&outcome.history)
+            .find(|rule| rule.violates.iter().any(|&one| meant(one, history) == model));
+        let Some(rule) = rule else { return };
+
+        match outcome.answer.kind() {
+            Kind::Violated => outcome.known = Some(rule.reason.clone()),
+            Kind::Consistent | Kind::Inapplicable => {
+                let message = format!(
+                    "the known violation of {model} no longer occurs ({}); if it is fixed, remove it from the \
+                     entry for \"{}\"",
+                    rule.reason, rule.pattern
+                );
+                outcome.problems.push(Problem::new(ProblemKind::UnexpectedPass, message));
+            }
+            Kind::Unknown | Kind::Error => {}
+        }
+    }
+}
+
+/// Some names stand for an isolation level where the history has transactions.
+fn meant(model: Model, history: Option<&History>) -> Model {
+    history.map_or(model, |history| model.on(history))
+}
+
+/// What the results of each history must meet, whether they are new or stored.
+pub struct Requirements {
+    /// For a profile: the names of the models that must hold. Otherwise all must.
+    pub models: Option<Vec<String>>,
+    /// The least number of operations.
+    pub operations: usize,
+    /// A history must have a result that could have been wrong, even if others do.
+    pub is_strict: bool,
+}
+
+impl Requirements {
+    /// Adds what they miss to the results of one history, with some further `problems` of it, and returns their tally.
+    pub fn apply(&self, records: &mut [Record], mut problems: Vec<Problem>) -> Tally {
+        for record in records.iter_mut().filter(|record| self.models.is_some() && self.requires(record)) {
+            if record.verdict == Kind::Inapplicable && record.reason.as_deref() != Some(NOTHING) {
+                let reason = record.reason.as_deref().unwrap_or_default();
+                let message = format!("{} is required, but does not apply: {reason}", record.model);
+                add(record, &[Problem::new(ProblemKind::Inapplicable, message)]);
+            }
+        }
+
+        problems.extend(self.too_few(records));
+        problems.extend(self.vacuous(records));
+        if !problems.is_empty() {
+            self.representatives(records).into_iter().for_each(|at| add(&mut records[at], &problems));
+        }
+        Tally::of(records, self.models.as_deref())
+    }
+
+    fn requires(&self, record: &Record) -> bool {
+        self.models.as_ref().is_none_or(|models| models.contains(&record.model))
+    }
+
+    fn too_few(&self, records: &[Record]) -> Option<Problem> {
+        // The size of a history that was not read is not known.
+        let checked =
+            records.iter().find(|record| record.verdict == Kind::Consistent || record.method.is_some())?;
+
+        (checked.operations < self.operations).then(|| {
+            let found = count(checked.operations, "operation");
+            let message = format!("the history has {found}, and --require-ops asks for {}", self.operations);
+            Problem::new(ProblemKind::TooFewOperations, message)
+        })
+    }
+
+    fn vacuous(&self, records: &[Record]) -> Option<Problem> {
+        let tally = self.is_strict.then(|| Tally::of(records, self.models.as_deref()))?;
+        let message = "--strict refuses a history in which no result could have been wrong";
+        (!tally.any_operation && tally.totals.errors == 0)
+            .then(|| Problem::new(ProblemKind::Vacuous, message))
+    }
+
+    /// The places of the results that stand for a whole history: the required ones, or else the best of a profile.
+    fn representatives(&self, records: &[Record]) -> Vec<usize> {
+        let required = Vec::from_iter((0..records.len()).filter(|&at| self.requires(&records[at])));
+        if !required.is_empty() {
+            return required;
+        }
+        let best = (0..records.len())
+            .min_by_key(|&at| (!records[at].strongest, records[at].verdict == Kind::Violated));
+        Vec::from_iter(best)
+    }
+}
+
+fn add(record: &mut Record, problems: &[Problem]) {
+    for problem in problems {
+        if !record.problems.contains(problem) {
+            record.problems.push(problem.clone());
+        }
+    }
+}

@@ -1,0 +1,132 @@
+//! The second stage: the engine's answer, or the reason why there is none, as a result.
+
+use crate::caught;
+use crate::clocked::clocked;
+use crate::pipeline::{Case, Pipeline};
+use crate::supervisor::Task;
+use std::time::Instant;
+use tribunal_checker::engine::{CheckError, Judgement};
+use tribunal_checker::limits::Stop;
+use tribunal_checker::model::Model;
+use tribunal_checker::spec::SpecError;
+use tribunal_checker::verdict::Verdict;
+use tribunal_report::{Answer, Kind, Note, Outcome, Size};
+
+impl Pipeline {
+    /// The engine's verdict as a result. It is neither qualified nor explained.
+    pub(crate) fn decide(&self, case: Case<'_>, model: Model) -> Outcome {
+        self.decide_or(case, model, inapplicable)
+    }
+
+    /// Like `decide`, with the caller's answer for a model that does not apply.
+    pub fn decide_or(&self, case: Case<'_>, model: Model, unfit: fn(&CheckError) -> Answer) -> Outcome {
+        let begin = Instant::now();
+        let result = caught(|| self.judgement(case, model));
+        let mut outcome = Outcome { elapsed: begin.elapsed(), ..self.outcome(case, model) };
+
+        match result {
+            Ok(Ok(judgement)) => fill(&mut outcome, judgement),
+            Ok(Err(error)) => outcome.answer = unfit(&error),
+            Err(fault) => outcome.answer = error(fault),
+        }
+        outcome
+    }
+
+    pub(crate) fn judgement(&self, case: Case<'_>, model: Model) -> Result<Judgement, CheckError> {
+        let history = &*clocked(case.history, model, self.settle);
+        let wants_witness = self.wants_evidence(history);
+        case.supervisor.decide(&Task {
+            history,
+            model,
+            spec: self.reader.spec(),
+            settle: self.settle,
+            wants_witness,
+        })
+    }
+
+    /// A result without an answer.
+    pub(crate) fn outcome(&self, case: Case<'_>, model: Model) -> Outcome {
+        let answer = Answer::Unknown { reason: Stop::Interrupted.reason(), progress: String::new() };
+        Outcome {
+            size: Size::of(case.history),
+            clock: case.history.clock(),
+            notes: case.notes.iter().map(|note| Note::of_text(note)).collect(),
+            settle: self.settle,
+            options: self.typed_options.clone(),
+            ..Outcome::new(case.name, model, self.reader.spec(), answer)
+        }
+    }
+
+    /// The results of a history that was not checked.
+    pub fn unchecked(&self, name: &str, answer: &Answer) -> Vec<Outcome> {
+        let models = self.models(name).into_iter();
+        let outcomes = models.map(|model| Outcome::new(name, model, self.reader.spec(), answer.clone()));
+        outcomes.map(|outcome| Outcome { settle: self.settle, ..outcome }).collect()
+    }
+}
+
+/// Puts a verdict and the engine's other information into a result.
+pub fn fill(outcome: &mut Outcome, judgement: Judgement) {
+    outcome.spec = Some(judgement.spec);
+    outcome.method = Some(judgement.method);
+    outcome.vacuous = judgement.vacuous;
+    outcome.labelling = judgement.labelling;
+    outcome.staleness = judgement.staleness;
+    outcome.missing = judgement.missing;
+
+    // The released list of notes has each remark as text.
+    for text in judgement.notes {
+        let remark = judgement.remarks.iter().find(|remark| remark.to_string() == text);
+        outcome.notes.push(remark.cloned().map_or(Note::Info(text), Note::Observed));
+    }
+
+    outcome.answer = match judgement.verdict {
+        Verdict::Consistent(witness) => Answer::Consistent(witness),
+        Verdict::Violated(refutation) => Answer::Violated(refutation),
+        Verdict::Unknown(unknown) => {
+            Answer::Unknown { reason: unknown.reason.reason(), progress: unknown.progress }
+        }
+    };
+}
+
+/// The answer for an input whose parser reached a limit.
+pub fn unfinished(stop: Stop) -> Answer {
+    Answer::Unknown { reason: stop.reason(), progress: "it was not read to its end".into() }
+}
+
+/// An error that concerns the whole history.
+pub fn error(message: String) -> Answer {
+    Answer::Error { message, line: 0, column: 0 }
+}
+
+/// The replacement for a result that could not be reported.
+pub fn unreported(outcome: &Outcome, fault: &str) -> Outcome {
+    let verdict = match outcome.answer.kind() {
+        Kind::Error => String::new(),
+        kind => format!("; the verdict was {}", kind.word()),
+    };
+    let answer = error(format!("{fault}{verdict}"));
+    Outcome { size: outcome.size, ..Outcome::new(&outcome.history, outcome.model, outcome.spec, answer) }
+}
+
+/// The answer for an input that cannot be parsed. Its message lacks the place, which has fields of its own.
+#[cfg(feature = "formats")]
+pub fn unreadable(error: &tribunal_formats::FormatError) -> Answer {
+    let text = error.to_string();
+    let mut place = error.file.to_string();
+    for number in [error.line, error.column].into_iter().take_while(|&number| number > 0) {
+        place.push_str(&format!(":{number}"));
+    }
+    let message = text.strip_prefix(&format!("{place}: ")).unwrap_or(&text).to_owned();
+    Answer::Error { message, line: error.line, column: error.column }
+}
+
+pub(crate) fn inapplicable(error: &CheckError) -> Answer {
+    let line = match error {
+        CheckError::Spec(SpecError::UnknownFunction { line, .. } | SpecError::BadValue { line, .. }) => *line,
+        _ => 0,
+    };
+    let text = error.to_string();
+    let message = text.strip_prefix(&format!("line {line}: ")).unwrap_or(&text).to_owned();
+    Answer::Error { message, line, column: 0 }
+}

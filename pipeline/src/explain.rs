@@ -1,0 +1,153 @@
+//! The fourth stage: from a refutation to a small counterexample and its sentences.
+
+mod extent;
+pub mod signs;
+
+use crate::caught;
+use crate::clocked::clocked;
+use crate::decide::unreported;
+use crate::pipeline::{Case, Detail, Pipeline};
+use std::borrow::Cow;
+use tribunal_checker::certificate::verify::{Verification, VerifyOptions, verify};
+use tribunal_checker::certificate::{Certificate, Refutation};
+use tribunal_checker::engine::Options;
+use tribunal_checker::history::History;
+use tribunal_checker::limits::{Allowance, Limits};
+use tribunal_checker::model::Model;
+use tribunal_checker::naive::NaiveOptions;
+use tribunal_checker::shrink::{ShrinkOptions, Shrunk, shrink};
+use tribunal_checker::spec::SpecKind;
+use tribunal_checker::steps::steps;
+use tribunal_explain::Explanation;
+use tribunal_explain::make::{Numbered, Smallest, as_core, explain, settled, smallest};
+use tribunal_report::{Answer, Outcome};
+
+/// A refutation, with the check that found it.
+pub struct Violation<'a> {
+    /// The history as the engine got it.
+    pub history: &'a History,
+    pub model: Model,
+    pub spec: SpecKind,
+    pub settle: i64,
+    pub refutation: &'a Refutation,
+}
+
+impl Violation<'_> {
+    pub fn explain(&self, limits: &Limits) -> Explanation {
+        self.explain_within(limits, &Allowance::new(i64::MAX)).0
+    }
+
+    /// The explanation, and the small part that it is about, if one was found within the allowance.
+    fn explain_within(&self, limits: &Limits, allowance: &Allowance) -> (Explanation, Option<Shrunk>) {
+        let Self { history, model, spec, settle, refutation } = *self;
+        let history = settled(Cow::Borrowed(history), model);
+
+        let smallest = allowance.during(|| smallest(&history, model, spec, refutation, settle, limits));
+        (explain(&history, model, spec, refutation, &smallest), smallest.part)
+    }
+
+    /// A minimal part that is violated by itself, and its explanation. This may take much longer than `explain`.
+    pub fn shrink(&self, limits: &Limits) -> (Explanation, Shrunk) {
+        let Self { history, model, spec, settle, refutation } = *self;
+        let check = Options { spec: Some(spec), settle, limits: limits.clone() };
+        let options = ShrinkOptions { check, ..ShrinkOptions::default() };
+        let shrunk = shrink(history, model, spec, refutation, &options);
+
+        let is_plain = !matches!(refutation, Refutation::Clocked { .. });
+        let smallest = Smallest {
+            steps: is_plain
+                .then(|| steps(history, model, spec, &shrunk.operations, &options.check))
+                .flatten(),
+            part: Some(shrunk.clone()),
+            numbered: Numbered::of(history, limits),
+            settle,
+            limits: limits.clone(),
+        };
+        (explain(history, model, spec, refutation, &smallest), shrunk)
+    }
+}
+
+impl Pipeline {
+    /// Explains a violation in the time that is left. Its verdict took so many `looks` of an [`Allowance`].
+    pub(crate) fn explain(&self, outcome: &mut Outcome, case: Case<'_>, looks: i64) {
+        let (Answer::Violated(refutation), Some(spec)) = (&outcome.answer, outcome.spec) else { return };
+        if self.detail == Detail::Verdicts {
+            return;
+        }
+        let (mut limits, _guard) = case.supervisor.begin();
+        limits.timeout = limits.timeout.map(|timeout| timeout.saturating_sub(outcome.elapsed));
+        let _step = case.supervisor.explaining(limits.timeout);
+
+        let (model, settle) = (outcome.model, self.settle);
+        let explained = caught(|| {
+            let violation =
+                Violation { history: &clocked(case.history, model, settle), model, spec, settle, refutation };
+            let (explanation, part) = violation.explain_within(&limits, &allowance(refutation, looks));
+            (explanation, part.and_then(|part| smaller_core(refutation, &part)))
+        });
+        let (explanation, core) = match explained {
+            Ok(explained) => explained,
+            Err(fault) => return note_fault(outcome, &fault),
+        };
+
+        outcome.explanation = Some(explanation);
+        if let Some(core) =
+            core.filter(|core| self.proves(case, model, spec, &Certificate::Refutation(core.clone())))
+        {
+            outcome.answer = Answer::Violated(core);
+        }
+    }
+
+    /// Whether evidence that did not come from the check of a model is valid for it.
+    pub(crate) fn proves(
+        &self,
+        case: Case<'_>,
+        model: Model,
+        spec: SpecKind,
+        certificate: &Certificate,
+    ) -> bool {
+        let (limits, _guard) = case.supervisor.begin();
+        let options = VerifyOptions { settle: self.settle, limits };
+        verify(&clocked(case.history, model, self.settle), model, spec, certificate, &options)
+            == Ok(Verification::Verified)
+    }
+}
+
+/// Where the engine found no small core, the part may be one. To verify a larger part would take a search.
+fn smaller_core(refutation: &Refutation, part: &Shrunk) -> Option<Refutation> {
+    let is_exhausted = matches!(refutation, Refutation::Core { exhausted: true, .. });
+    (is_exhausted && part.operations.len() <= NaiveOptions::default().operations).then(|| as_core(part))
+}
+
+/// Gives the results of one history the text of its input, and its explanations the ids that stand there.
+#[cfg(feature = "formats")]
+pub fn attach_lines(
+    outcomes: &mut [Outcome],
+    history: &History,
+    lines: &std::sync::Arc<tribunal_formats::Lines>,
+) {
+    let explanations = outcomes.iter().filter_map(|outcome| outcome.explanation.as_ref());
+    let shown = Vec::from_iter(explanations.flat_map(|explanation| explanation.operations.iter().copied()));
+    let ids = if shown.is_empty() { Default::default() } else { lines.ids(history, &shown) };
+
+    for outcome in outcomes {
+        #[cfg(feature = "verdict")]
+        outcome.lines.replace(lines.clone());
+        outcome.explanation.iter_mut().for_each(|explanation| explanation.ids.clone_from(&ids));
+    }
+}
+
+/// A fault beside a verdict must not lose it. But a test must see the fault, and a false claim is one.
+pub(crate) fn note_fault(outcome: &mut Outcome, fault: &str) {
+    if tribunal_explain::self_check::is_enabled() {
+        *outcome = unreported(outcome, fault);
+    }
+}
+
+/// What the search for a smaller counterexample may take: half as much as the verdict, and enough for any ordinary history.
+fn allowance(refutation: &Refutation, looks: i64) -> Allowance {
+    const ORDINARY: i64 = 1 << 20;
+    // Other refutations are small already. Their reports need the same check once more.
+    let is_searched = matches!(refutation, Refutation::Core { .. });
+    Allowance::new(if is_searched { ORDINARY.max(looks / 2) } else { i64::MAX })
+}

@@ -1,0 +1,139 @@
+//! The settings of the pipeline, and a history on its way through it.
+
+use crate::read::Reader;
+use crate::supervisor::Supervisor;
+use std::fmt;
+use std::sync::Arc;
+use tribunal_checker::history::History;
+use tribunal_checker::model::Model;
+use tribunal_report::{Look, Problem};
+
+/// How histories are checked.
+#[derive(Clone, Debug)]
+pub struct Pipeline {
+    pub question: Question,
+    pub reader: Reader,
+    /// For `eventual`: how long after the last write a read is final.
+    pub settle: i64,
+    pub detail: Detail,
+    /// A pass keeps its witness if the history has at most this many operations.
+    pub witnesses_up_to: Option<usize>,
+    pub require_ops: usize,
+    pub rules: Vec<Rule>,
+    /// Why the run that has just recorded the histories is no pass.
+    pub run_problems: Vec<Problem>,
+    /// The options that verdicts depend on, as they were typed. A bug report repeats them.
+    pub typed_options: Vec<String>,
+}
+
+impl Pipeline {
+    /// The program's defaults.
+    pub fn new(question: Question) -> Self {
+        Self {
+            question,
+            reader: Reader::default(),
+            settle: 0,
+            detail: Detail::FirstViolation,
+            witnesses_up_to: None,
+            require_ops: 0,
+            rules: Vec::new(),
+            run_problems: Vec::new(),
+            typed_options: Vec::new(),
+        }
+    }
+
+    /// The models that a history of this name gets a result for.
+    pub fn models(&self, name: &str) -> Vec<Model> {
+        match &self.question {
+            Question::Models(models) => {
+                let own = self.rules_for(name).map(|rule| &rule.models).find(|models| !models.is_empty());
+                let known =
+                    self.rules_for(name).filter(|rule| rule.adds_violated).flat_map(|rule| &rule.violates);
+                distinct(own.unwrap_or(models).iter().chain(known))
+            }
+            Question::Profile { required, .. } => distinct(Model::NAMED.iter().chain(required)),
+        }
+    }
+
+    pub(crate) fn rules_for(&self, name: &str) -> impl Iterator<Item = &Rule> {
+        self.rules.iter().filter(move |rule| (rule.matches)(name))
+    }
+
+    pub(crate) fn wants_evidence(&self, history: &History) -> bool {
+        Some(history.len()) <= self.witnesses_up_to
+    }
+}
+
+/// The models that histories are checked against.
+#[derive(Clone, Debug)]
+pub enum Question {
+    /// These models, one by one.
+    Models(Vec<Model>),
+    /// All models, of which the required ones must hold.
+    Profile {
+        /// Named models and sets of guarantees.
+        required: Vec<Model>,
+        /// Whether the start of an operation may stand for its instant. If not, `strict` does not apply.
+        has_instants: bool,
+    },
+}
+
+impl Question {
+    /// These models, each once.
+    pub fn of_models(models: &[Model]) -> Self {
+        Self::Models(distinct(models))
+    }
+}
+
+fn distinct<'a>(models: impl IntoIterator<Item = &'a Model>) -> Vec<Model> {
+    let mut distinct = Vec::new();
+    for model in models {
+        if !distinct.contains(model) {
+            distinct.push(*model);
+        }
+    }
+    distinct
+}
+
+/// How much is explained.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Detail {
+    Verdicts,
+    FirstViolation,
+    /// An example of each anomaly and of each failing key, drawn in this look.
+    AllViolations(Look),
+}
+
+/// What the user says about the histories with certain names.
+#[derive(Clone)]
+pub struct Rule {
+    /// The pattern of the names, for messages.
+    pub pattern: String,
+    pub matches: Arc<dyn Fn(&str) -> bool + Send + Sync>,
+    /// The models to check in place of the usual ones, unless there are none.
+    pub models: Vec<Model>,
+    /// The models that are known to be violated.
+    pub violates: Vec<Model>,
+    /// Those are checked even if nothing else asks for them.
+    pub adds_violated: bool,
+    pub reason: String,
+}
+
+// A checkpoint knows its run by this text.
+impl fmt::Debug for Rule {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Self { pattern, matches: _, models, violates, adds_violated, reason } = self;
+        (pattern, models, violates, adds_violated, reason).fmt(f)
+    }
+}
+
+/// A history that is being checked.
+#[derive(Clone, Copy)]
+pub struct Case<'a> {
+    pub name: &'a str,
+    /// It has been [adapted](Reader::adapt).
+    pub history: &'a History,
+    /// The notes of its parser.
+    pub notes: &'a [String],
+    pub supervisor: &'a dyn Supervisor,
+}

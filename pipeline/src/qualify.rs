@@ -1,0 +1,65 @@
+//! The third stage: a verdict that rests on a guess becomes an error, and a pass that proves nothing says so.
+
+pub mod coverage;
+#[cfg(feature = "formats")]
+mod doubts;
+pub mod substance;
+
+use crate::pipeline::{Case, Pipeline};
+use tribunal_checker::model::Model;
+use tribunal_report::{Answer, Note, Outcome, Remark};
+
+/// The error that replaces a verdict.
+#[derive(Debug)]
+struct Question {
+    message: String,
+    line: u64,
+}
+
+impl Pipeline {
+    pub(crate) fn qualify(&self, outcome: &mut Outcome, case: Case<'_>) {
+        substance::without_pretence(outcome, case.history);
+
+        if let Err(question) = self.confirm(outcome, case) {
+            outcome.answer = question;
+            outcome.vacuous = false;
+        }
+    }
+
+    /// Makes sure that a verdict depends on no guess.
+    ///
+    /// # Errors
+    /// The error that replaces the verdict.
+    pub(crate) fn confirm(&self, outcome: &mut Outcome, case: Case<'_>) -> Result<(), Answer> {
+        #[cfg(feature = "formats")]
+        doubts::weigh(self, case, outcome)?;
+
+        match overdraft(outcome) {
+            Some(question) if self.reader.infers_type(case.history) => Err(question.into()),
+            _ => Ok(()),
+        }
+    }
+}
+
+impl From<Question> for Answer {
+    fn from(Question { message, line }: Question) -> Self {
+        Self::Error { message, line, column: 0 }
+    }
+}
+
+/// The question about a pass in which a bank was taken for a set of counters, and an account was overdrawn.
+fn overdraft(outcome: &Outcome) -> Option<Question> {
+    if !matches!(outcome.answer, Answer::Consistent(_)) || matches!(outcome.model, Model::Isolation(_)) {
+        return None;
+    }
+    let balances = outcome.notes.iter().find_map(|note| match note {
+        Note::Observed(Remark::Overdraft(balances)) => Some(balances),
+        _ => None,
+    })?;
+
+    let message = format!(
+        "the verdict depends on the data type: balances below zero were read ({balances}); if the bank forbids \
+         that, use --spec bank with its balances in --initial; if it allows that, -m strict-serializable"
+    );
+    Some(Question { message, line: 0 })
+}

@@ -1,0 +1,56 @@
+//! What the pipeline returns. The exit code and every format are functions of it.
+
+use tribunal_checker::history::History;
+use tribunal_explain::Overview;
+use tribunal_explain::make::{Findings, overview};
+use tribunal_report::{Answer, Carried, Outcome, Piece, Renderer, Tally};
+
+/// Up to this many operations, results include their certificates by default.
+pub const INLINE: usize = 1_000;
+
+/// Which certificates the results of a history include, unless the user says so.
+pub fn carried_by_default(operations: usize) -> Carried {
+    if operations <= INLINE { Carried::All } else { Carried::Small }
+}
+
+/// The report of one history.
+#[derive(Clone, Debug)]
+pub struct HistoryReport {
+    /// `None` if it could not be read, or is no longer at hand.
+    pub history: Option<History>,
+    /// One for each model.
+    pub outcomes: Vec<Outcome>,
+    /// The sum of these over all histories gives the exit code.
+    pub tally: Tally,
+}
+
+impl HistoryReport {
+    pub fn operations(&self) -> usize {
+        self.history.as_ref().map_or(0, History::len)
+    }
+
+    /// The results in one format, for its [`Joiner`](tribunal_report::Joiner).
+    pub fn render(&self, renderer: &Renderer, carried: Carried) -> Vec<Piece> {
+        let overview = match &self.history {
+            Some(history) if renderer.shows_overview() => overview(history, &findings(&self.outcomes)),
+            _ => Overview::default(),
+        };
+        renderer.render(&self.outcomes, self.history.as_ref(), &overview, carried)
+    }
+}
+
+/// What the overview of a history needs to know about its results.
+fn findings(outcomes: &[Outcome]) -> Findings<'_> {
+    let is_violated = |outcome: &Outcome| matches!(outcome.answer, Answer::Violated(_));
+    let is_decided =
+        |outcome: &Outcome| is_violated(outcome) || matches!(outcome.answer, Answer::Consistent(_));
+
+    Findings {
+        spec: outcomes.iter().find_map(|outcome| outcome.spec),
+        explanations: outcomes.iter().filter_map(|outcome| outcome.explanation.as_ref()).collect(),
+        is_violated: outcomes.iter().any(is_violated),
+        is_decided_in_time: outcomes
+            .iter()
+            .any(|outcome| outcome.model.is_in_real_time() && is_decided(outcome)),
+    }
+}

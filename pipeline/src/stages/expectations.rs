@@ -1,0 +1,60 @@
+//! Compares verdicts with the `expect:` lines of a history in textbook notation.
+
+use crate::pipeline::{Case, Pipeline};
+use tribunal_checker::model::Model;
+use tribunal_formats::notation::{Expectation, expectations};
+use tribunal_report::{Answer, Note, Outcome, Problem, ProblemKind};
+
+impl Pipeline {
+    /// A line that a verdict contradicts gives a warning. Under `--strict` every line must be met, so its model is checked even if
+    /// nobody has asked for it.
+    pub(super) fn compare_expectations(&self, case: Case<'_>, outcomes: &mut [Outcome]) {
+        for expectation in expectations(case.history) {
+            let model = expectation.model.parse().map(|model: Model| model.on(case.history));
+            let own = outcomes.iter().position(|outcome| Ok(outcome.model) == model);
+            let is_decided = own
+                .is_some_and(|at| matches!(outcomes[at].answer, Answer::Consistent(_) | Answer::Violated(_)));
+            if !is_decided && !self.reader.is_strict {
+                continue;
+            }
+
+            let objection = match (own, model) {
+                // The exit code of an unknown verdict is the user's choice.
+                (Some(at), _) if matches!(outcomes[at].answer, Answer::Unknown { .. }) => None,
+                (Some(at), _) => objection(expectation, &outcomes[at].answer),
+                (None, Ok(model)) => objection(expectation, &self.decide(case, model).answer),
+                (None, Err(error)) => Some(error.to_string()),
+            };
+            if let Some(objection) = objection {
+                let word = if expectation.holds { "yes" } else { "no" };
+                let message = format!("`expect: {} {word}` is not met: {objection}", expectation.model);
+                self.report_unmet(message, &mut outcomes[own.unwrap_or(0)]);
+            }
+        }
+    }
+
+    fn report_unmet(&self, message: String, outcome: &mut Outcome) {
+        if self.reader.is_strict {
+            push_once(&mut outcome.problems, Problem::new(ProblemKind::UnmetExpectation, message));
+        } else {
+            push_once(&mut outcome.notes, Note::UnmetExpectation(message));
+        }
+    }
+}
+
+/// Why an answer does not meet an expectation.
+fn objection(expectation: &Expectation, answer: &Answer) -> Option<String> {
+    match answer {
+        Answer::Consistent(_) if expectation.holds => None,
+        Answer::Violated(_) if !expectation.holds => None,
+        Answer::Inapplicable { message, .. } | Answer::Error { message, .. } => Some(message.clone()),
+        _ => Some(format!("the verdict is {}", answer.kind().word())),
+    }
+}
+
+/// A retry keeps some results with all that they say.
+fn push_once<T: PartialEq>(items: &mut Vec<T>, item: T) {
+    if !items.contains(&item) {
+        items.push(item);
+    }
+}

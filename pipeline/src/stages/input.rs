@@ -1,0 +1,141 @@
+//! All stages for the histories of one file or buffer, one after the other on the calling thread.
+
+use crate::caught;
+use crate::decide::{error, unfinished, unreadable};
+use crate::explain::attach_lines;
+use crate::pipeline::{Case, Pipeline};
+use crate::report::HistoryReport;
+use crate::supervisor::Supervisor;
+use std::fs::File;
+use std::io::{self, Read};
+use std::ops::ControlFlow;
+use std::path::Path;
+use std::sync::{Arc, Mutex, OnceLock, PoisonError};
+use tribunal_checker::limits::{Limits, Meter, Stop};
+use tribunal_formats::{FormatError, Lines, ReadOptions, Recording, read_counted, read_path, read_stream};
+
+type Sink<'a> = &'a mut dyn FnMut(Recording) -> ControlFlow<()>;
+type Parse<'a> = &'a dyn Fn(&ReadOptions, &Timer, Sink<'_>) -> Result<(), FormatError>;
+
+impl Pipeline {
+    /// The reports of the histories in a file, or of a folder that is one history.
+    pub fn file(&self, path: &Path, supervisor: &dyn Supervisor) -> Vec<HistoryReport> {
+        let name = path.to_string_lossy();
+        let lines = if path.is_file() { Lines::of_file(path.into()) } else { Lines::default() };
+
+        self.input(&name, &Arc::new(lines), supervisor, &|options, timer, sink| {
+            if path.is_dir() {
+                return read_path(path, options, sink);
+            }
+            let file = File::open(path).map_err(|error| FormatError::io(&name, 0, &error))?;
+            if path.is_file() {
+                read_counted(&file, &name, options, &|| timer.go_on(), &|_| {}, sink)
+            } else {
+                read_stream(Timed(file, timer), &name, options, sink)
+            }
+        })
+    }
+
+    /// The reports of the histories in a buffer.
+    pub fn bytes(&self, bytes: &[u8], name: &str, supervisor: &dyn Supervisor) -> Vec<HistoryReport> {
+        let lines = Lines::default();
+        lines.keep(bytes);
+
+        self.input(name, &Arc::new(lines), supervisor, &|options, timer, sink| {
+            read_stream(Timed(bytes, timer), name, options, sink)
+        })
+    }
+
+    fn input(
+        &self,
+        name: &str,
+        lines: &Arc<Lines>,
+        supervisor: &dyn Supervisor,
+        parse: Parse<'_>,
+    ) -> Vec<HistoryReport> {
+        let (limits, _guard) = supervisor.begin();
+        let mut options = self.reader.options();
+        options.threads = limits.threads.and_then(std::num::NonZero::new).or(options.threads);
+        let timer = Timer::start(limits);
+
+        let mut reports = Vec::new();
+        let parsed = caught(|| {
+            parse(&options, &timer, &mut |recording| {
+                reports.push(match timer.stopped.get().filter(|_| recording.history.is_err()) {
+                    Some(&stop) => self.without_history(&recording.name, &unfinished(stop)),
+                    None => self.recording(recording, lines, supervisor),
+                });
+                timer.restart();
+                ControlFlow::Continue(())
+            })
+        });
+
+        let answer = match (parsed, timer.stopped.get()) {
+            (Ok(Ok(())), _) => return reports,
+            (Ok(Err(_)), Some(&stop)) => unfinished(stop),
+            (Ok(Err(error)), None) => unreadable(&error),
+            (Err(fault), _) => error(fault),
+        };
+        reports.push(self.without_history(name, &answer));
+        reports
+    }
+
+    /// The report of what a parser has found in these lines.
+    pub fn recording(
+        &self,
+        recording: Recording,
+        lines: &Arc<Lines>,
+        supervisor: &dyn Supervisor,
+    ) -> HistoryReport {
+        let Recording { name, history, notes, .. } = recording;
+        let history = match history {
+            Ok(history) => history,
+            Err(error) => return self.without_history(&name, &unreadable(&error)),
+        };
+
+        let report = caught(|| {
+            let history = self.reader.adapt(history);
+            let mut outcomes =
+                self.outcomes(Case { name: &name, history: &history, notes: &notes, supervisor });
+            attach_lines(&mut outcomes, &history, lines);
+            self.conclude(outcomes, Some(history))
+        });
+        report.unwrap_or_else(|fault| self.without_history(&name, &error(fault)))
+    }
+}
+
+/// The limits on parsing, which hold for each history anew.
+struct Timer {
+    limits: Limits,
+    meter: Mutex<Meter>,
+    stopped: OnceLock<Stop>,
+}
+
+impl Timer {
+    fn start(mut limits: Limits) -> Self {
+        limits.timeout = limits.timeout.map(|timeout| timeout.max(crate::read::LEAST_TIME));
+        Self { meter: Mutex::new(Meter::start(&limits)), limits, stopped: OnceLock::new() }
+    }
+
+    fn restart(&self) {
+        *self.meter.lock().unwrap_or_else(PoisonError::into_inner) = Meter::start(&self.limits);
+    }
+
+    /// Returns an error once a limit is reached, and from then on.
+    fn go_on(&self) -> io::Result<()> {
+        if let Err(stop) = self.meter.lock().unwrap_or_else(PoisonError::into_inner).check() {
+            _ = self.stopped.set(stop);
+        }
+        self.stopped.get().map_or(Ok(()), |stop| Err(io::Error::other(stop.reason())))
+    }
+}
+
+/// A stream that ends at the limits.
+struct Timed<'a, R>(R, &'a Timer);
+
+impl<R: Read> Read for Timed<'_, R> {
+    fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
+        self.1.go_on()?;
+        self.0.read(buffer)
+    }
+}

@@ -1,0 +1,62 @@
+//! Who sets the limits of the stages, and watches over them.
+
+use std::any::Any;
+use std::sync::Arc;
+use std::time::Duration;
+use tribunal_checker::engine::{self, CheckError, Judgement, Options};
+use tribunal_checker::history::History;
+use tribunal_checker::limits::Limits;
+use tribunal_checker::model::Model;
+use tribunal_checker::spec::SpecKind;
+
+/// A step lasts as long as this is held.
+pub type Guard = Option<Arc<dyn Any>>;
+
+/// Watches over the work on one history. Plain [`Limits`] do; the program also shows progress, saves searches and abandons threads.
+pub trait Supervisor {
+    /// The limits of a step that begins now.
+    fn begin(&self) -> (Limits, Guard);
+
+    /// Runs the engine.
+    ///
+    /// # Errors
+    /// If the model or the data type does not apply.
+    fn decide(&self, task: &Task<'_>) -> Result<Judgement, CheckError> {
+        let (limits, _guard) = self.begin();
+        task.run(limits)
+    }
+
+    /// An explanation begins, which may take this long.
+    fn explaining(&self, _timeout: Option<Duration>) -> Guard {
+        None
+    }
+}
+
+impl Supervisor for Limits {
+    fn begin(&self) -> (Limits, Guard) {
+        (self.clone(), None)
+    }
+}
+
+/// One question for the engine.
+pub struct Task<'a> {
+    /// The history in the form in which the model sees it.
+    pub history: &'a History,
+    pub model: Model,
+    pub spec: Option<SpecKind>,
+    pub settle: i64,
+    pub wants_witness: bool,
+}
+
+impl Task<'_> {
+    pub fn options(&self, limits: Limits) -> Options {
+        Options { spec: self.spec, settle: self.settle, limits }
+    }
+
+    /// # Errors
+    /// If the model or the data type does not apply.
+    pub fn run(&self, limits: Limits) -> Result<Judgement, CheckError> {
+        let check = if self.wants_witness { engine::check } else { engine::answer };
+        check(self.history, self.model, &self.options(limits))
+    }
+}

@@ -1,0 +1,167 @@
+//! The exit code, as a function of results.
+
+use crate::{Kind, ProblemKind, Record, Totals};
+use serde::{Deserialize, Serialize};
+
+/// How the program ends, by number. Of two failures, the lesser number decides.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub enum Exit {
+    /// Nothing to complain about.
+    Good = 0,
+    /// A verdict is `violated`; a certificate is refuted.
+    Violated = 1,
+    /// Input that could not be read, or a usage error.
+    BadInput = 2,
+    /// A verdict is `unknown`; a certificate could not be verified.
+    Unknown = 3,
+    /// No result in any history could have been wrong, or one history had fewer operations than required.
+    Empty = 4,
+}
+
+impl Exit {
+    pub(crate) fn of(problem: ProblemKind) -> Self {
+        match problem {
+            ProblemKind::UnexpectedPass | ProblemKind::RunFailed => Self::Violated,
+            ProblemKind::RunError | ProblemKind::Inapplicable | ProblemKind::UnmetExpectation => {
+                Self::BadInput
+            }
+            ProblemKind::RunIncomplete => Self::Unknown,
+            ProblemKind::RunInconclusive | ProblemKind::TooFewOperations | ProblemKind::Vacuous => {
+                Self::Empty
+            }
+        }
+    }
+}
+
+/// What a run has seen. Checkpoints store it.
+#[derive(Clone, Copy, Default, Serialize, Deserialize, Debug)]
+pub struct Tally {
+    pub totals: Totals,
+    /// A required property fails: a violation in `check`, or a violation of a required model in `profile`.
+    pub fails: bool,
+    /// A required model does not apply.
+    unfit: bool,
+    /// In a history something could have been wrong.
+    pub any_operation: bool,
+    /// A history had fewer operations than required.
+    too_few: bool,
+    /// The run has histories, but none belongs to this shard.
+    pub elsewhere: bool,
+    /// The gravest problem of a result.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    problem: Option<ProblemKind>,
+}
+
+impl Tally {
+    /// The tally of one history. In a profile, only the `required` models must hold.
+    pub fn of(records: &[Record], required: Option<&[String]>) -> Self {
+        let mut tally = Self { totals: Totals::of(records.iter().map(Record::verdict)), ..Self::default() };
+
+        for record in records {
+            let is_required = required.is_none_or(|required| required.contains(&record.model));
+            tally.any_operation |= (is_required || required == Some(&[])) && record.is_telling();
+
+            if record.verdict == Kind::Violated && record.known.is_some() {
+                tally.totals.violated -= 1;
+                tally.totals.known += 1;
+            } else {
+                tally.fails |= is_required && record.verdict == Kind::Violated;
+            }
+            for problem in &record.problems {
+                tally.unfit |= problem.kind == ProblemKind::Inapplicable;
+                tally.too_few |= problem.kind == ProblemKind::TooFewOperations;
+                tally.problem = gravest([tally.problem, Some(problem.kind)]);
+            }
+        }
+        tally
+    }
+
+    /// Takes in what another part of the run has seen.
+    pub fn add(&mut self, other: &Self) {
+        self.totals.add(&other.totals);
+        self.fails |= other.fails;
+        self.unfit |= other.unfit;
+        self.any_operation |= other.any_operation;
+        self.too_few |= other.too_few;
+        self.elsewhere |= other.elsewhere;
+        self.problem = gravest([self.problem, other.problem]);
+    }
+
+    /// The exit code. With `unknown_passes`, an unknown verdict is no failure.
+    pub fn exit(&self, unknown_passes: bool) -> Exit {
+        self.failure(unknown_passes).map_or(Exit::Good, |(exit, _)| exit)
+    }
+
+    /// Why the exit code is not 0, if no verdict says that.
+    pub fn reason(&self, unknown_passes: bool) -> Option<&'static str> {
+        self.failure(unknown_passes)?.1
+    }
+
+    fn failure(&self, unknown_passes: bool) -> Option<(Exit, Option<&'static str>)> {
+        // The checkpoints of earlier releases have only the two flags.
+        let problem = gravest([
+            self.problem,
+            self.unfit.then_some(ProblemKind::Inapplicable),
+            self.too_few.then_some(ProblemKind::TooFewOperations),
+        ]);
+        let is_empty = !self.any_operation && !self.elsewhere;
+
+        let failures = [
+            self.fails.then_some((Exit::Violated, None)),
+            (self.totals.errors > 0).then_some((Exit::BadInput, None)),
+            (self.totals.unknown > 0 && !unknown_passes).then_some((Exit::Unknown, None)),
+            problem.map(|problem| (Exit::of(problem), Some(problem.summary()))),
+            is_empty
+                .then_some((Exit::Empty, Some("nothing was checked: no operation has a result to check"))),
+        ];
+        failures.into_iter().flatten().min_by_key(|&(exit, _)| exit)
+    }
+
+    /// Returns the exit code, and warns about problems that the code hides or shows only as a number.
+    pub fn conclude(&self, unknown_passes: bool, warn: &mut dyn FnMut(&str)) -> Exit {
+        if self.totals.unknown > 0 && unknown_passes {
+            let verdicts = match self.totals.unknown {
+                1 => "1 verdict is".to_owned(),
+                many => format!("{many} verdicts are"),
+            };
+            warn(&format!("{verdicts} unknown, and --unknown warn lets that pass"));
+        }
+        self.reason(unknown_passes).into_iter().for_each(warn);
+        self.exit(unknown_passes)
+    }
+}
+
+fn gravest(problems: impl IntoIterator<Item = Option<ProblemKind>>) -> Option<ProblemKind> {
+    problems.into_iter().flatten().min_by_key(|&problem| Exit::of(problem))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_gravest_finding_decides() {
+        let mut tally = Tally::default();
+        assert_eq!(tally.exit(false), Exit::Empty);
+        tally.any_operation = true;
+        tally.totals.consistent = 1;
+        assert_eq!(tally.exit(false), Exit::Good);
+        tally.too_few = true;
+        assert_eq!(tally.exit(false), Exit::Empty);
+        tally.totals.unknown = 1;
+        assert_eq!(tally.exit(false), Exit::Unknown);
+        assert_eq!(tally.exit(true), Exit::Empty);
+        tally.too_few = false;
+        assert_eq!(tally.exit(true), Exit::Good);
+        tally.totals.errors = 1;
+        assert_eq!(tally.exit(true), Exit::BadInput);
+        tally.totals.errors = 0;
+        tally.unfit = true;
+        assert_eq!(tally.exit(true), Exit::BadInput);
+        tally.totals.violated = 1;
+        assert_eq!(tally.exit(true), Exit::BadInput, "a profile may find violations");
+        tally.fails = true;
+        assert_eq!(tally.exit(false), Exit::Violated);
+        assert_eq!(Tally { elsewhere: true, ..Tally::default() }.exit(false), Exit::Good);
+    }
+}

@@ -1,0 +1,166 @@
+//! What a result says beside its verdict.
+
+use crate::notation::count;
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
+use std::fmt;
+use tribunal_history::remark::Remark;
+
+/// The marks by which stored results, and the notes of a recording, say how a note is shown.
+const WARNING: &str = "warning: ";
+const GUESSED: &str = "the data type was guessed to be ";
+
+/// What a result says beside its verdict. It displays and serialises as a sentence, whose wording may change.
+#[derive(Clone, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub enum Note {
+    /// A part of the input or an option was not used, so the check may have missed something.
+    Unused(String),
+    /// What the engine saw in the history, although the model allows it.
+    Observed(Remark),
+    /// In an excerpt, this many results depend on operations that are left out.
+    Excused(usize),
+    /// All operations share an instant, so real time was not tested.
+    CoarseClock,
+    /// No two operations overlap, so concurrency was not tested.
+    NoOverlap,
+    /// This many writes began after the last read, so their loss could not show.
+    UnreadWrites(usize),
+    /// This many operations should have a result, but none was recorded.
+    MissingResults(usize),
+    /// A bank has one read, from which its initial balances were computed.
+    OnlyInitialBalances,
+    /// The data type was inferred, and the history is consistent as another one.
+    GuessedType(String),
+    /// The violation looks like this mistake in recording. A real bug can look the same.
+    Mistake(Mistake, String),
+    /// How much of the history is wrong, beyond the first counterexample.
+    #[non_exhaustive]
+    Extent {
+        /// The number of failing keys, or of separate anomalies.
+        found: usize,
+        /// The sentence that lists them.
+        text: String,
+        /// What to type to see an example of each, if some are not shown.
+        more: Option<&'static str>,
+    },
+    /// An `expect:` line predicts another verdict.
+    UnmetExpectation(String),
+    /// How the history was read or checked, or advice.
+    Info(String),
+}
+
+impl Note {
+    /// Whether it is a reason to trust the verdict less.
+    #[must_use]
+    pub fn is_warning(&self) -> bool {
+        matches!(
+            self,
+            Self::Unused(_)
+                | Self::Excused(_)
+                | Self::CoarseClock
+                | Self::NoOverlap
+                | Self::UnreadWrites(_)
+                | Self::UnmetExpectation(_)
+        )
+    }
+
+    /// A note from a released form that has only text. It displays as that text.
+    #[doc(hidden)]
+    pub fn of_text(text: &str) -> Self {
+        match (text.strip_prefix(WARNING), text.strip_prefix(GUESSED)) {
+            (Some(warning), _) => Self::Unused(warning.into()),
+            (_, Some(guess)) => Self::GuessedType(guess.into()),
+            _ => Self::Info(text.into()),
+        }
+    }
+
+    #[doc(hidden)]
+    pub fn extent(found: usize, text: String, more: Option<&'static str>) -> Self {
+        Self::Extent { found, text, more }
+    }
+}
+
+impl fmt::Display for Note {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        if self.is_warning() {
+            f.write_str(WARNING)?;
+        }
+
+        match self {
+            Self::Unused(text)
+            | Self::Mistake(_, text)
+            | Self::UnmetExpectation(text)
+            | Self::Info(text)
+            | Self::Extent { text, more: None, .. } => f.write_str(text),
+            Self::Extent { text, more: Some(more), .. } => {
+                write!(f, "{text}; {more} shows an example of each")
+            }
+            Self::Observed(remark) => remark.fmt(f),
+            Self::GuessedType(text) => write!(f, "{GUESSED}{text}"),
+            Self::Excused(results) => write!(
+                f,
+                "the excerpt leaves {} unchecked, or the part with values that no operation here wrote",
+                count(*results, "result")
+            ),
+            Self::CoarseClock => f.write_str(
+                "no operation ends before another begins, so real time was not tested; record the times \
+                 with a finer clock",
+            ),
+            Self::NoOverlap => f.write_str("no two operations overlap, so concurrency was not tested"),
+            Self::UnreadWrites(writes) => write!(
+                f,
+                "nothing was read after the last {}, so losing {} would not show; end the run with a read \
+                 of everything",
+                count(*writes, "write"),
+                if *writes == 1 { "it" } else { "them" }
+            ),
+            Self::MissingResults(operations) => write!(
+                f,
+                "{} gave no result to check: a result belongs in \"value\", and in an excerpt its write \
+                 must be there too",
+                count(*operations, "operation")
+            ),
+            Self::OnlyInitialBalances => f.write_str(
+                "the only read defines the balances, so no total could be wrong; give them with --initial, \
+                 or read again",
+            ),
+        }
+    }
+}
+
+impl Serialize for Note {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.collect_str(self)
+    }
+}
+
+/// Reads the notes of a stored result.
+pub(crate) fn stored<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<Note>, D::Error> {
+    Ok(Vec::<String>::deserialize(deserializer)?.iter().map(|text| Note::of_text(text)).collect())
+}
+
+/// A mistake in recording. Of two that fit, the earlier one says more.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+#[non_exhaustive]
+pub enum Mistake {
+    /// The order of the events contradicts their times.
+    Order,
+    /// Numbers come back as strings, or strings as numbers.
+    Quoted,
+    /// Values come back inside rows of one column.
+    Tuples,
+    /// An operation that timed out is recorded as failed.
+    FailedTookEffect,
+    /// The clients do not share a clock.
+    Clocks,
+    /// A lock expired, and its lease is not recorded.
+    Lease,
+    /// The initial values are not given.
+    InitialValues,
+    /// The store was not empty at the start.
+    OldData,
+    /// A client library sent an operation twice.
+    Retry,
+    /// An operation that timed out is not recorded.
+    LeftOut,
+}

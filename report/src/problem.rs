@@ -1,0 +1,62 @@
+//! Why a result is no pass, although its verdict does not say so.
+
+use serde::{Deserialize, Serialize};
+
+/// Why a result is no pass, although its verdict does not say so.
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize, Debug)]
+#[non_exhaustive]
+pub struct Problem {
+    /// It determines the exit code.
+    pub kind: ProblemKind,
+    /// One sentence, without its full stop.
+    pub message: String,
+}
+
+impl Problem {
+    #[doc(hidden)]
+    pub fn new(kind: ProblemKind, message: impl Into<String>) -> Self {
+        Self { kind, message: message.into() }
+    }
+}
+
+/// The kinds of [`Problem`], with their exit codes.
+#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize, Debug)]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum ProblemKind {
+    /// 1: a known violation no longer occurs.
+    UnexpectedPass,
+    /// 1: the system broke a requirement of the run that recorded the history.
+    RunFailed,
+    /// 2: that run broke off.
+    RunError,
+    /// 2: a required model does not apply to the history.
+    Inapplicable,
+    /// 2: an `expect:` line predicts another verdict.
+    UnmetExpectation,
+    /// 3: the run was interrupted, or left one of its requirements undecided.
+    RunIncomplete,
+    /// 4: the run tested too little.
+    RunInconclusive,
+    /// 4: the history has fewer operations than required.
+    TooFewOperations,
+    /// 4: no result in the history could have been wrong.
+    Vacuous,
+}
+
+impl ProblemKind {
+    /// What the end of a report says about it.
+    pub(crate) fn summary(self) -> &'static str {
+        match self {
+            Self::UnexpectedPass => "a known violation no longer occurs",
+            Self::RunFailed => "the system broke a requirement of the run",
+            Self::RunError => "the run broke off",
+            Self::Inapplicable => "a required model does not apply to a history",
+            Self::UnmetExpectation => "an `expect:` line is not met",
+            Self::RunIncomplete => "the run is incomplete",
+            Self::RunInconclusive => "the run tested too little",
+            Self::TooFewOperations => "a history has fewer operations than --require-ops",
+            Self::Vacuous => "a history has no result to check, which --strict refuses",
+        }
+    }
+}

@@ -1,0 +1,162 @@
+//! The program's check, as a call.
+
+#[cfg(feature = "formats")]
+use crate::formats::{Format, Mapping};
+use crate::{Datum, History, Limits, Model, Report, SpecKind};
+use std::sync::Arc;
+use std::sync::atomic::AtomicBool;
+use std::time::Duration;
+use tribunal_base::threads::{in_pool, on_large_stack};
+use tribunal_pipeline::read::DataType;
+use tribunal_pipeline::{Case, Detail, HistoryReport, INLINE, Pipeline, Question, caught, error};
+
+/// Checks histories as `tribunal check` does, and returns a [`Report`].
+///
+/// It never prints or exits. Input that cannot be read or checked gives a report with an error. There are no limits unless you set
+/// them, and `tribunal.toml` is not read.
+///
+/// # Examples
+/// ```
+/// use std::time::Duration;
+/// use tribunal::report::Verdict;
+/// use tribunal::{Check, Model};
+///
+/// let check = Check::new(Model::Sequential).models(["causal".parse()?]).timeout(Duration::from_secs(10));
+/// let report = check.bytes("P1: W(x)1 R(y)NIL\nP2: W(y)1 R(x)NIL\n");
+///
+/// let verdicts: Vec<Verdict> = report.results().map(|result| result.verdict()).collect();
+/// assert_eq!(verdicts, [Verdict::Violated, Verdict::Consistent]);
+/// assert_eq!(report.exit_code(), 1);
+/// # Ok::<(), Box<dyn std::error::Error>>(())
+/// ```
+#[derive(Clone, Debug)]
+#[must_use]
+pub struct Check {
+    pipeline: Pipeline,
+    limits: Limits,
+}
+
+impl Check {
+    /// A check by this model.
+    pub fn new(model: Model) -> Self {
+        let pipeline =
+            Pipeline { witnesses_up_to: Some(INLINE), ..Pipeline::new(Question::of_models(&[model])) };
+        Self { pipeline, limits: Limits::default() }
+    }
+
+    /// Checks these models too. Each gets one result for each history.
+    pub fn models(mut self, models: impl IntoIterator<Item = Model>) -> Self {
+        if let Question::Models(all) = &mut self.pipeline.question {
+            all.extend(models);
+        }
+        self
+    }
+
+    /// Sets the data type. By default it is the one in the header, or else inferred from the functions.
+    pub fn spec(mut self, spec: SpecKind) -> Self {
+        self.pipeline.reader.spec = Some(DataType::BuiltIn(spec));
+        self
+    }
+
+    /// Sets the initial value of every key. By default it is the one in the header, or else null.
+    pub fn initial(mut self, value: Datum) -> Self {
+        self.pipeline.reader.initial = Some(value);
+        self
+    }
+
+    /// Says what the fields, functions and results of a file mean.
+    #[cfg(feature = "formats")]
+    pub fn mapping(mut self, mapping: Mapping) -> Self {
+        self.pipeline.reader.parsing = self.pipeline.reader.parsing.mapping(mapping);
+        self
+    }
+
+    /// Sets the format of files. By default it is detected.
+    #[cfg(feature = "formats")]
+    pub fn format(mut self, format: Format) -> Self {
+        self.pipeline.reader.parsing.format = Some(format);
+        self
+    }
+
+    /// Refuses unused fields, unmet `expect:` lines, and each history in which no result could have been wrong.
+    pub fn strict(mut self) -> Self {
+        self.pipeline.reader.is_strict = true;
+        self
+    }
+
+    /// Makes the exit code 4 if a history has fewer operations than this.
+    pub fn require_ops(mut self, operations: usize) -> Self {
+        self.pipeline.require_ops = operations;
+        self
+    }
+
+    /// For `eventual`: how long after the last write a read must start to be final, in the history's clock.
+    pub fn settle(mut self, time: i64) -> Self {
+        self.pipeline.settle = time;
+        self
+    }
+
+    /// Gives only verdicts, without the search for a small counterexample.
+    pub fn no_explain(mut self) -> Self {
+        self.pipeline.detail = Detail::Verdicts;
+        self
+    }
+
+    /// Limits the time for reading a history, and for each of its models. After that the verdict is unknown.
+    pub fn timeout(mut self, timeout: Duration) -> Self {
+        self.limits.timeout = Some(timeout);
+        self
+    }
+
+    /// Limits the bytes for the tables of one search. The histories themselves do not count.
+    pub fn memory(mut self, bytes: u64) -> Self {
+        self.limits.memory = Some(bytes);
+        self
+    }
+
+    /// Sets the number of threads. By default rayon's current pool is used.
+    pub fn threads(mut self, threads: usize) -> Self {
+        self.limits.threads = Some(threads.max(1));
+        self
+    }
+
+    /// Ends the check soon after the flag is set. Verdicts that are not decided by then are unknown.
+    pub fn cancel_on(mut self, flag: Arc<AtomicBool>) -> Self {
+        self.limits.interrupt = Some(flag);
+        self
+    }
+
+    /// Checks the histories in a file. This needs the feature `formats`.
+    #[cfg(feature = "formats")]
+    pub fn file(&self, path: impl AsRef<std::path::Path>) -> Report {
+        let path = path.as_ref();
+        self.run(&|| self.pipeline.file(path, &self.limits))
+    }
+
+    /// Checks the histories in the content of a file, whose name in the report is `-`. This needs the feature `formats`.
+    #[cfg(feature = "formats")]
+    pub fn bytes(&self, bytes: impl AsRef<[u8]>) -> Report {
+        let bytes = bytes.as_ref();
+        self.run(&|| self.pipeline.bytes(bytes, "-", &self.limits))
+    }
+
+    /// Checks a history, such as one from a [`HistoryBuilder`](crate::HistoryBuilder).
+    pub fn history(&self, history: &History) -> Report {
+        let Self { pipeline, limits } = self;
+        let name = if history.name().is_empty() { "history" } else { history.name() };
+
+        self.run(&|| {
+            let report = caught(|| {
+                let history = pipeline.reader.adapt(history.clone());
+                let outcomes =
+                    pipeline.outcomes(Case { name, history: &history, notes: &[], supervisor: limits });
+                pipeline.conclude(outcomes, Some(history))
+            });
+            vec![report.unwrap_or_else(|fault| pipeline.without_history(name, &error(fault)))]
+        })
+    }
+
+    fn run(&self, work: &(dyn Fn() -> Vec<HistoryReport> + Sync)) -> Report {
+        Report::new(on_large_stack(|| in_pool(self.limits.threads, work)))
+    }
+}

@@ -1,0 +1,94 @@
+//! What a [`Check`](crate::Check) returns.
+
+mod result;
+
+pub use result::{Explanation, ModelResult, Verdict};
+pub use tribunal_report::{Mistake, Note, Problem, ProblemKind, Remark};
+
+use serde::ser::{Error, Serialize, Serializer};
+use serde_json::value::RawValue;
+use std::fmt;
+use tribunal_pipeline::{HistoryReport, carried_by_default};
+use tribunal_report::{Joiner, Look, Renderer, ReportFormat, Tally};
+
+/// The results of a [`Check`](crate::Check).
+///
+/// It displays as the output of `tribunal check`, and `serde_json` serialises it as that of `--format json`. For that it holds the
+/// histories.
+#[derive(Clone)]
+#[must_use = "a report may be a failure: look at `exit_code`, or call `assert_ok`"]
+pub struct Report {
+    histories: Vec<HistoryReport>,
+    tally: Tally,
+}
+
+impl Report {
+    pub(crate) fn new(histories: Vec<HistoryReport>) -> Self {
+        let mut tally = Tally::default();
+        histories.iter().for_each(|history| tally.add(&history.tally));
+        Self { histories, tally }
+    }
+
+    /// One result for each history and model, in the order of the input.
+    pub fn results(&self) -> impl Iterator<Item = ModelResult<'_>> {
+        self.histories.iter().flat_map(|report| {
+            report.outcomes.iter().map(|outcome| ModelResult { outcome, history: report.history.as_ref() })
+        })
+    }
+
+    /// The program's exit code, which is the first of these that applies. A [`Problem`] counts as its [kind](ProblemKind) says.
+    ///
+    /// | code | meaning |
+    /// | --- | --- |
+    /// | 1 | a history violates a model |
+    /// | 2 | an input cannot be read or checked |
+    /// | 3 | a verdict is unknown |
+    /// | 4 | no result could have been wrong |
+    /// | 0 | none of these |
+    #[must_use]
+    pub fn exit_code(&self) -> u8 {
+        self.tally.exit(false) as u8
+    }
+
+    /// Asserts that the exit code is 0.
+    ///
+    /// # Panics
+    /// Otherwise, with the text of the report.
+    #[track_caller]
+    pub fn assert_ok(&self) {
+        assert!(self.exit_code() == 0, "{self}");
+    }
+
+    fn render(&self, format: ReportFormat) -> String {
+        let renderer =
+            Renderer { format, look: Look::detect(false), unknown_passes: false, quiet: false, walks: false };
+        let mut joiner = Joiner::new(renderer);
+
+        let pieces = self
+            .histories
+            .iter()
+            .flat_map(|report| report.render(&renderer, carried_by_default(report.operations())));
+        let text: String = pieces.map(|piece| joiner.piece(piece)).collect();
+        text + &joiner.conclude(&self.tally)
+    }
+}
+
+impl fmt::Display for Report {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.render(ReportFormat::Human))
+    }
+}
+
+impl fmt::Debug for Report {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_list().entries(self.results()).finish()
+    }
+}
+
+impl Serialize for Report {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        let lines = self.render(ReportFormat::Jsonl);
+        let results: Result<Vec<&RawValue>, _> = lines.lines().map(serde_json::from_str).collect();
+        results.map_err(S::Error::custom)?.serialize(serializer)
+    }
+}

@@ -1,0 +1,165 @@
+//! The result of one history and one model.
+
+use super::{Note, Problem};
+use crate::{Certificate, History, Model, OpId, SpecKind, Witness};
+use std::fmt;
+use tribunal_report::{Answer, Outcome};
+
+/// What a check came to.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub enum Verdict {
+    /// The history satisfies the model.
+    Consistent,
+    /// The history is empty, or none of its results could have been wrong. This is no pass.
+    Vacuous,
+    /// The history violates the model.
+    Violated,
+    /// A limit was reached, or the check was cancelled.
+    Unknown,
+    /// The input cannot be read, the model does not apply, or the verdict would rest on a guess about a field.
+    Error,
+}
+
+/// The result of one history and one model.
+#[derive(Clone, Copy)]
+pub struct ModelResult<'a> {
+    pub(super) outcome: &'a Outcome,
+    pub(super) history: Option<&'a History>,
+}
+
+impl<'a> ModelResult<'a> {
+    /// The name of the history: `PATH`, or `PATH#NAME` in a file of several.
+    #[must_use]
+    pub fn name(&self) -> &'a str {
+        &self.outcome.history
+    }
+
+    /// The history, if it could be read. It has the line, the process and the values of each operation of an explanation.
+    #[must_use]
+    pub fn history(&self) -> Option<&'a History> {
+        self.history
+    }
+
+    /// The model.
+    #[must_use]
+    pub fn model(&self) -> Model {
+        self.outcome.model
+    }
+
+    /// The data type that the history was checked as.
+    #[must_use]
+    pub fn spec(&self) -> Option<SpecKind> {
+        self.outcome.spec
+    }
+
+    /// The verdict. A consistent history may still have [`problems`](Self::problems).
+    #[must_use]
+    pub fn verdict(&self) -> Verdict {
+        match self.outcome.answer {
+            Answer::Consistent(_) if !self.outcome.vacuous => Verdict::Consistent,
+            // Outside a profile, only an empty history is inapplicable.
+            Answer::Consistent(_) | Answer::Inapplicable { .. } => Verdict::Vacuous,
+            Answer::Violated(_) => Verdict::Violated,
+            Answer::Unknown { .. } => Verdict::Unknown,
+            Answer::Error { .. } => Verdict::Error,
+        }
+    }
+
+    /// The message of an error, or the limit of an unknown verdict, such as `timeout`, `memory` or `interrupted`.
+    #[must_use]
+    pub fn reason(&self) -> Option<&'a str> {
+        match &self.outcome.answer {
+            Answer::Error { message, .. } => Some(message),
+            Answer::Unknown { reason, .. } => Some(reason),
+            _ => None,
+        }
+    }
+
+    /// The line of an error, from 1.
+    #[must_use]
+    pub fn error_line(&self) -> Option<u64> {
+        match self.outcome.answer {
+            Answer::Error { line, .. } if line > 0 => Some(line),
+            _ => None,
+        }
+    }
+
+    /// Warnings and remarks. They do not change the exit code.
+    #[must_use]
+    pub fn notes(&self) -> &'a [Note] {
+        &self.outcome.notes
+    }
+
+    /// Why this is no pass, whatever the verdict.
+    #[must_use]
+    pub fn problems(&self) -> &'a [Problem] {
+        &self.outcome.problems
+    }
+
+    /// What is wrong, for a violation.
+    #[must_use]
+    pub fn explanation(&self) -> Option<Explanation<'a>> {
+        self.outcome.explanation.as_ref().map(Explanation)
+    }
+
+    /// The evidence for the verdict. A consistent history of more than 1,000 operations may have none.
+    #[must_use]
+    pub fn certificate(&self) -> Option<Certificate> {
+        match &self.outcome.answer {
+            Answer::Consistent(Witness::Omitted) => None,
+            Answer::Consistent(witness) => Some(Certificate::Witness(witness.clone())),
+            Answer::Violated(refutation) => Some(Certificate::Refutation(refutation.clone())),
+            _ => None,
+        }
+    }
+}
+
+impl fmt::Debug for ModelResult<'_> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("ModelResult")
+            .field("name", &self.name())
+            .field("model", &self.model())
+            .field("verdict", &self.verdict())
+            .field("reason", &self.reason())
+            .field("notes", &self.notes())
+            .field("problems", &self.problems())
+            .finish_non_exhaustive()
+    }
+}
+
+/// Why a history violates a model. It displays as all of its sentences.
+#[derive(Clone, Copy, Debug)]
+pub struct Explanation<'a>(&'a tribunal_explain::Explanation);
+
+impl<'a> Explanation<'a> {
+    /// One sentence, without its full stop.
+    #[must_use]
+    pub fn summary(&self) -> &'a str {
+        &self.0.summary
+    }
+
+    /// The name of the anomaly, such as `G2-item (write skew)`.
+    #[must_use]
+    pub fn anomaly(&self) -> Option<&'a str> {
+        self.0.anomaly.as_deref()
+    }
+
+    /// The few operations that matter, in the order of the input.
+    #[must_use]
+    pub fn operations(&self) -> &'a [OpId] {
+        &self.0.operations
+    }
+
+    /// Those of them that fit into no order.
+    #[must_use]
+    pub fn wrong(&self) -> &'a [OpId] {
+        &self.0.guilty
+    }
+}
+
+impl fmt::Display for Explanation<'_> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.0.text())
+    }
+}
