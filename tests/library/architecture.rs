@@ -98,6 +98,7 @@ fn the_verifiers_share_no_algorithm_with_the_engines() {
         "super::judge",
         "log::judge",
         "::csr",
+        "::fenwick",
         "::graph",
         "::interner",
         "::sort::",

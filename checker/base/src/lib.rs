@@ -7,6 +7,8 @@ pub mod bits;
 #[doc(hidden)]
 pub mod csr;
 #[doc(hidden)]
+pub mod fenwick;
+#[doc(hidden)]
 pub mod graph;
 #[doc(hidden)]
 pub mod interner;

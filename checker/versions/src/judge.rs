@@ -8,7 +8,6 @@
 //! revision.
 
 mod blame;
-mod census;
 mod evidence;
 mod guess;
 mod leases;

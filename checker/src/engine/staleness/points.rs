@@ -26,6 +26,7 @@ use super::zones::{Zone, Zones};
 use crate::engine::total_order::by_data_type::NONE;
 use crate::history::{History, OpId};
 use crate::sort;
+use tribunal_base::fenwick::PrefixCounts;
 use tribunal_base::sort::Sort;
 
 /// What is known of the least k of a key.
@@ -80,44 +81,21 @@ fn at_least(zones: &[Zone]) -> (u32, usize) {
     let asked = (0..zones.len() as u32)
         .filter(|&zone| zones[zone as usize].first_return < zones[zone as usize].last_call);
     let asked = sort::sorted(asked, |zone| std::cmp::Reverse(zones[zone as usize].first_return));
-    let mut tree = Tree(vec![0; returns.len() + 1]);
+    let mut tree = PrefixCounts::new(returns.len());
     let mut found = (1, 0);
     for place in asked {
         let zone = &zones[place as usize];
         while let Some(&last) = by_call.last().filter(|&&last| zones[last as usize].call > zone.first_return)
         {
             by_call.pop();
-            tree.add(returns.partition_point(|&other| other < zones[last as usize].first_return));
+            tree.add(returns.partition_point(|&other| other < zones[last as usize].first_return), 1);
         }
-        let between = tree.count(returns.partition_point(|&other| other < zone.last_call));
+        let between = tree.before(returns.partition_point(|&other| other < zone.last_call)) as u32;
         if between + 1 > found.0 {
             found = (between + 1, place as usize);
         }
     }
     found
-}
-
-/// Counts what was added below a place (Fenwick).
-struct Tree(Vec<u32>);
-
-impl Tree {
-    fn add(&mut self, place: usize) {
-        let mut node = place + 1;
-        while node < self.0.len() {
-            self.0[node] += 1;
-            node += node & node.wrapping_neg();
-        }
-    }
-
-    /// How many were added at places below this one.
-    fn count(&self, place: usize) -> u32 {
-        let (mut node, mut count) = (place, 0);
-        while node > 0 {
-            count += self.0[node];
-            node &= node - 1;
-        }
-        count
-    }
 }
 
 /// Up to `wanted` writes that certainly come after a cluster's write and before its last call.

@@ -12,10 +12,10 @@
 
 mod answers;
 
-use super::census::Census;
 use super::plan::{Plan, Trace};
 use super::tally::Tally;
 use crate::history::{Answer, Key, Outcome, Request, Revision, Step, Value};
+use tribunal_base::fenwick::PrefixCounts;
 use tribunal_base::sort::Sort;
 
 /// What must have happened in a room.
@@ -79,7 +79,7 @@ struct Cell {
 struct Replay<'p, 'h> {
     plan: &'p Plan<'h>,
     cells: Vec<Cell>,
-    there: Census,
+    there: PrefixCounts,
     /// For each revision, the number of revisions up to it of which nothing is known.
     dark: Vec<u32>,
     /// The ranges of places that were listed, each with the revision of its last listing.
@@ -113,7 +113,7 @@ pub(super) fn rooms(plan: &Plan<'_>) -> Rooms {
     let mut replay = Replay {
         plan,
         cells: vec![Cell { modified: 0, seen: 1, version: 0, room: NONE }; keys],
-        there: Census::new(keys),
+        there: PrefixCounts::new(keys),
         tally: Tally::new(dark[plan.last as usize]),
         dark,
         listings: Vec::new(),
@@ -158,7 +158,7 @@ impl Replay<'_, '_> {
         let before = std::mem::replace(self.cell(key), cell);
         let more = i64::from(cell.modified != 0) - i64::from(before.modified != 0);
         if more != 0 {
-            self.there.set(key.0 as usize, more > 0);
+            self.there.add(key.0 as usize, if more > 0 { 1 } else { -1 });
         }
         more
     }

@@ -1,16 +1,16 @@
 //! A model of a correct store: its content at the current revision, and a way to undo changes.
 //!
-//! Keys are indices in the order of their texts. So a range is a slice, and a [`Census`] counts the keys that exist in it. The
+//! Keys are indices in the order of their texts. So a range is a slice, and [`PrefixCounts`] counts the keys that exist in it. The
 //! changes of a request are logged as long as the search may need to undo them.
 //!
 //! O(log k) for each key that is touched, k keys in all.
 
-use super::census::Census;
 use crate::history::{
     Answer, Condition, Done, End, Entry, Key, Query, Range, Request, Revision, Step, Value,
 };
 use crate::violation::Mismatch;
 use rustc_hash::FxHashMap;
+use tribunal_base::fenwick::PrefixCounts;
 use tribunal_base::sort::Sort;
 
 /// The data of a key.
@@ -37,7 +37,7 @@ enum Undo {
 #[derive(Debug)]
 pub(super) struct State {
     held: Vec<Held>,
-    there: Census,
+    there: PrefixCounts,
     /// Which leases are alive.
     leases: FxHashMap<i64, bool>,
     /// Keys that were put on a lease; some may have left it.
@@ -51,7 +51,7 @@ impl State {
     pub(super) fn new(keys: usize, tells_versions: bool) -> Self {
         Self {
             held: vec![NOTHING; keys],
-            there: Census::new(keys),
+            there: PrefixCounts::new(keys),
             leases: FxHashMap::default(),
             on_lease: FxHashMap::default(),
             undo: Vec::new(),
@@ -74,7 +74,7 @@ impl State {
     fn count(&mut self, place: usize, before: Held, after: Held) {
         let (was, is) = (before.modified > 0, after.modified > 0);
         if was != is {
-            self.there.set(place, is);
+            self.there.add(place, if is { 1 } else { -1 });
         }
     }
 

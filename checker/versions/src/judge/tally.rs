@@ -5,8 +5,8 @@
 //! ```
 //! O(r) for r revisions, for each of the ranges that are remembered.
 
-use super::census::Census;
 use crate::history::{End, Range, Revision};
+use tribunal_base::fenwick::PrefixCounts;
 
 /// The number of ranges whose last count is remembered.
 const RANGES: usize = 8;
@@ -66,7 +66,14 @@ impl Tally {
     }
 
     /// Records the count of a listing. `dark` has the number of unknown revisions up to each revision.
-    pub(super) fn count(&mut self, range: Range, at: Revision, count: i64, there: &Census, dark: &[u32]) {
+    pub(super) fn count(
+        &mut self,
+        range: Range,
+        at: Revision,
+        count: i64,
+        there: &PrefixCounts,
+        dark: &[u32],
+    ) {
         let from = range.start.0 as usize;
         let to = match range.end {
             End::Single => return,
@@ -135,9 +142,9 @@ mod tests {
     #[test]
     fn counts_tell_what_happened_between_them() {
         let all = Range { start: Key(0), end: End::Open };
-        let (mut there, dark) = (Census::new(4), [0, 0, 1, 1, 2, 3]);
+        let (mut there, dark) = (PrefixCounts::new(4), [0, 0, 1, 1, 2, 3]);
         let mut tally = Tally::new(3);
-        there.set(0, true);
+        there.add(0, 1);
         tally.count(all, 1, 1, &there, &dark);
         tally.count(all, 3, 2, &there, &dark);
         tally.count(all, 5, 2, &there, &dark);

@@ -3,6 +3,7 @@
 use super::super::container::{Container, Entry};
 use super::super::timeline::{NONE, Timeline};
 use crate::sort;
+use tribunal_base::fenwick::FenwickTree;
 
 /// For each value of a queue, the rank by which it must have left. [`NONE`] if it may stay, or is known to have been taken.
 pub(in crate::engine::total_order::by_data_type) fn queue(queue: &Container, line: &Timeline) -> Vec<u32> {
@@ -94,28 +95,18 @@ impl Earliest {
 }
 
 /// Like `Earliest`, for operations that come in any order: a Fenwick tree from the end.
-struct Latest(Vec<u32>);
+struct Latest(FenwickTree);
 
 impl Latest {
     fn new(end: u32) -> Self {
-        Self(vec![NONE; end as usize + 2])
+        Self(FenwickTree::new(end as usize + 1, NONE))
     }
 
     fn insert(&mut self, call: u32, ret: u32) {
-        let mut place = self.0.len() - 1 - call as usize;
-        while place < self.0.len() {
-            self.0[place] = self.0[place].min(ret);
-            place += place & place.wrapping_neg();
-        }
+        self.0.update(self.0.places() - 1 - call as usize, |earliest| earliest.min(ret));
     }
 
     fn after(&self, moment: u32) -> u32 {
-        let mut earliest = NONE;
-        let mut place = (self.0.len() - 1).saturating_sub(moment as usize + 1);
-        while place > 0 {
-            earliest = earliest.min(self.0[place]);
-            place &= place - 1;
-        }
-        earliest
+        self.0.fold(self.0.places().saturating_sub(moment as usize + 1), NONE, u32::min)
     }
 }
