@@ -102,6 +102,7 @@ fn the_verifiers_share_no_algorithm_with_the_engines() {
         "::graph",
         "::interner",
         "::sort::",
+        "::union_find",
         "sort_by_rank",
     ];
     assert_never_names(&verifiers, &algorithms, "a verifier has its own");

@@ -17,6 +17,8 @@ pub mod limits;
 pub mod sort;
 #[doc(hidden)]
 pub mod threads;
+#[doc(hidden)]
+pub mod union_find;
 
 /// The last arm of a `match` that lists every variant of a `#[non_exhaustive]` enum from another of our crates.
 ///

@@ -2,10 +2,11 @@
 //! works on.
 
 use super::levels::{After, after};
-use super::parts::{Parts, Union};
+use super::parts::Parts;
 use crate::history::{History, OpId};
 use rustc_hash::FxHashMap;
 use tribunal_base::sort::Sort;
+use tribunal_base::union_find::UnionFind;
 
 /// The parts, and which belong together.
 pub(crate) struct Groups {
@@ -20,7 +21,7 @@ impl Groups {
     /// O(n α(n)).
     pub(crate) fn new(history: &History, parts: Parts) -> Self {
         let count = u32::try_from(parts.len()).expect("fewer than operations");
-        let mut joined = Union::new(parts.len());
+        let mut joined = UnionFind::new(count);
         let mut is_weak = vec![false; parts.len()];
         // For each process with such operations the part of the first of them.
         let mut joins = FxHashMap::default();

@@ -12,6 +12,7 @@ use crate::model::Model;
 use crate::sync;
 use rustc_hash::FxHashMap;
 use tribunal_base::sort::Sort;
+use tribunal_base::union_find::UnionFind;
 
 /// The operations of a history, by part.
 #[derive(Debug)]
@@ -41,7 +42,9 @@ impl Parts {
 /// # Complexity
 /// O(n α(n)).
 pub(crate) fn split(history: &History, model: Model, kept: &(dyn Fn(OpId) -> bool + Sync)) -> Parts {
-    let mut joined = Union::new(history.key_count() + history.lock_count());
+    // An operation without a key or a lock belongs to object 0.
+    let object_count = (history.key_count() + history.lock_count()).max(1);
+    let mut joined = UnionFind::new(number(object_count));
     let objects = |op: OpId| {
         let keys = history.key_count();
         history.micros(op).map(move |micro| match (micro.key(), micro.lock()) {
@@ -55,7 +58,7 @@ pub(crate) fn split(history: &History, model: Model, kept: &(dyn Fn(OpId) -> boo
     // If all operations are kept, there is no need to ask again.
     let all: &(dyn Fn(OpId) -> bool + Sync) = &|_| true;
     let kept = if ops.len() == history.len() { all } else { kept };
-    if joined.len() == 1 {
+    if object_count == 1 {
         let begin = if ops.is_empty() { vec![0] } else { vec![0, number(ops.len())] };
         return Parts { ops, begin, after: touching(history, model, kept) };
     }
@@ -70,7 +73,7 @@ pub(crate) fn split(history: &History, model: Model, kept: &(dyn Fn(OpId) -> boo
     for (&op, &before) in &after {
         joined.join(object(op), object(before));
     }
-    let mut part_of = vec![u32::MAX; joined.len()];
+    let mut part_of = vec![u32::MAX; object_count];
     let mut begin = vec![0_u32];
     // Each operation's object becomes its part.
     for own in &mut parts {
@@ -148,30 +151,4 @@ fn find_touching(history: &History, model: Model, kept: &dyn Fn(OpId) -> bool) -
         kept(before) && kept(op) && interval(history, model, before).1 >= Some(interval(history, model, op).0)
     }));
     after
-}
-
-/// Disjoint sets of objects.
-pub(crate) struct Union(Vec<u32>);
-
-impl Union {
-    pub(crate) fn new(length: usize) -> Self {
-        Self((0..number(length.max(1))).collect())
-    }
-
-    fn len(&self) -> usize {
-        self.0.len()
-    }
-
-    pub(crate) fn root(&mut self, mut object: u32) -> u32 {
-        while self.0[object as usize] != object {
-            self.0[object as usize] = self.0[self.0[object as usize] as usize];
-            object = self.0[object as usize];
-        }
-        object
-    }
-
-    pub(crate) fn join(&mut self, a: u32, b: u32) {
-        let (a, b) = (self.root(a), self.root(b));
-        self.0[a.max(b) as usize] = a.min(b);
-    }
 }

@@ -19,6 +19,7 @@ use crate::problem::number;
 use crate::sort;
 use rustc_hash::FxHashSet;
 use tribunal_base::bits::{Small, has, with, with_if};
+use tribunal_base::union_find::UnionFind;
 
 /// The most steps of a group, and the most changes among them.
 pub(super) const STEPS: usize = Set::BITS as usize;
@@ -79,25 +80,18 @@ pub(super) fn search(steps: &[Step], cells: &Cells, meter: &Meter) -> Option<Fou
 
 /// The steps that are connected by cells, each group by their ends.
 fn groups(steps: &[Step], cells: &Cells) -> Vec<Vec<u32>> {
-    let mut parents: Vec<u32> = (0..number(cells.initial.len())).collect();
-    let root = |parents: &mut [u32], mut cell: u32| {
-        while parents[cell as usize] != cell {
-            parents[cell as usize] = parents[parents[cell as usize] as usize];
-            cell = parents[cell as usize];
-        }
-        cell as usize
-    };
+    let mut joined = UnionFind::new(number(cells.initial.len()));
     for own in 0..number(steps.len()) {
         for pair in cells.of(own).windows(2) {
-            let (one, other) = (root(&mut parents, pair[0].0), root(&mut parents, pair[1].0));
-            parents[other] = number(one);
+            let (one, other) = (joined.root(pair[0].0), joined.root(pair[1].0));
+            joined.link(other, one);
         }
     }
 
-    let mut groups = vec![Vec::new(); parents.len()];
+    let mut groups = vec![Vec::new(); cells.initial.len()];
     for own in sort::sorted(0..number(steps.len()), |own| steps[own as usize].end) {
         match cells.of(own).first() {
-            Some(&(cell, _)) => groups[root(&mut parents, cell)].push(own),
+            Some(&(cell, _)) => groups[joined.root(cell) as usize].push(own),
             None => groups.push(vec![own]),
         }
     }

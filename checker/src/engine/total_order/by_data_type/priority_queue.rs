@@ -44,6 +44,7 @@ use crate::engine::total_order::answer::Answer;
 use crate::limits::Meter;
 use crate::spec::{Decoder, PriorityQueue, PriorityQueueOp, RecordedSpec, SpecKind};
 use tribunal_base::sort::Sort;
+use tribunal_base::union_find::UnionFind;
 
 /// Places in a cell, after the polls.
 const EMPTY: u32 = u32::MAX - 1;
@@ -232,20 +233,16 @@ fn descending(decoder: &mut Decoder<'_>, queue: &Container, line: &Timeline) -> 
 }
 
 /// Cells that nothing covers: a disjoint-set forest in which a covered cell leads to the next one.
-struct Gaps(Vec<u32>);
+struct Gaps(UnionFind);
 
 impl Gaps {
     fn new(cells: u32) -> Self {
-        Self((0..=cells).collect())
+        Self(UnionFind::new(cells + 1))
     }
 
     /// The first cell from this one on that is not covered; the last cell never is.
-    fn next(&mut self, mut cell: u32) -> u32 {
-        while self.0[cell as usize] != cell {
-            self.0[cell as usize] = self.0[self.0[cell as usize] as usize];
-            cell = self.0[cell as usize];
-        }
-        cell
+    fn next(&mut self, cell: u32) -> u32 {
+        self.0.root(cell)
     }
 
     fn cover(&mut self, begin: u32, end: u32) {
@@ -254,7 +251,7 @@ impl Gaps {
         }
         let mut cell = self.next(begin);
         while cell < end {
-            self.0[cell as usize] = cell + 1;
+            self.0.link(cell, cell + 1);
             cell = self.next(cell);
         }
     }

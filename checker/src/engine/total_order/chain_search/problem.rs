@@ -3,12 +3,12 @@
 use super::values::Values;
 use crate::history::{History, OpId, Outcome, ProcessId};
 use crate::problem::leases::{end_by_themselves, ended_by};
-use crate::problem::parts::Union;
 use crate::problem::transitions::Actions;
 use crate::problem::{NONE, number};
 use crate::spec::{Decoder, SpecError, SpecKind, kept};
 use rustc_hash::FxHashMap;
 use tribunal_base::sort::Sort;
+use tribunal_base::union_find::UnionFind;
 
 /// An operation of a component.
 #[derive(Clone, Copy, Debug)]
@@ -58,7 +58,7 @@ pub(crate) struct Component {
 /// The operations of each component: processes that share no object need not be interleaved.
 pub(crate) fn components(history: &History, kind: SpecKind) -> Vec<Vec<OpId>> {
     let objects = history.key_count() + history.lock_count();
-    let mut joined = Union::new(objects + history.process_count());
+    let mut joined = UnionFind::new(number(objects + history.process_count()));
     let of_process = |process: ProcessId| number(objects) + process.0;
     let ops: Vec<OpId> = history.ops().filter(|&op| kept(history, kind, op)).collect();
     for &op in &ops {
