@@ -140,8 +140,19 @@ pub fn order_or_cycles(nodes: usize, edges: &[(u32, u32)], most: usize) -> Resul
     Err(cycles)
 }
 
-/// A short cycle among the nodes that are left, of which `start` is one. Each of them has a predecessor that is left.
-fn short_cycle(start: u32, incoming: &Csr, outgoing: &Csr, is_left: &dyn Fn(u32) -> bool) -> Vec<u32> {
+/// The cycle that a depth-first search against the edges meets first, or none. Each node has an edge from the next. O(n + e).
+pub fn first_cycle_backwards(nodes: usize, edges: &[(u32, u32)]) -> Vec<u32> {
+    let outgoing = Csr::outgoing(nodes, edges);
+    let mut kahn = Kahn::new(&outgoing);
+    kahn.advance(&outgoing);
+
+    let is_left = |node: u32| kahn.waiting[node as usize] > 0;
+    let start = (0..nodes as u32).find(|&node| is_left(node));
+    start.map_or_else(Vec::new, |start| cycle_backwards(start, &Csr::incoming(nodes, edges), &is_left))
+}
+
+/// A cycle among the nodes that are left, of which `start` is one. Each of them has a predecessor that is left.
+fn cycle_backwards(start: u32, incoming: &Csr, is_left: &dyn Fn(u32) -> bool) -> Vec<u32> {
     let before = |node: u32| incoming.of(node).iter().copied().find(|&before| is_left(before));
 
     // Backwards until a node repeats: that one is on a cycle.
@@ -150,8 +161,12 @@ fn short_cycle(start: u32, incoming: &Csr, outgoing: &Csr, is_left: &dyn Fn(u32)
     while seen.insert(first) {
         first = before(first).unwrap_or(first);
     }
-    let mut found: Vec<u32> =
-        std::iter::successors(Some(first), |&node| before(node).filter(|&before| before != first)).collect();
+    std::iter::successors(Some(first), |&node| before(node).filter(|&before| before != first)).collect()
+}
+
+/// Like [`cycle_backwards`], but along the edges, and shortened.
+fn short_cycle(start: u32, incoming: &Csr, outgoing: &Csr, is_left: &dyn Fn(u32) -> bool) -> Vec<u32> {
+    let mut found = cycle_backwards(start, incoming, is_left);
     found.reverse();
 
     let mut shortest = found.clone();
@@ -326,6 +341,20 @@ mod tests {
     }
 
     proptest! {
+        #[test]
+        fn the_first_cycle_is_that_of_a_depth_first_search(edges in edges()) {
+            fn search(edges: &[(u32, u32)], path: &[u32], node: u32) -> Option<Vec<u32>> {
+                if let Some(at) = path.iter().position(|&other| other == node) {
+                    return Some(path[at..].to_vec());
+                }
+                let path = [path, &[node]].concat();
+                edges.iter().filter(|edge| edge.1 == node).find_map(|edge| search(edges, &path, edge.0))
+            }
+
+            let expected = (0..NODES as u32).find_map(|node| search(&edges, &[], node));
+            prop_assert_eq!(first_cycle_backwards(NODES, &edges), expected.unwrap_or_default());
+        }
+
         #[test]
         fn paths_and_components_agree_with_distances(edges in edges()) {
             let graph = Csr::outgoing(NODES, &edges);

@@ -4,6 +4,7 @@
 //! From `read-committed` on the engine finds it as a cycle of reads, but its `read-uncommitted` draws no conclusion from a read.
 
 use std::collections::{BTreeMap, HashMap, HashSet};
+use tribunal_base::graph;
 use tribunal_runner::{Key, Response, Step};
 
 #[derive(Default)]
@@ -31,37 +32,19 @@ impl Overwrites {
         }
     }
 
-    /// Transactions that each overwrote the next, and the last one the first; empty if there are none. A depth-first search.
+    /// Transactions that each overwrote the next, and the last one the first; empty if there are none.
     pub(super) fn cycle(&self) -> Vec<usize> {
-        let earlier = |call: usize| {
-            let writers = self
-                .replaced
-                .get(&call)
-                .into_iter()
-                .flatten()
-                .filter_map(|version| self.writers.get(version));
-            writers.copied().filter(move |&writer| writer != call)
-        };
-
-        // For each transaction that was reached: whether it is on the path.
-        let mut is_on_path = HashMap::new();
-        for &root in self.replaced.keys() {
-            let mut path = vec![root];
-            while let Some(&call) = path.last() {
-                is_on_path.insert(call, true);
-                match earlier(call).find(|writer| is_on_path.get(writer) != Some(&false)) {
-                    Some(writer) if is_on_path.contains_key(&writer) => {
-                        return path.into_iter().skip_while(|&other| other != writer).collect();
-                    }
-                    Some(writer) => path.push(writer),
-                    None => {
-                        is_on_path.insert(call, false);
-                        path.pop();
-                    }
-                }
-            }
+        let mut edges = Vec::new();
+        for (&call, versions) in &self.replaced {
+            let writers = versions.iter().filter_map(|version| self.writers.get(version));
+            edges.extend(
+                writers.filter(|&&writer| writer != call).map(|&writer| (writer as u32, call as u32)),
+            );
         }
-        Vec::new()
+
+        let calls = edges.iter().map(|&(writer, call)| writer.max(call) as usize + 1).max().unwrap_or(0);
+        let cycle = graph::first_cycle_backwards(calls, &edges);
+        cycle.into_iter().map(|call| call as usize).collect()
     }
 }
 
