@@ -54,7 +54,8 @@ impl Judged<Options> for History {
     }
 }
 
-/// Checks a history by a consistency model.
+/// Checks a history by a consistency model, and returns the engine's bare verdict. For the program's answer, which also explains a
+/// violation and refuses a pass that proves nothing, use [`Check`](crate::Check).
 ///
 /// Typed calls can be checked against the one-view models (strict, linearizable, sequential). They can be checked against every
 /// other model if their specification says that they are calls on [registers](SequentialSpec::registers), as

@@ -1,5 +1,27 @@
 //! Checks whether what the clients of a system did and saw is linearizable, or satisfies another consistency model.
 //!
+//! A [`Check`] takes a file, bytes or a built history, and its [`Report`] says what the program `tribunal` would.
+//! ```
+//! use std::time::Duration;
+//! use tribunal::{Check, Model};
+//!
+//! let check = Check::new(Model::Causal).timeout(Duration::from_secs(60));
+//! let report = check.file("examples/histories/register.jsonl"); // needs the feature `formats`
+//! println!("{report}");
+//! report.assert_ok();
+//! ```
+//!
+//! With the feature `quorum`, it checks replica configurations. Of four replicas, the two that a read asks may miss the two that a
+//! write has reached:
+//! ```
+//! use tribunal::checker::quorum::{Limits, Protocol, QuorumSystem, Replica, Verdict, judge};
+//!
+//! let system = QuorumSystem::from_votes(Replica::numbered(4), &[1; 4], 2, 2)?;
+//! let judgement = judge(&system, &Protocol::Register.into(), &Limits::default())?;
+//! assert_eq!(judgement.verdict, Verdict::Unsafe);
+//! # Ok::<(), Box<dyn std::error::Error>>(())
+//! ```
+//!
 //! In a test, a [`Recorder`] records the calls, and [`assert_consistent!`] checks them. A failure shows the few calls that matter.
 //! ```
 //! use std::sync::{Barrier, Mutex};
@@ -31,7 +53,8 @@
 //! | describe your system: a store, a database, a type of your own | [`spec`] |
 //! | set limits, or say what a history must have to prove something | [`Trial`], [`Require`] |
 //! | check while the test runs | [`Recorder::watch`] |
-//! | get a verdict instead of an assertion, also for a history that you built | [`check`] |
+//! | look at the verdicts, notes and explanations of a report | [`report`] |
+//! | get the engine's bare verdict, also for recorded calls | [`check`] |
 //! | read history files | `formats` |
 //! | verify certificates, shrink violations, check all models at once | [`checker`] |
 //!
@@ -97,6 +120,11 @@ struct Readme;
 #[cfg(doctest)]
 #[doc = include_str!("../docs/testing.md")]
 struct Testing;
+
+/// Runs the example of the page on checks as a doctest.
+#[cfg(doctest)]
+#[doc = include_str!("../docs/library.md")]
+struct Library;
 
 /// Runs the examples of the guide as doctests.
 #[cfg(doctest)]

@@ -9,11 +9,22 @@ use crate::pipeline::{Pipeline, Question};
 use crate::report::HistoryReport;
 use tribunal_checker::history::History;
 use tribunal_checker::model::Model;
-use tribunal_report::{Answer, Kind, NOTHING, Outcome, Problem, ProblemKind, Record, Tally, count};
+use tribunal_report::{Answer, Kind, NOTHING, Note, Outcome, Problem, ProblemKind, Record, Tally, count};
 
 impl Pipeline {
     /// The report of one history with these results.
-    pub fn conclude(&self, mut outcomes: Vec<Outcome>, history: Option<History>) -> HistoryReport {
+    pub fn conclude(&self, outcomes: Vec<Outcome>, history: Option<History>) -> HistoryReport {
+        let recorded = history.as_ref().map(conclusion::read).unwrap_or_default();
+        self.conclude_with(outcomes, history, recorded)
+    }
+
+    /// Like `conclude`, for a caller that has read the [`conclusion`] of the history itself.
+    pub fn conclude_with(
+        &self,
+        mut outcomes: Vec<Outcome>,
+        history: Option<History>,
+        recorded: Vec<Problem>,
+    ) -> HistoryReport {
         outcomes.iter_mut().for_each(|outcome| self.compare_with_rules(outcome, history.as_ref()));
 
         let models = match &self.question {
@@ -24,8 +35,7 @@ impl Pipeline {
         };
         let requirements =
             Requirements { models, operations: self.require_ops, is_strict: self.reader.is_strict };
-        let mut of_run = self.run_problems.clone();
-        of_run.extend(history.iter().flat_map(conclusion::read));
+        let of_run = self.problems_of_run(recorded, &mut outcomes);
 
         let mut records: Vec<Record> = outcomes.iter().map(Record::of).collect();
         let tally = requirements.apply(&mut records, of_run);
@@ -38,6 +48,23 @@ impl Pipeline {
     /// The report of an input that gave no history.
     pub fn without_history(&self, name: &str, answer: &Answer) -> HistoryReport {
         self.conclude(self.unchecked(name, answer), None)
+    }
+
+    /// People stop a long run by hand, and check what it has recorded. So only for the run itself is that a problem.
+    fn problems_of_run(&self, recorded: Vec<Problem>, outcomes: &mut [Outcome]) -> Vec<Problem> {
+        let mut problems = self.run_problems.clone();
+
+        for problem in recorded.into_iter().filter(|problem| !self.run_problems.contains(problem)) {
+            if problem.kind == ProblemKind::RunIncomplete {
+                let note = Note::IncompleteRun(problem.message);
+                for outcome in outcomes.iter_mut().filter(|outcome| !outcome.notes.contains(&note)) {
+                    outcome.notes.push(note.clone());
+                }
+            } else {
+                problems.push(problem);
+            }
+        }
+        problems
     }
 
     /// Marks a known violation, or the absence of one.

@@ -7,10 +7,11 @@ use crate::qualify::substance::without_pretence;
 use crate::remarks;
 use tribunal_checker::certificate::{Certificate, Staleness, Witness};
 use tribunal_checker::engine::{self, CheckError, Entry, Options, Profile, ProfileAnswer};
+use tribunal_checker::limits::Allowance;
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecKind;
 use tribunal_checker::verdict::Verdict;
-use tribunal_report::{Answer, Note, Outcome, Standing};
+use tribunal_report::{Answer, Kind, Note, Outcome, Standing};
 
 impl Pipeline {
     /// The results of all models, each checked or settled by another.
@@ -30,13 +31,9 @@ impl Pipeline {
                 };
                 let mut outcomes: Vec<Outcome> = profile.entries.iter().map(entry).collect();
                 let required = Vec::from_iter(required.iter().map(|model| model.on(case.history)));
-
-                // The other results follow from these, and decide no exit code.
-                let decisive = [&required[..], &profile.weakest, &profile.strongest].concat();
-                let mut decisive = outcomes.iter_mut().filter(|outcome| decisive.contains(&outcome.model));
-                match decisive.find_map(|outcome| self.confirm(outcome, case).err()) {
-                    Some(question) => question,
-                    None => return self.explained(outcomes, case, &required),
+                match self.qualify_profile(&mut outcomes, case, &profile, &required) {
+                    Ok(()) => return self.explained(outcomes, case, &required),
+                    Err(question) => question,
                 }
             }
             Ok(Err(error)) => inapplicable(&error),
@@ -44,6 +41,61 @@ impl Pipeline {
         };
         let outcome = |model| Outcome { answer: failed.clone(), ..self.outcome(case, model) };
         self.models(case.name).into_iter().map(outcome).collect()
+    }
+
+    /// Qualifies the required models as a check of them would, and then those from which the other verdicts follow.
+    ///
+    /// # Errors
+    /// The error that replaces the whole profile.
+    fn qualify_profile(
+        &self,
+        outcomes: &mut [Outcome],
+        case: Case<'_>,
+        profile: &Profile,
+        required: &[Model],
+    ) -> Result<(), Answer> {
+        let (wanted, mut others): (Vec<_>, Vec<_>) =
+            outcomes.iter_mut().partition(|outcome| required.contains(&outcome.model));
+        for outcome in wanted {
+            outcome.vacuous |= self.is_implied_but_vacuous(outcome, case);
+            self.confirm(outcome, case)?;
+        }
+
+        let extremes = [&profile.weakest[..], &profile.strongest].concat();
+        let mut extremes = others.iter_mut().filter(|outcome| extremes.contains(&outcome.model));
+        match extremes.try_for_each(|outcome| self.confirm(outcome, case)) {
+            // The required verdicts do not depend on the guess, so they stand.
+            Err(Answer::Error { message, .. }) if !required.is_empty() => {
+                for outcome in others.into_iter().filter(|outcome| outcome.is_telling()) {
+                    outcome.answer =
+                        Answer::Inapplicable { reason: "unclear reading", message: message.clone() };
+                    outcome.standing = Some(Standing::default());
+                    outcome.staleness = None;
+                    outcome.notes = vec![Note::Unused(message.clone())];
+                }
+                for outcome in outcomes.iter_mut().filter(|outcome| outcome.is_telling()) {
+                    *outcome = self.decide(case, outcome.model);
+                    let (strongest, weakest) =
+                        (outcome.answer.kind() == Kind::Consistent, outcome.answer.kind() == Kind::Violated);
+                    outcome.standing = Some(Standing { because: None, strongest, weakest, evident: true });
+                    self.qualify(outcome, case);
+                }
+                Ok(())
+            }
+            confirmed => confirmed,
+        }
+    }
+
+    /// A model that follows from a stronger one may have had nothing to check, such as `eventual` without a final read. Only its
+    /// own procedure knows that, and then it needs no search.
+    fn is_implied_but_vacuous(&self, outcome: &Outcome, case: Case<'_>) -> bool {
+        const LOOKS: usize = 1 << 13;
+
+        outcome.verdict() == (Kind::Consistent, false)
+            && outcome.standing.is_some_and(|standing| standing.because.is_some())
+            && Allowance::new((LOOKS + case.history.len() / 4) as i64)
+                .during(|| self.decide(case, outcome.model))
+                .vacuous
     }
 
     /// Explains the violations of a profile. A violation that follows from another one shares its explanation.

@@ -16,6 +16,9 @@ const LOOK: Look = Look { color: false, unicode: true, width: 100 };
 /// The verdict of a case that has a [`Problem`].
 pub(crate) const NO_PASS: &str = "no pass";
 
+/// The verdict of a violation that the user expects.
+pub(crate) const KNOWN: &str = "known violation";
+
 /// How a test case ended.
 #[derive(Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, Debug)]
 pub(crate) enum Status {
@@ -97,7 +100,7 @@ impl Case {
             verdict: match record.verdict {
                 Kind::Inapplicable if nothing => human::told(NOTHING),
                 Kind::Consistent if record.vacuous => "vacuous",
-                Kind::Violated if record.known.is_some() => "known violation",
+                Kind::Violated if record.known.is_some() => KNOWN,
                 verdict => verdict.word(),
             }
             .into(),

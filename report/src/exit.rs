@@ -126,7 +126,10 @@ impl Tally {
             };
             warn(&format!("{verdicts} unknown, and --unknown warn lets that pass"));
         }
-        self.reason(unknown_passes).into_iter().for_each(warn);
+        // A run warns about its own problems, in more detail.
+        if !self.problem.is_some_and(ProblemKind::is_of_run) {
+            self.reason(unknown_passes).into_iter().for_each(warn);
+        }
         self.exit(unknown_passes)
     }
 }

@@ -78,7 +78,7 @@ impl Annotations {
             );
             let _ = writeln!(text, "::notice title=tribunal::{}", data(&more));
         }
-        if let Some(conclusion) = conclusion {
+        if let Some(conclusion) = conclusion.filter(|_| self.errors.len() < KEPT) {
             let _ = writeln!(text, "::error title=tribunal%3A no pass::{}", data(conclusion));
         }
         let _ = writeln!(text, "tribunal: {} of {} verdicts are good", self.passed, self.seen);

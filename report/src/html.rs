@@ -287,7 +287,7 @@ fn article(section: &Section, several: bool) -> Markup {
                 }
             }
             @if let Some(case) = section.cases.iter().find(|case| case.verdict == NO_PASS) {
-                p .sentence { (shortened(&case.message, 600)) "." }
+                p .sentence { "No pass: " (shortened(&case.message, 600)) "." }
             }
             // A profile's picture says in one look what its table says in twenty rows.
             @if section.profile.is_some() {

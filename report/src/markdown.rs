@@ -6,7 +6,7 @@
 mod bug;
 mod code;
 
-use super::case::{Case, Status};
+use super::case::{Case, KNOWN, Status};
 use super::notation::count;
 use bug::{Results, urgency};
 use code::span;
@@ -26,7 +26,9 @@ pub(crate) fn document(cases: &[Case]) -> String {
 
     histories.sort_by_key(|results| (results.worst().status == Status::Passed, urgency(results.worst())));
     let failing = histories.partition_point(|results| results.worst().status != Status::Passed);
-    let (passed, all) = (histories.len() - failing, count(histories.len(), "history"));
+    // A known violation passes, but has a report with its reason.
+    let known = histories.iter().filter(|results| results.worst().verdict == KNOWN).count();
+    let (passed, all) = (histories.len() - failing + known, count(histories.len(), "history"));
     let mut text = format!("## tribunal: {passed} of {all} passed\n\n");
 
     text.push_str("| history | verdict | models |\n| --- | --- | --- |\n");
@@ -39,7 +41,8 @@ pub(crate) fn document(cases: &[Case]) -> String {
         let _ = write!(text, "\n{}", results.report("###"));
     }
     if failing > SHOWN {
-        let _ = writeln!(text, "\n{} did not pass.", count(failing - SHOWN, "further history"));
+        let or_known = if known > 0 { ", or had a known violation" } else { "" };
+        let _ = writeln!(text, "\n{} did not pass{or_known}.", count(failing - SHOWN, "further history"));
     }
     text
 }

@@ -45,6 +45,8 @@ pub enum Note {
     },
     /// An `expect:` line predicts another verdict.
     UnmetExpectation(String),
+    /// The run that recorded the history did not reach its end.
+    IncompleteRun(String),
     /// How the history was read or checked, or advice.
     Info(String),
 }
@@ -61,6 +63,7 @@ impl Note {
                 | Self::NoOverlap
                 | Self::UnreadWrites(_)
                 | Self::UnmetExpectation(_)
+                | Self::IncompleteRun(_)
         )
     }
 
@@ -90,6 +93,7 @@ impl fmt::Display for Note {
             Self::Unused(text)
             | Self::Mistake(_, text)
             | Self::UnmetExpectation(text)
+            | Self::IncompleteRun(text)
             | Self::Info(text)
             | Self::Extent { text, more: None, .. } => f.write_str(text),
             Self::Extent { text, more: Some(more), .. } => {

@@ -45,6 +45,10 @@ pub enum ProblemKind {
 }
 
 impl ProblemKind {
+    pub(crate) fn is_of_run(self) -> bool {
+        matches!(self, Self::RunFailed | Self::RunError | Self::RunIncomplete | Self::RunInconclusive)
+    }
+
     /// What the end of a report says about it.
     pub(crate) fn summary(self) -> &'static str {
         match self {

@@ -144,8 +144,14 @@ fn agree(folder: &Path, args: &[&str], exit: i32) -> Verdicts {
     };
     let all = of_json(&run("jsonl"));
     assert_eq!(of_json(&run("json")), all);
-    assert_eq!(of_junit(&run("junit")), all);
-    assert_eq!(of_github(&run("github"), &all), all);
+    let mut cases = of_junit(&run("junit"));
+    // Skipped cases alone would look like a pass.
+    assert_eq!(cases.remove(&("tribunal".into(), "all histories".into())).is_some(), exit == 4);
+    assert_eq!(cases, all);
+    let commands = run("github");
+    let (commands, conclusion) = commands.split_once("::error title=tribunal").unwrap_or((&commands, ""));
+    assert_eq!(conclusion.contains("nothing was checked"), exit == 4);
+    assert_eq!(of_github(commands, &all), all);
     assert_eq!(of_html(&run("html")), all);
     assert_eq!(of_text(&run("human"), &all), all);
     all

@@ -128,6 +128,27 @@ fn the_engines_wait_for_threads_in_one_module() {
 }
 
 #[test]
+fn entry_points_get_their_verdicts_from_the_pipeline() {
+    let crates = crates();
+    assert!(
+        ["tribunal", "tribunal-cli"].iter().all(|name| crates[*name].needs.contains("tribunal-pipeline"))
+    );
+    assert_never_names(
+        &["pipeline/src"],
+        &["clap", "print!", "println!", "process::exit"],
+        "leave that to cli/",
+    );
+
+    assert_never_names(&["src/harness", "python/src"], &["smallest("], "the pipeline explains");
+
+    let commands =
+        ["check", "profile", "shrink", "merge", "run"].map(|name| format!("cli/src/commands/{name}"));
+    let own_checks =
+        ["engine::check", "engine::answer", "engine::profile", "explain::make", "try_get_matches_from"];
+    assert_never_names(&commands.each_ref().map(String::as_str), &own_checks, "use the pipeline");
+}
+
+#[test]
 fn reports_check_nothing() {
     let crates = crates();
     let needs = &crates["tribunal-report"].needs;

@@ -8,6 +8,7 @@ mod face;
 mod footprints;
 mod harness;
 mod litmus;
+mod report;
 mod shrink;
 mod simulation;
 #[cfg(unix)]

@@ -39,6 +39,43 @@ fn a_client_or_a_node_that_completes_nothing_is_no_pass() {
 }
 
 #[test]
+fn a_run_that_is_no_pass_says_why_in_its_reports_and_its_history() {
+    const REPORTS: [&str; 4] = ["r.xml", "r.md", "r.html", "r.json"];
+    let mut lab = Lab::new();
+    REPORTS.iter().for_each(|report| lab.share(&["--report", report]));
+    std::fs::write(lab.path().join("text.db"), "This is no database, however long it is.".repeat(9)).unwrap();
+
+    let broken = "--fault-command false --heal-command true";
+    for (words, code, reason, has_history) in [
+        ("sqlite:a.db --clients 1 -m serializable", 4, "no completed operation overlapped", true),
+        ("sqlite:a.db --clients 1", 4, "no completed operation overlapped", true),
+        (&format!("sqlite:a.db -m serializable {broken}"), 2, "the run broke off", true),
+        (
+            "sqlite:a.db --workload scenarios --scenarios 9 -m serializable --require-ops 999",
+            4,
+            "asks for 999",
+            false,
+        ),
+        ("sqlite:text.db", 2, "not a database", false),
+    ] {
+        lab.run(words).assert(code, reason);
+        assert!(lab.read("r.xml").contains("<error "), "{words}");
+        for report in REPORTS {
+            assert!(lab.read(report).contains(reason), "{words}: {report}");
+        }
+
+        if has_history {
+            lab.check("-m serializable").assert(code, reason);
+            lab.tribunal("convert history.jsonl --format jsonl -o copy.jsonl").assert(0, "");
+            lab.tribunal("check -m serializable copy.jsonl").assert(code, reason);
+        }
+    }
+
+    lab.run("sqlite:a.db --workload register --clients 1 -m sequential").assert(0, "consistent");
+    assert!(!lab.read("r.xml").contains("<error "));
+}
+
+#[test]
 #[ignore = "needs python3"]
 fn the_clock_starts_when_all_are_ready() {
     let lab = adapter("starts-slowly");

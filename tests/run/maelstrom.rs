@@ -62,9 +62,18 @@ impl Cluster {
                 code == 0 && ran.text.contains("VIOLATED") && !ran.text.contains("eventual: VIOLATED");
             if ran.code == code && ran.text.contains(text) || is_refuted || attempt == 3 {
                 ran.assert(code, text);
+                self.assert_results_end_with(code);
                 return ran;
             }
             attempt += 1;
+        }
+    }
+
+    /// The stored results alone give the exit code of their test, if that could start.
+    #[track_caller]
+    fn assert_results_end_with(&self, code: i32) {
+        if code != 2 {
+            self.0.tribunal("merge store/latest/results.json").assert(code, "");
         }
     }
 

@@ -5,7 +5,7 @@ use crate::args::{OutputArgs, ReadArgs, format_parser};
 use crate::console::ownership::Purpose;
 use crate::console::{Console, Output};
 use crate::inputs::{self, Input};
-use crate::report::Exit;
+use crate::report::{Exit, Note};
 use clap::Args;
 use std::io::{self, Write};
 use std::ops::ControlFlow;
@@ -65,7 +65,10 @@ pub(super) fn run(args: &ConvertArgs, console: &mut Console<'_>) -> Result<Exit,
         };
         let name = recording.name.clone();
         // The fields that these are about are not written.
-        let unused = recording.notes.iter().filter_map(|note| note.strip_prefix("warning: "));
+        let unused = recording.notes.iter().filter_map(|note| match Note::of_text(note) {
+            Note::Unused(warning) => Some(warning),
+            _ => None,
+        });
         warnings.extend(unused.map(|warning| format!("{name}: {warning}")));
         let converted = caught(|| convert(recording, args, several, &mut output));
         match converted.unwrap_or_else(|fault| Err(Trouble::Input(format!("{name}: {fault}")))) {

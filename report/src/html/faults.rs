@@ -31,6 +31,10 @@ pub(super) fn of(history: &History, axis: &Axis) -> Vec<(i64, i64, String)> {
             kind => crash_text(history, kind),
         };
         let object: Value = serde_json::from_str(&line).unwrap_or_default();
+        // The conclusion of a run is no fault.
+        if history.is_of_run() && object["problem"].is_string() {
+            continue;
+        }
         let function = || line.split(":f :").nth(1)?.split([',', ' ', '}']).next();
         let text = object["text"].as_str().or(object["f"].as_str()).or_else(function).unwrap_or(&line);
         let length = object["until"]

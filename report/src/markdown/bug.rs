@@ -2,7 +2,7 @@
 //! check it again.
 
 use super::code::{block, folded, span, spans};
-use crate::case::{Case, Status};
+use crate::case::{Case, KNOWN, Status};
 use crate::finding::{Finding, below_headline};
 use crate::github::file;
 use crate::notation::count;
@@ -12,7 +12,7 @@ use std::fmt::Write as _;
 use tribunal_history::model::{Condition, Model, implied};
 
 /// The [`urgency`] of a pass. A result that says nothing ranks behind it.
-const PASS: u8 = 3;
+const PASS: u8 = 4;
 
 /// 0 for what a reader needs to see first.
 pub(super) fn urgency(case: &Case) -> u8 {
@@ -20,9 +20,10 @@ pub(super) fn urgency(case: &Case) -> u8 {
         Status::Failed => 0,
         Status::Errored => 1,
         Status::Skipped if case.verdict == "unknown" => 2,
+        Status::Skipped if case.verdict == KNOWN => 3,
         Status::Passed => PASS,
-        Status::Skipped => 4,
-        Status::Aside => 5,
+        Status::Skipped => 5,
+        Status::Aside => 6,
     }
 }
 

@@ -60,7 +60,9 @@ pub(super) fn warn(problems: &[Problem], console: &mut Console<'_>) {
     for Problem { kind, message, .. } in problems {
         match kind {
             ProblemKind::RunError => _ = console.complain(message),
-            ProblemKind::RunInconclusive => console.warn(&format!("this run is no pass: {message}")),
+            ProblemKind::RunFailed | ProblemKind::RunInconclusive => {
+                console.warn(&format!("this run is no pass: {message}"))
+            }
             _ => {}
         }
     }

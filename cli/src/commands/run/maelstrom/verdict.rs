@@ -10,7 +10,10 @@ use crate::report::{
 use crate::watchdog::Watchdog;
 use std::sync::Arc;
 use std::time::Duration;
+use tribunal_checker::certificate::Refutation;
 use tribunal_checker::history::{History, OpId};
+use tribunal_checker::isolation::Anomaly;
+use tribunal_claims::{Claim, Reported};
 use tribunal_explain::Overview;
 use tribunal_maelstrom::{Requirement, Settings, Standing, Store, Summary, Workload};
 use tribunal_pipeline::{HistoryReport, Pipeline, Question, carried_by_default};
@@ -108,7 +111,7 @@ impl<'a> Verdict<'a> {
 
     /// The note for a violation that rests on something that Maelstrom does not check.
     fn stricter(&self, outcome: &Outcome) -> Option<String> {
-        let Answer::Violated(_) = outcome.answer else { return None };
+        let Answer::Violated(refutation) = &outcome.answer else { return None };
         let explanation = outcome.explanation.as_ref()?;
         let unchecked = |operations: &[OpId]| {
             self.calls(operations).into_iter().find_map(|call| self.summary.calls[call].unchecked)
@@ -118,10 +121,10 @@ impl<'a> Verdict<'a> {
             Workload::Broadcast | Workload::GSet if self.summary.lost.is_empty() => {
                 "only asks that the very last read has every element that was seen before"
             }
-            Workload::Kafka if explanation.summary.starts_with("unwritten-read") => {
+            Workload::Kafka if is_unwritten_read(&explanation.claims) => {
                 "does not ask who sent a polled message"
             }
-            workload if workload.has_transactions() && explanation.anomaly.as_deref() == Some("thin air") => {
+            _ if matches!(refutation, Refutation::Transactions(found) if found.0.anomaly == Anomaly::ThinAir) => {
                 "overlooks a read of a value that nobody wrote; a missing key must read as null"
             }
             Workload::LinKv => unchecked(&explanation.operations)?,
@@ -188,6 +191,15 @@ impl<'a> Verdict<'a> {
             Exit::Unknown | Exit::Empty => "unknown",
         }
     }
+}
+
+/// Whether the first anomaly of a log is a record that nobody sent.
+fn is_unwritten_read(claims: &[Claim]) -> bool {
+    let first = claims.iter().find_map(|claim| match claim {
+        Claim::Reported(Reported::Log(breach)) => Some(&*breach.anomaly),
+        _ => None,
+    });
+    first == Some("unwritten-read")
 }
 
 /// Keeps a note of `check`, unless it is advice for those who record histories themselves, or the figures and requirements say the same.

@@ -1,0 +1,7 @@
+//! Every entry point and every format gives the same answer.
+
+mod entry_points;
+mod formats;
+mod histories;
+mod known;
+mod options;
