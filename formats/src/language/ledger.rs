@@ -20,6 +20,7 @@ pub(crate) use advice::{Question, question, response_rule};
 pub(crate) use fields::{
     OPTIONAL, Seen, is_blank_error, is_ignored, is_placeholder, is_taken, may_matter, says_done,
 };
+pub(crate) use suspects::Suspicion;
 pub use suspects::{Suspect, suspects};
 
 use crate::error::{FormatError, shorten};
@@ -67,8 +68,8 @@ struct Entry {
     is_word: bool,
     /// On how many lines it was not used.
     lines: u64,
-    /// The warning, if it may explain a violation.
-    suspicion: Option<String>,
+    /// Set if it may explain a violation.
+    suspicion: Option<Suspicion>,
     integers: Integers,
 }
 
@@ -81,7 +82,7 @@ struct Integers {
 }
 
 impl Entry {
-    fn suspicion(&self) -> Option<&String> {
+    fn suspicion(&self) -> Option<&Suspicion> {
         let Integers { has_zero, has_one, has_other } = self.integers;
         self.suspicion.as_ref().filter(|_| !has_zero || has_one && !has_other)
     }
@@ -223,7 +224,7 @@ impl Ledger {
         }
         if let Some(about) = suspicion {
             let (path, value) = no.as_ref().map_or((name, &value), |(path, no)| (path, no));
-            entry.suspicion.get_or_insert_with(|| suspects::warning(function, name, (path, value), about));
+            entry.suspicion.get_or_insert_with(|| Suspicion::new(function, name, (path, value), about));
             suspects::mark(builder, op, name);
         }
 
@@ -335,7 +336,7 @@ impl Ledger {
     pub(crate) fn warnings(&self) -> Vec<String> {
         let left = || self.entries.iter().filter(|entry| entry.lines > 0);
         let mut warnings: Vec<String> =
-            left().filter_map(|entry| entry.suspicion().cloned()).take(SHOWN).collect();
+            left().filter_map(|entry| entry.suspicion().map(Suspicion::warning)).take(SHOWN).collect();
 
         let others: Vec<&Entry> = left().filter(|entry| entry.suspicion().is_none()).collect();
         let shown = &others[..others.len().min(SHOWN)];

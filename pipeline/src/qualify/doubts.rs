@@ -70,7 +70,6 @@ pub(super) fn weigh(pipeline: &Pipeline, case: Case<'_>, outcome: &mut Outcome) 
     let (limits, _guard) = case.supervisor.begin();
     let checked = Checked {
         history: case.history,
-        notes: case.notes,
         read: &pipeline.reader,
         model: outcome.model,
         options: Options { spec: outcome.spec, settle: pipeline.settle, limits },
@@ -98,8 +97,6 @@ fn withdraw<'a>(outcome: &mut Outcome, warnings: impl IntoIterator<Item = &'a st
 /// A history that has been checked by one model.
 struct Checked<'a> {
     history: &'a History,
-    /// The notes of its reader.
-    notes: &'a [String],
     read: &'a Reader,
     model: Model,
     /// The options of the check, with the data type that it was checked as.
@@ -141,7 +138,7 @@ impl<'a> Checked<'a> {
             }
         }
 
-        let suspected = || suspects::question(self.history, self.notes, self.model, &self.options);
+        let suspected = || suspects::question(self.history, self.model, &self.options);
         let suspected = (finding == Finding::Violated).then(suspected).flatten();
         suspected.map_or(Ok(settled), |(message, line)| Err(Question { message, line }))
     }

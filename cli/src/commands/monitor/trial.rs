@@ -177,7 +177,7 @@ impl Trial {
         let Some(prefix) = violation.prefix else { return (outcome, None) };
         let (name, supervisor) = (&self.name, &judge.supervisor(&self.name, None));
         let checked = judge.pipeline.check(Case { name, history: &prefix, notes, supervisor }, self.model);
-        if matches!(checked.answer, Answer::Error { .. }) && !suspects(&prefix, notes).is_empty() {
+        if matches!(checked.answer, Answer::Error { .. }) && !suspects(&prefix).is_empty() {
             return (Outcome { notes: Vec::new(), ..checked }, None);
         }
         if !matches!(checked.answer, Answer::Violated(_)) {

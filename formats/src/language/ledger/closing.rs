@@ -50,6 +50,7 @@ impl Ledger {
         context.has_statements = self.has_statements;
 
         let mut warnings = Vec::new();
+        let mut unspoken = Vec::new();
         for (at, entry) in self.entries.iter_mut().enumerate() {
             let mut own =
                 columns.iter().zip(&owners).filter(|owned| *owned.1 == at).map(|owned| owned.0).peekable();
@@ -62,7 +63,8 @@ impl Ledger {
 
             let idleness = entry.idleness(whole, &context);
             if idleness == Idleness::Constant || idleness == Idleness::Common && whole.is_on_reads(&context) {
-                doubts.unspoken.extend(entry.suspicion().cloned());
+                // Only a violation makes it worth a message.
+                unspoken.extend(entry.suspicion().cloned());
                 entry.suspicion = None;
             }
 
@@ -87,6 +89,9 @@ impl Ledger {
                 entry.lines = 0;
             }
         }
+
+        let spoken = self.entries.iter().filter_map(Entry::suspicion).take(super::SHOWN);
+        doubts.suspicions = spoken.cloned().chain(unspoken).collect();
 
         roles::join_keys(&mut doubts.fields);
         warnings.truncate(super::SHOWN);

@@ -1,17 +1,13 @@
 //! Operations with an unused field that may explain a violation. Only a check can tell whether it does.
 //!
-//! They travel with their history, as [extras](History::extras): an empty span whose offset is the hash of the field's name. The warning
-//! among the notes of the recording has that name.
+//! They travel with their history, as [extras](History::extras): an empty span whose offset is the hash of the field's name. Its
+//! [`Doubts`] have a [`Suspicion`] with that hash.
 
 use super::advice::{Question, entries};
-use crate::json::Scanner;
 use crate::roles::Doubts;
 use rustc_hash::FxHasher;
 use std::hash::Hasher;
 use tribunal_history::history::{Datum, History, HistoryBuilder, OpId};
-
-const REFUSED: &str = "warning: operations may have been refused according to the unused field ";
-const EXPIRED: &str = "warning: effects may have expired according to the unused field ";
 
 /// A field that the check does not use, and that may explain a violation.
 #[doc(hidden)]
@@ -26,10 +22,39 @@ pub struct Suspect<'n> {
     pub is_expiry: bool,
 }
 
-/// The warning about the field `name`. The path leads to the value that is suspect.
-pub(super) fn warning(function: &str, name: &str, (path, value): (&str, &Datum), about: Question) -> String {
-    let beginning = if about == Question::Expiry { EXPIRED } else { REFUSED };
-    format!("{beginning}{}; {}", Datum::text(name), entries(function, path, value, about))
+/// Why a field is suspect.
+#[derive(Clone, Debug)]
+pub(crate) struct Suspicion {
+    /// The hash of the field's name.
+    mark: u64,
+    is_expiry: bool,
+    message: String,
+}
+
+impl Suspicion {
+    /// About the field `name`. The path leads to the value that is suspect.
+    pub(super) fn new(function: &str, name: &str, (path, value): (&str, &Datum), about: Question) -> Self {
+        let is_expiry = about == Question::Expiry;
+        let what = if is_expiry { "effects may have expired" } else { "operations may have been refused" };
+        let advice = entries(function, path, value, about);
+
+        let message = format!("{what} according to the unused field {}; {advice}", Datum::text(name));
+        Self { mark: hash(name), is_expiry, message }
+    }
+
+    pub(super) fn warning(&self) -> String {
+        format!("warning: {}", self.message)
+    }
+
+    fn suspect(&self, history: &History) -> Option<Suspect<'_>> {
+        let marks = history.extras().iter().filter(|span| span.length == 0 && span.offset == self.mark);
+        let operations: Vec<OpId> = marks.map(|span| span.op).collect();
+        (!operations.is_empty()).then_some(Suspect {
+            warning: &self.message,
+            operations,
+            is_expiry: self.is_expiry,
+        })
+    }
 }
 
 pub(super) fn mark(builder: &mut HistoryBuilder, op: OpId, name: &str) {
@@ -42,18 +67,10 @@ fn hash(name: &str) -> u64 {
     hasher.finish()
 }
 
-/// The suspects of a history, with the `notes` of its recording.
+/// The suspects of a history.
 #[doc(hidden)]
 #[must_use]
-pub fn suspects<'n>(history: &'n History, notes: &'n [String]) -> Vec<Suspect<'n>> {
-    let suspect = |note: &'n String| {
-        let name = Scanner::new(note.strip_prefix(REFUSED).or(note.strip_prefix(EXPIRED))?).token().ok()?;
-        let hash = hash(&name.text().ok()??);
-        let marks = history.extras().iter().filter(|span| span.length == 0 && span.offset == hash);
-        let operations: Vec<OpId> = marks.map(|span| span.op).collect();
-        let (warning, is_expiry) = (note.strip_prefix("warning: ")?, note.starts_with(EXPIRED));
-        (!operations.is_empty()).then_some(Suspect { warning, operations, is_expiry })
-    };
-    let unspoken = history.doubts::<Doubts>().into_iter().flat_map(|doubts| &doubts.unspoken);
-    notes.iter().chain(unspoken).filter_map(suspect).collect()
+pub fn suspects(history: &History) -> Vec<Suspect<'_>> {
+    let suspicions = history.doubts::<Doubts>().into_iter().flat_map(|doubts| &doubts.suspicions);
+    suspicions.filter_map(|suspicion| suspicion.suspect(history)).collect()
 }

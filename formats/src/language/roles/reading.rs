@@ -1,6 +1,7 @@
 //! What a reader leaves to the caller that checks a history: other readings, which may have another verdict.
 
 use super::column::Column;
+use crate::ledger::Suspicion;
 use crate::mapping::{Effect, Mapping, PASTE, Place, Rule, Test};
 use crate::names::Member;
 use std::collections::BTreeMap;
@@ -13,8 +14,8 @@ pub(crate) struct Doubts {
     pub(crate) fields: Vec<Doubt>,
     /// The names of all unused fields.
     pub(crate) unused: Vec<Box<str>>,
-    /// The warnings about suspect fields that only a violation makes worth reading.
-    pub(crate) unspoken: Vec<String>,
+    /// The fields that may explain a violation.
+    pub(crate) suspicions: Vec<Suspicion>,
     /// The standard names that inference gave to recorded functions.
     pub(crate) functions: BTreeMap<Box<str>, Box<str>>,
 }

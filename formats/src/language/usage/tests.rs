@@ -191,10 +191,7 @@ fn what_could_be_an_answer_marks_its_operation() {
     let marked = |fields: &str| {
         let Recording { history, notes, .. } = read(&told(&[WROTE, fields], false));
         assert!(notes.iter().any(|note| note.contains("\"worked\"")), "{notes:?}");
-        crate::suspects(&history.unwrap(), &notes)
-            .iter()
-            .map(|suspect| suspect.operations.len())
-            .sum::<usize>()
+        crate::suspects(&history.unwrap()).iter().map(|suspect| suspect.operations.len()).sum::<usize>()
     };
     assert_eq!(marked(r#""f":"cas","value":[5,6],"result":true,"worked":false"#), 0, "the answer is known");
     assert_eq!(marked(r#""f":"cas","value":[5,6],"worked":false"#), 1);

@@ -11,14 +11,9 @@ use tribunal_checker::verdict::Verdict;
 use tribunal_formats::{Suspect, suspects};
 
 /// The error that replaces a violation, with its line, if the history is consistent where an unused field means a refusal or an expiry.
-/// `notes` are those of its reader, and `options` name the data type that it was checked as.
-pub(super) fn question(
-    history: &History,
-    notes: &[String],
-    model: Model,
-    options: &Options,
-) -> Option<(String, u64)> {
-    let mut suspects = suspects(history, notes);
+/// `options` name the data type that it was checked as.
+pub(super) fn question(history: &History, model: Model, options: &Options) -> Option<(String, u64)> {
+    let mut suspects = suspects(history);
     if let [first, _, ..] = &suspects[..] {
         let mut all = first.clone();
         all.operations = suspects.iter().flat_map(|suspect| &suspect.operations).copied().collect();
