@@ -6,6 +6,7 @@ use crate::survey::Survey;
 use std::fmt;
 use std::num::NonZero;
 use std::sync::Arc;
+use std::sync::atomic::AtomicBool;
 use tribunal_history::history::Datum;
 use tribunal_history::spec::SpecKind;
 use tribunal_history::spec::named::Definition;
@@ -244,6 +245,8 @@ pub struct ReadOptions {
     pub(crate) part: Option<Part>,
     /// Where a reading leaves what it has found out.
     pub(crate) survey: Option<Arc<Survey>>,
+    /// Set by a reading whose records are invocations and responses.
+    pub(crate) met_events: Option<Arc<AtomicBool>>,
 }
 
 /// The operations that the rules of a mapping give one data type, or none.

@@ -68,7 +68,7 @@ pub use mapping::Mapping;
 #[doc(hidden)]
 pub use names::returns_value;
 #[doc(hidden)]
-pub use native::{Followed, Follower, columns, native_order};
+pub use native::{Followed, Follower, Reread, Transcript, columns, native_order};
 pub use read::{inspect, read_bytes, read_file, read_path, read_stream};
 #[doc(hidden)]
 pub use read::{is_report, read_counted};

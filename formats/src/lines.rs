@@ -54,6 +54,12 @@ impl Lines {
         Self { file: Some(path), ..Self::default() }
     }
 
+    /// The part of a stream that follows this many `lines`.
+    pub(crate) fn behind(lines: u64, mut text: Vec<u8>) -> Self {
+        text.truncate(KEPT);
+        Self { kept: Mutex::new(text), offsets: Mutex::new([(lines + 1, 0)].into()), file: None }
+    }
+
     /// Keeps the next bytes of a stream, up to 8 MiB in all.
     pub fn keep(&self, bytes: &[u8]) {
         let mut kept = self.kept.lock().unwrap_or_else(PoisonError::into_inner);

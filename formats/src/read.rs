@@ -288,13 +288,30 @@ fn read_input(
 /// # Errors
 /// As [`read_path`].
 pub fn read_bytes(bytes: &[u8], name: &str, options: &ReadOptions) -> Result<Vec<Recording>, FormatError> {
+    read_behind(0, bytes, name, options)
+}
+
+/// As [`read_bytes`], for the part of an input that follows this many `lines`.
+pub(crate) fn read_behind(
+    lines: u64,
+    bytes: &[u8],
+    name: &str,
+    options: &ReadOptions,
+) -> Result<Vec<Recording>, FormatError> {
+    let input = || {
+        Input::new(bytes, name).map(|mut input| {
+            input.pass_lines(0, lines);
+            input
+        })
+    };
+
     let mut recordings = Vec::new();
     let mut sink = |recording| {
         recordings.push(recording);
         ControlFlow::Continue(())
     };
-    if let Some(open) = first(Input::new(bytes, name)?, name, options, &|| true, &mut sink)? {
-        again(Input::new(bytes, name)?, open, name, options, &mut sink)?;
+    if let Some(open) = first(input()?, name, options, &|| true, &mut sink)? {
+        again(input()?, open, name, options, &mut sink)?;
     }
     Ok(recordings)
 }

@@ -1,5 +1,6 @@
 //! `monitor`: streams of events.
 
+mod agreement;
 mod follow;
 mod transactions;
 
@@ -336,8 +337,12 @@ fn early_events_wait_for_their_turn() {
     let (code, result) = result(&["--order", "position"], &EARLY.replace("VALUE", "1"));
     assert_eq!((code, result["verdict"].as_str()), (1, Some("violated")), "{result}");
     let late = format!("{STALE_INDEXED}{}", line(STALE_INDEXED, 1));
+    assert_eq!(agreement::agreed(&[], &late), 4);
+
+    // Lines that are forgotten cannot be put in order.
+    let late = [STALE_INDEXED, &" ".repeat(4 << 20), "\n", &line(STALE_INDEXED, 1)].concat();
     let (code, out, _) = monitor(&[], &late);
-    assert!(code == 2 && out.contains("-:3: error: ") && out.contains("check puts"), "{out}");
+    assert!(code == 2 && out.contains("-:4: error: ") && out.contains("check puts"), "{out}");
 }
 
 const STALE_INDEXED: &str = r#"{"index":0,"type":"invoke","process":0,"f":"write","value":1}
@@ -352,17 +357,20 @@ fn a_clock_that_contradicts_the_stream_is_told() {
 {"type":"invoke","process":1,"f":"read","time":100}
 {"type":"ok","process":1,"f":"read","value":null,"time":130}
 "#;
-    let (code, result) = result(&[], logs);
+    assert_eq!(agreement::agreed(&[], logs), 0);
+
+    // Lines that are forgotten cannot be put in order.
+    let padded = |logs: &str| logs.replace(":540}", &format!(":540}}{}", " ".repeat(4 << 20)));
+    let (code, result) = result(&[], &padded(logs));
     let message = result["error"]["message"].as_str().unwrap_or_default();
     assert!(code == 2 && message.contains("order of their time") && message.contains("check"), "{result}");
     assert_eq!(monitor(&["--order", "position"], logs).0, 1);
     let stale = logs.replace(":100", ":600").replace(":130", ":700");
-    let (code, out, _) = monitor(&[], &stale);
+    let (code, out, _) = monitor(&[], &padded(&stale));
     assert!(code == 1 && out.contains("in the order in which they came"), "{out}");
     let (code, _, err) = monitor(&["--order", "time"], logs);
     assert!(code == 2 && err.contains("check --order time"), "{err}");
-    let (code, out, _) = monitor(&[], &line(STALE, 2));
-    assert!(code == 2 && out.contains("newest first"), "{out}");
+    assert_eq!(agreement::agreed(&[], &line(STALE, 2)), 4, "the write began before the first line");
 }
 
 #[test]

@@ -1,6 +1,12 @@
 //! `tribunal monitor`: checks a history while it is recorded.
+//!
+//! The online checker ([`trial`]) reads each line by itself, and `check` reads all lines together. So as long as the lines are kept, the
+//! online checker only says when to look, and the result is the pipeline's ([`kept`]). It reports by itself only at a limit, or
+//! beyond the [`bound`], where the two have read the first lines alike.
 
-mod by_name;
+mod bound;
+mod claim;
+mod kept;
 mod lines;
 mod tail;
 mod trial;
@@ -11,23 +17,27 @@ use crate::args::{LimitArgs, OutputArgs, ReadArgs, UnknownArg, model_parser};
 use crate::console::{Console, Output, Terminal};
 use crate::inputs;
 use crate::progress::Progress;
-use crate::report::{Answer, Exit, Joiner, Look, Note, Outcome, Renderer, ReportFormat, Role, Tally};
+use crate::report::{Answer, Exit, Joiner, Kind, Look, Note, Outcome, Renderer, ReportFormat, Role, Tally};
 use crate::units;
 use crate::watchdog::{self, Watchdog};
-use by_name::{ByName, Moment};
+use bound::Bound;
+use claim::Claim;
 use clap::Args;
+use kept::{Kept, Setting};
 use lines::{Came, Lines};
 use std::path::PathBuf;
 use std::sync::Arc;
+use std::sync::atomic::AtomicBool;
 use std::time::{Duration, Instant};
 use tail::Anew;
 use trial::Trial;
 use tribunal_checker::engine::Options;
 use tribunal_checker::engine::online::Online;
-use tribunal_checker::history::{History, OpId};
+use tribunal_checker::history::OpId;
+use tribunal_checker::limits::Stop;
 use tribunal_checker::model::Model;
-use tribunal_formats::{EventOrder, Followed, Follower, FormatError, ReadOptions};
-use tribunal_pipeline::{Pipeline, Question, unreadable};
+use tribunal_formats::{EventOrder, Followed, Follower, FormatError, Transcript};
+use tribunal_pipeline::{HistoryReport, Pipeline, Question, Rule, conclusion, unreadable};
 
 /// How often we look at signals and limits while we wait.
 const TICK: Duration = Duration::from_millis(50);
@@ -110,27 +120,35 @@ pub(super) fn run(args: &MonitorArgs, console: &mut Console<'_>) -> Result<Exit,
     let pipeline = Pipeline {
         reader: args.read.reader(),
         require_ops: args.require_ops,
-        rules: std::mem::take(&mut console.rules),
+        // A stream is checked against one model.
+        rules: console
+            .rules
+            .drain(..)
+            .map(|rule| Rule { models: Vec::new(), adds_violated: false, ..rule })
+            .collect(),
         ..Pipeline::new(Question::of_models(&[args.model]))
     };
     let judge = Judge::new(pipeline, args.limits.timeout, Arc::clone(&watchdog), vec![renderer], None);
     let options = args.read.reader().options();
     let name = name.unwrap_or("-".into());
+    let setting = Setting { input: &name, options: &options, judge: &judge, model: args.model };
+    let scratch = AtomicBool::new(false);
     let mut monitor = Monitor {
-        name: &name,
-        options: &options,
+        setting,
+        scratch: &scratch,
+        is_complete: !args.follow && args.file.as_ref().is_some_and(|file| file.is_file()),
         notes: Vec::new(),
         stderr: &mut *console.stderr,
         args,
-        judge: &judge,
         watchdog: &watchdog,
         joiner: Joiner::new(renderer),
         tally: Tally::default(),
         progress,
         output: &mut output,
-        follower: Follower::new(&name, &options, args.read.reader().initial).in_order().keeping(),
+        follower: follower(setting, &scratch),
         trial: None,
-        by_name: None,
+        kept: None,
+        bound: Bound::default(),
         passing: false,
     };
     monitor.follow(&lines)?;
@@ -141,12 +159,18 @@ pub(super) fn run(args: &MonitorArgs, console: &mut Console<'_>) -> Result<Exit,
     Ok(tally.conclude(unknown_passes, &mut |warning| console.warn(warning)))
 }
 
+fn follower<'a>(setting: Setting<'a>, scratch: &'a AtomicBool) -> Follower<'a> {
+    let initial = setting.judge.pipeline.reader.initial.clone();
+    Follower::new(setting.input, setting.options, initial).in_order().transcribing(scratch)
+}
+
 /// A stream being followed.
 struct Monitor<'a, 'o> {
-    name: &'a str,
-    options: &'a ReadOptions,
+    setting: Setting<'a>,
+    scratch: &'a AtomicBool,
+    /// The input is a file whose lines are all there.
+    is_complete: bool,
     args: &'a MonitorArgs,
-    judge: &'a Judge,
     watchdog: &'a Arc<Watchdog>,
     joiner: Joiner,
     tally: Tally,
@@ -156,15 +180,16 @@ struct Monitor<'a, 'o> {
     follower: Follower<'a>,
     /// Notes for the next result.
     notes: Vec<String>,
-    /// The check of the current history. `None` before its first line and after its result is reported.
+    /// The online check of the current history, from its first event on.
     trial: Option<Trial>,
-    /// The check of the current history, if its calls go by name.
-    by_name: Option<ByName>,
+    /// The check of its kept lines, which replaces the online check.
+    kept: Option<Kept<'a>>,
+    bound: Bound,
     /// The result of the history has been reported.
     passing: bool,
 }
 
-impl Monitor<'_, '_> {
+impl<'a> Monitor<'a, '_> {
     /// Follows to the end of the stream, or to the first violation.
     fn follow(&mut self, lines: &Lines) -> Result<(), Failure> {
         let mut last = Instant::now();
@@ -178,7 +203,8 @@ impl Monitor<'_, '_> {
                             return Ok(());
                         }
                     }
-                    if !lines.has_more() && !self.idle()? {
+                    let goes_on = if lines.has_more() { self.check_kept_if_due()? } else { self.idle()? };
+                    if !goes_on {
                         return Ok(());
                     }
                 }
@@ -196,7 +222,10 @@ impl Monitor<'_, '_> {
                     }
                 }
                 Came::Failed(why) => {
-                    self.tell_error(Answer::Error {
+                    if !self.check_kept()? {
+                        return Ok(());
+                    }
+                    self.tell_error(&Answer::Error {
                         message: why.clone(),
                         line: self.follower.line_number(),
                         column: 0,
@@ -220,7 +249,37 @@ impl Monitor<'_, '_> {
     fn line(&mut self, line: &[u8], whole: bool) -> Result<bool, Failure> {
         let read =
             if self.passing { self.follower.pass(line, whole) } else { self.follower.line(line, whole) };
-        Ok(self.hear(read)? && self.hear_held(false)?)
+        let goes_on = self.hear(read)? && self.hear_held(false)?;
+        self.review_lines();
+        Ok(goes_on)
+    }
+
+    /// Decides what becomes of lines that have reached their bound.
+    fn review_lines(&mut self) {
+        let Some(transcript) = self.follower.transcript() else { return };
+        if self.passing || self.kept.is_some() || transcript.size() <= self.bound.size() {
+            return;
+        }
+
+        let read = self.setting.read(transcript, transcript.count());
+        if !self.bound.review(&mut self.follower, &read, &self.setting.judge.pipeline.reader, self.args.model)
+        {
+            self.go_by_lines();
+        }
+    }
+
+    /// Ends the online check of this history. Only its kept lines count from now on.
+    fn go_by_lines(&mut self) -> &mut Kept<'a> {
+        self.follower.skim();
+        self.kept.get_or_insert_with(|| {
+            let begin = self.trial.take().map_or_else(Instant::now, |trial| trial.begin);
+            Kept::new(self.setting, self.follower.name(), begin)
+        })
+    }
+
+    /// Whether the history has no result yet, and all its lines are kept.
+    fn has_lines(&self) -> bool {
+        !self.passing && self.follower.transcript().is_some()
     }
 
     /// Takes in the held-back lines whose turn has come, or all of them. Returns false to stop.
@@ -235,14 +294,31 @@ impl Monitor<'_, '_> {
 
     fn hear(&mut self, read: Result<Followed, FormatError>) -> Result<bool, Failure> {
         match read {
+            // An error before the first line is about the options.
+            Err(error) if self.has_lines() && self.follower.line_number() > 0 => {
+                let is_foreign = self.kept.is_none() && self.trial.is_none() && kept::is_malformed(&error);
+                let may_be_no_event = is_foreign || self.follower.met_operation();
+                let kept = self.go_by_lines();
+                if may_be_no_event {
+                    kept.refusal.get_or_insert(error);
+                }
+                Ok(true)
+            }
             Err(error) => {
                 self.tell_fault(&error)?;
                 Ok(true)
             }
-            Ok(Followed::Nothing) => self.check_kept(Moment::Line),
+            Ok(Followed::Nothing) => {
+                // The follower does not skim here, so that it still refuses whole operations.
+                if self.has_lines() && self.kept.is_none() && self.follower.needs_all_lines() {
+                    self.kept = Some(Kept::new(self.setting, self.follower.name(), Instant::now()));
+                }
+                Ok(true)
+            }
             Ok(Followed::History) => {
-                let goes_on = self.conclude()?;
-                (self.trial, self.passing) = (None, false);
+                let is_blank = self.follower.transcript().is_some_and(Transcript::is_blank);
+                let goes_on = is_blank || self.conclude()?;
+                self.reset();
                 if let Err(error) = self.follower.begin() {
                     self.tell_fault(&error)?;
                 }
@@ -253,12 +329,18 @@ impl Monitor<'_, '_> {
         }
     }
 
+    /// Prepares for the next history.
+    fn reset(&mut self) {
+        (self.trial, self.kept, self.passing) = (None, None, false);
+        self.bound = Bound::default();
+    }
+
     fn event(&mut self, op: OpId, is_answer: bool) -> Result<bool, Failure> {
         if self.passing {
             return Ok(true);
         }
         if self.trial.is_none() {
-            self.trial = Some(Trial::begin(self.judge, self.args, self.follower.name())?);
+            self.trial = Some(Trial::begin(self.setting.judge, self.args, self.follower.name())?);
         }
         let Some(trial) = &mut self.trial else { return Ok(true) };
         let line = self.follower.line_number();
@@ -269,24 +351,34 @@ impl Monitor<'_, '_> {
     /// Uses a pause in the stream. Returns false to stop.
     fn idle(&mut self) -> Result<bool, Failure> {
         if self.watchdog.interrupted() {
-            if !self.check_kept(Moment::Signal)? {
-                return Ok(false);
-            }
-            let trial = self.trial.take();
-            let name = self.follower.name();
-            let trial = match trial {
-                Some(trial) => trial,
-                None if self.passing => return Ok(false),
-                None => Trial::begin(self.judge, self.args, name)?,
-            };
-            let outcome = trial.interrupted(self.follower.stream());
-            self.tell(&outcome, None)?;
+            self.interrupt()?;
             return Ok(false);
         }
         if let Some(trial) = &mut self.trial {
             trial.idle(self.follower.stream());
         }
-        Ok(self.check_kept(Moment::Pause)? && self.tell_if_decided()?)
+        Ok(self.tell_if_decided()? && self.check_kept_if_due()?)
+    }
+
+    /// Reports what is known when a signal ends the program.
+    fn interrupt(&mut self) -> Result<(), Failure> {
+        if self.kept.as_ref().is_some_and(|kept| kept.claim.is_some()) {
+            self.check_kept()?;
+        }
+        if self.passing {
+            return Ok(());
+        }
+        if let Some(kept) = &self.kept {
+            return self.tell(kept.stopped(Stop::Interrupted)).map(drop);
+        }
+
+        let judge = self.setting.judge;
+        let trial = match self.trial.take() {
+            Some(trial) => trial,
+            None => Trial::begin(judge, self.args, self.follower.name())?,
+        };
+        let outcome = trial.interrupted(self.follower.stream());
+        self.tell(vec![judge.pipeline.conclude(vec![outcome], None)]).map(drop)
     }
 
     /// Starts again at the beginning, because the file has new content. Returns false to stop.
@@ -299,19 +391,20 @@ impl Monitor<'_, '_> {
         }
         // Lines may be missing, so what the file held before is a history of its own.
         let what = "was cut and written anew";
-        self.warn(&format!("{} {what}: reading it from its new beginning", self.name));
+        self.warn(&format!("{} {what}: reading it from its new beginning", self.setting.input));
         self.notes.push(format!("behind line {} the file {what}", self.follower.line_number()));
-        let goes_on = self.hear_held(true)? && self.conclude()?;
-        self.follower =
-            Follower::new(self.name, self.options, self.args.read.reader().initial).in_order().keeping();
-        (self.trial, self.passing) = (None, false);
+        let goes_on =
+            self.hear_held(true)? && (self.trial.is_none() && self.kept.is_none() || self.conclude()?);
+        self.follower = follower(self.setting, self.scratch);
+        self.reset();
         self.notes = vec![format!("the file {what}: this is what it held from then on")];
         Ok(goes_on)
     }
 
-    /// Warns at once about a violation that only the end of the stream can prove.
+    /// Warns at once about a violation or an error that only the end of the stream can prove.
     fn tell_doubt(&mut self) {
-        if let Some(doubt) = self.trial.as_mut().and_then(Trial::new_doubt) {
+        let of_trial = self.trial.as_mut().and_then(Trial::new_doubt);
+        if let Some(doubt) = of_trial.or_else(|| self.kept.as_mut()?.new_doubt()) {
             self.warn(&doubt);
         }
     }
@@ -322,75 +415,114 @@ impl Monitor<'_, '_> {
         let _ = self.progress.aside(|| writeln!(self.stderr, "{warning}: {text}"));
     }
 
-    /// Reports a result that is known before the end. Returns false to stop.
+    /// Acts on the result of the online check, if it has one. Returns false to stop.
     fn tell_if_decided(&mut self) -> Result<bool, Failure> {
-        let Some(trial) = self.trial.take_if(|trial| trial.is_decided()) else { return Ok(true) };
-        let mut notes = std::mem::take(&mut self.notes);
-        notes.extend(self.follower.notes());
-        let (mut outcome, mut history) = trial.result(self.judge, self.follower.stream(), notes);
-        if let Some(error) = self.follower.disorder().filter(|_| outcome.is_telling()) {
-            outcome = trial::refused(outcome, &error);
-            history = None;
-        } else if matches!(outcome.answer, Answer::Violated(_)) && self.follower.is_timed() {
-            // Nobody knows whether the log of an earlier client follows.
-            outcome.notes.push(Note::Info("events were taken in the order in which they came: check orders whole histories by their times".into()));
+        let Some(trial) = self.trial.as_ref().filter(|trial| trial.is_decided()) else { return Ok(true) };
+        let outcome = trial.result(self.follower.stream());
+
+        match (self.follower.transcript().map(Transcript::count), outcome.answer.kind()) {
+            (None, _) => return self.tell_online(outcome),
+            (_, Kind::Unknown) if trial.is_stopped() => return self.tell_online(outcome),
+            (_, Kind::Unknown | Kind::Error) => _ = self.go_by_lines(),
+            (Some(lines), _) => {
+                let stream = self.follower.stream().clone();
+                self.go_by_lines().claim = Some(Claim { outcome, lines, stream });
+            }
         }
-        let violated = matches!(outcome.answer, Answer::Violated(_));
-        self.tell(&outcome, history.as_deref())?;
-        Ok(!violated || self.args.keep_going)
+        Ok(true)
+    }
+
+    /// Reports a result that the pipeline cannot find again. Returns false to stop.
+    fn tell_online(&mut self, mut outcome: Outcome) -> Result<bool, Failure> {
+        let judge = self.setting.judge;
+        let disorder = self.follower.disorder().filter(|_| outcome.is_telling());
+        let objection =
+            disorder.as_ref().map(unreadable).or_else(|| self.bound.objection(&mut self.follower, &outcome));
+
+        let mut history = None;
+        if let Some(answer) = objection {
+            outcome = Outcome { answer, vacuous: false, notes: Vec::new(), ..outcome };
+        } else if outcome.answer.kind() == Kind::Violated {
+            history = self.trial.as_ref().and_then(|trial| trial.add_evidence(judge, &mut outcome));
+            outcome.notes.extend(self.follower.is_timed().then(|| Note::Info(kept::AS_THEY_CAME.into())));
+        }
+        outcome.notes.extend(self.follower.notes().iter().map(|note| Note::of_text(note)));
+
+        let run_problems = self.follower.stream().lend(conclusion::read);
+        let pipeline = Pipeline { run_problems, ..judge.pipeline.clone() };
+        self.tell(vec![pipeline.conclude(vec![outcome], history)])
     }
 
     /// Ends a complete history. Returns false to stop.
     fn conclude(&mut self) -> Result<bool, Failure> {
-        let Some(trial) = &mut self.trial else { return self.check_kept(Moment::End) };
-        trial.finish(self.follower.stream());
-        self.tell_if_decided()
+        if let Some(trial) = &mut self.trial {
+            trial.finish(self.follower.stream());
+        }
+        let goes_on = self.tell_if_decided()?;
+        if !self.has_lines() {
+            return Ok(goes_on);
+        }
+
+        self.go_by_lines();
+        let reports =
+            self.kept.as_mut().zip(self.follower.transcript()).map(|(kept, lines)| kept.finish(lines));
+        self.tell(reports.unwrap_or_default())
     }
 
-    /// Checks a history whose calls go by name, if a check is due. Returns false to stop.
-    fn check_kept(&mut self, moment: Moment) -> Result<bool, Failure> {
-        if self.passing || self.follower.kept().is_none() {
+    /// Checks the kept lines, unless it is better to wait for more. Returns false to stop.
+    fn check_kept_if_due(&mut self) -> Result<bool, Failure> {
+        // The result of a short file must not depend on how fast it is read.
+        let may_end_soon =
+            self.is_complete && self.follower.transcript().is_some_and(|lines| lines.size() <= bound::KEPT);
+        if may_end_soon || !self.kept.as_ref().is_some_and(Kept::is_due) {
             return Ok(true);
         }
-        let kept = self.by_name.get_or_insert_with(|| ByName::begin(self.judge, self.args.model));
-        let Some((mut outcome, history)) = kept.check(self.judge, &self.follower, moment) else {
-            return Ok(true);
-        };
-        outcome
-            .notes
-            .extend(self.notes.drain(..).chain(self.follower.notes()).map(|note| Note::of_text(&note)));
-        self.tell(&outcome, history.as_ref())?;
-        Ok(!matches!(outcome.answer, Answer::Violated(_)) || self.args.keep_going)
+        self.check_kept()
+    }
+
+    /// Checks the kept lines of a history that goes on. Returns false to stop.
+    fn check_kept(&mut self) -> Result<bool, Failure> {
+        let reports =
+            self.kept.as_mut().zip(self.follower.transcript()).and_then(|(kept, lines)| kept.check(lines));
+        reports.map_or(Ok(true), |reports| self.tell(reports))
     }
 
     /// The stream has ended.
     fn end(&mut self) -> Result<(), Failure> {
-        if !self.hear_held(true)? {
-            return Ok(());
+        if self.hear_held(true)? {
+            self.conclude()?;
         }
-        if self.trial.is_none() && !self.passing && self.follower.kept().is_none() {
-            self.trial = Some(Trial::begin(self.judge, self.args, self.follower.name())?);
-        }
-        self.conclude().map(drop)
+        Ok(())
     }
 
     fn tell_fault(&mut self, error: &FormatError) -> Result<(), Failure> {
-        self.tell_error(unreadable(error))
+        self.tell_error(&unreadable(error))
     }
 
-    fn tell_error(&mut self, answer: Answer) -> Result<(), Failure> {
-        let name = self.follower.name();
-        let outcome = Outcome::new(&name, self.args.model, self.judge.pipeline.reader.spec(), answer);
-        self.trial = None;
-        self.tell(&outcome, None)
+    fn tell_error(&mut self, answer: &Answer) -> Result<(), Failure> {
+        let report = self.setting.judge.pipeline.without_history(&self.follower.name(), answer);
+        self.tell(vec![report]).map(drop)
     }
 
-    /// Prints a result at once.
-    fn tell(&mut self, outcome: &Outcome, history: Option<&History>) -> Result<(), Failure> {
-        (self.passing, self.by_name) = (true, None);
-        let report = self.judge.pipeline.conclude(vec![outcome.clone()], history.cloned());
+    /// Ends the current history with these reports. Returns false to stop.
+    fn tell(&mut self, mut reports: Vec<HistoryReport>) -> Result<bool, Failure> {
+        (self.trial, self.kept, self.passing) = (None, None, true);
+        self.follower.skim();
+
+        if let Some(outcome) = reports.iter_mut().flat_map(|report| &mut report.outcomes).next() {
+            outcome.notes.extend(self.notes.drain(..).map(Note::Info));
+        }
+        reports.iter().try_for_each(|report| self.print(report))?;
+
+        // A known violation does not fail the job, so to stop there would pass the histories behind it unchecked.
+        let fails = kept::find(&mut reports, Kind::Violated).is_some_and(|outcome| outcome.known.is_none());
+        Ok(!fails || self.args.keep_going)
+    }
+
+    /// Prints a report at once.
+    fn print(&mut self, report: &HistoryReport) -> Result<(), Failure> {
         self.tally.add(&report.tally);
-        let pieces = self.judge.render(&report);
+        let pieces = self.setting.judge.render(report);
         let text: String = pieces.into_iter().map(|piece| self.joiner.piece(piece)).collect();
         self.progress.aside(|| self.output.print(&text))?;
         // A user who follows the file sees the result now, not at the end of the stream.

@@ -15,6 +15,7 @@ mod advice;
 mod closing;
 mod fields;
 mod suspects;
+mod variety;
 
 pub(crate) use advice::{Question, question, response_rule};
 pub(crate) use fields::{
@@ -33,6 +34,7 @@ use fields::{Class, class, condition_in, is_expiry, is_identifier, no_in};
 use rustc_hash::FxHashMap;
 use std::mem::discriminant;
 use tribunal_history::history::{Datum, Function, HistoryBuilder, OpId, Outcome, Value};
+use variety::Variety;
 
 /// At most this many fields are named in one warning.
 const SHOWN: usize = 8;
@@ -71,6 +73,8 @@ struct Entry {
     /// Set if it may explain a violation.
     suspicion: Option<Suspicion>,
     integers: Integers,
+    /// In a followed history, this stands in for the column.
+    variety: Variety,
 }
 
 /// Which integers a field has had. A 0 is a no only in a field that also has a 1, and no other integer.
@@ -104,6 +108,8 @@ pub(crate) struct Ledger {
     pub(crate) has_statements: bool,
     /// The versions that no header claims. Another field may be a condition on them.
     versions: Column,
+    /// In a followed history: the name and the line of the first field with a new sort of value, since this was cleared.
+    pub(crate) novelty: Option<(Box<str>, u64)>,
 }
 
 impl Ledger {
@@ -133,6 +139,14 @@ impl Ledger {
         }
 
         let value = value();
+        if record.is_followed
+            && self.entries[at].variety.insert(builder.function(op), &value)
+            && value != Datum::Null
+            && !source.options.mapping.tests(name)
+        {
+            self.novelty.get_or_insert_with(|| (name.into(), line));
+        }
+
         let changes = changes_state(builder, op);
         let writes = matches!(builder.function(op), Function::Write | Function::Put);
         let is_version = matches!(class, Class::Version | Class::Condition) && words::is_version(name);
@@ -280,6 +294,7 @@ impl Ledger {
             lines: 0,
             suspicion: None,
             integers: Integers::default(),
+            variety: Variety::default(),
         });
         self.entries.len() - 1
     }
@@ -325,6 +340,19 @@ impl Ledger {
             }
             _ => Ok(()),
         }
+    }
+
+    /// The name of an unused field to which the whole history may give a meaning.
+    pub(crate) fn open_field(&self) -> Option<&str> {
+        let is_open = |entry: &&Entry| {
+            entry.class == Class::Result || entry.is_word || *entry.column.name == *Member::Value.name()
+        };
+        self.entries.iter().filter(|entry| entry.lines > 0).find(is_open).map(|entry| &*entry.column.name)
+    }
+
+    /// The name of a field that may explain a violation.
+    pub(crate) fn suspect_field(&self) -> Option<&str> {
+        self.entries.iter().find(|entry| entry.suspicion().is_some()).map(|entry| &*entry.column.name)
     }
 
     /// On how many lines fields were warned about.

@@ -1,4 +1,4 @@
-//! One history of a stream: the state of its check, and its result.
+//! The online check of one history of a stream.
 
 use super::MonitorArgs;
 use crate::Failure;
@@ -7,17 +7,15 @@ use crate::report::{Answer, Note, Outcome, Size};
 use crate::watchdog::StopHandle;
 use std::collections::VecDeque;
 use std::sync::Arc;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 use tribunal_checker::certificate::{Refutation, Witness};
 use tribunal_checker::engine::Options;
 use tribunal_checker::engine::online::{Online, OnlineError, Standing, Violation};
 use tribunal_checker::history::{History, HistoryBuilder, OpId};
 use tribunal_checker::limits::Stop;
 use tribunal_checker::model::Model;
-use tribunal_formats::FormatError;
-use tribunal_formats::suspects;
+use tribunal_pipeline::Case;
 use tribunal_pipeline::substance::Substance;
-use tribunal_pipeline::{Case, unreadable};
 
 /// A history being checked.
 pub(super) struct Trial {
@@ -25,7 +23,8 @@ pub(super) struct Trial {
     model: Model,
     online: Online,
     handle: Arc<StopHandle>,
-    begin: Instant,
+    pub(super) begin: Instant,
+    timeout: Option<Duration>,
     /// Events and their lines, in runs: (event, line) wherever the line does not grow by one with the event.
     lines: VecDeque<(u64, u64)>,
     events: u64,
@@ -38,15 +37,10 @@ pub(super) struct Trial {
     substance: Substance,
 }
 
-/// The replacement for a result that was found with events in the wrong order.
-pub(super) fn refused(outcome: Outcome, error: &FormatError) -> Outcome {
-    let answer = unreadable(error);
-    Outcome { answer, explanation: None, notes: Vec::new(), ..outcome }
-}
-
 impl Trial {
     /// Begins a history without events.
     pub(super) fn begin(judge: &Judge, args: &MonitorArgs, name: String) -> Result<Self, Failure> {
+        let begin = Instant::now();
         let (limits, handle) = judge.limits();
         let options = Options { spec: judge.pipeline.reader.spec(), settle: 0, limits };
         let online = Online::new(args.model, &options).map_err(|error| Failure::Usage(error.to_string()))?;
@@ -57,7 +51,8 @@ impl Trial {
             model: args.model,
             online,
             handle,
-            begin: Instant::now(),
+            begin,
+            timeout: options.limits.timeout,
             lines,
             events: 0,
             answer: None,
@@ -112,6 +107,11 @@ impl Trial {
         self.answer.is_some()
     }
 
+    /// Whether the time is up, or the watchdog has ended the work. Otherwise `check` may succeed where the online checker gave up.
+    pub(super) fn is_stopped(&self) -> bool {
+        self.handle.stopped().is_some() || self.timeout.is_some_and(|timeout| self.begin.elapsed() >= timeout)
+    }
+
     fn hear(&mut self, said: Result<Standing, OnlineError>) {
         if !matches!(said, Ok(Standing::Fine)) {
             self.answer = Some(said);
@@ -123,44 +123,30 @@ impl Trial {
         self.unknown(stream, Stop::Interrupted)
     }
 
-    /// The result, and the history that shows it.
-    pub(super) fn result(
-        mut self,
-        judge: &Judge,
-        stream: &mut HistoryBuilder,
-        notes: Vec<String>,
-    ) -> (Outcome, Option<Arc<History>>) {
-        let (mut outcome, history) = match self.answer.take().unwrap_or(Ok(Standing::Fine)) {
+    /// The result, without evidence.
+    pub(super) fn result(&self, stream: &mut HistoryBuilder) -> Outcome {
+        match self.answer.as_ref().unwrap_or(&Ok(Standing::Fine)) {
             Ok(Standing::Fine) => {
                 let answer = Answer::Consistent(Witness::Omitted);
                 let outcome = self.outcome(stream);
                 let vacuous = self.substance.is_lacking(outcome.spec, self.model);
-                (Outcome { answer, vacuous, ..outcome }, None)
+                Outcome { answer, vacuous, ..outcome }
             }
-            Ok(Standing::Unknown(stop)) => {
+            &Ok(Standing::Unknown(stop)) => {
                 let stop = self.handle.stopped().filter(|_| stop == Stop::Interrupted).unwrap_or(stop);
-                (self.unknown(stream, stop), None)
+                self.unknown(stream, stop)
             }
-            Ok(Standing::Violated(violation)) => self.violated(judge, stream, violation, &notes),
+            Ok(Standing::Violated(violation)) => self.violated(stream, violation),
             Err(error) => {
                 let text = error.to_string();
                 let message = text.strip_prefix(&format!("line {}: ", self.line)).unwrap_or(&text).to_owned();
                 let answer = Answer::Error { message, line: self.line, column: 0 };
-                (Outcome { answer, ..self.outcome(stream) }, None)
+                Outcome { answer, ..self.outcome(stream) }
             }
-        };
-        outcome.notes.extend(notes.into_iter().map(|note| Note::of_text(&note)));
-        (outcome, history)
+        }
     }
 
-    /// Reports a violation. If the prefix is still stored, a check of it provides the evidence.
-    fn violated(
-        &self,
-        judge: &Judge,
-        stream: &mut HistoryBuilder,
-        violation: Violation,
-        notes: &[String],
-    ) -> (Outcome, Option<Arc<History>>) {
+    fn violated(&self, stream: &HistoryBuilder, violation: &Violation) -> Outcome {
         let none = Answer::Violated(Refutation::Core {
             operations: Vec::new(),
             pending: Vec::new(),
@@ -174,21 +160,25 @@ impl Trial {
             self.line_of(violation.event),
             violation.operation
         )));
-        let Some(prefix) = violation.prefix else { return (outcome, None) };
+        outcome
+    }
+
+    /// Adds the evidence to a violation whose operations are still stored, and returns their history.
+    pub(super) fn add_evidence(&self, judge: &Judge, outcome: &mut Outcome) -> Option<History> {
+        let Some(Ok(Standing::Violated(Violation { prefix: Some(history), .. }))) = &self.answer else {
+            return None;
+        };
         let (name, supervisor) = (&self.name, &judge.supervisor(&self.name, None));
-        let checked = judge.pipeline.check(Case { name, history: &prefix, notes, supervisor }, self.model);
-        if matches!(checked.answer, Answer::Error { .. }) && !suspects(&prefix).is_empty() {
-            return (Outcome { notes: Vec::new(), ..checked }, None);
-        }
+        let mut checked = judge.pipeline.check(Case { name, history, notes: &[], supervisor }, self.model);
         if !matches!(checked.answer, Answer::Violated(_)) {
             // A limit: the violation stands, without evidence.
-            return (outcome, None);
+            return None;
         }
-        // The caller adds the notes of the reader.
-        let mut notes = checked.notes[notes.len()..].to_vec();
-        notes.append(&mut outcome.notes);
-        let (size, elapsed) = (outcome.size, outcome.elapsed);
-        (Outcome { notes, size, elapsed, method: outcome.method, ..checked }, Some(prefix))
+
+        checked.notes.append(&mut outcome.notes);
+        *outcome =
+            Outcome { size: outcome.size, elapsed: outcome.elapsed, method: outcome.method, ..checked };
+        Some(History::clone(history))
     }
 
     fn unknown(&self, stream: &mut HistoryBuilder, stop: Stop) -> Outcome {

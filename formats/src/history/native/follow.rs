@@ -1,5 +1,10 @@
 //! Event lines as they come: a history that is read while it is recorded.
 
+mod transcript;
+mod whole;
+
+pub use transcript::{Reread, Transcript};
+
 use super::line::{Draft, Scratch, no_event};
 use super::row::Field;
 use super::turns::{Held, Turn, Turns};
@@ -10,6 +15,7 @@ use crate::input::{Line, LineEnd};
 use crate::recording::{Recording, Source};
 use rustc_hash::FxHashMap;
 use tribunal_history::history::{Datum, HistoryBuilder, OpId};
+use whole::Whole;
 
 /// What a line was.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -61,6 +67,9 @@ pub struct Follower<'s> {
     waits: bool,
     /// The header, and all lines of a history whose calls go by name; `None` if the caller does not ask for them.
     kept: Option<Vec<Held>>,
+    whole: Whole,
+    /// The transcript of the history that a line has begun.
+    next_transcript: Option<Transcript>,
 }
 
 impl<'s> Follower<'s> {
@@ -84,6 +93,8 @@ impl<'s> Follower<'s> {
             turns: Turns::off(),
             waits: false,
             kept: None,
+            whole: Whole::default(),
+            next_transcript: None,
         };
         follower.settle();
         follower
@@ -141,7 +152,10 @@ impl<'s> Follower<'s> {
         match self.turns.take(bytes, held) {
             Turn::Now => self.take(bytes, whole, (number, offset)),
             Turn::Later => Ok(Followed::Nothing),
-            Turn::Over(index) => Err(self.late(index, number)),
+            Turn::Over(index) => {
+                self.transcribe(bytes, whole, number);
+                Err(self.late(index, number))
+            }
         }
     }
 
@@ -176,6 +190,8 @@ impl<'s> Follower<'s> {
         (number, offset): (u64, u64),
     ) -> Result<Followed, FormatError> {
         self.taken = number;
+        self.transcribe(bytes, whole, number);
+
         let end = if whole { LineEnd::Newline } else { LineEnd::Input };
         let bytes = bytes.strip_suffix(b"\r").unwrap_or(bytes);
         let line = Line { bytes, number, offset, end };
@@ -192,13 +208,22 @@ impl<'s> Follower<'s> {
                 None => Ok(name),
             });
             self.next = Some(next);
+            self.transcribe_for_next(bytes, whole, number);
             return Ok(Followed::History);
         }
+        if self.whole.skims {
+            return Ok(Followed::Nothing);
+        }
+
         let is_operation = row.has(Field::F) && !row.has(Field::Type) && !self.source.options.is_mapped;
         if is_operation || row.has(Field::Log) {
+            self.whole.met_operation = true;
             return Err(no_event(&row));
         }
         let header = row.has(Field::Tribunal);
+        if !header && self.transcript().is_some() && self.needs_all_lines() {
+            return Ok(Followed::Nothing);
+        }
         if let Some(kept) = self.kept.as_mut().filter(|_| header || keeps) {
             kept.push(Held { bytes: bytes.into(), whole, number, offset });
             if !header {
@@ -231,6 +256,7 @@ impl<'s> Follower<'s> {
         self.draft = Draft::followed(self.source, &self.name);
         self.turns = self.turns();
         self.keys = 0;
+        self.begin_transcript();
         self.kept.iter_mut().for_each(Vec::clear);
         self.settle();
         error.map_or(Ok(()), Err)

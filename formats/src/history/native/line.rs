@@ -148,6 +148,11 @@ impl<'s> Draft<'s> {
         &mut self.builder
     }
 
+    /// The fields that were left over so far.
+    pub(super) fn ledger(&mut self) -> &mut Ledger {
+        &mut self.ledger
+    }
+
     /// Adds a remark for the reader of the verdict.
     pub(super) fn note(&mut self, note: String) {
         self.notes.push(note);

@@ -6,6 +6,7 @@ use crate::format::{Format, NilRead};
 use crate::input::Line;
 use crate::recording::Recording;
 use crate::{order, usage};
+use std::sync::atomic::Ordering;
 use tribunal_history::history::{Function, History, HistoryBuilder, OpId, Outcome, Value};
 use tribunal_history::spec::SpecKind;
 
@@ -17,6 +18,9 @@ impl Draft<'_> {
         let is_named = is_retold && self.definition().is_some();
         self.release();
         self.note_idle_options();
+        if let Some(met_events) = &self.source.options.met_events {
+            met_events.store(self.has_events(), Ordering::Relaxed);
+        }
         if let Err(error) =
             self.ledger.close(&self.source, self.header.is_some()).and_then(|()| self.has_room())
         {

@@ -1,0 +1,96 @@
+//! When the lines of a history are forgotten, and which verdicts hold without them.
+
+use super::claim::{is_read_alike, only_history};
+use crate::report::{Answer, Outcome};
+use tribunal_checker::history::{Function, History};
+use tribunal_checker::limits::Stop;
+use tribunal_checker::model::Model;
+use tribunal_formats::{Follower, Reread, Tried, doubts, suspects};
+use tribunal_pipeline::read::Reader;
+
+/// This many bytes of each history are always kept.
+pub(super) const KEPT: usize = 4 << 20;
+
+/// This many are kept if an unused field may matter.
+const KEPT_IN_DOUBT: usize = 64 << 20;
+
+/// The unused fields that a verdict may depend on, as the lines showed when they were last reviewed.
+#[derive(Default)]
+pub(super) struct Bound {
+    against_pass: Option<String>,
+    against_violation: Option<String>,
+}
+
+impl Bound {
+    /// The size of the lines at which they are reviewed next.
+    pub(super) fn size(&self) -> usize {
+        if self.against_violation.is_some() { KEPT_IN_DOUBT } else { KEPT }
+    }
+
+    /// Returns whether the online checker may go on, because it reads the lines as `check` does. Forgets them if it can.
+    pub(super) fn review(
+        &mut self,
+        follower: &mut Follower<'_>,
+        read: &Reread,
+        reader: &Reader,
+        model: Model,
+    ) -> bool {
+        // Only whole histories get these options, and they may matter to later lines alone.
+        if reader.initial_of.is_some() || reader.is_excerpt {
+            return false;
+        }
+        let Some(history) = only_history(read, reader) else { return false };
+        if history.is_empty() || !is_read_alike(follower.stream().clone(), &history) {
+            return false;
+        }
+        // Whether transfers are those of a bank is a question that any later balance may raise.
+        if history.has(Function::Transfer) && !matches!(model, Model::Isolation(_)) {
+            return false;
+        }
+
+        *self = Self::of(&history, model, follower.open_field());
+        if follower.transcript().is_some_and(|transcript| transcript.size() > self.size()) {
+            follower.forget();
+        }
+        true
+    }
+
+    fn of(history: &History, model: Model, open_field: Option<String>) -> Self {
+        let mut tried = vec![Tried::Always];
+        if matches!(model.on(history), Model::Isolation(_)) {
+            tried.extend([Tried::ForIsolation, Tried::ForIsolationOnly]);
+        }
+        let against_pass = doubtful_field(history, &tried).or(open_field);
+
+        tried.extend([Tried::ForIsolation, Tried::ForViolation]);
+        let suspect = suspects(history)
+            .first()
+            .map(|suspect| format!("a field on line {}", history.line(suspect.operations[0])));
+        let against_violation = against_pass.clone().or_else(|| doubtful_field(history, &tried)).or(suspect);
+        Self { against_pass, against_violation }
+    }
+
+    /// The answer that replaces a verdict, if only the forgotten lines could confirm it.
+    pub(super) fn objection(&self, follower: &mut Follower<'_>, outcome: &Outcome) -> Option<Answer> {
+        let what = match outcome.answer {
+            Answer::Consistent(_) => self.against_pass.clone().or_else(|| follower.novelty(false)),
+            Answer::Violated(_) => self.against_violation.clone().or_else(|| follower.novelty(true)),
+            _ => None,
+        }?;
+
+        let progress = format!(
+            "{} up to line {}, but that may depend on what {what} means, and the earlier lines are no longer kept; \
+             explain or ignore it in a mapping (--mapping), or run check on the whole file",
+            outcome.answer.kind().word(),
+            follower.line_number(),
+        );
+        Some(Answer::Unknown { reason: Stop::Forgotten.reason(), progress })
+    }
+}
+
+fn doubtful_field(history: &History, tried: &[Tried]) -> Option<String> {
+    let doubt = doubts(history)
+        .iter()
+        .find(|doubt| doubt.readings.iter().any(|reading| tried.contains(&reading.tried)))?;
+    Some(format!("the field {:?}", doubt.name))
+}

@@ -1,0 +1,121 @@
+//! What a follower knows about its history as a whole: its lines, or after these are forgotten, signs that they would be needed.
+
+use super::{Draft, Follower, Transcript};
+use crate::recording::Heed;
+use crate::usage::{could_tell_more, may_spell_nothing};
+use std::sync::atomic::{AtomicBool, Ordering};
+
+/// The state for one history.
+#[derive(Default, Debug)]
+pub(super) struct Whole {
+    pub(super) transcript: Option<Transcript>,
+    /// Lines are put in order and transcribed, but not interpreted.
+    pub(super) skims: bool,
+    /// A line looked like a whole operation or a replica's log.
+    pub(super) met_operation: bool,
+    /// The signs that the forgotten lines showed. The caller has found them harmless.
+    had_odd_words: bool,
+    had_odd_results: bool,
+}
+
+impl Whole {
+    pub(super) fn of(transcript: Option<Transcript>) -> Self {
+        Self { transcript, ..Self::default() }
+    }
+}
+
+impl<'s> Follower<'s> {
+    /// Keeps a transcript of each history. The flag is scratch space.
+    #[must_use]
+    pub fn transcribing(mut self, flag: &'s AtomicBool) -> Self {
+        flag.store(false, Ordering::Relaxed);
+        self.source.words = Heed::First(flag);
+        self.draft = Draft::followed(self.source, "");
+        self.whole = Whole::of(Some(Transcript::default()));
+        self.settle();
+        self
+    }
+
+    /// All lines of this history whose turn has come, unless they were forgotten.
+    #[must_use]
+    pub fn transcript(&self) -> Option<&Transcript> {
+        self.whole.transcript.as_ref()
+    }
+
+    /// Only transcribes the rest of this history.
+    pub fn skim(&mut self) {
+        self.whole.skims = true;
+    }
+
+    /// Whether the data type is one whose lines can only be read together.
+    #[must_use]
+    pub fn needs_all_lines(&self) -> bool {
+        self.draft.is_custom()
+    }
+
+    /// Whether a line was refused because it is no event.
+    #[must_use]
+    pub fn met_operation(&self) -> bool {
+        self.whole.met_operation
+    }
+
+    /// Describes a result or another field that was left out, but that later lines may give a meaning.
+    pub fn open_field(&mut self) -> Option<String> {
+        let name = self.draft.ledger().open_field()?.to_owned();
+        (!self.stream().is_of_run()).then(|| format!("the field {name:?}"))
+    }
+
+    /// Drops the transcript of this history. What its lines had is no [novelty](Self::novelty) from now on.
+    pub fn forget(&mut self) {
+        self.whole.transcript = None;
+        self.whole.had_odd_words = self.has_odd_words();
+        self.whole.had_odd_results = self.has_odd_results();
+        self.draft.ledger().novelty = None;
+    }
+
+    /// Describes something that came after [`forget`](Self::forget), and whose meaning only all lines together could show.
+    pub fn novelty(&mut self, is_violated: bool) -> Option<String> {
+        let ledger = self.draft.ledger();
+        if let Some((name, line)) = &ledger.novelty {
+            return Some(format!("the field {name:?} on line {line}"));
+        }
+        if let Some(name) = ledger.suspect_field().filter(|_| is_violated) {
+            return Some(format!("the field {name:?}"));
+        }
+
+        let is_new = !self.whole.had_odd_words && self.has_odd_words()
+            || is_violated && !self.whole.had_odd_results && self.has_odd_results();
+        (is_new && !self.stream().is_of_run()).then(|| "a result of a new form".into())
+    }
+
+    pub(super) fn transcribe(&mut self, bytes: &[u8], whole: bool, number: u64) {
+        if let Some(transcript) = &mut self.whole.transcript {
+            transcript.push(bytes, whole, number);
+        }
+    }
+
+    /// Moves the last line, which names a history, to the transcript of that history.
+    pub(super) fn transcribe_for_next(&mut self, bytes: &[u8], whole: bool, number: u64) {
+        self.whole.transcript.iter_mut().for_each(Transcript::pop);
+        if matches!(self.source.words, Heed::First(_)) {
+            self.next_transcript.insert(Transcript::default()).push(bytes, whole, number);
+        }
+    }
+
+    pub(super) fn begin_transcript(&mut self) {
+        self.whole = Whole::of(self.next_transcript.take());
+        if let Heed::First(flag) = self.source.words {
+            flag.store(false, Ordering::Relaxed);
+        }
+    }
+
+    fn has_odd_words(&self) -> bool {
+        matches!(self.source.words, Heed::First(flag) if flag.load(Ordering::Relaxed))
+    }
+
+    fn has_odd_results(&mut self) -> bool {
+        let (header, builder) = self.draft.header_mut();
+        let history = self.source.finish(builder.clone());
+        history.is_ok() && could_tell_more(&history) || header.is_none() && may_spell_nothing(&history)
+    }
+}

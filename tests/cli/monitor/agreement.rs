@@ -1,0 +1,154 @@
+//! `monitor` ends as `check` does, or says that it has forgotten too much.
+
+use super::*;
+use crate::support::run_in;
+
+/// An invocation with some fields, and its response with more.
+fn call(f: &str, fields: &str, result: &str) -> String {
+    let common = format!(r#""process":0,"f":"{f}","key":"cart"{fields}"#);
+    format!("{{\"type\":\"invoke\",{common}}}\n{{\"type\":\"ok\",{common}{result}}}\n")
+}
+
+fn write(value: u32, fields: &str) -> String {
+    call("write", &format!(r#","value":{value}{fields}"#), "")
+}
+
+fn read(value: u32, fields: &str) -> String {
+    call("read", fields, &format!(r#","value":{value}"#))
+}
+
+fn plain() -> String {
+    write(5, "") + &read(5, "")
+}
+
+/// Violated, unless each aisle has a register of its own.
+fn aisles() -> String {
+    let (east, west) = (r#","aisle":"east""#, r#","aisle":"west""#);
+    [write(7, east), write(8, west), read(7, east), read(8, west)].concat()
+}
+
+/// A delete that says that it found a value.
+fn delete() -> String {
+    call("del", "", r#","result":1"#)
+}
+
+fn refused_write() -> String {
+    call("write", r#","value":6"#, r#","worked":false"#) + &read(5, "")
+}
+
+/// These lines, repeated and padded until they are more than is always kept.
+fn long(lines: &str) -> String {
+    let padded = lines.replace('\n', &(" ".repeat(8 << 10) + "\n"));
+    padded.repeat((4 << 20) / padded.len() + 2)
+}
+
+/// The exit code of a command, and the parts of its results that both commands share.
+fn ending(command: &[&str], args: &[&str], text: &str) -> (i32, Vec<[Value; 5]>) {
+    let folder = folder(&[("a.jsonl", text)]);
+    let ran = run_in(folder.path(), &[command, args, &["--format", "jsonl", "a.jsonl"]].concat());
+
+    let results = objects(&ran.out).into_iter().map(|mut result| {
+        let notes = result["notes"].as_array().into_iter().flatten();
+        result["notes"] = notes.filter(|note| !note.to_string().contains("proves it")).cloned().collect();
+        ["history", "verdict", "error", "problems", "notes"].map(|field| result[field].clone())
+    });
+    (ran.code, results.collect())
+}
+
+/// The exit code of both commands.
+#[track_caller]
+pub(super) fn agreed(args: &[&str], text: &str) -> i32 {
+    let checked = ending(&["check"], args, text);
+    assert_eq!(ending(&["monitor", "--keep-going"], args, text), checked, "{args:?}");
+    checked.0
+}
+
+#[test]
+fn short_histories_end_as_in_check() {
+    let mut all = String::new();
+    let cases = [
+        (plain(), 0),
+        (String::new(), 4),
+        (aisles(), 2),
+        (
+            call("incr", "", r#","result":1"#)
+                + &call("incr", "", r#","result":2"#)
+                + &call("get", "", r#","value":"2""#),
+            0,
+        ),
+        (plain() + &delete() + &delete(), 1),
+        (plain() + &refused_write(), 2),
+        (call("read", "", r#","value":"(nil)""#) + &plain(), 0),
+    ];
+    for (number, (text, code)) in cases.iter().enumerate() {
+        assert_eq!(agreed(&[], text), *code, "{text}");
+        all += &format!("{{\"history\":\"h{number}\"}}\n{text}");
+    }
+
+    for args in [&[][..], &["--strict"], &["-m", "sequential"], &["-m", "causal"]] {
+        agreed(args, &all);
+    }
+}
+
+#[test]
+fn the_conclusion_of_a_run_counts() {
+    let header = r#"{"tribunal":1,"run":{"seed":1}}"#;
+    let conclusion = r#"{"event":"annotation","problem":"vacuous","text":"no fault took effect"}"#;
+    assert_eq!(agreed(&[], &format!("{header}\n{}{conclusion}\n", plain())), 4);
+    assert_eq!(result(&[], &format!("{header}\n{}{conclusion}\n", long(&plain()))).0, 4);
+}
+
+#[test]
+fn a_long_plain_stream_keeps_its_verdict() {
+    let build = r#","build":"nightly""#;
+    let begin = long(&(write(5, build) + &read(5, build)));
+    for (value, code) in [(5, 0), (6, 1)] {
+        let (found, result) = result(&[], &(begin.clone() + &read(value, build)));
+        assert_eq!((found, &result["method"]), (code, &"online".into()), "{result}");
+    }
+}
+
+#[test]
+fn a_doubt_beyond_the_bound_is_unknown() {
+    for end in [
+        aisles(),
+        delete().repeat(2),
+        refused_write(),
+        delete().replace(r#","result":1"#, "") + &call("read", "", r#","value":"(nil)""#),
+    ] {
+        let (code, result) = result(&[], &(long(&plain()) + &end));
+        assert_eq!((code, &result["reason"]), (3, &"forgotten".into()), "{end}{result}");
+    }
+}
+
+#[test]
+fn a_mapping_settles_a_doubt_beyond_the_bound() {
+    let text = long(&plain()) + &aisles();
+    let folder = folder(&[("a.jsonl", &text), ("own.toml", "[read]\nignore = [\"aisle\"]")]);
+    assert_eq!(run_in(folder.path(), &["monitor", "--mapping", "own.toml", "a.jsonl"]).code, 1);
+}
+
+#[test]
+fn lines_that_check_reads_otherwise_are_kept_beyond_the_bound() {
+    assert_eq!(agreed(&[], &(call("read", "", r#","value":"(nil)""#) + &long(&plain()))), 0);
+}
+
+#[test]
+fn lines_with_an_unused_result_are_kept_beyond_the_bound() {
+    assert_eq!(agreed(&[], &(long(&(plain() + &delete())) + &delete())), 1);
+}
+
+#[test]
+fn a_violation_behind_a_false_alarm_is_told_while_the_writer_goes_on() {
+    let (mut child, mut out) = running(&["--idle", "60s"]);
+    let text = call("read", "", r#","value":"(nil)""#) + &plain() + &read(6, "");
+    let timed =
+        text.lines().zip(100..).map(|(line, time)| line.replace('}', &format!(",\"time\":{time}}}\n")));
+    let mut input = child.stdin.take().expect("a pipe");
+    input.write_all(String::from_iter(timed).as_bytes()).expect("it reads");
+
+    let mut told = String::new();
+    out.read_line(&mut told).expect("a result");
+    assert!(told.contains("line 8 proves it") && told.contains("in the order in which they came"), "{told}");
+    assert_eq!(child.wait().expect("it ends").code(), Some(1));
+}
