@@ -37,7 +37,7 @@ use tribunal_checker::history::OpId;
 use tribunal_checker::limits::Stop;
 use tribunal_checker::model::Model;
 use tribunal_formats::{EventOrder, Followed, Follower, FormatError, Transcript};
-use tribunal_pipeline::{HistoryReport, Pipeline, Question, Rule, conclusion, unreadable};
+use tribunal_pipeline::{HistoryReport, Pipeline, Question, conclusion, unreadable};
 
 /// How often we look at signals and limits while we wait.
 const TICK: Duration = Duration::from_millis(50);
@@ -120,12 +120,7 @@ pub(super) fn run(args: &MonitorArgs, console: &mut Console<'_>) -> Result<Exit,
     let pipeline = Pipeline {
         reader: args.read.reader(),
         require_ops: args.require_ops,
-        // A stream is checked against one model.
-        rules: console
-            .rules
-            .drain(..)
-            .map(|rule| Rule { models: Vec::new(), adds_violated: false, ..rule })
-            .collect(),
+        rules: std::mem::take(&mut console.rules),
         ..Pipeline::new(Question::of_models(&[args.model]))
     };
     let judge = Judge::new(pipeline, args.limits.timeout, Arc::clone(&watchdog), vec![renderer], None);
@@ -448,9 +443,8 @@ impl<'a> Monitor<'a, '_> {
         }
         outcome.notes.extend(self.follower.notes().iter().map(|note| Note::of_text(note)));
 
-        let run_problems = self.follower.stream().lend(conclusion::read);
-        let pipeline = Pipeline { run_problems, ..judge.pipeline.clone() };
-        self.tell(vec![pipeline.conclude(vec![outcome], history)])
+        let recorded = self.follower.stream().lend(conclusion::read);
+        self.tell(vec![judge.pipeline.conclude_with(vec![outcome], history, recorded)])
     }
 
     /// Ends a complete history. Returns false to stop.

@@ -93,6 +93,19 @@ fn a_profile_ends_as_the_check_of_each_required_model_does() {
     }
 }
 
+#[test]
+fn the_monitor_stops_at_a_violation_whatever_damage_follows() {
+    for twist in [Twist::StaleRead, Twist::DeletedTwice] {
+        let text = generate(twist, &mut Rng::with_seed(1));
+        let folder = folder(&[("h", &text), ("damaged", &format!("{text}{{oops\n{text}"))]);
+        assert_eq!(run_in(folder.path(), &["check", "h"]).code, 1, "{text}");
+
+        let ran = run_in(folder.path(), &["monitor", "damaged"]);
+        let proof = format!("note: line {}", text.lines().count());
+        assert!(ran.code == 1 && ran.out.contains(&proof), "{}", ran.out);
+    }
+}
+
 /// The exit codes that are right for linearizable, by how the history was made.
 fn codes_of(twist: Twist) -> &'static [i32] {
     match twist {

@@ -186,19 +186,39 @@ impl<'a> Kept<'a> {
         read: &Reread,
         known: Option<(Outcome, usize)>,
     ) -> Vec<HistoryReport> {
+        let intact = self.violated_before_damage(transcript, read, known.as_ref().map(|known| &known.0));
+        let (read, count) =
+            intact.as_ref().map_or((read, transcript.count()), |(read, count)| (read, *count));
+
         let mut reports = match &known {
             Some((known, lines)) => self.confirm(transcript, read, known, *lines),
             None => self.through_pipeline(read, &self.setting.judge.supervisor(&self.name, None)),
         };
 
         if let Some(violated) = find(&mut reports, Kind::Violated).filter(|_| known.is_none()) {
-            let line = self.bisect(transcript, read);
+            let line = self.bisect(transcript, read, count);
             violated.notes.extend(line.map(|line| Note::Info(format!("line {line} proves it"))));
         }
         for outcome in reports.iter_mut().flat_map(|report| &mut report.outcomes) {
             outcome.elapsed = self.begin.elapsed();
         }
         reports
+    }
+
+    /// The lines before a malformed one and their number, if they prove a violation. The monitor stops there, so its result must
+    /// not depend on how soon the malformed line came.
+    fn violated_before_damage(
+        &mut self,
+        transcript: &Transcript,
+        read: &Reread,
+        known: Option<&Outcome>,
+    ) -> Option<(Reread, usize)> {
+        let damaged = format_error(read).filter(|error| is_malformed(error))?.line;
+        let count = (0..transcript.count()).find(|count| transcript.line_number(count + 1) == damaged)?;
+        let intact = self.setting.read(transcript, count);
+
+        let verdict = known.map_or_else(|| self.probe(&intact, count), |known| Ok(known.answer.kind()));
+        (verdict == Ok(Kind::Violated)).then_some((intact, count))
     }
 
     /// The reports where the verdict on the first `lines` lines is `known`.
@@ -241,12 +261,12 @@ impl<'a> Kept<'a> {
         }
     }
 
-    /// The number of the first line with which the violated history in `read` is violated.
-    fn bisect(&mut self, transcript: &Transcript, read: &Reread) -> Option<u64> {
+    /// The number of the first line with which the violated history in `read`, of `count` lines, is violated.
+    fn bisect(&mut self, transcript: &Transcript, read: &Reread, count: usize) -> Option<u64> {
         self.monotone(read)?;
 
-        let (mut fine, mut violated) = (self.fine, transcript.count());
-        while violated - fine > 1 {
+        let (mut fine, mut violated) = (self.fine, count);
+        while violated > fine + 1 {
             let middle = fine.midpoint(violated);
             match self.probe(&self.setting.read(transcript, middle), middle) {
                 Ok(Kind::Violated) => violated = middle,
