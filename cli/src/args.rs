@@ -1,6 +1,8 @@
 //! The options that several subcommands share.
 
 mod mapping;
+#[cfg(feature = "check")]
+pub(crate) mod settings;
 
 use super::data_type::{DataType, DataTypeParser, Listed, ListedParser};
 use super::units;

@@ -21,6 +21,9 @@ mod shard;
 mod units;
 mod watchdog;
 
+#[cfg(feature = "check")]
+#[doc(hidden)]
+pub use args::settings::Settings;
 pub use console::Terminal;
 pub use host::Host;
 pub use process::{Allocator, main};
@@ -103,14 +106,7 @@ pub fn run<A: Into<OsString> + Clone>(
     stdout: &mut dyn Terminal,
     stderr: &mut dyn Terminal,
 ) -> i32 {
-    let mut console = Console {
-        stdin: Some(Box::new(stdin)),
-        host: None,
-        meter: Default::default(),
-        rules: Vec::new(),
-        stdout,
-        stderr,
-    };
+    let mut console = console(None, stdin, stdout, stderr);
     let args = args.into_iter().map(Into::into).collect();
     let result = config::with_config(args, Cli::command).and_then(|(args, rules)| {
         console.rules = rules;
@@ -142,16 +138,25 @@ impl Host {
         stdout: &mut dyn Terminal,
         stderr: &mut dyn Terminal,
     ) -> i32 {
-        let mut console = Console {
-            stdin: Some(Box::new(stdin)),
-            host: Some(self),
-            meter: Default::default(),
-            rules: Vec::new(),
-            stdout,
-            stderr,
-        };
+        let mut console = console(Some(self), stdin, stdout, stderr);
         let result = execute(Cli::try_parse_from(args), &mut console);
         conclude(result, &mut console)
+    }
+}
+
+fn console<'a>(
+    host: Option<Host>,
+    stdin: impl Read + Send + 'static,
+    stdout: &'a mut dyn Terminal,
+    stderr: &'a mut dyn Terminal,
+) -> Console<'a> {
+    Console {
+        stdin: Some(Box::new(stdin)),
+        host,
+        meter: Default::default(),
+        rules: Vec::new(),
+        stdout,
+        stderr,
     }
 }
 

@@ -1,6 +1,6 @@
 //! Histories between reading and checking.
 
-use crate::options::{Reading, options};
+use crate::settings::Settings;
 use crate::stream::{Stream, Table};
 use crate::supervised;
 use arrow_array::{ArrayRef, Int64Array, RecordBatch, StringArray};
@@ -97,10 +97,10 @@ pub(crate) fn parse(
     py: Python<'_>,
     data: PyBackedBytes,
     name: String,
-    reading: Reading,
+    settings: &Settings,
 ) -> PyResult<Histories> {
     crate::files::install();
-    let options = options(reading)?;
+    let options = settings.0.read_options();
     let interrupt = Arc::new(AtomicBool::new(false));
     let lines = Arc::<tribunal::formats::Lines>::default();
     lines.keep(&data);
@@ -117,9 +117,9 @@ pub(crate) fn read_table(
     table: &Bound<'_, PyAny>,
     name: String,
     by: Option<Vec<String>>,
-    reading: Reading,
+    settings: &Settings,
 ) -> PyResult<Histories> {
-    let options = options(reading)?;
+    let options = settings.0.read_options();
     let interrupt = Arc::new(AtomicBool::new(false));
     let stream = Stream::open(table, Arc::clone(&interrupt))?;
     let work = move || match by {

@@ -1,10 +1,11 @@
 //! The Python package's part in Rust: the program, the histories that the interpreter holds, and Arrow between the two.
 //!
-//! The interface is thin: arguments as on the command line, results as JSON. `python/tribunal` makes both easy to use.
+//! The interface is thin: verdicts come from [`check`] as JSON, and other commands take arguments as on the command line.
+//! `python/tribunal` makes both easy to use.
 
 mod files;
 mod histories;
-mod options;
+mod settings;
 mod stream;
 mod supervised;
 
@@ -12,8 +13,10 @@ use histories::Histories;
 use pyo3::exceptions::PyOSError;
 use pyo3::prelude::*;
 use pyo3::types::PyBytes;
+use settings::Settings;
 use std::ffi::OsString;
 use std::io;
+use std::path::PathBuf;
 use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, Mutex};
 use tribunal::Model;
@@ -29,7 +32,7 @@ mod _native {
     #[pymodule_export]
     use super::stream::Table;
     #[pymodule_export]
-    use super::{call, has_parts, is_local, main, members, returns_value};
+    use super::{Settings, call, check, has_parts, is_local, main, members, returns_value};
 }
 
 /// Runs the program `tribunal`, and returns its exit code.
@@ -70,10 +73,28 @@ fn is_local(model: &str) -> Option<bool> {
     })
 }
 
-/// Runs a command on histories that the interpreter holds, or on the files that the arguments name. Returns its exit code, its
-/// standard output and its standard error.
-///
-/// Other threads go on meanwhile, and an interrupt ends the work.
+/// An exit code, standard output and standard error.
+type Output<'py> = (i32, Bound<'py, PyBytes>, String);
+
+/// Checks files and folders by some `models`, or without them by all. The path `-` stands for `histories`.
+#[pyfunction]
+fn check<'py>(
+    py: Python<'py>,
+    paths: Vec<PathBuf>,
+    histories: Option<&Bound<'py, Histories>>,
+    settings: &Settings,
+    models: Option<String>,
+    require: Option<String>,
+    progress: Option<&Bound<'py, PyAny>>,
+) -> PyResult<Output<'py>> {
+    let question = settings::question(py, models.as_deref(), require.as_deref())?;
+    let settings = settings.0.clone();
+    hosted(py, histories, progress, |host, stdout, stderr| {
+        host.check(paths, question, settings, stdout, stderr)
+    })
+}
+
+/// Runs a command on histories that the interpreter holds, or on the files that the arguments name.
 #[pyfunction]
 #[pyo3(signature = (args, histories = None, data = None, progress = None))]
 fn call<'py>(
@@ -82,7 +103,18 @@ fn call<'py>(
     histories: Option<&Bound<'py, Histories>>,
     data: Option<Vec<u8>>,
     progress: Option<&Bound<'py, PyAny>>,
-) -> PyResult<(i32, Bound<'py, PyBytes>, String)> {
+) -> PyResult<Output<'py>> {
+    let input = io::Cursor::new(data.unwrap_or_default());
+    hosted(py, histories, progress, |host, stdout, stderr| host.run(args, input, stdout, stderr))
+}
+
+/// Runs a command with the interpreter as its host. Other threads go on meanwhile, and an interrupt ends the work.
+fn hosted<'py>(
+    py: Python<'py>,
+    histories: Option<&Bound<'py, Histories>>,
+    progress: Option<&Bound<'py, PyAny>>,
+    command: impl FnOnce(Host, &mut Vec<u8>, &mut Vec<u8>) -> i32 + Send + 'static,
+) -> PyResult<Output<'py>> {
     files::install();
     let interrupt = Arc::new(AtomicBool::new(false));
     let mut host = Host::new(histories.map_or_else(Vec::new, |histories| histories.get().take()));
@@ -96,8 +128,7 @@ fn call<'py>(
     };
     let work = move || {
         let (mut stdout, mut stderr) = (Vec::new(), Vec::new());
-        let input = io::Cursor::new(data.unwrap_or_default());
-        let code = host.run(args, input, &mut stdout, &mut stderr);
+        let code = command(host, &mut stdout, &mut stderr);
         (code, stdout, stderr)
     };
     let (code, stdout, stderr) = supervised::watched(py, &interrupt, &mut look, work)?;

@@ -2,6 +2,8 @@
 
 mod checkpoint;
 mod given;
+#[cfg(feature = "check")]
+mod hosted;
 mod judge;
 mod judged;
 mod pace;

@@ -10,7 +10,8 @@ from tribunal import _native
 from tribunal._errors import UsageError
 from tribunal._frames import Frame, is_table
 from tribunal._inputs import Input, Source
-from tribunal._judge import Options, call, results_of
+from tribunal._judge import Question
+from tribunal._options import Options
 from tribunal._results import Result
 
 #: The text columns of the result.
@@ -38,16 +39,15 @@ def judge_groups(
     if not is_table(table):
         raise UsageError("judge_groups takes a table; check_all takes histories of every kind")
     apart = [by] if isinstance(by, str) else list(by or ())
-    settled = Options.of(table, options)
+    settled = Options(table, options)
     frame = Frame.of(table, settled.reading, apart)
     obstacle = frame.obstacle()
     if obstacle is not None:
         raise UsageError(f"{obstacle}; or use check_all, which takes the table as it is")
-    histories = _native.read_table(frame.arrow(), "table", apart, settled.reading)
-    source = Input("-", histories)
-    args = ["check", "--format=whole", f"--model={model}", *settled.args, "-"]
+    histories = _native.read_table(frame.arrow(), "table", apart, settled.settings)
     # Without a history, the program would check standard input.
-    rows = [_row(result) for result in results_of(call(args, source)[1])] if len(histories) else []
+    results = Question(f"{model}").ask(settled, Input("-", histories)) if len(histories) else []
+    rows = [_row(result) for result in results]
     made = histories.table(
         [(name, [row[name] for row in rows]) for name in TEXTS],
         [(name, [row[name] for row in rows]) for name in NUMBERS],

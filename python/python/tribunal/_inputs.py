@@ -12,6 +12,7 @@ from tribunal._cells import Columns
 from tribunal._errors import UsageError
 from tribunal._frames import Frame, is_table
 from tribunal._history import History, encode
+from tribunal._options import Options
 from tribunal._recorder import Recorder
 
 #: A path; bytes, or a text of several lines, in any format; operations as dicts; a recorder; a data frame, or anything else that
@@ -83,7 +84,7 @@ def _is_columns(source: Mapping[Any, Any]) -> bool:
     return not all(isinstance(cell, Mapping) for cell in cells)
 
 
-def prepare(source: Source, reading: Mapping[str, Any], name: str = "history") -> Input:
+def prepare(source: Source, options: Options, name: str = "history") -> Input:
     """Read an input that is in memory, and leave files to the program."""
     if is_path(source):
         path = os.fspath(source)
@@ -91,31 +92,31 @@ def prepare(source: Source, reading: Mapping[str, Any], name: str = "history") -
             raise FileNotFoundError(errno.ENOENT, os.strerror(errno.ENOENT), path)
         # A path that looks like an option, or like standard input, is still a file here.
         return Input(os.path.join(os.curdir, path) if path.startswith("-") else path)
+    reading = options.reading
     if not is_table(source):
-        return _parse(as_bytes(source, reading), name, reading)
+        return _parse(as_bytes(source, reading), name, options)
     frame = Frame.of(source, reading)
     # A table of Arrow is one history, and a mapping with several data types makes several.
     if frame.obstacle() is None and not _native.has_parts(reading.get("mapping", "")):
-        return Input("-", _native.read_table(frame.arrow(), name, None, dict(reading)))
-    return _parse(_cells.to_jsonl(frame.columns(), reading), name, reading)
+        return Input("-", _native.read_table(frame.arrow(), name, None, options.settings))
+    return _parse(_cells.to_jsonl(frame.columns(), reading), name, options)
 
 
-def prepare_groups(
-    source: Source, reading: Mapping[str, Any], name: str, by: Sequence[str]
-) -> Iterator[Input]:
+def prepare_groups(source: Source, options: Options, name: str, by: Sequence[str]) -> Iterator[Input]:
     """Read the histories that the columns ``by`` tell apart."""
     if not is_table(source):
         raise UsageError("by names columns of a table, and this is none: read it into a data frame first")
+    reading = options.reading
     frame = Frame.of(source, reading, by)
     if frame.obstacle() is None:
-        yield Input("-", _native.read_table(frame.arrow(), name, list(by), dict(reading)))
+        yield Input("-", _native.read_table(frame.arrow(), name, list(by), options.settings))
         return
     for title, rows in _cells.split(frame.columns(), by, name, reading):
-        yield _parse(_cells.to_jsonl(rows, reading), title, reading)
+        yield _parse(_cells.to_jsonl(rows, reading), title, options)
 
 
-def _parse(data: bytes, name: str, reading: Mapping[str, Any]) -> Input:
-    return Input("-", _native.parse(data, name, dict(reading)))
+def _parse(data: bytes, name: str, options: Options) -> Input:
+    return Input("-", _native.parse(data, name, options.settings))
 
 
 def as_bytes(source: Source, reading: Mapping[str, Any]) -> bytes:

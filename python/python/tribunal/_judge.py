@@ -10,82 +10,26 @@ from typing import Any, NamedTuple, Optional, Union
 
 from tribunal import _native, _progress
 from tribunal._errors import HistoryError, UsageError
-from tribunal._frames import is_table
 from tribunal._history import History, Path, decode_lines
 from tribunal._inputs import Input, Source, as_bytes, is_path, prepare, prepare_groups, reusable, several
-from tribunal._mapping import MappingSource, as_toml
+from tribunal._mapping import MappingSource
+from tribunal._options import UNSET, Options, arguments, as_text, by_long_name
 from tribunal._results import Certified, Profile, Profiles, Quorum, Result, Results, Shrunk
 
 
-class _Unset:
-    def __repr__(self) -> str:
-        return "…"
+class Question(NamedTuple):
+    """The models to check, separated by commas. Without them it is a profile, which may require some."""
 
+    models: Optional[str] = None
+    require: Optional[str] = None
 
-#: Marks an argument that was not given, because ``None`` is a value.
-UNSET: Any = _Unset()
-
-
-class Options(NamedTuple):
-    """The options for reading and checking, in the form of the command line."""
-
-    reading: dict[str, Any]
-    args: list[str]
-
-    @classmethod
-    def of(cls, source: Source, options: Mapping[str, Any]) -> Options:
-        """Sort the options of a call."""
-        options = dict(options)
-        initial = options.pop("initial", UNSET)
-        keyed = options.pop("keyed", None)
-        if keyed is not None:
-            options["keyed"] = "yes" if keyed else "no"
-        mapping = options.pop("mapping", None)
-        if mapping is not None:
-            options["mapping_text"] = as_toml(mapping)
-        args = arguments({**options, "input_format": options.get("format"), "format": None})
-        if initial is not UNSET:
-            args.append(f"--initial={_value(initial, is_table(source))}")
-        reading = {name: options.get(name) for name in ("format", "keyed", "nil_read", "order", "spec")}
-        if str(reading["spec"]).endswith(".rhai"):
-            # If a file defines the type, the readers must know that it is not a built-in one.
-            reading["spec"] = "custom"
-        reading["mapping"] = options.get("mapping_text")
-        # A string that is an initial value is no word for nothing.
-        for name in ("initial", "initial_of"):
-            option = f"--{name.replace('_', '-')}="
-            reading[name] = next((arg[len(option) :] for arg in args if arg.startswith(option)), None)
-        reading["strict"] = "yes" if options.get("strict") else None
-        if options.get("threads") is not None:
-            reading["threads"] = str(options["threads"])
-        return cls({name: value for name, value in reading.items() if value is not None}, args)
-
-
-def arguments(options: Mapping[str, Any]) -> list[str]:
-    """Write options in the form of the command line."""
-    args = []
-    for name, value in options.items():
-        option = f"--{name.replace('_', '-')}"
-        if value is None or value is False:
-            continue
-        if value is True:
-            args.append(option)
-        elif isinstance(value, (str, os.PathLike)) or not isinstance(value, Iterable):
-            args.append(f"{option}={os.fspath(value) if isinstance(value, os.PathLike) else value}")
-        elif isinstance(value, Mapping):
-            args.append(f"{option}={','.join(f'{key}={member}' for key, member in value.items())}")
-        else:
-            args.append(f"{option}={','.join(map(str, value))}")
-    return args
-
-
-def _value(value: Any, in_table: bool) -> str:
-    """Write a value as JSON. For a table, write it as a cell: a text may be a number, and a whole float is an integer."""
-    if in_table and isinstance(value, str):
-        return value
-    if in_table and isinstance(value, float) and value.is_integer():
-        value = int(value)
-    return json.dumps(value)
+    def ask(self, options: Options, *inputs: Input) -> list[Result]:
+        """Send some paths, or one input in memory, through the pipeline."""
+        paths, histories = [one.argument for one in inputs], inputs[0].histories
+        with _progress.shown() as show:
+            output = _native.check(paths, histories, options.settings, self.models, self.require, show)
+        _, lines, _ = _accepted(*output)
+        return [Result(one, report["text"]) for report in decode_lines(lines) for one in report["results"]]
 
 
 def call(
@@ -93,23 +37,13 @@ def call(
 ) -> tuple[int, str, str]:
     """Run a command. Raise an error if it refuses its arguments."""
     with _progress.shown() as show:
-        code, out, complaint = _native.call(["tribunal", *args], source and source.histories, data, show)
+        return _accepted(*_native.call(["tribunal", *args], source and source.histories, data, show))
+
+
+def _accepted(code: int, out: bytes, complaint: str) -> tuple[int, str, str]:
     if code == 2 and not out:
         raise UsageError.of_program(complaint)
     return code, out.decode(), complaint
-
-
-def _results(command: str, source: Input, args: Sequence[str]) -> list[Result]:
-    _, lines, _ = call([command, "--format=whole", *args, "--", source.argument], source)
-    return results_of(lines)
-
-
-def results_of(lines: str) -> list[Result]:
-    """Read the output that the program writes for programs that embed it."""
-    found = []
-    for told in decode_lines(lines):
-        found += [Result(member, told["text"]) for member in told["results"]]
-    return found
 
 
 def _one(results: Sequence[Result], advice: str) -> Result:
@@ -140,6 +74,7 @@ def check(
     memory: Union[int, str, None] = None,
     threads: Optional[int] = None,
     certificates: Optional[str] = None,
+    no_explain: bool = False,
     name: str = "history",
 ) -> Result:
     """Check a history by a consistency model or an isolation level.
@@ -148,6 +83,7 @@ def check(
     dicts; a ``Recorder``; a data frame, or anything else that speaks Arrow's C stream interface. The options are those of
     ``tribunal check``: ``timeout`` in seconds, ``certificates="inline"`` for the evidence of long histories, too.
     ``mapping`` says what fields, functions and results mean: the ``[read]`` table of ``tribunal.toml`` as a dict, or a file.
+    ``no_explain`` gives only the verdict, without the search for a small counterexample.
 
     Other threads keep running, and Ctrl-C ends the check.
 
@@ -156,7 +92,7 @@ def check(
         UsageError: if an argument is invalid.
 
     """
-    options = Options.of(
+    options = Options(
         history,
         {
             "spec": spec,
@@ -172,12 +108,12 @@ def check(
             "memory": memory,
             "threads": threads,
             "certificates": certificates,
+            "no_explain": no_explain,
         },
     )
     if not isinstance(model, str):
         raise UsageError("model is no text: check_all takes several models")
-    source = prepare(history, options.reading, name)
-    results = _results("check", source, [f"--model={model}", *options.args])
+    results = Question(model).ask(options, prepare(history, options, name))
     return _one(results, "check_all checks them all")
 
 
@@ -195,30 +131,27 @@ def check_all(
     checked has a result with the verdict ``error``. It does not stop the others.
     """
     chosen = [models] if isinstance(models, str) else list(models)
-    return Results(_run_on_all(["check", f"--model={','.join(chosen)}"], histories, by, options))
+    # As on the command line, a further `model` adds to the others.
+    further = options.pop("model", None)
+    if further:
+        chosen.append(as_text(further))
+    return Results(_run_on_all(Question(",".join(chosen)), histories, by, options))
 
 
 def _run_on_all(
-    command: Sequence[str], histories: Source, by: Union[str, Sequence[str], None], options: Mapping[str, Any]
+    question: Question, histories: Source, by: Union[str, Sequence[str], None], options: Mapping[str, Any]
 ) -> list[Result]:
-    """Run a command on each history of a source, and return the results in the order of the histories."""
+    """Check each history of a source, and return the results in the order of the histories."""
     options = dict(options)
     name = options.pop("name", "history")
     apart = [by] if isinstance(by, str) else list(by or ())
 
     def run(source: Source, name: str) -> list[Result]:
-        settled = Options.of(source, options)
-        inputs = (
-            prepare_groups(source, settled.reading, name, apart)
-            if apart
-            else [prepare(source, settled.reading, name)]
-        )
+        settled = Options(source, options)
+        inputs = prepare_groups(source, settled, name, apart) if apart else [prepare(source, settled, name)]
         # Without a history, the program would check standard input.
         return [
-            result
-            for one in inputs
-            if not apart or one.histories
-            for result in _results(command[0], one, [*command[1:], *settled.args])
+            result for one in inputs if not apart or one.histories for result in question.ask(settled, one)
         ]
 
     histories = reusable(histories)
@@ -229,9 +162,8 @@ def _run_on_all(
     for are_paths, some in itertools.groupby(named, lambda one: one[0] is None and not apart):
         if are_paths:
             # The program checks the files of one call in parallel.
-            settled = Options.of(None, options)
-            paths = [prepare(path, settled.reading).argument for _, path in some]
-            results += results_of(call([*command, "--format=whole", *settled.args, "--", *paths])[1])
+            settled = Options(None, options)
+            results += question.ask(settled, *(prepare(path, settled) for _, path in some))
             continue
         for title, source in some:
             found = run(source, title or name)
@@ -277,7 +209,8 @@ def profile_all(
     **options: Any,
 ) -> Profiles:
     """Check several histories by every model that applies. ``histories`` and the options are those of ``check_all``."""
-    return Profiles(_run_on_all(["profile", *arguments({"require": require})], histories, by, options))
+    question = Question(**by_long_name({"require": require}))
+    return Profiles(_run_on_all(question, histories, by, options))
 
 
 def inspect(history: Source, *, toml: bool = False, **options: Any) -> str:
@@ -285,7 +218,7 @@ def inspect(history: Source, *, toml: bool = False, **options: Any) -> str:
 
     The options are those of ``check`` that concern reading.
     """
-    settled = Options.of(history, options)
+    settled = Options(history, options)
     args = ["inspect", f"--format={'toml' if toml else 'human'}", *settled.args, "--"]
     data = None if is_path(history) else as_bytes(history, settled.reading)
     _, text, complaint = call([*args, "-" if data is not None else os.fspath(history)], data=data)
@@ -299,8 +232,8 @@ def shrink(history: Source, model: str = "linearizable", **options: Any) -> Opti
     """
     name = options.pop("name", "history")
     history = reusable(history)
-    settled = Options.of(history, options)
-    source = prepare(history, settled.reading, name)
+    settled = Options(history, options)
+    source = prepare(history, settled, name)
     args = ["shrink", f"--model={model}", "--format=jsonl", *settled.args, "--", source.argument]
     with _progress.shown() as show:
         code, out, told = _native.call(["tribunal", *args], source.histories, None, show)
@@ -332,8 +265,8 @@ def certify(
     else:
         claim = json.dumps(certificate.to_dict() if isinstance(certificate, Result) else certificate).encode()
     name = options.pop("name", "history")
-    settled = Options.of(history, options)
-    source = prepare(history, settled.reading, name)
+    settled = Options(history, options)
+    source = prepare(history, settled, name)
     args = [
         "certify",
         "--format=jsonl",

@@ -24,6 +24,7 @@ import pytest
 
 from tribunal._errors import TribunalError
 from tribunal._history import History
+from tribunal._options import Options
 from tribunal._recorder import Recorder
 
 _RECORDER = pytest.StashKey[Recorder]()
@@ -111,13 +112,9 @@ def overlaps(history: History) -> bool:
 
 
 def _again(item: pytest.Item, recorder: Recorder, options: dict[str, Any]) -> str:
-    from tribunal._judge import Options
-
     saved = _save(item, recorder)
     model = options.get("model", "linearizable")
-    others = " ".join(
-        Options.of(None, {name: value for name, value in options.items() if name != "model"}).args
-    )
+    others = " ".join(Options(None, {name: value for name, value in options.items() if name != "model"}).args)
     return f"  history: {saved}\n  check it again: tribunal check -m {model} {others + ' ' if others else ''}{saved}"
 
 

@@ -1,0 +1,63 @@
+//! `check` and `profile` for a host, without a command line.
+
+use super::given::Given;
+use super::{TrialArgs, try_all};
+use crate::report::{Color, ReportFormat, color};
+use crate::{Failure, Host, Settings, Terminal, caught, conclude, console};
+use clap::Parser;
+use std::io;
+use std::path::PathBuf;
+use tribunal_pipeline::Question;
+
+impl Host {
+    /// Checks files, folders, or the host's histories (`-`), and returns the exit code. Each history gets a line of JSON with
+    /// its results and their text.
+    #[doc(hidden)]
+    pub fn check(
+        self,
+        histories: Vec<PathBuf>,
+        question: Question,
+        settings: Settings,
+        stdout: &mut dyn Terminal,
+        stderr: &mut dyn Terminal,
+    ) -> i32 {
+        let mut console = console(Some(self), io::empty(), stdout, stderr);
+        let result = caught(|| {
+            let args = HostArgs::new(settings)?;
+            color(args.color);
+            try_all(histories, question, args.trial, &mut console)
+        });
+        conclude(result.unwrap_or_else(|fault| Err(Failure::Usage(fault))), &mut console)
+    }
+}
+
+// A host may pass every option of `check`, the global ones included.
+#[derive(Parser, Default)]
+#[command(name = "tribunal", no_binary_name = true)]
+struct HostArgs {
+    #[command(flatten)]
+    trial: TrialArgs,
+
+    #[arg(long, default_value = "auto")]
+    color: Color,
+
+    /// Ignored, as by `Host::run`.
+    #[arg(long = "config")]
+    _config: Option<PathBuf>,
+}
+
+impl HostArgs {
+    fn new(settings: Settings) -> Result<Self, Failure> {
+        let Settings { read, limits, settle, require_ops, no_explain, certificates, given, batch } = settings;
+        let parsed = if batch.is_empty() { Ok(Self::default()) } else { Self::try_parse_from(batch) };
+        let mut args =
+            parsed.map_err(|error| Failure::Usage(error.to_string().trim_start_matches("error: ").into()))?;
+
+        args.trial = TrialArgs { read, limits, settle, require_ops, given: Given(given), ..args.trial };
+        let results = &mut args.trial.results;
+        results.format = Some(ReportFormat::Whole);
+        results.no_explain = no_explain;
+        results.certificates = certificates.as_deref().map(Into::into);
+        Ok(args)
+    }
+}
