@@ -5,6 +5,7 @@ from __future__ import annotations
 import itertools
 import json
 import os
+import time
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, NamedTuple, Optional, Union
 
@@ -235,17 +236,30 @@ def shrink(history: Source, model: str = "linearizable", **options: Any) -> Opti
     settled = Options(history, options)
     source = prepare(history, settled, name)
     args = ["shrink", f"--model={model}", "--format=jsonl", *settled.args, "--", source.argument]
+    deadline = time.monotonic() + settled.settings.timeout
     with _progress.shown() as show:
         code, out, told = _native.call(["tribunal", *args], source.histories, None, show)
-    if code == 1:
-        part = History.of_lines(out)
-        return Shrunk([operation["id"] for operation in part], part, told)
     if code == 0:
         return None
-    if code == 2:
-        # This raises an error that says what is wrong, and where.
-        check(history, model, name=name, **options)
-    raise HistoryError(told.strip() or "there is nothing to check")
+
+    has_part = code == 1 and bool(out)
+    is_late = code == 3 and time.monotonic() >= deadline
+    if not has_part and not is_late:
+        # A consistent history can have any exit code, if it is vacuous or has a problem. So ask for the verdict.
+        plain = Options(history, {**options, "export": None, "output": None, "no_explain": True})
+        results = Question(f"{model}").ask(plain, prepare(history, plain, name))
+        holds = all(result.verdict in ("consistent", "inapplicable") for result in results)
+        # Without a problem, 2 means that an option was refused.
+        is_refused = code == 2 and not any(result.get("problems") for result in results)
+        if holds and not is_refused and any(result.operations for result in results):
+            return None
+        if code == 2:
+            # This raises an error that says what is wrong, and where.
+            _one(results, "check_all checks them all")
+    if code != 1:
+        raise HistoryError(told.strip() or "there is nothing to check")
+    part = History.of_lines(out)
+    return Shrunk([operation["id"] for operation in part], part, told)
 
 
 def certify(
