@@ -95,6 +95,26 @@ def test_dask_says_what_one_machine_says():
     assert tribunal.dask.check(frame(counter, 1)), "a counter that is only read is one, too"
 
 
+@pytest.mark.parametrize("names", ["int64", "str", "category"])
+def test_requirements_are_about_histories_and_not_their_keys(names):
+    import tribunal.dask
+
+    unread = {**STALE[0], "process": 2, "key": "y"}
+    rows = [*({**one, "run": 1} for one in (*STALE[:3], unread)), {**unread, "run": 2}]
+    runs = pandas.DataFrame(rows).astype({"run": names})
+    for options in ({}, {"strict": True}, {"require_ops": 4}, {"require_ops": 5, "strict": True}):
+        for table in (runs[:4], runs):
+            results = tribunal.check_all(table, by="run", **options)
+            trial = tribunal.dask.check(frame(table), by="run", **options)
+            assert (trial.verdict, trial.groups, bool(trial)) == ("consistent", [], bool(results))
+            assert [one.kind for one in trial.problems] == [
+                one.kind for result in results for one in result.problems
+            ]
+            passes = [bool(result) for result in results]
+            assert tribunal.judge_groups(table, by="run", **options)["reason"].is_null().to_pylist() == passes
+            assert list(results.to_pandas()["reason"].isna()) == passes
+
+
 def test_what_cannot_be_taken_apart_is_refused():
     import tribunal.dask
 

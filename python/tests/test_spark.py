@@ -35,6 +35,7 @@ def test_spark_says_what_one_machine_says(spark, way):
     assert trial.apart == ["run", "key"]
     assert "VIOLATED" in str(trial)
     assert tribunal.spark.check(df.filter("run = 8"))
+    assert not tribunal.spark.check(df.filter("run = 8"), by="run", require_ops=4)
     with pytest.raises(tribunal.UsageError, match="causal is about all"):
         tribunal.spark.check(df, "causal")
 

@@ -15,7 +15,17 @@ from tribunal._groups import judge_groups
 from tribunal._history import History
 from tribunal._judge import certify, check, check_all, generate, inspect, profile, profile_all, quorum, shrink
 from tribunal._recorder import Call, Client, Recorder
-from tribunal._results import Certified, Explanation, Profile, Profiles, Quorum, Result, Results, Shrunk
+from tribunal._results import (
+    Certified,
+    Explanation,
+    Problem,
+    Profile,
+    Profiles,
+    Quorum,
+    Result,
+    Results,
+    Shrunk,
+)
 
 __all__ = [
     "Call",
@@ -24,6 +34,7 @@ __all__ = [
     "Explanation",
     "History",
     "HistoryError",
+    "Problem",
     "Profile",
     "Profiles",
     "Quorum",

@@ -14,6 +14,7 @@ from tribunal import _native
 from tribunal._errors import TribunalError, UsageError
 from tribunal._groups import NUMBERS, TEXTS, judge_groups
 from tribunal._judge import call, check
+from tribunal._results import Problem
 
 #: A group with fewer operations than this is no burden to a worker.
 SMALL = 200_000
@@ -126,12 +127,57 @@ class Columns(NamedTuple):
         return check(pyarrow.Table.from_pylist(rows), "sequential").spec if rows else None
 
 
+class Requirements(NamedTuple):
+    """What ``require_ops`` and ``strict`` ask of each history. No worker can decide it, because it may see only some keys."""
+
+    by: Sequence[str]
+    operations: int
+    strict: bool
+
+    @classmethod
+    def of(cls, by: Sequence[str], options: Mapping[str, Any]) -> Optional[Requirements]:
+        """Return ``None`` if nothing is required."""
+        operations, strict = str(options.get("require_ops") or 0), bool(options.get("strict"))
+        if not operations.isdecimal():
+            raise UsageError(f"require_ops is {operations}, expected a number of operations")
+        return cls(by, int(operations), strict) if int(operations) or strict else None
+
+    def subtotals(self, judged: Any) -> Any:
+        """On a worker: add up the operations of each history, by verdict. These rows count no group."""
+        import pyarrow
+
+        names = [*self.by, "verdict", "reason"]
+        totals: dict[str, dict[str, Any]] = {}
+        for row in judged.select([*names, "operations"]).to_pylist():
+            total = totals.setdefault(_named(row, names), {**row, "operations": 0, "groups": 0})
+            total["operations"] += row["operations"]
+        schema = judged.schema.append(pyarrow.field("groups", pyarrow.int64()))
+        return pyarrow.Table.from_pylist(list(totals.values()), schema)
+
+    def problems(self, subtotals: Iterable[Mapping[str, Any]]) -> Iterator[Problem]:
+        """Find the consistent histories that are no pass, from the subtotals of all workers."""
+        histories: dict[str, list[Mapping[str, Any]]] = {}
+        for row in subtotals:
+            histories.setdefault(_named(row, self.by), []).append(row)
+
+        for name, rows in sorted(histories.items()):
+            if any(row["verdict"] not in ("consistent", "inapplicable") for row in rows):
+                continue
+            found = sum(int(row["operations"]) for row in rows)
+            if found < self.operations:
+                message = f"{name}: require_ops asks for {self.operations:,}, and the history has {found:,}"
+                yield Problem("too-few-operations", message)
+            if self.strict and all(row["reason"] for row in rows):
+                yield Problem("vacuous", f"{name}: {rows[0]['reason']}")
+
+
 class Judge(NamedTuple):
     """What a worker does with the groups that it gets."""
 
     model: str
     apart: list[str]
     options: dict[str, Any]
+    required: Optional[Requirements]
 
     def __call__(self, batches: Iterable[Any]) -> Iterator[Any]:
         """Check all groups in a part of the table, and return Arrow batches."""
@@ -148,7 +194,10 @@ class Judge(NamedTuple):
 
         # The batches go to the checker as they arrive, so the whole part is never held here.
         reader = pyarrow.RecordBatchReader.from_batches(first.schema, every())
-        yield from self.summary(judge_groups(reader, self.model, self.apart, **self.options)).to_batches()
+        judged = judge_groups(reader, self.model, self.apart, **{**self.options, "require_ops": None})
+        yield from self.summary(judged).to_batches()
+        if self.required:
+            yield from self.required.subtotals(judged).to_batches()
 
     def summary(self, judged: Any) -> Any:
         """Keep a limited number of the groups that are not consistent, and count the others."""
@@ -193,12 +242,13 @@ def judged_here(table: Any, columns: Columns, model: str, options: Mapping[str, 
         options = {**options, "spec": columns.data_type(examples)}
     if "type" in columns.members or apart == columns.by:
         table = table.sort_by([(name, "ascending") for name in columns.order])
-    judged = Judge(model, apart, dict(options))(table.to_batches())
-    return Trial(model, apart, [row for batch in judged for row in batch.to_pylist()])
+    required = Requirements.of(columns.by, options)
+    judged = Judge(model, apart, dict(options), required)(table.to_batches())
+    return Trial(model, apart, [row for batch in judged for row in batch.to_pylist()], (), required)
 
 
 class Trial:
-    """The result for a table that many workers checked. It is true if every history satisfies the model."""
+    """The result for a table that many workers checked. It is true if every history satisfies the model, without ``problems``."""
 
     def __init__(
         self,
@@ -206,6 +256,7 @@ class Trial:
         apart: Sequence[str],
         rows: Iterable[Mapping[str, Any]],
         skewed: Sequence[Mapping[str, Any]] = (),
+        required: Optional[Requirements] = None,
     ) -> None:
         found = [dict(row) for row in rows]
         counts = dict.fromkeys(_GRAVITY, 0)
@@ -225,6 +276,8 @@ class Trial:
         """The groups that are not consistent, violations first. Each has its row from ``judge_groups``."""
         self.skewed = [dict(row) for row in skewed]
         """The groups that were so large that they were checked alone, after the others, with their numbers of operations."""
+        self.problems = list(required.problems(row for row in found if not row["groups"])) if required else []
+        """Why consistent histories are no pass."""
 
     @property
     def verdict(self) -> str:
@@ -239,15 +292,18 @@ class Trial:
         return [row for row in self.groups if row["verdict"] == "violated"]
 
     def __bool__(self) -> bool:
-        return self.verdict == "consistent"
+        return self.verdict == "consistent" and not self.problems
 
     def __str__(self) -> str:
         counts = ", ".join(f"{count:,} {verdict}" for verdict, count in self.counts.items())
         lines = [f"{self.model}: {self.verdict} ({counts or 'no operations'})"]
-        lines += [f"  skewed: {self._named(row)}: {row['operations']:,} operations" for row in self.skewed]
+        lines += [
+            f"  skewed: {_named(row, self.apart)}: {row['operations']:,} operations" for row in self.skewed
+        ]
+        lines += [f"  no pass: {problem.message}" for problem in self.problems[:_TOLD]]
         for row in self.groups[:_TOLD]:
             about = row["summary"] or row["reason"]
-            lines.append(f"  {row['verdict']}: {self._named(row)}{f': {about}' if about else ''}")
+            lines.append(f"  {row['verdict']}: {_named(row, self.apart)}{f': {about}' if about else ''}")
         if len(self.groups) > _TOLD:
             lines.append(f"  and {len(self.groups) - _TOLD:,} more")
         pictures = [row["picture"] for row in self.groups if row["picture"]]
@@ -256,17 +312,18 @@ class Trial:
     def __repr__(self) -> str:
         return f"<Trial {self.model}: {self.verdict}>"
 
-    def _named(self, row: Mapping[str, Any]) -> str:
-        return ", ".join(f"{name}={json.dumps(row[name], default=str)}" for name in self.apart) or "all of it"
+
+def _named(row: Mapping[str, Any], columns: Sequence[str]) -> str:
+    return ", ".join(f"{name}={json.dumps(row[name], default=str)}" for name in columns) or "all of it"
 
 
 _TOLD = 10
 
 
 def _is_told(row: Mapping[str, Any]) -> bool:
-    """Tell the row of a group from a row that counts groups. Engines turn a missing integer into NaN."""
+    """Tell the row of a group from a row that counts groups or operations. Engines turn a missing integer into NaN."""
     operations = row["operations"]
-    return operations is not None and operations == operations
+    return row["groups"] > 0 and operations is not None and operations == operations
 
 
 def explained(error: BaseException) -> BaseException:

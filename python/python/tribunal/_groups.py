@@ -28,7 +28,8 @@ def judge_groups(
     The columns ``by`` tell the histories apart. Without them the table is one history. The result has a row for each:
     its values in ``by``, ``verdict`` (as in a ``Result``, or ``error``), ``reason``, ``summary``, a violation's ``picture``,
     the ``evidence`` (as JSON Lines, the operations that violate the model by themselves, to be checked again anywhere), the
-    ``certificate``, and the number of ``operations``. The options are those of ``check``.
+    ``certificate``, and the number of ``operations``. A consistent history with a ``reason`` is no pass.
+    The options are those of ``check``.
 
     The result is a ``pyarrow.Table`` where pyarrow is installed, else a table that speaks Arrow's C stream interface.
 

@@ -194,7 +194,7 @@ def profile(
     profiles = profile_all(history, require=require, **options)
     if len(profiles) > 1 or options.get("by") or several(history, "") is not None:
         return profiles
-    if not profiles:
+    if len(profiles) == 0:
         raise HistoryError("there is no history")
     (only,) = profiles.values()
     if only.error is not None:
@@ -250,7 +250,7 @@ def shrink(history: Source, model: str = "linearizable", **options: Any) -> Opti
         results = Question(f"{model}").ask(plain, prepare(history, plain, name))
         holds = all(result.verdict in ("consistent", "inapplicable") for result in results)
         # Without a problem, 2 means that an option was refused.
-        is_refused = code == 2 and not any(result.get("problems") for result in results)
+        is_refused = code == 2 and not any(result.problems for result in results)
         if holds and not is_refused and any(result.operations for result in results):
             return None
         if code == 2:

@@ -26,8 +26,17 @@ class Explanation(NamedTuple):
         return self.text
 
 
+class Problem(NamedTuple):
+    """Why a result is no pass, although its verdict does not say so."""
+
+    kind: str
+    """Such as ``vacuous``, ``too-few-operations`` or ``run-error``."""
+    message: str
+    """One sentence."""
+
+
 class Result(Mapping[str, Any]):
-    """The result for one history and one model. It is true if the history satisfies the model.
+    """The result for one history and one model. It is true if the history satisfies the model, and has no ``problems``.
 
     As a mapping it has the fields of ``to_dict``, so that ``pandas.DataFrame`` takes a list of results.
 
@@ -68,7 +77,9 @@ class Result(Mapping[str, Any]):
 
     @property
     def reason(self) -> Optional[str]:
-        """The limit that made the verdict unknown, or what the history lacks if the model does not apply."""
+        """The limit that made the verdict unknown, why the model does not apply, or why a consistent history is no pass."""
+        if self.verdict == "consistent" and self.problems:
+            return "; ".join(problem.message for problem in self.problems)
         return self._record.get("reason")
 
     @property
@@ -85,6 +96,11 @@ class Result(Mapping[str, Any]):
     def notes(self) -> list[str]:
         """Further notes on the verdict."""
         return list(self._record.get("notes", ()))
+
+    @property
+    def problems(self) -> list[Problem]:
+        """What fails the result whatever its verdict: ``strict``, ``require_ops``, or the run that recorded the history."""
+        return [Problem(one["kind"], one["message"]) for one in self._record.get("problems", ())]
 
     @property
     def certificate(self) -> Optional[dict[str, Any]]:
@@ -144,7 +160,7 @@ class Result(Mapping[str, Any]):
     __hash__ = object.__hash__
 
     def __bool__(self) -> bool:
-        return self.verdict == "consistent"
+        return self.verdict == "consistent" and not self.problems
 
     def __str__(self) -> str:
         return self.text.rstrip("\n")
@@ -204,7 +220,7 @@ class Results(Sequence[Result]):
         return f"<Results: {told or 'none'}>"
 
     def _repr_html_(self) -> str:
-        gravest = sorted(self, key=lambda result: _GRAVITY.index(result.verdict))
+        gravest = sorted(self, key=lambda result: (_GRAVITY.index(result.verdict), bool(result)))
         shown = "".join(map(_section, gravest[:_SHOWN]))
         more = len(gravest) - _SHOWN
         return shown + (f"<p>… and {more} more</p>" if more > 0 else "")
@@ -224,6 +240,11 @@ class Profile(Mapping[str, Result]):
         return [name for name, result in self.items() if result.to_dict().get("strongest")]
 
     @property
+    def problems(self) -> list[Problem]:
+        """The problems of its results, each once. With one, the profile is false."""
+        return list(dict.fromkeys(problem for result in self.values() for problem in result.problems))
+
+    @property
     def weakest_violated(self) -> list[str]:
         """The weakest models that are violated."""
         return [name for name, result in self.items() if result.to_dict().get("weakest")]
@@ -236,6 +257,9 @@ class Profile(Mapping[str, Result]):
     def to_pandas(self) -> Any:
         """A frame with a row for each model: the columns of ``Results.to_pandas``, ``strongest`` and ``weakest``."""
         return _frame(self.values(), _FLAGS)
+
+    def __bool__(self) -> bool:
+        return not self.problems
 
     def __getitem__(self, model: str) -> Result:
         return self._results[model]
@@ -269,6 +293,9 @@ class Profiles(Mapping[str, Profile]):
     def to_pandas(self) -> Any:
         """A frame with a row for each history and model, and the columns of ``Profile.to_pandas``."""
         return _frame((result for profile in self.values() for result in profile.values()), _FLAGS)
+
+    def __bool__(self) -> bool:
+        return bool(self._profiles) and all(self.values())
 
     def __getitem__(self, history: str) -> Profile:
         return self._profiles[history]
@@ -364,7 +391,6 @@ class Quorum:
 
 _GRAVITY = ["violated", "error", "unknown", "inapplicable", "consistent"]
 _SHOWN = 20
-_COLOURS = {"consistent": "#1a7f37", "violated": "#cf222e"}
 
 
 _COLUMNS = (
@@ -380,6 +406,7 @@ def _frame(results: Iterable[Result], flags: Sequence[str] = ()) -> Any:
     rows = [
         {
             **result,
+            **({"reason": result.reason} if result.problems else {}),
             "error": None if result.error is None else str(result.error),
             **{flag: bool(result.get(flag)) for flag in flags},
         }
@@ -389,7 +416,7 @@ def _frame(results: Iterable[Result], flags: Sequence[str] = ()) -> Any:
 
 
 def _section(result: Result) -> str:
-    colour = _COLOURS.get(result.verdict, "#9a6700")
+    colour = "#1a7f37" if result else "#cf222e" if result.verdict == "violated" else "#9a6700"
     about = result.explanation or result.summary or result.reason or (result.error and result.error.message)
     text = (
         f"<p><b>{html.escape(result.history)}</b>: {html.escape(result.model)}: "

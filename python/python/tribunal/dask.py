@@ -12,7 +12,17 @@ from collections.abc import Sequence
 from contextlib import AbstractContextManager, nullcontext, suppress
 from typing import Any, NamedTuple, Union
 
-from tribunal._cluster import PART, SMALL, Columns, Judge, Trial, explained, refuse_mapping, skewed
+from tribunal._cluster import (
+    PART,
+    SMALL,
+    Columns,
+    Judge,
+    Requirements,
+    Trial,
+    explained,
+    refuse_mapping,
+    skewed,
+)
 from tribunal._groups import NUMBERS, TEXTS
 
 
@@ -88,6 +98,7 @@ def _check(df: Any, model: str, by: Union[str, Sequence[str], None], options: di
     if options.get("spec") is None:
         options["spec"] = columns.data_type(rows)
 
+    required = Requirements.of(columns.by, options)
     workers = _workers()
     large: list[dict[str, Any]] = []
     if apart and total / workers > SMALL:
@@ -114,7 +125,7 @@ def _check(df: Any, model: str, by: Union[str, Sequence[str], None], options: di
                 continue
             parts = max(workers, total // PART) if threads else len(large)
             some = some.shuffle(apart, npartitions=int(parts)) if apart else some.repartition(npartitions=1)
-            judge = _Partition(Judge(model, apart, {"threads": threads, **options}), order)
+            judge = _Partition(Judge(model, apart, {"threads": threads, **options}, required), order)
             summaries += dask.compute(some.map_partitions(judge, meta=_nothing(df._meta, apart)))
     except Exception as error:
         raise explained(error) from error
@@ -124,6 +135,7 @@ def _check(df: Any, model: str, by: Union[str, Sequence[str], None], options: di
         apart,
         [{name: None if cell != cell else cell for name, cell in row.items()} for row in told],
         large,
+        required,
     )
 
 

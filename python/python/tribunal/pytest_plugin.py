@@ -87,15 +87,15 @@ def _judge(item: pytest.Item, recorder: Recorder) -> Optional[str]:
         result = recorder.check(**options)
     except TribunalError as error:
         return f"what was recorded cannot be checked: {error}\n\n{_again(item, recorder, options)}"
-    if result and must_overlap and not overlaps(history):
+    if not result or result.get("vacuous"):
+        text = result.text
+    elif must_overlap and not overlaps(history):
         text = (
             "no two operations overlapped: nothing was concurrent, so the test proves too little "
             "(overlapping=False lets it pass)"
         )
-    elif result:
-        return None
     else:
-        text = result.text
+        return None
     return f"{text}\n{_again(item, recorder, options)}"
 
 

@@ -21,6 +21,7 @@ from tribunal._cluster import (
     SMALL,
     Columns,
     Judge,
+    Requirements,
     Trial,
     explained,
     judged_here,
@@ -103,6 +104,7 @@ def check(
         table = _brought(df) if total <= _FEW else None
     if table is not None:
         return judged_here(table, columns, model, options)
+    required = Requirements.of(columns.by, options)
     workers = _workers(df.sparkSession)
     waking = _wake(df.sparkSession, workers)
     examples = _examples(df, columns.members["f"], functions)
@@ -134,7 +136,7 @@ def check(
             if threads is None and not large:
                 continue
             parts = max(workers, total // PART) if threads else len(large)
-            judge = Judge(model, apart, {"threads": threads, **options})
+            judge = Judge(model, apart, {"threads": threads, **options}, required)
             some = some.repartition(int(parts), *apart) if apart else some.coalesce(1)
             if "type" in columns.members or apart == columns.by:
                 # A worker cannot know their order.
@@ -142,7 +144,7 @@ def check(
             rows += some.mapInArrow(lambda batches, judge=judge: judge(batches), made).collect()
     except Exception as error:
         raise explained(error) from error
-    return Trial(model, apart, [row.asDict() for row in rows], large)
+    return Trial(model, apart, [row.asDict() for row in rows], large, required)
 
 
 def _is_small(df: Any) -> bool:
