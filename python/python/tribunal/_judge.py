@@ -7,6 +7,7 @@ import json
 import os
 import time
 from collections.abc import Iterable, Mapping, Sequence
+from contextlib import suppress
 from typing import Any, NamedTuple, Optional, Union
 
 from tribunal import _native, _progress
@@ -247,19 +248,24 @@ def shrink(history: Source, model: str = "linearizable", **options: Any) -> Opti
     if not has_part and not is_late:
         # A consistent history can have any exit code, if it is vacuous or has a problem. So ask for the verdict.
         plain = Options(history, {**options, "export": None, "output": None, "no_explain": True})
-        results = Question(f"{model}").ask(plain, prepare(history, plain, name))
-        holds = all(result.verdict in ("consistent", "inapplicable") for result in results)
-        # Without a problem, 2 means that an option was refused.
-        is_refused = code == 2 and not any(result.problems for result in results)
-        if holds and not is_refused and any(result.operations for result in results):
-            return None
-        if code == 2:
-            # This raises an error that says what is wrong, and where.
-            _one(results, "check_all checks them all")
+        with suppress(UsageError):
+            results = Question(f"{model}").ask(plain, prepare(history, plain, name))
+            # Without a problem, 2 means that an option was refused.
+            if _hold(results) and (code != 2 or any(result.problems for result in results)):
+                return None
+    if code == 2:
+        # This raises an error that says what is wrong, and where.
+        check(history, model, name=name, **options)
     if code != 1:
         raise HistoryError(told.strip() or "there is nothing to check")
     part = History.of_lines(out)
     return Shrunk([operation["id"] for operation in part], part, told)
+
+
+def _hold(results: Sequence[Result]) -> bool:
+    """Return whether the histories satisfy the model, and are not all empty."""
+    verdicts = {result.verdict for result in results}
+    return "consistent" in verdicts and verdicts <= {"consistent", "inapplicable"}
 
 
 def certify(
