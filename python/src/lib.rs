@@ -32,7 +32,7 @@ mod _native {
     #[pymodule_export]
     use super::stream::Table;
     #[pymodule_export]
-    use super::{Settings, call, check, has_parts, is_local, main, members, returns_value};
+    use super::{Settings, call, check, has_parts, is_local, main, members, needs_times, returns_value};
 }
 
 /// Runs the program `tribunal`, and returns its exit code.
@@ -71,6 +71,12 @@ fn is_local(model: &str) -> Option<bool> {
         Model::Session(set) => (Guarantees::MONOTONIC_READS | Guarantees::READ_YOUR_WRITES).contains(set),
         _ => false,
     })
+}
+
+/// Whether a model depends on real time.
+#[pyfunction]
+fn needs_times(model: &str) -> bool {
+    Model::from_name(model).is_some_and(Model::needs_times)
 }
 
 /// An exit code, standard output and standard error.

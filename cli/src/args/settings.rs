@@ -75,7 +75,7 @@ impl Settings {
     /// # Errors
     /// The program's message about that `option`, with the nearest name.
     pub fn models(option: &'static str, names: &str) -> Result<Vec<Model>, String> {
-        names.split(',').map(|name| parse(option, name.as_ref(), model_parser())).collect()
+        names.split(',').map(|name| parse(option, name.as_ref(), &model_parser())).collect()
     }
 
     /// The options that files are parsed with, for the histories in the host's memory.
@@ -96,13 +96,14 @@ struct Options {
 }
 
 impl Options {
+    #[expect(clippy::needless_pass_by_value, reason = "the parsers are functions and unit types")]
     fn value<P: TypedValueParser>(
         &mut self,
         name: &'static str,
         parser: P,
     ) -> Result<Option<P::Value>, String> {
         match self.take(name) {
-            Some(Some(value)) => parse(name, &value, parser).map(Some),
+            Some(Some(value)) => parse(name, &value, &parser).map(Some),
             Some(None) => Err(format!("a value is required for '--{name}'")),
             None => Ok(None),
         }
@@ -122,7 +123,7 @@ impl Options {
     }
 }
 
-fn parse<P: TypedValueParser>(name: &'static str, value: &OsStr, parser: P) -> Result<P::Value, String> {
+fn parse<P: TypedValueParser>(name: &'static str, value: &OsStr, parser: &P) -> Result<P::Value, String> {
     // A parser needs these two only for its message.
     let (command, option) = (Command::new("tribunal"), Arg::new(name).long(name).num_args(1));
     parser.parse_ref(&command, Some(&option), value).map_err(|error| error.to_string())

@@ -6,8 +6,8 @@
     def test_store(recorder): ...
 
 A test fails if its history violates the model, if no verdict was found, or if the history proves nothing: no result could have
-been wrong, or nothing overlapped. The history is then saved (in ``TRIBUNAL_REPORT_DIR``, else in the temporary directory),
-and the message says how to check it again.
+been wrong, or the model needs real time and nothing overlapped. The history is then saved (in ``TRIBUNAL_REPORT_DIR``, else
+in the temporary directory), and the message says how to check it again.
 """
 
 from __future__ import annotations
@@ -22,6 +22,7 @@ from typing import Any, Optional
 
 import pytest
 
+from tribunal import _native
 from tribunal._errors import TribunalError
 from tribunal._history import History
 from tribunal._options import Options
@@ -81,7 +82,7 @@ def _options(item: Any) -> dict[str, Any]:
 
 def _judge(item: pytest.Item, recorder: Recorder) -> Optional[str]:
     options = {name: value for name, value in _options(item).items() if name not in _OF_RECORDER}
-    must_overlap = options.pop("overlapping", True)
+    must_overlap = options.pop("overlapping", _native.needs_times(str(options.get("model", "linearizable"))))
     history = recorder.history()
     try:
         result = recorder.check(**options)

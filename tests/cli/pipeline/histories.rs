@@ -109,7 +109,7 @@ fn registers(twist: Twist, random: &mut Rng) -> Vec<Call> {
     match twist {
         Twist::StaleRead => calls.push((json!({"f": read, "key": "k"}), json!({"value": 1}))),
         Twist::DeletedTwice => {
-            calls.extend(vec![(json!({"f": "delete", "key": "k"}), json!({"result": 1})); 2])
+            calls.extend(vec![(json!({"f": "delete", "key": "k"}), json!({"result": 1})); 2]);
         }
         _ => {}
     }

@@ -96,7 +96,7 @@ impl<'a> Kept<'a> {
         let read = self.setting.read(transcript, transcript.count());
         self.refused(&read).unwrap_or_else(|| {
             let known = self.known(transcript, &read);
-            self.reports(transcript, &read, known)
+            self.reports(transcript, &read, known.as_ref())
         })
     }
 
@@ -147,7 +147,7 @@ impl<'a> Kept<'a> {
             }
         }
 
-        let mut reports = self.reports(transcript, &read, known);
+        let mut reports = self.reports(transcript, &read, known.as_ref());
         if let Some(error) = find(&mut reports, Kind::Error) {
             self.error = Some(error.answer.clone());
             let is_final = format_error(&read).is_some_and(is_malformed) || transcript.size() > KEPT;
@@ -184,13 +184,13 @@ impl<'a> Kept<'a> {
         &mut self,
         transcript: &Transcript,
         read: &Reread,
-        known: Option<(Outcome, usize)>,
+        known: Option<&(Outcome, usize)>,
     ) -> Vec<HistoryReport> {
-        let intact = self.violated_before_damage(transcript, read, known.as_ref().map(|known| &known.0));
+        let intact = self.violated_before_damage(transcript, read, known.map(|known| &known.0));
         let (read, count) =
             intact.as_ref().map_or((read, transcript.count()), |(read, count)| (read, *count));
 
-        let mut reports = match &known {
+        let mut reports = match known {
             Some((known, lines)) => self.confirm(transcript, read, known, *lines),
             None => self.through_pipeline(read, &self.setting.judge.supervisor(&self.name, None)),
         };

@@ -61,7 +61,7 @@ pub(super) fn warn(problems: &[Problem], console: &mut Console<'_>) {
         match kind {
             ProblemKind::RunError => _ = console.complain(message),
             ProblemKind::RunFailed | ProblemKind::RunInconclusive => {
-                console.warn(&format!("this run is no pass: {message}"))
+                console.warn(&format!("this run is no pass: {message}"));
             }
             _ => {}
         }
