@@ -147,6 +147,10 @@ def test_good(recorder):
 def test_one_after_the_other(recorder):
     test_good(recorder)
 
+@pytest.mark.tribunal("causal")
+def test_without_real_time(recorder):
+    test_good(recorder)
+
 def test_vacuous(recorder):
     with recorder.client().call("write", "x", 1), recorder.client().call("write", "x", 2):
         pass
@@ -164,7 +168,7 @@ def test_the_fixture_judges_at_the_end(pytester, monkeypatch, tmp_path):
     monkeypatch.setenv("TRIBUNAL_REPORT_DIR", str(tmp_path))
     pytester.makepyfile(TEST)
     result = pytester.runpytest_subprocess("-p", "no:cacheprovider")
-    result.assert_outcomes(passed=1, failed=5)
+    result.assert_outcomes(passed=2, failed=5)
     result.stdout.fnmatch_lines(["*VIOLATED*", "*check it again: tribunal check -m linearizable *"])
     text = result.stdout.str()
     assert "nothing was concurrent" in text

@@ -245,6 +245,7 @@ fn the_figures_are_those_of_the_messages_and_gates_hold_them() {
         "-w broadcast --topology line --latency 40 --max-msgs-per-op 100000 --max-stable-latency 1 broadcast";
     let ran = cluster.gives(words, 1, "stable-latency: MISSED");
     assert!(ran.text.contains("msgs-per-op: met"), "{}", ran.text);
+    cluster.0.tribunal("check -m eventual store/latest").assert(1, "no pass: stable-latency");
 
     let (summary, messages) = (cluster.summary(), cluster.messages());
     let (of_clients, of_servers): (Vec<_>, Vec<_>) =
@@ -258,7 +259,8 @@ fn the_figures_are_those_of_the_messages_and_gates_hold_them() {
     }
 
     // Besides its operations each node has `init` and `topology`. Messages that are in flight at the end are in no journal.
-    let (operations, servers) = (ran.lines().len() - 1, summary["messages"]["servers"].as_u64().unwrap());
+    let operations = ran.lines().iter().filter(|line| line["f"].is_string()).count();
+    let servers = summary["messages"]["servers"].as_u64().unwrap();
     assert_eq!(of_clients.len(), 2 * (operations + 2 * 3));
     assert_eq!(summary["messages"]["all"], servers + of_clients.len() as u64);
     assert!(servers >= of_servers.len() as u64 && !of_servers.is_empty());
