@@ -68,10 +68,10 @@ pub use mapping::Mapping;
 #[doc(hidden)]
 pub use names::returns_value;
 #[doc(hidden)]
-pub use native::{Followed, Follower, Reread, Transcript, columns, native_order};
-pub use read::{inspect, read_bytes, read_file, read_path, read_stream};
+pub use native::{Followed, Follower, Transcript, columns, native_order};
 #[doc(hidden)]
-pub use read::{is_report, read_counted};
+pub use read::{Reread, is_report, read_counted};
+pub use read::{inspect, read_bytes, read_file, read_path, read_stream};
 pub use recording::Recording;
 #[doc(hidden)]
 pub use roles::{Doubt, Reading, Tried, doubts};

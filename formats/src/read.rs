@@ -2,9 +2,11 @@
 
 mod mapped;
 mod parts;
+mod reread;
 mod title;
 
 pub use mapped::inspect;
+pub use reread::Reread;
 
 use crate::error::{ErrorKind, FormatError};
 use crate::etcd_report;
@@ -292,7 +294,7 @@ pub fn read_bytes(bytes: &[u8], name: &str, options: &ReadOptions) -> Result<Vec
 }
 
 /// As [`read_bytes`], for the part of an input that follows this many `lines`.
-pub(crate) fn read_behind(
+fn read_behind(
     lines: u64,
     bytes: &[u8],
     name: &str,

@@ -21,7 +21,7 @@ mod rows;
 mod turns;
 mod writer;
 
-pub use follow::{Followed, Follower, Reread, Transcript};
+pub use follow::{Followed, Follower, Transcript};
 pub(crate) use pieces::read;
 pub(crate) use row::{Cell, Scanned};
 pub(crate) use rows::Rows;

@@ -21,14 +21,13 @@ pub(crate) use advice::{Question, question, response_rule};
 pub(crate) use fields::{
     OPTIONAL, Seen, is_blank_error, is_ignored, is_placeholder, is_taken, may_matter, says_done,
 };
-pub(crate) use suspects::Suspicion;
 pub use suspects::{Suspect, suspects};
 
 use crate::error::{FormatError, shorten};
 use crate::mapping::TXN;
 use crate::names::{Member, Verb};
 use crate::recording::Source;
-use crate::roles::Column;
+use crate::roles::{Column, Suspicion};
 use crate::words;
 use fields::{Class, class, condition_in, is_expiry, is_identifier, no_in};
 use rustc_hash::FxHashMap;

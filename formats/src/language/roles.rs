@@ -31,7 +31,7 @@ mod updates;
 pub(crate) use column::{Column, Context, Idleness};
 pub(crate) use groups::join_keys;
 pub use reading::{Doubt, Reading, Tried, doubts};
-pub(crate) use reading::{Doubts, Part, is_unused};
+pub(crate) use reading::{Doubts, Part, Suspicion, is_unused};
 pub(crate) use settled::means_success;
 
 use std::sync::Arc;

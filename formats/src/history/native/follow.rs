@@ -3,7 +3,7 @@
 mod transcript;
 mod whole;
 
-pub use transcript::{Reread, Transcript};
+pub use transcript::Transcript;
 
 use super::line::{Draft, Scratch, no_event};
 use super::row::Field;

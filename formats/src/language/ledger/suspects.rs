@@ -4,7 +4,7 @@
 //! [`Doubts`] have a [`Suspicion`] with that hash.
 
 use super::advice::{Question, entries};
-use crate::roles::Doubts;
+use crate::roles::{Doubts, Suspicion};
 use rustc_hash::FxHasher;
 use std::hash::Hasher;
 use tribunal_history::history::{Datum, History, HistoryBuilder, OpId};
@@ -20,15 +20,6 @@ pub struct Suspect<'n> {
     pub operations: Vec<OpId>,
     /// It may say that their effects expire. Otherwise it may say that they had none.
     pub is_expiry: bool,
-}
-
-/// Why a field is suspect.
-#[derive(Clone, Debug)]
-pub(crate) struct Suspicion {
-    /// The hash of the field's name.
-    mark: u64,
-    is_expiry: bool,
-    message: String,
 }
 
 impl Suspicion {

@@ -1,7 +1,6 @@
 //! What a reader leaves to the caller that checks a history: other readings, which may have another verdict.
 
 use super::column::Column;
-use crate::ledger::Suspicion;
 use crate::mapping::{Effect, Mapping, PASTE, Place, Rule, Test};
 use crate::names::Member;
 use std::collections::BTreeMap;
@@ -18,6 +17,15 @@ pub(crate) struct Doubts {
     pub(crate) suspicions: Vec<Suspicion>,
     /// The standard names that inference gave to recorded functions.
     pub(crate) functions: BTreeMap<Box<str>, Box<str>>,
+}
+
+/// Why a field is suspect.
+#[derive(Clone, Debug)]
+pub(crate) struct Suspicion {
+    /// The hash of the field's name.
+    pub(crate) mark: u64,
+    pub(crate) is_expiry: bool,
+    pub(crate) message: String,
 }
 
 /// An unused field that some roles fit.
