@@ -59,7 +59,9 @@ fn commands(page: &str, language: &str, block: &str) -> Vec<(String, String)> {
         "toml" if block.contains("dependencies]") => one(
             "mkdir -p src; touch src/lib.rs; (printf '[workspace]\\n[package]\\nname=\"a\"\\n'; cat pasted) >Cargo.toml; cargo metadata --no-deps --offline",
         ),
-        "toml" if block.starts_with("[check]") => one("tribunal check --config pasted history.jsonl"),
+        "toml" if block.starts_with("[check]") || block.starts_with("[[history]]") => {
+            one("tribunal check --config pasted history.jsonl")
+        }
         "toml" => one("tribunal quorum pasted"),
         "json" | "jsonl" | "csv" | "edn" => one("tribunal convert pasted || tribunal check pasted"),
         "hist" => one("tribunal profile pasted"),
