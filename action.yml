@@ -27,8 +27,8 @@ runs:
       shell: bash
       run: |
         cd "$GITHUB_ACTION_PATH"
-        hash=$(find Cargo.toml Cargo.lock checker cli corpus formats quorum report runner src -name target -prune -o -type f -print |
-          LC_ALL=C sort | git hash-object --stdin-paths | git hash-object --stdin)
+        hash=$(find Cargo.toml Cargo.lock checker cli corpus formats pipeline quorum report runner src -name target -prune -o -type f -print0 |
+          LC_ALL=C sort -z | xargs -0 git hash-object | git hash-object --stdin)
         echo "hash=$hash" >> "$GITHUB_OUTPUT"
         # A program that was built on a newer image may need a newer C library.
         echo "image=${ImageOS:-}-${ImageVersion:-}" >> "$GITHUB_OUTPUT"

@@ -62,6 +62,19 @@ fn what_tests_or_feeds_the_engine_does_not_depend_on_it() {
     assert!(crates["tribunal-definitions"].needs.is_empty(), "the oracle reads the recorded lines by itself");
 }
 
+/// Otherwise the GitHub Action would take an outdated program from its cache.
+#[test]
+fn the_action_hashes_every_crate_of_the_program() {
+    let action = fs::read_to_string(workspace().join("action.yml")).expect("the action");
+    let (_, arguments) = action.split_once("hash=$(find ").expect("the step that hashes");
+    let hashed: Vec<&str> = arguments.split(' ').take_while(|word| !word.starts_with('-')).collect();
+
+    let crates = crates();
+    for (name, part) in crates.iter().filter(|(name, _)| reaches(&crates, "tribunal", name)) {
+        assert!(hashed.iter().any(|folder| part.folder.starts_with(workspace().join(folder))), "{name}");
+    }
+}
+
 /// Fails if the code in these folders or files contains one of the words. Comments and tests do not count.
 fn assert_never_names(parts: &[&str], words: &[&str], advice: &str) {
     let mut found = Vec::new();
