@@ -125,7 +125,11 @@ def test_a_consistent_history_has_nothing_to_shrink():
     assert tribunal.shrink(STALE[:1]) is None
     assert tribunal.shrink(STALE[:1], strict=True) is None
     for problem in RUN_PROBLEMS:
-        assert not tribunal.check(of_run(STALE[:3], problem))
+        result = tribunal.check(of_run(STALE[:3], problem))
+        # What an interrupted run recorded can still pass, with a warning.
+        assert bool(result) == (problem == "run-incomplete")
+        assert bool(result) == ("warning: it went wrong" in result.notes)
+
         assert tribunal.shrink(of_run(STALE[:3], problem), timeout=600) is None
         assert tribunal.shrink(of_run(STALE, problem)).operations
     with pytest.raises(tribunal.HistoryError):
