@@ -64,6 +64,13 @@ impl Check {
         self
     }
 
+    /// Names the lock that guards each key under [`Model::Entry`], as in `guards([("x", "L1"), ("y", "L2")])`.
+    pub fn guards(mut self, guards: impl IntoIterator<Item = (impl ToString, impl ToString)>) -> Self {
+        let names = guards.into_iter().map(|(key, lock)| (key.to_string(), lock.to_string()));
+        self.pipeline.reader.guards.extend(names);
+        self
+    }
+
     /// Says what the fields, functions and results of a file mean.
     #[cfg(feature = "formats")]
     pub fn mapping(mut self, mapping: Mapping) -> Self {

@@ -10,6 +10,7 @@ use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 use clap::error::ErrorKind;
 use clap::{Arg, Args, Command, ValueEnum};
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 use std::ffi::OsStr;
 use std::fmt;
 use std::num::NonZeroUsize;
@@ -42,6 +43,10 @@ pub(crate) struct ReadArgs {
     /// Initial values of single keys, a JSON object: '{"x":3,"y":4}'
     #[arg(long, value_name = "OBJECT", value_parser = units::object)]
     initial_of: Option<Datum>,
+
+    /// For entry consistency, the lock that guards each key: x=L1,y=L2 [default: the header's, else Lx guards x]
+    #[arg(long, value_name = "GUARDS", value_parser = units::guards)]
+    guards: Option<BTreeMap<String, String>>,
 
     /// The histories are parts of longer ones: a value that nobody wrote may be from an operation that is not shown
     #[arg(long)]
@@ -86,6 +91,7 @@ impl fmt::Debug for ReadArgs {
             types,
             initial,
             initial_of,
+            guards,
             excerpt,
             nil_read,
             keyed,
@@ -105,6 +111,9 @@ impl fmt::Debug for ReadArgs {
         all.field("input_format", input_format);
         if let Some(mapping) = mapping.as_ref().or(mapping_text.as_ref()) {
             all.field("mapping", &mapping.to_string());
+        }
+        if let Some(guards) = guards {
+            all.field("guards", guards);
         }
         if *strict {
             all.field("strict", strict);
@@ -169,6 +178,7 @@ impl ReadArgs {
             types: self.types.clone(),
             initial: self.initial.clone(),
             initial_of: self.initial_of.clone(),
+            guards: self.guards.clone().unwrap_or_default(),
             is_excerpt: self.excerpt,
             is_unordered: matches!(self.order, Some(OrderArg::None)),
             is_strict: self.strict,

@@ -1,5 +1,6 @@
 //! Amounts on the command line: durations, sizes, values.
 
+use std::collections::BTreeMap;
 use std::time::Duration;
 use tribunal_checker::history::Datum;
 
@@ -77,6 +78,21 @@ pub(crate) fn object(text: &str) -> Result<Datum, String> {
         Some(object @ Datum::Map(_)) => Ok(object),
         _ => Err("a JSON object, such as {\"x\":3}, is expected".into()),
     }
+}
+
+/// Keys with their locks: `x=L1,y=L2`.
+pub(crate) fn guards(text: &str) -> Result<BTreeMap<String, String>, String> {
+    let mut guards = BTreeMap::new();
+    for entry in text.split(',') {
+        let (key, lock) = entry.split_once('=').map_or(("", ""), |(key, lock)| (key.trim(), lock.trim()));
+        if key.is_empty() || lock.is_empty() {
+            return Err("keys with their locks, such as x=L1,y=L2, are expected".into());
+        }
+        if guards.insert(key.to_owned(), lock.to_owned()).is_some_and(|other| other != lock) {
+            return Err(format!("a key has one guard, but {key} is given two"));
+        }
+    }
+    Ok(guards)
 }
 
 fn split(text: &str) -> (&str, &str) {

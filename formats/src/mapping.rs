@@ -60,6 +60,8 @@ pub struct Mapping {
     pub(crate) each: Option<Box<str>>,
     /// Records have all fields, with a zero in those that their function does not use.
     pub(crate) zeros: Option<bool>,
+    /// The lock that guards each key, by their names.
+    pub(crate) guards: BTreeMap<String, String>,
     /// Nothing is inferred.
     pub(crate) is_complete: bool,
     /// Names that only a data type of the user's could have, with the error if none has them.

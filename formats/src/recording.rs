@@ -148,6 +148,6 @@ impl<'a> Source<'a> {
                 FormatError::new(self.name, 0, 0, "operations without times", expected).kind(ErrorKind::Call)
             );
         }
-        Ok(history)
+        Ok(history.with_guards(&self.options.mapping.guards))
     }
 }

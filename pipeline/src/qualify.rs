@@ -3,6 +3,7 @@
 pub mod coverage;
 #[cfg(feature = "formats")]
 mod doubts;
+mod guards;
 pub mod substance;
 
 use crate::pipeline::{Case, Pipeline};

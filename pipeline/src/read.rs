@@ -5,6 +5,7 @@ mod data_type;
 pub use data_type::{DataType, Listed};
 
 use crate::bank;
+use std::collections::BTreeMap;
 use std::time::Duration;
 use tribunal_checker::history::{Datum, History, Value};
 use tribunal_checker::spec::{SpecKind, infer};
@@ -26,6 +27,8 @@ pub struct Reader {
     pub initial: Option<Datum>,
     /// A map with the initial values of single keys.
     pub initial_of: Option<Datum>,
+    /// The lock that guards each key, by their names.
+    pub guards: BTreeMap<String, String>,
     pub is_excerpt: bool,
     /// A queue guarantees no order.
     pub is_unordered: bool,
@@ -99,6 +102,7 @@ impl Reader {
             }
             _ => history,
         };
+        let history = history.with_guards(&self.guards);
         let history = if self.is_excerpt { history.as_excerpt() } else { history };
         let listed = self.listed().find(|own| history.declared_spec() == Some(own.0));
         match self.spec.as_ref().or(listed.map(|own| own.1)) {

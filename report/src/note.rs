@@ -1,6 +1,7 @@
 //! What a result says beside its verdict.
 
 use crate::notation::count;
+use crate::text::shell_word;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use std::fmt;
 use tribunal_history::remark::Remark;
@@ -29,6 +30,8 @@ pub enum Note {
     MissingResults(usize),
     /// A bank has one read, from which its initial balances were computed.
     OnlyInitialBalances,
+    /// Locks are taken, but none guards a key. These keys were used under these locks.
+    Unguarded(Vec<(String, String)>),
     /// The data type was inferred, and the history is consistent as another one.
     GuessedType(String),
     /// The violation looks like this mistake in recording. A real bug can look the same.
@@ -124,6 +127,17 @@ impl fmt::Display for Note {
                  must be there too",
                 count(*operations, "operation")
             ),
+            Self::Unguarded(held) if held.is_empty() => {
+                f.write_str("no lock guards a key; name the guards with --guards KEY=LOCK")
+            }
+            Self::Unguarded(held) => {
+                let guards: Vec<String> = held.iter().map(|(key, lock)| format!("{key}={lock}")).collect();
+                write!(
+                    f,
+                    "no lock guards a key; the holds suggest --guards {}",
+                    shell_word(&guards.join(","))
+                )
+            }
             Self::OnlyInitialBalances => f.write_str(
                 "the only read defines the balances, so no total could be wrong; give them with --initial, \
                  or read again",

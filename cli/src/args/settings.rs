@@ -40,6 +40,7 @@ impl Settings {
             types: Vec::from_iter(options.value("types", ListedParser)?),
             initial: options.value("initial", units::value)?,
             initial_of: options.value("initial-of", units::object)?,
+            guards: options.value("guards", units::guards)?,
             excerpt: options.flag("excerpt")?,
             nil_read: options.value("nil-read", EnumValueParser::new())?,
             keyed: options.value("keyed", EnumValueParser::new())?,

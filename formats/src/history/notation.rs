@@ -8,16 +8,20 @@
 //! P3:        R(x)a                     R(x)c   R(x)b
 //! ```
 //!
-//! `line` knows the kinds of lines, and `item` the operations on them. `figure` makes a history from a figure's lines, and
-//! `replica` knows figures of replicas. A figure is read as a whole, because one tab anywhere changes what its columns mean, and
-//! a replica's line may refer to a write on a lower line.
+//! `line` knows the kinds of lines, and `cursor` parses the `item`s on them. `figure` makes a history from a figure's lines. It reads them as
+//! a whole, because other lines decide what a column (`waiting`), a value (`values`) or a version (`lineage`, `replica`) means.
 
+mod cursor;
 mod figure;
 mod item;
 mod line;
+mod lineage;
 mod names;
 mod replica;
 mod row;
+mod tokens;
+mod values;
+mod waiting;
 mod writer;
 
 pub(crate) use writer::write;
@@ -97,9 +101,9 @@ pub(crate) fn are_lines<'a>(lines: impl Iterator<Item = &'a str>) -> bool {
             // `P1: W(x a` has a typo.
             Err(_) => {
                 let name = text.split_once(':').and_then(|(_, items)| items.split_once('('));
-                if name
-                    .is_some_and(|(name, _)| names::NAMES.iter().any(|(_, known, _)| *known == name.trim()))
-                {
+                if name.is_some_and(|(name, _)| {
+                    names::NAMES.iter().any(|(_, known, _)| *known == tokens::numbered(name.trim()).0)
+                }) {
                     return true;
                 }
                 others = true;

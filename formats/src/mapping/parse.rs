@@ -19,7 +19,7 @@ pub(super) const UNITS: [(&str, i64); 4] =
 /// The roles of fields that are not stored with an operation under their own name.
 const ROLES: [&str; 5] = [DURATION, TXN, "error", "expected_version", "new_version"];
 
-const KEYS: &str = "fields, functions, ignore, rules, each, spec, keyed, zeros, units, quoted_numbers, write_version or infer";
+const KEYS: &str = "fields, functions, ignore, rules, each, spec, guards, keyed, zeros, units, quoted_numbers, write_version or infer";
 const EFFECTS: &str = "outcome, ok, result, take, f, type, fields, each, spec or drop";
 
 pub(super) fn mapping(text: &str, file: &str) -> Result<Mapping, FormatError> {
@@ -65,6 +65,12 @@ impl Parser<'_> {
                 for (recorded, meant) in self.table(item)? {
                     let meant = self.function(meant)?;
                     self.mapping.functions.insert((&**recorded.get_ref()).into(), meant);
+                }
+            }
+            "guards" => {
+                for (key, lock) in self.table(item)? {
+                    let lock = self.string(lock)?;
+                    self.mapping.guards.insert(key.get_ref().to_string(), lock.into());
                 }
             }
             "ignore" => self.mapping.ignore = self.paths(item)?,

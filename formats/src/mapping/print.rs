@@ -12,9 +12,11 @@ impl fmt::Display for Mapping {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         writeln!(f, "[read]")?;
         let write_version = self.expects_version.map(|expects| if expects { "expected" } else { "new" });
+        let guards = self.guards.iter().map(|(key, lock)| format!("{} = {}", inline_key(key), string(lock)));
         let entries = [
             ("infer", self.is_complete.then(|| "false".into())),
             ("spec", self.spec.as_deref().map(string)),
+            ("guards", (!self.guards.is_empty()).then(|| table(guards))),
             ("each", self.each.as_deref().map(string)),
             ("zeros", self.zeros.map(|zeros| zeros.to_string())),
             ("keyed", self.keyed.map(|keyed| keyed.to_string())),

@@ -1,6 +1,7 @@
 //! Decides whether there was anything to check. A history in which nothing could be wrong proves nothing, and must not look like
 //! a proof.
 
+use super::guards;
 use tribunal_checker::history::{Function, History, Outcome as Effect, Value};
 use tribunal_checker::history::{HistoryBuilder, OpId};
 use tribunal_checker::model::Model;
@@ -101,6 +102,9 @@ pub(crate) fn without_pretence(outcome: &mut Outcome, history: &History) {
             true => Some(Note::OnlyInitialBalances),
             false => without_results(history),
         });
+    } else if outcome.model == Model::Entry && guards::are_missing(history) {
+        outcome.vacuous = true;
+        outcome.notes.push(Note::Unguarded(guards::suggest(history)));
     }
     if let Some(standing) = &mut outcome.standing {
         standing.strongest &= !outcome.vacuous && !history.is_empty();

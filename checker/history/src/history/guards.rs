@@ -1,8 +1,31 @@
 //! Which lock guards which key.
 
 use super::{Datum, History, KeyId, LockId};
+use std::collections::BTreeMap;
 
 impl History {
+    /// The same history with these guards, by the plain names of keys and locks. Keys that no operation names are left out.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_guards(mut self, guards: &BTreeMap<String, String>) -> Self {
+        if guards.is_empty() {
+            return self;
+        }
+        let locks = (0..self.lock_count()).map(LockId::from_index);
+        let locks: BTreeMap<String, LockId> =
+            locks.map(|lock| (self.values.plain(self.lock_name(lock)).into(), lock)).collect();
+
+        for key in (0..self.key_count()).map(KeyId::from_index) {
+            let Some(name) = guards.get(&*self.values.plain(self.key_name(key))) else { continue };
+            let lock = locks.get(name).copied().unwrap_or_else(|| {
+                let name = self.values.datum(&Datum::text(name));
+                LockId(self.locks.intern(name))
+            });
+            self.guards.insert(key, lock);
+        }
+        self
+    }
+
     /// The lock that the header names as the guard of a key.
     #[must_use]
     pub fn guard(&self, key: KeyId) -> Option<LockId> {

@@ -4,14 +4,20 @@ use super::item::{Item, Operation as Written, What};
 use super::line::Line;
 use super::replica::Replicas;
 use super::row::{Clock, Row, micro_operations, operation};
-use super::{Expectation, Wrong};
+use super::{Expectation, Wrong, lineage, tokens, values, waiting};
 use crate::error::FormatError;
 use crate::header::Header;
 use crate::recording::{Recording, Source};
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use tribunal_history::history::{
-    EventKind, Function, History, HistoryBuilder, Micro, Operation, Outcome, ProcessId,
+    Datum, EventKind, Function, History, HistoryBuilder, KeyId, Micro, Operation, Outcome, ProcessId, Value,
 };
+
+const WAITING: &str = "processes share columns, so an acquire waits for its lock, and the rest of its row \
+                       waits with it; acquires in one column go in either order";
+const ZERO: &str = "nobody wrote the 0 that was read, so it is the initial value; a line `initial: NIL` \
+                    turns that off";
 
 /// A figure being read.
 #[derive(Debug)]
@@ -95,16 +101,85 @@ impl Figure {
     /// The history, or its first error.
     pub(super) fn finish(mut self, source: &Source<'_>) -> Recording {
         let name = std::mem::take(&mut self.name);
+        let mut notes = Vec::new();
         let history = match self.error.take() {
             Some(error) => Err(error),
-            None => self.build(source),
+            None => self.interpret(&mut notes, source).and_then(|()| self.build(source)),
         };
-        source.recording(&name, history)
+        Recording { notes, ..source.recording(&name, history) }
+    }
+
+    /// Applies the conventions of textbooks, and notes those that the reader may not expect.
+    fn interpret(&mut self, notes: &mut Vec<String>, source: &Source<'_>) -> Result<(), FormatError> {
+        if self.tabbed {
+            self.rows.iter_mut().flat_map(|row| &mut row.items).for_each(|item| item.column = item.field);
+        }
+        if self.has_columns() && waiting::wait_for_locks(&mut self.rows) {
+            notes.push(WAITING.into());
+        }
+        lineage::expand(&mut self.rows, source)?;
+
+        let mut stored = self.stored_values(source);
+        values::settle_nil(&mut self.rows, &stored);
+        if self.start_at_zero(source) {
+            stored.insert(Datum::Int(0));
+            notes.push(ZERO.into());
+        }
+        values::refuse_strange(&self.rows, &stored, source)
+    }
+
+    fn has_columns(&self) -> bool {
+        !self.untimed && self.rows.iter().flat_map(|row| &row.items).all(|item| item.interval.is_none())
+    }
+
+    /// The initial values, and those that operations store.
+    fn stored_values(&self, source: &Source<'_>) -> BTreeSet<Datum> {
+        let initial = self.header.initial.iter().chain(self.header.initial_of.iter().map(|(_, value)| value));
+        let initial = initial.filter_map(|&value| self.builder.values().get(value));
+
+        let written = self.rows.iter().flat_map(Row::operations).filter_map(Written::stored);
+        written.chain(&source.options.initial).cloned().chain(initial).collect()
+    }
+
+    /// Makes a 0 that nobody wrote the initial value, unless the user has given initial values. Returns whether there is such a 0.
+    fn start_at_zero(&mut self, source: &Source<'_>) -> bool {
+        let spec = source.options.spec.as_deref().or(self.header.spec.as_deref());
+        let has_initial = self.header.initial.is_some()
+            || !self.header.initial_of.is_empty()
+            || !source.options.initial.is_empty();
+        if has_initial || !matches!(spec, None | Some("register" | "multi-register")) {
+            return false;
+        }
+
+        let keys = values::with_unwritten_zero(&self.rows);
+        for key in &keys {
+            self.header.initial_of.push((spelled(key), self.builder.int(0)));
+        }
+        values::read_nil_as_zero(&mut self.rows, keys);
+        !self.header.initial_of.is_empty()
+    }
+
+    /// The locks `L_x` and `x` guard x, unless the figure has `Lx`. The header overrides that.
+    fn guard_by_names(&mut self) {
+        for key in (0..self.builder.key_count()).map(KeyId::from_index) {
+            let (builder, name) = (&self.builder, self.builder.key_name(key));
+            let prefixed = |prefix: &str| {
+                let lock = Datum::text(&format!("{prefix}{}", builder.values().plain(name)));
+                builder.find_lock(builder.values().find(&lock)?)
+            };
+
+            if prefixed("L").is_none()
+                && name != Value::NULL
+                && let Some(lock) = prefixed("L_").or(builder.find_lock(name))
+            {
+                self.builder.set_guard(key, lock);
+            }
+        }
     }
 
     fn build(mut self, source: &Source<'_>) -> Result<History, FormatError> {
-        let clock = Clock { untimed: self.untimed, tabbed: self.tabbed };
-        if !self.untimed && self.rows.iter().flat_map(|row| &row.items).all(|item| item.interval.is_none()) {
+        let clock = Clock { untimed: self.untimed };
+        if self.has_columns() {
             self.builder.set_clock(tribunal_history::history::Clock::Columns);
         }
         let mut replicas = Replicas::new(&self.rows);
@@ -123,6 +198,7 @@ impl Figure {
                 done?;
             }
         }
+        self.guard_by_names();
         self.header.apply(&mut self.builder);
         let history = source.finish(self.builder)?;
         Ok(if self.expectations.is_empty() {
@@ -131,6 +207,31 @@ impl Figure {
             history.with_doubts(Arc::new(self.expectations))
         })
     }
+}
+
+/// A name as a header line has it.
+fn spelled(name: &Datum) -> String {
+    match name {
+        Datum::Text(text) => text.to_string(),
+        other => other.to_string(),
+    }
+}
+
+/// Refuses `W2(x)a` on the line of P1.
+fn confirm_process(row: &Row, item: &Item, source: &Source<'_>) -> Result<(), FormatError> {
+    for process in item.operations().iter().filter_map(|operation| operation.process.as_ref()) {
+        let label = row.label.as_ref().map(spelled).unwrap_or_default();
+        let (_, own) = tokens::numbered(&label);
+
+        if !own.is_empty() && own != *process {
+            return Err(row.wrong(
+                source,
+                item,
+                format!("an operation of process {own} on the line of {label}"),
+            ));
+        }
+    }
+    Ok(())
 }
 
 /// A crash at its column. On the line of a process, only that process crashes.
@@ -159,6 +260,8 @@ fn take(
     builder: &mut HistoryBuilder,
     source: &Source<'_>,
 ) -> Result<(), FormatError> {
+    confirm_process(row, item, source)?;
+
     match &item.what {
         What::Operation(written) => {
             operation(process, written, row, item, clock, builder, source).map(|_| ())

@@ -1,7 +1,8 @@
 //! The kinds of lines: comments, headers, and operations after a label.
 
-use super::item::{Cursor, Item};
-use super::{Expectation, Wrong, name};
+use super::cursor::Cursor;
+use super::item::Item;
+use super::{Expectation, Wrong, name, tokens};
 use tribunal_history::history::Datum;
 
 /// A line of notation.
@@ -28,7 +29,7 @@ pub(super) enum Line {
 /// Reads a line.
 pub(super) fn parse(text: &str) -> Result<Line, Wrong> {
     let trimmed = text.trim();
-    if trimmed.is_empty() || trimmed.starts_with('#') {
+    if trimmed.is_empty() || trimmed.starts_with('#') || tokens::is_rule(trimmed) {
         return Ok(Line::Blank);
     }
     if trimmed == "untimed" {

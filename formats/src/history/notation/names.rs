@@ -31,3 +31,19 @@ pub(super) const NAMES: &[(Function, &str, bool)] = &[
     (Function::Transfer, "Move", false),
     (Function::Echo, "Echo", false),
 ];
+
+/// The function and the shared mode of a name, in any case. A function also goes by its full name.
+pub(super) fn named(word: &str) -> Option<(Function, bool)> {
+    const LOCKING: &[(Function, &str, bool)] = &[
+        (Function::Acquire, "L", false),
+        (Function::Acquire, "Lock", false),
+        (Function::Release, "U", false),
+        (Function::Release, "Unlock", false),
+    ];
+
+    let mut names = NAMES.iter().chain(LOCKING);
+    let found = names.find(|(function, name, _)| {
+        name.eq_ignore_ascii_case(word) || function.name().eq_ignore_ascii_case(word)
+    });
+    found.map(|&(function, _, shared)| (function, shared))
+}

@@ -5,14 +5,14 @@
 //! L2:         WS(x1;x2)         R(x2)
 //! ```
 //!
-//! `W(x1)` and `R(x1)` are operations of the client, named `P`, at that replica. The letters are the key, and the digits after
+//! `W(x1)` and `R(x1)` are operations of the client, named `P` (`P2` in `W2(x1)`), at that replica. The letters are the key, and the digits after
 //! them are the value (the version). `WS(x1;x2)` lists all versions that the replica has applied, oldest first. The new versions
 //! in it form a line of the replica's log. A version that no `W(…)` of the figure writes was written elsewhere. At its first
 //! mention it becomes a write of a separate process, named like the version. A `W(x1)` is applied at its replica at once.
 
 use super::item::{Item, Operation, What};
-use super::name;
 use super::row::{Clock, Row, operation};
+use super::{name, tokens};
 use crate::error::FormatError;
 use crate::recording::Source;
 use std::collections::{BTreeMap, BTreeSet};
@@ -61,8 +61,7 @@ impl Replicas {
     /// True for the line of a replica. Such a line shows what was applied, or its label begins with `L` in a figure that has such
     /// lines.
     pub(super) fn is_replica(&self, row: &Row) -> bool {
-        let labelled = matches!(&row.label, Some(Datum::Text(label)) if label.starts_with('L'));
-        row.has_applied() || (self.active && labelled)
+        self.active && row.may_be_replica()
     }
 
     /// An operation as it is meant: at a replica `x1` is version 1 of `x`.
@@ -95,7 +94,7 @@ impl Replicas {
         let label = builder.datum(label);
         let replica = builder.replica(label);
         if let Some(meant) = self.meant(row, item) {
-            let client = builder.process_text("P");
+            let client = builder.process_text(&format!("P{}", meant.process.as_deref().unwrap_or("")));
             let op = operation(client, &meant, row, item, clock, builder, source)?;
             builder.set_replica(op, replica);
             if written(&meant).is_some() {
@@ -112,15 +111,8 @@ impl Replicas {
             let Some(&op) = self.writer.get(&version) else { continue };
             if op.index() == builder.len() {
                 let writer = builder.process_text(text);
-                let write = Operation {
-                    returned: None,
-                    function: Function::Write,
-                    shared: false,
-                    object: version.0,
-                    value: Some(version.1),
-                    new: None,
-                    answer: None,
-                };
+                let write =
+                    Operation { value: Some(version.1), ..Operation::new(Function::Write, false, version.0) };
                 operation(writer, &write, row, item, clock, builder, source)?;
             }
             ops.push(op);
@@ -139,11 +131,10 @@ impl Replicas {
 }
 
 /// Key and value of a version: `x1` is (`x`, 1).
-fn version(text: &str) -> Option<Version> {
-    let key = text.trim_end_matches(|c: char| c.is_ascii_digit());
-    let digits = &text[key.len()..];
+pub(super) fn version(text: &str) -> Option<Version> {
+    let (key, digits) = tokens::numbered(text);
     let letters = !key.is_empty() && !key.contains(|c: char| c.is_ascii_digit());
-    (letters && !digits.is_empty()).then(|| (name(key), Datum::integer(digits)))
+    (letters && !digits.is_empty()).then(|| (name(key), Datum::integer(&digits)))
 }
 
 /// The version that an operation writes.

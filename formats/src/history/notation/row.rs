@@ -22,13 +22,25 @@ pub(super) struct Row {
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Clock {
     pub(super) untimed: bool,
-    pub(super) tabbed: bool,
 }
 
 impl Row {
     /// True if it shows what a replica has applied.
     pub(super) fn has_applied(&self) -> bool {
         self.items.iter().any(|item| matches!(item.what, What::Applied(_)))
+    }
+
+    /// Whether it is the line of a replica, if the figure has any.
+    pub(super) fn may_be_replica(&self) -> bool {
+        matches!(&self.label, Some(Datum::Text(label)) if label.starts_with('L')) || self.has_applied()
+    }
+
+    pub(super) fn operations(&self) -> impl Iterator<Item = &Written> {
+        self.items.iter().flat_map(Item::operations)
+    }
+
+    pub(super) fn operations_mut(&mut self) -> impl Iterator<Item = &mut Written> {
+        self.items.iter_mut().flat_map(Item::operations_mut)
     }
 
     /// The error of something on the line.
@@ -38,7 +50,7 @@ impl Row {
 }
 
 impl Clock {
-    /// Start and end of an item: its interval, else the instant of its column, or tab field.
+    /// Start and end of an item: its interval, else its instant.
     pub(super) fn times(
         self,
         row: &Row,
@@ -52,10 +64,7 @@ impl Clock {
             }
             Some((start, end)) => Ok((Some(start), end)),
             None if self.untimed => Ok((None, None)),
-            None => {
-                let instant = Some(if self.tabbed { item.field } else { item.column });
-                Ok((instant, instant))
-            }
+            None => Ok((Some(item.column), Some(item.column))),
         }
     }
 }

@@ -3,14 +3,17 @@
 //! If every operation is an instant and the columns have room, the instants become columns again, so that a figure keeps its
 //! shape. Otherwise each operation gets its interval.
 
-use super::item::plain;
-use super::name;
+use super::cursor::plain;
 use super::names::NAMES;
+use super::values::spells_nil;
+use super::{name, tokens};
 use crate::error::WriteError;
+use rustc_hash::{FxHashMap, FxHashSet};
 use std::fmt::Write as _;
 use std::io::Write;
 use tribunal_history::history::{
-    Datum, Event, EventKind, Function, History, KeyId, NEVER, OpId, OperationLevel, Outcome, ProcessId, Value,
+    Datum, Event, EventKind, Function, History, KeyId, MicroOp, NEVER, OpId, OperationLevel, Outcome,
+    ProcessId, Value,
 };
 
 /// Instants after this column are written as intervals, because longer lines are unreadable.
@@ -56,7 +59,7 @@ fn header(history: &History, text: &mut String) -> Result<(), WriteError> {
         _ = writeln!(text, "spec: {spec}");
     }
     let mut initial = Vec::new();
-    if history.default_initial() != Value::NULL {
+    if history.default_initial() != Value::NULL || reads_unwritten_zero(history) {
         initial.push(value(history, history.default_initial())?);
     }
     let keys = || (0..history.key_count()).map(KeyId::from_index);
@@ -102,12 +105,37 @@ fn header(history: &History, text: &mut String) -> Result<(), WriteError> {
     Ok(())
 }
 
+/// Without an `initial:` line, such a 0 would be read back as the initial value.
+fn reads_unwritten_zero(history: &History) -> bool {
+    let Some(zero) = history.values().find(&Datum::Int(0)) else { return false };
+    let keys = |function: Function| {
+        let steps = history.ops().flat_map(|op| history.micros(op));
+        steps.filter(move |step| step.function == function && step.value == zero).filter_map(MicroOp::key)
+    };
+
+    let written: FxHashSet<KeyId> = keys(Function::Write).collect();
+    !history.has(Function::Inc)
+        && keys(Function::Read).any(|key| !written.contains(&key) && history.initial(key) == Value::NULL)
+}
+
+/// Then its acquires would be read back as waiting for their locks.
+fn shares_a_column(history: &History) -> bool {
+    let mut owners = FxHashMap::default();
+    !history.events().is_empty()
+        || history
+            .ops()
+            .any(|op| *owners.entry(history.start(op)).or_insert(history.process(op)) != history.process(op))
+}
+
 /// Writes instants as columns; false where they do not fit.
 fn columns(history: &History, processes: &[ProcessId], text: &mut String) -> Result<bool, WriteError> {
     let instant = |op: OpId| history.start(op) == history.end(op) || history.outcome(op) == Outcome::Info;
     let crashed = || processes.iter().any(|&process| crashes(history, process).next().is_some());
     if !history.is_timed() || history.ops().any(|op| !instant(op) || history.start(op) > WIDEST) || crashed()
     {
+        return Ok(false);
+    }
+    if history.has(Function::Acquire) && shares_a_column(history) {
         return Ok(false);
     }
     for &process in processes {
@@ -193,6 +221,12 @@ fn object(history: &History, of: Value) -> Result<String, WriteError> {
     })
 }
 
+/// The object of an operation. It has quotes if a part of it could be taken for the value.
+fn target(history: &History, of: Value) -> Result<String, WriteError> {
+    let name = object(history, of)?;
+    Ok(if tokens::end_of_key(&name).is_some() { datum(history, of).to_string() } else { name })
+}
+
 /// A key or lock on a header line, where nothing can be quoted.
 fn header_name(history: &History, of: Value) -> Result<String, WriteError> {
     let name = object(history, of)?;
@@ -216,7 +250,7 @@ fn operation(history: &History, op: OpId) -> Result<String, WriteError> {
     let micro = history.micro(op);
     let key = micro.key().map(|key| history.key_name(key));
     let lock = micro.lock().map(|lock| history.lock_name(lock));
-    let mut text = format!("{name}({})", object(history, key.or(lock).unwrap_or(Value::NULL))?);
+    let mut text = format!("{name}({})", target(history, key.or(lock).unwrap_or(Value::NULL))?);
     let values: Vec<_> = history.micros(op).map(|micro| micro.value).collect();
     match values[..] {
         [old, new] if old.is_known() && new.is_known() => {
@@ -249,14 +283,11 @@ fn transaction(history: &History, op: OpId) -> Result<String, WriteError> {
     let mut steps = Vec::new();
     for micro in history.micros(op) {
         let name = NAMES.iter().find(|row| row.0 == micro.function && !row.2).map_or("", |row| row.1);
-        let key = object(history, micro.key().map_or(Value::NULL, |key| history.key_name(key)))?;
+        let key = target(history, micro.key().map_or(Value::NULL, |key| history.key_name(key)))?;
         let value = match datum(history, micro.value) {
             _ if !micro.value.is_known() => String::new(),
             list @ Datum::List(_) => list.to_string(),
-            _ => match value(history, micro.value)? {
-                text if text.contains('}') && !text.starts_with('"') => Datum::text(&text).to_string(),
-                text => text,
-            },
+            _ => value(history, micro.value)?,
         };
         steps.push(format!("{name}({key}){value}"));
     }
@@ -274,11 +305,8 @@ fn value(history: &History, of: Value) -> Result<String, WriteError> {
         Datum::Null => "NIL".into(),
         Datum::Text(text)
             if !text.is_empty()
-                && !text.contains(|c: char| {
-                    c.is_whitespace()
-                        || c.is_control()
-                        || matches!(c, '?' | '@' | '"' | '>' | ',' | ';' | '=')
-                })
+                && tokens::bare_value(text) == text.len()
+                && !spells_nil(&datum)
                 && matches!(plain(text), Datum::Text(_)) =>
         {
             text.to_string()
