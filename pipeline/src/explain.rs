@@ -18,8 +18,8 @@ use tribunal_checker::naive::NaiveOptions;
 use tribunal_checker::shrink::{ShrinkOptions, Shrunk, shrink};
 use tribunal_checker::spec::SpecKind;
 use tribunal_checker::steps::steps;
-use tribunal_explain::Explanation;
 use tribunal_explain::make::{Numbered, Smallest, as_core, explain, settled, smallest};
+use tribunal_explain::{Claim, Explanation};
 use tribunal_report::{Answer, Outcome};
 
 /// A refutation, with the check that found it.
@@ -83,18 +83,19 @@ impl Pipeline {
             let violation =
                 Violation { history: &clocked(case.history, model, settle), model, spec, settle, refutation };
             let (explanation, part) = violation.explain_within(&limits, &allowance(refutation, looks));
-            (explanation, part.and_then(|part| smaller_core(refutation, &part)))
+            let simpler = by_paths(refutation, &explanation).or_else(|| smaller_core(refutation, &part?));
+            (explanation, simpler)
         });
-        let (explanation, core) = match explained {
+        let (explanation, simpler) = match explained {
             Ok(explained) => explained,
             Err(fault) => return note_fault(outcome, &fault),
         };
 
         outcome.explanation = Some(explanation);
-        if let Some(core) =
-            core.filter(|core| self.proves(case, model, spec, &Certificate::Refutation(core.clone())))
+        if let Some(simpler) = simpler
+            .filter(|simpler| self.proves(case, model, spec, &Certificate::Refutation(simpler.clone())))
         {
-            outcome.answer = Answer::Violated(core);
+            outcome.answer = Answer::Violated(simpler);
         }
     }
 
@@ -111,6 +112,12 @@ impl Pipeline {
         verify(&clocked(case.history, model, self.settle), model, spec, certificate, &options)
             == Ok(Verification::Verified)
     }
+}
+
+/// A core is verified by enumeration, if at all. The paths that explain it are verified edge by edge.
+fn by_paths(refutation: &Refutation, explanation: &Explanation) -> Option<Refutation> {
+    let is_told_by_paths = explanation.circle && matches!(refutation, Refutation::Core { .. });
+    explanation.claims.iter().filter(|_| is_told_by_paths).find_map(Claim::refutation)
 }
 
 /// Where the engine found no small core, the part may be one. To verify a larger part would take a search.

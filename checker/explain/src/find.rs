@@ -5,6 +5,8 @@ mod legal;
 mod objects;
 mod order;
 mod orders;
+mod path;
+mod proof;
 pub(crate) mod reasons;
 pub(crate) mod reported;
 pub(crate) mod row;

@@ -17,6 +17,7 @@ mod minimise;
 mod missed;
 pub mod notation;
 mod overview;
+mod paths;
 pub mod self_check;
 mod state;
 mod subject;

@@ -1,6 +1,7 @@
 //! Which read a cycle is blamed on. If the others are right, that one is wrong.
 
 use crate::explanation::in_time;
+use crate::subject::SHOWN;
 use tribunal_checker::certificate::rules::{FROM_READ, OVERWRITTEN, READS_INITIAL};
 use tribunal_checker::certificate::{Edge, Why};
 use tribunal_checker::history::{History, OpId, Outcome};
@@ -25,19 +26,14 @@ impl Missed {
     }
 }
 
-/// The operations from which an order is derived.
-pub(crate) fn way(edge: &Edge) -> &[OpId] {
-    match &edge.why {
-        Why::Derived { because, .. } => because,
-        _ => &[],
-    }
-}
-
 /// The operations that edges name, in the order of the diagram.
 pub(crate) fn named<'a>(history: &History, edges: impl IntoIterator<Item = &'a Edge>) -> Vec<OpId> {
-    let named: Vec<OpId> =
-        edges.into_iter().flat_map(|edge| [&[edge.from, edge.to], way(edge)].concat()).collect();
-    in_time(history, &named)
+    let mut named: Vec<OpId> = edges.into_iter().flat_map(Edge::named).collect();
+    named.sort_unstable();
+    named.dedup();
+
+    // Without times, the layout of a diagram takes cubic time. So many operations are not drawn anyway.
+    if history.is_timed() || named.len() <= 4 * SHOWN { in_time(history, &named) } else { named }
 }
 
 /// The position of the edge to blame, and its read. `named` are the operations of the cycle and its lemmas.

@@ -187,6 +187,11 @@ pub fn object(history: &History, op: OpId) -> Option<String> {
     (name != Value::NULL).then(|| embed(&history.values().plain(name), LONGEST))
 }
 
+/// Whether an operation leaves its key without a value.
+pub(crate) fn is_delete(history: &History, op: OpId) -> bool {
+    history.function(op) == Function::Write && history.micro(op).value == Value::NULL
+}
+
 /// An operation in words: `P0's write of 1 to x`, or `P0's eventual read of 1 from x` if its level is weaker than linearizable.
 pub fn words(history: &History, op: OpId) -> String {
     let (who, text) = (who(history, op), plain_words(history, op));
@@ -208,6 +213,10 @@ fn plain_words(history: &History, op: OpId) -> String {
     let beside = |word: &str| object.as_ref().map_or(String::new(), |object| format!(" {word} {object}"));
     let function = history.function(op);
     match function {
+        Function::Write if is_delete(history, op) => format!("{who}'s delete{}", beside("of")),
+        Function::Read if history.micro(op).value == Value::NULL => {
+            format!("{who}'s read of nothing{}", beside("from"))
+        }
         Function::Read => format!("{who}'s read{of}{}", beside("from")),
         Function::Cas => {
             let new = values.get(1).map_or("", String::as_str);

@@ -4,6 +4,7 @@ mod corrections;
 mod forced;
 mod hints;
 mod order;
+mod proof;
 mod reasons;
 pub(crate) mod reported;
 mod rows;
@@ -81,13 +82,14 @@ fn of_objects(subject: Subject<'_>, claims: &[Claim], base: Explanation) -> Expl
         _ => None,
     });
     let order = each!(claims, Order).next();
-    let (reason, cycle) = (each!(claims, Reason).next(), each!(claims, Forced).next());
+    let (reason, cycle) = (each!(claims, Reason).next(), claims.iter().find_map(Claim::branches));
     let split = each!(claims, Split).next().map(|split| forced::split(history, split));
 
-    let edges = |arrows: &[Arrow]| -> Vec<Edge> { arrows.iter().filter_map(Arrow::edge).collect() };
-    let mut orders: Vec<Edge> =
-        cycle.iter().flat_map(|cycle| [edges(&cycle.edges), edges(&cycle.lemmas)].concat()).collect();
-    for edge in each!(claims, Precedes).filter_map(Arrow::edge) {
+    let mut orders: Vec<Edge> = Vec::new();
+    let is_path_told = reason.is_none() && order.is_none();
+    let of_cycle = cycle.iter().flat_map(|branches| proof::arrows(history, branches, is_path_told));
+    let is_shown = |edge: &Edge| shown.contains(&edge.from) && shown.contains(&edge.to);
+    for edge in of_cycle.chain(each!(claims, Precedes).filter_map(Arrow::edge)).filter(is_shown) {
         if !orders.contains(&edge) {
             orders.push(edge);
         }
@@ -104,9 +106,9 @@ fn of_objects(subject: Subject<'_>, claims: &[Claim], base: Explanation) -> Expl
         rule::tell(subject, rule)
     } else if let Some(cases) = split {
         cases.into()
-    } else if let Some(cycle) = cycle {
+    } else if let Some(branches) = &cycle {
         circle = true;
-        forced::cycle(history, &edges(&cycle.edges), &edges(&cycle.lemmas))
+        proof::tell(subject, branches, wrong)
     } else if by_clocks {
         circle = true;
         forced::by_clocks(history, wrong, &orders)
@@ -115,7 +117,6 @@ fn of_objects(subject: Subject<'_>, claims: &[Claim], base: Explanation) -> Expl
     };
 
     // The sentence says what matters; many arrows beside it would hide that.
-    orders.retain(|edge| shown.contains(&edge.from) && shown.contains(&edge.to));
     if !circle && orders.len() > ARROWS && reason.is_some() && order.is_none() {
         orders.retain(|edge| [Some(edge.from), Some(edge.to)].contains(&wrong));
     }

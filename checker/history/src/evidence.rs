@@ -2,9 +2,12 @@
 //!
 //! All evidence uses operation ids. An `info` operation appears everywhere in a certificate (it happened) or nowhere.
 
+mod cases;
 #[doc(hidden)]
 pub mod json;
 pub mod rules;
+
+pub use cases::{Assumption, Branch};
 
 use crate::history::{History, KeyId, OpId, ProcessId};
 use crate::isolation::{Refuted, Witnessed};
@@ -181,6 +184,8 @@ pub enum Refutation {
         /// The recorded operations that it names, ascending.
         operations: Vec<OpId>,
     },
+    /// A cycle for each possibility that the history leaves open. Branches that share their first assumptions stand together.
+    Cases(Vec<Branch>),
 }
 
 impl Refutation {
@@ -213,6 +218,14 @@ impl Refutation {
                 edges: edges.iter().map(edge).collect(),
                 lemmas: lemmas.iter().map(edge).collect(),
             },
+            Self::Cases(branches) => {
+                let branch = |Branch { given, edges, lemmas }: &Branch| Branch {
+                    given: given.iter().map(|assumption| assumption.renamed(name)).collect(),
+                    edges: edges.iter().map(edge).collect(),
+                    lemmas: lemmas.iter().map(edge).collect(),
+                };
+                Self::Cases(branches.iter().map(branch).collect())
+            }
             Self::OneStep { kind, read, with } => {
                 Self::OneStep { kind: *kind, read: name(*read), with: all(with) }
             }
@@ -239,14 +252,8 @@ impl Refutation {
     pub fn named(&self) -> Vec<OpId> {
         let mut ops: Vec<OpId> = Vec::new();
         match self {
-            Self::Cycle { edges, lemmas } => {
-                for edge in edges.iter().chain(lemmas) {
-                    ops.extend([edge.from, edge.to]);
-                    if let Why::Derived { because, .. } = &edge.why {
-                        ops.extend(because);
-                    }
-                }
-            }
+            Self::Cycle { edges, lemmas } => ops.extend(edges.iter().chain(lemmas).flat_map(Edge::named)),
+            Self::Cases(branches) => ops.extend(branches.iter().flat_map(Branch::named)),
             Self::OneStep { read, with, .. } => ops.extend(with.iter().chain([read])),
             Self::Core { operations, stuck, .. } => ops.extend(operations.iter().chain(stuck)),
             Self::Transactions(refuted) => ops = refuted.operations(),

@@ -5,7 +5,8 @@ use crate::value::parse_value;
 use serde::Deserialize;
 use serde_json::value::RawValue;
 use tribunal_history::evidence::{
-    Certificate, Edge, OneStep, ReadsFrom, Recovery, Refutation, Staleness, View, Why, Witness, rules,
+    Assumption, Branch, Certificate, Edge, OneStep, ReadsFrom, Recovery, Refutation, Staleness, View, Why,
+    Witness, rules,
 };
 use tribunal_history::history::{History, OpId, Value};
 use tribunal_history::model::{Model, clocks};
@@ -32,6 +33,8 @@ struct Raw<'a> {
     edges: Option<Vec<RawEdge<'a>>>,
     #[serde(borrow, default)]
     lemmas: Vec<RawEdge<'a>>,
+    #[serde(borrow)]
+    cases: Option<Vec<RawBranch<'a>>>,
     read: Option<u32>,
     #[serde(default)]
     with: Vec<u32>,
@@ -61,6 +64,15 @@ struct RawView<'a> {
     #[serde(borrow, default, deserialize_with = "present")]
     key: Option<&'a RawValue>,
     order: Vec<u32>,
+}
+
+#[derive(Deserialize)]
+struct RawBranch<'a> {
+    given: Vec<Assumption>,
+    #[serde(borrow)]
+    edges: Vec<RawEdge<'a>>,
+    #[serde(borrow, default)]
+    lemmas: Vec<RawEdge<'a>>,
 }
 
 #[derive(Deserialize)]
@@ -148,6 +160,10 @@ impl Reader<'_> {
                 let edges = self.edges(raw.edges.as_ref().ok_or_else(|| missing("edges"))?)?;
                 Ok(Refutation::Cycle { edges, lemmas: self.edges(&raw.lemmas)? })
             }
+            "cases" => {
+                let branches = raw.cases.as_ref().ok_or_else(|| missing("cases"))?;
+                branches.iter().map(|raw| self.branch(raw)).collect::<Result<_, _>>().map(Refutation::Cases)
+            }
             "core" => Ok(Refutation::Core {
                 operations: self.ops(raw.operations.as_ref().ok_or_else(|| missing("operations"))?)?,
                 pending: self.ops(&raw.pending)?,
@@ -177,6 +193,17 @@ impl Reader<'_> {
                 Ok(Refutation::OneStep { kind: step, read, with: self.ops(&raw.with)? })
             }
         }
+    }
+
+    fn branch(&self, raw: &RawBranch<'_>) -> Result<Branch, CertificateError> {
+        for op in raw.given.iter().flat_map(|assumption| assumption.named()) {
+            self.op(op.0)?;
+        }
+        Ok(Branch {
+            given: raw.given.clone(),
+            edges: self.edges(&raw.edges)?,
+            lemmas: self.edges(&raw.lemmas)?,
+        })
     }
 
     fn edges(&self, raw: &[RawEdge<'_>]) -> Result<Vec<Edge>, CertificateError> {

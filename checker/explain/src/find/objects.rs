@@ -1,10 +1,12 @@
 //! The claims about a violation of an object: the smallest proof that is found, and what helps to read it.
 //!
-//! A simple reason is the smallest proof, because it needs only the operations that it names. Without one, the proof is the minimal
+//! Where real time does not count, the proof for registers is a [path](super::path).
+//!
+//! Otherwise a simple reason is the smallest proof, because it needs only the operations that it names. Without one, the proof is the minimal
 //! counterexample, read as a cycle of forced orders or as the one order that leads up to a misfit.
 
-use super::orders::{self, Forced as Derived};
-use super::{Claims, legal, order, reasons, row, split, transfers};
+use super::path::{self, Proven};
+use super::{Claims, legal, order, orders, proof, reasons, row, split, transfers};
 use crate::explanation::{in_time, nearest};
 use crate::minimise::Smallest;
 use crate::missed;
@@ -47,6 +49,10 @@ pub(super) fn find(
         about: part.map_or_else(|| refutation.named(), |part| part.operations.clone()),
         claims,
     };
+    if let Some(proven) = path::add(subject, &search.about, refutation, search.claims) {
+        return search.beside_path(proven);
+    }
+
     search.about.extend(search.steps.iter().flat_map(|steps| &steps.telling));
     search.run()
 }
@@ -104,6 +110,25 @@ impl Search<'_, '_> {
             row::add(subject, wrong, None, &shown, self.claims);
         }
         wrong
+    }
+
+    /// Adds what helps to read a proof by paths.
+    fn beside_path(&mut self, Proven { mut shown, suspects }: Proven) -> Option<OpId> {
+        let subject = self.subject;
+
+        let part = self.part.filter(|part| shown.iter().all(|op| part.operations.contains(op)));
+        let counterexample =
+            part.and_then(|part| self.counterexample(part.operations.clone(), part.pending.clone(), false));
+        if let Some(part) = &counterexample {
+            shown.clone_from(&part.operations);
+        }
+        self.claims.show(shown.iter().flat_map(|&op| At::each(subject.history, op).map(|step| step.0)));
+
+        let wrong =
+            suspects.into_iter().find(|&operation| self.claims.attempt(Claim::Misfit { operation }))?;
+        legal::add(subject, wrong, None, counterexample.as_ref(), self.claims);
+        row::add(subject, wrong, None, &shown, self.claims);
+        Some(wrong)
     }
 
     /// The simple reason that names the fewest operations.
@@ -270,19 +295,18 @@ impl Search<'_, '_> {
 
         let whole = |op: OpId| part.operations[op.index()];
         let own = history.subset(&part.operations, &part.pending);
-        let blamed = match orders::derive(&own, model, spec) {
-            Derived::Orders(edges) => {
-                self.precede(renamed(edges, &whole));
-                None
+        let is_in_time = spec == SpecKind::Register && matches!(model, Model::Strict | Model::Linearizable);
+        let cycle = is_in_time.then(|| proof::directly(&own, model, &Vec::from_iter(own.ops()))).flatten();
+        let cycle = cycle.map(|cycle| (renamed(cycle.edges, &whole), renamed(cycle.lemmas, &whole)));
+
+        let blamed = match cycle {
+            Some((edges, lemmas)) if self.cycle(&edges, &lemmas) => {
+                missed::blamed(&edges, &missed::named(history, edges.iter().chain(&lemmas)))
+                    .map(|blamed| blamed.1)
             }
-            Derived::Circle { edges, lemmas } => {
-                let (edges, lemmas) = (renamed(edges, &whole), renamed(lemmas, &whole));
-                let named = missed::named(history, edges.iter().chain(&lemmas));
-                let is_cycle = self.cycle(&edges, &lemmas);
-                if !is_cycle {
-                    self.precede(edges.iter().chain(&lemmas).cloned());
-                }
-                missed::blamed(&edges, &named).filter(|_| is_cycle).map(|blamed| blamed.1)
+            _ => {
+                self.precede(renamed(orders::of_all(&own, model), &whole));
+                None
             }
         };
         cases.map(|cases| cases.cases[1].1).or(blamed)

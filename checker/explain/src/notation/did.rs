@@ -39,6 +39,7 @@ fn told(history: &History, op: OpId) -> String {
             format!("read {}{}", value(history, history.micro(op).value, 3 * LONGEST), beside("from"))
         }
         Function::Read => format!("read {first}{}", beside("from")),
+        Function::Write if is_nothing => format!("deleted {}", of("value")),
         Function::Write => format!("wrote {first}{}", beside("to")),
         Function::Cas => {
             let new = values.get(1).map_or("", String::as_str);

@@ -15,6 +15,7 @@ pub fn label(history: &History, op: OpId, longest: usize, names_object: bool) ->
     let mut words: Vec<String> = match (function, &steps[..]) {
         (Function::Keys, _) => vec!["keys".into(), listed(history, op, longest)],
         (Function::Txn, _) | (_, []) => vec![transaction(history, &steps, longest)],
+        _ if super::is_delete(history, op) => vec!["delete".into(), object.unwrap_or_default()],
         (Function::Read | Function::Write, [only]) => vec![step(history, *only, longest, names_object)],
         (Function::Cas, [old, new]) => {
             vec!["cas".into(), object.unwrap_or_default(), format!("{} → {}", text(old), text(new))]

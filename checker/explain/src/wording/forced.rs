@@ -1,14 +1,12 @@
-//! Sentences about forced orders. They state only what was recorded, never one half of a contradiction as if it were a fact.
+//! Sentences about orders where there is no proof by paths. They state only what was recorded, never one half of a contradiction as if it were a fact.
 
 use super::Told;
 use crate::explanation::in_time;
-use crate::missed::{self, Missed, way};
-use crate::notation::{count, did, object, predicate, who, words};
-use crate::state::{Correction, State};
+use crate::notation::{count, did, object, predicate, words};
+use crate::state::State;
 use crate::subject::Subject;
 use tribunal_base::sort::Sort;
-use tribunal_checker::certificate::rules::OVERWRITTEN;
-use tribunal_checker::certificate::{Edge, Why};
+use tribunal_checker::certificate::Edge;
 use tribunal_checker::history::{Datum, Function, History, OpId};
 use tribunal_checker::model::Model;
 use tribunal_claims::Split;
@@ -43,69 +41,6 @@ fn by_process(history: &History, ops: &[OpId]) -> Vec<String> {
         2..=TOLD => vec![format!("These do not fit together: {}", chain(history, &grouped))],
         _ => Vec::new(),
     }
-}
-
-/// A cycle of forced orders, explained by one read: the other orders put a write before it, and it missed that write.
-pub(super) fn cycle(history: &History, edges: &[Edge], lemmas: &[Edge]) -> Told {
-    let all: Vec<Edge> = edges.iter().chain(lemmas).cloned().collect();
-    let named = missed::named(history, &all);
-    let is_overwritten = |edge: &Edge| matches!(edge.why, Why::Derived { rule: OVERWRITTEN, .. });
-
-    let blamed = missed::blamed(edges, &named);
-    let Some((at, miss)) = blamed.and_then(|(at, _)| Some((at, Missed::of(&edges[at])?))) else {
-        let summary = match blamed {
-            Some((_, read)) => {
-                format!("{}, but the write of that value can only come after it", did(history, read))
-            }
-            None => format!("No order explains these {}", count(named.len(), "operation")),
-        };
-        return Told { details: by_process(history, &named), ..summary.into() };
-    };
-
-    let (edge, saw) = (&edges[at], did(history, miss.read));
-    let rest: Vec<&Edge> = edges[at + 1..].iter().chain(&edges[..at]).collect();
-    let written = |op: OpId| {
-        history
-            .micros(op)
-            .last()
-            .filter(|_| history.function(op) != Function::Txn)
-            .map(|micro| State::value(history, micro.value))
-    };
-    let summary = match (&rest[..], written(edge.to), written(miss.write)) {
-        ([other], Some(old), Some(new)) if is_overwritten(edge) && is_overwritten(other) => {
-            let [me, other] = [Some(miss), Missed::of(other)].map(|of| who(history, of.unwrap_or(miss).read));
-            match me == other {
-                true => format!("{me} saw the writes of {old} and {new} in both orders"),
-                false => format!("{other} and {me} saw the writes of {old} and {new} in opposite orders"),
-            }
-        }
-        (_, _, Some(new)) if is_overwritten(edge) => format!("{saw}, but should have seen the newer {new}"),
-        _ => format!("{saw}, but should have seen that {}", did(history, miss.write)),
-    };
-    let (before, after) = if is_overwritten(edge) { (&[][..], way(edge)) } else { (way(edge), &[][..]) };
-    let between = rest.iter().flat_map(|edge| [way(edge), &[edge.to]].concat());
-    let mut path = [before, &[edge.to], &between.collect::<Vec<_>>(), after].concat();
-    path.dedup();
-    let is_one_path =
-        all.iter().filter_map(Missed::of).count() == 1 && path.len() == named.len() && path.len() <= TOLD;
-    // The client's own earlier read is why it had to know of the write.
-    let summary = match path[..] {
-        [write, .., known, read]
-            if is_one_path
-                && (write, read) == (miss.write, miss.read)
-                && history.function(known) == Function::Read
-                && history.process(known) == history.process(read) =>
-        {
-            let it = format!("it {}", predicate(history, read));
-            format!("{}, so it should have seen that {}, but {it}", did(history, known), did(history, write))
-        }
-        _ => summary,
-    };
-    let details = match is_one_path {
-        true => vec![format!("Each step led to the next: {}", chain(history, &path))],
-        false => by_process(history, &named),
-    };
-    Told { summary, details, instead: written(miss.write).map(Correction::AtLeast) }
 }
 
 /// `if a came first, x held 5 when b; and if c came first, x held 6 when d`.

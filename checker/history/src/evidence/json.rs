@@ -4,7 +4,7 @@ mod transactions;
 
 pub use transactions::PLAIN;
 
-use crate::evidence::{Edge, ReadsFrom, Refutation, Staleness, View, Why, Witness};
+use crate::evidence::{Assumption, Branch, Edge, ReadsFrom, Refutation, Staleness, View, Why, Witness};
 use crate::history::{Datum, History, OpId};
 use std::fmt::{Display, Write};
 
@@ -55,12 +55,12 @@ pub fn write_witness(history: &History, witness: &Witness) -> String {
 #[must_use]
 pub fn write_refutation(refutation: &Refutation) -> String {
     match refutation {
-        Refutation::Cycle { edges, lemmas } => {
-            let mut fields = vec![("kind", text("cycle")), ("edges", list(edges.iter().map(edge)))];
-            if !lemmas.is_empty() {
-                fields.push(("lemmas", list(lemmas.iter().map(edge))));
-            }
-            object(fields)
+        Refutation::Cycle { edges, lemmas } => cycle(("kind", text("cycle")), edges, lemmas),
+        Refutation::Cases(branches) => {
+            let branch = |Branch { given, edges, lemmas }: &Branch| {
+                cycle(("given", list(given.iter().map(assumption))), edges, lemmas)
+            };
+            object([("kind", text("cases")), ("cases", list(branches.iter().map(branch)))])
         }
         Refutation::OneStep { kind, read, with } => {
             let mut fields = vec![("kind", text(kind.name())), ("read", read.to_string())];
@@ -99,6 +99,26 @@ pub fn write_refutation(refutation: &Refutation) -> String {
             ("revision", revision.to_string()),
             ("text", text(sentence)),
         ]),
+    }
+}
+
+fn cycle(first: (&str, String), edges: &[Edge], lemmas: &[Edge]) -> String {
+    let mut fields = vec![first, ("edges", list(edges.iter().map(edge)))];
+    if !lemmas.is_empty() {
+        fields.push(("lemmas", list(lemmas.iter().map(edge))));
+    }
+    object(fields)
+}
+
+fn assumption(assumption: &Assumption) -> String {
+    match assumption {
+        Assumption::Source { read, write } => {
+            let write = write.map_or_else(|| "null".into(), |write| write.to_string());
+            object([("source", object([("read", read.to_string()), ("write", write)]))])
+        }
+        Assumption::Order { first, second } => {
+            object([("order", object([("first", first.to_string()), ("second", second.to_string())]))])
+        }
     }
 }
 

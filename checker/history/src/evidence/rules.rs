@@ -6,7 +6,7 @@
 //! |---|---|
 //! | program-order | one process's operations, in their order; nothing comes after an `info` operation |
 //! | real-time | linearizable: it ended before the other started; strict: an `ok` operation started before the other did; weak, release, entry: among synchronisation operations, it ended before the other started |
-//! | reads-from | the read (or cas) returns a value that this write alone can have written: no other operation that did not fail writes it to the key, and it is not the initial value |
+//! | reads-from | the read (or cas) returns a value that this write alone can have written: no other operation that did not fail writes it to the key, and it is not the initial value; or a case assumes this source |
 //! | sync | weak: two synchronisation operations in their total order; release: a release and an acquire of its lock, or two syncs |
 //!
 //! Others are **derived** by a rule: `because` lists operations, and is mostly a **way**: `[c1, …, ck]` is a way from `a`
@@ -21,6 +21,7 @@
 //! | [`EXCLUSION`] | the release that ends a hold, and an acquire that the hold excludes | a way from the hold's acquire to that acquire, both named | weak, release, entry |
 //! | [`UNRELEASED`] | an acquire, and one that it excludes whose hold never ends | empty | weak, release, entry |
 //! | [`GUARDED`] | two operations on a key | a release after the first and an acquire before the second, of the key's guard, in this order | entry |
+//! | [`ASSUMED`] | the operations of an [`Order`](super::Assumption::Order) that the case assumes | empty | those that order them |
 //!
 //! # What an order means, model by model
 //!
@@ -68,5 +69,9 @@ pub const UNRELEASED: &str = "unreleased";
 /// Happens-before through the lock that guards a key.
 pub const GUARDED: &str = "guarded";
 
+/// In a proof by cases: the order that this case assumes.
+pub const ASSUMED: &str = "assumed";
+
 /// All rules.
-pub const ALL: &[&str] = &[OVERWRITTEN, READS_INITIAL, FROM_READ, TRANSITIVE, EXCLUSION, UNRELEASED, GUARDED];
+pub const ALL: &[&str] =
+    &[OVERWRITTEN, READS_INITIAL, FROM_READ, TRANSITIVE, EXCLUSION, UNRELEASED, GUARDED, ASSUMED];

@@ -7,11 +7,12 @@ pub(crate) mod reported;
 pub(crate) mod transactions;
 
 use objects::{Counterexample, Hint, Legal, Order, Row, Split, Transfers};
-use orders::{Arrow, Forced, Rule};
+use orders::{Arrow, Cases, Conditional, Forced, Rule};
 use reason::Reason;
 use reported::Reported;
 use serde::{Deserialize, Serialize};
 use transactions::{Anomaly, Count};
+use tribunal_history::evidence::{Branch, Refutation};
 use tribunal_history::history::{Datum, History, MicroOp, OpId, Outcome, Value};
 
 /// A longer value is not repeated in a [`Step`].
@@ -39,6 +40,8 @@ pub enum Claim {
     Precedes(Arrow),
     /// The model forces orders that form a cycle.
     Forced(Forced),
+    /// The same in each of the cases that the history leaves open.
+    Cases(Cases),
     /// One operation breaks a rule of the model.
     Rule(Rule),
     /// The recorded changes of a key.
@@ -53,6 +56,40 @@ pub enum Claim {
     Count(Count),
     /// What a system reports itself contradicts its model: revisions, offsets, tails, timestamps, or the events of a protocol.
     Reported(Reported),
+}
+
+impl Claim {
+    /// The claim that these cycles prove a violation.
+    pub fn of_branches(branches: &[Branch]) -> Self {
+        let conditional = |Branch { given, edges, lemmas }: &Branch| {
+            let [edges, lemmas] = [edges, lemmas].map(|edges| edges.iter().map(Arrow::from).collect());
+            Conditional { given: given.clone(), cycle: Forced { edges, lemmas } }
+        };
+
+        match branches {
+            [only] if only.given.is_empty() => Self::Forced(conditional(only).cycle),
+            _ => Self::Cases(Cases { cases: branches.iter().map(conditional).collect() }),
+        }
+    }
+
+    /// The cycles of a claim about forced orders, unless one of its rules is unknown.
+    pub fn branches(&self) -> Option<Vec<Branch>> {
+        match self {
+            Self::Forced(cycle) => Some(vec![cycle.branch(&[])?]),
+            Self::Cases(Cases { cases }) => cases.iter().map(|case| case.cycle.branch(&case.given)).collect(),
+            _ => None,
+        }
+    }
+
+    /// The same as a certificate.
+    pub fn refutation(&self) -> Option<Refutation> {
+        match self {
+            Self::Forced(cycle) => {
+                cycle.branch(&[]).map(|Branch { edges, lemmas, .. }| Refutation::Cycle { edges, lemmas })
+            }
+            _ => self.branches().map(Refutation::Cases),
+        }
+    }
 }
 
 /// A step of an operation, counted from 0.

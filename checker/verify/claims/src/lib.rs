@@ -16,7 +16,7 @@ mod verifier;
 pub use claim::objects::{
     Alteration, Change, Counterexample, Held, Hint, Legal, Likeness, Order, Row, Scope, Split, Transfers,
 };
-pub use claim::orders::{Arrow, Forced, Ground, Rule};
+pub use claim::orders::{Arrow, Cases, Conditional, Forced, Ground, Rule};
 pub use claim::reason::{Because, Reason, Stay};
 pub use claim::reported::log::LogBreach;
 pub use claim::reported::series::{Mark, Series, Timeline, moment};

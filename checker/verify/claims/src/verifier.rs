@@ -102,7 +102,7 @@ impl<'a> Verifier<'a> {
             Claim::Split(split) => self.split(split),
             Claim::Legal(legal) => self.legal(legal),
             Claim::Precedes(arrow) => self.precedes(arrow),
-            Claim::Forced(forced) => self.forced(forced),
+            Claim::Forced(_) | Claim::Cases(_) => self.forced(claim),
             Claim::Rule(rule) => self.rule(rule),
             Claim::Row(row) => self.row(row),
             Claim::Hint(hint) => self.hint(hint),

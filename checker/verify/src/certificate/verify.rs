@@ -8,7 +8,7 @@
 //!   legal for the data type. For other witnesses, the conditions on reads-from and arbitration are checked.
 //! - A **core** is a part of the history that violates the model by itself, and the operations left out must not be able to repair
 //!   it. `core` has the proof. [`naive`](crate::naive) enumerates a small core, and `core::search` searches a larger one.
-//! - A **cycle** is checked edge by edge. Its rules are in [`rules`](super::rules).
+//! - A **cycle** is checked edge by edge. Its rules are in [`rules`](super::rules). A proof by **cases** has one for each case.
 //! - A **one-step** violation is looked up in the history.
 //!
 //! A certificate that only reports a complete search (`exhausted`) has that search repeated. If the verifier's budget ends first,
@@ -324,7 +324,7 @@ impl<'a> Case<'a> {
                 fault::refuted("a level of transactions is refuted by transactions")
             }
             // An overwritten value may come back.
-            Refutation::Cycle { .. } if self.model.is_recovery() => {
+            Refutation::Cycle { .. } | Refutation::Cases(_) if self.model.is_recovery() => {
                 fault::refuted("no order is forced where a crash may take the store back")
             }
             Refutation::OneStep { kind, .. } if self.model.is_recovery() && !kind.is_timeless() => {
@@ -342,6 +342,7 @@ impl<'a> Case<'a> {
                 fault::refuted("it is about another model")
             }
             Refutation::Cycle { edges, lemmas } => cycle::check(self, edges, lemmas),
+            Refutation::Cases(branches) => cycle::cases::check(self, branches),
             Refutation::Transactions(_) => fault::refuted("it is about transactions, the model is not"),
             _ => tribunal_base::unlisted_variant(),
         }

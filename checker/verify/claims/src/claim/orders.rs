@@ -2,7 +2,7 @@
 //! true of the whole history or of a closed counterexample.
 
 use serde::{Deserialize, Serialize};
-use tribunal_history::evidence::{Edge, OneStep, Why, rules};
+use tribunal_history::evidence::{Assumption, Branch, Edge, OneStep, Why, rules};
 use tribunal_history::history::OpId;
 
 /// One operation comes before another.
@@ -65,6 +65,27 @@ impl Arrow {
 pub struct Forced {
     pub edges: Vec<Arrow>,
     pub lemmas: Vec<Arrow>,
+}
+
+impl Forced {
+    pub(super) fn branch(&self, given: &[Assumption]) -> Option<Branch> {
+        let convert = |arrows: &[Arrow]| -> Option<Vec<Edge>> { arrows.iter().map(Arrow::edge).collect() };
+        Some(Branch { given: given.to_vec(), edges: convert(&self.edges)?, lemmas: convert(&self.lemmas)? })
+    }
+}
+
+/// A cycle for each source that a repeated value may have, or for each order of two operations.
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize, Debug)]
+pub struct Cases {
+    pub cases: Vec<Conditional>,
+}
+
+/// A cycle that is forced under some assumptions.
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize, Debug)]
+pub struct Conditional {
+    pub given: Vec<Assumption>,
+    #[serde(flatten)]
+    pub cycle: Forced,
 }
 
 /// A rule that one operation breaks, together with some others.

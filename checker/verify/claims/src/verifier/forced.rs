@@ -2,17 +2,18 @@
 
 use super::Verifier;
 use super::facts::{Checked, refuted, require};
-use crate::claim::orders::{Arrow, Forced, Ground, Rule};
-use tribunal_history::evidence::{Certificate, Edge, OneStep, Refutation};
+use crate::claim::Claim;
+use crate::claim::orders::{Arrow, Ground, Rule};
+use tribunal_history::evidence::{Certificate, OneStep, Refutation};
 use tribunal_history::history::{Datum, MicroOp, OpId};
 use tribunal_history::model::clocks::HappenedBefore;
 
 impl Verifier<'_> {
-    pub(super) fn forced(&self, Forced { edges, lemmas }: &Forced) -> Checked {
-        let convert = |arrows: &[Arrow]| -> Option<Vec<Edge>> { arrows.iter().map(Arrow::edge).collect() };
-        let (edges, lemmas) =
-            convert(edges).zip(convert(lemmas)).ok_or_else(|| refuted("there is no such rule"))?;
-        self.refutes(Refutation::Cycle { edges, lemmas }, true)
+    pub(super) fn forced(&self, claim: &Claim) -> Checked {
+        let refutation = claim.refutation().ok_or_else(|| refuted("there is no such rule"))?;
+
+        // Cases say that there are no others, which a part of the history cannot show.
+        self.refutes(refutation, matches!(claim, Claim::Forced(_)))
     }
 
     pub(super) fn rule(&self, rule: &Rule) -> Checked {

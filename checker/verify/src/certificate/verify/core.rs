@@ -12,7 +12,7 @@
 //! of H. In H, a read or cas of C reads from the initial state or from a write of its value to its key, and all these writes are
 //! in C. So it reads from the same one in C, and no operation of C came between. A mismatched cas finds in C the value that it
 //! found in H, because all writes to its key are in C. The restricted visible sets keep their rules. A hold of a lock in C is a
-//! hold in H, and ends no later, because the releases of its process are in C. **eventual**: all operations on its keys are in C
+//! hold in H, and ends no later, because each release that may end it is in C. **eventual**: all operations on its keys are in C
 //! and none is pending, so its final reads are those of H.
 //!
 //! **k-atomic, delta-atomic.** As below. Leaving out a write only brings other writes nearer to their readers.
@@ -327,15 +327,26 @@ impl<'a> Core<'a> {
         write_of(history, op).into_iter().chain(parts)
     }
 
-    /// Whether the operation releases a lock that its process acquired in the core.
+    /// Whether the operation may be the release that ends a hold of the core.
     fn releases(&self, op: OpId) -> bool {
-        let history = self.case.history;
-        let takes = |&member: &OpId| {
-            history.function(member) == Function::Acquire
-                && history.process(member) == history.process(op)
-                && history.micro(member).lock() == history.micro(op).lock()
+        let Case { history, ref orders, .. } = *self.case;
+        let is_own = |other: OpId, function: Function| {
+            history.function(other) == function
+                && history.process(other) == history.process(op)
+                && history.micro(other).lock() == history.micro(op).lock()
         };
-        history.function(op) == Function::Release && self.members.iter().any(takes)
+
+        let may_end = |&acquire: &OpId| {
+            let ends_sooner = |&release: &OpId| {
+                is_own(release, Function::Release)
+                    && orders.program(acquire, release)
+                    && orders.program(release, op)
+            };
+            is_own(acquire, Function::Acquire)
+                && !orders.program(op, acquire)
+                && !self.certain.iter().any(ends_sooner)
+        };
+        history.function(op) == Function::Release && self.members.iter().any(may_end)
     }
 
     /// Whether the operation is on a key of the core.

@@ -6,6 +6,7 @@
 //! # Complexity
 //! One pass over the history to find the possible writers of the values read, then linear in the certificate, up to logarithms.
 
+pub(super) mod cases;
 mod pasts;
 mod scope;
 mod sessions;
@@ -16,7 +17,7 @@ mod views;
 use super::Case;
 use super::fault::{Fault, refuted};
 use super::registers::mismatched;
-use crate::evidence::{Edge, Why};
+use crate::evidence::{Assumption, Edge, Why};
 use crate::history::{OpId, Outcome};
 use crate::model::Model;
 use crate::spec::{SpecKind, kept};
@@ -26,27 +27,16 @@ use sources::Sources;
 pub(super) fn check(case: &Case<'_>, edges: &[Edge], lemmas: &[Edge]) -> Result<(), Fault> {
     let named = named(edges.iter().chain(lemmas));
     case.orders.known(&named)?;
-    if case.spec != SpecKind::Register {
-        return Err(Fault::Unverified(format!(
-            "the rules of cycles are about registers, not about a {}",
-            case.spec
-        )));
-    }
-    let next = edges.iter().cycle().skip(1);
-    if edges.is_empty() || edges.iter().zip(next).any(|(edge, next)| edge.to != next.from) {
-        return refuted("its edges do not form a cycle");
-    }
-    let facts = Facts { case, sources: Sources::new(case, &named) };
-    facts.all_happened(&named)?;
-    match case.model {
-        Model::CausalWeak | Model::CausalConvergent => pasts::check(&facts, edges, lemmas),
-        Model::Session(guarantees) => sessions::check(&facts, guarantees, edges, lemmas),
-        Model::Weak | Model::Release | Model::Entry => synchronised::check(&facts, edges, lemmas),
-        Model::Eventual => refuted("eventual orders nothing"),
-        model if model.is_stale_view() || model.is_one_writer() => {
-            refuted(format!("no rule derives orders in {model}"))
+    require_registers(case)?;
+    Facts { case, sources: Sources::new(case, &named), given: &[] }.cycle(edges, lemmas)
+}
+
+fn require_registers(case: &Case<'_>) -> Result<(), Fault> {
+    match case.spec {
+        SpecKind::Register => Ok(()),
+        spec => {
+            Err(Fault::Unverified(format!("the rules of cycles are about registers, not about a {spec}")))
         }
-        _ => views::check(&facts, edges, lemmas),
     }
 }
 
@@ -54,7 +44,7 @@ pub(super) fn check(case: &Case<'_>, edges: &[Edge], lemmas: &[Edge]) -> Result<
 #[cfg(test)]
 pub(super) fn edge_holds(case: &Case<'_>, edge: &Edge, lemmas: &[Edge]) -> bool {
     let named = named(lemmas.iter().chain([edge]));
-    let facts = Facts { case, sources: Sources::new(case, &named) };
+    let facts = Facts { case, sources: Sources::new(case, &named), given: &[] };
     let justified = |result: Result<(), Fault>| match result {
         Err(Fault::Refuted(why)) => !why.contains("not shown to be"),
         other => other.is_ok(),
@@ -71,13 +61,7 @@ pub(super) fn edge_holds(case: &Case<'_>, edge: &Edge, lemmas: &[Edge]) -> bool 
 
 /// Every operation that the edges name, each once.
 fn named<'e>(edges: impl Iterator<Item = &'e Edge>) -> Vec<OpId> {
-    let mut named = Vec::new();
-    for edge in edges {
-        named.extend([edge.from, edge.to]);
-        if let Why::Derived { because, .. } = &edge.why {
-            named.extend(because);
-        }
-    }
+    let mut named: Vec<OpId> = edges.flat_map(Edge::named).collect();
     named.sort_unstable();
     named.dedup();
     named
@@ -87,9 +71,34 @@ fn named<'e>(edges: impl Iterator<Item = &'e Edge>) -> Vec<OpId> {
 struct Facts<'a> {
     case: &'a Case<'a>,
     sources: Sources,
+    /// What is assumed, in a proof by cases.
+    given: &'a [Assumption],
 }
 
 impl Facts<'_> {
+    fn cycle(&self, edges: &[Edge], lemmas: &[Edge]) -> Result<(), Fault> {
+        let next = edges.iter().cycle().skip(1);
+        if edges.is_empty() || edges.iter().zip(next).any(|(edge, next)| edge.to != next.from) {
+            return refuted("its edges do not form a cycle");
+        }
+        self.all_happened(&named(edges.iter().chain(lemmas)))?;
+
+        match self.case.model {
+            Model::CausalWeak | Model::CausalConvergent => pasts::check(self, edges, lemmas),
+            Model::Session(guarantees) => sessions::check(self, guarantees, edges, lemmas),
+            Model::Weak | Model::Release | Model::Entry => synchronised::check(self, edges, lemmas),
+            Model::Eventual => refuted("eventual orders nothing"),
+            model if model.is_stale_view() || model.is_one_writer() => {
+                refuted(format!("no rule derives orders in {model}"))
+            }
+            _ => views::check(self, edges, lemmas),
+        }
+    }
+
+    fn assumes(&self, first: OpId, second: OpId, way: &[OpId]) -> bool {
+        way.is_empty() && self.given.contains(&Assumption::Order { first, second })
+    }
+
     fn program(&self, a: OpId, b: OpId) -> bool {
         self.case.orders.program(a, b)
     }

@@ -66,7 +66,7 @@ pub(super) fn extends_program_order(case: &Case<'_>, places: &[u32]) -> Result<(
 /// Forced orders rely on real time and program order. So the operations that such a refutation names must respect both.
 pub(super) fn allows(case: &Case<'_>, refutation: &Refutation) -> Result<(), Fault> {
     let by_orders = match refutation {
-        Refutation::Cycle { .. } => true,
+        Refutation::Cycle { .. } | Refutation::Cases(_) => true,
         Refutation::OneStep { kind, .. } => !kind.is_timeless(),
         _ => false,
     };

@@ -2,6 +2,7 @@
 
 use crate::certificate::verify::Case;
 use crate::certificate::verify::registers::{read_of, write_of};
+use crate::evidence::Assumption;
 use crate::history::{History, KeyId, OpId, Outcome, Value};
 use rustc_hash::{FxHashMap, FxHashSet};
 
@@ -63,12 +64,26 @@ impl Sources {
                 _ => {}
             }
         }
+        Self::from_sources(history, only)
+    }
+
+    /// The same where some reads are assumed to have these sources.
+    pub(super) fn assuming(&self, history: &History, given: &[Assumption]) -> Self {
+        let mut only = self.only.clone();
+        for assumption in given {
+            if let Assumption::Source { read, write } = *assumption {
+                only.insert(read, write);
+            }
+        }
+        Self::from_sources(history, only)
+    }
+
+    fn from_sources(history: &History, only: FxHashMap<OpId, Option<OpId>>) -> Self {
         let mut sources = Self { only, seen: FxHashSet::default() };
         // If a cas happened because it was read from, then its source happened too.
         loop {
-            let happened = |&&op: &&OpId| sources.happened(history, op);
-            let seen: FxHashSet<OpId> =
-                named.iter().filter(happened).filter_map(|&op| sources.of(op)?).collect();
+            let reads = sources.only.iter().filter(|&(&read, _)| sources.happened(history, read));
+            let seen: FxHashSet<OpId> = reads.filter_map(|(_, &source)| source).collect();
             if seen == sources.seen {
                 return sources;
             }

@@ -52,7 +52,9 @@ pub(super) fn check(facts: &Facts<'_>, edges: &[Edge], lemmas: &[Edge]) -> Resul
 /// The edge orders two synchronisation operations.
 fn is_order_of_syncs(edge: &Edge) -> bool {
     match edge.why {
-        Why::Derived { rule, .. } => matches!(rule, rules::TRANSITIVE | rules::EXCLUSION | rules::UNRELEASED),
+        Why::Derived { rule, .. } => {
+            matches!(rule, rules::TRANSITIVE | rules::EXCLUSION | rules::UNRELEASED | rules::ASSUMED)
+        }
         Why::ReadsFrom => false,
         _ => true,
     }
@@ -105,6 +107,7 @@ impl Scene<'_> {
             rules::UNRELEASED => {
                 because.is_empty() && self.excludes(to, from) && self.end_of(to) == Some(None)
             }
+            rules::ASSUMED => facts.assumes(from, to, because),
             rules::GUARDED => match *because {
                 [release, acquire] => self.guards(from, to, release, acquire),
                 _ => false,

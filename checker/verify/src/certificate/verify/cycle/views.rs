@@ -121,6 +121,7 @@ impl Views<'_> {
                 }
                 _ => Scope::nowhere(),
             },
+            rules::ASSUMED => self.everywhere_if(facts.assumes(from, to, because)),
             rules::TRANSITIVE => self.way(from, &[because, &[to]].concat()),
             _ => Scope::nowhere(),
         };

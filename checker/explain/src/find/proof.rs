@@ -1,0 +1,129 @@
+//! Proves a violation of registers by paths: a write reaches a read, and the read returned something older.
+//!
+//! The search looks only at a few operations that violate the model, and at those that they depend on. It derives orders by the
+//! [rules](tribunal_checker::certificate::rules) of certificates until a cycle closes. If none does, it distinguishes cases: the
+//! sources of a repeated value, or the two orders of a pair of operations. The result holds in the whole history.
+
+mod graph;
+mod ground;
+mod locks;
+mod scene;
+mod views;
+
+use graph::Cycle;
+use ground::Ground;
+use scene::{Scene, Sources};
+use tribunal_checker::certificate::rules::ASSUMED;
+use tribunal_checker::certificate::{Assumption, Branch, Edge, Why};
+use tribunal_checker::history::{History, OpId, Outcome};
+use tribunal_checker::model::Model;
+
+/// The most assumptions of one case.
+const DEPTH: usize = 24;
+
+/// The most pairs of operations that are considered for the next distinction.
+const PAIRS: usize = 48;
+
+/// All answers to something that the history leaves open.
+type Question = Vec<Assumption>;
+
+/// A cycle for each case, if the operations `about` lead to a proof within the budget.
+pub(super) fn by_cases(history: &History, model: Model, about: &[OpId]) -> Option<Vec<Branch>> {
+    search(history, model, about, DEPTH)
+}
+
+/// A cycle that needs no assumption.
+pub(super) fn directly(history: &History, model: Model, about: &[OpId]) -> Option<Branch> {
+    search(history, model, about, 0)?.pop()
+}
+
+fn search(history: &History, model: Model, about: &[OpId], depth: usize) -> Option<Vec<Branch>> {
+    let scene = Scene::around(history, model, about)?;
+    Search { scene: &scene, ground: Ground::new(&scene, &[]), depth }.prove(&[])
+}
+
+struct Search<'a> {
+    scene: &'a Scene<'a>,
+    /// It serves all cases that assume no order.
+    ground: Result<Ground<'a>, Cycle>,
+    depth: usize,
+}
+
+impl Search<'_> {
+    /// The branches below a case. They list only the assumptions that they add to `given`.
+    fn prove(&self, given: &[Assumption]) -> Option<Vec<Branch>> {
+        let questions = match self.derive(given) {
+            Err(cycle) => return Some(vec![cycle.branch()]),
+            Ok(_) if given.len() >= self.depth => return None,
+            Ok(questions) => questions,
+        };
+
+        let mut all = Vec::new();
+        for answer in self.most_telling(given, questions)? {
+            let mut branches = self.prove(&[given, &[answer]].concat())?;
+            if !branches.iter().any(|branch| self.rests_on(branch, answer)) {
+                return Some(branches);
+            }
+
+            branches.iter_mut().for_each(|branch| branch.given.insert(0, answer));
+            all.append(&mut branches);
+        }
+        Some(all)
+    }
+
+    /// Derives the orders of a case. Returns what is still open, unless they contradict each other.
+    fn derive(&self, given: &[Assumption]) -> Result<Vec<Question>, Cycle> {
+        let scene = self.scene;
+        let assumes_order = given.iter().any(|assumption| matches!(assumption, Assumption::Order { .. }));
+        let own = assumes_order.then(|| Ground::new(scene, given));
+        let ground = own.as_ref().unwrap_or(&self.ground).as_ref().map_err(Cycle::clone)?;
+
+        let sources = Sources::new(scene, given);
+        let writes = views::saturate(scene, ground, &sources)?;
+
+        let pairs = ground.unordered().iter().chain(&writes).take(PAIRS);
+        let orders = pairs.map(|&(a, b)| {
+            let order =
+                |first, second| Assumption::Order { first: scene.op(first), second: scene.op(second) };
+            vec![order(a, b), order(b, a)]
+        });
+        Ok(sources.questions(scene).chain(orders).collect())
+    }
+
+    /// The question that leaves the fewest answers without a cycle. `None` if the budget is spent.
+    fn most_telling(&self, given: &[Assumption], mut questions: Vec<Question>) -> Option<Question> {
+        questions.sort_by_key(Vec::len);
+
+        let (mut best, mut fewest) = (None, usize::MAX);
+        for question in questions {
+            let stays_open = |&&answer: &&Assumption| {
+                self.scene.is_spent() || self.derive(&[given, &[answer]].concat()).is_ok()
+            };
+            let open = question.iter().filter(stays_open).take(fewest).count();
+            if open < fewest {
+                (best, fewest) = (Some(question), open);
+            }
+        }
+        best.filter(|_| !self.scene.is_spent())
+    }
+
+    /// Whether a branch may need an assumption.
+    fn rests_on(&self, branch: &Branch, assumption: Assumption) -> bool {
+        match assumption {
+            Assumption::Source { read, write } => {
+                // Only its reader shows that a write without an answer happened.
+                let is_unanswered = |&op: &OpId| self.scene.history.outcome(op) == Outcome::Info;
+                let named = branch.named();
+                named.contains(&read) || write.iter().any(is_unanswered) && named.iter().any(is_unanswered)
+            }
+            Assumption::Order { first, second } => {
+                let edge = Edge {
+                    from: first,
+                    to: second,
+                    why: Why::Derived { rule: ASSUMED, because: Vec::new() },
+                };
+                branch.edges.contains(&edge) || branch.lemmas.contains(&edge)
+            }
+        }
+    }
+}

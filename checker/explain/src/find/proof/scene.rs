@@ -1,0 +1,235 @@
+//! The operations that a proof may use, and what the history says about them.
+
+use crate::find::orders::{given, taken};
+use std::cell::Cell;
+use std::collections::{BTreeMap, BTreeSet};
+use tribunal_checker::certificate::Assumption;
+use tribunal_checker::history::{Function, History, KeyId, LockId, OpId, Outcome, ProcessId, Value};
+use tribunal_checker::model::Model;
+
+/// The most operations of a scene.
+const LARGEST: usize = 2_048;
+
+/// The steps of one search. A step compares two operations, or visits a word of a matrix.
+const STEPS: usize = 200_000_000;
+
+/// Each operation of the scene adds this many steps to the budget, so that a small hopeless search ends soon.
+const STEPS_EACH: usize = 200_000;
+
+/// The place of an operation in a scene.
+pub(super) type Node = usize;
+
+/// An operation with the facts that the rules ask about.
+pub(super) struct Member {
+    pub(super) op: OpId,
+    pub(super) process: ProcessId,
+    pub(super) function: Function,
+    pub(super) key: Option<KeyId>,
+    pub(super) lock: Option<LockId>,
+    pub(super) reads: Option<Value>,
+    pub(super) writes: Option<Value>,
+    is_certain: bool,
+    /// Its place in its process.
+    pub(super) rank: usize,
+}
+
+pub(super) struct Scene<'a> {
+    pub(super) history: &'a History,
+    pub(super) model: Model,
+    /// Ascending.
+    pub(super) members: Vec<Member>,
+    /// Each acquire with the release that ends its hold, if one does. Holds whose end is uncertain are left out.
+    pub(super) holds: Vec<(Node, Option<Node>)>,
+    /// The possible sources of each read. `None` is the initial value.
+    candidates: BTreeMap<Node, Vec<Option<Node>>>,
+    steps_left: Cell<usize>,
+}
+
+impl<'a> Scene<'a> {
+    /// The operations `about`, every write that they may have read, and the ends of their holds. `None` if those are too many.
+    pub(super) fn around(history: &'a History, model: Model, about: &[OpId]) -> Option<Self> {
+        let takes_part = |&op: &OpId| match history.function(op) {
+            Function::Read | Function::Write | Function::Cas => {
+                read_of(history, op).or(write_of(history, op)).is_some()
+            }
+            function => function.is_sync() && model.is_synchronised() && history.outcome(op) == Outcome::Ok,
+        };
+        let mut ops: BTreeSet<OpId> = about.iter().copied().filter(takes_part).take(LARGEST + 1).collect();
+
+        // A cas that is only here as a source is treated as a plain write.
+        let reads: Vec<(OpId, (KeyId, Value))> =
+            ops.iter().filter_map(|&op| Some((op, read_of(history, op)?))).collect();
+        let mut writers: BTreeMap<(KeyId, Value), Vec<OpId>> =
+            reads.iter().map(|read| (read.1, Vec::new())).collect();
+        for op in history.ops() {
+            if let Some(writers) = write_of(history, op).and_then(|cell| writers.get_mut(&cell)) {
+                writers.push(op);
+                ops.insert(op);
+            }
+            if ops.len() > LARGEST {
+                return None;
+            }
+        }
+
+        let holds: Vec<(OpId, Option<OpId>)> =
+            ops.iter().filter_map(|&op| Some((op, end_of_hold(history, op)?))).collect();
+        ops.extend(holds.iter().filter_map(|hold| hold.1));
+
+        let mut scene = Self {
+            history,
+            model,
+            members: members(history, &ops),
+            holds: Vec::new(),
+            candidates: BTreeMap::new(),
+            steps_left: Cell::new(STEPS.min(STEPS_EACH * ops.len())),
+        };
+        for (acquire, release) in holds {
+            scene.holds.push((scene.node(acquire), release.map(|release| scene.node(release))));
+        }
+        for (read, cell) in reads {
+            let initial = (history.initial(cell.0) == cell.1).then_some(None);
+            let writes = writers[&cell].iter().filter(|&&op| op != read).map(|&op| Some(scene.node(op)));
+            let candidates = initial.into_iter().chain(writes).collect();
+            scene.candidates.insert(scene.node(read), candidates);
+        }
+        Some(scene)
+    }
+
+    pub(super) fn nodes(&self) -> std::ops::Range<Node> {
+        0..self.members.len()
+    }
+
+    pub(super) fn op(&self, node: Node) -> OpId {
+        self.members[node].op
+    }
+
+    pub(super) fn node(&self, op: OpId) -> Node {
+        self.members.partition_point(|member| member.op < op)
+    }
+
+    /// Nothing comes after an operation without an answer.
+    pub(super) fn in_program_order(&self, a: Node, b: Node) -> bool {
+        let (a, b) = (&self.members[a], &self.members[b]);
+        a.process == b.process && a.rank < b.rank && a.is_certain
+    }
+
+    pub(super) fn in_real_time(&self, a: Node, b: Node) -> bool {
+        let (history, first) = (self.history, &self.members[a]);
+        let end = if self.model == Model::Strict { history.start(first.op) } else { history.end(first.op) };
+        history.is_timed() && first.is_certain && end < history.start(self.op(b))
+    }
+
+    pub(super) fn share_key(&self, a: Node, b: Node) -> bool {
+        self.members[a].key.is_some() && self.members[a].key == self.members[b].key
+    }
+
+    pub(super) fn spend(&self, steps: usize) {
+        self.steps_left.set(self.steps_left.get().saturating_sub(steps));
+    }
+
+    pub(super) fn is_spent(&self) -> bool {
+        self.steps_left.get() == 0
+    }
+}
+
+fn members(history: &History, ops: &BTreeSet<OpId>) -> Vec<Member> {
+    let processes: BTreeSet<ProcessId> = ops.iter().map(|&op| history.process(op)).collect();
+    let ranked = processes.iter().flat_map(|&process| history.program_order(process).iter().enumerate());
+    let ranks: BTreeMap<OpId, usize> =
+        ranked.filter(|(_, op)| ops.contains(op)).map(|(rank, &op)| (op, rank)).collect();
+
+    let member = |(op, rank): (OpId, usize)| Member {
+        op,
+        process: history.process(op),
+        function: history.function(op),
+        key: history.micro(op).key(),
+        lock: history.micro(op).lock(),
+        reads: read_of(history, op).map(|cell| cell.1),
+        writes: write_of(history, op).map(|cell| cell.1),
+        is_certain: history.outcome(op) == Outcome::Ok,
+        rank,
+    };
+    ranks.into_iter().map(member).collect()
+}
+
+/// What an operation read, if it happened.
+fn read_of(history: &History, op: OpId) -> Option<(KeyId, Value)> {
+    let is_open_cas = history.function(op) == Function::Cas && history.outcome(op) == Outcome::Info;
+    taken(history, op).next().filter(|_| is_open_cas || history.outcome(op) == Outcome::Ok)
+}
+
+/// What an operation wrote, if it happened.
+fn write_of(history: &History, op: OpId) -> Option<(KeyId, Value)> {
+    given(history, op).next().filter(|_| history.outcome(op) != Outcome::Fail)
+}
+
+/// The release that ends the hold of an acquire: `Some(None)` if there is none, and `None` if that is not certain.
+fn end_of_hold(history: &History, acquire: OpId) -> Option<Option<OpId>> {
+    if history.function(acquire) != Function::Acquire {
+        return None;
+    }
+    let releases = |op: OpId, outcome: Outcome| {
+        history.function(op) == Function::Release
+            && history.outcome(op) == outcome
+            && history.micro(op).lock() == history.micro(acquire).lock()
+    };
+
+    let own = history.program_order(history.process(acquire)).iter().copied();
+    let is_certain = !own.clone().any(|op| releases(op, Outcome::Info));
+    is_certain.then(|| own.skip_while(|&op| op != acquire).find(|&op| releases(op, Outcome::Ok)))
+}
+
+/// What is known about reads in one case.
+pub(super) struct Sources {
+    /// The source of each read that happened, where it is known.
+    pub(super) of: BTreeMap<Node, Option<Node>>,
+    /// For each node: it was answered, or something that happened read from it.
+    pub(super) happened: Vec<bool>,
+}
+
+impl Sources {
+    pub(super) fn new(scene: &Scene<'_>, given: &[Assumption]) -> Self {
+        let unique = scene.candidates.iter().filter(|(_, candidates)| candidates.len() == 1);
+        let mut of: BTreeMap<Node, Option<Node>> = unique.map(|(&read, only)| (read, only[0])).collect();
+        for assumption in given {
+            if let Assumption::Source { read, write } = *assumption {
+                of.insert(scene.node(read), write.map(|write| scene.node(write)));
+            }
+        }
+
+        let mut happened: Vec<bool> = scene.members.iter().map(|member| member.is_certain).collect();
+        let mut readers: Vec<Node> = of.keys().copied().filter(|&read| happened[read]).collect();
+        while let Some(read) = readers.pop() {
+            if let Some(&Some(source)) = of.get(&read)
+                && !happened[source]
+            {
+                happened[source] = true;
+                readers.push(source);
+            }
+        }
+
+        of.retain(|&read, _| happened[read]);
+        Self { of, happened }
+    }
+
+    /// The possible sources of each read whose source is still open.
+    pub(super) fn questions(&self, scene: &Scene<'_>) -> impl Iterator<Item = Vec<Assumption>> {
+        let is_open = |read: Node| {
+            let differs_by_view =
+                scene.members[read].writes.is_some() && matches!(scene.model, Model::Fifo | Model::Slow);
+            self.happened[read] && !self.of.contains_key(&read) && !differs_by_view
+        };
+
+        let open = scene
+            .candidates
+            .iter()
+            .filter(move |&(&read, candidates)| is_open(read) && !candidates.is_empty());
+        open.map(|(&read, candidates)| {
+            let source = |write: &Option<Node>| Assumption::Source {
+                read: scene.op(read),
+                write: write.map(|write| scene.op(write)),
+            };
+            candidates.iter().map(source).collect()
+        })
+    }
+}

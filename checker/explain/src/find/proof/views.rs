@@ -1,0 +1,231 @@
+//! What reads say about the order of writes, until one of them contradicts it.
+//!
+//! A read contradicts the orders if it comes before its source, or if another write lies between the two. Otherwise each write
+//! before the read is also before its source. Where reads have a place among the writes, each write after the source is also after
+//! the read. The orders of one read are added together, so they cannot close a cycle unnoticed.
+
+use super::graph::{Cycle, Fact, Graph, Paths};
+use super::ground::Ground;
+use super::scene::{Node, Scene, Sources};
+use std::collections::BTreeSet;
+use std::rc::Rc;
+use tribunal_checker::certificate::Why;
+use tribunal_checker::certificate::rules::{FROM_READ, OVERWRITTEN, READS_INITIAL};
+use tribunal_checker::model::Model;
+
+/// Derives all orders, unless they form a cycle. Returns the pairs of writes that the model must order, and that stay open.
+pub(super) fn saturate<'a>(
+    scene: &'a Scene<'a>,
+    ground: &Ground<'a>,
+    sources: &Sources,
+) -> Result<Vec<(Node, Node)>, Cycle> {
+    let views = audiences(scene, sources).into_iter().map(|reads| View::new(scene, ground, sources, reads));
+    let mut views: Vec<View<'_, '_>> = views.collect::<Result<_, _>>()?;
+
+    // A contradiction is easier to follow the fewer kinds of derived order it needs.
+    let plain = views
+        .iter()
+        .flat_map(|view| view.reads.iter().filter_map(|&read| view.look_at(read).contradiction()));
+    if let Some(cycle) = plain.min_by_key(|cycle| cycle.branch().named().len()) {
+        return Err(cycle);
+    }
+    if scene.model != Model::CausalWeak {
+        while round(scene, &mut views, Rule::Overwritten)? || round(scene, &mut views, Rule::Overtaken)? {}
+    }
+
+    let is_coherent = scene.model.is_one_view() || matches!(scene.model, Model::Cache | Model::Processor);
+    let open = views.iter().filter(|_| is_coherent).flat_map(View::unordered);
+    Ok(Vec::from_iter(open.collect::<BTreeSet<_>>()))
+}
+
+/// The groups of reads that must agree with each other.
+fn audiences(scene: &Scene<'_>, sources: &Sources) -> BTreeSet<Vec<Node>> {
+    let agrees = |read: Node, other: Node| match scene.model {
+        Model::Fifo | Model::Slow | Model::Processor | Model::Causal => {
+            let is_cas = scene.members[other].writes.is_some();
+            is_cas || scene.members[read].process == scene.members[other].process
+        }
+        model => !model.is_synchronised() || scene.share_key(read, other),
+    };
+
+    let reads = || sources.of.keys().copied();
+    reads().map(|read| reads().filter(|&other| agrees(read, other)).collect()).collect()
+}
+
+#[derive(Clone, Copy)]
+enum Rule {
+    /// A write before the read is before its source.
+    Overwritten,
+    /// A write after the source is after the read.
+    Overtaken,
+}
+
+/// Applies a rule to each read. Returns whether anything new followed.
+fn round(scene: &Scene<'_>, views: &mut [View<'_, '_>], rule: Rule) -> Result<bool, Cycle> {
+    let mut has_grown = false;
+
+    for at in 0..views.len() {
+        for read in views[at].reads.clone().into_iter().take_while(|_| !scene.is_spent()) {
+            let sight = views[at].look_at(read);
+            sight.contradiction().map_or(Ok(()), Err)?;
+
+            for fact in sight.consequences(rule) {
+                has_grown = true;
+                if scene.model == Model::Processor && matches!(rule, Rule::Overwritten) {
+                    views.iter_mut().try_for_each(|view| view.order.try_add(Rc::clone(&fact)))?;
+                }
+                views[at].order.add(fact);
+            }
+        }
+    }
+    Ok(has_grown)
+}
+
+/// Reads that agree on one order of the writes.
+struct View<'a, 'b> {
+    scene: &'a Scene<'a>,
+    sources: &'b Sources,
+    reads: Vec<Node>,
+    order: Graph<'a>,
+    /// The paths by which a write reaches a read, in the models where an order of two writes makes nothing visible.
+    visibility: Option<Graph<'a>>,
+}
+
+impl<'a, 'b> View<'a, 'b> {
+    fn new(
+        scene: &'a Scene<'a>,
+        ground: &Ground<'a>,
+        sources: &'b Sources,
+        reads: Vec<Node>,
+    ) -> Result<Self, Cycle> {
+        let mut order = ground.graph.clone();
+        for (&read, &source) in &sources.of {
+            let Some(source) = source.filter(|_| scene.model == Model::Causal || reads.contains(&read))
+            else {
+                continue;
+            };
+            let fact = Fact::recorded(scene, (source, read), Why::ReadsFrom);
+
+            // Without synchronisation a read orders nothing, but it cannot see the future either.
+            if scene.model.is_synchronised() && scene.members[read].writes.is_none() {
+                ground.graph.allows(&fact)?;
+            } else {
+                order.try_add(fact)?;
+            }
+        }
+
+        let visibility = match scene.model {
+            Model::CausalWeak | Model::CausalConvergent | Model::Session(_) => Some(order.clone()),
+            model => model.is_synchronised().then(|| ground.graph.clone()),
+        };
+        Ok(Self { scene, sources, reads, order, visibility })
+    }
+
+    fn visibility(&self) -> &Graph<'a> {
+        self.visibility.as_ref().unwrap_or(&self.order)
+    }
+
+    fn look_at(&self, read: Node) -> Sight<'a, '_> {
+        let source = self.sources.of[&read].map(|source| (source, self.order.after(source)));
+        Sight { view: self, read, visible: self.visibility().before(read), source }
+    }
+
+    /// The writes to the key of a read that happened, apart from its source.
+    fn rivals(&self, read: Node) -> impl Iterator<Item = Node> {
+        let (scene, source) = (self.scene, self.sources.of[&read]);
+        let writes =
+            scene.nodes().filter(|&node| scene.members[node].writes.is_some() && self.sources.happened[node]);
+        writes.filter(move |&write| write != read && Some(write) != source && scene.share_key(read, write))
+    }
+
+    /// The pairs of a source and another write to its key that have no order yet.
+    fn unordered(&self) -> Vec<(Node, Node)> {
+        let mut pairs = Vec::new();
+        for &read in &self.reads {
+            let Some(source) = self.sources.of[&read] else { continue };
+            let (older, newer) = (self.order.before(source), self.order.after(source));
+
+            let open = self.rivals(read).filter(|&write| !older.has(write) && !newer.has(write));
+            pairs.extend(open.map(|write| (write.min(source), write.max(source))));
+        }
+        pairs
+    }
+}
+
+/// A read with the paths to it, and the paths from its source.
+struct Sight<'a, 'b> {
+    view: &'b View<'a, 'b>,
+    read: Node,
+    visible: Paths,
+    /// `None` for the initial value.
+    source: Option<(Node, Paths)>,
+}
+
+impl Sight<'_, '_> {
+    fn is_newer(&self, write: Node) -> bool {
+        self.source.as_ref().is_none_or(|(_, newer)| newer.has(write))
+    }
+
+    /// The shortest cycle through a newer write that the read had to see.
+    fn contradiction(&self) -> Option<Cycle> {
+        let Self { view, read, visible, source } = self;
+        let members = &view.scene.members;
+
+        // Nobody would believe that a read missed the very value that it returned.
+        let cost = |&write: &Node| {
+            let since_source = source.as_ref().map_or(0, |(_, newer)| newer.length(write));
+            (members[write].writes == members[*read].reads, visible.length(write) + since_source)
+        };
+        let missed = view
+            .rivals(*read)
+            .filter(|&write| visible.has(write) && self.is_newer(write))
+            .min_by_key(cost)?;
+
+        Some(match source {
+            Some((source, newer)) => {
+                Cycle::new(self.overwritten(missed, *source), view.order.facts(&newer.path(missed)))
+            }
+            None => Cycle::new(self.overtaken(missed), view.visibility().facts(&visible.path(missed))),
+        })
+    }
+
+    /// The orders that follow by a rule, and are not known yet.
+    fn consequences(&self, rule: Rule) -> Vec<Rc<Fact>> {
+        let rivals = self.view.rivals(self.read);
+
+        match (rule, &self.source) {
+            (Rule::Overwritten, &Some((source, _))) => {
+                let known = self.view.order.before(source);
+                let older = rivals.filter(|&write| self.visible.has(write) && !known.has(write));
+                older.map(|write| self.overwritten(write, source)).collect()
+            }
+            (Rule::Overtaken, _) if self.view.visibility.is_none() => {
+                let known = self.view.order.after(self.read);
+                let newer = rivals.filter(|&write| self.is_newer(write) && !known.has(write));
+                newer.map(|write| self.overtaken(write)).collect()
+            }
+            _ => Vec::new(),
+        }
+    }
+
+    fn overwritten(&self, write: Node, source: Node) -> Rc<Fact> {
+        let path = self.visible.path(write);
+        Fact::derived(
+            self.view.scene,
+            (write, source),
+            OVERWRITTEN,
+            &path[1..],
+            self.view.visibility().facts(&path),
+        )
+    }
+
+    fn overtaken(&self, write: Node) -> Rc<Fact> {
+        let (scene, ends) = (self.view.scene, (self.read, write));
+        let Some((_, newer)) = &self.source else {
+            return Fact::derived(scene, ends, READS_INITIAL, &[], Vec::new());
+        };
+
+        let path = newer.path(write);
+        Fact::derived(scene, ends, FROM_READ, &path[..path.len() - 1], self.view.order.facts(&path))
+    }
+}

@@ -1,0 +1,84 @@
+//! Proofs by cases: the assumptions must leave no possibility out, and each case must end in a cycle.
+//!
+//! The branches are the leaves of a tree, from left to right. The children of a node answer one question:
+//!
+//! - **Which write does a read take its value from?** Every witness gives a read that happened one source: a write of its value that
+//!   did not fail, or the initial state. In fifo and slow a cas may have another source in each view, so it cannot be asked about.
+//! - **Which of two operations is first?** Every witness orders them if both happened, and if they are synchronisation operations in
+//!   weak, release or entry, or writes to one key in a model whose views agree on those.
+
+use super::sources::Sources;
+use super::{Facts, require_registers};
+use crate::certificate::verify::Case;
+use crate::certificate::verify::fault::{Fault, refuted};
+use crate::certificate::verify::registers::read_of;
+use crate::evidence::{Assumption, Branch};
+use crate::history::OpId;
+use crate::model::Model;
+use rustc_hash::FxHashSet;
+
+/// Checks that the branches prove a violation.
+pub(in crate::certificate::verify) fn check(case: &Case<'_>, branches: &[Branch]) -> Result<(), Fault> {
+    let mut named: Vec<OpId> = branches.iter().flat_map(Branch::named).collect();
+    named.sort_unstable();
+    named.dedup();
+    case.orders.known(&named)?;
+    require_registers(case)?;
+
+    let sources = Sources::new(case, &named);
+    let mut subtrees = vec![(branches, 0)];
+    while let Some((branches, depth)) = subtrees.pop() {
+        let Some(first) = branches.first() else { return refuted("it has no case") };
+        let given = &first.given[..depth];
+        let facts = Facts { case, sources: sources.assuming(case.history, given), given };
+
+        if branches.len() == 1 && first.given.len() == depth {
+            facts.cycle(&first.edges, &first.lemmas)?;
+            continue;
+        }
+        if branches.iter().any(|branch| branch.given.len() == depth) {
+            return refuted("one of its cases includes another");
+        }
+
+        let answers: FxHashSet<Assumption> = branches.iter().map(|branch| branch.given[depth]).collect();
+        if answers != alternatives(&facts, first.given[depth])? {
+            return refuted("its cases are not the possible ones");
+        }
+        let children = branches.chunk_by(|one, next| one.given[depth] == next.given[depth]);
+        subtrees.extend(children.map(|child| (child, depth + 1)));
+    }
+    Ok(())
+}
+
+/// All answers to the question that an assumption answers.
+fn alternatives(facts: &Facts<'_>, assumption: Assumption) -> Result<FxHashSet<Assumption>, Fault> {
+    let Case { history, model, .. } = *facts.case;
+
+    match assumption {
+        Assumption::Source { read, .. } => {
+            facts.all_happened(&[read])?;
+            let differs_by_view = facts.writes(read) && matches!(model, Model::Fifo | Model::Slow);
+            let Some((key, value)) = read_of(history, read).filter(|_| !differs_by_view) else {
+                return refuted(format!("operation {read} has no single source"));
+            };
+
+            let writes = facts.case.writers(key, value).filter(|&write| write != read).map(Some);
+            let initial = (history.initial(key) == value).then_some(None);
+            Ok(writes.chain(initial).map(|write| Assumption::Source { read, write }).collect())
+        }
+        Assumption::Order { first, second } => {
+            facts.all_happened(&[first, second])?;
+            let is_agreed = if model.is_synchronised() {
+                facts.is_sync(first) && facts.is_sync(second)
+            } else {
+                let is_coherent = model.is_one_view() || matches!(model, Model::Cache | Model::Processor);
+                is_coherent && facts.writes(first) && facts.writes(second) && facts.same_key(first, second)
+            };
+            if first == second || !is_agreed {
+                return refuted(format!("{model} need not order operations {first} and {second}"));
+            }
+
+            Ok(FxHashSet::from_iter([assumption, Assumption::Order { first: second, second: first }]))
+        }
+    }
+}
