@@ -163,6 +163,8 @@ pub(crate) fn stored<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<N
 pub enum Mistake {
     /// The order of the events contradicts their times.
     Order,
+    /// The columns of a figure were not aligned to show time.
+    Columns,
     /// Numbers come back as strings, or strings as numbers.
     Quoted,
     /// Values come back inside rows of one column.

@@ -4,6 +4,7 @@ mod again;
 mod certify;
 mod ci;
 mod config;
+mod core_models;
 mod corpus;
 mod diagrams;
 mod exits;

@@ -212,6 +212,15 @@ impl History {
         self
     }
 
+    /// The same operations, ordered only by their processes.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn without_times(mut self) -> Self {
+        self.columns.start.clear();
+        self.columns.end.clear();
+        self
+    }
+
     /// The same history with other initial values for these keys, as `--initial-of` sets them on the command line. Keys that no
     /// operation names are left out.
     #[must_use]

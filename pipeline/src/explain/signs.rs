@@ -4,6 +4,7 @@
 //! lists the signs of a whole history, and `check` adds the one that concerns its counterexample. A real bug can leave the same trace,
 //! so a sign never changes a verdict, and its sentence names its condition.
 
+mod columns;
 mod counters;
 mod initial;
 mod order;
@@ -78,6 +79,9 @@ pub(crate) fn of_violation(
         && let Some(sentence) = order::against_times(history, &explanation.operations)
     {
         return Some(Note::Mistake(Mistake::Order, sentence));
+    }
+    if let Some(sentence) = columns::advice(history, model, spec) {
+        return Some(Note::Mistake(Mistake::Columns, sentence));
     }
     if explanation.has_near_miss {
         return None;

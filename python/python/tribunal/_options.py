@@ -33,8 +33,6 @@ class Options:
         mapping = given.pop("mapping", None)
         if mapping is not None:
             given["mapping_text"] = as_toml(mapping)
-        if isinstance(given.get("guards"), Mapping):
-            given["guards"] = ",".join(f"{key}={lock}" for key, lock in given["guards"].items()) or None
         initial = given.pop("initial", UNSET)
         if initial is not UNSET:
             given["initial"] = _value(initial, is_table(source))

@@ -230,8 +230,7 @@ fn a_paragraph() {
     let explanation = explained(&history, Model::Causal, SpecKind::Register).expect("violated");
     assert_eq!(
         explanation.text(),
-        "P3 read a from x, but should have seen the newer b. \
-         Each step led to the next: P1 wrote a to x, then wrote b to x; P3 read b from x, then read a from x."
+        "P3 read a from x after it had read the newer b. P1 wrote a to x before it wrote b to x."
     );
     assert!(explanation.circle);
 }

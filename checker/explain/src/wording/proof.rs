@@ -14,7 +14,7 @@ use tribunal_checker::history::{Function, History, OpId};
 use tribunal_checker::model::{Guarantees, Model};
 
 /// The most cases, or further steps of one cycle, that are told.
-const TOLD: usize = 6;
+const TOLD: usize = 5;
 
 type Case<'a> = (Cycle<'a>, Conflict);
 
@@ -82,6 +82,11 @@ fn only_read(cases: &[Case<'_>]) -> Option<OpId> {
     cases.iter().all(is_about_it).then_some(read)
 }
 
+/// Whether the first case speaks for all.
+fn is_about_one_read(cases: &[Case<'_>]) -> bool {
+    cases.len() == 1 || only_read(cases).is_some()
+}
+
 /// A read of a repeated value, and why each write of that value is not its source.
 fn of_sources(subject: Subject<'_>, read: OpId, cases: &[Case<'_>]) -> Told {
     let history = subject.history;
@@ -137,7 +142,7 @@ fn name_guarantees(history: &History, required: Guarantees, cases: &[Case<'_>], 
 
     let mut others = used(&Vec::from_iter(cases.iter().flat_map(|case| case.0.steps())));
     let broken = match cases.first() {
-        Some((_, Conflict::Stale { path, .. })) => used(path),
+        Some((_, Conflict::Stale { path, .. })) if is_about_one_read(cases) => used(path),
         _ => others.clone(),
     };
     if broken.is_empty() || Guarantees::EACH.contains(&required) {
@@ -146,16 +151,17 @@ fn name_guarantees(history: &History, required: Guarantees, cases: &[Case<'_>], 
 
     others.retain(|guarantee| !broken.contains(guarantee));
     told.summary = format!("{}: {}", listed(broken), told.summary);
-    told.details.extend((!others.is_empty()).then(|| format!("This takes {} for granted", listed(others))));
+    told.details.extend((!others.is_empty()).then(|| format!("The proof also uses {}", listed(others))));
 }
 
 /// What the marked operation should have done.
 fn correction(history: &History, cases: &[Case<'_>], wrong: OpId) -> Correction {
     let leading = cases.first().map(|case| &case.1).filter(|conflict| conflict.blamed() == Some(wrong));
-    let is_unconditional = cases.len() == 1 || only_read(cases).is_some();
 
     match leading {
-        Some(Conflict::Stale { missed, .. } | Conflict::Orders { missed, .. }) if is_unconditional => {
+        Some(Conflict::Stale { missed, .. } | Conflict::Orders { missed, .. })
+            if is_about_one_read(cases) =>
+        {
             if is_delete(history, missed.write) {
                 return "should see the delete".into();
             }

@@ -26,6 +26,8 @@ pub(super) struct Figure {
     builder: HistoryBuilder,
     header: Header,
     untimed: bool,
+    /// By `guards: default`, only `Lx` guards x by its name, as in the other formats.
+    has_default_guards: bool,
     /// Some line of operations holds a tab.
     tabbed: bool,
     rows: Vec<Row>,
@@ -44,6 +46,7 @@ impl Figure {
             builder,
             header: Header::default(),
             untimed: false,
+            has_default_guards: false,
             tabbed: false,
             rows: Vec::new(),
             expectations: Vec::new(),
@@ -71,6 +74,7 @@ impl Figure {
             Line::Expect(expectations) => self.expectations.extend(expectations),
             Line::Spec(spec) => self.header.spec = Some(spec),
             Line::Untimed => self.untimed = true,
+            Line::Guards(guards) if guards.is_empty() => self.has_default_guards = true,
             Line::Guards(guards) => {
                 let guards = guards.into_iter().map(|(key, lock)| (key, self.builder.datum(&lock)));
                 self.header.guards.extend(guards);
@@ -198,7 +202,9 @@ impl Figure {
                 done?;
             }
         }
-        self.guard_by_names();
+        if !self.has_default_guards {
+            self.guard_by_names();
+        }
         self.header.apply(&mut self.builder);
         let history = source.finish(self.builder)?;
         Ok(if self.expectations.is_empty() {

@@ -96,6 +96,9 @@ fn expectations(mut cursor: Cursor<'_>) -> Result<Vec<Expectation>, Wrong> {
 
 fn guards(mut cursor: Cursor<'_>) -> Result<Vec<(String, Datum)>, Wrong> {
     let mut list = Vec::new();
+    if cursor.remaining().trim() == "default" {
+        return Ok(list);
+    }
     cursor.entries(|cursor| {
         let at = cursor.at();
         let entry = cursor.until(',');

@@ -80,6 +80,9 @@ fn header(history: &History, text: &mut String) -> Result<(), WriteError> {
             _ = writeln!(text, "{name}: {}", list.join(", "));
         }
     }
+    if keys().any(|key| would_gain_a_guard(history, key)) {
+        text.push_str("guards: default\n");
+    }
     if !history.is_timed() && !history.is_empty() {
         text.push_str("untimed\n");
     }
@@ -103,6 +106,14 @@ fn header(history: &History, text: &mut String) -> Result<(), WriteError> {
         }
     }
     Ok(())
+}
+
+/// In a figure, the locks `x` and `L_x` would guard x.
+fn would_gain_a_guard(history: &History, key: KeyId) -> bool {
+    let (values, name) = (history.values(), history.key_name(key));
+    let prefixed = values.find(&Datum::text(&format!("L_{}", values.plain(name))));
+    history.guard(key).is_none()
+        && prefixed.into_iter().chain([name]).any(|lock| history.find_lock(lock).is_some())
 }
 
 /// Without an `initial:` line, such a 0 would be read back as the initial value.

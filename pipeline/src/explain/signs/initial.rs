@@ -13,7 +13,7 @@ use tribunal_checker::spec::SpecKind;
 use tribunal_checker::verdict::Verdict;
 
 /// Longer histories are not checked again: their recordings begin with what they are about.
-const MOST: usize = 4096;
+pub(super) const MOST: usize = 4096;
 /// Bytes for the tables of one check. They bound its work.
 const TABLES: u64 = 16 << 20;
 
@@ -29,11 +29,7 @@ pub(super) fn advice(history: &History, model: Model, spec: SpecKind, wrong: &[O
     let held = held(history);
     let name = |key: KeyId| history.values().get(history.key_name(key)).unwrap_or(Datum::Null);
     let named: BTreeMap<Datum, Datum> = held.iter().map(|(&key, value)| (name(key), value.clone())).collect();
-    let limits = Limits { memory: Some(TABLES), ..Limits::default() };
-    let right = |history: &History| {
-        let options = Options { spec: Some(spec), limits: limits.clone(), ..Options::default() };
-        matches!(check(history, model, &options), Ok(judged) if matches!(judged.verdict, Verdict::Consistent(_)))
-    };
+    let right = |history: &History| is_consistent(history, model, spec);
     // One value for all keys, if that is enough.
     let values: BTreeSet<&Datum> = named.values().collect();
     if let (1, Some(&value)) = (values.len(), values.first())
@@ -56,6 +52,13 @@ pub(super) fn advice(history: &History, model: Model, spec: SpecKind, wrong: &[O
     };
     let object = Datum::map(named.iter().map(|(name, value)| (key(name), value.clone())).collect());
     Some(format!("--initial-of '{object}' {HELD}"))
+}
+
+/// Whether a check with bounded effort finds the history consistent.
+pub(super) fn is_consistent(history: &History, model: Model, spec: SpecKind) -> bool {
+    let limits = Limits { memory: Some(TABLES), ..Limits::default() };
+    let options = Options { spec: Some(spec), limits, ..Options::default() };
+    matches!(check(history, model, &options), Ok(judged) if matches!(judged.verdict, Verdict::Consistent(_)))
 }
 
 /// For each key, the value of its first read if nobody had written it by then. For a list, the elements that nobody appended.

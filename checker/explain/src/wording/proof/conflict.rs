@@ -233,6 +233,8 @@ fn precedes(history: &History, first: OpId, second: OpId, reason: &str) -> Strin
 fn is_newer(history: &History, path: &[Edge]) -> Option<String> {
     let (old, new) = (path.first()?.from, path.last()?.to);
     Some(match path {
+        // It gets a sentence of its own.
+        [only] if is_inferred(only) => return None,
         [only] if only.why == Why::ProgramOrder => {
             format!("{} before it {}", did(history, old), predicate(history, new))
         }

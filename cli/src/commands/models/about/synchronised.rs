@@ -30,7 +30,7 @@ pub(super) const RELEASE: About = About {
 
 pub(super) const ENTRY: About = About {
     line: "whoever acquires the lock of a key sees what was done to that key before its release",
-    definition: "As release, but each key only through the lock that guards it: the one that the header's guards name, or Lx \
+    definition: "As release, but each key only through the lock that guards it: the one that --guards or the header names, or Lx \
                  for key x. Syncs do not count.",
     source: "Bershad, Zekauskas & Sawdon, The Midway Distributed Shared Memory System, 1993",
     cost: COST,

@@ -1,0 +1,33 @@
+//! The columns of a figure are its time, also where nobody has aligned them.
+
+use super::initial::{MOST, is_consistent};
+use std::collections::BTreeMap;
+use tribunal_checker::history::{Clock, History};
+use tribunal_checker::model::Model;
+use tribunal_checker::spec::SpecKind;
+
+/// A sentence that names `untimed`, if processes share columns and the violation needs their order.
+pub(super) fn advice(history: &History, model: Model, spec: SpecKind) -> Option<String> {
+    let (without_time, remedy) = match model {
+        Model::Strict | Model::Linearizable => {
+            (Model::Sequential, "add the line `untimed` and check `sequential`, which holds")
+        }
+        model if model.is_synchronised() => {
+            (model, "add the line `untimed`, with which the figure is consistent")
+        }
+        _ => return None,
+    };
+
+    let is_cause = matches!(history.clock(), Clock::Columns)
+        && history.len() <= MOST
+        && shares_a_column(history)
+        && is_consistent(&history.clone().without_times(), without_time, spec);
+    is_cause.then(|| format!("columns are read as time; if these were not aligned for that, {remedy}"))
+}
+
+fn shares_a_column(history: &History) -> bool {
+    let mut owners = BTreeMap::new();
+    history
+        .ops()
+        .any(|op| *owners.entry(history.start(op)).or_insert(history.process(op)) != history.process(op))
+}
