@@ -19,7 +19,7 @@ use tribunal_checker::history::{History, OpId, Outcome};
 use tribunal_checker::model::Model;
 
 /// The most assumptions of one case.
-const DEPTH: usize = 24;
+const DEPTH: usize = 64;
 
 /// The most pairs of operations that are considered for the next distinction.
 const PAIRS: usize = 48;

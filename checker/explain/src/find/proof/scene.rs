@@ -184,7 +184,7 @@ pub(super) struct Sources {
     /// The source of each read that happened, where it is known.
     pub(super) of: BTreeMap<Node, Option<Node>>,
     /// For each node: it was answered, or something that happened read from it.
-    pub(super) happened: Vec<bool>,
+    happened: Vec<bool>,
 }
 
 impl Sources {
@@ -210,6 +210,11 @@ impl Sources {
 
         of.retain(|&read, _| happened[read]);
         Self { of, happened }
+    }
+
+    /// The writes that happened.
+    pub(super) fn writes(&self, scene: &Scene<'_>) -> impl Iterator<Item = Node> {
+        scene.nodes().filter(|&node| scene.members[node].writes.is_some() && self.happened[node])
     }
 
     /// The possible sources of each read whose source is still open.

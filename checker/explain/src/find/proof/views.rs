@@ -33,9 +33,33 @@ pub(super) fn saturate<'a>(
         while round(scene, &mut views, Rule::Overwritten)? || round(scene, &mut views, Rule::Overtaken)? {}
     }
 
-    let is_coherent = scene.model.is_one_view() || matches!(scene.model, Model::Cache | Model::Processor);
-    let open = views.iter().filter(|_| is_coherent).flat_map(View::unordered);
-    Ok(Vec::from_iter(open.collect::<BTreeSet<_>>()))
+    Ok(unordered(scene, sources, &views))
+}
+
+/// The pairs of writes to one key on whose order the views must agree, and do not yet.
+fn unordered(scene: &Scene<'_>, sources: &Sources, views: &[View<'_, '_>]) -> Vec<(Node, Node)> {
+    // In a single view, the order of two writes that nobody read makes no difference.
+    let relevant: BTreeSet<Node> = match scene.model {
+        Model::Processor => sources.writes(scene).collect(),
+        model if model.is_one_view() || model == Model::Cache => {
+            sources.of.values().flatten().copied().collect()
+        }
+        _ => BTreeSet::new(),
+    };
+
+    let mut pairs = BTreeSet::new();
+    for write in relevant {
+        let older: Vec<Paths> = views.iter().map(|view| view.order.before(write)).collect();
+        let newer: Vec<Paths> = views.iter().map(|view| view.order.after(write)).collect();
+        let is_agreed =
+            |other: Node| [&older, &newer].iter().any(|side| side.iter().all(|paths| paths.has(other)));
+
+        let open = sources
+            .writes(scene)
+            .filter(|&other| other != write && scene.share_key(write, other) && !is_agreed(other));
+        pairs.extend(open.map(|other| (write.min(other), write.max(other))));
+    }
+    pairs.into_iter().collect()
 }
 
 /// The groups of reads that must agree with each other.
@@ -133,22 +157,8 @@ impl<'a, 'b> View<'a, 'b> {
     /// The writes to the key of a read that happened, apart from its source.
     fn rivals(&self, read: Node) -> impl Iterator<Item = Node> {
         let (scene, source) = (self.scene, self.sources.of[&read]);
-        let writes =
-            scene.nodes().filter(|&node| scene.members[node].writes.is_some() && self.sources.happened[node]);
+        let writes = self.sources.writes(scene);
         writes.filter(move |&write| write != read && Some(write) != source && scene.share_key(read, write))
-    }
-
-    /// The pairs of a source and another write to its key that have no order yet.
-    fn unordered(&self) -> Vec<(Node, Node)> {
-        let mut pairs = Vec::new();
-        for &read in &self.reads {
-            let Some(source) = self.sources.of[&read] else { continue };
-            let (older, newer) = (self.order.before(source), self.order.after(source));
-
-            let open = self.rivals(read).filter(|&write| !older.has(write) && !newer.has(write));
-            pairs.extend(open.map(|write| (write.min(source), write.max(source))));
-        }
-        pairs
     }
 }
 
