@@ -58,7 +58,7 @@ fn the_headline_is_the_reason() {
             "client-centric",
             "A: W(k)7 W(k)NIL R(k)7",
             "cycle",
-            "read-your-writes: A read 7 from k after it had deleted k.",
+            "read-your-writes: A read 7 from k after it had deleted k; the order of the writes rests on monotonic-writes.",
         ),
         (
             "causal",
@@ -71,7 +71,7 @@ fn the_headline_is_the_reason() {
             "weak",
             "A: W(k)7 S\nB:          S R(k)NIL",
             "cycle",
-            "B read nothing from k, but A had written 7 to k before it synchronised, and B synchronised after that.",
+            "B read nothing from k, but A had written 7 to k before it synchronised on S, and B synchronised on S after that.",
         ),
         (
             "release",

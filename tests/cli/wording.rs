@@ -38,7 +38,7 @@ fn reports_blame_the_right_thing() {
         (
             "sequential",
             "P1: W(x)1, R(y)0\nP2: W(y)1; R(x)=0".into(),
-            &["an initial value of 0 would not", "column"],
+            &["so it is the initial value", "P2 wrote 1 to y, then read 0 from x", "column"],
         ),
         (
             "sequential",

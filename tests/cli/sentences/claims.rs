@@ -24,6 +24,7 @@ macro_rules! claims {
 }
 
 mod corrections;
+mod paths;
 
 fn who(op: &Op) -> String {
     format!("P{}", op["process"])
@@ -114,7 +115,7 @@ impl<'a> Recording<'a> {
         let kind = pairs.find_map(|(a, b)| match (is(a, "txn"), std::ptr::eq(a, b)) {
             (true, _) => self.of_transactions(a, b),
             (_, true) => self.of_one(a),
-            _ => self.of_two(a, b),
+            _ => self.of_two(a, b).or_else(|| self.of_path(a, b).filter(|_| self.has_true_stories())),
         });
         kind.filter(|_| self.has_true_chain())
     }
@@ -122,7 +123,7 @@ impl<'a> Recording<'a> {
     /// Each step of `a did this, then that; b did …` was recorded, and `then` is the order of that process.
     fn has_true_chain(&self) -> bool {
         let text = self.result["explanation"]["text"].as_str().unwrap();
-        let Some((_, chain)) = text.split_once("the next: ").or(text.split_once("together: ")) else {
+        let Some((_, chain)) = text.split_once("together: ") else {
             return true;
         };
         chain.split(". ").next().unwrap().trim_end_matches('.').split("; ").all(|stretch| {
@@ -175,7 +176,6 @@ impl<'a> Recording<'a> {
             "In the end {saw}, a value that nobody wrote" => puts == 0,
             "In the end {saw}, although the key was written" => self.count(r, |op| put(op).is_some()) > 0,
             "{saw} before anybody began to write it: *" => puts > 0 && early(got(r)) == 0,
-            "{did}, but the write of that value can only come after it" => puts > 0,
             "{did}, which is at least 2 writes behind" => sure("write") >= 2,
             "{did}, which nobody put in" => puts == 0,
             "{me} had taken {v} before * began" => puts > 0 && early(got(r)) == 0,
@@ -211,13 +211,6 @@ impl<'a> Recording<'a> {
         let (it, both) =
             if me == other { ("it", me.clone()) } else { (&*other, format!("{other} and {me} both")) };
         let (new, twice) = (text(put(w).unwrap_or(got(w))), if me == other { " twice" } else { "" });
-        let own = did.replacen(&format!("{me} "), "", 1);
-        let is_reason = |op: &&Op| {
-            who(op) == me
-                && is(op, "read")
-                && self.before(op, r)
-                && self.sentence.starts_with(&format!("{}, so ", self::did(op)))
-        };
         let is_source = |op: &Op| put(op) == Some(got(r));
         let puts = self.count(r, is_source);
         let (first, twins) = (self.before(w, r), w["f"] == r["f"] && got(w) == got(r) && is_ok(w));
@@ -252,11 +245,8 @@ impl<'a> Recording<'a> {
             "{saw} after {it} had replaced it by {new}" => first && differs && self.count(r, |op| is_source(op) && self.before(op, w)) > 0,
             "{saw} after {it} had written {new}" => first && differs,
             "{saw} after {it} had read {new}, which is newer" => first && self.count(r, |op| put(op) == Some(got(w))) == 1,
-            "{did}, but should have seen the newer {new}" => differs && puts > 0,
             "{did}, but should have seen that {fact}" => differs,
-            "*, so it should have seen that {fact}, but it {own}" => differs && self.shown.iter().any(is_reason),
             "{did}, but should have seen that {fact}, even with a delay of 3" => differs && number(&w["start"]) + 3 < number(&r["start"]),
-            "*{me} saw the writes of {v} and {new} in * orders" => differs && puts > 0 && is(r, "read"),
             "{both} replaced {v}{twice}, but it was there only once" => twins && puts + usize::from(got(r).is_null()) == 1,
             "{both} took {v}{twice}, but it was put in only once" => twins && puts == 1,
             "{both} got {v}{twice}" => twins,

@@ -4,7 +4,7 @@ mod conflict;
 mod phrases;
 
 use super::Told;
-use crate::notation::{count, did, found, is_delete, object, who};
+use crate::notation::{count, did, found, is_delete, who};
 use crate::paths::{self, Conflict, Cycle, guarantees_between};
 use crate::state::{Correction, State};
 use crate::subject::Subject;
@@ -151,7 +151,11 @@ fn name_guarantees(history: &History, required: Guarantees, cases: &[Case<'_>], 
 
     others.retain(|guarantee| !broken.contains(guarantee));
     told.summary = format!("{}: {}", listed(broken), told.summary);
-    told.details.extend((!others.is_empty()).then(|| format!("The proof also uses {}", listed(others))));
+
+    // Then the first ones may hold when they are checked alone, and a profile shows that beside this headline.
+    if !others.is_empty() {
+        told.summary += &format!("; the order of the writes rests on {}", listed(others));
+    }
 }
 
 /// What the marked operation should have done.
@@ -169,9 +173,6 @@ fn correction(history: &History, cases: &[Case<'_>], wrong: OpId) -> Correction 
         }
         Some(&Conflict::Overlap { holder, .. }) => format!("held by {}", who(history, holder)).into(),
         _ if history.function(wrong) == Function::Acquire => "should wait".into(),
-        _ => {
-            let place = object(history, wrong).map_or_else(|| "here".into(), |key| format!("in {key}"));
-            format!("should not find {} {place}", found(history, history.micro(wrong).value)).into()
-        }
+        _ => format!("should not see {} here", found(history, history.micro(wrong).value)).into(),
     }
 }
