@@ -103,9 +103,25 @@ impl Check {
         self
     }
 
+    /// Makes the report show why a short history passes, and the steps that lead to each violation.
+    ///
+    /// # Examples
+    /// ```
+    /// use tribunal::{Check, Model};
+    ///
+    /// let report = Check::new(Model::Causal).explain().bytes("P1: W(x)1 R(y)NIL\nP2: W(y)1 R(x)NIL\n");
+    /// assert!(report.to_string().contains("The view of P2"));
+    /// ```
+    pub fn explain(mut self) -> Self {
+        self.pipeline.detail = Detail::FirstViolation;
+        self.pipeline.explains_passes = true;
+        self
+    }
+
     /// Gives only verdicts, without the search for a small counterexample.
     pub fn no_explain(mut self) -> Self {
         self.pipeline.detail = Detail::Verdicts;
+        self.pipeline.explains_passes = false;
         self
     }
 
@@ -164,6 +180,6 @@ impl Check {
     }
 
     fn run(&self, work: &(dyn Fn() -> Vec<HistoryReport> + Sync)) -> Report {
-        Report::new(on_large_stack(|| in_pool(self.limits.threads, work)))
+        Report::new(on_large_stack(|| in_pool(self.limits.threads, work)), self.pipeline.explains_passes)
     }
 }

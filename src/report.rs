@@ -20,13 +20,15 @@ use tribunal_report::{Joiner, Look, Renderer, ReportFormat, Tally};
 pub struct Report {
     histories: Vec<HistoryReport>,
     tally: Tally,
+    /// Violations are shown step by step.
+    walks: bool,
 }
 
 impl Report {
-    pub(crate) fn new(histories: Vec<HistoryReport>) -> Self {
+    pub(crate) fn new(histories: Vec<HistoryReport>, walks: bool) -> Self {
         let mut tally = Tally::default();
         histories.iter().for_each(|history| tally.add(&history.tally));
-        Self { histories, tally }
+        Self { histories, tally, walks }
     }
 
     /// One result for each history and model, in the order of the input.
@@ -60,8 +62,13 @@ impl Report {
     }
 
     fn render(&self, format: ReportFormat) -> String {
-        let renderer =
-            Renderer { format, look: Look::detect(false), unknown_passes: false, quiet: false, walks: false };
+        let renderer = Renderer {
+            format,
+            look: Look::detect(false),
+            unknown_passes: false,
+            quiet: false,
+            walks: self.walks,
+        };
         let mut joiner = Joiner::new(renderer);
 
         let pieces = self

@@ -19,6 +19,7 @@ mod clocked;
 mod conclude;
 mod decide;
 mod explain;
+mod justify;
 mod pipeline;
 mod profile;
 mod qualify;

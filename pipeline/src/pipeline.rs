@@ -6,6 +6,7 @@ use std::fmt;
 use std::sync::Arc;
 use tribunal_checker::history::History;
 use tribunal_checker::model::Model;
+use tribunal_explain::make::JUSTIFIED;
 use tribunal_report::{Look, Problem};
 
 /// How histories are checked.
@@ -16,6 +17,8 @@ pub struct Pipeline {
     /// For `eventual`: how long after the last write a read is final.
     pub settle: i64,
     pub detail: Detail,
+    /// A pass says why it is one.
+    pub explains_passes: bool,
     /// A pass keeps its witness if the history has at most this many operations.
     pub witnesses_up_to: Option<usize>,
     pub require_ops: usize,
@@ -34,6 +37,7 @@ impl Pipeline {
             reader: Reader::default(),
             settle: 0,
             detail: Detail::FirstViolation,
+            explains_passes: false,
             witnesses_up_to: None,
             require_ops: 0,
             rules: Vec::new(),
@@ -60,7 +64,12 @@ impl Pipeline {
     }
 
     pub(crate) fn wants_evidence(&self, history: &History) -> bool {
-        Some(history.len()) <= self.witnesses_up_to
+        Some(history.len()) <= self.witnesses_up_to || self.justifies() && history.len() <= JUSTIFIED
+    }
+
+    /// Whether passes are explained. A profile has too many for that.
+    pub(crate) fn justifies(&self) -> bool {
+        self.explains_passes && matches!(self.question, Question::Models(_))
     }
 }
 

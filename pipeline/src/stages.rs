@@ -42,6 +42,7 @@ impl Pipeline {
         self.qualify(&mut outcome, case);
 
         self.explain(&mut outcome, case, i64::MAX - counted.left());
+        self.justify(&mut outcome, case);
         if self.detail != Detail::Verdicts
             && let Err(fault) = caught(|| self.survey(&mut outcome, case))
         {

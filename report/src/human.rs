@@ -1,6 +1,6 @@
 //! Results for people: a verdict line; for a violation one sentence and a picture.
 
-use super::explain::{Walk, correction, in_time};
+use super::explain::{Justification, Listing, Walk, correction};
 use super::look::{Look, Role, plain_width, wrap};
 use super::notation::{clip, count, grouped, words};
 use super::record::Named;
@@ -26,9 +26,10 @@ pub(crate) fn outcomes(outcomes: &[&Outcome], history: Option<&History>, look: &
             continue;
         }
         text.push_str(&verdict(&Record::of(outcome), look));
+        text.extend(outcome.justification.as_ref().map(|why| justification(why, look)));
         if let (Answer::Violated(_), Some(history)) = (&outcome.answer, history) {
             text.push_str(&violation(outcome, history, look));
-            let told = outcome.explanation.as_ref().filter(|told| walks && told.figure.is_none());
+            let told = outcome.explanation.as_ref().filter(|told| walks && !is_step_by_step(told));
             text.extend(told.map(|explanation| walk(history, explanation, look)));
         }
     }
@@ -43,11 +44,17 @@ pub(crate) fn outcomes(outcomes: &[&Outcome], history: Option<&History>, look: &
     text + &problems(outcomes.iter().flat_map(|outcome| &outcome.problems), look)
 }
 
+/// Whether the diagram already has each step: the events of a protocol, or those at replicas.
+fn is_step_by_step(explanation: &Explanation) -> bool {
+    explanation.figure.is_some() || !explanation.events.is_empty()
+}
+
 /// The results of one history, from the results of another run.
 pub(crate) fn records(records: &[&Record], look: &Look) -> String {
     let mut text = String::new();
     for &record in records {
         text.push_str(&verdict(record, look));
+        text.extend(record.justification.as_ref().map(|why| justification(why, look)));
         if let Some(picture) = record.picture() {
             text.push_str(&stored(&picture, look));
         } else if let (Kind::Violated, Some(summary)) = (record.verdict, &record.summary) {
@@ -262,6 +269,33 @@ pub(crate) fn time(elapsed_ms: f64) -> String {
     }
 }
 
+/// Why a history passes.
+fn justification(Justification { text, lists }: &Justification, look: &Look) -> String {
+    if lists.is_empty() {
+        return paragraph(text, "  ", look, Role::Plain);
+    }
+    let lists: String = lists.iter().map(|list| listing(list, look) + "\n").collect();
+    format!("\n{}\n{lists}", paragraph(text, "  ", look, Role::Plain))
+}
+
+/// A title, and below it each item with its place in the input.
+fn listing(list: &Listing, look: &Look) -> String {
+    let places: Vec<String> = list.items.iter().map(|item| place(item.line, item.operation)).collect();
+    let width = places.iter().map(String::len).max().unwrap_or(0);
+    let mut text = paragraph(&format!("{}:", list.title), "  ", look, Role::Name);
+
+    for (number, (item, place)) in (1..).zip(list.items.iter().zip(&places)) {
+        let number = if list.ordered { format!("{number}.") } else { String::new() };
+        let mut front = format!("{number:>6} {place:width$}  ");
+
+        for line in wrap(&look.spell(&clean(&item.text)), look.width.saturating_sub(front.len()).max(12)) {
+            text += &format!("{}{line}\n", look.paint(Role::Faint, &front));
+            front = " ".repeat(front.len());
+        }
+    }
+    text
+}
+
 /// What is wrong.
 pub(crate) fn violation(outcome: &Outcome, history: &History, look: &Look) -> String {
     let Some(explanation) = &outcome.explanation else { return String::new() };
@@ -309,7 +343,8 @@ fn walk(history: &History, explanation: &Explanation, look: &Look) -> String {
         let told = "there are no further steps to show, because the operations above contradict each other";
         return paragraph(told, "  ", look, Role::Faint) + "\n";
     };
-    let told = |op: OpId| look.spell(&format!("{}  {}", place(history, op), explanation.did(history, op)));
+    let told =
+        |op: OpId| look.spell(&format!("{}  {}", place(history.line(op), op), explanation.did(history, op)));
     let width = steps.iter().map(|step| plain_width(&told(step.0))).max().unwrap_or(0).min(look.width / 2);
     let mut text = paragraph(
         &format!("step by step: each operation, and the row \"{name}\" after it"),
@@ -349,8 +384,8 @@ fn walk(history: &History, explanation: &Explanation, look: &Look) -> String {
 
 /// The operations in the order of time, each with its place in the input.
 pub(crate) fn operations(history: &History, explanation: &Explanation, look: &Look) -> String {
-    let told = in_time(history, &explanation.operations);
-    let places: Vec<String> = told.iter().map(|&op| place(history, op)).collect();
+    let told = explanation.in_time(history);
+    let places: Vec<String> = told.iter().map(|&op| place(history.line(op), op)).collect();
     let width = places.iter().map(String::len).max().unwrap_or(0);
     let mut text = String::new();
     for (&op, place) in told.iter().zip(&places) {
@@ -380,8 +415,8 @@ fn commands(history: &History, op: OpId, indent: usize, look: &Look) -> String {
 }
 
 /// Where an operation stands in the input.
-fn place(history: &History, op: OpId) -> String {
-    match history.line(op) {
+fn place(line: u64, op: OpId) -> String {
+    match line {
         0 => format!("operation {op}"),
         line => format!("line {line}"),
     }

@@ -6,6 +6,7 @@
 mod crashes;
 mod cycle;
 mod look;
+mod scene;
 mod timeline;
 
 pub use cycle::draw_proof;

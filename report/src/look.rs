@@ -68,7 +68,7 @@ impl Look {
         if self.unicode {
             return text.to_owned();
         }
-        let (strokes, ascii) = ("─━│├┤┣┫╌╎╳┼╰╯╭╮▲▼▸▶◀●✗", "-=|||||.:X+++++^v>><o!");
+        let (strokes, ascii) = ("─━│├┤┣┫╌╎╳┼╰╯╭╮▲▼▸▶◀●✗╔═╗", "-=|||||.:X+++++^v>><o![=]");
         let spell =
             |c: char| strokes.chars().zip(ascii.chars()).find(|pair| pair.0 == c).map_or(c, |pair| pair.1);
         text.chars().map(spell).collect::<String>().replace('→', "->").replace('…', "...").replace('×', "x")

@@ -3,7 +3,7 @@
 use crate::{Explanation, Note, Problem};
 use serde::{Deserialize, Serialize};
 use std::time::Duration;
-use tribunal_explain::{Labelling, Missing};
+use tribunal_explain::{Justification, Labelling, Missing};
 use tribunal_history::evidence::{Refutation, Staleness, Witness};
 use tribunal_history::history::{Clock, History};
 use tribunal_history::model::Model;
@@ -26,6 +26,8 @@ pub struct Outcome {
     pub vacuous: bool,
     /// What a violation is about.
     pub explanation: Option<Explanation>,
+    /// Why it passes, if that was asked.
+    pub justification: Option<Justification>,
     /// Further violations, drawn as text.
     pub examples: Vec<String>,
     pub notes: Vec<Note>,
@@ -79,6 +81,7 @@ impl Outcome {
             elapsed: Duration::ZERO,
             vacuous: false,
             explanation: None,
+            justification: None,
             examples: Vec::new(),
             notes: Vec::new(),
             problems: Vec::new(),

@@ -53,6 +53,7 @@ fn heading(outcomes: &[Outcome], look: &Look) -> String {
     let all = Outcome {
         history: outcomes[0].history.clone(),
         method: None,
+        justification: None,
         examples: Vec::new(),
         notes: Vec::new(),
         missing: Vec::new(),

@@ -5,7 +5,7 @@ pub use super::outcome::Kind;
 use super::{Answer, NOTHING, Note, Outcome, Problem, VACUOUS};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
-use tribunal_explain::{Labelling, Missing};
+use tribunal_explain::{Justification, Labelling, Missing};
 use tribunal_history::evidence::Staleness;
 use tribunal_history::model::Model;
 use tribunal_history::spec::SpecKind;
@@ -77,6 +77,9 @@ pub struct Record {
     pub(crate) known: Option<String>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) error: Option<Fault>,
+    /// Why it passes, if that was asked.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) justification: Option<Justification>,
     /// Only in a result that was read.
     #[serde(default, skip_serializing)]
     pub(crate) explanation: Option<Shown>,
@@ -223,6 +226,7 @@ impl Record {
             notes: outcome.notes.clone(),
             problems: outcome.problems.clone(),
             known: outcome.known.clone(),
+            justification: outcome.justification.clone(),
             error,
             explanation: None,
         }

@@ -1,4 +1,4 @@
-//! Draws operations in the terminal. Time runs to the right and is to scale. Each process is a row, and each interval is a bar.
+//! Draws operations in the terminal. Time runs to the right and is to scale. The [`Scene`] has the rows and their bars.
 //!
 //! ```text
 //! P0  ├─write 1─┤   ├─write 2─┤
@@ -6,7 +6,7 @@
 //!     0         9   14        25  29        41
 //! ```
 //!
-//! Forced orders that neither the rows nor time show are arrows between the rows.
+//! Forced orders that neither the rows nor time show are arrows between the rows. The hold of a lock is a span above its row.
 //!
 //! An operation that never returned runs off the right edge. A crash is a line through the rows that it ends. If even short
 //! labels do not fit, operations are labelled by number and listed below. In a history without times, a row shows only the order
@@ -16,18 +16,19 @@ mod arrows;
 mod canvas;
 pub(crate) mod figure;
 mod layout;
+mod route;
 
 use super::crashes;
-use super::explain::{Explanation, Lane, label, spans};
+use super::explain::{Explanation, Lane, label};
 use super::look::{Look, Role, plain_width, wrap};
 use super::notation::{Ruler, clip, process, short};
-use arrows::{Arrow, weave};
+use super::scene::{self, Scene};
+use arrows::{Arrow, passes, weave};
 use canvas::Row;
 use layout::{Bar, Layout, lay_out};
-use tribunal_base::sort::Sort;
+use route::Place;
 use tribunal_explain::State;
-use tribunal_history::evidence::{Edge, Why};
-use tribunal_history::history::{Clock, History, OpId, ProcessId};
+use tribunal_history::history::{Clock, History, OpId};
 
 /// What stands in front of every line.
 const INDENT: &str = "    ";
@@ -46,24 +47,18 @@ enum Labels {
 /// The most columns that a hint gets.
 const HINT: usize = 32;
 
-/// More arrows than that confuse.
-const ARROWS: usize = 6;
-
 /// The lines of the picture.
 pub fn draw(history: &History, explanation: &Explanation, look: &Look) -> Vec<String> {
     let shown = &explanation.operations[..];
-    let mut processes: Vec<ProcessId> = shown.iter().map(|&op| history.process(op)).collect();
-    processes.sort_by_rank();
-    processes.dedup();
-    let names: Vec<String> = processes.iter().map(|&id| process(history, id)).collect();
+    let scene = Scene::of(history, explanation);
     let lane = explanation.lane.as_ref();
-    let all_names = names.iter().map(String::as_str).chain(lane.map(|lane| lane.name.as_str()));
+    let all_names = scene.rows.iter().map(String::as_str).chain(lane.map(|lane| lane.name.as_str()));
     let name_width = all_names.map(plain_width).max().unwrap_or(0);
     let available = look.width.saturating_sub(INDENT.len() + name_width + 2);
     // If there is plenty of room, some is left for the hint after the wrong operation.
     let hint = plain_width(&hint(explanation, look)).min(HINT);
     let room = if available >= 60 { available - hint } else { available };
-    let spans = spans(history, shown);
+
     // Rather than labels without words, the hint gets a line of its own.
     let (words, medium) = (Labels::Words { is_tight: false }, Labels::Notation { longest: 12, around: 2 });
     for (labels, room) in [
@@ -76,18 +71,13 @@ pub fn draw(history: &History, explanation: &Explanation, look: &Look) -> Vec<St
         (Labels::Numbers, room),
     ] {
         let bars: Vec<Bar> =
-            shown.iter().map(|&op| bar(history, explanation, op, spans[&op], labels, look)).collect();
+            scene.bars.iter().map(|of| bar(history, explanation, of, labels, look)).collect();
         let Some(layout) = lay_out(&bars, room) else { continue };
-        let mut picture =
-            Picture { rows: Vec::new(), names: Vec::new(), owners: Vec::new(), places: Vec::new() };
-        for (&process, name) in processes.iter().zip(&names) {
-            let bars: Vec<&Bar> = bars.iter().filter(|bar| history.process(bar.op) == process).collect();
-            picture.add(&bars, &layout, &explanation.guilty, name, look);
-            picture.owners.resize(picture.rows.len(), process);
-        }
-        let crashes = picture.crashes(history, shown, &layout, look);
-        let arrows = picture.arrows(explanation);
-        let mut lines = picture.lines(&arrows, &layout, name_width, explanation, look);
+
+        let mut picture = Picture::new(&scene, &bars, &layout, &explanation.guilty, look);
+        let crashes = picture.crashes(history, &layout, look);
+        let mut lines = picture.lines(name_width, explanation, look);
+
         if let Some(lane) = lane {
             let padding = " ".repeat(name_width - plain_width(&lane.name));
             let held = held(lane, &layout, available, look);
@@ -97,7 +87,7 @@ pub fn draw(history: &History, explanation: &Explanation, look: &Look) -> Vec<St
         if !crashes.is_empty() {
             lines.insert(0, format!("{INDENT}{:name_width$}  {}", "", look.paint(Role::Faint, &crashes)));
         }
-        if history.is_timed() {
+        if scene.is_timed {
             let name = if history.clock() == Clock::Columns { "column" } else { "time" };
             let name = if name_width < name.len() { "" } else { name };
             let axis = format!("{name:name_width$}  {}", axis(history, &layout));
@@ -112,39 +102,45 @@ pub fn draw(history: &History, explanation: &Explanation, look: &Look) -> Vec<St
     list(history, explanation, look)
 }
 
-/// The rows of the processes.
-struct Picture {
+/// The bars of a scene, drawn into rows.
+struct Picture<'a> {
+    scene: &'a Scene,
     rows: Vec<Row>,
-    /// The name in front of each row; empty for further rows of a process.
-    names: Vec<String>,
-    /// The process of each row.
-    owners: Vec<ProcessId>,
-    /// Row, and the columns of both ends, of each operation.
-    places: Vec<(OpId, usize, (usize, usize))>,
+    /// The row of the scene that each row belongs to. It takes several if its bars would touch.
+    owners: Vec<usize>,
+    /// The place of each bar.
+    places: Vec<Place>,
 }
 
-impl Picture {
-    /// Adds the rows of one process: one, unless its bars would touch.
-    fn add(&mut self, bars: &[&Bar], layout: &Layout, guilty: &[OpId], name: &str, look: &Look) {
-        let first = self.rows.len();
-        let mut sorted = bars.to_vec();
-        sorted.sort_by_rank_of(|bar| (layout.start(bar), bar.op));
-        for bar in sorted {
-            let (from, to) = (layout.start(bar), layout.end(bar));
-            let free = (first..self.rows.len()).find(|&row| self.rows[row].is_free_from(from));
+impl<'a> Picture<'a> {
+    fn new(scene: &'a Scene, bars: &[Bar], layout: &Layout, guilty: &[OpId], look: &Look) -> Self {
+        let mut rows: Vec<Row> = Vec::new();
+        let mut owners = Vec::new();
+        let mut places = vec![Place::default(); bars.len()];
+
+        let mut order: Vec<usize> = (0..bars.len()).collect();
+        order.sort_by_key(|&at| (scene.bars[at].row, layout.start(&bars[at]), bars[at].op));
+
+        for at in order {
+            let (bar, owner) = (&bars[at], scene.bars[at].row);
+            let (left, end) = (layout.start(bar), layout.end(bar));
+            let free = (0..rows.len()).find(|&row| owners[row] == owner && rows[row].is_free_from(left));
             let row = free.unwrap_or_else(|| {
-                self.rows.push(Row::new(layout.width));
-                self.names.push(if self.rows.len() == first + 1 { name.to_owned() } else { String::new() });
-                self.rows.len() - 1
+                rows.push(Row::new(layout.width));
+                owners.push(owner);
+                rows.len() - 1
             });
-            self.rows[row].draw(bar, from, to, guilty.contains(&bar.op), look);
-            let near = if bar.end.is_some() { to } else { (from + bar.width + 1).min(to) };
-            self.places.push((bar.op, row, (from, near)));
+
+            let is_guilty = guilty.contains(&bar.op) && scene.bars[at].arrival.is_none();
+            rows[row].draw(bar, left, end, is_guilty, look);
+            let right = if bar.end.is_some() { end } else { (left + bar.width + 1).min(end) };
+            places[at] = Place { row, left, right };
         }
+        Self { scene, rows, owners, places }
     }
 
     /// Draws a line for each crash, and returns the text above the rows.
-    fn crashes(&mut self, history: &History, shown: &[OpId], layout: &Layout, look: &Look) -> String {
+    fn crashes(&mut self, history: &History, layout: &Layout, look: &Look) -> String {
         #[expect(clippy::cast_precision_loss, reason = "columns of a terminal")]
         let ticks: Vec<(f64, Option<i64>)> =
             layout.ticks.iter().map(|&(column, time)| (column as f64, time)).collect();
@@ -152,15 +148,15 @@ impl Picture {
         let last = layout.width as f64;
         let (down, across) = look.pick(('╎', '╳'), (':', 'X'));
         let mut above = String::new();
-        for line in crashes::among(history, shown) {
+        for (time, ended) in self.scene.crashes(history) {
             #[expect(
                 clippy::cast_possible_truncation,
                 clippy::cast_sign_loss,
                 reason = "between two columns"
             )]
-            let column = crashes::place(&ticks, line.time, last) as usize;
+            let column = crashes::place(&ticks, time, last) as usize;
             for (row, owner) in self.rows.iter_mut().zip(&self.owners) {
-                if line.ends.contains(owner) {
+                if ended.contains(owner) {
                     row.put(column, down, Role::Guilty, |_| Some(across));
                 }
             }
@@ -174,86 +170,90 @@ impl Picture {
         above
     }
 
-    /// The forced orders that one does not see by looking at the rows: neither program order nor time.
-    fn arrows(&self, explanation: &Explanation) -> Vec<Arrow> {
-        // The lane of states explains it better.
-        if explanation.lane.is_some() && !explanation.circle {
-            return Vec::new();
-        }
-        let place = |op: OpId| self.places.iter().find(|place| place.0 == op);
-        let middle = |(from, to): (usize, usize)| usize::midpoint(from, to);
-        let hidden = |edge: &&Edge| match edge.why {
-            Why::ProgramOrder | Why::RealTime => false,
-            // With a lane, arrows only show how a client came to know of a write.
-            _ if explanation.lane.is_some() => matches!(edge.why, Why::ReadsFrom | Why::Sync),
-            // If a read is reported as wrong, its arrow shows that it skipped the right value.
-            Why::ReadsFrom => explanation.circle || explanation.guilty.contains(&edge.to),
-            _ => explanation.circle,
-        };
-        let arrow = |(number, edge): (usize, &Edge)| {
-            let (&(_, from_row, from), &(_, to_row, to)) = (place(edge.from)?, place(edge.to)?);
-            // Neighbours leave and enter on different sides of the middle.
-            let is_mutual = explanation
-                .orders
-                .iter()
-                .any(|other| (other.to, other.from) == (edge.from, edge.to) && hidden(&other));
-            let side = if number % 2 == 0 { 1 } else { -1 };
-            let (out, into) = if is_mutual { (2 * side, 2 * side) } else { (side, -side) };
-            let role = if matches!(edge.why, Why::Derived { .. }) { Role::Guilty } else { Role::Faint };
-            let ends = [(from_row, from, out), (to_row, to, into)];
-            let [from, to] = ends.map(|(row, bar, side)| (row, middle(bar).saturating_add_signed(side)));
-            (edge.from != edge.to).then_some(Arrow { from, to, role })
-        };
-        let mut arrows: Vec<Arrow> =
-            explanation.orders.iter().filter(hidden).enumerate().filter_map(arrow).collect();
-        arrows.truncate(ARROWS);
-        arrows
+    /// The row of the scene that begins with this row, if one does.
+    fn begins(&self, row: usize) -> Option<usize> {
+        Some(self.owners[row]).filter(|&owner| row == 0 || self.owners[row - 1] != owner)
     }
 
-    fn lines(
-        self,
-        arrows: &[Arrow],
-        layout: &Layout,
-        name_width: usize,
-        explanation: &Explanation,
-        look: &Look,
-    ) -> Vec<String> {
+    /// The rows with the arrows and holds between them, and the number of each that is a row.
+    fn woven(&mut self, arrows: &[Arrow<'_>], width: usize, look: &Look) -> Vec<(Row, Option<usize>)> {
+        let levels = |row: usize| self.begins(row).map_or(0, |owner| self.scene.levels(owner));
+        let headroom: Vec<usize> = (0..self.rows.len()).map(levels).collect();
+        let mut lines = weave(std::mem::take(&mut self.rows), &headroom, arrows, width, look);
+
+        for hold in &self.scene.holds {
+            let is_own = |line: &(Row, Option<usize>)| line.1.is_some_and(|row| self.owners[row] == hold.row);
+            let Some(own) = lines.iter().position(is_own) else { continue };
+
+            let line = own - self.scene.levels(hold.row) + hold.level;
+            lines[line].0.hold(hold, self.places[hold.first].left, self.places[hold.last].right, look);
+        }
+        lines
+    }
+
+    fn lines(mut self, name_width: usize, explanation: &Explanation, look: &Look) -> Vec<String> {
         let hint = hint(explanation, look);
         let available = look.width.saturating_sub(INDENT.len() + name_width + 2);
-        let wrong = self.places.iter().find(|place| explanation.guilty == [place.0]);
-        // After another operation, the hint would seem to be about that one.
-        let below = wrong.filter(|&&(_, row, (from, to))| {
-            to + 1 + plain_width(&hint) > available
-                || self.places.iter().any(|other| other.1 == row && other.2.0 > from)
+        let arrows = route::arrows(explanation, self.scene, &self.places);
+        let woven = self.woven(&arrows, available, look);
+
+        // After another operation or an arrow, the hint would seem to be about that.
+        let wrong = self.scene.bars.iter().position(|bar| explanation.guilty == [bar.op]);
+        let below = wrong.map(|wrong| self.places[wrong]).filter(|wrong| {
+            wrong.right + 1 + plain_width(&hint) > available
+                || self.places.iter().any(|other| other.row == wrong.row && other.left > wrong.left)
+                || columns_below(&arrows, wrong.row).any(|column| column > wrong.right)
         });
-        let mut lines = Vec::new();
-        for (row, number) in weave(self.rows, arrows, layout.width, look) {
-            let name = number.map_or("", |number| self.names[number].as_str());
+
+        let line = |name: &str, text: String| {
             let padding = " ".repeat(name_width - plain_width(name));
-            let text = row.text(look, &hint, if below.is_some() { 0 } else { available });
-            lines.push(
-                format!("{INDENT}{}{padding}  {text}", look.paint(Role::Name, name)).trim_end().to_owned(),
-            );
-            if let Some(&(_, _, (from, to))) = below.filter(|place| Some(place.1) == number) {
-                let (words, sign) = (look.spell(&explanation.remark()), look.pick("▲", "^"));
-                let (middle, length) = (usize::midpoint(from, to), plain_width(&words) + 1);
-                let (column, text) = match middle.checked_sub(length) {
-                    _ if middle + length < available => (middle, format!("{sign} {words}")),
-                    Some(column) => (column, format!("{words} {sign}")),
-                    // No room beside the operation. The list below has all of it.
-                    None => {
-                        (0, format!("{} {}", look.pick("✗", "!"), clip(&words, available.saturating_sub(2))))
-                    }
-                };
-                lines.push(format!(
-                    "{INDENT}{}{}",
-                    " ".repeat(name_width + 2 + column),
-                    look.paint(Role::Guilty, &text)
-                ));
+            format!("{INDENT}{}{padding}  {text}", look.paint(Role::Name, name)).trim_end().to_owned()
+        };
+        let mut lines = Vec::new();
+        for (row, number) in woven {
+            let name = number.and_then(|row| self.begins(row)).map_or("", |owner| &self.scene.rows[owner]);
+            lines.push(line(name, row.text(look, &hint, if below.is_some() { 0 } else { available })));
+
+            if let Some(wrong) = below.filter(|wrong| Some(wrong.row) == number) {
+                lines.push(line("", hint_below(wrong, explanation, &arrows, available, look)));
             }
         }
         lines
     }
+}
+
+/// The columns in which arrows pass the lower edge of a row.
+fn columns_below(arrows: &[Arrow<'_>], row: usize) -> impl Iterator<Item = usize> {
+    arrows.iter().flat_map(move |arrow| {
+        // An arrow that points up at this row has ended with its head.
+        let ends = [Some(arrow.from), Some(arrow.to).filter(|to| to.0 != row)].into_iter().flatten();
+        ends.filter(move |end| passes(end.0, arrow.gap, row)).map(|end| end.1)
+    })
+}
+
+/// The hint on a line of its own, below the operation that does not fit.
+fn hint_below(
+    wrong: Place,
+    explanation: &Explanation,
+    arrows: &[Arrow<'_>],
+    available: usize,
+    look: &Look,
+) -> String {
+    let (words, sign) = (look.spell(&explanation.remark()), look.pick("▲", "^"));
+    let (middle, length) = (usize::midpoint(wrong.left, wrong.right), plain_width(&words) + 1);
+    let (column, text) = match middle.checked_sub(length) {
+        _ if middle + length < available => (middle, format!("{sign} {words}")),
+        Some(column) => (column, format!("{words} {sign}")),
+        // No room beside the operation. The list below has all of it.
+        None => (0, format!("{} {}", look.pick("✗", "!"), clip(&words, available.saturating_sub(2)))),
+    };
+
+    let mut line = Row::new(available.max(column + plain_width(&text)));
+    line.write([column], ' ', &text, Role::Guilty);
+    for column in columns_below(arrows, wrong.row) {
+        line.put(column, look.pick('│', '|'), Role::Faint, |_| None);
+    }
+    line.text(look, "", 0)
 }
 
 /// The hint after the operation that does not fit.
@@ -271,28 +271,18 @@ fn short_name(explanation: &Explanation, op: OpId) -> Option<&str> {
     (name.long_label.as_ref() != Some(&name.label)).then_some(&name.label)
 }
 
-fn bar(
-    history: &History,
-    explanation: &Explanation,
-    op: OpId,
-    (start, end): (i64, Option<i64>),
-    labels: Labels,
-    look: &Look,
-) -> Bar {
+fn bar(history: &History, explanation: &Explanation, of: &scene::Bar, labels: Labels, look: &Look) -> Bar {
+    let scene::Bar { op, start, end, .. } = *of;
     let name = short_name(explanation, op);
     let (label, around) = match labels {
         Labels::Words { is_tight } => {
-            let words = label(
-                history,
-                &explanation.operations,
-                &explanation.names,
-                op,
-                if is_tight { 12 } else { 24 },
-            );
+            let longest = if is_tight { 12 } else { 24 };
+            let words = of.label(&label(history, &explanation.operations, &explanation.names, op, longest));
             if is_tight { (words.replace(" = ", "="), 0) } else { (words, 2) }
         }
         _ if name.is_some() => (name.unwrap_or_default().to_owned(), 2),
-        Labels::Notation { longest, around } => (short(history, op, longest), around),
+        Labels::Notation { longest, around } => (of.label(&short(history, op, longest)), around),
+        Labels::Numbers if of.arrival.is_some() => (format!("got #{op}"), 0),
         Labels::Numbers => (format!("#{op}"), 0),
     };
     let label = look.spell(&label);
@@ -376,7 +366,10 @@ fn list(history: &History, explanation: &Explanation, look: &Look) -> Vec<String
             || short(history, op, 12),
             |name| name.long_label.as_ref().unwrap_or(&name.label).clone(),
         );
-        let text = format!("#{op} {who} {what}");
+        let text = match explanation.events.is_empty() {
+            true => format!("#{op} {who} {what}"),
+            false => format!("#{op} {}", explanation.did(history, op)),
+        };
         for line in wrap(&look.spell(&text), look.width.saturating_sub(INDENT.len() + 2)) {
             let indent = if line.starts_with('#') { INDENT.to_owned() } else { format!("{INDENT}  ") };
             lines.push(format!("{indent}{}", look.paint(Role::Faint, &line)));

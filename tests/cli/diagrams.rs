@@ -1,4 +1,7 @@
-//! What a report must show of times, lists, leases and banks.
+//! What a report must show of times, lists, leases, banks, paths and replicas.
+
+mod paths;
+mod replicas;
 
 use crate::support::{folder, run_in};
 use serde_json::{Value, json};

@@ -19,6 +19,7 @@ mod markdown;
 mod monitor;
 mod outputs;
 mod own_types;
+mod passes;
 mod pipeline;
 mod profile;
 mod quorum;

@@ -31,6 +31,9 @@ pub fn explain(
     if find::reported::find(subject, refutation, smallest, &mut claims) {
         return wording::reported::render(subject, &claims);
     }
+    if let Some(breach) = find::logs::find(subject, refutation, smallest, &mut claims) {
+        return wording::logs::render(subject, &breach, &claims);
+    }
 
     find::violation(subject, refutation, smallest, &mut claims);
     wording::render(subject, &claims)

@@ -5,8 +5,8 @@ use crate::state::State;
 use crate::subject::SHOWN;
 use std::collections::BTreeMap;
 use tribunal_base::sort::Sort;
-use tribunal_checker::certificate::Edge;
-use tribunal_checker::history::{History, NEVER, OpId};
+use tribunal_checker::certificate::{Edge, Why};
+use tribunal_checker::history::{History, NEVER, OpId, ReplicaId};
 use tribunal_checker::model::Model;
 use tribunal_checker::protocols::figure::Figure;
 use tribunal_checker::spec::SpecKind;
@@ -39,6 +39,8 @@ pub struct Explanation {
     pub has_near_miss: bool,
     /// What the object held.
     pub lane: Option<Lane>,
+    /// If the logs of replicas show the violation: the bars of the diagram, from left to right.
+    pub events: Vec<Event>,
     /// What the wrong operation should have found.
     pub instead: Option<Correction>,
     /// What some operations are called here.
@@ -55,6 +57,16 @@ pub struct Explanation {
     pub figure: Option<Figure>,
     /// The names and values of the ids on the operations' lines.
     pub ids: BTreeMap<OpId, Vec<(String, String)>>,
+}
+
+/// An operation, or the arrival of a write at a replica.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Event {
+    pub op: OpId,
+    /// `None` for an operation whose replica was not recorded.
+    pub replica: Option<ReplicaId>,
+    /// The label of an arrival: `apply x1`.
+    pub arrival: Option<String>,
 }
 
 /// An edge of a cycle of transactions: one must come before the other.
@@ -117,6 +129,33 @@ impl Explanation {
     /// What an operation did, in a sentence.
     pub fn did(&self, history: &History, op: OpId) -> String {
         said(history, &self.names, op)
+    }
+
+    /// Whether an edge carries a write from one process to another. Where real time does not count, only such edges say why a read
+    /// had to see a write.
+    pub fn is_on_path(&self, edge: &Edge) -> bool {
+        let is_by_path = |model: Model| !model.needs_times() && !matches!(model, Model::Isolation(_));
+        matches!(edge.why, Why::ReadsFrom | Why::Sync)
+            && self.about.is_some_and(|(model, _)| is_by_path(model))
+    }
+
+    /// The start and end of each operation in the diagram.
+    pub fn spans(&self, history: &History) -> BTreeMap<OpId, Span> {
+        if self.events.is_empty() {
+            return spans_along(history, &self.operations, &self.orders);
+        }
+        let operations = self.placed_events().filter(|(event, _)| event.arrival.is_none());
+        operations.map(|(event, span)| (event.op, span)).collect()
+    }
+
+    /// Each event with its start and end in the diagram.
+    pub fn placed_events(&self) -> impl Iterator<Item = (&Event, Span)> {
+        self.events.iter().zip((0..).map(|place| (2 * place, Some(2 * place + 1))))
+    }
+
+    /// The operations as they stand in the diagram, from left to right.
+    pub fn in_time(&self, history: &History) -> Vec<OpId> {
+        left_to_right(&self.spans(history))
     }
 }
 
@@ -209,26 +248,44 @@ impl Lane {
     }
 }
 
+/// The start of a bar, and its end if it has one.
+type Span = (i64, Option<i64>);
+
 /// The start and end of each operation in a picture. Without times, an operation comes after the earlier operations of its
 /// process, and after the operations whose value it returned.
-pub fn spans(history: &History, shown: &[OpId]) -> BTreeMap<OpId, (i64, Option<i64>)> {
+pub(crate) fn spans(history: &History, shown: &[OpId]) -> BTreeMap<OpId, Span> {
+    spans_along(history, shown, &[])
+}
+
+/// Like [`spans`], but an operation also comes after those that synchronise with it by one of these `orders`.
+fn spans_along(history: &History, shown: &[OpId], orders: &[Edge]) -> BTreeMap<OpId, Span> {
     if history.is_timed() {
         let span = |op| (history.start(op), Some(history.end(op)).filter(|&end| end != NEVER));
         return shown.iter().map(|&op| (op, span(op))).collect();
     }
+
     let cells = |op, reads| {
         let micros = history.micros(op).filter(move |micro| micro.function.returns_value() == reads);
         micros.map(|micro| (micro.key(), micro.value)).take(64)
     };
-    let leads = |a: OpId, b: OpId| match history.process(a) == history.process(b) {
+    let is_own = |a: OpId, b: OpId| history.process(a) == history.process(b);
+    let must_lead = |a: OpId, b: OpId| match is_own(a, b) {
         true => a < b,
-        false => cells(a, false).any(|put| cells(b, true).any(|found| found == put)),
+        false => orders.contains(&Edge { from: a, to: b, why: Why::Sync }),
     };
-    let (mut left, mut spans) = (shown.to_vec(), BTreeMap::<OpId, (i64, Option<i64>)>::new());
+    let supplies = |a: OpId, b: OpId| cells(a, false).any(|put| cells(b, true).any(|found| found == put));
+    let leads = |a: OpId, b: OpId| must_lead(a, b) || !is_own(a, b) && supplies(a, b);
+
+    let (mut left, mut spans) = (shown.to_vec(), BTreeMap::<OpId, Span>::new());
     left.sort_by_rank();
     while !left.is_empty() {
-        // In a cycle, the order of each process wins.
-        let op = left.remove(left.iter().position(|&b| !left.iter().any(|&a| leads(a, b))).unwrap_or(0));
+        // In a cycle, values give way first, and then synchronisation. The order of each process always holds.
+        let first_by = |leads: &dyn Fn(OpId, OpId) -> bool| {
+            left.iter().position(|&b| !left.iter().any(|&a| leads(a, b)))
+        };
+        let next = first_by(&leads).or_else(|| first_by(&must_lead)).unwrap_or(0);
+
+        let op = left.remove(next);
         let start =
             spans.iter().filter(|(a, _)| leads(**a, op)).map(|(_, span)| span.0 + 2).max().unwrap_or(0);
         spans.insert(op, (start, Some(start + 1)));
@@ -237,8 +294,11 @@ pub fn spans(history: &History, shown: &[OpId]) -> BTreeMap<OpId, (i64, Option<i
 }
 
 /// The operations as they stand in the picture, from left to right.
-pub fn in_time(history: &History, shown: &[OpId]) -> Vec<OpId> {
-    let spans = spans(history, shown);
+pub(crate) fn in_time(history: &History, shown: &[OpId]) -> Vec<OpId> {
+    left_to_right(&spans(history, shown))
+}
+
+fn left_to_right(spans: &BTreeMap<OpId, Span>) -> Vec<OpId> {
     let mut sorted: Vec<OpId> = spans.keys().copied().collect();
     sorted.sort_by_rank_of(|op| spans[op]);
     sorted

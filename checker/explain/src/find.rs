@@ -2,6 +2,7 @@
 
 mod hints;
 mod legal;
+pub(crate) mod logs;
 mod objects;
 mod order;
 mod orders;

@@ -1,6 +1,6 @@
 //! Turns a violation into an [`Explanation`]: its operations, the [`State`]s of their object, the [`Correction`] of the wrong one,
 //! and the edges of a cycle. It is made once, here, from claims that a verifier has checked; the terminal, the page, JSON and
-//! assertions only draw it.
+//! assertions only draw it. A pass gets a [`Justification`] in the same way, from its verified witness.
 //!
 //! Everything that runs a check is in [`make`], which reports do not use. Its budgets count steps and bytes, so only the user's own
 //! timeout can make a message depend on the clock.
@@ -13,10 +13,14 @@ mod census;
 mod explain;
 mod explanation;
 mod find;
+mod holds;
+mod justification;
+mod justify;
 mod minimise;
 mod missed;
 pub mod notation;
 mod overview;
+mod replicas;
 pub mod self_check;
 mod state;
 mod subject;
@@ -24,10 +28,11 @@ pub mod text;
 mod wording;
 
 pub use calls::{Outline, OutlinedCall, call_text, saved_explanation};
-pub use explanation::{
-    Case, Dependency, Explanation, Lane, Name, Walk, correction, in_time, label, said, spans,
-};
+pub use explanation::{Case, Dependency, Event, Explanation, Lane, Name, Walk, correction, label, said};
+pub use holds::{Hold, holds};
+pub use justification::{Item, Justification, Listing};
 pub use overview::{Overview, States};
+pub use replicas::home;
 pub use state::{Correction, State};
 pub use tribunal_claims::Claim;
 // Results of the engine that reports show as they are.
@@ -38,6 +43,7 @@ pub mod make {
     pub use crate::calls::{ExplainedCalls, explain_calls, explain_clash, in_own_words};
     pub use crate::census::Census;
     pub use crate::explain::explain;
+    pub use crate::justify::{JUSTIFIED, justify};
     pub use crate::minimise::{Numbered, Smallest, as_core, smallest};
     pub use crate::overview::{Findings, overview};
     pub use tribunal_claims::settled;

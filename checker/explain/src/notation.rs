@@ -4,7 +4,9 @@ mod did;
 mod label;
 pub(crate) mod lists;
 mod ruler;
+pub mod versions;
 
+use crate::replicas::{is_implicit, is_unnamed_client};
 pub use crate::text::{clip, embed};
 pub(crate) use did::{did, micro_did, micro_did_among, predicate};
 pub use label::{label, transaction};
@@ -14,8 +16,14 @@ use tribunal_checker::history::{Datum, Function, History, OpId, OperationLevel, 
 /// The longest value that is written out.
 pub(crate) const LONGEST: usize = 24;
 
-/// A process's label: its name, or `P` and its number.
+/// A process's label: its name, or `P` and its number. Names that only the parser of figures gave are not shown.
 pub fn process(history: &History, process: ProcessId) -> String {
+    if is_implicit(history, process) {
+        return "someone".into();
+    }
+    if is_unnamed_client(history, process) {
+        return "the client".into();
+    }
     process_named(&history.values().get(history.process_name(process)).unwrap_or(Datum::Null))
 }
 

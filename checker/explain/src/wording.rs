@@ -3,6 +3,7 @@
 mod corrections;
 mod forced;
 mod hints;
+pub(crate) mod logs;
 mod order;
 mod reasons;
 pub(crate) mod reported;

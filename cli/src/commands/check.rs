@@ -138,7 +138,7 @@ pub(crate) struct ResultArgs {
     #[arg(short, long, help_heading = "Output")]
     pub(super) quiet: bool,
 
-    /// Walk through the steps that lead to each violation, with what the object held after each
+    /// Show why a short history passes, and the steps that lead to each violation
     #[arg(long, help_heading = "Output")]
     pub(super) explain: bool,
 
@@ -296,6 +296,7 @@ pub(super) fn try_all(
         reader,
         settle: args.settle,
         detail: args.results.detail(renderer.look),
+        explains_passes: renderer.walks,
         require_ops: args.require_ops,
         rules: std::mem::take(&mut console.rules),
         run_problems: args.run_problems,

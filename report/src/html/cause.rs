@@ -2,6 +2,7 @@
 
 use super::super::explain::{Explanation, Lane, Name};
 use super::super::notation::words;
+use crate::scene::Scene;
 use tribunal_base::sort::Sort;
 use tribunal_explain::{Correction, Dependency};
 use tribunal_history::evidence::{Edge, Why, rules};
@@ -18,6 +19,9 @@ pub(super) struct Cause {
     pub(super) operations: Vec<OpId>,
     /// The operations that do not fit.
     pub(super) guilty: Vec<OpId>,
+    /// The operations from left to right.
+    pub(super) in_time: Vec<OpId>,
+    pub(super) scene: Scene,
     pub(super) arrows: Vec<Arrow>,
     pub(super) cycle: Vec<Dependency>,
     pub(super) cases: Vec<tribunal_explain::Case>,
@@ -31,18 +35,21 @@ pub(super) struct Cause {
     pub(super) names: Vec<Name>,
 }
 
-/// One operation before another.
+/// One bar of the scene before another.
 pub(super) struct Arrow {
-    pub(super) from: OpId,
-    pub(super) to: OpId,
+    pub(super) ends: (usize, usize),
     /// A word or two.
-    pub(super) label: &'static str,
+    pub(super) label: String,
     /// A sentence. Empty for an arrow that is only a reading aid.
     pub(super) sentence: String,
 }
 
 impl Arrow {
-    /// Whether the arrow is part of the cycle, not only a reading aid.
+    fn aid(ends: (usize, usize)) -> Self {
+        Self { ends, label: String::new(), sentence: String::new() }
+    }
+
+    /// Whether the arrow is part of the proof, not only a reading aid.
     pub(super) fn forced(&self) -> bool {
         !self.sentence.is_empty()
     }
@@ -50,44 +57,77 @@ impl Arrow {
 
 /// What a violation is made of.
 pub(super) fn cause(told: &Explanation, history: &History) -> Cause {
-    let Explanation { operations, guilty, orders, cycle, cases, complete, lane, instead, names, .. } =
-        told.clone();
+    let Explanation { operations, guilty, cycle, cases, complete, lane, instead, names, .. } = told.clone();
     let (sentence, more) = (told.headline(), crate::nemesis::more(history, told));
     let marks = operations.iter().map(|&op| (op, told.marks(history, op))).collect();
-    // The lane of states explains it better than arrows.
-    let mut orders = orders;
-    orders.retain(|edge| lane.is_none() || told.circle && edge.why == Why::Sync);
-    // Recorded facts come before conclusions.
-    orders.sort_by_rank_of(|edge| matches!(edge.why, Why::Derived { .. }));
-    let mut arrows: Vec<Arrow> = orders.iter().map(|edge| arrow(history, edge)).collect();
-    let linked = |arrows: &[Arrow], from, to| arrows.iter().any(|arrow| (arrow.from, arrow.to) == (from, to));
-    // With a lane, arrows only show how a client came to know of a write.
-    let pairs = reads_from(history, &operations)
-        .into_iter()
-        .filter(|(_, to)| lane.is_none() || told.circle && !guilty.contains(to));
-    for (from, to) in pairs {
-        if !linked(&arrows, from, to) {
-            arrows.push(Arrow { from, to, label: "read by", sentence: String::new() });
-        }
+
+    let scene = Scene::of(history, told);
+    let (in_time, arrows) = (told.in_time(history), arrows(told, history, &scene));
+    Cause {
+        sentence,
+        more,
+        marks,
+        operations,
+        guilty,
+        in_time,
+        scene,
+        arrows,
+        cycle,
+        cases,
+        complete,
+        lane,
+        instead,
+        names,
     }
-    Cause { sentence, more, marks, operations, guilty, arrows, cycle, cases, complete, lane, instead, names }
 }
 
-fn arrow(history: &History, edge: &Edge) -> Arrow {
+fn arrows(told: &Explanation, history: &History, scene: &Scene) -> Vec<Arrow> {
+    let has_lane = told.lane.is_some();
+    let mut arrows: Vec<Arrow> = scene.deliveries().map(Arrow::aid).collect();
+
+    for step in &scene.moves {
+        let [from, to] = [step.from, step.to].map(|bar| told.did(history, scene.bars[bar].op));
+        let sentence = format!("First {from}, and then {to}.");
+        arrows.push(Arrow { ends: (step.from, step.to), label: step.label.clone(), sentence });
+    }
+
+    // Apart from a path, the lane of states explains it better than arrows. Recorded facts come before conclusions.
+    let is_drawn = |edge: &&Edge| !has_lane || told.is_on_path(edge) || told.circle && edge.why == Why::Sync;
+    let mut orders: Vec<&Edge> = told.orders.iter().filter(is_drawn).collect();
+    orders.sort_by_rank_of(|edge| matches!(edge.why, Why::Derived { .. }));
+
+    for edge in &orders {
+        // Where the wrong read got its value is not why it had to see another.
+        let is_aid = has_lane && edge.why == Why::ReadsFrom && told.guilty.contains(&edge.to)
+            || !told.events.is_empty();
+        let ends = scene.ends(edge.from, edge.to);
+        arrows.extend(ends.map(|ends| if is_aid { Arrow::aid(ends) } else { arrow(history, edge, ends) }));
+    }
+
+    // With a lane, arrows only show how a client came to know of a write.
+    for (from, to) in reads_from(history, &told.operations) {
+        let is_linked = orders.iter().any(|edge| (edge.from, edge.to) == (from, to));
+        if !is_linked && (!has_lane || told.circle && !told.guilty.contains(&to)) {
+            arrows.extend(scene.ends(from, to).map(Arrow::aid));
+        }
+    }
+    arrows
+}
+
+fn arrow(history: &History, edge: &Edge, ends: (usize, usize)) -> Arrow {
     let (from, to) = (words(history, edge.from), words(history, edge.to));
     let said = |ops: &[OpId]| ops.iter().map(|&op| words(history, op)).collect::<Vec<_>>().join(", then ");
     let (label, why) = match &edge.why {
         Why::ProgramOrder => ("program order", "one process did both, in this order".to_owned()),
         Why::RealTime => ("real time", "the first had ended when the second began".to_owned()),
-        Why::ReadsFrom => ("reads from", "the second returned what the first wrote".to_owned()),
+        Why::ReadsFrom => ("read by", "the second returned what the first wrote".to_owned()),
         Why::Sync => ("synchronised", "synchronisation puts them in this order".to_owned()),
         Why::Derived { rule, because } => derived(rule, because, &from, &to, &said),
         _ => ("forced", "it is forced".to_owned()),
     };
     Arrow {
-        from: edge.from,
-        to: edge.to,
-        label,
+        ends,
+        label: label.to_owned(),
         sentence: format!("{from} would have to come before {to}: {why}."),
     }
 }

@@ -2,7 +2,7 @@
 
 use super::cause::{Cause, cause};
 use super::{cycle, figure, lattice, levels, overview, timeline};
-use crate::explain::{correction, in_time, label, said};
+use crate::explain::{Justification, Listing, correction, label, said};
 use crate::notation::count;
 use crate::notation::{clip, who};
 use crate::{Outcome, profile};
@@ -50,12 +50,37 @@ pub(super) fn details(outcomes: &[Outcome], history: &History, inapplicable: &[M
         @if violated.len() > DRAWN {
             p .faint { (count(violated.len() - DRAWN, "further violated model")) " without a picture here." }
         }
+        @for outcome in outcomes {
+            @if let Some(why) = &outcome.justification { (justification(outcome.model, why)) }
+        }
         @if let Some(script) = crate::script::of(history) { h3 { "Script" } pre .scroll .mono tabindex="0" { (script) } }
         (events)
         (maud::PreEscaped(CLIENTS))
         (overview::draw(history, violated.first().map(|violation| &violation.1)))
         @if !is_profile {
             details { summary { h3 { "Other models" } } (lattice::draw(outcomes, history, inapplicable)) }
+        }
+    }
+}
+
+/// Why a history satisfies a model.
+fn justification(model: Model, why: &Justification) -> Markup {
+    let items = |list: &Listing| {
+        html! {
+            @for item in &list.items {
+                li { (item.text) @if item.line > 0 { " " span .faint { "line " (item.line) } } }
+            }
+        }
+    };
+
+    html! {
+        details .justification open {
+            summary { h3 { "It satisfies " (model) } }
+            p .because { (why.text) }
+            @for list in &why.lists {
+                p { b { (list.title) } }
+                @if list.ordered { ol .story { (items(list)) } } @else { ul .story { (items(list)) } }
+            }
         }
     }
 }
@@ -87,8 +112,9 @@ pub(super) fn violation(cause: &Cause, history: &History) -> Markup {
             @if !cause.guilty.is_empty() { " " span .key.guilty { "does not fit" } }
             @if let Some(lane) = &cause.lane { " " span .key.held { "top row: " (lane.name) } }
             @if cause.operations.iter().any(|&op| timeline::has_lease(history, op)) { " " span .key.lease { "lease" } }
+            @if !cause.scene.holds.is_empty() { " " span .key.hold { "a lock is held" } }
             @if forced().next().is_some() { " " span .key.forced { "forced order" } }
-            @if !cause.arrows.iter().all(super::cause::Arrow::forced) { " " span .key.help { "read by" } }
+            @if !cause.arrows.iter().all(super::cause::Arrow::forced) { " " span .key.help { "read by" @if cause.scene.deliveries().next().is_some() { ", or applied at" } } }
             @if cause.operations.iter().any(|&op| history.outcome(op) == Effect::Info) { " " span .key.info { "outcome unknown" } }
         }
         (story(history, cause))
@@ -113,10 +139,9 @@ pub(super) fn violation(cause: &Cause, history: &History) -> Markup {
 
 /// What happened, with one sentence for each operation, in the order of time.
 fn story(history: &History, cause: &Cause) -> Markup {
-    let ops = in_time(history, &cause.operations);
     html! {
         ol .story {
-            @for op in ops {
+            @for &op in &cause.in_time {
                 li .guilty[cause.guilty.contains(&op)] data-op=(op) {
                     (clip(&said(history, &cause.names, op), 300))
                     (correction(cause.instead.as_ref().filter(|_| cause.guilty.contains(&op)), &cause.names, op))

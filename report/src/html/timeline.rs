@@ -1,4 +1,4 @@
-//! The picture of a violation: a row for each process, time to scale, arrows for what is forced.
+//! The picture of a violation: the rows of its scene, time to scale, arrows for what is forced.
 
 use super::arrows::{self, Arrow, Spot, number};
 use super::cause::Cause;
@@ -7,13 +7,13 @@ use super::palette::{
 };
 use super::place::{Bar, place};
 use crate::crashes;
-use crate::explain::{Lane, label, spans};
+use crate::explain::{Lane, label};
 use crate::look::plain_width;
-use crate::notation::{Ruler, clip, process, words};
+use crate::notation::{Ruler, clip, words};
+use crate::scene::{self, Hold, Scene};
 use maud::{Markup, PreEscaped, html};
-use tribunal_base::sort::Sort;
 use tribunal_explain::State;
-use tribunal_history::history::{Function, History, OpId, Outcome, ProcessId};
+use tribunal_history::history::{Function, History, OpId, Outcome};
 
 /// The width of the picture in points, if its labels allow it.
 const WIDTH: f64 = 1040.0;
@@ -27,6 +27,8 @@ const BAR: f64 = 26.0;
 const LANE: f64 = 40.0;
 const ROW: f64 = 74.0;
 const TOP: f64 = 34.0;
+/// The height that each level of holds adds above a row.
+const HOLD: f64 = 20.0;
 /// The width of a character in a label, and in the name of a process.
 const CHARACTER: f64 = 7.3;
 
@@ -50,23 +52,20 @@ pub(super) fn picture(history: &History, cause: &Cause, style: Option<&str>) -> 
 
 /// A narrow picture has the short names of operations, and the name of its lane above the lane.
 fn sized(history: &History, cause: &Cause, style: Option<&str>, is_narrow: bool) -> Markup {
-    let ops = &cause.operations;
-    let label = |&op: &OpId| match cause.names.iter().find(|name| is_narrow && name.op == op) {
-        Some(name) => clip(&name.label, 60),
-        None => clip(&label(history, ops, &cause.names, op, LONGEST), 60),
+    let (ops, scene) = (&cause.operations, &cause.scene);
+    let label = |op: OpId| match cause.names.iter().find(|name| is_narrow && name.op == op) {
+        Some(name) => name.label.clone(),
+        None => label(history, ops, &cause.names, op, LONGEST),
     };
-    let labels: Vec<String> = ops.iter().map(label).collect();
-    let spans = spans(history, ops);
-    let bar = |(op, label): (&OpId, &String)| Bar {
-        start: spans[op].0,
-        end: spans[op].1,
+    let labels: Vec<String> = scene.bars.iter().map(|bar| clip(&bar.label(&label(bar.op)), 60)).collect();
+    let bar = |(bar, label): (&scene::Bar, &String)| Bar {
+        start: bar.start,
+        end: bar.end,
         label: points(plain_width(label)) + 18.0,
     };
-    let bars: Vec<Bar> = ops.iter().zip(&labels).map(bar).collect();
-    let mut processes: Vec<ProcessId> = ops.iter().map(|&op| history.process(op)).collect();
-    processes.sort_by_rank();
-    processes.dedup();
-    let names: Vec<String> = processes.iter().map(|&id| process(history, id)).collect();
+    let bars: Vec<Bar> = scene.bars.iter().zip(&labels).map(bar).collect();
+
+    let names = &scene.rows;
     let lane = cause.lane.as_ref();
     let all_names =
         names.iter().map(String::as_str).chain(lane.filter(|_| !is_narrow).map(|lane| lane.name.as_str()));
@@ -76,7 +75,7 @@ fn sized(history: &History, cause: &Cause, style: Option<&str>, is_narrow: bool)
     let placed = place(&bars, if is_narrow { NARROW } else { WIDTH } - margin - RIGHT);
     // Arrows need room between the rows.
     let row = if cause.arrows.is_empty() { ROW - 16.0 } else { ROW };
-    let (lanes, rows) = lanes(history, ops, &processes, &placed.bars, (top_row, row));
+    let (lanes, rows) = lanes(scene, &placed.bars, (top_row, row));
     let spots: Vec<Spot> = placed
         .bars
         .iter()
@@ -85,28 +84,8 @@ fn sized(history: &History, cause: &Cause, style: Option<&str>, is_narrow: bool)
         .collect();
     let height = rows.last().map_or(TOP, |row| row.1) + 26.0;
     let width = placed.width + margin + RIGHT;
-    let spot_of = |op: OpId| ops.iter().position(|&other| other == op).map(|at| spots[at]);
-    let timed = history.is_timed();
-    let mut used: Vec<OpId> = Vec::new();
-    let mut number_of = 0;
-    let mut arrows: Vec<Arrow> = Vec::new();
-    // Helper arrows come first, so that the forced ones keep clear of them.
-    for arrow in [false, true]
-        .into_iter()
-        .flat_map(|forced| cause.arrows.iter().filter(move |arrow| arrow.forced() == forced))
-    {
-        let label = if arrow.forced() {
-            number_of += 1;
-            format!("{number_of} {}", arrow.label)
-        } else {
-            String::new()
-        };
-        if let (Some(from), Some(to)) = (spot_of(arrow.from), spot_of(arrow.to)) {
-            let lane = used.iter().filter(|&&op| op == arrow.from || op == arrow.to).count();
-            used.extend([arrow.from, arrow.to]);
-            arrows.push(Arrow::new(from, to, lane, arrow.forced(), label, &spots));
-        }
-    }
+    let arrows = routed(cause, &spots);
+
     let alone = style.map(|_| "http://www.w3.org/2000/svg");
     html! {
         svg .timeline .narrow[is_narrow] style=[is_narrow.then(|| format!("min-width:{}px", number(SMALLEST * width)))]
@@ -121,18 +100,81 @@ fn sized(history: &History, cause: &Cause, style: Option<&str>, is_narrow: bool)
                 rect .row x="0" y=(number(*top - 8.0)) width=(number(width)) height=(number(bottom - top)) fill=(PAPER) {}
                 text .name x="4" y=(number(top + 17.0)) font-size="13" font-weight="700" fill=(INK) { (name) }
             }
-            @if timed { (axis(history, &placed.ticks, margin, width, height)) }
+            @if scene.is_timed { (axis(history, &placed.ticks, margin, width, height)) }
             @if let Some(lane) = lane { (held(lane, &placed.ticks, (margin, width - RIGHT), is_narrow)) }
-            @for line in crashes::among(history, ops) {
-                (crash(history, &line, margin + crashes::place(&placed.ticks, line.time, placed.width), &processes, &rows))
+            @for (time, ended) in scene.crashes(history) {
+                (crash(history, time, margin + crashes::place(&placed.ticks, time, placed.width), &ended, &rows))
             }
+            @for span in &scene.holds { (hold(scene, span, &spots, rows[span.row].0)) }
             @for (&op, &spot) in ops.iter().zip(&spots) { (lease(history, op, spot, &placed.ticks, (margin, width - RIGHT))) }
             (arrows::lines(&arrows, false))
-            @for (i, &op) in ops.iter().enumerate() {
-                (bar_of(history, op, &labels[i], spots[i], bars[i].end.is_none(), cause))
+            @for ((bar, label), &spot) in scene.bars.iter().zip(&labels).zip(&spots) {
+                @if bar.arrival.is_some() { (arrival(label, spot)) }
+                @else { (bar_of(history, bar.op, label, spot, bar.end.is_none(), cause)) }
             }
             (arrows::lines(&arrows, true))
             (arrows::labels(&arrows, &spots, height))
+        }
+    }
+}
+
+/// The arrows between the bars at these spots. Forced ones are numbered.
+fn routed(cause: &Cause, spots: &[Spot]) -> Vec<Arrow> {
+    // Helper arrows come first, so that the forced ones keep clear of them.
+    let helpers = cause.arrows.iter().filter(|arrow| !arrow.forced()).map(|arrow| (arrow, String::new()));
+    let forced = (1..).zip(cause.arrows.iter().filter(|arrow| arrow.forced()));
+    let forced = forced.map(|(number, arrow)| (arrow, format!("{number} {}", arrow.label)));
+
+    let mut used: Vec<usize> = Vec::new();
+    let mut arrows = Vec::new();
+    for (arrow, label) in helpers.chain(forced) {
+        let (from, to) = arrow.ends;
+        let lane = used.iter().filter(|&&bar| bar == from || bar == to).count();
+        used.extend([from, to]);
+        arrows.push(Arrow::new(spots[from], spots[to], lane, arrow.forced(), label, spots));
+    }
+    arrows
+}
+
+/// A band behind the bars of a row, for as long as a lock is held. It is open where its acquire or release is not shown.
+fn hold(scene: &Scene, hold: &Hold, spots: &[Spot], row: f64) -> Markup {
+    let (left, right) = (spots[hold.first].left - 4.0, spots[hold.last].right + 4.0);
+    let (top, bottom) = (row - 12.0 - headroom(scene.levels(hold.row) - hold.level), row + BAR + 4.0);
+
+    let side = |is_closed: bool| number(if is_closed { bottom } else { top });
+    let outline = format!(
+        "M{} {} V{} H{} V{}",
+        number(left),
+        side(hold.has_acquire),
+        number(top),
+        number(right),
+        side(hold.has_release)
+    );
+
+    html! {
+        g .hold .in-line color=(OP_LINE) fill="currentColor" {
+            rect x=(number(left)) y=(number(top)) width=(number(right - left)) height=(number(bottom - top)) fill-opacity="0.12" {}
+            path d=(outline) fill="none" stroke="currentColor" stroke-width="1.5" {}
+            text x=(number(f64::midpoint(left, right))) y=(number(top + 14.0)) font-size="11" font-weight="600" text-anchor="middle" {
+                @if !hold.has_acquire { "… " } (hold.label) @if !hold.has_release { " …" }
+            }
+        }
+    }
+}
+
+#[expect(clippy::cast_precision_loss, reason = "a small number")]
+fn headroom(levels: usize) -> f64 {
+    levels as f64 * HOLD
+}
+
+/// The arrival of a write at a replica. Its ends are round, because it is not an operation.
+fn arrival(label: &str, spot: Spot) -> Markup {
+    html! {
+        g .op .arrival {
+            rect x=(number(spot.left)) y=(number(spot.top)) width=(number(spot.right - spot.left)) height=(number(BAR))
+                rx=(number(BAR / 2.0)) fill=(OP) stroke=(OP_LINE) {}
+            text x=(number(f64::midpoint(spot.left, spot.right))) y=(number(spot.top + 17.5)) font-size="12" fill=(INK)
+                text-anchor="middle" { (label) }
         }
     }
 }
@@ -176,18 +218,14 @@ fn points(characters: usize) -> f64 {
     characters * CHARACTER
 }
 
-/// The upper edge of each bar, and the rows. Overlapping bars of a process are placed below each other.
-fn lanes(
-    history: &History,
-    ops: &[OpId],
-    processes: &[ProcessId],
-    bars: &[(f64, f64)],
-    (mut top, row): (f64, f64),
-) -> (Vec<f64>, Vec<(f64, f64)>) {
-    let mut tops = vec![0.0; ops.len()];
+/// The upper edge of each bar, and the rows. Overlapping bars of a row are placed below each other.
+fn lanes(scene: &Scene, bars: &[(f64, f64)], (mut top, row): (f64, f64)) -> (Vec<f64>, Vec<(f64, f64)>) {
+    let mut tops = vec![0.0; bars.len()];
     let mut rows = Vec::new();
-    for &process in processes {
-        let mut own: Vec<usize> = (0..ops.len()).filter(|&i| history.process(ops[i]) == process).collect();
+    for owner in 0..scene.rows.len() {
+        top += headroom(scene.levels(owner));
+
+        let mut own: Vec<usize> = (0..bars.len()).filter(|&i| scene.bars[i].row == owner).collect();
         own.sort_by(|&a, &b| bars[a].0.total_cmp(&bars[b].0).then(a.cmp(&b)));
         let mut ends: Vec<f64> = Vec::new();
         for i in own {
@@ -266,17 +304,11 @@ pub(super) fn has_lease(history: &History, op: OpId) -> bool {
 }
 
 /// A line through the rows of the processes that a crash ends.
-fn crash(
-    history: &History,
-    line: &crashes::Line,
-    x: f64,
-    processes: &[ProcessId],
-    rows: &[(f64, f64)],
-) -> Markup {
-    let ended = processes.iter().zip(rows).filter(|(process, _)| line.ends.contains(process));
+fn crash(history: &History, time: i64, x: f64, ended: &[usize], rows: &[(f64, f64)]) -> Markup {
+    let ended = rows.iter().enumerate().filter(|(row, _)| ended.contains(row));
     html! {
         g .crash stroke=(BAD) stroke-width="2" stroke-dasharray="5 3" {
-            title { "crash at " (history.time(line.time)) }
+            title { "crash at " (history.time(time)) }
             @for (_, (top, bottom)) in ended {
                 line x1=(number(x)) x2=(number(x)) y1=(number(top - 8.0)) y2=(number(bottom - 8.0)) {}
             }

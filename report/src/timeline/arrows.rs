@@ -1,34 +1,45 @@
 //! Arrows between operations: forced orders that the picture does not show by itself.
 //!
-//! Each arrow has a line of its own, its *lane*, in the gap beside the row that it points to: it leaves its operation
+//! Each arrow has a line of its own, its *lane*, in a gap between the two rows: it leaves its operation
 //! straight down or up, runs along the lane, and enters the other operation from there. An arrow back along one row lies in
 //! the gap below. What a bar covers is left as it is.
 
 use super::canvas::Row;
-use crate::look::{Look, Role};
+use crate::look::{Look, Role, plain_width};
 
 /// An arrow from one place of the picture to another: rows by number, columns.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) struct Arrow {
+pub(super) struct Arrow<'a> {
     pub(super) from: (usize, usize),
     pub(super) to: (usize, usize),
+    /// The gap in which it runs across: gap `g` is below row `g`.
+    pub(super) gap: usize,
     pub(super) role: Role,
+    /// It stands in the lane or beside it, if there is room.
+    pub(super) label: &'a str,
 }
 
-impl Arrow {
-    /// The gap in which it runs: gap `g` is below row `g`.
-    fn gap(&self) -> usize {
-        if self.from.0 < self.to.0 { self.to.0 - 1 } else { self.to.0 }
+impl Arrow<'_> {
+    /// The left and the right end of its lane.
+    fn columns(&self) -> (usize, usize) {
+        (self.from.1.min(self.to.1), self.from.1.max(self.to.1))
     }
+}
+
+/// Whether a line from a `row` to its lane in a `gap` passes the lower edge of the row `other`.
+pub(super) fn passes(row: usize, gap: usize, other: usize) -> bool {
+    (row..=gap).contains(&other) || (gap + 1..row).contains(&other)
 }
 
 /// The characters of an arrow: line across, line down, crossing, heads down and up.
 type Strokes = [char; 5];
 
 /// The rows, with lines for the arrows between them. Also returns the row of each line, if the line is a row.
+/// Directly above each row, `headroom` lines stay free of lanes.
 pub(super) fn weave(
     rows: Vec<Row>,
-    arrows: &[Arrow],
+    headroom: &[usize],
+    arrows: &[Arrow<'_>],
     width: usize,
     look: &Look,
 ) -> Vec<(Row, Option<usize>)> {
@@ -36,27 +47,59 @@ pub(super) fn weave(
     let mut lanes = vec![0; arrows.len()];
     let mut line_of = Vec::new();
     for (number, row) in rows.into_iter().enumerate() {
+        lines.extend((0..headroom[number]).map(|_| (Row::new(width), None)));
         line_of.push(lines.len());
         lines.push((row, Some(number)));
+
         // Arrows that point up are directly below the row that they point to.
-        for up in [true, false] {
-            for (arrow, lane) in arrows.iter().zip(&mut lanes) {
-                if arrow.gap() == number && (arrow.to.0 == number) == up {
-                    *lane = lines.len();
-                    lines.push((Row::new(width), None));
-                }
-            }
+        let mut in_gap: Vec<usize> = (0..arrows.len()).filter(|&at| arrows[at].gap == number).collect();
+        in_gap.sort_by_key(|&at| arrows[at].to.0 != number);
+
+        // A head on the lane of another arrow would seem to be a branch of that one, so it gets a line of its own.
+        if in_gap.first().is_some_and(|&first| meets_head(&arrows[first], arrows, number)) {
+            lines.push((Row::new(width), None));
+        }
+        for &at in &in_gap {
+            lanes[at] = lines.len();
+            lines.push((Row::new(width), None));
+        }
+        if in_gap
+            .last()
+            .is_some_and(|&last| meets_head(&arrows[last], arrows, number + 1) && headroom[number + 1] == 0)
+        {
+            lines.push((Row::new(width), None));
         }
     }
+
     for (arrow, &lane) in arrows.iter().zip(&lanes) {
         draw(&mut lines, arrow, lane, [line_of[arrow.from.0], line_of[arrow.to.0]], look);
+    }
+
+    for (arrow, &lane) in arrows.iter().zip(&lanes).filter(|(arrow, _)| !arrow.label.is_empty()) {
+        label(&mut lines[lane].0, arrow, look);
     }
     lines
 }
 
+/// Whether the lane of an arrow crosses the column in which another one enters a row from the same side.
+fn meets_head(arrow: &Arrow<'_>, arrows: &[Arrow<'_>], row: usize) -> bool {
+    let (left, right) = arrow.columns();
+    let enters = |other: &&Arrow<'_>| other.to.0 == row && (other.gap < row) == (arrow.gap < row);
+    arrows.iter().filter(enters).any(|other| other != arrow && (left..=right).contains(&other.to.1))
+}
+
+fn label(lane: &mut Row, arrow: &Arrow<'_>, look: &Look) {
+    let text = look.spell(&format!(" {} ", arrow.label));
+    let ((left, right), width) = (arrow.columns(), plain_width(&text));
+
+    if !lane.write(left + 3..right.saturating_sub(width), look.pick('─', '-'), &text, arrow.role) {
+        lane.write([Some(right + 1), left.checked_sub(width)].into_iter().flatten(), ' ', &text, arrow.role);
+    }
+}
+
 fn draw(
     lines: &mut [(Row, Option<usize>)],
-    arrow: &Arrow,
+    arrow: &Arrow<'_>,
     lane: usize,
     [source, target]: [usize; 2],
     look: &Look,
@@ -117,14 +160,16 @@ fn draw(
 mod tests {
     use super::*;
 
-    fn woven(arrows: &[Arrow], rows: usize) -> Vec<String> {
+    fn woven(arrows: &[Arrow<'_>], rows: usize) -> Vec<String> {
         let look = Look { color: false, unicode: true, width: 80 };
+        let headroom = vec![0; rows];
         let rows = (0..rows).map(|_| Row::new(12)).collect();
-        weave(rows, arrows, 12, &look).iter().map(|(row, _)| row.text(&look, "", 80)).collect()
+        weave(rows, &headroom, arrows, 12, &look).iter().map(|(row, _)| row.text(&look, "", 80)).collect()
     }
 
-    fn arrow(from: (usize, usize), to: (usize, usize)) -> Arrow {
-        Arrow { from, to, role: Role::Plain }
+    fn arrow(from: (usize, usize), to: (usize, usize)) -> Arrow<'static> {
+        let gap = if from.0 < to.0 { to.0 - 1 } else { to.0 };
+        Arrow { from, to, gap, role: Role::Plain, label: "" }
     }
 
     #[test]
@@ -138,6 +183,6 @@ mod tests {
     #[test]
     fn arrows_cross() {
         let lines = woven(&[arrow((0, 1), (1, 5)), arrow((0, 3), (1, 7))], 2);
-        assert_eq!(lines, ["", " ╰─┼─╮", "   ╰─▼─▼", ""]);
+        assert_eq!(lines, ["", " ╰─┼─╮", "   ╰─┼─╮", "     ▼ ▼", ""]);
     }
 }

@@ -1,7 +1,8 @@
 //! One row of the picture: characters and labels, each with its colour.
 
 use super::layout::Bar;
-use crate::look::{Look, Role};
+use crate::look::{Look, Role, plain_width};
+use crate::scene::Hold;
 
 /// A row of columns.
 pub(super) struct Row {
@@ -51,7 +52,7 @@ impl Row {
         }
         self.cells[from].0 = Cell::Char(left);
         self.cells[to].0 = Cell::Char(if open { open_right } else { right });
-        let label_width = super::plain_width(&bar.label);
+        let label_width = plain_width(&bar.label);
         let spare = (to - from - 1).saturating_sub(label_width);
         // The label of an endless bar stands near its beginning.
         let column = from + 1 + if open { spare.min(1) } else { spare / 2 };
@@ -64,6 +65,50 @@ impl Row {
         self.cells[column].0 = Cell::Label(bar.label.clone());
         self.used = to + 1;
         self.guilty |= guilty;
+    }
+
+    /// Draws the hold of a lock from column `from` to column `to`, behind the arrows that cross it.
+    pub(super) fn hold(&mut self, hold: &Hold, from: usize, to: usize, look: &Look) {
+        let label = look.spell(&format!(" {} ", hold.label));
+        let last = to.saturating_sub(plain_width(&label));
+
+        // The label stands near the middle, or else beside the span.
+        let mut columns: Vec<usize> = (from + 1..=last).collect();
+        columns.sort_by_key(|column| column.abs_diff(usize::midpoint(from + 1, last)));
+        columns.push(to + 1);
+        columns.extend(from.checked_sub(plain_width(&label)));
+        self.write(columns, ' ', &label, Role::Faint);
+
+        let [left, line, right, open] = look.pick(['╔', '═', '╗', '…'], ['[', '=', ']', '~']);
+        self.put(from, if hold.has_acquire { left } else { open }, Role::Faint, |_| None);
+        self.put(to, if hold.has_release { right } else { open }, Role::Faint, |_| None);
+        for column in from..to {
+            self.put(column, line, Role::Faint, |_| None);
+        }
+    }
+
+    /// Writes a text at the first of these columns at which it covers only the character `over`. Returns whether there is one.
+    pub(super) fn write(
+        &mut self,
+        columns: impl IntoIterator<Item = usize>,
+        over: char,
+        text: &str,
+        role: Role,
+    ) -> bool {
+        let width = plain_width(text);
+        let is_free = |&column: &usize| {
+            let cells = self.cells.get(column..column + width);
+            width > 0
+                && cells.is_some_and(|cells| {
+                    cells.iter().all(|cell| matches!(cell.0, Cell::Char(c) if c == over))
+                })
+        };
+        let Some(column) = columns.into_iter().find(is_free) else { return false };
+
+        self.cells[column..column + width].fill((Cell::Covered, role));
+        self.cells[column].0 = Cell::Label(text.to_owned());
+        self.used = self.used.max(column + width);
+        true
     }
 
     /// Draws one character where nothing is drawn yet; `meet` says what becomes of another character there, if anything.
@@ -95,7 +140,7 @@ impl Row {
             }
             text.push_str(&look.paint(run[0].1, &plain));
         }
-        if self.guilty && self.used + super::plain_width(hint) <= available {
+        if self.guilty && self.used + plain_width(hint) <= available {
             text.push_str(&look.paint(Role::Guilty, hint));
         }
         text

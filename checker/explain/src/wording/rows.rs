@@ -2,7 +2,7 @@
 
 use super::each;
 use super::shown::noun;
-use crate::explanation::{Explanation, Lane, Walk, in_time, spans};
+use crate::explanation::{Explanation, Lane, Walk};
 use crate::notation::{LONGEST, found, short, value, who};
 use crate::state::State;
 use crate::subject::Subject;
@@ -16,27 +16,27 @@ const LISTED: usize = 4;
 /// Adds the lane of the claimed row, unless the explanation has one.
 pub(crate) fn with_row(subject: Subject<'_>, claims: &[Claim], told: Explanation) -> Explanation {
     let row = each!(claims, Row).next().filter(|_| told.lane.is_none() && !subject.history.is_picture());
-    match row.and_then(|row| lane(subject, row, &told.operations)) {
+    match row.and_then(|row| lane(subject, row, &told)) {
         Some(lane) => with_lane(subject.history, told, lane),
         None => told,
     }
 }
 
-fn lane(Subject { history, spec, .. }: Subject<'_>, row: &Row, shown: &[OpId]) -> Option<Lane> {
+fn lane(Subject { history, spec, .. }: Subject<'_>, row: &Row, told: &Explanation) -> Option<Lane> {
     let own = row.of.get(history).filter(|_| spec != SpecKind::Echo)?;
     let name = own.key().map(|key| history.key_name(key)).or(own.lock().map(|lock| history.lock_name(lock)));
     let name = name
         .filter(|&name| name != Value::NULL)
         .map_or_else(|| noun(spec).to_owned(), |name| value(history, name, LONGEST));
 
-    let changes: Vec<(At, MicroOp)> =
+    let mut changes: Vec<(At, MicroOp)> =
         row.changes.iter().filter_map(|&at| Some((at, at.get(history)?))).collect();
     let has_values = history.function(row.of.operation) == Function::Txn || noun(spec) == "register";
     let are_writes = (has_values || !changes.is_empty())
         && changes.iter().all(|(_, step)| step.function == Function::Write);
     let title = if are_writes { format!("written to {name}") } else { format!("changes of {name}") };
 
-    if !changes.iter().any(|(at, _)| shown.contains(&at.operation)) {
+    if !changes.iter().any(|(at, _)| told.operations.contains(&at.operation)) {
         let more = (!row.is_all).then(|| "…".to_owned());
         let items =
             more.into_iter().chain(changes.iter().map(|&(at, step)| change(history, at, step))).collect();
@@ -47,7 +47,12 @@ fn lane(Subject { history, spec, .. }: Subject<'_>, row: &Row, shown: &[OpId]) -
         });
     }
 
-    let spans = spans(history, shown);
+    // Without times, the path decides where operations stand.
+    let spans = told.spans(history);
+    if !history.is_timed() {
+        changes.sort_by_key(|(at, _)| spans.get(&at.operation).copied());
+    }
+
     let first =
         own.key().filter(|_| row.is_all && are_writes).map(|key| State::value(history, history.initial(key)));
     let mut held = vec![(i64::MIN, first.unwrap_or(if row.is_all { State::Unknown } else { State::Hidden }))];
@@ -92,8 +97,8 @@ fn change(history: &History, at: At, step: MicroOp) -> String {
 /// Adds a lane, and the walk along it. Its states are in the order of time.
 pub(crate) fn with_lane(history: &History, mut told: Explanation, lane: Lane) -> Explanation {
     let Lane { name, held, lists_writes } = lane;
-    let order = in_time(history, &told.operations);
-    let spans = spans(history, &order);
+    let order = told.in_time(history);
+    let spans = told.spans(history);
     let Some(begin) = order.first().map(|op| spans[op].0).filter(|_| !held.is_empty()) else { return told };
     let mut drawn = vec![(begin, State::Unknown)];
     for (time, text) in held {

@@ -34,9 +34,6 @@ impl Subject<'_> {
     fn by_rule(&self, kind: OneStep, read: OpId, with: &[OpId]) -> Option<Correction> {
         let history = self.history;
         let write = match kind {
-            OneStep::MissingWrite => {
-                return Some(format!("should come after {}", words(history, *with.first()?)).into());
-            }
             OneStep::Diverged if !with.is_empty() => {
                 return Some(format!("should agree with the read of {}", who(history, with[0])).into());
             }
@@ -118,16 +115,6 @@ impl Subject<'_> {
             OneStep::Repeated => format!("{saw}, which has {} twice", repeated(history, read)),
             OneStep::Torn => format!("{what} contradicts itself"),
             OneStep::WrongSum => format!("In the end {saw}, but the increments do not add up to that"),
-            OneStep::MissingWrite => match history.replica(read) {
-                Some(replica) if history.function(read) == Function::Read => {
-                    let replica = value(history, history.replica_name(replica), 24);
-                    format!(
-                        "{what} ran at replica {replica}, whose log did not have {} in its place then",
-                        other(0)
-                    )
-                }
-                _ => format!("A replica's log has {what}, but not {} in its place before it", other(0)),
-            },
             _ => format!("{what} breaks the rule {}", kind.name()),
         }
     }
