@@ -6,6 +6,8 @@ pub(crate) mod logs;
 mod objects;
 mod order;
 mod orders;
+mod path;
+mod proof;
 pub(crate) mod reasons;
 pub(crate) mod reported;
 pub(crate) mod row;

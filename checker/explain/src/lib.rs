@@ -20,6 +20,7 @@ mod minimise;
 mod missed;
 pub mod notation;
 mod overview;
+mod paths;
 mod replicas;
 pub mod self_check;
 mod state;
