@@ -136,12 +136,13 @@ fn is_at_replica(history: &History, op: OpId) -> bool {
 }
 
 fn prefix(history: &History, shown: &[OpId], op: OpId) -> String {
-    // An implicit write has a home but no replica, and no client either.
-    let is_of_another = |&other: &OpId| {
-        history.process(other) != history.process(op) && history.replica(other) == home(history, other)
+    // The client goes without saying if the only other bars are implicit writes, which have a home but no replica.
+    let raises_doubt = |&other: &OpId| match history.replica(other) {
+        Some(_) => history.process(other) != history.process(op),
+        None => home(history, other).is_none(),
     };
 
-    match is_at_replica(history, op) && shown.iter().any(is_of_another) {
+    match is_at_replica(history, op) && shown.iter().any(raises_doubt) {
         true => format!("{}: ", who(history, op)),
         false => String::new(),
     }

@@ -24,9 +24,12 @@ fn the_figures_of_the_textbook_say_why_they_pass() {
         ("client-centric", "read-your-writes-a.hist"),
     ];
 
-    let reports =
-        figures.map(|(model, file)| run_in(&textbook, &["check", "--explain", "-m", model, file]).out);
-    holds("passes.txt", &reports.concat());
+    // Where the line of the verdict breaks depends on the time in it.
+    let reason = |(model, file): (&str, &str)| {
+        let report = run_in(&textbook, &["check", "--explain", "-m", model, file]).out;
+        format!("{file}: {model}\n\n{}", report.split_once("\n\n").expect(&report).1)
+    };
+    holds("passes.txt", &figures.map(reason).concat());
 }
 
 #[test]
@@ -40,7 +43,7 @@ fn the_page_and_stored_results_say_it_too() {
     assert!(run("check h.jsonl --explain --certificates none").contains(step));
     assert!(run("merge --format human a.jsonl").contains(step));
 
-    assert!(file("a.html").contains("<li>P1 read 2 from &lt;i&gt;"));
+    assert!(file("a.html").contains("P1 read 2 from &lt;i&gt;</li>"));
     valid(&validator(), &objects(&file("a.jsonl"))[0]);
 
     for unasked in ["check h.jsonl", "check h.jsonl --format json", "check h.jsonl --explain --no-explain"] {

@@ -4,7 +4,7 @@ use super::palette::{BAD, OP_LINE, PAPER};
 use maud::{Markup, html};
 
 /// A bar on the page.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, PartialEq, Debug)]
 pub(super) struct Spot {
     pub(super) left: f64,
     pub(super) right: f64,
@@ -21,6 +21,10 @@ impl Spot {
 
     fn bottom(self) -> f64 {
         self.top + self.height
+    }
+
+    fn contains(self, (x, y): (f64, f64)) -> bool {
+        self.left < x && x < self.right && self.top < y && y < self.bottom()
     }
 }
 
@@ -56,7 +60,7 @@ impl Arrow {
             |bar: &Spot| (bar.top - from.top).abs() < 1.0 && bar.left >= from.right && bar.right <= to.left;
         let way = match bars.iter().any(blocks) {
             true if same_row(from, to) && !forced => below(from, to),
-            blocked => route(from, to, lane, blocked, is_lowest(from, bars)),
+            blocked => route(from, to, lane, blocked, bars),
         };
         Self { way, forced, label }
     }
@@ -113,7 +117,7 @@ struct Way([(f64, f64); 4]);
 
 impl Way {
     fn is_straight(&self) -> bool {
-        self.0[0].1.to_bits() == self.0[1].1.to_bits()
+        self.0.iter().all(|point| point.1.to_bits() == self.0[0].1.to_bits())
     }
 
     fn path(&self) -> String {
@@ -138,6 +142,11 @@ impl Way {
         (0..=24).map(|step| self.at(f64::from(step) / 24.0))
     }
 
+    /// How many of its points lie behind a bar.
+    fn hidden(&self, bars: &[Spot]) -> usize {
+        self.points().filter(|&point| bars.iter().any(|bar| bar.contains(point))).count()
+    }
+
     /// Where a label stands.
     fn place(&self, label: &str, bars: &[Spot], labels: &[Spot], lines: &[(f64, f64)], height: f64) -> Spot {
         #[expect(clippy::cast_precision_loss, reason = "a small number")]
@@ -151,8 +160,7 @@ impl Way {
                     && own.top < other.bottom()
                     && other.top < own.bottom()
             };
-            let strikes =
-                |&&(x, y): &&(f64, f64)| own.left < x && x < own.right && own.top < y && y < own.bottom();
+            let strikes = |&&point: &&(f64, f64)| own.contains(point);
             let outside = own.top < 0.0 || own.bottom() > height || own.left < 0.0;
             let hits = bars.iter().chain(labels).filter(hits).count();
             4 * (hits + usize::from(outside)) + lines.iter().filter(strikes).count()
@@ -174,8 +182,8 @@ fn below(from: Spot, to: Spot) -> Way {
     Way([(x0, y), (x0, y + 17.0), (x1, y + 17.0), (x1, y)])
 }
 
-/// The curve from bar to bar. If the row is `blocked`, the curve runs `under` the row or over it.
-fn route(from: Spot, to: Spot, lane: usize, blocked: bool, under: bool) -> Way {
+/// The curve from bar to bar. If the row is `blocked`, the curve runs under the row or over it.
+fn route(from: Spot, to: Spot, lane: usize, blocked: bool, bars: &[Spot]) -> Way {
     #[expect(clippy::cast_precision_loss, reason = "a small number")]
     let shift = [-20.0, 20.0, -48.0, 48.0, 0.0][lane % 5] + (lane / 5) as f64 * 3.0;
     let inside =
@@ -185,7 +193,7 @@ fn route(from: Spot, to: Spot, lane: usize, blocked: bool, under: bool) -> Way {
         let y = from.top + from.height / 2.0;
         return Way([(from.right, y), (from.right, y), (to.left, y), (to.left, y)]);
     }
-    if same_row(from, to) && under {
+    if same_row(from, to) && is_lowest(from, bars) {
         let (y, fall) = (from.bottom(), from.bottom() + 26.0 + shift.abs() / 4.0);
         return Way([(x0, y), (x0, fall), (x1, fall), (x1, y)]);
     }
@@ -193,9 +201,43 @@ fn route(from: Spot, to: Spot, lane: usize, blocked: bool, under: bool) -> Way {
         let rise = (from.top - 26.0 - shift.abs() / 4.0).max(2.0);
         return Way([(x0, from.top), (x0, rise), (x1, rise), (x1, to.top)]);
     }
-    let (y0, y1) = if from.top < to.top { (from.bottom(), to.top) } else { (from.top, to.bottom()) };
+
+    // The number of its line stands above the left end of a bar.
+    let clear = |x: f64, spot: Spot| x.max(spot.left + 52.0).min(spot.right - 6.0);
+    match from.top < to.top {
+        true => across_rows(from, to, [(x0, from.bottom()), (clear(x1, to), to.top)], bars),
+        false => across_rows(from, to, [(clear(x0, from), from.top), (x1, to.bottom())], bars),
+    }
+}
+
+/// The curve between two rows that other bars hide least. An arrow that runs behind a bar seems to start there.
+fn across_rows(from: Spot, to: Spot, [start, end]: [(f64, f64); 2], bars: &[Spot]) -> Way {
+    let ((x0, y0), (x1, y1)) = (start, end);
     let middle = f64::midpoint(y0, y1);
-    Way([(x0, y0), (x0, middle), (x1, middle), (x1, y1)])
+    let gap = 24.0_f64.copysign(y1 - y0);
+    let side = |spot: Spot, is_right: bool| {
+        (if is_right { spot.right } else { spot.left }, spot.top + spot.height / 2.0)
+    };
+    let (exit, entry) = (side(from, x0 < x1), side(to, x1 < x0));
+
+    // A curve that grazes a bar misleads as much as one behind it.
+    let others = bars.iter().filter(|bar| ![from, to].contains(bar));
+    let padded: Vec<Spot> =
+        others.map(|bar| Spot { top: bar.top - 6.0, height: bar.height + 12.0, ..*bar }).collect();
+    let bars = &[&padded[..], &[from, to]].concat();
+
+    let direct = Way([start, (x0, middle), (x1, middle), end]);
+    let detours = [
+        // Along the first row, or the last one.
+        Way([exit, (x1, exit.1), (x1, exit.1), end]),
+        Way([start, (x0, entry.1), (x0, entry.1), entry]),
+        // Along the gap beside one of them.
+        Way([start, (x1, y0 + gap), (x1, y0), end]),
+        Way([start, (x0, y1), (x0, y1 - gap), end]),
+    ];
+    detours
+        .into_iter()
+        .fold(direct, |best, way| if way.hidden(bars) < best.hidden(bars) { way } else { best })
 }
 
 /// A length, rounded to a tenth of a point.

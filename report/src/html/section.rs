@@ -68,7 +68,7 @@ fn justification(model: Model, why: &Justification) -> Markup {
     let items = |list: &Listing| {
         html! {
             @for item in &list.items {
-                li { (item.text) @if item.line > 0 { " " span .faint { "line " (item.line) } } }
+                li { @if item.line > 0 { span .faint { "line " (item.line) } " " } (item.text) }
             }
         }
     };

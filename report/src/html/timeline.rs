@@ -123,7 +123,7 @@ fn routed(cause: &Cause, spots: &[Spot]) -> Vec<Arrow> {
     // Helper arrows come first, so that the forced ones keep clear of them.
     let helpers = cause.arrows.iter().filter(|arrow| !arrow.forced()).map(|arrow| (arrow, String::new()));
     let forced = (1..).zip(cause.arrows.iter().filter(|arrow| arrow.forced()));
-    let forced = forced.map(|(number, arrow)| (arrow, format!("{number} {}", arrow.label)));
+    let forced = forced.map(|(number, arrow)| (arrow, format!("({number}) {}", arrow.label)));
 
     let mut used: Vec<usize> = Vec::new();
     let mut arrows = Vec::new();

@@ -24,6 +24,12 @@ impl Arrow<'_> {
     fn columns(&self) -> (usize, usize) {
         (self.from.1.min(self.to.1), self.from.1.max(self.to.1))
     }
+
+    /// Whether its lane crosses the column in which another arrow ends.
+    fn crosses_head(&self, other: &Self) -> bool {
+        let (left, right) = self.columns();
+        self != other && (left..=right).contains(&other.to.1)
+    }
 }
 
 /// Whether a line from a `row` to its lane in a `gap` passes the lower edge of the row `other`.
@@ -55,18 +61,20 @@ pub(super) fn weave(
         let mut in_gap: Vec<usize> = (0..arrows.len()).filter(|&at| arrows[at].gap == number).collect();
         in_gap.sort_by_key(|&at| arrows[at].to.0 != number);
 
-        // A head on the lane of another arrow would seem to be a branch of that one, so it gets a line of its own.
-        if in_gap.first().is_some_and(|&first| meets_head(&arrows[first], arrows, number)) {
+        // Heads get a line of their own where the gap has none, and where they would seem to branch off another arrow.
+        let is_crowded = |nearest: Option<&usize>, row: usize| {
+            let mut entering =
+                arrows.iter().filter(|arrow| arrow.to.0 == row && (arrow.gap < row) == (number < row));
+            entering.any(|arrow| nearest.is_none_or(|&nearest| arrows[nearest].crosses_head(arrow)))
+        };
+        if is_crowded(in_gap.first(), number) {
             lines.push((Row::new(width), None));
         }
         for &at in &in_gap {
             lanes[at] = lines.len();
             lines.push((Row::new(width), None));
         }
-        if in_gap
-            .last()
-            .is_some_and(|&last| meets_head(&arrows[last], arrows, number + 1) && headroom[number + 1] == 0)
-        {
+        if is_crowded(in_gap.last(), number + 1) && headroom[number + 1] == 0 {
             lines.push((Row::new(width), None));
         }
     }
@@ -79,13 +87,6 @@ pub(super) fn weave(
         label(&mut lines[lane].0, arrow, look);
     }
     lines
-}
-
-/// Whether the lane of an arrow crosses the column in which another one enters a row from the same side.
-fn meets_head(arrow: &Arrow<'_>, arrows: &[Arrow<'_>], row: usize) -> bool {
-    let (left, right) = arrow.columns();
-    let enters = |other: &&Arrow<'_>| other.to.0 == row && (other.gap < row) == (arrow.gap < row);
-    arrows.iter().filter(enters).any(|other| other != arrow && (left..=right).contains(&other.to.1))
 }
 
 fn label(lane: &mut Row, arrow: &Arrow<'_>, look: &Look) {

@@ -51,7 +51,11 @@ fn broken_guarantee(
     let Missing { guarantee, write, read } = missing;
     let (op, earlier) = (breach.operation, read.unwrap_or(write));
     let (at, lacked) = (replica(history, breach.replica), unambiguous(history, write));
-    let first = format!("{guarantee}: {} {}", who(history, op), access(history, earlier));
+
+    let mut first = format!("{guarantee}: {} {}", who(history, op), access(history, earlier));
+    if read.is_some() && history.function(earlier) == Function::Cas {
+        first += &format!(", and so saw {}", written(history, write));
+    }
 
     if write == op {
         let summary = format!("{first}, but only later {}", access(history, op));
