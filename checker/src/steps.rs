@@ -29,7 +29,7 @@ use crate::evidence::{Refutation, Witness};
 use crate::history::{History, OpId, Outcome, Value};
 use crate::limits::{Meter, briefly};
 use crate::model::Model;
-use crate::spec::{AnyState, Contents, Decoder, Object, Snapshot, SpecKind, kept, object_of};
+use crate::spec::{AnyState, Contents, Decoder, Object, Snapshot, SpecKind, has_result, kept, object_of};
 use crate::verdict::Verdict;
 use order::{moments, replay, telling};
 use possible::Answers;
@@ -156,7 +156,7 @@ fn up_to_misfit(
     part: &[OpId],
     options: Next<'_>,
 ) -> Option<Steps> {
-    let mut misfit = first_wrong(history, part, model, options)?;
+    let mut misfit = first_wrong(history, part, model, spec, options)?;
     let mut before = None;
     for _ in 0..ROUNDS {
         let mut scene = Scene::new(history, model, spec, misfit, part)?;
@@ -174,7 +174,7 @@ fn up_to_misfit(
                     Model::Sequential => earlier(&refutation).iter().map(|op| scene.other(*op)).collect(),
                     _ => scene.ops,
                 };
-                misfit = first_wrong(history, &others, model, options)?;
+                misfit = first_wrong(history, &others, model, spec, options)?;
             }
             Verdict::Unknown(_) => return None,
         }
@@ -201,21 +201,29 @@ fn order_of(witness: Witness) -> Option<Vec<OpId>> {
 }
 
 /// The operation whose return first makes the part violated.
-fn first_wrong(history: &History, part: &[OpId], model: Model, options: Next<'_>) -> Option<OpId> {
-    let mut answered: Vec<OpId> =
-        part.iter().copied().filter(|&op| history.outcome(op) == Outcome::Ok).collect();
+fn first_wrong(
+    history: &History,
+    part: &[OpId],
+    model: Model,
+    spec: SpecKind,
+    options: Next<'_>,
+) -> Option<OpId> {
+    let mut answered: Vec<OpId> = part.iter().copied().filter(|&op| has_result(history, spec, op)).collect();
     if !history.is_timed() || model == Model::Sequential {
         return answered.into_iter().max();
     }
     let end = |op: OpId| if model == Model::Strict { history.start(op) } else { history.end(op) };
-    answered.sort_by_rank_of(|&op| (end(op), op));
+    answered.sort_by_rank_of(|&op| (end(op), history.start(op), op));
     // If a prefix is violated, every longer prefix is violated too.
     let (mut right, mut wrong) = (0, answered.len().checked_sub(1)?);
     while right < wrong {
         let middle = usize::midpoint(right, wrong);
         let until = end(answered[middle]);
         let begun: Vec<OpId> = part.iter().copied().filter(|&op| history.start(op) <= until).collect();
-        let open: Vec<OpId> = begun.iter().copied().filter(|&op| end(op) > until).collect();
+
+        // Results of one instant count one by one, or else the first would be blamed for all.
+        let tied = answered[middle + 1..].iter().copied().take_while(|&op| end(op) == until);
+        let open: Vec<OpId> = begun.iter().copied().filter(|&op| end(op) > until).chain(tied).collect();
         match answer(&history.subset(&begun, &open), model, &options()).ok()?.verdict {
             Verdict::Violated(_) => wrong = middle,
             Verdict::Consistent(_) => right = middle + 1,
@@ -224,7 +232,7 @@ fn first_wrong(history: &History, part: &[OpId], model: Model, options: Next<'_>
     }
     // For a blocking call, the second half is the one that should not have happened.
     let call = |op: OpId| (history.process(op), history.start(op), history.end(op));
-    let is_barrier = options().spec == Some(SpecKind::Barrier);
+    let is_barrier = spec == SpecKind::Barrier;
     let half = answered.iter().rfind(|&&op| is_barrier && call(op) == call(answered[wrong]));
     Some(half.copied().unwrap_or(answered[wrong]))
 }

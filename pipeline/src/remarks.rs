@@ -28,7 +28,17 @@ pub(super) fn add(outcomes: &mut [Outcome], history: &History, required: &[Model
     {
         let (Some(explanation), Some(spec)) = (&outcome.explanation, outcome.spec) else { continue };
         // An error here must not lose the verdict.
-        let sign = caught(|| signs::of_violation(history, outcome.model, spec, explanation));
+        let sign = caught(|| {
+            let settling = match (&outcome.answer, outcome.model) {
+                (Answer::Violated(refutation), Model::Eventual) => {
+                    signs::settling::advice(history, spec, refutation)
+                }
+                _ => None,
+            };
+            settling
+                .map(Note::Info)
+                .or_else(|| signs::of_violation(history, outcome.model, spec, explanation))
+        });
         outcome.notes.extend(sign.ok().flatten());
     }
 }

@@ -4,12 +4,15 @@
 //! all recorded lines, by code that shares nothing with the reports. A sentence of an unknown kind fails the test.
 
 mod anomalies;
+mod blame;
 mod claims;
+mod fields;
 mod forged;
 mod log;
 mod numbered;
 mod pictures;
 mod reported;
+mod violations;
 
 use crate::support::objects;
 use claims::Recording;

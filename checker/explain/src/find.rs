@@ -1,5 +1,6 @@
 //! Proposes claims about a violation. This may use the engine and any heuristic, because nothing here reaches a report unchecked.
 
+mod blame;
 mod hints;
 mod legal;
 mod objects;

@@ -10,6 +10,7 @@
 
 mod calls;
 mod census;
+mod culprit;
 mod explain;
 mod explanation;
 mod find;

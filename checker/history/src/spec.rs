@@ -45,6 +45,8 @@ pub use cells::mv_register::shown as values_shown;
 #[doc(hidden)]
 pub use cells::{Cells, CellsOp, CellsRet};
 #[doc(hidden)]
+#[doc(hidden)]
+pub use concern::has_result;
 pub use concern::{Concern, concerns, kept, object_of};
 #[doc(hidden)]
 pub use concern::{converges, judged_as};

@@ -59,7 +59,7 @@ pub fn course(
         .max()?;
     let (begun, part, order, until) =
         up_to(last).or_else(|| (doubt < last).then(|| up_to(doubt))?).or_else(|| {
-            let wrong = (ops.len() <= MOST).then(|| first_wrong(history, ops, model, options))??;
+            let wrong = (ops.len() <= MOST).then(|| first_wrong(history, ops, model, spec, options))??;
             up_to(history.end(wrong) - 1)
         })?;
     let machine = spec.object(&part, object_of(&part, spec, *order.first()?)?).ok()?;

@@ -7,6 +7,7 @@
 mod counters;
 mod initial;
 mod order;
+pub(crate) mod settling;
 mod timing;
 mod values;
 

@@ -7,7 +7,7 @@ use tribunal::checker::isolation::Level;
 use tribunal_tiers::{by_tier, cases};
 
 /// A few transactions on a store that commits one after the other, but reads from any earlier state.
-fn transactions(seed: u64) -> Vec<Value> {
+pub(super) fn transactions(seed: u64) -> Vec<Value> {
     let mut random = fastrand::Rng::with_seed(seed);
     let (has_lists, keys) = (random.bool(), random.usize(2..4));
     let mut versions: Vec<Vec<Vec<u32>>> = vec![vec![Vec::new()]; keys];

@@ -182,8 +182,8 @@ impl<'a> Recording<'a> {
             "{v} was taken {takes} times, but it was put in only {once}" => takes > puts,
             "{me} read {seen} from the counter, but it was at least {least} by then: *" => seen < least,
             "{me} read {seen} from the counter, but it was at most {most} by then: *" => seen > most,
-            "{did}, but the increments so far cannot add up to that" => seen > most,
-            "In the end {did}, but the increments do not add up to that" => !(least..=most).contains(&seen),
+            "{did}, but the increments so far cannot add up to that; the *sum is {least}*" => seen > most,
+            "In the end {did}, but the increments do not add up to that; the *sum is {least}*" => !(least..=most).contains(&seen),
             "{me} found {v} in the set, but nobody had added it" => early(got(r)) == 0,
             "{did}, with an element that nobody had begun to add" => early(got(r)) == 0,
             "{did}, but nobody had appended 99999 by then" => early(&99_999.into()) == 0,
@@ -320,6 +320,7 @@ impl<'a> Recording<'a> {
             for new in cells(b, "w").iter().filter(|new| has_other(a, "r", new)) {
                 claims! { self.sentence;
                     "{me} read {read} from {other}, but missed that {other} also wrote {new}" => is_theirs,
+                    "{me} read {new} from {other}, but then read {read}, which is older" => cells(a, "r").contains(new) && key(&read) == key(new),
                     "{me} missed that {other} wrote {new}, although {other} had ended before it began" => self.before(b, a),
                     "{me} missed that {other} wrote {new}, and {other} missed that {me} wrote *" => cells(a, "w").iter().any(|own| has_other(b, "r", own)),
                     "{me} read {read}, but should have seen that {other} wrote {new}" => key(&read) == key(new),

@@ -40,7 +40,7 @@ const ABORTED: &str = r#"{"process":0,"f":"txn","value":[["append","x",1]],"star
 "#;
 
 /// A history, its model, a kind of claim, a place in the first such claim, and a false value for it.
-fn forgeries() -> Vec<(&'static str, &'static str, &'static str, &'static str, Value)> {
+pub(super) fn forgeries() -> Vec<(&'static str, &'static str, &'static str, &'static str, Value)> {
     let linearizable = |history, kind, place, value| (history, "linearizable", kind, place, value);
     let serializable = |kind, place, value| (SKEWS, "serializable", kind, place, value);
 
@@ -78,7 +78,7 @@ fn forgeries() -> Vec<(&'static str, &'static str, &'static str, &'static str, V
 }
 
 /// The result of a check, and a function that certifies a result of that history.
-fn checked(history: &str, model: &str) -> (Value, impl Fn(&Value) -> Value + use<>) {
+pub(super) fn checked(history: &str, model: &str) -> (Value, impl Fn(&Value) -> Value + use<>) {
     let folder = tempfile::tempdir().unwrap();
     let file = folder.path().join(if history.starts_with('{') { "a.jsonl" } else { "a.hist" });
     std::fs::write(&file, history).unwrap();

@@ -4,12 +4,12 @@
 //! recorded as failed, or a write to another key. In these cases the recording is usually wrong, not the store.
 
 use super::Claims;
-use crate::missed::blamed_step;
+use crate::culprit;
 use crate::notation::{did, found};
 use crate::subject::Subject;
 use tribunal_checker::history::{Datum, Function, History, MicroOp, OpId, Outcome};
 use tribunal_checker::spec::SpecKind;
-use tribunal_claims::{At, Because, Claim, Hint, Likeness, Reason};
+use tribunal_claims::{At, Because, Claim, Hint, Likeness, Reason, sum_before};
 
 /// Adds the hints about the `wrong` operation among the `shown` ones.
 pub(super) fn add(subject: Subject<'_>, wrong: OpId, shown: &[OpId], claims: &mut Claims<'_>) {
@@ -18,7 +18,9 @@ pub(super) fn add(subject: Subject<'_>, wrong: OpId, shown: &[OpId], claims: &mu
 
     // Of several reads, the hint must be about the one that the headline quotes.
     let blamed = claims.kept().iter().find_map(|claim| match claim {
-        Claim::Anomaly(anomaly) => blamed_step(history, &anomaly.evidence).map(|at| at.step),
+        Claim::Anomaly(anomaly) => {
+            culprit::step(history, claims.verifier().transactions()?, anomaly, wrong).map(|at| at.step)
+        }
         Claim::Reason(Reason { because: Because::Unwritten { step }, .. }) => Some(*step),
         _ => None,
     });
@@ -31,7 +33,11 @@ pub(super) fn add(subject: Subject<'_>, wrong: OpId, shown: &[OpId], claims: &mu
     let twins = look_alike(history, wrong, shown).filter(|_| spec.definition().is_none());
     let leases = shown.iter().filter_map(|&hold| lease(history, hold, wrong));
 
-    for hint in near_miss.into_iter().chain(twins).chain(leases) {
+    // Reasons and orders have their own sums.
+    let has_rule = claims.kept().iter().any(|claim| matches!(claim, Claim::Rule(_)));
+    let sum = (has_rule && spec == SpecKind::Counter).then(|| sum_before(history, wrong)).flatten();
+
+    for hint in near_miss.into_iter().chain(sum).chain(twins).chain(leases) {
         claims.assert(Claim::Hint(hint));
     }
 }

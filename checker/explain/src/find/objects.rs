@@ -4,7 +4,7 @@
 //! counterexample, read as a cycle of forced orders or as the one order that leads up to a misfit.
 
 use super::orders::{self, Forced as Derived};
-use super::{Claims, legal, order, reasons, row, split, transfers};
+use super::{Claims, blame, legal, order, reasons, row, split, transfers};
 use crate::explanation::{in_time, nearest};
 use crate::minimise::Smallest;
 use crate::missed;
@@ -39,6 +39,7 @@ pub(super) fn find(
     }
 
     let own = part.and_then(Shrunk::refutation);
+    let own = own.map(|own| blame::against_older_read(subject.history, subject.spec, own));
     let mut search = Search {
         subject,
         refutation: own.as_ref().unwrap_or(refutation),
@@ -79,16 +80,20 @@ impl Search<'_, '_> {
         let (mut shown, counterexample) = self.proof(reason.as_ref());
         let blamed =
             self.forced_orders(&shown, reason.is_none() && self.steps.is_none(), counterexample.as_ref());
-        let wrong = (reason.as_ref().map(|reason| reason.operation))
-            .or(self.steps.map(|steps| steps.misfit))
-            .or(blamed)
-            .or_else(|| self.last_result(&shown, counterexample.as_ref()));
+        let stuck = self.stuck().filter(|stuck| shown.contains(stuck));
+        let suspects = [
+            reason.as_ref().map(|reason| reason.operation),
+            self.steps.map(|steps| steps.misfit),
+            blamed,
+            stuck,
+        ];
+        let wrong = blame::of_object(suspects, self.steps, &shown, self.claims);
+        self.steps = self.steps.filter(|steps| wrong == Some(steps.misfit));
 
         if let Some(Reason { operation, because: Because::Replaced { source: Some(source), .. } }) = reason {
             self.precede([Edge { from: source, to: operation, why: Why::ReadsFrom }]);
         }
         if let Some(wrong) = wrong {
-            self.claims.attempt(Claim::Misfit { operation: wrong });
             shown.extend(legal::add(subject, wrong, self.steps, counterexample.as_ref(), self.claims));
             if let Some(Reason { because: Because::WrongTotal { total, .. }, .. }) = reason {
                 shown.extend(transfers::add(subject.history, wrong, total, self.claims));
@@ -305,23 +310,6 @@ impl Search<'_, '_> {
             }
         }
     }
-
-    /// If operations contradict each other, people blame the last one that has a result.
-    fn last_result(&self, shown: &[OpId], counterexample: Option<&Counterexample>) -> Option<OpId> {
-        let Subject { history, spec, .. } = self.subject;
-        let has_result = |op: &&OpId| {
-            use Function::{Append, Enqueue, Insert, Push, Release, Sync, Write};
-            let is_plain = matches!(history.function(**op), Write | Append | Push | Insert | Release | Sync)
-                || history.function(**op) == Enqueue && spec != SpecKind::BoundedQueue;
-            history.outcome(**op) == Outcome::Ok && !is_plain
-        };
-        let is_needed = |op: &&OpId| counterexample.is_some_and(|part| part.needed.contains(op));
-
-        let order = in_time(history, shown);
-        let last =
-            order.iter().filter(has_result).rfind(is_needed).or_else(|| order.iter().rfind(has_result));
-        self.stuck().filter(|stuck| shown.contains(stuck)).or(last.copied())
-    }
 }
 
 /// The operations, ascending, with the arrival of every value that one of them took out or read from a register.
@@ -390,8 +378,7 @@ fn by_clocks(subject: Subject<'_>, operations: &[OpId], claims: &mut Claims<'_>)
         }
     }
 
-    let wrong = *shown.iter().find(|&&op| history.function(op) != Function::Write).or(shown.first())?;
-    claims.assert(Claim::Misfit { operation: wrong });
+    let wrong = blame::first_guilty(shown, claims)?;
     row::add(subject, wrong, None, &claims.shown(), claims);
     Some(wrong)
 }

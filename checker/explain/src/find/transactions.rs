@@ -7,7 +7,7 @@ mod cycles;
 mod edges;
 mod reads;
 
-use super::{Claims, row, transfers};
+use super::{Claims, blame, row, transfers};
 use crate::explanation::nearest;
 use crate::minimise::violated_part;
 use crate::subject::Subject;
@@ -45,7 +45,8 @@ pub(super) fn first(subject: Subject<'_>, refuted: &Refuted, claims: &mut Claims
 /// Claims an anomaly, and shows its transactions. Returns the one that it blames.
 pub(crate) fn add(subject: Subject<'_>, anomaly: Anomaly, claims: &mut Claims<'_>) -> Option<OpId> {
     let history = subject.history;
-    let blamed = crate::missed::blamed_step(history, &anomaly.evidence);
+    claims.assert(Claim::Anomaly(anomaly.clone()));
+    let blamed = blame::of_anomaly(history, &anomaly, claims);
     let wrong = blamed.map(|at| at.operation);
 
     let mut cited: Vec<At> =
@@ -67,7 +68,6 @@ pub(crate) fn add(subject: Subject<'_>, anomaly: Anomaly, claims: &mut Claims<'_
         }
         _ => None,
     });
-    claims.assert(Claim::Anomaly(anomaly));
 
     if let Some((read, total)) = wrong.zip(total) {
         named.extend(transfers::add(history, read, total, claims));
@@ -113,7 +113,7 @@ pub(crate) fn anomaly(
 
     let checked = |level: Level, (evidence, commits): (Evidence, Vec<Access>)| {
         let claim = Anomaly { name: None, level: String::new(), is_weakest: false, evidence, commits };
-        weakest(numbered, level, claim, has_scans)
+        weakest(history, numbered, level, claim, has_scans)
             .find(|claim| verifier.check(&Claim::Anomaly(claim.clone())).is_ok())
     };
     let of_reads = |candidates: Vec<Evidence>| {
@@ -160,6 +160,7 @@ pub(crate) fn anomaly(
 
 /// The anomaly with its name and with the weakest level that it refutes, at most `level`. The strongest claim comes first.
 fn weakest(
+    history: &History,
     numbered: &Transactions,
     mut level: Level,
     mut anomaly: Anomaly,
@@ -177,7 +178,7 @@ fn weakest(
     }
 
     anomaly.level = level.name().to_owned();
-    anomaly.name = name_by_definition(numbered, level, &anomaly.evidence).map(|name| name.name().to_owned());
+    anomaly.name = name_by_definition(history, numbered, level, &anomaly.evidence).map(str::to_owned);
     let choices: &[bool] = match &anomaly.evidence {
         Evidence::Search(named) if named.len() <= SEARCHED_AGAIN => &[true, false],
         Evidence::Search(_) | Evidence::Count { .. } => &[false],

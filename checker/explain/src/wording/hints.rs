@@ -3,6 +3,7 @@
 use super::each;
 use crate::explanation::Explanation;
 use crate::notation::{LONGEST, Ruler, count, did, embed, value, who, words};
+use crate::state::{Correction, State};
 use crate::subject::{FEW, Subject};
 use tribunal_checker::history::{Datum, Function, History, OpId};
 use tribunal_checker::model::Model;
@@ -36,6 +37,14 @@ pub(super) fn add(subject: Subject<'_>, claims: &[Claim], mut told: Explanation)
                 let (holder, left) = (who(history, hold), Ruler::of(history).length(left));
                 let call = format!("{}'s {}", who(history, operation), history.function(operation));
                 (Some(format!("The lease of {holder} was to end {left} after {call} returned")), false)
+            }
+            Hint::Sum { ref sum, open: 0, .. } => {
+                told.instead = sum.parse().ok().map(|sum| Correction::Expected(vec![State::Number(sum)]));
+                (Some(format!("the right sum is {sum}")), true)
+            }
+            Hint::Sum { ref sum, open, .. } => {
+                let open = count(open, "increment");
+                (Some(format!("the sum is {sum} without {open} that may or may not have taken effect")), true)
             }
             Hint::CutOff { operation, crash } => {
                 cut_off += 1;

@@ -5,17 +5,17 @@ mod names;
 mod reads;
 
 use super::{Told, with_lane};
+use crate::culprit;
 use crate::explanation::{Case, Explanation, Lane};
-use crate::missed::blamed_step;
-use crate::notation::{LONGEST, clip, count, embed, found, lists, micro_did};
+use crate::notation::{LONGEST, clip, count, embed, found, lists, micro_did_among};
 use crate::state::State;
 use crate::subject::Subject;
 use std::collections::BTreeMap;
 use tribunal_base::sort::Sort;
-use tribunal_checker::history::{History, KeyId, OpId, Value};
+use tribunal_checker::history::{Function, History, KeyId, MicroOp, OpId, Value};
 use tribunal_checker::isolation::{self, Isolation, Level, name_of};
 use tribunal_checker::model::Model;
-use tribunal_claims::{Access, Anomaly, At, Evidence, ReadFault, Transactions};
+use tribunal_claims::{Access, Anomaly, At, Claim, Evidence, ReadFault, Transactions};
 use tribunal_transactions::history::Action;
 
 /// `base` has the shown transactions.
@@ -36,7 +36,11 @@ pub(super) fn render(
         .filter_map(|&access| Some(numbered.resolve(access)?.2.key))
         .collect::<std::collections::BTreeSet<u32>>();
     let keys = keys.into_iter().map(|key| (key, clip(&name_of(history, key), LONGEST))).collect();
-    let scene = Scene { history, numbered, anomaly, order, keys, blamed: blamed_step(history, evidence) };
+    let blamed = base.claims.iter().find_map(|claim| match *claim {
+        Claim::Misfit { operation } => culprit::step(history, numbered, anomaly, operation),
+        _ => None,
+    });
+    let scene = Scene { history, numbered, anomaly, order, keys, blamed };
 
     let told = match evidence {
         Evidence::Read { read, fault } => scene.of_read(*read, *fault),
@@ -132,7 +136,38 @@ impl Scene<'_> {
 
     /// A change in words: `wrote x = 3`, `appended 3 to x`.
     fn wrote(&self, access: Access) -> String {
-        access.at().get(self.history).map(|step| micro_did(self.history, step)).unwrap_or_default()
+        access.at().get(self.history).map(|step| self.did(step)).unwrap_or_default()
+    }
+
+    fn did(&self, step: MicroOp) -> String {
+        match step.key().map(|key| self.history.key_name(key)) {
+            Some(key) if deletes(step) && key != Value::NULL => {
+                format!("deleted {}", found(self.history, key))
+            }
+            _ => micro_did_among(self.history, &self.order, step),
+        }
+    }
+
+    fn is_delete(&self, write: Access) -> bool {
+        write.at().get(self.history).is_some_and(deletes)
+    }
+
+    /// The verb for some writes.
+    fn verb(&self, writes: &[Access]) -> &'static str {
+        match writes.iter().filter(|&&write| self.is_delete(write)).count() {
+            0 => "wrote",
+            deletes if deletes == writes.len() => "deleted",
+            _ => "changed",
+        }
+    }
+
+    /// That a read shows a write: `read x = 3 from T2`, `saw that T2 deleted x`.
+    fn saw(&self, read: Access, write: Access) -> String {
+        let writer = self.name(write.operation);
+        match self.is_delete(write) {
+            true => format!("saw that {writer} {}", self.wrote(write)),
+            false => format!("read {} from {writer}", self.read(read)),
+        }
     }
 
     fn of_search(&self, named: &[OpId]) -> Told {
@@ -158,7 +193,11 @@ impl Scene<'_> {
             Evidence::Cases { writes: [one, other], then } => {
                 let case = |(evidence, (first, second)): (&Evidence, (&Access, &Access))| {
                     let [first_name, second_name] = [first, second].map(|write| self.name(write.operation));
-                    let condition = format!("{first_name} wrote {} before {second_name}", self.key(*first));
+                    let condition = format!(
+                        "{first_name} {} {} before {second_name}",
+                        self.verb(&[*first, *second]),
+                        self.key(*first)
+                    );
                     self.cases(evidence, &[conditions, &[condition]].concat())
                 };
                 then.iter().zip([(one, other), (other, one)]).flat_map(case).collect()
@@ -190,4 +229,8 @@ impl Scene<'_> {
             false => format!("This also breaks {level}"),
         })
     }
+}
+
+fn deletes(step: MicroOp) -> bool {
+    step.function == Function::Write && step.value == Value::NULL
 }

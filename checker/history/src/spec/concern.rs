@@ -67,6 +67,31 @@ pub fn kept(history: &History, kind: SpecKind, op: OpId) -> bool {
         }
 }
 
+/// Whether an operation reported something that can be wrong. Its success counts where the type may refuse it or make it wait.
+#[doc(hidden)]
+#[must_use]
+pub fn has_result(history: &History, kind: SpecKind, op: OpId) -> bool {
+    if history.outcome(op) != Outcome::Ok {
+        return false;
+    }
+
+    match history.function(op) {
+        Function::Acquire | Function::Release | Function::Ack | Function::Transfer => true,
+        Function::Add | Function::Remove | Function::Contains => history.answer(op).is_some(),
+        Function::Enqueue => kind == SpecKind::BoundedQueue,
+        Function::Call => {
+            let name = history.values().plain(history.micro(op).value);
+            let call = kind.definition().and_then(|definition| definition.call(&name));
+            let may_wait = matches!(kind, SpecKind::Barrier | SpecKind::Latch | SpecKind::RwLock);
+            may_wait || call.is_none_or(|call| call.returns != super::named::Returns::Nothing)
+        }
+        _ => {
+            history.returned(op).is_known()
+                || history.micros(op).any(|step| step.function.returns_value() && step.value.is_known())
+        }
+    }
+}
+
 /// The object that an operation works on when the history is checked as that type. `None` if the type does not check it.
 #[must_use]
 pub fn object_of(history: &History, kind: SpecKind, op: OpId) -> Option<Object> {

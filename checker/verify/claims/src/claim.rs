@@ -25,7 +25,7 @@ pub enum Claim {
     Step(Step),
     /// These operations violate the model by themselves.
     Counterexample(Counterexample),
-    /// The result of this operation takes part in the violation.
+    /// This operation is to blame: with another result, or by waiting for its lock, it would repair the violation.
     Misfit { operation: OpId },
     /// Why a result is impossible in every order.
     Reason(Reason),

@@ -27,5 +27,6 @@ pub use claim::transactions::{Access, Anomaly, Count, Dependency, Edge, Evidence
 pub use claim::{At, Claim, Step, shown};
 pub use numbered::Transactions;
 pub use verifier::{
-    Fault, Verifier, afresh, altered, contradiction, forbids, misread, name_by_definition, prefix, settled,
+    Fault, MISSING_ROW, Verifier, afresh, altered, contradiction, forbids, misread, name_by_definition,
+    prefix, settled, sum_before,
 };

@@ -2,9 +2,9 @@
 
 use crate::claim::At;
 use crate::claim::transactions::{Access, Anomaly, Evidence, ReadFault};
-use tribunal_history::history::{History, OpId};
+use tribunal_history::history::{Function, History, OpId, Value};
 use tribunal_history::isolation::Bridge;
-use tribunal_transactions::history::{History as Numbered, Op};
+use tribunal_transactions::history::{Action, History as Numbered, Op};
 
 /// The transactions of a history. They have numbers of their own.
 #[derive(Debug)]
@@ -76,6 +76,26 @@ impl Transactions {
         let position = (*self.positions(t).get(access.step)? as usize).checked_add(access.cell)?;
         let op = *self.history.ops(t).get(position)?;
         (self.access(t, position) == access).then_some((t, position, op))
+    }
+
+    /// Whether a list has an element of the transaction of `append`.
+    pub fn shows(&self, read: Access, append: Access) -> bool {
+        let Some(((.., read), (t, ..))) = self.resolve(read).zip(self.resolve(append)) else {
+            return false;
+        };
+        let list = self.history.list(read);
+        let mut own = self.history.ops(t).iter().filter(|op| op.key == read.key && op.writes());
+        own.any(|op| op.value().is_some_and(|element| list.contains(&element)))
+    }
+
+    /// Whether a read says that its row, or its element of a set, was not there.
+    pub fn found_nothing(&self, recorded: &History, read: Access) -> bool {
+        let Some(((.., op), step)) = self.resolve(read).zip(read.at().get(recorded)) else { return false };
+        let is_of_set = step.function != Function::Read || recorded.values().is_list(step.value);
+
+        op.action == Action::Miss
+            || step.function == Function::Read && step.value == Value::NULL
+            || is_of_set && op.value() == Some(Value::FALSE.bits())
     }
 
     /// The recorded reads that an anomaly rests on, ascending. Without their results nothing is left of its evidence.

@@ -1,5 +1,6 @@
 //! Checks claims against the recorded history, by look-ups, replays and the verifier of certificates.
 
+mod blame;
 mod facts;
 mod forced;
 mod hints;
@@ -7,13 +8,15 @@ mod order;
 mod parts;
 mod reasons;
 mod reported;
+mod rules;
 mod split;
 mod transactions;
 mod transfers;
 
+pub use hints::sum_before;
 pub use parts::{afresh, altered, prefix};
 pub use reported::{contradiction, misread};
-pub use transactions::names::{forbids, name_by_definition};
+pub use transactions::names::{MISSING_ROW, forbids, name_by_definition};
 
 use crate::claim::objects::Counterexample;
 use crate::claim::transactions::Anomaly;
@@ -23,7 +26,7 @@ pub use facts::Fault;
 pub(crate) use facts::{Checked, require};
 use std::borrow::Cow;
 use std::cell::OnceCell;
-use tribunal_history::history::{History, OpId, Outcome};
+use tribunal_history::history::{History, OpId};
 use tribunal_history::model::Model;
 use tribunal_history::spec::SpecKind;
 use tribunal_verify::certificate::verify::{VerifyOptions, after_crashes};
@@ -51,6 +54,7 @@ pub struct Verifier<'a> {
     /// The claims that later ones may rest on.
     counterexample: Option<Counterexample>,
     anomaly: Option<Anomaly>,
+    suspects: blame::Suspects,
 }
 
 impl<'a> Verifier<'a> {
@@ -64,7 +68,17 @@ impl<'a> Verifier<'a> {
         };
 
         let transactions = OnceCell::new();
-        Self { history, model, recorded, spec, options, transactions, counterexample: None, anomaly: None }
+        Self {
+            history,
+            model,
+            recorded,
+            spec,
+            options,
+            transactions,
+            counterexample: None,
+            anomaly: None,
+            suspects: Default::default(),
+        }
     }
 
     /// The history as the isolation levels see it.
@@ -78,6 +92,7 @@ impl<'a> Verifier<'a> {
     /// If the claim is false, or too large to be checked.
     pub fn accept(&mut self, claim: &Claim) -> Result<(), Fault> {
         self.check(claim)?;
+        self.suspects.note(claim);
         match claim {
             Claim::Counterexample(counterexample) => self.counterexample = Some(counterexample.clone()),
             Claim::Anomaly(anomaly) => self.anomaly = Some(anomaly.clone()),
@@ -103,7 +118,7 @@ impl<'a> Verifier<'a> {
             Claim::Legal(legal) => self.legal(legal),
             Claim::Precedes(arrow) => self.precedes(arrow),
             Claim::Forced(forced) => self.forced(forced),
-            Claim::Rule(rule) => self.rule(rule),
+            Claim::Rule(rule) => self.rule(rule).and_then(|()| self.rule_names(rule)),
             Claim::Row(row) => self.row(row),
             Claim::Hint(hint) => self.hint(hint),
             Claim::Anomaly(anomaly) => self.anomaly(anomaly),
@@ -111,14 +126,6 @@ impl<'a> Verifier<'a> {
             Claim::Reported(reported) => self.reported(reported),
             Claim::Count(count) => self.count(count),
         }
-    }
-
-    fn misfit(&self, op: OpId) -> Checked {
-        self.known([op])?;
-        require(self.history.outcome(op) != Outcome::Fail, "a failed operation has no result")?;
-
-        let is_part = self.counterexample.as_ref().is_none_or(|part| part.operations.contains(&op));
-        require(is_part, "the operation is not in the counterexample")
     }
 
     /// Checks that the history has these operations.

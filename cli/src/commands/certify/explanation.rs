@@ -3,7 +3,7 @@
 use serde::Deserialize;
 use serde_json::value::RawValue;
 use tribunal_checker::certificate::verify::{Verification, VerifyOptions};
-use tribunal_checker::history::History;
+use tribunal_checker::history::{History, OpId};
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecKind;
 use tribunal_claims::{Claim, Fault, Verifier, settled};
@@ -14,6 +14,8 @@ struct Stored {
     #[serde(default)]
     claims: Vec<Box<RawValue>>,
     claims_about: Option<About>,
+    #[serde(default)]
+    wrong: Vec<OpId>,
 }
 
 #[derive(Deserialize)]
@@ -46,14 +48,20 @@ pub(super) fn verify(
         None => (model, spec),
     };
 
-    let history = settled(clocked(history, model, options.settle), model);
-    let mut verifier = Verifier::new(&history, model, spec, options);
+    let mut claims = Vec::new();
     for (number, claim) in (1..).zip(&stored.claims) {
         let which = format!("claim {number} of the explanation");
         let claim: Claim =
             serde_json::from_str(claim.get()).map_err(|error| format!("{which} is malformed: {error}"))?;
+        claims.push((which, claim));
+    }
+    // Blame must agree with all proofs, also with those that follow it.
+    claims.sort_by_key(|(_, claim)| matches!(claim, Claim::Misfit { .. }));
 
-        match verifier.accept(&claim) {
+    let history = settled(clocked(history, model, options.settle), model);
+    let mut verifier = Verifier::new(&history, model, spec, options);
+    for (which, claim) in &claims {
+        match verifier.accept(claim) {
             Ok(()) => {}
             Err(Fault::Refuted(why)) => return Ok(Verification::Refuted(format!("{which} is false: {why}"))),
             // Later claims may rest on this one.
@@ -62,5 +70,11 @@ pub(super) fn verify(
             }
         }
     }
-    Ok(Verification::Verified)
+
+    Ok(match claims.last() {
+        Some((which, Claim::Misfit { operation })) if stored.wrong.iter().any(|op| op != operation) => {
+            Verification::Refuted(format!("`wrong` is not the operation that {which} blames"))
+        }
+        _ => Verification::Verified,
+    })
 }

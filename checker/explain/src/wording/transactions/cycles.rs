@@ -1,6 +1,7 @@
 //! Cycles of dependencies: their headline, and a sentence for each edge.
 
 use super::Scene;
+use crate::culprit::LostAppend;
 use crate::explanation;
 use crate::notation::{count, found};
 use crate::wording::Told;
@@ -24,22 +25,53 @@ impl Miss {
 
 impl Scene<'_> {
     pub(super) fn of_cycle(&self, edges: &[Edge]) -> Told {
-        let is_blamed = |miss: &Miss| Some(miss.read.at()) == self.blamed;
-        let instead = match edges.iter().filter_map(Miss::of).find(is_blamed) {
-            Some(miss) => format!("{} {}", self.key(miss.read), self.newer(miss)),
-            None => {
-                let before = edges.iter().find(|edge| self.blamed.is_some_and(|at| at.operation == edge.to));
-                before.map_or_else(
-                    || "fits no order".into(),
-                    |edge| format!("cannot come both before and after {}", self.name(edge.from)),
-                )
-            }
+        let summary = match LostAppend::of(self.history, self.numbered, &self.anomaly.evidence) {
+            Some(LostAppend { append, read }) => format!(
+                "{} {} and committed, but the append was lost: {} read {}",
+                self.name(append.operation),
+                self.wrote(append),
+                self.name(read.operation),
+                self.read(read)
+            ),
+            None => self.headline(edges),
         };
-        Told { instead: Some(instead.into()), ..self.headline(edges).into() }
+        let instead = self.correction(edges).unwrap_or_else(|| "fits no order".into());
+        Told { instead: Some(instead.into()), ..summary.into() }
+    }
+
+    /// What the blamed step should have done, if the other edges are right.
+    fn correction(&self, edges: &[Edge]) -> Option<String> {
+        let blamed = self.blamed?;
+        let mut misses =
+            edges.iter().filter_map(Miss::of).chain(edges.iter().filter_map(|edge| self.gap(edge)));
+        if let Some(miss) = misses.find(|miss| miss.read.at() == blamed) {
+            return Some(format!("{} {}", self.key(miss.read), self.newer(miss)));
+        }
+        if let Some(edge) = edges.iter().find(|edge| edge.to == blamed.operation) {
+            return Some(format!("cannot come both before and after {}", self.name(edge.from)));
+        }
+
+        edges.iter().find_map(|edge| match *edge.why.order()? {
+            VersionOrder::List(list) if list.at() == blamed => {
+                let [first, second] = [edge.to, edge.from].map(|op| self.name(op));
+                Some(format!("{} should have {first}'s append before {second}'s", self.key(list)))
+            }
+            _ => None,
+        })
+    }
+
+    /// The list and the later append of a `ww` edge, if the list lacks that append. Then nobody saw the two in this order.
+    fn gap(&self, edge: &Edge) -> Option<Miss> {
+        let Dependency::Ww { later: write, order: VersionOrder::List(read), .. } = edge.why else {
+            return None;
+        };
+        (!self.numbered.shows(read, write)).then_some(Miss { read, write })
     }
 
     pub(super) fn of_cases(&self, writes: [Access; 2], then: &[Evidence; 2]) -> Told {
         let ([one, other], key) = (writes.map(|write| self.name(write.operation)), self.key(writes[0]));
+        let wrote = self.verb(&writes);
+
         // The second writer missed the first, or something that the first had seen.
         let is_conflict = |cycle: &[Edge]| {
             let is_assumed =
@@ -52,20 +84,20 @@ impl Scene<'_> {
         let (summary, instead) = match then {
             [Evidence::Cycle(a), Evidence::Cycle(b)] if is_conflict(a) && is_conflict(b) => {
                 let summary = format!(
-                    "{one} and {other} both wrote {key} and committed, but neither saw the other: a write-write conflict"
+                    "{one} and {other} both {wrote} {key} and committed, but neither saw the other: a write-write conflict"
                 );
                 (summary, format!("{one} or {other} should abort"))
             }
             [Evidence::Cycle(a), Evidence::Cycle(b)] if is_conflict(a) || is_conflict(b) => {
                 let (first, second) = if is_conflict(a) { (one, other) } else { (other, one) };
                 let summary = format!(
-                    "{first} and {second} both wrote {key} and committed: a write-write conflict if {first} wrote first, because {second} did not see it, and another cycle if {second} did"
+                    "{first} and {second} both {wrote} {key} and committed: a write-write conflict if {first} wrote first, because {second} did not see it, and another cycle if {second} did"
                 );
                 (summary, "fits neither case".to_owned())
             }
             [Evidence::Cycle(a), Evidence::Cycle(b)] if a.len() == 2 && b.len() == 2 => {
                 let summary = format!(
-                    "If {one} wrote {key} first, {}; if {other} did, {}",
+                    "If {one} {wrote} {key} first, {}; if {other} did, {}",
                     self.headline(a),
                     self.headline(b)
                 );
@@ -75,7 +107,7 @@ impl Scene<'_> {
                 let cases = count(self.anomaly.evidence.cycles().len(), "case");
                 (
                     format!(
-                        "Whether {one} or {other} wrote {key} first, the transactions form a cycle: there are {cases}"
+                        "Whether {one} or {other} {wrote} {key} first, the transactions form a cycle: there are {cases}"
                     ),
                     "fits no case".to_owned(),
                 )
@@ -89,6 +121,7 @@ impl Scene<'_> {
         let Some(change) = write.at().get(self.history) else { return String::new() };
         let value = found(self.history, change.value);
         match change.function {
+            Function::Write if self.is_delete(write) => "should be deleted".to_owned(),
             Function::Write => format!("should be {value} or newer"),
             Function::Remove => format!("should not include {value}"),
             _ => format!("should include {value}"),
@@ -147,11 +180,16 @@ impl Scene<'_> {
                     self.read(seen)
                 )
             }
-            Dependency::Wr { read: seen, .. } => {
-                format!(
-                    "{reader} read {} from {writer}, but missed that {writer} also {missed}",
-                    self.read(seen)
-                )
+            // The write that it saw is the one that it missed, so what matters is the other read.
+            Dependency::Wr { read: seen, write: same } if same.at() == write.at() => {
+                let (new, old) = (self.saw(seen, same), self.read(read));
+                match seen < read {
+                    true => format!("{reader} {new}, but then read {old}, which is older"),
+                    false => format!("{reader} read {old}, but then {new}"),
+                }
+            }
+            Dependency::Wr { read: seen, write: other } => {
+                format!("{reader} {}, but missed that {writer} also {missed}", self.saw(seen, other))
             }
             Dependency::RealTime | Dependency::Session => {
                 format!("{reader} missed that {writer} {missed}, although {writer} had ended before it began")
@@ -162,9 +200,14 @@ impl Scene<'_> {
                     "{writer} missed that {reader} {other}, and {reader} missed that {writer} {missed}, but one of them must come first"
                 )
             }
+            Dependency::Ww { later, .. } if self.gap(first).is_some() => format!(
+                "{reader} missed that {writer} {missed}, but both appended to {} and committed: a write-write conflict",
+                self.key(later)
+            ),
             Dependency::Ww { later, .. } => {
                 format!(
-                    "{reader} missed that {writer} {missed}, but wrote {} after it, and both committed: a write-write conflict",
+                    "{reader} missed that {writer} {missed}, but {} {} after it, and both committed: a write-write conflict",
+                    self.verb(&[later]),
                     self.key(later)
                 )
             }
@@ -193,12 +236,17 @@ impl Scene<'_> {
     fn clause(&self, edge: &Edge) -> String {
         let (from, to) = (self.name(edge.from), self.name(edge.to));
         match edge.why {
-            Dependency::Wr { read, .. } => format!("{to} read {} from {from}", self.read(read)),
+            Dependency::Wr { read, write } => format!("{to} {}", self.saw(read, write)),
             Dependency::Session => format!("{from} came before {to} in its session"),
             Dependency::RealTime => format!("{from} had ended before {to} began"),
             Dependency::Rw { read, write, .. } => {
                 format!("{from} read {} and missed that {to} {}", self.read(read), self.wrote(write))
             }
+            Dependency::Ww { order: VersionOrder::List(list), .. } if self.gap(edge).is_some() => format!(
+                "{} read {}, which has {from}'s append and lacks {to}'s",
+                self.name(list.operation),
+                self.read(list)
+            ),
             Dependency::Ww { later, order: VersionOrder::List(list), .. } => {
                 format!(
                     "{to} appended to {} after {from}: {} read {}",
@@ -207,7 +255,7 @@ impl Scene<'_> {
                     self.read(list)
                 )
             }
-            Dependency::Ww { later, ref order, .. } => {
+            Dependency::Ww { earlier, later, ref order } => {
                 let because = match order {
                     VersionOrder::Recorded => "the store recorded it",
                     VersionOrder::Assumed => "in this case",
@@ -216,6 +264,9 @@ impl Scene<'_> {
                 match self.action(later) {
                     Some(Action::Append) => {
                         format!("{to} appended to {} after {from} ({because})", self.key(later))
+                    }
+                    _ if self.is_delete(earlier) || self.is_delete(later) => {
+                        format!("{to} {} after {from} {} ({because})", self.wrote(later), self.wrote(earlier))
                     }
                     _ => format!("{to} replaced what {from} wrote to {} ({because})", self.key(later)),
                 }
@@ -241,8 +292,9 @@ impl Scene<'_> {
                 _ => return None,
             };
             Some(format!(
-                "{} wrote {} after {}: {why}",
+                "{} {} {} after {}: {why}",
                 self.name(later.operation),
+                self.verb(&[*later]),
                 self.key(*later),
                 self.name(earlier.operation)
             ))
@@ -277,6 +329,7 @@ impl Scene<'_> {
                 Dependency::Session => Why::ProgramOrder,
                 Dependency::RealTime => Why::RealTime,
                 Dependency::Wr { .. } => Why::ReadsFrom,
+                Dependency::Ww { .. } if self.gap(edge).is_some() => return None,
                 Dependency::Ww { .. } => Why::Derived { rule: rules::OVERWRITTEN, because: Vec::new() },
                 Dependency::Rw { .. } => return None,
             };

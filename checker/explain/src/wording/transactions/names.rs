@@ -3,7 +3,7 @@
 use super::Scene;
 use super::cycles::Miss;
 use crate::explanation::Name;
-use crate::notation::{micro_did_among, total, transaction, who};
+use crate::notation::{total, transaction, who};
 use tribunal_checker::history::{KeyId, MicroOp, OpId, Outcome};
 use tribunal_claims::{At, Evidence, ReadFault};
 
@@ -35,7 +35,7 @@ impl Scene<'_> {
         let mut steps = Vec::new();
         let mut corrected = false;
         for (at, micro) in At::each(self.history, op).filter(|step| matters(&step.1)) {
-            let did = micro_did_among(self.history, &self.order, micro);
+            let did = self.did(micro);
             steps.push(match misses.iter().find(|miss| miss.read.at() == at) {
                 // Of a scan, the remark after the sentence names the row.
                 Some(&miss)

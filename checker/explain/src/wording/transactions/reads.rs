@@ -7,7 +7,7 @@ use crate::wording::Told;
 use crate::wording::reasons::wrong_total;
 use tribunal_checker::history::{KeyId, OpId};
 use tribunal_checker::isolation::is_count;
-use tribunal_claims::{Access, At, ReadFault};
+use tribunal_claims::{Access, At, MISSING_ROW, ReadFault};
 use tribunal_transactions::history::Action;
 
 impl Scene<'_> {
@@ -18,6 +18,20 @@ impl Scene<'_> {
         let is_whole_step = read.at().get(history).is_some_and(|step| step.key() == key);
 
         let (summary, instead): (String, Correction) = match fault {
+            ReadFault::ThinAir if self.anomaly.name.as_deref() == Some(MISSING_ROW) => {
+                let key = self.key(read);
+                (
+                    format!(
+                        "{me} did not find {key}, although it was there at the start and nobody removed it"
+                    ),
+                    format!("should find {key}").into(),
+                )
+            }
+            // A scan may have left the counter or the list out, so this does not say that it got one.
+            ReadFault::ThinAir if !is_whole_step && !self.is_register(read) => (
+                format!("The scan of {me} implies {own}, which no writes explain"),
+                format!("should find something else in {}", self.key(read)).into(),
+            ),
             // It came with a scan or a whole set.
             ReadFault::ThinAir if !is_whole_step => {
                 let key = self.key(read);
@@ -34,6 +48,10 @@ impl Scene<'_> {
                 format!("{me} {}, but then read {own}", self.wrote(write)),
                 "should agree with its own earlier step".into(),
             ),
+            ReadFault::Future { write } if self.is_delete(write) => (
+                format!("{me} read {own}, but {} only later", self.wrote(write)),
+                "should not see its own later delete".into(),
+            ),
             ReadFault::Future { .. } => (
                 format!("{me} read {own}, which it wrote only later"),
                 "should not see its own later write".into(),
@@ -41,6 +59,10 @@ impl Scene<'_> {
             ReadFault::Duplicate => (
                 format!("{me} read {own}, which has an element twice"),
                 "should have each element once".into(),
+            ),
+            ReadFault::Aborted { write } if self.is_delete(write) => (
+                format!("{me} {}, but {other} was aborted", self.saw(read, write)),
+                format!("should not see the delete of {other}").into(),
             ),
             ReadFault::Aborted { .. } => (
                 format!("{me} read {own} from {other}, which was aborted"),
@@ -52,6 +74,9 @@ impl Scene<'_> {
                         "{me} read {own}, which shows that {other} {}, but not its next append",
                         self.wrote(write)
                     ),
+                    _ if self.is_delete(write) => {
+                        format!("{me} {}, but {other} wrote it again before it ended", self.saw(read, write))
+                    }
                     _ => format!("{me} read {own}, which {other} replaced before it ended"),
                 };
                 (summary, format!("missed the last write of {other}").into())
@@ -106,6 +131,13 @@ impl Scene<'_> {
             }
         };
         Told { instead: Some(instead), ..summary.into() }
+    }
+
+    fn is_register(&self, read: Access) -> bool {
+        let numbered = self.numbered;
+        numbered
+            .resolve(read)
+            .is_some_and(|(.., op)| op.action != Action::ReadList && !numbered.history.is_counter(op.key))
     }
 
     pub(super) fn of_count(&self, count: At, with: &[OpId], is_alone: bool) -> Told {

@@ -176,6 +176,8 @@ pub enum Hint {
     Lease { hold: OpId, operation: OpId, left: i64 },
     /// The crash at this time cut off an operation.
     CutOff { operation: OpId, crash: i64 },
+    /// The increments that had completed before `read` leave a counter at `sum`, in decimal digits. `open` more may have come before it.
+    Sum { read: OpId, sum: String, open: usize },
 }
 
 /// How a write nearly explains a read.

@@ -5,7 +5,34 @@ use super::facts::{Checked, are_distinct, refuted, require};
 use crate::bank::plain;
 use crate::claim::At;
 use crate::claim::objects::{Hint, Likeness, Row};
-use tribunal_history::history::{Datum, Function, MicroOp, OpId, Outcome, Value};
+use tribunal_history::history::{Datum, Function, History, MicroOp, OpId, Outcome, Value};
+
+/// The [`Hint::Sum`] of a read of a counter.
+pub fn sum_before(history: &History, read: OpId) -> Option<Hint> {
+    let key = history.micros(read).next().filter(|_| history.function(read) == Function::Read)?.key()?;
+    let number = |value: Value, default: i128| match history.values().get(value) {
+        Some(Datum::Int(number)) => Some(i128::from(number)),
+        None | Some(Datum::Null) => Some(default),
+        Some(_) => None,
+    };
+    let may_count = |&op: &OpId| {
+        history.function(op) == Function::Inc
+            && history.micro(op).key() == Some(key)
+            && history.outcome(op) != Outcome::Fail
+            && history.start(op) <= history.end(read)
+    };
+
+    let mut sum = number(history.initial(key), 0)?;
+    let mut open = 0;
+    for op in history.ops().filter(may_count) {
+        if history.outcome(op) == Outcome::Ok && history.end(op) < history.start(read) {
+            sum += number(history.micro(op).value, 1)?;
+        } else {
+            open += 1;
+        }
+    }
+    Some(Hint::Sum { read, sum: sum.to_string(), open })
+}
 
 impl Verifier<'_> {
     pub(super) fn row(&self, Row { of, changes, is_all }: &Row) -> Checked {
@@ -23,6 +50,10 @@ impl Verifier<'_> {
 
         let are_changes = changes.iter().all(|at| at.get(history).is_some_and(|micro| is_change(*at, micro)));
         require(are_changes && are_distinct(changes), "a step is no change of that key")?;
+
+        let completed = changes.iter().map(|at| at.operation).filter(|&op| self.happened(op));
+        let is_in_order = !history.is_timed() || completed.is_sorted_by_key(|op| history.end(op));
+        require(is_in_order, "the changes are out of order")?;
 
         let began = |&op: &OpId| {
             op != of.operation && (!history.is_timed() || history.start(op) <= history.end(of.operation))
@@ -46,6 +77,10 @@ impl Verifier<'_> {
                 let until = history.until(hold).filter(|_| history.function(hold) == Function::Acquire);
                 let returned = self.happened(operation).then(|| history.shown(history.end(operation)));
                 left > 0 && until.zip(returned).and_then(|(until, end)| until.checked_sub(end)) == Some(left)
+            }
+            Hint::Sum { read, .. } => {
+                self.known([read])?;
+                sum_before(history, read).as_ref() == Some(hint)
             }
             Hint::CutOff { operation, crash } => {
                 self.known([operation])?;

@@ -7,7 +7,9 @@ use crate::claim::objects::{Held, Order};
 use rustc_hash::FxHashSet;
 use tribunal_history::history::{Datum, History, OpId};
 use tribunal_history::model::Model;
-use tribunal_history::spec::{AnyOp, AnySpec, AnyState, Decoder, SpecError, SpecKind, kept, object_of};
+use tribunal_history::spec::{
+    AnyOp, AnySpec, AnyState, Decoder, SpecError, SpecKind, has_result, kept, object_of,
+};
 
 /// A data type that is not deterministic is followed through at most this many states at once.
 const STATES: usize = 4_096;
@@ -19,6 +21,11 @@ impl Verifier<'_> {
         self.known(others.iter().chain(pending).chain([misfit]).copied())?;
         require(are_distinct(others.iter().chain([misfit])), "an operation occurs twice")?;
         others.sort_unstable();
+        require(has_result(&self.history, self.spec, *misfit), "the misfit has no result")?;
+        require(
+            pending.iter().all(|op| others.binary_search(op).is_ok()),
+            "a pending operation is not listed",
+        )?;
 
         let is_due =
             |&op: &OpId| self.history.is_timed() && self.history.end(op) < self.history.start(*misfit);
@@ -46,7 +53,7 @@ impl Verifier<'_> {
         let object = object_of(history, self.spec, misfit);
         let is_on_object =
             |&op: &OpId| kept(history, self.spec, op) && object_of(history, self.spec, op) == object;
-        require(object.is_some() && claim.steps.iter().all(is_on_object), "it mixes objects")?;
+        require(object.is_some() && others.iter().all(is_on_object), "it mixes objects")?;
 
         let in_time = history.is_timed() && self.model != Model::Sequential;
         let is_due = |&op: &OpId| {
@@ -68,7 +75,15 @@ impl Verifier<'_> {
         let length = claim.steps.len();
         let are_positions =
             claim.from <= claim.behind && claim.behind <= length && claim.behind <= claim.unfit;
-        require(are_positions && claim.unfit <= length + 1, "a position is outside the order")
+        require(are_positions && claim.unfit <= length + 1, "a position is outside the order")?;
+
+        let is_earlier = |&op: &OpId| match self.model {
+            Model::Sequential => history.process(op) == history.process(misfit) && op < misfit,
+            Model::Strict => history.start(op) < history.start(misfit),
+            _ => history.end(op) < history.start(misfit),
+        };
+        let behind = claim.steps.iter().rposition(is_earlier).map_or(0, |last| last + 1);
+        require(claim.behind == behind, "the misfit comes after other steps")
     }
 
     /// Checks that the changes are in order, each within its operation.

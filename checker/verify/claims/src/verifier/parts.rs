@@ -14,7 +14,7 @@ use tribunal_verify::naive::{NaiveOptions, NaiveVerdict, judge};
 
 /// The steps of a call that hold its argument and its result.
 const ARGUMENT: usize = 2;
-const RESULT: usize = 3;
+pub(super) const RESULT: usize = 3;
 
 /// The operations on the object of `op` that began before it returned, and those among them that had not returned by then.
 pub fn prefix(history: &History, model: Model, spec: SpecKind, op: OpId) -> (Vec<OpId>, Vec<OpId>) {
@@ -119,8 +119,12 @@ impl Verifier<'_> {
         Ok(())
     }
 
-    pub(super) fn legal(&self, Legal { operation, instead, scope, .. }: &Legal) -> Checked {
+    pub(super) fn legal(&self, Legal { operation, instead, scope, is_all }: &Legal) -> Checked {
         self.known([*operation])?;
+        let can_wait = self.history.function(*operation) == Function::Acquire;
+        require(*instead != Alteration::Waits || can_wait, "only an acquire can wait")?;
+        require(!is_all || *scope != Scope::Counterexample, "a part does not show all legal results")?;
+
         let alter = |operations: &[OpId], pending: &[OpId]| {
             altered(&self.history, (operations, pending), *operation, instead)
                 .ok_or_else(|| refuted("the operation can have no such result"))
@@ -155,7 +159,7 @@ impl Verifier<'_> {
     }
 
     /// Decides a small part.
-    fn is_consistent(&self, part: &History) -> Result<bool, Fault> {
+    pub(super) fn is_consistent(&self, part: &History) -> Result<bool, Fault> {
         // Where the verifier has a search, that is faster than enumeration.
         if matches!(self.model, Model::Linearizable | Model::Strict | Model::Sequential) {
             let everything = Certificate::Refutation(Refutation::core(part.ops().collect(), true));

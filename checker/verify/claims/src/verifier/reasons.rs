@@ -82,27 +82,27 @@ impl<'a> Scene<'a> {
             Because::SmallerId { other } => self.has_smaller_id(other),
             Because::Echo => self.has_wrong_echo(),
 
-            Because::Membership { ref element, is_found, since, .. } => {
-                self.is_wrong_member(element, is_found, since)
+            Because::Membership { ref element, is_found, since, ref changes } => {
+                Some(self.is_wrong_member(element, is_found, since)? && self.are_changes(changes, element))
             }
             Because::Lacks { append } => self.lacks(append),
-            Because::NotAppended { ref element, .. } => self.has_unappended(element),
+            Because::NotAppended { ref element, ref later } => self.has_unappended(element, later),
             Because::Swapped { first, second } => self.has_swapped(first, second),
             Because::Diverges { other } => self.diverges(other),
 
             Because::NotEmpty { ref stays } => self.is_not_empty(stays),
             Because::Undelivered { put } => self.is_undelivered(put),
             Because::NotGreatest { ref stays } => self.is_not_greatest(stays),
-            Because::NotOnTop { put, above } => self.is_not_on_top(put, above.put),
-            Because::NotInFront { put, front, .. } => self.is_not_in_front(put, front),
+            Because::NotOnTop { put, above } => self.is_not_on_top(put, above),
+            Because::NotInFront { put, front, ref takers } => self.is_not_in_front(put, front, takers),
             Because::NotFull { most, capacity } => self.is_not_full(most, capacity),
 
             Because::NotHeld => self.is_not_held(),
-            Because::Held { holder, is_later, .. } => self.is_held(holder, is_later),
+            Because::Held { holder, ref releases, is_later } => self.is_held(holder, releases, is_later),
             Because::NobodyHeld => self.was_free(),
             Because::Fence { other } => self.has_old_fence(other),
-            Because::NoPermit { permits, .. } => self.has_no_permit(permits),
-            Because::NoneTaken { .. } => self.has_none_taken(),
+            Because::NoPermit { permits, ref operations } => self.has_no_permit(permits, operations),
+            Because::NoneTaken { ref operations } => self.has_none_taken(operations),
 
             Because::TwoWinners { other, source } => self.has_two_winners(other, source),
             Because::Acknowledged { send, ack } => self.was_acknowledged(send, ack),

@@ -10,7 +10,7 @@ use crate::claim::At;
 use crate::claim::transactions::{Anomaly, Count, Evidence};
 use crate::numbered::Transactions;
 use edges::Observed;
-use names::{forbids, name_by_definition};
+use names::{forbids, name_by_definition, of_evidence};
 use tribunal_history::history::{MicroOp, OpId};
 use tribunal_history::isolation::{self, Level, Proof, Refuted, Violation, has_looks, meant_by};
 use tribunal_transactions::verify::{Fault as Unproved, has_order};
@@ -18,6 +18,10 @@ use tribunal_transactions::verify::{Fault as Unproved, has_order};
 /// The steps of the search that confirms a violation without a small proof, and the further steps for each transaction.
 const STEPS: u64 = 1 << 24;
 const STEPS_EACH: u64 = 1 << 6;
+
+/// Among at most this many transactions, a search of so many steps is repeated without the reads of the blamed one.
+const SEARCHED_FOR_BLAME: usize = 10;
+const STEPS_FOR_BLAME: u64 = 1 << 16;
 
 impl From<Unproved> for Fault {
     fn from(fault: Unproved) -> Self {
@@ -40,6 +44,7 @@ impl Verifier<'_> {
         let level = Level::from_name(&claim.level).ok_or_else(|| refuted("there is no such level"))?;
         let are_known = claim.operations().iter().all(|&op| numbered.number(op).is_some());
         require(are_known, "it names an operation that is no transaction")?;
+        require(commits.is_empty() || !evidence.cycles().is_empty(), "only a cycle rests on commits")?;
 
         // Without scans, repeatable read and serializable are one level.
         let has_scans = has_looks(&self.history);
@@ -71,8 +76,44 @@ impl Verifier<'_> {
             require(!below.any(is_refuted), "it may break a weaker level too")?;
         }
 
-        let defined = name_by_definition(numbered, level, evidence).map(isolation::Anomaly::name);
-        require(name.as_deref() == defined, "the evidence does not meet the definition of that name")
+        // Earlier releases had only the names of certificates, for which a missing row is a value that nobody wrote.
+        let defined = [
+            name_by_definition(&self.history, numbered, level, evidence),
+            of_evidence(numbered, level, evidence).map(isolation::Anomaly::name),
+        ];
+        require(defined.contains(&name.as_deref()), "the evidence does not meet the definition of that name")
+    }
+
+    /// Checks that the evidence of an anomaly falls with a result of the transaction `op`.
+    pub(super) fn blamed_transaction(&self, anomaly: &Anomaly, op: OpId) -> Checked {
+        let numbered = self.numbered()?;
+        let mut suspects: Vec<OpId> = match anomaly.evidence {
+            Evidence::Read { read, .. } => vec![read.operation],
+            _ => numbered.reads(anomaly).iter().map(|read| read.operation).collect(),
+        };
+        // Only the order that the store recorded for the writes can be wrong then.
+        if suspects.is_empty() {
+            suspects = anomaly.operations();
+        }
+        require(suspects.contains(&op) && self.happened(op), "the anomaly rests on no result of it")?;
+
+        // A search does not say which reads it needs.
+        if let (Evidence::Search(named), Some(level)) = (&anomaly.evidence, Level::from_name(&anomaly.level))
+            && named.len() <= SEARCHED_FOR_BLAME
+        {
+            let repairs = |op: &OpId| {
+                let others: Vec<u32> = named
+                    .iter()
+                    .filter(|&other| other != op)
+                    .filter_map(|&other| numbered.number(other))
+                    .collect();
+                has_order(&numbered.history, level, &others, STEPS_FOR_BLAME)
+            };
+            let is_innocent =
+                repairs(&op) == Some(false) && named.iter().any(|other| repairs(other) == Some(true));
+            require(!is_innocent, "no other result of it repairs the anomaly")?;
+        }
+        Ok(())
     }
 
     fn wrong_count(&self, level: Level, count: At, with: &[OpId], is_alone: bool) -> Checked {

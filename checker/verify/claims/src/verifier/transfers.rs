@@ -21,6 +21,11 @@ impl Verifier<'_> {
             !history.is_timed() || !is_late && !is_early
         };
         require(named().all(is_between), "a transfer is not between the two reads")?;
+
+        let total = |balances| bank::total(&balances);
+        let right = bank::initial(history, claim.read).and_then(total);
+        let is_right = |since| right.is_none() || bank::balances(history, since).and_then(total) == right;
+        require(claim.since.is_none_or(is_right), "the earlier read has a wrong total too")?;
         require(self.adds_up(claim) == Some(true), "the transfers do not give these balances")
     }
 

@@ -52,6 +52,14 @@ impl Scene<'_> {
         Some(says_so && is_opposite && (none_between || undid_the_only))
     }
 
+    /// Whether each of the operations adds or removes the element.
+    pub(super) fn are_changes(&self, changes: &[OpId], element: &Datum) -> bool {
+        changes.iter().all(|&op| {
+            (self.is(op, Function::Add) || self.is(op, Function::Remove))
+                && self.datum(op).as_ref() == Some(element)
+        })
+    }
+
     /// What a read found in a list or string that begins empty, and is only appended to.
     fn content(&self, read: OpId) -> Option<Datum> {
         let only_grows = self.spec == SpecKind::AppendList
@@ -75,9 +83,12 @@ impl Scene<'_> {
         Some(is_missing && self.is(append, Function::Append) && self.is_sure(append))
     }
 
-    pub(super) fn has_unappended(&self, element: &Datum) -> Option<bool> {
+    pub(super) fn has_unappended(&self, element: &Datum, later: &[OpId]) -> Option<bool> {
         let Datum::List(items) = self.content(self.op)? else { return None };
-        Some(items.contains(element) && self.appends_of(element).next().is_none())
+        let appends = self.with(Function::Append).filter(|&op| self.datum(op).as_ref() == Some(element));
+
+        let are_later = appends.eq(later.iter().copied()) && !later.iter().any(|&op| self.is_possible(op));
+        Some(items.contains(element) && are_later)
     }
 
     pub(super) fn has_swapped(&self, first: OpId, second: OpId) -> Option<bool> {

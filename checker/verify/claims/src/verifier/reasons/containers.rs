@@ -32,12 +32,21 @@ impl Scene<'_> {
         takers
     }
 
-    /// Whether at least one of the values of these puts was inside, whenever this operation took effect.
-    fn is_one_inside(&self, puts: impl Iterator<Item = OpId>) -> Option<bool> {
+    /// Whether a stay ends at an operation that may have taken its value, or else a copy of it is never taken.
+    fn ends_rightly(&self, Stay { put, take }: Stay) -> bool {
+        let value = self.value(put);
+        let takers = self.takers(value);
+        take.map_or_else(|| takers.len() < self.puts(value).len(), |take| takers.contains(&take))
+    }
+
+    /// Whether at least one of the values of these stays was inside, whenever this operation took effect.
+    fn is_one_inside(&self, stays: &[Stay]) -> Option<bool> {
         let mut values = Vec::new();
-        for put in puts {
-            let value = self.value(put);
-            let all = Some(self.puts(value)).filter(|all| all.contains(&put))?;
+        for &stay in stays {
+            let value = self.value(stay.put);
+            let all = Some(self.puts(value)).filter(|all| {
+                all.contains(&stay.put) && self.happened(stay.put) && self.ends_rightly(stay)
+            })?;
             values.push((all, self.takers(value)));
         }
 
@@ -66,7 +75,7 @@ impl Scene<'_> {
 
     pub(super) fn is_not_empty(&self, stays: &[Stay]) -> Option<bool> {
         let found_nothing = self.value(self.op) == Value::NULL && self.spec != SpecKind::AtLeastOnce;
-        Some(found_nothing && self.is_one_inside(stays.iter().map(|stay| stay.put))?)
+        Some(found_nothing && self.is_one_inside(stays)?)
     }
 
     pub(super) fn is_undelivered(&self, put: OpId) -> Option<bool> {
@@ -87,7 +96,7 @@ impl Scene<'_> {
         let own = priority(self.op).filter(|_| self.is(self.op, Function::Poll))?;
 
         let are_greater = stays.iter().all(|stay| priority(stay.put).is_some_and(|other| other > own));
-        Some(are_greater && self.is_one_inside(stays.iter().map(|stay| stay.put))?)
+        Some(are_greater && self.is_one_inside(stays)?)
     }
 
     /// Whether this operation took the value that only `put` supplies, while nobody can have taken that of `other`.
@@ -102,14 +111,18 @@ impl Scene<'_> {
             && !self.takers(value).iter().any(|&op| self.is_possible(op))
     }
 
-    pub(super) fn is_not_on_top(&self, put: OpId, above: OpId) -> Option<bool> {
+    pub(super) fn is_not_on_top(&self, put: OpId, stay: Stay) -> Option<bool> {
+        let above = self.ends_rightly(stay).then_some(stay.put)?;
         (self.spec == SpecKind::Stack)
             .then(|| self.took_past(put, above) && self.before(put, above) && self.is_sure(above))
     }
 
-    pub(super) fn is_not_in_front(&self, put: OpId, front: OpId) -> Option<bool> {
+    pub(super) fn is_not_in_front(&self, put: OpId, front: OpId, takers: &[OpId]) -> Option<bool> {
+        let all = self.takers(self.value(front));
+        let are_takers = takers.is_empty() == all.is_empty() && takers.iter().all(|op| all.contains(op));
+
         let is_fifo = matches!(self.spec, SpecKind::Queue | SpecKind::BoundedQueue);
-        is_fifo.then(|| self.took_past(put, front) && self.before(front, put))
+        is_fifo.then(|| self.took_past(put, front) && self.before(front, put) && are_takers)
     }
 
     pub(super) fn is_not_full(&self, most: i64, capacity: i64) -> Option<bool> {

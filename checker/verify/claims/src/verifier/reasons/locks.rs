@@ -43,14 +43,24 @@ impl Scene<'_> {
         !self.others.iter().any(|&op| may_end(op))
     }
 
-    pub(super) fn is_held(&self, holder: OpId, is_later: bool) -> Option<bool> {
+    /// The next release by the process of an acquire.
+    fn release_of(&self, acquire: OpId) -> Option<OpId> {
+        let own = self.history.program_order(self.history.process(acquire)).iter().copied();
+        own.skip_while(|&op| op != acquire)
+            .find(|op| self.is(*op, Function::Release) && self.others.binary_search(op).is_ok())
+    }
+
+    pub(super) fn is_held(&self, holder: OpId, releases: &[OpId], is_later: bool) -> Option<bool> {
+        let holds = [holder].into_iter().chain((!is_later).then_some(self.op));
+        let are_ends = holds.filter_map(|acquire| self.release_of(acquire)).eq(releases.iter().copied());
+
         let are_rivals = self.is_granted(self.op, Function::Acquire)
             && self.is_granted(holder, Function::Acquire)
             && !self.have_one_process(holder, self.op)
             && !(self.history.shared(holder) && self.history.shared(self.op));
         let has_other_order =
             if is_later { self.before(holder, self.op) } else { self.outlasts(self.op, holder) };
-        self.is_mutex().then(|| are_rivals && self.outlasts(holder, self.op) && has_other_order)
+        self.is_mutex().then(|| are_rivals && are_ends && self.outlasts(holder, self.op) && has_other_order)
     }
 
     pub(super) fn was_free(&self) -> Option<bool> {
@@ -86,19 +96,21 @@ impl Scene<'_> {
         }
     }
 
-    pub(super) fn has_no_permit(&self, permits: usize) -> Option<bool> {
-        let taken = self.granted(Function::Acquire).filter(|&op| self.is_sure(op)).count();
-        let returned = self.granted(Function::Release).filter(|&op| self.is_possible(op)).count();
-        Some(
-            self.permits()? == permits
-                && self.is_granted(self.op, Function::Acquire)
-                && taken >= permits + returned,
-        )
+    pub(super) fn has_no_permit(&self, permits: usize, operations: &[OpId]) -> Option<bool> {
+        let taken = self.granted(Function::Acquire).filter(|&op| self.is_sure(op));
+        let returned = self.granted(Function::Release).filter(|&op| self.is_possible(op));
+        let are_named = taken.clone().chain(returned.clone()).eq(operations.iter().copied());
+
+        let is_exhausted = self.permits()? == permits && taken.count() >= permits + returned.count();
+        Some(self.is_granted(self.op, Function::Acquire) && is_exhausted && are_named)
     }
 
-    pub(super) fn has_none_taken(&self) -> Option<bool> {
-        let taken = self.granted(Function::Acquire).filter(|&op| self.is_possible(op)).count();
-        let returned = self.granted(Function::Release).filter(|&op| self.is_sure(op)).count();
-        self.permits().map(|_| self.is_granted(self.op, Function::Release) && returned >= taken)
+    pub(super) fn has_none_taken(&self, operations: &[OpId]) -> Option<bool> {
+        let taken = self.granted(Function::Acquire).filter(|&op| self.is_possible(op));
+        let returned = self.granted(Function::Release).filter(|&op| self.is_sure(op));
+        let are_named = taken.clone().chain(returned.clone()).eq(operations.iter().copied());
+
+        let are_all_free = returned.count() >= taken.count();
+        self.permits().map(|_| self.is_granted(self.op, Function::Release) && are_all_free && are_named)
     }
 }

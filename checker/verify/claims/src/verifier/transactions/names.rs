@@ -7,6 +7,7 @@ use crate::claim::transactions::{
 };
 use crate::numbered::Transactions;
 use std::collections::BTreeSet;
+use tribunal_history::history::History;
 use tribunal_history::isolation::{Anomaly, Isolation, Level, Strength};
 use tribunal_transactions::history::{Action, Outcome};
 
@@ -143,21 +144,11 @@ fn counts_for(numbered: &Transactions, level: Level, edge: &Edge) -> bool {
             // An uncommitted list may lack any element, unless all reads agree.
             Dependency::Ww { later, order: VersionOrder::List(read), .. } => {
                 isolation != Isolation::ReadUncommitted
-                    || shows(numbered, read, later)
+                    || numbered.shows(read, later)
                     || all_agree(numbered, read)
             }
             Dependency::Ww { .. } => true,
         }
-}
-
-/// Whether a list has an element of the transaction of `append`.
-fn shows(numbered: &Transactions, read: Access, append: Access) -> bool {
-    let Some(((.., read), (t, ..))) = numbered.resolve(read).zip(numbered.resolve(append)) else {
-        return false;
-    };
-    let list = numbered.history.list(read);
-    let mut own = numbered.history.ops(t).iter().filter(|op| op.key == read.key && op.writes());
-    own.any(|op| op.value().is_some_and(|element| list.contains(&element)))
 }
 
 /// Whether each list that a committed transaction read of this key is a prefix of the longest.
@@ -186,7 +177,7 @@ fn orders_versions(numbered: &Transactions, cycle: &[Edge], at: usize) -> bool {
         numbered.resolve(read).is_some_and(|(t, ..)| numbered.history.outcome(t) == Outcome::Committed);
 
     is_committed
-        && (shows(numbered, read, read)
+        && (numbered.shows(read, read)
             || matches!(*previous, Dependency::Wr { read: same, .. } if same == read))
 }
 
@@ -205,8 +196,26 @@ pub(super) fn of_read(fault: ReadFault) -> Anomaly {
     }
 }
 
-/// The name of evidence that refutes `level`, if one fits. Cases get the mildest of their names, which holds in each.
-pub fn name_by_definition(numbered: &Transactions, level: Level, evidence: &Evidence) -> Option<Anomaly> {
+/// The name of a read that lacks something which was there at first, and which nobody removed.
+pub const MISSING_ROW: &str = "missing row";
+
+/// The name of evidence that refutes `level`, if one fits.
+pub fn name_by_definition(
+    recorded: &History,
+    numbered: &Transactions,
+    level: Level,
+    evidence: &Evidence,
+) -> Option<&'static str> {
+    match *evidence {
+        Evidence::Read { read, fault: ReadFault::ThinAir } if numbered.found_nothing(recorded, read) => {
+            Some(MISSING_ROW)
+        }
+        _ => of_evidence(numbered, level, evidence).map(Anomaly::name),
+    }
+}
+
+/// The anomaly as a certificate knows it. Cases get the mildest of their names, which holds in each.
+pub(super) fn of_evidence(numbered: &Transactions, level: Level, evidence: &Evidence) -> Option<Anomaly> {
     match evidence {
         Evidence::Read { fault, .. } => Some(of_read(*fault)),
         Evidence::Count { .. } => Some(Anomaly::WrongCount),

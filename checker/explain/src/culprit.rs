@@ -1,0 +1,77 @@
+//! Which step an anomaly of transactions is blamed on.
+
+use crate::missed::blamed_step;
+use tribunal_base::sort::Sort;
+use tribunal_checker::history::{History, OpId};
+use tribunal_claims::{Access, Anomaly, At, Dependency, Edge, Evidence, Transactions, VersionOrder};
+use tribunal_transactions::history::Outcome;
+
+/// The steps that may be to blame, the likeliest first.
+pub(crate) fn candidates(history: &History, numbered: &Transactions, anomaly: &Anomaly) -> Vec<At> {
+    let lost = LostAppend::of(history, numbered, &anomaly.evidence).map(|lost| lost.read.at());
+    let usual = blamed_step(history, &anomaly.evidence);
+
+    let mut reads = numbered.reads(anomaly);
+    reads.sort_by_rank_of(|at| (history.start(at.operation), at.operation, at.step as u64));
+    reads.reverse();
+
+    // A write is blamed only if the evidence has no read.
+    let usual = usual.filter(|at| reads.is_empty() || reads.contains(at));
+    lost.into_iter().chain(usual).chain(reads).collect()
+}
+
+/// The step of the `blamed` transaction.
+pub(crate) fn step(
+    history: &History,
+    numbered: &Transactions,
+    anomaly: &Anomaly,
+    blamed: OpId,
+) -> Option<At> {
+    candidates(history, numbered, anomaly).into_iter().find(|at| at.operation == blamed)
+}
+
+/// A committed append that no read shows, and a list that went on without it.
+#[derive(Clone, Copy)]
+pub(crate) struct LostAppend {
+    pub(crate) append: Access,
+    pub(crate) read: Access,
+}
+
+impl LostAppend {
+    /// The lost append that a cycle rests on.
+    pub(crate) fn of(history: &History, numbered: &Transactions, evidence: &Evidence) -> Option<Self> {
+        let Evidence::Cycle(edges) = evidence else { return None };
+        let precedes = |a: OpId, b: OpId| match history.is_timed() {
+            true => history.end(a) < history.start(b),
+            // The rest of the cycle is all that is known about the order.
+            false => edges.iter().any(|edge| (edge.from, edge.to) == (a, b)),
+        };
+
+        let of_edge = |edge: &Edge| {
+            let &VersionOrder::List(read) = edge.why.order()? else { return None };
+            let append = edge.why.write()?;
+
+            // A list that was read before the commit, or that only ends early, may still get the element.
+            let is_overtaken =
+                |other: Access| precedes(append.operation, other.operation) && numbered.shows(read, other);
+            let is_overdue = matches!(edge.why, Dependency::Ww { .. })
+                && precedes(append.operation, read.operation)
+                || evidence.accesses().into_iter().any(is_overtaken);
+            (is_overdue && !is_ever_read(numbered, append)?).then_some(Self { append, read })
+        };
+        edges.iter().find_map(of_edge)
+    }
+}
+
+fn is_ever_read(numbered: &Transactions, append: Access) -> Option<bool> {
+    let history = &numbered.history;
+    let (writer, _, append) = numbered.resolve(append)?;
+    let element = append.value()?;
+
+    let others = numbered
+        .touching(append.key)
+        .iter()
+        .filter(|&&t| t != writer && history.outcome(t) == Outcome::Committed);
+    let mut steps = others.flat_map(|&t| history.ops(t));
+    Some(steps.any(|&step| step.key == append.key && history.list(step).contains(&element)))
+}

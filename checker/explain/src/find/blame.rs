@@ -1,0 +1,77 @@
+//! Chooses the operation to blame. The verifier refuses an innocent one, so this only ranks the candidates.
+
+use super::Claims;
+use crate::culprit;
+use crate::explanation::in_time;
+use crate::subject::SHOWN;
+use tribunal_checker::certificate::{OneStep, Refutation};
+use tribunal_checker::history::{Function, History, OpId, Outcome};
+use tribunal_checker::spec::SpecKind;
+use tribunal_checker::steps::Steps;
+use tribunal_claims::{Anomaly, At, Claim};
+
+/// Blames one of the `suspects`, which are the choices of the proofs, the best first. If all are innocent, it is the last of the
+/// shown operations that is not, as people expect.
+pub(super) fn of_object(
+    suspects: impl IntoIterator<Item = Option<OpId>>,
+    steps: Option<&Steps>,
+    shown: &[OpId],
+    claims: &mut Claims<'_>,
+) -> Option<OpId> {
+    // The order of the steps is claimed later, and is then the only proof.
+    if !claims.verifier().has_proof() {
+        return first_guilty(steps.map(|steps| steps.misfit), claims);
+    }
+
+    let latest = in_time(claims.subject.history, shown).into_iter().rev().take(SHOWN);
+    first_guilty(suspects.into_iter().flatten().chain(latest), claims)
+}
+
+/// Blames a transaction for an anomaly that was accepted, and returns its wrong step.
+pub(super) fn of_anomaly(history: &History, anomaly: &Anomaly, claims: &mut Claims<'_>) -> Option<At> {
+    let candidates = culprit::candidates(history, claims.verifier().transactions()?, anomaly);
+    let blamed = first_guilty(candidates.iter().map(|at| at.operation), claims)?;
+    candidates.into_iter().find(|at| at.operation == blamed)
+}
+
+/// Blames the first of the candidates that the verifier accepts.
+pub(super) fn first_guilty(
+    candidates: impl IntoIterator<Item = OpId>,
+    claims: &mut Claims<'_>,
+) -> Option<OpId> {
+    let mut tried = std::collections::HashSet::new();
+    candidates
+        .into_iter()
+        .find(|&operation| tried.insert(operation) && claims.attempt(Claim::Misfit { operation }))
+}
+
+/// Two final reads of a register that disagree break the rule alike. This turns it against the one with the older value.
+pub(super) fn against_older_read(
+    history: &History,
+    spec: SpecKind,
+    mut refutation: Refutation,
+) -> Refutation {
+    let written_at = |read: OpId| {
+        let found = history.micro(read);
+        let writes_it = |&op: &OpId| {
+            history.micros(op).any(|step| {
+                step.function == Function::Write && (step.key(), step.value) == (found.key(), found.value)
+            })
+        };
+        history
+            .ops()
+            .filter(|&op| history.outcome(op) == Outcome::Ok)
+            .filter(writes_it)
+            .map(|op| history.end(op))
+            .max()
+    };
+
+    if let Refutation::OneStep { kind: OneStep::Diverged, read, with } = &mut refutation
+        && let [other] = &mut with[..]
+        && spec == SpecKind::Register
+        && written_at(*other) < written_at(*read)
+    {
+        std::mem::swap(read, other);
+    }
+    refutation
+}
