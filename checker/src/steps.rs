@@ -213,7 +213,7 @@ fn first_wrong(
         return answered.into_iter().max();
     }
     let end = |op: OpId| if model == Model::Strict { history.start(op) } else { history.end(op) };
-    answered.sort_by_rank_of(|&op| (end(op), history.start(op), op));
+    answered.sort_by_rank_of(|&op| (end(op), op));
     // If a prefix is violated, every longer prefix is violated too.
     let (mut right, mut wrong) = (0, answered.len().checked_sub(1)?);
     while right < wrong {

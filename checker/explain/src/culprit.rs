@@ -53,14 +53,27 @@ impl LostAppend {
 
             // A list that was read before the commit, or that only ends early, may still get the element.
             let is_overtaken =
-                |other: Access| precedes(append.operation, other.operation) && numbered.shows(read, other);
-            let is_overdue = matches!(edge.why, Dependency::Ww { .. })
-                && precedes(append.operation, read.operation)
-                || evidence.accesses().into_iter().any(is_overtaken);
+                last_appender(numbered, read).is_some_and(|last| precedes(append.operation, last));
+            let is_skipped = matches!(edge.why, Dependency::Ww { .. })
+                && [edge.from, read.operation].iter().any(|&later| precedes(append.operation, later));
+
+            let is_overdue = (is_overtaken || is_skipped) && !numbered.shows(read, append);
             (is_overdue && !is_ever_read(numbered, append)?).then_some(Self { append, read })
         };
         edges.iter().find_map(of_edge)
     }
+}
+
+/// The other transaction that appended the last element of a list.
+fn last_appender(numbered: &Transactions, read: Access) -> Option<OpId> {
+    let history = &numbered.history;
+    let (reader, _, read) = numbered.resolve(read)?;
+    let &last = history.list(read).last()?;
+
+    let appends = |&&t: &&u32| {
+        history.ops(t).iter().any(|step| step.key == read.key && step.writes() && step.value() == Some(last))
+    };
+    numbered.touching(read.key).iter().find(appends).filter(|&&t| t != reader).map(|&t| numbered.operation(t))
 }
 
 fn is_ever_read(numbered: &Transactions, append: Access) -> Option<bool> {

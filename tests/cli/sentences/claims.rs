@@ -167,6 +167,7 @@ impl<'a> Recording<'a> {
         let [sum, total] = [got(r), &self.header["initial"]]
             .map(|of| of.as_object().map_or(0, |of| of.values().map(number).sum()));
         let (seen, shown) = (number(got(r)) as usize, self.shown.len());
+        let has_sum = self.result["summary"].as_str()?.contains(&format!("sum is {least}"));
         let alone = |op: &Op| {
             self.count(r, |other| other != op && !self.before(op, other) && !self.before(other, op)) == 0
         };
@@ -182,8 +183,8 @@ impl<'a> Recording<'a> {
             "{v} was taken {takes} times, but it was put in only {once}" => takes > puts,
             "{me} read {seen} from the counter, but it was at least {least} by then: *" => seen < least,
             "{me} read {seen} from the counter, but it was at most {most} by then: *" => seen > most,
-            "{did}, but the increments so far cannot add up to that; the *sum is {least}*" => seen > most,
-            "In the end {did}, but the increments do not add up to that; the *sum is {least}*" => !(least..=most).contains(&seen),
+            "{did}, but the increments so far cannot add up to that" => seen > most && has_sum,
+            "In the end {did}, but the increments do not add up to that" => !(least..=most).contains(&seen) && has_sum,
             "{me} found {v} in the set, but nobody had added it" => early(got(r)) == 0,
             "{did}, with an element that nobody had begun to add" => early(got(r)) == 0,
             "{did}, but nobody had appended 99999 by then" => early(&99_999.into()) == 0,

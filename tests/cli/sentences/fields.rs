@@ -9,14 +9,14 @@ use tribunal::checker::certificate::verify::VerifyOptions;
 use tribunal_claims::{Claim, Verifier};
 
 /// A place in a claim.
-struct Field<'a> {
-    pointer: String,
+pub(super) struct Field<'a> {
+    pub(super) pointer: String,
     /// The kind of claim and the pointer, without positions in lists.
     name: String,
-    value: &'a Value,
+    pub(super) value: &'a Value,
 }
 
-fn fields(claim: &Value) -> Vec<Field<'_>> {
+pub(super) fn fields(claim: &Value) -> Vec<Field<'_>> {
     let name = claim["claim"].as_str().unwrap().to_owned();
     let mut open = vec![Field { pointer: String::new(), name, value: claim }];
     let mut found = Vec::new();

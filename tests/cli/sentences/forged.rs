@@ -1,5 +1,6 @@
 //! `certify` accepts the claims that `check` wrote, and refuses a forgery of each kind.
 
+use super::fields::fields;
 use super::run;
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
@@ -170,24 +171,14 @@ fn unrelated_transactions_do_not_hide_the_evidence() {
 /// Each place of each claim gets values of the wrong size. The verifier may accept some, but must not crash.
 #[test]
 fn no_number_in_a_claim_crashes_the_verifier() {
-    fn numbers(value: &Value, place: String, found: &mut Vec<String>) {
-        match value {
-            Value::Number(_) => found.push(place),
-            Value::Array(items) => {
-                items.iter().enumerate().for_each(|(at, item)| numbers(item, format!("{place}/{at}"), found));
-            }
-            Value::Object(fields) => {
-                fields.iter().for_each(|(name, field)| numbers(field, format!("{place}/{name}"), found));
-            }
-            _ => {}
-        }
-    }
-
     let histories: BTreeSet<_> = forgeries().into_iter().map(|forgery| (forgery.0, forgery.1)).collect();
     for (history, model) in histories {
         let (result, certify) = checked(history, model);
         let mut places = Vec::new();
-        numbers(&result["explanation"]["claims"], "/explanation/claims".into(), &mut places);
+        for (at, claim) in result["explanation"]["claims"].as_array().unwrap().iter().enumerate() {
+            let numbers = fields(claim).into_iter().filter(|field| field.value.is_number());
+            places.extend(numbers.map(|field| format!("/explanation/claims/{at}{}", field.pointer)));
+        }
 
         for (place, number) in
             places.iter().flat_map(|place| [4, u32::MAX].map(|number| (place, number))).step_by(by_tier(9, 1))

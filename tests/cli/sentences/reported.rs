@@ -1,28 +1,26 @@
-//! `certify` accepts the claims about revisions, offsets, tails, versions, timestamps and protocols, and none with another number.
+//! `certify` accepts the claims about revisions, offsets, tails, versions, timestamps and protocols, and none with another value.
 
+use super::fields::{Field, fields};
 use super::run;
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 use tribunal::checker::protocols::Promise;
+use tribunal_claims::Claim;
 
 /// No history here has an operation, an event, a time or a value with this number.
 const FOREIGN: i64 = 1_000_000;
 
-/// The places of all numbers in a value.
-fn numbers(value: &Value, place: &str) -> Vec<String> {
+/// A false value for a number, a flag or a string.
+fn falsified(value: &Value) -> Option<Value> {
     match value {
-        Value::Number(_) => vec![place.to_owned()],
-        Value::Array(items) => {
-            (0..).zip(items).flat_map(|(at, item)| numbers(item, &format!("{place}/{at}"))).collect()
-        }
-        Value::Object(fields) => {
-            fields.iter().flat_map(|(name, field)| numbers(field, &format!("{place}/{name}"))).collect()
-        }
-        _ => Vec::new(),
+        Value::Number(_) => Some(json!(FOREIGN)),
+        Value::Bool(flag) => Some(json!(!flag)),
+        Value::String(text) => Some(json!(format!("{text}{FOREIGN}"))),
+        _ => None,
     }
 }
 
-/// Checks a violated history, and forges each number of its reported claims. Returns what they are claims `of`.
+/// Checks a violated history, and forges each field of its reported claims. Returns what they are claims `of`.
 pub(super) fn forge(options: &str, history: &str) -> Vec<String> {
     let folder = tempfile::tempdir().unwrap();
     let file = folder.path().join("history");
@@ -40,9 +38,17 @@ pub(super) fn forge(options: &str, history: &str) -> Vec<String> {
     for (at, claim) in reported.clone() {
         // These sentences name no place.
         let is_silent = ["tail", "inside", "real-time", "fence"].iter().any(|fault| claim["fault"] == *fault);
-        for place in numbers(claim, "").iter().filter(|place| !is_silent || *place != "/place") {
+        for Field { pointer: place, value, .. } in fields(claim) {
+            // These only choose which records a timeline writes out.
+            if claim["of"] == "timeline" && place.starts_with("/values") {
+                continue;
+            }
+            let Some(value) = falsified(value).filter(|_| !is_silent || place != "/place") else { continue };
             let mut forged = result.clone();
-            *forged["explanation"]["claims"][at].pointer_mut(place).unwrap() = json!(FOREIGN);
+            *forged["explanation"]["claims"][at].pointer_mut(&place).unwrap() = value;
+            if serde_json::from_value::<Claim>(forged["explanation"]["claims"][at].clone()).is_err() {
+                continue;
+            }
 
             let found = certify(&forged);
             let is_refused = found["verification"] == "refuted" || found["verification"] == "unverified";

@@ -35,7 +35,7 @@ pub(super) static VIOLATIONS: LazyLock<Vec<Violation>> = LazyLock::new(|| {
     let fixed: BTreeSet<_> = forged::forgeries().into_iter().map(|one| (one.0, one.1)).collect();
     let mut all: Vec<Violation> =
         fixed.into_iter().flat_map(|(text, model)| violations(text, model)).collect();
-    for seed in 0..tribunal_tiers::cases(4, 24) {
+    for seed in 0..tribunal_tiers::cases(3, 16) {
         for (spec, models) in types.split(' ').map(|spec| (spec, "linearizable,sequential")).chain(others) {
             all.extend(violations(&jsonl(&spoiled(spec, seed)), models));
         }

@@ -45,13 +45,13 @@ pub(super) fn first_guilty(
         .find(|&operation| tried.insert(operation) && claims.attempt(Claim::Misfit { operation }))
 }
 
-/// Two final reads of a register that disagree break the rule alike. This turns it against the one with the older value.
+/// Two final reads of a register that disagree break the rule alike. This turns it against the one whose value was overwritten.
 pub(super) fn against_older_read(
     history: &History,
     spec: SpecKind,
     mut refutation: Refutation,
 ) -> Refutation {
-    let written_at = |read: OpId| {
+    let written_at = |read: OpId, time: fn(&History, OpId) -> i64| {
         let found = history.micro(read);
         let writes_it = |&op: &OpId| {
             history.micros(op).any(|step| {
@@ -62,14 +62,14 @@ pub(super) fn against_older_read(
             .ops()
             .filter(|&op| history.outcome(op) == Outcome::Ok)
             .filter(writes_it)
-            .map(|op| history.end(op))
+            .map(|op| time(history, op))
             .max()
     };
 
     if let Refutation::OneStep { kind: OneStep::Diverged, read, with } = &mut refutation
         && let [other] = &mut with[..]
         && spec == SpecKind::Register
-        && written_at(*other) < written_at(*read)
+        && written_at(*other, History::end) < written_at(*read, History::start)
     {
         std::mem::swap(read, other);
     }

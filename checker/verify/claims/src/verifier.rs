@@ -116,7 +116,7 @@ impl<'a> Verifier<'a> {
             Claim::Order(order) => self.order(order),
             Claim::Split(split) => self.split(split),
             Claim::Legal(legal) => self.legal(legal),
-            Claim::Precedes(arrow) => self.precedes(arrow),
+            Claim::Precedes(arrow) => self.precedes(arrow).and_then(|()| self.arrow_names(arrow)),
             Claim::Forced(forced) => self.forced(forced),
             Claim::Rule(rule) => self.rule(rule).and_then(|()| self.rule_names(rule)),
             Claim::Row(row) => self.row(row),

@@ -3,13 +3,13 @@
 use crate::sentences::blame::is_guilty;
 use crate::sentences::violations::Violation;
 use tribunal::checker::engine::{Options, check};
-use tribunal::checker::history::{Function, History, OpId, Outcome};
+use tribunal::checker::history::{Datum, Function, History, OpId, Outcome, Value};
 use tribunal::checker::model::Model;
 use tribunal::checker::spec::{Decoder, object_of};
 use tribunal::checker::verdict::Verdict;
 use tribunal_claims::{
-    Anomaly, Arrow, At, Claim, Counterexample, Forced, Ground, Held, Hint, Legal, Order, Row, Scope, altered,
-    prefix,
+    Anomaly, Arrow, At, Because, Claim, Counterexample, Forced, Ground, Held, Hint, Legal, Order, Reason,
+    Row, Scope, Split, altered, prefix,
 };
 
 /// `forged` differs from the `right` claim in one field.
@@ -28,21 +28,69 @@ pub(super) fn of(violation: &Violation, right: &Claim, forged: &Claim) -> Option
         (_, Claim::Precedes(arrow)) => is_ordered(violation, arrow),
         (_, Claim::Row(row)) => is_row(history, row)?,
         (_, Claim::Forced(forced)) => is_cycle(violation, forced),
+        (
+            _,
+            Claim::Reason(Reason {
+                operation,
+                because: Because::Membership { element, is_found, since, changes },
+            }),
+        ) => {
+            let has = |op: OpId| is_member(history, op, element);
+            let are_changes = changes.iter().all(|&op| {
+                has(op).is_some() && matches!(history.function(op), Function::Add | Function::Remove)
+            });
+            let is_opposite = since.is_none_or(|since| {
+                before(violation, since, *operation) && has(since).is_some_and(|has| has[1] != *is_found)
+            });
+
+            let is_open = |op: &OpId| {
+                matches!(history.function(*op), Function::Read | Function::Contains)
+                    && op != operation
+                    && Some(*op) != *since
+            };
+            let part = history
+                .subset(&Vec::from_iter(history.ops()), &Vec::from_iter(history.ops().filter(is_open)));
+            has(*operation)?[0] == *is_found && are_changes && is_opposite && !violation.holds(&part)
+        }
+        (_, &Claim::Reason(Reason { operation, because: Because::Torn { earlier, step } })) => {
+            let read = At { operation, step }.get(history)?;
+            let first = At { operation, step: earlier }.get(history)?;
+            let mut since = history.micros(operation).take(step + 1).skip(earlier + 1);
+
+            let is_unchanged =
+                since.all(|other| other.key() != read.key() || other.function == Function::Read);
+            earlier < step && is_unchanged && first.key() == read.key() && first.value != read.value
+        }
         (Claim::Reason(right), Claim::Reason(forged)) => {
             let [right, forged] =
                 [right, forged].map(|one| [vec![one.operation], one.because.operations()].concat());
             is_like_proof(violation, &right, &forged)
         }
         (Claim::Rule(right), Claim::Rule(forged)) => {
-            let is_renamed = right.rule != forged.rule;
+            // This rule is about all writes of the value, so it holds without an example.
+            let says_less = right.rule == "future-read" && forged.with.len() < right.with.len();
             let [right, forged] = [right, forged].map(|one| [&[one.operation], &one.with[..]].concat());
-            is_like_proof(violation, &right, &forged) || is_renamed && false
+            is_like_proof(violation, &right, &forged) || says_less
         }
         (Claim::Anomaly(right), Claim::Anomaly(forged)) => is_anomaly(history, right, forged)?,
         (Claim::Count(right), Claim::Count(forged)) => forged.others.iter().all(|other| {
             right.others.iter().any(|right| right == other || is_anomaly(history, right, other) == Some(true))
         }),
-        (Claim::Split(right), Claim::Split(forged)) => forged.cases.iter().rev().eq(&right.cases),
+        (_, Claim::Split(Split { cases: [one, other] })) => {
+            let left = &violation.counterexample()?.operations;
+            is_stuck(violation, left, Value::NULL, one, other.0)
+                && is_stuck(violation, left, Value::NULL, other, one.0)
+        }
+        (_, Claim::Hint(Hint::Sum { read, sum, open })) => {
+            // The generator adds 1 each time.
+            let all = history
+                .ops()
+                .filter(|&op| history.function(op) == Function::Inc && history.outcome(op) != Outcome::Fail);
+            let (sure, unsure): (Vec<OpId>, Vec<OpId>) = all
+                .filter(|&op| history.start(op) <= history.end(*read))
+                .partition(|&op| history.end(op) < history.start(*read));
+            sure.len().to_string() == *sum && unsure.len() == *open
+        }
         (_, Claim::Hint(Hint::Differ { own, other })) => own.get(history)?.value != other.get(history)?.value,
         _ => false,
     })
@@ -55,6 +103,45 @@ fn before(Violation { history, model, .. }: &Violation, a: OpId, b: OpId) -> boo
         _ => history.end(a) < history.start(b),
     };
     history.outcome(a) == Outcome::Ok && (by_time || history.process(a) == history.process(b) && a < b)
+}
+
+/// Whether an operation found an element in a set, and whether it left it there.
+fn is_member(history: &History, op: OpId, element: &Datum) -> Option<[bool; 2]> {
+    let answer = history.answer(op) == Some(true);
+    match (history.function(op), history.values().get(history.micro(op).value)?) {
+        (Function::Read, Datum::List(items)) => Some([items.contains(element); 2]),
+        (_, other) if other != *element => None,
+        (Function::Add, _) => Some([!answer, true]),
+        (Function::Remove, _) => Some([answer, false]),
+        _ => Some([answer; 2]),
+    }
+}
+
+/// Whether each order of the operations that are `left` on a register ends as a case says, if that comes before `second`.
+fn is_stuck(
+    violation: &Violation,
+    left: &[OpId],
+    held: Value,
+    case: &(OpId, OpId, Datum),
+    second: OpId,
+) -> bool {
+    let history = &violation.history;
+    let is_next =
+        |op: OpId| !left.iter().any(|&other| before(violation, other, op) || (other, op) == (case.0, second));
+    let is_refused = |op: OpId| history.answer(op) == Some(false);
+    let fits = |op: OpId| {
+        history.function(op) == Function::Write || (history.micro(op).value == held) != is_refused(op)
+    };
+
+    let next: Vec<OpId> = left.iter().copied().filter(|&op| is_next(op) && fits(op)).collect();
+    if next.is_empty() {
+        return left.contains(&case.1) && is_next(case.1) && history.values().find(&case.2) == Some(held);
+    }
+    next.into_iter().all(|op| {
+        let rest: Vec<OpId> = left.iter().copied().filter(|&other| other != op).collect();
+        let held = if is_refused(op) { held } else { history.micros(op).last().unwrap().value };
+        is_stuck(violation, &rest, held, case, second)
+    })
 }
 
 fn is_counterexample(violation: &Violation, part: &Counterexample) -> bool {
@@ -139,7 +226,7 @@ fn is_order(violation: &Violation, order: &Order) -> Option<bool> {
     let object = |op: OpId| object_of(history, violation.spec, op);
     let mut due = history.ops().filter(|&op| object(op) == object(misfit) && before(violation, op, misfit));
     let is_whole =
-        !order.is_whole || due.all(|op| operations.contains(&op) || history.end(op) == history.start(misfit));
+        !order.is_whole || due.all(|op| operations.contains(&op) || history.end(op) >= history.start(misfit));
     let is_only = !order.is_only || order.steps.is_sorted_by(|&a, &b| before(violation, a, b));
 
     Some(has_states && is_unfit && is_behind && are_instants && are_optional && is_whole && is_only)
@@ -152,7 +239,8 @@ fn is_ordered(violation: &Violation, &Arrow { from, to, ref why }: &Arrow) -> bo
         Ground::RealTime => history.end(from) < history.start(to) || before(violation, from, to),
         Ground::ReadsFrom => history.micros(from).filter(|put| !put.function.returns_value()).any(|put| {
             history.micros(to).any(|found| {
-                found.function.returns_value() && (found.key(), found.value) == (put.key(), put.value)
+                let is_element = matches!((history.values().get(found.value), history.values().get(put.value)), (Some(Datum::List(all)), Some(one)) if all.contains(&one));
+found.function.returns_value() && found.key() == put.key() && (found.value == put.value || is_element)
             })
         }),
         Ground::Sync => history.function(from).is_sync() && history.function(to).is_sync(),
@@ -207,8 +295,12 @@ fn with_reads_of(history: &History, named: &[OpId]) -> History {
 /// The proof names other operations of the same kinds, and their results violate the model too.
 fn is_like_proof(violation: &Violation, right: &[OpId], forged: &[OpId]) -> bool {
     let history = &violation.history;
+    let last_step = |op: OpId| history.micros(op).last().map(|step| step.function);
     let are_alike = right.len() == forged.len()
-        && right.iter().zip(forged).all(|(&a, &b)| history.function(a) == history.function(b));
+        && right
+            .iter()
+            .zip(forged)
+            .all(|(&a, &b)| history.function(a) == history.function(b) || last_step(a) == last_step(b));
     right != forged && are_alike && !violation.holds(&with_reads_of(history, forged))
 }
 
@@ -217,7 +309,7 @@ fn is_anomaly(history: &History, right: &Anomaly, forged: &Anomaly) -> Option<bo
     let part = with_reads_of(history, &forged.operations());
     let verdict = check(&part, Model::from_name(&forged.level)?, &Options::default()).ok()?.verdict;
 
-    let role = |at: At| at.get(history).map(|step| (step.function, step.key()));
+    let role = |at: At| at.get(history).map(|step| step.function);
     let roles: Vec<_> = right.evidence.accesses().iter().map(|step| role(step.at())).collect();
     let are_alike = forged.evidence.accesses().iter().all(|step| roles.contains(&role(step.at())));
     Some(

@@ -1,22 +1,25 @@
-//! Checks the other operations that a broken rule names. A certificate is valid without them where the rule is about all operations,
+//! Checks the other operations that a rule or an arrow names. A certificate is valid without them where the rule is about all operations,
 //! but a report quotes them.
 
 use super::Verifier;
-use super::facts::{Checked, require};
-use crate::claim::orders::Rule;
+use super::facts::{Checked, are_distinct, require};
+use crate::claim::orders::{Arrow, Ground, Rule};
 use std::collections::BTreeSet;
 use tribunal_history::evidence::OneStep;
-use tribunal_history::history::{Datum, Function, OpId};
+use tribunal_history::history::{Datum, Function, OpId, Outcome};
 use tribunal_history::spec::SpecKind;
 
 impl Verifier<'_> {
     /// For a rule that the operation is known to break.
     pub(super) fn rule_names(&self, rule: &Rule) -> Checked {
-        use OneStep::{Diverged, Lost, Repeated, Returned, ThinAir, Torn, WrongSum};
+        use OneStep::{Diverged, Lost, Outdated, Repeated, Returned, ThinAir, Torn, WrongSum};
+
+        require(are_distinct(&rule.with), "it names an operation twice")?;
 
         let read = rule.operation;
         let holds = match (rule.kind(), &rule.with[..]) {
             (Some(ThinAir | Torn | Repeated | WrongSum), with) => Some(with.is_empty()),
+            (Some(Outdated), with) => Some(!with.is_empty()),
             (Some(Lost), []) => self.lacks_initial(read),
             (Some(Lost), &[change]) => self.is_ignored(change, read, true),
             (Some(Returned), &[change]) => self.is_ignored(change, read, false),
@@ -25,6 +28,16 @@ impl Verifier<'_> {
             (kind, _) => Some(!matches!(kind, Some(Lost | Returned | Diverged))),
         };
         require(holds == Some(true), "the rule is not broken with these operations")
+    }
+
+    /// For an arrow between two operations that were recorded in that order.
+    pub(super) fn arrow_names(&self, arrow: &Arrow) -> Checked {
+        let has_failed = [arrow.from, arrow.to].iter().any(|&op| self.history.outcome(op) == Outcome::Fail);
+        require(!has_failed, "a failed operation is in no order")?;
+
+        // A take changes its container and has the value, but nobody reads from it.
+        let is_take = self.history.function(arrow.from).returns_value();
+        require(arrow.why != Ground::ReadsFrom || !is_take, "the operation supplies no value")
     }
 
     fn datum(&self, op: OpId) -> Option<Datum> {

@@ -3,6 +3,7 @@
 
 use super::Scene;
 use crate::claim::reason::Stay;
+use crate::verifier::facts::are_distinct;
 use tribunal_history::history::{Datum, Function, OpId, Value};
 use tribunal_history::spec::{SpecKind, places};
 
@@ -122,7 +123,9 @@ impl Scene<'_> {
         let are_takers = takers.is_empty() == all.is_empty() && takers.iter().all(|op| all.contains(op));
 
         let is_fifo = matches!(self.spec, SpecKind::Queue | SpecKind::BoundedQueue);
-        is_fifo.then(|| self.took_past(put, front) && self.before(front, put) && are_takers)
+        is_fifo.then(|| {
+            self.took_past(put, front) && self.before(front, put) && are_takers && are_distinct(takers)
+        })
     }
 
     pub(super) fn is_not_full(&self, most: i64, capacity: i64) -> Option<bool> {
