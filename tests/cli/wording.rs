@@ -17,7 +17,7 @@ fn reports_blame_the_right_thing() {
             "linearizable",
             "a: Acq(L)@[1,6] Rel(L)@[12,14]\nb: Acq(L)@[3,8] Rel(L)@[9,13]\nc: Acq(L)@[5,6] Rel(L)@[7,10]"
                 .into(),
-            &["b and a both held L", "a acquired L (b held it too)"],
+            &["a and c both held L", "c acquired L (a held it too)"],
         ),
         (
             "serializable",

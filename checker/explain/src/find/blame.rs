@@ -6,25 +6,49 @@ use crate::explanation::in_time;
 use crate::subject::SHOWN;
 use tribunal_checker::certificate::{OneStep, Refutation};
 use tribunal_checker::history::{Function, History, OpId, Outcome};
+use tribunal_checker::shrink::Shrunk;
 use tribunal_checker::spec::SpecKind;
 use tribunal_checker::steps::Steps;
-use tribunal_claims::{Anomaly, At, Claim};
+use tribunal_claims::{Anomaly, At, Claim, Counterexample};
+
+/// The most operations of a part that is enumerated only to choose whom to blame.
+const ENUMERATED: usize = 10;
 
 /// Blames one of the `suspects`, which are the choices of the proofs, the best first. If all are innocent, it is the last of the
 /// shown operations that is not, as people expect.
 pub(super) fn of_object(
     suspects: impl IntoIterator<Item = Option<OpId>>,
     steps: Option<&Steps>,
+    part: Option<&Shrunk>,
     shown: &[OpId],
     claims: &mut Claims<'_>,
 ) -> Option<OpId> {
-    // The order of the steps is claimed later, and is then the only proof.
-    if !claims.verifier().has_proof() {
-        return first_guilty(steps.map(|steps| steps.misfit), claims);
+    let latest = in_time(claims.subject.history, shown).into_iter().rev().take(SHOWN);
+    let candidates = suspects.into_iter().flatten().chain(latest);
+    if claims.verifier().has_proof() {
+        return first_guilty(candidates, claims);
     }
 
-    let latest = in_time(claims.subject.history, shown).into_iter().rev().take(SHOWN);
-    first_guilty(suspects.into_iter().flatten().chain(latest), claims)
+    // The order of the steps is claimed later, and is then the only proof.
+    let candidate = steps.map(|steps| steps.misfit).or_else(|| within(part?, candidates, claims));
+    first_guilty(candidate, claims)
+}
+
+/// The first candidate that repairs a small part. The verifier could not confirm that the other operations do not matter, so the
+/// report does not claim that part.
+fn within(part: &Shrunk, candidates: impl Iterator<Item = OpId>, claims: &Claims<'_>) -> Option<OpId> {
+    if part.operations.len() > ENUMERATED {
+        return None;
+    }
+    let open = Counterexample {
+        operations: part.operations.clone(),
+        pending: part.pending.clone(),
+        needed: Vec::new(),
+        is_closed: false,
+    };
+
+    let mut scratch = Claims::new(claims.subject, claims.options.clone());
+    scratch.attempt(Claim::Counterexample(open)).then(|| first_guilty(candidates, &mut scratch))?
 }
 
 /// Blames a transaction for an anomaly that was accepted, and returns its wrong step.

@@ -87,7 +87,7 @@ impl Search<'_, '_> {
             blamed,
             stuck,
         ];
-        let wrong = blame::of_object(suspects, self.steps, &shown, self.claims);
+        let wrong = blame::of_object(suspects, self.steps, self.part, &shown, self.claims);
         self.steps = self.steps.filter(|steps| wrong == Some(steps.misfit));
 
         if let Some(Reason { operation, because: Because::Replaced { source: Some(source), .. } }) = reason {
