@@ -8,6 +8,7 @@ mod columns;
 mod counters;
 mod initial;
 mod order;
+pub(crate) mod settling;
 mod timing;
 mod values;
 
