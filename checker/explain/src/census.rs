@@ -119,7 +119,7 @@ impl<'a> Census<'a> {
     pub fn examples(&self) -> Vec<Explanation> {
         let explained = |anomaly: &Anomaly| {
             let mut claims = Claims::new(self.subject, self.options.clone());
-            transactions::add(self.subject, anomaly.clone(), &mut claims);
+            transactions::add(self.subject, anomaly, &mut claims);
             wording::render(self.subject, &claims)
         };
         self.kinds().skip(1).map(explained).collect()

@@ -32,7 +32,7 @@ pub(super) fn first(subject: Subject<'_>, refuted: &Refuted, claims: &mut Claims
     let found = verifier.transactions().and_then(|numbered| anomaly(subject, numbered, refuted, verifier));
 
     match found {
-        Some(anomaly) => add(subject, anomaly, claims),
+        Some(anomaly) => add(subject, &anomaly, claims),
         None => {
             claims.give_up();
             let shown = nearest(&refuted.operations(), None);
@@ -43,10 +43,10 @@ pub(super) fn first(subject: Subject<'_>, refuted: &Refuted, claims: &mut Claims
 }
 
 /// Claims an anomaly, and shows its transactions. Returns the one that it blames.
-pub(crate) fn add(subject: Subject<'_>, anomaly: Anomaly, claims: &mut Claims<'_>) -> Option<OpId> {
+pub(crate) fn add(subject: Subject<'_>, anomaly: &Anomaly, claims: &mut Claims<'_>) -> Option<OpId> {
     let history = subject.history;
     claims.assert(Claim::Anomaly(anomaly.clone()));
-    let blamed = blame::of_anomaly(history, &anomaly, claims);
+    let blamed = blame::of_anomaly(history, anomaly, claims);
     let wrong = blamed.map(|at| at.operation);
 
     let mut cited: Vec<At> =

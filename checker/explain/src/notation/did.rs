@@ -131,6 +131,7 @@ pub(crate) fn micro_did_among(history: &History, shown: &[OpId], micro: MicroOp)
     match micro.function {
         Function::Read if history.values().get(micro.value).is_none() => format!("read {key}"),
         Function::Read => format!("read {key} = {of}"),
+        Function::Write if micro.value == Value::NULL => format!("deleted {key}"),
         Function::Write => format!("wrote {key} = {of}"),
         Function::Append => format!("appended {of} to {key}"),
         Function::Inc => format!("added {of} to {key}"),

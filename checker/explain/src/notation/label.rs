@@ -15,7 +15,6 @@ pub fn label(history: &History, op: OpId, longest: usize, names_object: bool) ->
     let mut words: Vec<String> = match (function, &steps[..]) {
         (Function::Keys, _) => vec!["keys".into(), listed(history, op, longest)],
         (Function::Txn, _) | (_, []) => vec![transaction(history, &steps, longest)],
-        _ if super::is_delete(history, op) => vec!["delete".into(), object.unwrap_or_default()],
         (Function::Read | Function::Write, [only]) => vec![step(history, *only, longest, names_object)],
         (Function::Cas, [old, new]) => {
             vec!["cas".into(), object.unwrap_or_default(), format!("{} → {}", text(old), text(new))]
@@ -66,7 +65,10 @@ pub fn transaction(history: &History, steps: &[MicroOp], longest: usize) -> Stri
 }
 
 fn step(history: &History, micro: MicroOp, longest: usize, names_key: bool) -> String {
-    let (function, text) = (micro.function.name(), found(history, micro.value, longest));
+    let (function, text) = match (micro.function, micro.value) {
+        (Function::Write, Value::NULL) => ("delete", String::new()),
+        (function, value) => (function.name(), found(history, value, longest)),
+    };
     let key = micro.key().map_or(Value::NULL, |key| history.key_name(key));
     if let Some(Datum::Map(look)) = history.values().get(key)
         && let [(how, _)] = &look[..]

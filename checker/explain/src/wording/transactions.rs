@@ -140,12 +140,7 @@ impl Scene<'_> {
     }
 
     fn did(&self, step: MicroOp) -> String {
-        match step.key().map(|key| self.history.key_name(key)) {
-            Some(key) if deletes(step) && key != Value::NULL => {
-                format!("deleted {}", found(self.history, key))
-            }
-            _ => micro_did_among(self.history, &self.order, step),
-        }
+        micro_did_among(self.history, &self.order, step)
     }
 
     fn is_delete(&self, write: Access) -> bool {

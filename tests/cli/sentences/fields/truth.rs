@@ -27,7 +27,13 @@ pub(super) fn of(violation: &Violation, right: &Claim, forged: &Claim) -> Option
         (_, Claim::Order(order)) => is_order(violation, order)?,
         (_, Claim::Precedes(arrow)) => is_ordered(violation, arrow),
         (_, Claim::Row(row)) => is_row(history, row)?,
-        (_, Claim::Forced(forced)) => is_cycle(violation, forced),
+        (_, Claim::Forced(forced)) => are_cycles(violation, &[forced]),
+        (Claim::Cases(right), Claim::Cases(forged)) => {
+            let has_each_case =
+                right.cases.iter().all(|case| forged.cases.iter().any(|own| own.given == case.given));
+            has_each_case
+                && are_cycles(violation, &Vec::from_iter(forged.cases.iter().map(|case| &case.cycle)))
+        }
         (
             _,
             Claim::Reason(Reason {
@@ -249,9 +255,9 @@ found.function.returns_value() && found.key() == put.key() && (found.value == pu
 }
 
 /// The edges form a cycle. Each is recorded, or else derived from reads that violate the model.
-fn is_cycle(violation: &Violation, Forced { edges, lemmas }: &Forced) -> bool {
+fn are_cycles(violation: &Violation, cycles: &[&Forced]) -> bool {
     let mut named = Vec::new();
-    for arrow in edges.iter().chain(lemmas) {
+    for arrow in cycles.iter().flat_map(|cycle| cycle.edges.iter().chain(&cycle.lemmas)) {
         named.extend([arrow.from, arrow.to]);
         match &arrow.why {
             Ground::Derived { because, .. } => named.extend(because),
@@ -260,8 +266,11 @@ fn is_cycle(violation: &Violation, Forced { edges, lemmas }: &Forced) -> bool {
         }
     }
 
-    let is_closed = edges.iter().zip(edges.iter().cycle().skip(1)).all(|(edge, next)| edge.to == next.from);
-    is_closed && !violation.holds(&with_reads_of(&violation.history, &named))
+    let is_closed = |edges: &[Arrow]| {
+        edges.iter().zip(edges.iter().cycle().skip(1)).all(|(edge, next)| edge.to == next.from)
+    };
+    cycles.iter().all(|cycle| is_closed(&cycle.edges))
+        && !violation.holds(&with_reads_of(&violation.history, &named))
 }
 
 fn is_row(history: &History, row: &Row) -> Option<bool> {

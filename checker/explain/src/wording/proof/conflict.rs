@@ -92,7 +92,11 @@ fn journey(history: &History, write: OpId, path: &[Edge]) -> String {
                 *clause += &predicate(history, step.to);
             }
             (Why::ReadsFrom, _) if is_in_reader => {
-                clauses.push(format!("{} had already {}", who(history, step.to), predicate(history, step.to)))
+                clauses.push(format!(
+                    "{} had already {}",
+                    who(history, step.to),
+                    predicate(history, step.to)
+                ));
             }
             (Why::ReadsFrom, _) => clauses.push(did(history, step.to)),
             _ => clauses.push(format!("{} after that", did(history, step.to))),
