@@ -111,8 +111,7 @@ impl Tally {
             (self.totals.errors > 0).then_some((Exit::BadInput, None)),
             (self.totals.unknown > 0 && !unknown_passes).then_some((Exit::Unknown, None)),
             problem.map(|problem| (Exit::of(problem), Some(problem.summary()))),
-            is_empty
-                .then_some((Exit::Empty, Some("nothing was checked: no operation has a result to check"))),
+            is_empty.then_some((Exit::Empty, Some("nothing was checked: no result could have been wrong"))),
         ];
         failures.into_iter().flatten().min_by_key(|&(exit, _)| exit)
     }

@@ -180,7 +180,9 @@ pub(crate) fn remarks(outcomes: &[Outcome]) -> Vec<Remark> {
         say(format!("weakest that are violated: {}", weakest.join(", ")), 0, Role::Bad);
     }
     for (models, explanation) in weakest_violations(outcomes) {
-        say(format!("{models}: {}.", explanation.headline()), 1, Role::Plain);
+        // The headline of a session guarantee may begin with its name already.
+        let (prefix, headline) = (format!("{models}: "), explanation.headline());
+        say(format!("{prefix}{}.", headline.strip_prefix(&prefix).unwrap_or(&headline)), 1, Role::Plain);
     }
     let vacuous = those(&|outcome| outcome.vacuous);
     if !vacuous.is_empty() {

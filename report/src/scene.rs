@@ -89,7 +89,7 @@ impl Scene {
             Row::Process(id) => process(history, id),
             Row::Replica(id) => replica(history, id),
         };
-        let is_timed = history.is_timed() && explanation.events.is_empty();
+        let is_timed = explanation.is_drawn_in_time(history);
         Self { rows: rows.iter().map(name).collect(), bars, holds, moves, is_timed }
     }
 

@@ -148,3 +148,18 @@ fn untimed_is_suggested_where_it_would_help() {
         assert_eq!(notes.contains("`untimed`"), helps, "{figure}: {notes}");
     }
 }
+
+#[test]
+fn a_row_that_waited_is_drawn_after_the_release() {
+    let folder = folder(&[("a.hist", "A:\tAcq(m)\tW(k)1\tW(j)1\tRel(m)\nB:\t\tAcq(m)\tR(k)NIL\tRel(m)\n")]);
+    let report = run_in(folder.path(), &["check", "-m", "release", "a.hist"]).out;
+
+    let column = |row: &str, label: &str| {
+        let line = report.lines().find(|line| line.starts_with(&format!("    {row} "))).expect(&report);
+        line[..line.find(label).expect(&report)].chars().count()
+    };
+    assert!(
+        column("A", "release") < column("B", "acquire") && column("B", "acquire") < column("B", "release"),
+        "{report}"
+    );
+}

@@ -3,10 +3,10 @@
 use crate::state::Correction;
 use crate::state::State;
 use crate::subject::SHOWN;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use tribunal_base::sort::Sort;
 use tribunal_checker::certificate::{Edge, Why};
-use tribunal_checker::history::{History, NEVER, OpId, ReplicaId};
+use tribunal_checker::history::{Clock, History, NEVER, OpId, ReplicaId};
 use tribunal_checker::model::Model;
 use tribunal_checker::protocols::figure::Figure;
 use tribunal_checker::spec::SpecKind;
@@ -139,10 +139,22 @@ impl Explanation {
             && self.about.is_some_and(|(model, _)| is_by_path(model))
     }
 
+    /// Whether the diagram has the recorded times. It follows the path instead where a row of a figure has waited for a lock, because
+    /// the operations of that row then share one column.
+    pub fn is_drawn_in_time(&self, history: &History) -> bool {
+        let places: BTreeSet<_> =
+            self.operations.iter().map(|&op| (history.process(op), history.start(op))).collect();
+        let has_waited = matches!(history.clock(), Clock::Columns) && places.len() < self.operations.len();
+        history.is_timed() && self.events.is_empty() && !(self.circle && has_waited)
+    }
+
     /// The start and end of each operation in the diagram.
     pub fn spans(&self, history: &History) -> BTreeMap<OpId, Span> {
         if self.events.is_empty() {
-            return spans_along(history, &self.operations, &self.orders);
+            return match self.is_drawn_in_time(history) {
+                true => spans(history, &self.operations),
+                false => spans_along(history, &self.operations, &self.orders),
+            };
         }
         let operations = self.placed_events().filter(|(event, _)| event.arrival.is_none());
         operations.map(|(event, span)| (event.op, span)).collect()
@@ -254,16 +266,15 @@ type Span = (i64, Option<i64>);
 /// The start and end of each operation in a picture. Without times, an operation comes after the earlier operations of its
 /// process, and after the operations whose value it returned.
 pub(crate) fn spans(history: &History, shown: &[OpId]) -> BTreeMap<OpId, Span> {
-    spans_along(history, shown, &[])
-}
-
-/// Like [`spans`], but an operation also comes after those that synchronise with it by one of these `orders`.
-fn spans_along(history: &History, shown: &[OpId], orders: &[Edge]) -> BTreeMap<OpId, Span> {
     if history.is_timed() {
         let span = |op| (history.start(op), Some(history.end(op)).filter(|&end| end != NEVER));
         return shown.iter().map(|&op| (op, span(op))).collect();
     }
+    spans_along(history, shown, &[])
+}
 
+/// Like [`spans`] without times, but an operation also comes after those that synchronise with it by one of these `orders`.
+fn spans_along(history: &History, shown: &[OpId], orders: &[Edge]) -> BTreeMap<OpId, Span> {
     let cells = |op, reads| {
         let micros = history.micros(op).filter(move |micro| micro.function.returns_value() == reads);
         micros.map(|micro| (micro.key(), micro.value)).take(64)

@@ -32,7 +32,7 @@ pub(super) fn of(history: &History, explanation: &Explanation, bars: &[Bar]) -> 
     let all = processes.into_iter().flat_map(|process| explain::holds(history, process, &took_effect));
 
     let mut spans: Vec<Hold> = Vec::new();
-    for mut span in all.filter_map(|hold| span(history, &hold, bars)) {
+    for mut span in all.filter_map(|hold| span(history, &hold, bars, explanation.is_drawn_in_time(history))) {
         let start = bars[span.first].start;
         let overlaps =
             |other: &&Hold| other.row == span.row && bars[other.last].end.is_none_or(|end| start <= end);
@@ -42,7 +42,7 @@ pub(super) fn of(history: &History, explanation: &Explanation, bars: &[Bar]) -> 
     spans
 }
 
-fn span(history: &History, hold: &explain::Hold<'_>, bars: &[Bar]) -> Option<Hold> {
+fn span(history: &History, hold: &explain::Hold<'_>, bars: &[Bar], is_timed: bool) -> Option<Hold> {
     let bar_of = |op: OpId| bars.iter().position(|bar| bar.op == op);
     let (acquire, release) = (bar_of(hold.acquire), hold.release.and_then(bar_of));
     let row = bars[acquire.or(release)?].row;
@@ -50,11 +50,10 @@ fn span(history: &History, hold: &explain::Hold<'_>, bars: &[Bar]) -> Option<Hol
     // An end that is not shown lies beyond every bar that is known to be inside the hold.
     let end = |bar: &Bar| bar.end.unwrap_or(i64::MAX);
     let is_own = |bar: &Bar| hold.operations.contains(&bar.op);
-    let begins_inside =
-        |bar: &Bar| is_own(bar) || history.is_timed() && history.end(hold.acquire) < bar.start;
+    let begins_inside = |bar: &Bar| is_own(bar) || is_timed && history.end(hold.acquire) < bar.start;
     let ends_inside = |bar: &Bar| match hold.release {
         None => true,
-        Some(release) if history.is_timed() => end(bar) <= history.start(release),
+        Some(release) if is_timed => end(bar) <= history.start(release),
         Some(_) => is_own(bar),
     };
 

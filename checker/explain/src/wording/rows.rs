@@ -49,7 +49,7 @@ fn lane(Subject { history, spec, .. }: Subject<'_>, row: &Row, told: &Explanatio
 
     // Without times, the path decides where operations stand.
     let spans = told.spans(history);
-    if !history.is_timed() {
+    if !told.is_drawn_in_time(history) {
         changes.sort_by_key(|(at, _)| spans.get(&at.operation).copied());
     }
 
