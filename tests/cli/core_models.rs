@@ -11,15 +11,15 @@ const MODELS: [&str; 7] =
 
 /// The result for a figure that is violated, after `certify` has verified it.
 fn certified(model: &str, figure: &str) -> Value {
-    let folder = folder(&[("a.hist", figure)]);
+    let folder = folder(&[("history", figure)]);
     let ran = run_in(
         folder.path(),
-        &["check", "-m", model, "--format", "jsonl", "--certificates", "inline", "a.hist"],
+        &["check", "-m", model, "--format", "jsonl", "--certificates", "inline", "history"],
     );
     assert_eq!(ran.code, 1, "{}{}", ran.out, ran.err);
 
     std::fs::write(folder.path().join("result"), &ran.out).unwrap();
-    let verified = run_in(folder.path(), &["certify", "a.hist", "result"]);
+    let verified = run_in(folder.path(), &["certify", "history", "result"]);
     assert_eq!(verified.code, 0, "{}{}", verified.out, verified.err);
     objects(&ran.out).remove(0)
 }
@@ -52,6 +52,13 @@ fn the_headline_is_the_reason() {
             "cycle",
             "Two orders contradict each other: A's write of 1 to x must come before B's write of 2 to y (A wrote 1 to x, then read \
              nothing from y), and also after it (B wrote 2 to y, then read nothing from x).",
+        ),
+        (
+            "sequential",
+            r#"{"process":"A","f":"write","key":"k","value":7}
+{"process":"A","f":"cas","key":"k","value":[7,8],"ok":false}"#,
+            "cases",
+            "A did not find 7 in k after it had written 7 to k.",
         ),
         ("fifo", "A: W(k)7?\nB: R(k)7 R(k)NIL", "cycle", "B read nothing from k after it had read 7."),
         (

@@ -2,7 +2,7 @@
 
 use crate::missed::{self, Missed};
 use tribunal_checker::certificate::rules::{EXCLUSION, FROM_READ, GUARDED, OVERWRITTEN, UNRELEASED};
-use tribunal_checker::certificate::{Branch, Edge, Why};
+use tribunal_checker::certificate::{Assumption, Branch, Edge, Why};
 use tribunal_checker::history::{Function, History, OpId, Outcome};
 use tribunal_checker::model::Guarantees;
 
@@ -189,7 +189,11 @@ impl<'a> Cycle<'a> {
         let why = match self.orders().find(|edge| (edge.from, edge.to) == (from, to)) {
             Some(stated) => stated.why.clone(),
             None if is_own => Why::ProgramOrder,
-            None if is_read() => Why::ReadsFrom,
+            None if is_read()
+                || self.branch.given.contains(&Assumption::Source { read: to, write: Some(from) }) =>
+            {
+                Why::ReadsFrom
+            }
             None => Why::RealTime,
         };
         Edge { from, to, why }

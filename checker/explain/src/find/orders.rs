@@ -109,7 +109,7 @@ fn cells(history: &History, op: OpId, functions: [Function; 4]) -> impl Iterator
     micros.filter_map(|micro| Some((micro.key()?, micro.value)))
 }
 
-fn is_mismatch(history: &History, op: OpId) -> bool {
+pub(super) fn is_mismatch(history: &History, op: OpId) -> bool {
     history.function(op) == Function::Cas && history.answer(op) == Some(false)
 }
 

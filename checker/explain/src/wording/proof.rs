@@ -163,6 +163,9 @@ fn correction(history: &History, cases: &[Case<'_>], wrong: OpId) -> Correction 
     let leading = cases.first().map(|case| &case.1).filter(|conflict| conflict.blamed() == Some(wrong));
 
     match leading {
+        _ if history.function(wrong) == Function::Cas => {
+            if history.answer(wrong) == Some(false) { "should succeed" } else { "should fail" }.into()
+        }
         Some(Conflict::Stale { missed, .. } | Conflict::Orders { missed, .. })
             if is_about_one_read(cases) =>
         {

@@ -45,7 +45,7 @@
 //!   happens-before among its writes); or a reads-from edge, or one derived by [`READS_INITIAL`], and a way back.
 //!
 //! Every operation that a cycle names must have happened: it is `ok`, or an operation that happened reads from it. A cas that
-//! answered "mismatch" takes part in one-view models only, and no rule uses it.
+//! answered "mismatch" takes part in one-view models only, as a read whose source a case must assume.
 
 /// If a write is before a read that reads from another write, it is before that other write. Otherwise the read would have
 /// returned its value, or a later one.

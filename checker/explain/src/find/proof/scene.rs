@@ -1,6 +1,6 @@
 //! The operations that a proof may use, and what the history says about them.
 
-use crate::find::orders::{given, taken};
+use crate::find::orders::{given, is_mismatch, taken};
 use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet};
 use tribunal_checker::certificate::Assumption;
@@ -49,6 +49,9 @@ impl<'a> Scene<'a> {
     /// The operations `about`, every write that they may have read, and the ends of their holds. `None` if those are too many.
     pub(super) fn around(history: &'a History, model: Model, about: &[OpId]) -> Option<Self> {
         let takes_part = |&op: &OpId| match history.function(op) {
+            Function::Cas if is_mismatch(history, op) => {
+                model == Model::Sequential && history.outcome(op) == Outcome::Ok
+            }
             Function::Read | Function::Write | Function::Cas => {
                 read_of(history, op).or(write_of(history, op)).is_some()
             }
@@ -57,18 +60,10 @@ impl<'a> Scene<'a> {
         let mut ops: BTreeSet<OpId> = about.iter().copied().filter(takes_part).take(LARGEST + 1).collect();
 
         // A cas that is only here as a source is treated as a plain write.
-        let reads: Vec<(OpId, (KeyId, Value))> =
-            ops.iter().filter_map(|&op| Some((op, read_of(history, op)?))).collect();
-        let mut writers: BTreeMap<(KeyId, Value), Vec<OpId>> =
-            reads.iter().map(|read| (read.1, Vec::new())).collect();
-        for op in history.ops() {
-            if let Some(writers) = write_of(history, op).and_then(|cell| writers.get_mut(&cell)) {
-                writers.push(op);
-                ops.insert(op);
-            }
-            if ops.len() > LARGEST {
-                return None;
-            }
+        let candidates = possible_sources(history, &ops)?;
+        ops.extend(candidates.values().flatten().flatten());
+        if ops.len() > LARGEST {
+            return None;
         }
 
         let holds: Vec<(OpId, Option<OpId>)> =
@@ -86,11 +81,9 @@ impl<'a> Scene<'a> {
         for (acquire, release) in holds {
             scene.holds.push((scene.node(acquire), release.map(|release| scene.node(release))));
         }
-        for (read, cell) in reads {
-            let initial = (history.initial(cell.0) == cell.1).then_some(None);
-            let writes = writers[&cell].iter().filter(|&&op| op != read).map(|&op| Some(scene.node(op)));
-            let candidates = initial.into_iter().chain(writes).collect();
-            scene.candidates.insert(scene.node(read), candidates);
+        for (read, sources) in candidates {
+            let sources = sources.iter().map(|source| source.map(|write| scene.node(write))).collect();
+            scene.candidates.insert(scene.node(read), sources);
         }
         Some(scene)
     }
@@ -130,6 +123,44 @@ impl<'a> Scene<'a> {
     pub(super) fn is_spent(&self) -> bool {
         self.steps_left.get() == 0
     }
+}
+
+/// The writes that each read among `ops` may have seen, after the initial value as `None`. A cas that mismatched saw any other value
+/// than the one that it compared with. Returns `None` if a read has too many.
+fn possible_sources(history: &History, ops: &BTreeSet<OpId>) -> Option<BTreeMap<OpId, Vec<Option<OpId>>>> {
+    let mut readers: BTreeMap<(KeyId, Value), Vec<OpId>> = BTreeMap::new();
+    let mut mismatches: BTreeMap<KeyId, Vec<OpId>> = BTreeMap::new();
+    for &op in ops {
+        if let Some(cell) = read_of(history, op) {
+            readers.entry(cell).or_default().push(op);
+        } else if is_mismatch(history, op) {
+            mismatches.entry(history.micro(op).key()?).or_default().push(op);
+        }
+    }
+
+    let keys: BTreeSet<KeyId> = ops.iter().filter_map(|&op| history.micro(op).key()).collect();
+    let initial = keys.into_iter().map(|key| (None, (key, history.initial(key))));
+    let written = history.ops().filter_map(|op| Some((Some(op), write_of(history, op)?)));
+
+    let mut sources: BTreeMap<OpId, Vec<Option<OpId>>> = BTreeMap::new();
+    for (source, (key, value)) in initial.chain(written) {
+        let refused =
+            mismatches.get(&key).into_iter().flatten().filter(|&&cas| history.micro(cas).value != value);
+        for &read in readers
+            .get(&(key, value))
+            .into_iter()
+            .flatten()
+            .chain(refused)
+            .filter(|&&read| Some(read) != source)
+        {
+            let own = sources.entry(read).or_default();
+            own.push(source);
+            if own.len() > LARGEST {
+                return None;
+            }
+        }
+    }
+    Some(sources)
 }
 
 fn members(history: &History, ops: &BTreeSet<OpId>) -> Vec<Member> {
@@ -189,7 +220,11 @@ pub(super) struct Sources {
 
 impl Sources {
     pub(super) fn new(scene: &Scene<'_>, given: &[Assumption]) -> Self {
-        let unique = scene.candidates.iter().filter(|(_, candidates)| candidates.len() == 1);
+        // The verifier takes the source of a mismatch only as an assumption.
+        let unique = scene
+            .candidates
+            .iter()
+            .filter(|&(&read, candidates)| candidates.len() == 1 && scene.members[read].reads.is_some());
         let mut of: BTreeMap<Node, Option<Node>> = unique.map(|(&read, only)| (read, only[0])).collect();
         for assumption in given {
             if let Assumption::Source { read, write } = *assumption {
@@ -225,10 +260,7 @@ impl Sources {
             self.happened[read] && !self.of.contains_key(&read) && !differs_by_view
         };
 
-        let open = scene
-            .candidates
-            .iter()
-            .filter(move |&(&read, candidates)| is_open(read) && !candidates.is_empty());
+        let open = scene.candidates.iter().filter(move |&(&read, _)| is_open(read));
         open.map(|(&read, candidates)| {
             let source = |write: &Option<Node>| Assumption::Source {
                 read: scene.op(read),

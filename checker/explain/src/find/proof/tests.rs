@@ -110,7 +110,7 @@ fn verified() -> impl Iterator<Item = (&'static Sample, &'static [Branch])> {
     proofs.filter(|(sample, proof)| proves(&sample.history, sample.model, proof))
 }
 
-/// The rules say nothing about a cas that failed, a lock that may not have been taken, or a value that nobody wrote.
+/// The rules are not complete for a cas, a lock that may not have been taken, or a value that nobody wrote.
 fn is_within_the_rules(history: &History) -> bool {
     let cell = |op: OpId| (history.micro(op).key(), history.micro(op).value);
     let writes = || {

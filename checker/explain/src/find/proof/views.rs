@@ -181,10 +181,13 @@ impl Sight<'_, '_> {
         let Self { view, read, visible, source } = self;
         let members = &view.scene.members;
 
-        // Nobody would believe that a read missed the very value that it returned.
+        // Nobody would believe that a read missed a value that gives the same result.
+        let compared = Some(view.scene.history.micro(members[*read].op).value);
+        let has_same_result =
+            |write: Node| (members[write].writes == compared) == members[*read].reads.is_some();
         let cost = |&write: &Node| {
             let since_source = source.as_ref().map_or(0, |(_, newer)| newer.length(write));
-            (members[write].writes == members[*read].reads, visible.length(write) + since_source)
+            (has_same_result(write), visible.length(write) + since_source)
         };
         let missed = view
             .rivals(*read)

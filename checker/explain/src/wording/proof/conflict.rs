@@ -63,10 +63,10 @@ fn stale(history: &History, Missed { read, write }: Missed, path: &[Edge], is_in
 
     match path {
         [only] if only.why == Why::ProgramOrder => format!("{saw} after it {}", had_done(history, write)),
-        _ if is_seen_directly(path) && is_delete(history, write) => {
+        _ if is_seen_directly(history, path) && is_delete(history, write) => {
             format!("{saw} after it had seen {}", name(history, write))
         }
-        _ if is_seen_directly(path) => {
+        _ if is_seen_directly(history, path) => {
             let newer = if is_initial { "" } else { "the newer " };
             format!("{saw} after it had read {newer}{}", found(history, written(history, write)))
         }
@@ -75,8 +75,10 @@ fn stale(history: &History, Missed { read, write }: Missed, path: &[Edge], is_in
 }
 
 /// Whether a path says that the reader itself had read the write before.
-fn is_seen_directly(path: &[Edge]) -> bool {
-    matches!(path, [first, second] if first.why == Why::ReadsFrom && second.why == Why::ProgramOrder)
+fn is_seen_directly(history: &History, path: &[Edge]) -> bool {
+    let shows_values = path.iter().all(|step| history.answer(step.to) != Some(false));
+    shows_values
+        && matches!(path, [first, second] if first.why == Why::ReadsFrom && second.why == Why::ProgramOrder)
 }
 
 /// The way of a write to a read, with one clause for each process that it passes through.
@@ -91,7 +93,7 @@ fn journey(history: &History, write: OpId, path: &[Edge]) -> String {
                 *clause += if at == 0 { " before it " } else { " and then " };
                 *clause += &predicate(history, step.to);
             }
-            (Why::ReadsFrom, _) if is_in_reader => {
+            (Why::ReadsFrom, _) if is_in_reader && history.answer(step.to) != Some(false) => {
                 clauses.push(format!(
                     "{} had already {}",
                     who(history, step.to),
@@ -137,8 +139,10 @@ fn overlap(history: &History, acquire: OpId, holder: OpId, is_released: bool) ->
 /// Two readers that each returned both values, in opposite orders.
 fn seen_both_ways(history: &History, one: &Precedence, other: &Precedence) -> Option<String> {
     let reader = |order: &Precedence| {
-        let inference =
-            order.inference.as_ref().filter(|edge| is_overwritten(edge) && is_seen_directly(&order.path))?;
+        let inference = order
+            .inference
+            .as_ref()
+            .filter(|edge| is_overwritten(edge) && is_seen_directly(history, &order.path))?;
         Some(who(history, Missed::of(inference)?.read))
     };
     let [a, b] = [one.first, one.second].map(|write| match is_delete(history, write) {

@@ -4,6 +4,7 @@
 //!
 //! - **Which write does a read take its value from?** Every witness gives a read that happened one source: a write of its value that
 //!   did not fail, or the initial state. In fifo and slow a cas may have another source in each view, so it cannot be asked about.
+//!   In the models with one view, a cas that answered "mismatch" is a read of any other value.
 //! - **Which of two operations is first?** Every witness orders them if both happened, and if they are synchronisation operations in
 //!   weak, release or entry, or writes to one key in a model whose views agree on those.
 
@@ -11,9 +12,9 @@ use super::sources::Sources;
 use super::{Facts, require_registers};
 use crate::certificate::verify::Case;
 use crate::certificate::verify::fault::{Fault, refuted};
-use crate::certificate::verify::registers::read_of;
+use crate::certificate::verify::registers::{mismatched, read_of, write_of};
 use crate::evidence::{Assumption, Branch};
-use crate::history::OpId;
+use crate::history::{OpId, Value};
 use crate::model::Model;
 use rustc_hash::FxHashSet;
 
@@ -58,12 +59,18 @@ fn alternatives(facts: &Facts<'_>, assumption: Assumption) -> Result<FxHashSet<A
         Assumption::Source { read, .. } => {
             facts.all_happened(&[read])?;
             let differs_by_view = facts.writes(read) && matches!(model, Model::Fifo | Model::Slow);
-            let Some((key, value)) = read_of(history, read).filter(|_| !differs_by_view) else {
+            let is_mismatch = mismatched(history, read);
+            let compared = || Some((history.micro(read).key()?, history.micro(read).value));
+            let cell = if is_mismatch { compared() } else { read_of(history, read) };
+            let Some((key, value)) = cell.filter(|cell| cell.1.is_known() && !differs_by_view) else {
                 return refuted(format!("operation {read} has no single source"));
             };
 
-            let writes = facts.case.writers(key, value).filter(|&write| write != read).map(Some);
-            let initial = (history.initial(key) == value).then_some(None);
+            let fits = |found: Value| (found == value) != is_mismatch;
+            let supplies =
+                |&write: &OpId| write != read && write_of(history, write).is_some_and(|cell| fits(cell.1));
+            let writes = facts.case.writes_to(key).filter(supplies).map(Some);
+            let initial = fits(history.initial(key)).then_some(None);
             Ok(writes.chain(initial).map(|write| Assumption::Source { read, write }).collect())
         }
         Assumption::Order { first, second } => {
