@@ -170,10 +170,12 @@ fn each_reader_has_a_legal_view() {
 
 #[test]
 fn the_order_of_the_holds_explains_the_reads() {
+    let mut handed_over = 0;
+
     for pass in passes("release", "") {
         let titles = pass.lists.keys().filter(|title| title.starts_with("The order of the holds"));
         let locks: Vec<Vec<usize>> = titles.map(|title| pass.order(title)).collect();
-        assert!(!locks.is_empty() && pass.all("acquire").iter().all(|op| locks.concat().contains(op)));
+        assert!(pass.all("acquire").iter().all(|op| locks.concat().contains(op)));
 
         // Each hold hands over to the next one with its release.
         let releases = pass.all("release");
@@ -186,7 +188,9 @@ fn the_order_of_the_holds_explains_the_reads() {
 
         assert!(handovers.iter().all(|&(release, acquire)| !pass.real_time(acquire, release)));
         pass.assert_reads_are_fresh(&|a, b| pass.program_order(a, b) || handovers.contains(&(a, b)));
+        handed_over += handovers.len();
     }
+    assert!(handed_over > 0);
 }
 
 #[test]
