@@ -3,7 +3,7 @@
 use super::*;
 use crate::find::reasons;
 use crate::minimise::smallest;
-use crate::notation::{who, words};
+use crate::notation::{found, who, words};
 use crate::subject::SHOWN;
 use std::collections::BTreeSet;
 use std::sync::LazyLock;
@@ -180,7 +180,13 @@ fn a_cycle_is_told_edge_by_edge() {
     for (history, explanation) in EXPLAINED.iter().filter(|one| one.1.circle) {
         cycles += 1;
         for op in explanation.orders.iter().flat_map(|edge| [edge.from, edge.to]) {
-            assert!(explanation.text().contains(&who(history, op)), "{}", explanation.text());
+            let text = explanation.text();
+            let value = found(history, history.micro(op).value);
+
+            // A write that the reader itself had seen is known by its value.
+            let is_named_by_value = history.function(op) == Function::Write
+                && text.split([' ', ',', '.']).any(|word| word == value);
+            assert!(text.contains(&who(history, op)) || is_named_by_value, "{text}");
         }
     }
     assert!(cycles > 0, "{cycles} cycles");
