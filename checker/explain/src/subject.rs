@@ -7,6 +7,9 @@ use tribunal_checker::spec::SpecKind;
 /// The most operations that a diagram of objects shows.
 pub(crate) const SHOWN: usize = 16;
 
+/// The most operations of a counterexample that is confirmed by enumeration.
+pub(crate) const ENUMERATED: usize = 10;
+
 /// Up to this many changes or results are listed one by one.
 pub(crate) const FEW: usize = 5;
 

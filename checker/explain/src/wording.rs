@@ -18,6 +18,7 @@ use rows::{with_lane, with_row};
 use crate::explanation::{Explanation, Name};
 use crate::find::Claims;
 use crate::notation::{LONGEST, lists, object, value, who};
+use crate::paths;
 use crate::state::Correction;
 use crate::subject::Subject;
 use tribunal_checker::certificate::{Edge, Why};
@@ -83,12 +84,13 @@ fn of_objects(subject: Subject<'_>, claims: &[Claim], base: Explanation) -> Expl
         _ => None,
     });
     let order = each!(claims, Order).next();
-    let (reason, cycle) = (each!(claims, Reason).next(), claims.iter().find_map(Claim::branches));
+    let (reason, branches) = (each!(claims, Reason).next(), claims.iter().find_map(Claim::branches));
+    let cycle = branches.as_deref().map(|branches| paths::ranked(history, branches));
     let split = each!(claims, Split).next().map(|split| forced::split(history, split));
 
     let mut orders: Vec<Edge> = Vec::new();
     let is_path_told = reason.is_none() && order.is_none();
-    let of_cycle = cycle.iter().flat_map(|branches| proof::arrows(history, branches, is_path_told));
+    let of_cycle = cycle.iter().flat_map(|cases| proof::arrows(cases, is_path_told));
     let is_shown = |edge: &Edge| shown.contains(&edge.from) && shown.contains(&edge.to);
     for edge in of_cycle.chain(each!(claims, Precedes).filter_map(Arrow::edge)).filter(is_shown) {
         if !orders.contains(&edge) {
@@ -107,9 +109,9 @@ fn of_objects(subject: Subject<'_>, claims: &[Claim], base: Explanation) -> Expl
         rule::tell(subject, rule)
     } else if let Some(cases) = split {
         cases.into()
-    } else if let Some(branches) = &cycle {
+    } else if let Some(cases) = &cycle {
         circle = true;
-        proof::tell(subject, branches, wrong)
+        proof::tell(subject, cases, wrong)
     } else if by_clocks {
         circle = true;
         forced::by_clocks(history, wrong, &orders)

@@ -212,6 +212,14 @@ impl History {
         self
     }
 
+    /// Whether operations of different processes start at one time. In a figure, they share a column.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn has_shared_start(&self) -> bool {
+        let mut owners = rustc_hash::FxHashMap::default();
+        self.ops().any(|op| *owners.entry(self.start(op)).or_insert(self.process(op)) != self.process(op))
+    }
+
     /// The same operations, ordered only by their processes.
     #[doc(hidden)]
     #[must_use]

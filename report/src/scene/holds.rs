@@ -31,8 +31,9 @@ pub(super) fn of(history: &History, explanation: &Explanation, bars: &[Bar]) -> 
 
     let all = processes.into_iter().flat_map(|process| explain::holds(history, process, &took_effect));
 
+    let is_timed = explanation.is_drawn_in_time(history);
     let mut spans: Vec<Hold> = Vec::new();
-    for mut span in all.filter_map(|hold| span(history, &hold, bars, explanation.is_drawn_in_time(history))) {
+    for mut span in all.filter_map(|hold| span(history, &hold, bars, is_timed)) {
         let start = bars[span.first].start;
         let overlaps =
             |other: &&Hold| other.row == span.row && bars[other.last].end.is_none_or(|end| start <= end);

@@ -3,16 +3,13 @@
 use super::Claims;
 use crate::culprit;
 use crate::explanation::in_time;
-use crate::subject::SHOWN;
+use crate::subject::{ENUMERATED, SHOWN};
 use tribunal_checker::certificate::{OneStep, Refutation};
 use tribunal_checker::history::{Function, History, OpId, Outcome};
 use tribunal_checker::shrink::Shrunk;
 use tribunal_checker::spec::SpecKind;
 use tribunal_checker::steps::Steps;
 use tribunal_claims::{Anomaly, At, Claim, Counterexample};
-
-/// The most operations of a part that is enumerated only to choose whom to blame.
-const ENUMERATED: usize = 10;
 
 /// Blames one of the `suspects`, which are the choices of the proofs, the best first. If all are innocent, it is the last of the
 /// shown operations that is not, as people expect.

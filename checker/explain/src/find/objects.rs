@@ -10,19 +10,18 @@ use super::{Claims, blame, legal, order, orders, proof, reasons, row, split, tra
 use crate::explanation::{in_time, nearest};
 use crate::minimise::Smallest;
 use crate::missed;
-use crate::subject::{SHOWN, Subject};
+use crate::subject::{ENUMERATED, SHOWN, Subject};
 use tribunal_base::sort::Sort;
-use tribunal_checker::certificate::{Edge, Refutation, Why};
+use tribunal_checker::certificate::{Branch, Edge, Refutation, Why};
 use tribunal_checker::history::{Function, History, OpId, Outcome};
 use tribunal_checker::model::Model;
 use tribunal_checker::model::clocks::HappenedBefore;
 use tribunal_checker::shrink::Shrunk;
 use tribunal_checker::spec::SpecKind;
 use tribunal_checker::steps::Steps;
-use tribunal_claims::{Arrow, At, Because, Claim, Counterexample, Forced, Reason, Rule};
+use tribunal_claims::{Arrow, At, Because, Claim, Counterexample, Reason, Rule};
 
-/// The most operations of a counterexample that is confirmed by enumeration, and of one that is enumerated once for each of them.
-const ENUMERATED: usize = 10;
+/// The most operations of a counterexample that is enumerated once for each of them.
 const ENUMERATED_OFTEN: usize = 7;
 
 /// Of each shown operation, this many steps are repeated in the claims.
@@ -321,8 +320,8 @@ impl Search<'_, '_> {
     }
 
     fn cycle(&mut self, edges: &[Edge], lemmas: &[Edge]) -> bool {
-        let [edges, lemmas] = [edges, lemmas].map(|edges| edges.iter().map(Arrow::from).collect());
-        self.claims.attempt(Claim::Forced(Forced { edges, lemmas }))
+        let branch = Branch { given: Vec::new(), edges: edges.to_vec(), lemmas: lemmas.to_vec() };
+        self.claims.attempt(Claim::of_branches(&[branch]))
     }
 
     fn precede(&mut self, edges: impl IntoIterator<Item = Edge>) {

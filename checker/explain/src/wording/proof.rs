@@ -5,11 +5,11 @@ mod phrases;
 
 use super::Told;
 use crate::notation::{count, did, found, is_delete, who};
-use crate::paths::{self, Conflict, Cycle, guarantees_between};
+use crate::paths::{Conflict, Cycle, guarantees_between};
 use crate::state::{Correction, State};
 use crate::subject::Subject;
 use phrases::{listed, name};
-use tribunal_checker::certificate::{Assumption, Branch, Edge, Why};
+use tribunal_checker::certificate::{Assumption, Edge, Why};
 use tribunal_checker::history::{Function, History, OpId};
 use tribunal_checker::model::{Guarantees, Model};
 
@@ -19,35 +19,34 @@ const TOLD: usize = 5;
 type Case<'a> = (Cycle<'a>, Conflict);
 
 /// `wrong` is the operation that the report marks.
-pub(super) fn tell(subject: Subject<'_>, branches: &[Branch], wrong: Option<OpId>) -> Told {
+pub(super) fn tell(subject: Subject<'_>, cases: &[Case<'_>], wrong: Option<OpId>) -> Told {
     let history = subject.history;
-    let cases = paths::ranked(history, branches);
 
-    let mut told = match &cases[..] {
+    let mut told = match cases {
         [(cycle, conflict)] => Told {
             summary: conflict::headline(subject, conflict),
             details: at_most(conflict::support(*cycle, conflict).into_iter(), "further step"),
             instead: None,
         },
-        _ => of_cases(subject, &cases),
+        _ => of_cases(subject, cases),
     };
 
     if let Model::Session(required) = subject.model {
-        name_guarantees(history, required, &cases, &mut told);
+        name_guarantees(history, required, cases, &mut told);
     }
-    Told { instead: wrong.map(|wrong| correction(history, &cases, wrong)), ..told }
+    Told { instead: wrong.map(|wrong| correction(history, cases, wrong)), ..told }
 }
 
 /// The orders that a diagram draws. With several cases, they are the paths of the first one.
-pub(super) fn arrows(history: &History, branches: &[Branch], with_steps: bool) -> Vec<Edge> {
-    let Some((cycle, conflict)) = paths::ranked(history, branches).into_iter().next() else {
+pub(super) fn arrows(cases: &[Case<'_>], with_steps: bool) -> Vec<Edge> {
+    let Some((cycle, conflict)) = cases.first() else {
         return Vec::new();
     };
 
     // Nothing is handed over between holds that overlap.
     let steps =
         if with_steps && !matches!(conflict, Conflict::Overlap { .. }) { cycle.steps() } else { Vec::new() };
-    cycle.orders().filter(|_| branches.len() == 1).cloned().chain(steps).collect()
+    cycle.orders().filter(|_| cases.len() == 1).cloned().chain(steps).collect()
 }
 
 fn of_cases(subject: Subject<'_>, cases: &[Case<'_>]) -> Told {

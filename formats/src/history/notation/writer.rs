@@ -8,7 +8,7 @@ use super::names::NAMES;
 use super::values::spells_nil;
 use super::{name, tokens};
 use crate::error::WriteError;
-use rustc_hash::{FxHashMap, FxHashSet};
+use rustc_hash::FxHashSet;
 use std::fmt::Write as _;
 use std::io::Write;
 use tribunal_history::history::{
@@ -131,11 +131,7 @@ fn reads_unwritten_zero(history: &History) -> bool {
 
 /// Then its acquires would be read back as waiting for their locks.
 fn shares_a_column(history: &History) -> bool {
-    let mut owners = FxHashMap::default();
-    !history.events().is_empty()
-        || history
-            .ops()
-            .any(|op| *owners.entry(history.start(op)).or_insert(history.process(op)) != history.process(op))
+    !history.events().is_empty() || history.has_shared_start()
 }
 
 /// Writes instants as columns; false where they do not fit.

@@ -1,7 +1,6 @@
 //! The columns of a figure are its time, also where nobody has aligned them.
 
 use super::initial::{MOST, is_consistent};
-use std::collections::BTreeMap;
 use tribunal_checker::history::{Clock, History};
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecKind;
@@ -20,14 +19,7 @@ pub(super) fn advice(history: &History, model: Model, spec: SpecKind) -> Option<
 
     let is_cause = matches!(history.clock(), Clock::Columns)
         && history.len() <= MOST
-        && shares_a_column(history)
+        && history.has_shared_start()
         && is_consistent(&history.clone().without_times(), without_time, spec);
     is_cause.then(|| format!("columns are read as time; if these were not aligned for that, {remedy}"))
-}
-
-fn shares_a_column(history: &History) -> bool {
-    let mut owners = BTreeMap::new();
-    history
-        .ops()
-        .any(|op| *owners.entry(history.start(op)).or_insert(history.process(op)) != history.process(op))
 }
