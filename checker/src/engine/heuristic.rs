@@ -34,7 +34,7 @@ mod widening;
 pub(super) use advice::advice;
 pub(super) use subsets::Found as BySubsets;
 pub(super) use sweep::Sweep;
-pub(super) use transactions::{order_of_small_groups, order_of_transactions};
+pub(super) use transactions::{order_of_groups, order_of_transactions};
 pub(super) use widening::Widening;
 
 use crate::history::{History, OpId, Outcome};
@@ -73,11 +73,7 @@ impl Operations<'_> {
     }
 
     /// The same for a bank with few transfers.
-    pub(super) fn order_of_small_bank(
-        self,
-        model: Model,
-        after: &FxHashMap<OpId, OpId>,
-    ) -> Option<Vec<OpId>> {
+    pub(super) fn order_by_subsets(self, model: Model, after: &FxHashMap<OpId, OpId>) -> Option<Vec<OpId>> {
         let is_short = self.ops.len() <= subsets::STEPS;
         let (ops, steps, Meaning::Cells(cells)) = is_short.then(|| self.in_time(model, after))?? else {
             return None;

@@ -1,5 +1,6 @@
 //! Checks a history against an isolation level.
 
+mod banks;
 mod counts;
 mod run;
 mod strategy;

@@ -92,8 +92,8 @@ pub const PROCEDURES: &[Procedure] = &[
     ),
     procedure(
         "subset-search",
-        "small banks, one by one, by trying the subsets of their transfers",
-        "times, and at most 12 transfers in each bank",
+        "banks, one by one, by trying the subsets of their transfers",
+        "few transfers in each bank, or several banks",
     ),
     procedure(
         "factored-search",

@@ -21,6 +21,7 @@ mod refutation;
 mod saving;
 mod strategy;
 mod thin_air;
+mod timed_chains;
 mod turns;
 mod typed;
 mod windows;

@@ -1,4 +1,4 @@
-//! One legal order in real time of many small banks, however many clients use each at once.
+//! One legal order in real time of many banks, however many clients use each at once.
 //!
 //! # Algorithm
 //! Steps that share no cell are in different *groups*. Sums commute, so the state of a group depends only on the set of its steps
@@ -7,7 +7,7 @@
 //! of the groups are merged by these moments.
 //!
 //! # Complexity
-//! Linear in the groups, and exponential in the changes of one, which are at most [`CHANGES`].
+//! Linear in the groups, and exponential in the changes of one, up to a budget of [`SETS`].
 //!
 //! # References
 //! Herlihy, Wing: Linearizability, TOPLAS 1990 (locality).
@@ -21,9 +21,8 @@ use rustc_hash::FxHashSet;
 use tribunal_base::bits::{Small, has, with, with_if};
 use tribunal_base::union_find::UnionFind;
 
-/// The most steps of a group, and the most changes among them.
+/// The most steps of a group: the width of a [`Set`].
 pub(super) const STEPS: usize = Set::BITS as usize;
-const CHANGES: usize = 12;
 
 /// The search of a group gives up after so many sets. Few are enough if the steps took effect about in the order of their ends.
 const SETS: usize = 1 << 16;
@@ -36,46 +35,52 @@ type Set = u128;
 pub(in crate::engine) enum Found {
     /// An order of all steps that must happen, and of some optional ones.
     Order(Vec<u32>),
-    /// The steps of each group for which it found none.
-    Stuck(Vec<Vec<u32>>),
+    /// The orders that it found for single groups, and the steps of each other group.
+    Groups { orders: Vec<Vec<u32>>, open: Vec<Vec<u32>> },
 }
 
-/// `None` unless all changes are sums, and all groups are small.
+/// `None` unless all changes are sums.
 pub(super) fn search(steps: &[Step], cells: &Cells, meter: &Meter) -> Option<Found> {
     let is_sum = |(_, access): &(u32, Access)| !matches!(access, Access::Write(_));
     let state = cells.initial.iter().copied().collect::<Option<Vec<u64>>>()?;
     let groups = cells.accesses.iter().all(is_sum).then(|| groups(steps, cells))?;
 
-    let changes =
-        |group: &[u32]| group.iter().filter(|&&own| steps[own as usize].role != Role::Observes).count();
-    if groups.iter().any(|group| group.len() > STEPS || changes(group) > CHANGES) {
-        return None;
-    }
-
-    let mut search =
-        Search { steps, cells, state, hopeless: Vec::new(), tried: FxHashSet::default(), path: Vec::new() };
-    let (mut moments, mut stuck) = (Vec::with_capacity(steps.len()), Vec::new());
+    let mut search = Search {
+        steps,
+        cells,
+        state,
+        hopeless: Vec::new(),
+        tried: FxHashSet::default(),
+        budget: 0,
+        path: Vec::new(),
+    };
+    let (mut orders, mut open) = (Vec::new(), Vec::new());
     for group in groups {
         meter.check().ok()?;
-        if !search.orders(&group) {
-            stuck.push(group);
-            continue;
-        }
-
-        let mut now = i64::MIN;
-        for own in search.path.drain(..) {
-            now = now.max(steps[own as usize].start);
-            moments.push((now, number(moments.len()), own));
+        if search.orders(&group) {
+            orders.push(std::mem::take(&mut search.path));
+        } else {
+            open.push(group);
         }
     }
-    if !stuck.is_empty() {
-        return Some(Found::Stuck(stuck));
-    }
 
-    sort::by(&mut moments, Ord::cmp);
-    let order: Vec<u32> = moments.into_iter().map(|(.., own)| own).collect();
     // Where times touch, a process may have gone on in another group at the same moment.
-    is_allowed(steps, &order).then_some(Found::Order(order))
+    let order = open.is_empty().then(|| merge(steps, &orders)).filter(|order| is_allowed(steps, order));
+    Some(order.map_or(Found::Groups { orders, open }, Found::Order))
+}
+
+fn merge(steps: &[Step], orders: &[Vec<u32>]) -> Vec<u32> {
+    let mut moments = Vec::with_capacity(steps.len());
+    for order in orders {
+        let mut now = i64::MIN;
+        for &own in order {
+            now = now.max(steps[own as usize].start);
+            moments.push((now, own));
+        }
+    }
+
+    sort::by_key(&mut moments, |(moment, _)| moment);
+    moments.into_iter().map(|(_, own)| own).collect()
 }
 
 /// The steps that are connected by cells, each group by their ends.
@@ -106,6 +111,8 @@ struct Search<'a> {
     /// For each set of the group's changes, the reads that fit neither after it nor after a larger one. Empty at first.
     hopeless: Vec<Set>,
     tried: FxHashSet<Set>,
+    /// How many sets may be tried.
+    budget: usize,
     /// The order so far.
     path: Vec<u32>,
 }
@@ -113,12 +120,24 @@ struct Search<'a> {
 impl Search<'_> {
     /// Whether the search finds an order of the group, which is then the path.
     fn orders(&mut self, group: &[u32]) -> bool {
+        let changes = group.iter().filter(|&&own| self.steps[own as usize].role != Role::Observes).count();
+        if group.len() > STEPS || changes > u64::BITS as usize {
+            return false;
+        }
+
+        // The table of hopeless reads visits every set of changes. The search first tries a fraction of that without it.
+        let all_sets = 2_usize.saturating_pow(changes as u32);
+        self.budget = (all_sets.min(SETS) / FEW_SETS).max(FEW_SETS);
         self.hopeless.clear();
         self.tried.clear();
         if self.completes(group, 0, 0) {
             return true;
         }
 
+        if all_sets > SETS {
+            return false;
+        }
+        self.budget = SETS;
         self.find_hopeless(group);
         self.tried.clear();
         self.completes(group, 0, 0)
@@ -165,8 +184,7 @@ impl Search<'_> {
         }
         let Some(deadline) = self.deadline(group, done) else { return true };
 
-        let most = if self.hopeless.is_empty() { FEW_SETS } else { SETS };
-        if self.tried.len() < most && self.tried.insert(done) {
+        if self.tried.len() < self.budget && self.tried.insert(done) {
             let changes =
                 group.iter().enumerate().filter(|(_, own)| steps[**own as usize].role != Role::Observes);
             for (change, (at, &own)) in changes.enumerate() {

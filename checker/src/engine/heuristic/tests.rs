@@ -81,7 +81,7 @@ fn subsets_find_an_order_of_exactly_the_small_banks_that_have_one() {
         let operations = Operations { history: &history, kind, ops: &ops, meter: &Meter::unlimited() };
         let after = split(&history, model, &is_kept).after;
 
-        let order = operations.order_of_small_bank(model, &after);
+        let order = operations.order_by_subsets(model, &after);
         if operations.in_time(model, &after).is_some() && after.is_empty() {
             assert_eq!(order.is_some(), holds, "{history:#?}");
         }

@@ -41,8 +41,8 @@ pub(crate) fn order_of_transactions(
     Some(order.into_iter().map(|step| tasks[task].lines[step as usize]).collect())
 }
 
-/// A serial order in real time of transactions on small groups of counters, or the transactions of the groups that may have none.
-pub(in crate::engine) fn order_of_small_groups(history: &History, meter: &Meter) -> Option<Found> {
+/// A serial order in real time of transactions on counters, or what is known about each group of counters.
+pub(in crate::engine) fn order_of_groups(history: &History, meter: &Meter) -> Option<Found> {
     let Task { steps, lines, meaning: Meaning::Cells(cells) } = task(history, Isolation::Serializable)?
     else {
         return None;
@@ -50,7 +50,10 @@ pub(in crate::engine) fn order_of_small_groups(history: &History, meter: &Meter)
     let named = |steps: Vec<u32>| steps.into_iter().map(|step| lines[step as usize]).collect();
     Some(match subsets::search(&steps, &cells, meter)? {
         Found::Order(order) => Found::Order(named(order)),
-        Found::Stuck(groups) => Found::Stuck(groups.into_iter().map(named).collect()),
+        Found::Groups { orders, open } => Found::Groups {
+            orders: orders.into_iter().map(named).collect(),
+            open: open.into_iter().map(named).collect(),
+        },
     })
 }
 

@@ -1,14 +1,12 @@
 //! Which procedure decides an isolation level, within which budget, and why in this order: a table, and the loop that asks its rows.
 
-use super::run;
-use crate::engine::heuristic::{self, BySubsets};
+use super::{banks, run};
+use crate::engine::heuristic;
 use crate::engine::total_order;
 use crate::history::{Function, History, OpId};
 use crate::isolation::{Bridge, Isolation, Level, Rows, Strength, Witness, has_lists, has_transactions};
 use crate::limits::{Meter, applies, is_left_out, search_by};
-use crate::sort;
 use crate::spec::SpecKind;
-use tribunal_transactions::certificate::{Names, Violation};
 use tribunal_transactions::engine::{Limits, Memory, Stop, Trial, Verdict};
 use tribunal_transactions::verify;
 
@@ -31,9 +29,6 @@ const SHORT: usize = if cfg!(test) { 0 } else { 1 << 7 };
 
 /// So many transactions run at once, on average, before the order of their blind writes may be hard to find.
 const CROWD: i128 = 24;
-
-/// At most so many banks are searched for a violation, one by one.
-const SUSPECTS: usize = 64;
 
 /// The complete search. It has two rows, and cannot be left out.
 const SEARCH: &str = "search-of-transactions";
@@ -62,11 +57,12 @@ struct Row {
 #[rustfmt::skip]
 const TABLE: &[Row] = &[
     // Every other procedure takes all banks for one, and so multiplies their choices.
-    Row { name: "subset-search",        premises: &[SUMS, TIMED, MANY],                  decide: bank_by_bank },
+    Row { name: "subset-search",        premises: &[SUMS, MANY],                         decide: bank_by_bank },
     // The complete search has no procedure that follows time, and does not count all its work.
     Row { name: "transactions-in-time", premises: &[NO_SUMS, NO_LISTS, TIMED, CROWDED],  decide: if_tangled },
     // A short turn decides most histories, and finds most violations.
     Row { name: SEARCH,                 premises: &[OPEN],                               decide: short_turn },
+    Row { name: "subset-search",        premises: &[SUMS, NOT_MANY],                     decide: bank_by_bank },
     // A store that takes a snapshot for each statement has no serial order, but real time still leaves few choices.
     Row { name: "transactions-in-time", premises: &[NO_SUMS, REPEATED, WEAK, GAVE_UP],   decide: by_statements },
     // Most hard histories are consistent, and an incomplete search finds their order much sooner.
@@ -96,6 +92,8 @@ const FEW: Premise =
     Premise { holds: |asked, _| !asked.is_long_bank(), otherwise: "there are many transactions" };
 const MANY: Premise =
     Premise { holds: |asked, _| asked.history.len() > SHORT, otherwise: "there are few transactions" };
+const NOT_MANY: Premise =
+    Premise { holds: |asked, _| asked.history.len() <= SHORT, otherwise: "there are many transactions" };
 const CROWDED: Premise =
     Premise { holds: |asked, _| asked.is_crowded(), otherwise: "few transactions overlap" };
 const TIMED: Premise =
@@ -156,29 +154,9 @@ fn short_turn(asked: &Question<'_>) -> Verdict {
     asked.search(Some(if cfg!(test) { 0 } else { 64 * asked.history.len() as u64 + (1 << 16) }), None)
 }
 
-/// An order in real time satisfies every level. Banks that share no account violate a level if one of them does by itself.
 fn bank_by_bank(asked: &Question<'_>) -> Verdict {
     let Question { bridge, trial, level, meter, .. } = *asked;
-    let verdict = match heuristic::order_of_small_groups(&bridge.transactions, meter) {
-        Some(BySubsets::Order(order)) => trial.witness_of(level, order).map(Verdict::Consistent),
-        Some(BySubsets::Stuck(banks)) => {
-            banks.into_iter().take(SUSPECTS).find_map(|bank| violation_of(asked, bank)).map(Verdict::Violated)
-        }
-        None => None,
-    };
-    verdict.unwrap_or(Verdict::Unknown(Stop::Work))
-}
-
-/// A violation among the transactions of one bank, if a short search finds one.
-fn violation_of(asked: &Question<'_>, bank: Vec<u32>) -> Option<Box<Violation>> {
-    let bank = sort::sorted(bank, |one| one);
-    let (part, kept) = asked.bridge.transactions.part(|one| bank.binary_search(&one).is_ok());
-    let stop = || asked.meter.check().is_err();
-    let limits = Limits { work: Some(PATIENCE), stop: Some(&stop), memory: None };
-    let Verdict::Violated(found) = Trial::new(&part).ok()?.judge(asked.level, limits) else { return None };
-
-    let transaction = &|one: u32| kept.get(one as usize).copied();
-    found.renamed(&Names { transaction, position: &|_, position| position, key: &|key| key }).map(Box::new)
+    banks::decide(&bridge.transactions, trial, level, PATIENCE, meter).unwrap_or(Verdict::Unknown(Stop::Work))
 }
 
 fn if_tangled(asked: &Question<'_>) -> Verdict {

@@ -3,8 +3,9 @@
 use crate::certificate::verify::{Verification, VerifyOptions, verify};
 use crate::engine::{Options, check};
 use crate::evidence::Certificate;
-use crate::history::{Function, History, Outcome};
+use crate::history::{Function, History, HistoryBuilder, Micro, Operation, Outcome};
 use crate::isolation::Level;
+use crate::limits::Procedures;
 use crate::model::Model;
 use crate::spec::SpecKind;
 use crate::testing::{history, of_kind};
@@ -63,4 +64,43 @@ proptest! {
 fn single_operations_are_transactions() {
     let stale = history("A: W(x)1\nB: R(x)1 R(x)NIL");
     assert!(holds(&stale, level("serializable")) && !holds(&stale, level("transactional-causal")));
+}
+
+/// Twenty banks of two accounts. In every fifth, the last read finds the balances that `stale` names, long after the transfers.
+fn banks(stale: [i64; 2]) -> History {
+    let mut builder = HistoryBuilder::new();
+    let zero = builder.int(0);
+    builder.set_initial(zero);
+
+    for moment in 0..200 {
+        let (bank, step) = (moment / 10, moment % 10);
+        let (function, values, process) = match step {
+            9 if bank % 5 == 0 => (Function::Read, stale, 10 + bank),
+            _ if step % 2 == 1 => (Function::Read, [-(step + 1) / 2, (step + 1) / 2], moment % 3),
+            _ => (Function::Inc, [-1, 1], moment % 3),
+        };
+        let micros = [0, 1].map(|account| {
+            Micro::new(function, builder.key_text(&format!("{bank}/{account}")), builder.int(values[account]))
+        });
+        let operation = Operation::new(builder.process_int(process), Function::Txn, &micros);
+        builder.push(&Operation { start: Some(2 * moment), end: Some(2 * moment + 1), ..operation }).unwrap();
+    }
+    builder.finish().unwrap()
+}
+
+#[test]
+fn banks_that_are_not_linearizable_are_checked_alone() {
+    for (stale, name, expected) in [
+        ([-2, 2], "strong-session-serializable", true),
+        ([-2, 2], "strict-serializable", false),
+        ([-2, 3], "read-committed", true),
+        ([-2, 3], "serializable", false),
+    ] {
+        let procedures = Procedures::without(Vec::new());
+        assert_eq!(procedures.during(|| holds(&banks(stale), level(name))), expected, "{name}");
+        assert!(
+            procedures.asked().iter().any(|asked| asked.name == "subset-search" && asked.answers > 0),
+            "{name}"
+        );
+    }
 }

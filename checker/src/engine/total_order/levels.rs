@@ -9,7 +9,7 @@
 //! operations is checked for linearizability, with all its procedures. For the other objects:
 //! 1. Usually nothing was actually stale. Then the same procedures find an order.
 //! 2. [`by_level`](super::known_reads_from::by_level): registers in which each read has only one possible source write.
-//! 3. [`search`]: everything else; complete.
+//! 3. [`timed_chains`]: everything else; complete.
 //!
 //! # Why objects may be checked separately
 //! Let `a → b` across groups mean that `a` had ended when the linearizable `b` began, and let each group's order respect its own
@@ -18,7 +18,6 @@
 //! is in `a`'s group, it began when `a` had ended, and `a` stands before it. So there is no cycle. (This follows Herlihy & Wing's
 //! locality.)
 
-mod search;
 pub(super) mod versions;
 
 use super::answer::{Answer, Clue};
@@ -26,6 +25,7 @@ use super::known_reads_from;
 use super::part::{Ask, Part};
 use super::refutation::refute;
 use super::strategy::{self, FEW};
+use super::timed_chains;
 use crate::engine::judgement::CheckError;
 use crate::evidence::Witness;
 use crate::history::History;
@@ -134,7 +134,7 @@ fn group_told(
     let known = if part.is_in_doubt() { None } else { known_reads_from::by_level(&part, budget / 8) };
     let outcome = match known {
         Some(outcome) => outcome,
-        None => search::interleave(&part, decoder, budget, None)?,
+        None => timed_chains::interleave(&part, decoder, budget, None)?,
     };
     Ok(strategy::of_search(outcome))
 }

@@ -4,6 +4,8 @@
 //! there, which shares no object with the others. Cheap procedures come first. The complete search comes last and always has an answer,
 //! unless a limit or its budget ends it. [`premises`] has the conditions of the rows, and [`rows`] has their functions.
 //!
+//! [Typed calls](super::typed) go by the same tables. They have no history, so they skip the rows that name no [`Search`].
+//!
 //! # Budgets
 //! A [verdict](Ask::Verdict) may take whatever the limits allow. Where several parts wait for theirs, they take [turns](super::turns).
 //! Some callers have another question to ask if this one is hard: is a smaller part still violated? Does a stronger model hold? They ask
@@ -13,8 +15,9 @@
 mod premises;
 mod question;
 mod rows;
+mod shape;
 
-use super::answer::Answer;
+use super::answer::{Answer, DeadEnd};
 use super::chain_search;
 use super::part::{Ask, Part};
 use crate::engine::judgement::CheckError;
@@ -30,13 +33,16 @@ use crate::spec::named::Definition;
 use crate::spec::{Decoder, SpecKind, kept};
 use crate::sync;
 use premises::{
-    CERTAIN, EVIDENCE, FIXED_ORDER, FOOTPRINTS, LONG, NO_TIES, ONE_OBJECT, PATIENT, Premise, SHORT,
-    SHORT_AND_CROWDED, TIES, UNKNOWN_OUTCOMES, WHOLE, WORTH_A_PASS,
+    CERTAIN, COARSE, EVIDENCE, FIXED_ORDER, FOOTPRINTS, LONG, NO_TIES, ONE_OBJECT, PATIENT, Premise, SHORT,
+    TIES, UNKNOWN_OUTCOMES, WHOLE, WORTH_A_PASS,
 };
-use question::{Budget, Question};
-pub(super) use question::{Decided, FEW};
+pub(super) use question::Decided;
+use question::Question;
 pub(super) use rows::of_search;
 use rustc_hash::FxHashMap;
+use shape::Budget;
+pub(super) use shape::{FEW, Shape};
+use std::convert::Infallible;
 
 /// By which procedure a part was decided, as reports name it.
 pub(crate) const DIRECT: &str = "monitor";
@@ -52,20 +58,34 @@ struct Row {
     budget: Budget,
     /// `None` passes the question on to the next row.
     decide: fn(&mut Question<'_, '_>, u64) -> Result<Option<Answer>, CheckError>,
+    /// The same procedure for typed calls.
+    typed: Option<Search>,
+}
+
+/// The procedures that need only the steps of a data type.
+#[derive(Clone, Copy)]
+pub(super) enum Search {
+    Factored,
+    Recent,
+    Complete,
 }
 
 macro_rules! row {
     ($name:literal, if $types:expr, [$($premise:ident),*], $budget:ident, $decide:ident) => {
-        Row { name: $name, types: $types, premises: &[$($premise),*], budget: Budget::$budget, decide: rows::$decide }
+        Row { name: $name, types: $types, premises: &[$($premise),*], budget: Budget::$budget, decide: rows::$decide, typed: None }
+    };
+    ($name:literal, if $types:expr, $premises:tt, $budget:ident, $decide:ident, $typed:ident) => {
+        Row { typed: Some(Search::$typed), ..row!($name, if $types, $premises, $budget, $decide) }
     };
     ($name:literal, $types:pat, $($rest:tt)*) => { row!($name, if |kind| matches!(kind, $types), $($rest)*) };
 }
 
-/// Name, data types, premises, budget, function.
+/// Name, data types, premises, budget, function, and the search for typed calls.
 #[rustfmt::skip]
 const IN_TIME: &[Row] = &[
-    // The pairing of `direct-stack` takes seconds for these, and mostly gives up.
-    row!("local-search", Stack, [CERTAIN, EVIDENCE, PATIENT, SHORT_AND_CROWDED], Patience, local),
+    // The pairing of repeated values can take seconds where a local search is quick, so that comes after a short turn.
+    row!("direct-stack", Stack, [CERTAIN, NO_TIES, EVIDENCE, PATIENT], Direct,   direct_briefly),
+    row!("local-search", Stack, [CERTAIN, NO_TIES, EVIDENCE, PATIENT], Patience, local),
     // Log-linear and final. Most of them pass where values repeat.
     row!("direct-calls", if |kind| kind.definition().is_some(), [CERTAIN, ONE_OBJECT], Direct, direct),
     row!("thin-air",              MultiRegister, [CERTAIN],                          Direct, thin_air),
@@ -86,21 +106,24 @@ const IN_TIME: &[Row] = &[
     row!("windows", Register, [CERTAIN, WHOLE, NO_TIES, LONG, EVIDENCE],           OnePass, windows),
     // This decides transactions on several keys, in which the complete search is lost.
     row!("reads-from-in-time", Register | MultiRegister, [CERTAIN], Asked, reads_from_in_time),
+    // For the searches in real time, all operations of one tick are in flight. This one sees only the next of each process.
+    row!("search-by-process", _, [CERTAIN, COARSE], ShortTurn, chains_in_time),
     // The complete search keeps every subset of the running transfers, with a state that is slow to compute.
     row!("subset-search", Bank, [CERTAIN], OnePass, subsets),
     // Exact, and nearly linear while few concurrent operations touch the same cells. Otherwise it gives up soon.
-    row!("factored-search", if may_have_footprints, [CERTAIN, FOOTPRINTS], OnePass, factored_briefly),
-    row!("search", if may_have_footprints, [CERTAIN, FOOTPRINTS, EVIDENCE, PATIENT], ShortTurn, search),
+    row!("factored-search", if may_have_footprints, [CERTAIN, FOOTPRINTS], Brief, factored, Factored),
+    row!("search", if may_have_footprints, [CERTAIN, FOOTPRINTS, EVIDENCE, PATIENT], ShortTurn, search, Complete),
     // Gives up where it stalls.
     row!("recent-search", if |kind| kind == Custom || kind.definition().is_some(),
-                               [CERTAIN, UNKNOWN_OUTCOMES, EVIDENCE, PATIENT], Asked, recent),
-    row!("factored-search", if may_have_footprints, [CERTAIN, FOOTPRINTS, EVIDENCE, PATIENT], Asked, factored),
+                               [CERTAIN, UNKNOWN_OUTCOMES, EVIDENCE, PATIENT], Asked, recent, Recent),
+    row!("factored-search", if may_have_footprints, [CERTAIN, FOOTPRINTS, EVIDENCE, PATIENT], Asked, factored, Factored),
     // A short turn of the complete search decides most histories before the incomplete searches are tried.
     row!("search",       Register | MultiRegister | Bank, [CERTAIN, EVIDENCE, PATIENT], ShortTurn, search),
-    row!("factored-search", MultiRegister,                [CERTAIN, EVIDENCE, PATIENT], OnePass,   factored_briefly),
+    row!("factored-search", MultiRegister,                [CERTAIN, EVIDENCE, PATIENT], Brief,     factored),
     row!("local-search", Register | MultiRegister,        [CERTAIN, EVIDENCE, PATIENT], Patience,  local),
+    row!("local-search", Stack,                     [CERTAIN, TIES, EVIDENCE, PATIENT], Patience,  local),
     row!("beam-search",  Bank,                            [CERTAIN, EVIDENCE, PATIENT], Patience,  beam),
-    row!("search",       _,                               [],                           Last,      search),
+    row!("search",       _,                               [],                           Last,      search, Complete),
 ];
 
 /// The same for sequential.
@@ -114,7 +137,7 @@ const BY_PROCESS: &[Row] = &[
     row!("beam-search",   Bank | AppendList,  [CERTAIN, EVIDENCE, PATIENT], Patience,  beam),
     row!("local-search",  if |kind| is_guessed(kind) && kind != Bank,
                                               [CERTAIN, EVIDENCE, PATIENT], Patience,  local),
-    row!("search-by-process", _,              [],                           Last,      chains),
+    row!("search-by-process", _,              [],                           Last,      chains, Complete),
 ];
 
 /// User-defined types, and the built-in ones whose state is a map.
@@ -136,7 +159,7 @@ pub(super) fn decide(part: &Part<'_>, decoder: &mut Decoder<'_>, ask: Ask) -> Re
 }
 
 fn in_time(question: &mut Question<'_, '_>) -> Result<Decided, CheckError> {
-    ask_rows(IN_TIME, question)
+    ask_recorded(IN_TIME, question)
 }
 
 /// Decides a component by sequential.
@@ -145,27 +168,46 @@ fn in_time(question: &mut Question<'_, '_>) -> Result<Decided, CheckError> {
 /// If the history does not fit the data type.
 pub(super) fn interleave(part: &Part<'_>, ask: Ask) -> Result<Answer, CheckError> {
     let decoder = &mut Decoder::new(part.history);
-    Ok(ask_rows(BY_PROCESS, &mut Question::new(part, decoder, ask, (in_time, violates)))?.answer)
+    Ok(ask_recorded(BY_PROCESS, &mut Question::new(part, decoder, ask, (in_time, violates)))?.answer)
 }
 
-/// Asks one row after the other, until one has an answer.
-fn ask_rows(table: &[Row], question: &mut Question<'_, '_>) -> Result<Decided, CheckError> {
-    let (kind, has_answer) =
-        (question.part.kind, |found: &_| matches!(found, Ok(Some(Answer::Order(_) | Answer::Conflict(_)))));
-    for row in table.iter().filter(|row| (row.types)(kind)) {
+/// Decides a part of typed calls. `run` runs a search within a budget.
+pub(super) fn decide_typed(
+    shape: &Shape,
+    run: &mut dyn FnMut(Search, u64) -> Option<Answer<DeadEnd>>,
+) -> Answer<DeadEnd> {
+    let table = if shape.model == Model::Sequential { BY_PROCESS } else { IN_TIME };
+    let rows = table.iter().filter(|row| row.typed.is_some());
+    let ask = |row: &Row, budget| Ok::<_, Infallible>(row.typed.and_then(|search| run(search, budget)));
+
+    let Ok((answer, _)) = ask_rows(rows, shape, ask);
+    answer
+}
+
+fn ask_recorded(table: &[Row], question: &mut Question<'_, '_>) -> Result<Decided, CheckError> {
+    let shape = question.shape;
+    let (answer, method) = ask_rows(table.iter(), &shape, |row, budget| (row.decide)(question, budget))?;
+    Ok(Decided { answer, method, steps: question.steps })
+}
+
+/// Asks one row after the other, until one has an answer. Returns that with its method.
+fn ask_rows<'a, C, E>(
+    rows: impl Iterator<Item = &'a Row>,
+    shape: &Shape,
+    mut ask: impl FnMut(&Row, u64) -> Result<Option<Answer<C>>, E>,
+) -> Result<(Answer<C>, &'static str), E> {
+    let has_answer = |found: &_| matches!(found, Ok(Some(Answer::Order(_) | Answer::Conflict(_))));
+    for row in rows.filter(|row| (row.types)(shape.kind)) {
         if row.budget != Budget::Last && is_left_out(row.name) {
             continue;
         }
-        if !applies(row.name, row.premises, |holds| holds(question)) {
+        if !applies(row.name, row.premises, |holds| holds(shape)) {
             continue;
         }
-        let budget = question.steps_for(row.budget);
-        match search_by(row.name, has_answer, || (row.decide)(question, budget))? {
+
+        match search_by(row.name, has_answer, || ask(row, shape.steps_for(row.budget)))? {
             Some(Answer::Open(Stop::Budget, _)) if row.budget == Budget::ShortTurn => {}
-            Some(answer) => {
-                let method = if row.budget == Budget::Direct { DIRECT } else { SEARCH };
-                return Ok(Decided { answer, method, steps: question.steps });
-            }
+            Some(answer) => return Ok((answer, if row.budget == Budget::Direct { DIRECT } else { SEARCH })),
             None => {}
         }
     }

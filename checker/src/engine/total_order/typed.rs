@@ -8,23 +8,22 @@ use super::factored;
 use super::interval_search::context::Context;
 use super::interval_search::lost_values::Tokens;
 use super::interval_search::portfolio::{NO_EARLY_REFUTATION, Searched, search_within, without_late_effects};
+use super::part::Ask;
+use super::strategy::{self, Search, Shape};
 use crate::engine::Call;
 use crate::evidence::{Refutation, Witness};
 use crate::history::{OpId, Outcome};
-use crate::limits::{Limits, Meter, Stop, is_left_out};
+use crate::limits::{Limits, Meter, Stop};
 use crate::model::Model;
 use crate::problem::{Item, Problem, number};
 use crate::sort;
-use crate::spec::{CellMachine, Interned, Machine, SequentialSpec};
+use crate::spec::{CellMachine, Interned, Machine, SequentialSpec, SpecKind};
 use crate::sync;
 use crate::verdict::{Unknown, Verdict};
 use hashbrown::HashMap;
 use rustc_hash::{FxBuildHasher, FxHashMap};
 use std::collections::BTreeMap;
 use tribunal_base::sort::Sort;
-
-const FACTORED: &str = "factored-search";
-const RECENT: &str = "recent-search";
 
 /// Well-formed calls to be checked.
 pub(crate) struct TypedProblem<'a, S: SequentialSpec> {
@@ -49,16 +48,22 @@ pub(crate) fn decide<S: SequentialSpec>(typed: &TypedProblem<'_, S>) -> Verdict 
         actions.iter().map(|(op, ret)| typed.spec.is_trusted_read(op, ret.as_ref())).collect();
     let parts = if typed.model == Model::Sequential { vec![typed.order.to_vec()] } else { typed.parts() };
     let answers: Vec<_> = sync::map_numbers(parts.len(), |part| {
-        let stopped = |reason| (reason, String::new());
-        let machine = Interned::new(typed.spec, &actions, &meter).map_err(stopped)?;
-        match typed.model {
-            Model::Sequential => typed.sequential(&machine, &action, &observer, &meter),
-            _ => {
-                let cells = typed.spec.cell_machine(&actions).filter(|_| !is_left_out(FACTORED));
-                let problem = typed.problem(&parts[part], &action);
-                search_in_time(&problem, (&machine, cells), &observer, &meter, typed.budget)
-            }
+        let machine = match Interned::new(typed.spec, &actions, &meter) {
+            Ok(machine) => machine,
+            Err(reason) => return Answer::Open(reason, String::new()),
+        };
+        let shape = typed.shape(&parts[part]);
+
+        if typed.model == Model::Sequential {
+            return strategy::decide_typed(&shape, &mut |_, budget| {
+                let answer = typed.sequential(&machine, &action, &observer, &meter, budget);
+                Some(answer.unwrap_or_else(|reason| Answer::Open(reason, String::new())))
+            });
         }
+
+        let (problem, tokens) = (typed.problem(&parts[part], &action), Tokens::default());
+        let cx = Context::new(&problem, &machine, &observer, &tokens, &meter);
+        search_in_time(shape, cx, typed.spec.cell_machine(&actions))
     });
     typed.assemble(&parts, answers)
 }
@@ -95,6 +100,13 @@ impl<S: SequentialSpec> TypedProblem<'_, S> {
         let mut parts: Vec<Vec<u32>> = parts.into_values().collect();
         let order = sort::sorted(0..parts.len(), |part| parts[part].len());
         order.into_iter().map(|part| std::mem::take(&mut parts[part])).collect()
+    }
+
+    fn shape(&self, part: &[u32]) -> Shape {
+        Shape {
+            has_unknown_outcomes: part.iter().any(|&call| self.calls[call as usize].outcome == Outcome::Info),
+            ..Shape::plain(SpecKind::Custom, self.model, Ask::Within(self.budget), part.len())
+        }
     }
 
     fn partition(&self, call: u32) -> Option<u64> {
@@ -147,7 +159,8 @@ impl<S: SequentialSpec> TypedProblem<'_, S> {
         action: &[u32],
         observer: &[bool],
         meter: &Meter,
-    ) -> Result<Searched, (Stop, String)> {
+        budget: u64,
+    ) -> Result<Answer<DeadEnd>, Stop> {
         let (mut chains, mut open): (Vec<Vec<(OpId, u32)>>, Vec<_>) = (Vec::new(), Vec::new());
         let mut last = None;
         for &call in self.order {
@@ -164,29 +177,19 @@ impl<S: SequentialSpec> TypedProblem<'_, S> {
             }
         }
         let component = Component::of_chains(&chains, &open);
-        let stopped = |reason| (reason, String::new());
-        let order = order::saturate(&component, meter).map_err(stopped)?;
-        let Some(order) = order else { return Err((Stop::Budget, String::new())) };
+        let order = order::saturate(&component, meter)?.ok_or(Stop::Budget)?;
         let numbers: Vec<(u32, u32)> = (0..number(observer.len())).map(|action| (0, action)).collect();
         let machines: [&dyn Machine; 1] = [&Shared(machine)];
-        let outcome =
-            frontier::search(&component, &numbers, observer, &machines, &order, meter, (self.budget, None));
-        match outcome.map_err(stopped)? {
-            Answer::Order(view) => Ok(Searched::Found(view)),
-            Answer::Conflict(DeadEnd { op, longest }) => {
-                let op = op.or(longest.last().copied()).unwrap_or(OpId(0));
-                Ok(Searched::Stuck { op, event: u32::MAX, longest, early: false })
-            }
-            Answer::Open(reason, progress) => Err((reason, progress)),
-        }
+        frontier::search(&component, &numbers, observer, &machines, &order, meter, (budget, None))
     }
 
-    fn assemble(&self, parts: &[Vec<u32>], answers: Vec<Result<Searched, (Stop, String)>>) -> Verdict {
+    fn assemble(&self, parts: &[Vec<u32>], answers: Vec<Answer<DeadEnd>>) -> Verdict {
         let (mut views, mut unknown) = (Vec::new(), None);
         for (part, answer) in parts.iter().zip(answers) {
             match answer {
-                Ok(Searched::Found(view)) => views.push(view),
-                Ok(Searched::Stuck { op, longest, .. }) => {
+                Answer::Order(view) => views.push(view),
+                Answer::Conflict(DeadEnd { op, longest }) => {
+                    let op = op.or(longest.last().copied()).unwrap_or(OpId(0));
                     return Verdict::Violated(Refutation::Core {
                         operations: self.up_to(part, op),
                         pending: Vec::new(),
@@ -195,7 +198,7 @@ impl<S: SequentialSpec> TypedProblem<'_, S> {
                         exhausted: true,
                     });
                 }
-                Err((reason, progress)) => {
+                Answer::Open(reason, progress) => {
                     unknown.get_or_insert(Unknown { reason, progress });
                 }
             }
@@ -217,38 +220,31 @@ impl<S: SequentialSpec> TypedProblem<'_, S> {
     }
 }
 
-/// The searches in real time, in the order that [`strategy`](super::strategy) has for user-defined types.
+/// Runs the searches in real time that the table asks for.
 fn search_in_time(
-    problem: &Problem,
-    (machine, cells): (&dyn Machine, Option<Box<dyn CellMachine + '_>>),
-    observer: &[bool],
-    meter: &Meter,
-    budget: u64,
-) -> Result<Searched, (Stop, String)> {
-    let tokens = Tokens::default();
-    let cx = Context::new(problem, machine, observer, &tokens, meter);
-    let general = |budget| search_within(cx, NO_EARLY_REFUTATION, budget);
-    let recent = || {
-        let view = (!is_left_out(RECENT)).then(|| without_late_effects(cx, budget).ok());
-        view.flatten().flatten().map(|view| Ok(Searched::Found(view)))
-    };
-    let Some(mut cells) = cells else { return recent().unwrap_or_else(|| general(budget)) };
+    shape: Shape,
+    cx: Context<'_>,
+    mut cells: Option<Box<dyn CellMachine + '_>>,
+) -> Answer<DeadEnd> {
+    strategy::decide_typed(&Shape { has_footprints: cells.is_some(), ..shape }, &mut |search, budget| {
+        let searched = match search {
+            Search::Factored => {
+                let allowance = budget.min(factored::PATIENT);
+                let searched =
+                    factored::search(cx.problem, cells.as_deref_mut()?, cx.meter, allowance, &mut 0);
+                searched.map_err(|stop| (stop, "in the factored search".to_owned())).transpose()?
+            }
+            // The complete search reports a limit, with its progress.
+            Search::Recent => Ok(Searched::Found(without_late_effects(cx, budget).ok()??)),
+            Search::Complete => search_within(cx, NO_EARLY_REFUTATION, budget),
+        };
 
-    let mut by_footprints = |allowance: u64| {
-        let searched = factored::search(problem, &mut *cells, meter, allowance.min(budget), &mut 0);
-        searched.map_err(|stop| (stop, "in the factored search".to_owned())).transpose()
-    };
-    if let Some(searched) = by_footprints(factored::BRIEF) {
-        return searched;
-    }
-
-    let short_turn = 8 * problem.op.len() as u64 + (1 << 14);
-    match general(short_turn.min(budget)) {
-        Err((Stop::Budget, _)) if short_turn < budget => {
-            recent().or_else(|| by_footprints(factored::PATIENT)).unwrap_or_else(|| general(budget))
-        }
-        searched => searched,
-    }
+        Some(match searched {
+            Ok(Searched::Found(view)) => Answer::Order(view),
+            Ok(Searched::Stuck { op, longest, .. }) => Answer::Conflict(DeadEnd { op: Some(op), longest }),
+            Err((reason, progress)) => Answer::Open(reason, progress),
+        })
+    })
 }
 
 /// A machine that the caller owns.

@@ -191,12 +191,14 @@ impl<'a> Context<'a> {
         state: u32,
         placement: &Placement<M>,
     ) -> Result<bool, Stop> {
+        // With a coarse clock most observers wait for their process, and that is cheaper to see than a step.
+        let observes = flight.observers.has(slot);
+        if observes && !flight.may_go(self.problem, slot, placement) {
+            return Ok(false);
+        }
+
         let next = self.machine.step(state, self.problem.action[flight.item[slot as usize] as usize])?;
-        Ok(if flight.observers.has(slot) {
-            next != NextStates::None && flight.may_go(self.problem, slot, placement)
-        } else {
-            next == NextStates::One(state)
-        })
+        Ok(if observes { next != NextStates::None } else { next == NextStates::One(state) })
     }
 
     /// Places a step that leads to a state, and everything that it serves; calls `served_one` as

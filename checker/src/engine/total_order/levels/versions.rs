@@ -20,7 +20,7 @@ use super::super::answer::{Answer, DeadEnd};
 use super::super::part::{Ask, Part};
 use super::super::refutation::refute;
 use super::super::strategy::{self, SEARCH};
-use super::search;
+use super::super::timed_chains;
 use crate::engine::judgement::CheckError;
 use crate::engine::total_order;
 use crate::evidence::Witness;
@@ -135,7 +135,7 @@ fn search_all(
         let after = &FxHashMap::default();
         let look = |decoder: &mut Decoder<'_>, group: usize| {
             let part = Part { history, kind, model: MODEL, ops: &ops[group], after, meter };
-            search::interleave(&part, decoder, u64::MAX, Some(count))
+            timed_chains::interleave(&part, decoder, u64::MAX, Some(count))
         };
         let mut views = Vec::new();
         for (group, outcome) in

@@ -1,19 +1,23 @@
 //! The functions of the rows. Each calls one procedure, and makes an [`Answer`] of what it finds.
 
 use super::premises::SHORT;
-use super::question::{FEW, Question, Violates, WORK};
+use super::question::{Question, Violates};
+use super::shape::{Budget, FEW, WORK};
 use crate::engine::heuristic::{Operations, Sweep};
 use crate::engine::judgement::CheckError;
 use crate::engine::total_order::answer::{Answer, Clue, DeadEnd};
 use crate::engine::total_order::compiled::Compiled;
 use crate::engine::total_order::interval_search::portfolio::Searched;
 use crate::engine::total_order::part::{Ask, Part, keeps_order};
-use crate::engine::total_order::{self, by_data_type, chain_search, factored, known_reads_from};
+use crate::engine::total_order::{
+    self, by_data_type, chain_search, factored, known_reads_from, timed_chains,
+};
 use crate::evidence::Refutation;
 use crate::history::{History, OpId};
 use crate::limits::{Meter, Stop, is_brief};
 use crate::minimise::total_order::{Oracle, Violation, refute, refute_suffix, with_longest};
 use crate::model::Model;
+use crate::problem::levels;
 use crate::problem::prefixes::{Prefix, prefix, prefixes, up_to_return};
 use crate::spec::{Decoder, kept};
 use std::cell::Cell;
@@ -35,42 +39,51 @@ pub(super) fn thin_air(asked: &mut Question<'_, '_>, _: u64) -> Passes {
 
 pub(super) fn ties(asked: &mut Question<'_, '_>, _: u64) -> Passes {
     let Part { kind, model, ops, after, .. } = *asked.part;
-    Ok(confirmed(asked, |decoder, meter| {
+    Ok(confirmed(asked, u64::MAX, |decoder, meter| {
         by_data_type::touching::decide(decoder, model, kind, ops, after, meter)
     }))
 }
 
 pub(super) fn direct(asked: &mut Question<'_, '_>, _: u64) -> Passes {
+    direct_within(asked, u64::MAX)
+}
+
+pub(super) fn direct_briefly(asked: &mut Question<'_, '_>, _: u64) -> Passes {
+    direct_within(asked, 2 * asked.shape.steps_for(Budget::ShortTurn))
+}
+
+fn direct_within(asked: &mut Question<'_, '_>, work: u64) -> Passes {
     let Part { kind, model, ops, after, .. } = *asked.part;
-    Ok(confirmed(asked, |decoder, meter| by_data_type::decide(decoder, model, kind, ops, after, meter)))
+    Ok(confirmed(asked, work, |decoder, meter| by_data_type::decide(decoder, model, kind, ops, after, meter)))
 }
 
 /// The answer of a direct procedure, if the memory allows to ask it and what it has assumed holds.
 fn confirmed(
     asked: &mut Question<'_, '_>,
+    work: u64,
     decide: impl FnOnce(&mut Decoder<'_>, &Meter) -> Option<Answer>,
 ) -> Option<Answer> {
     let Part { history, kind, model, ops, after, meter } = *asked.part;
     let bytes = ops.len() * by_data_type::BYTES;
     // Some of these procedures search where values repeat. Whoever shrinks a violation asks often, and must learn what that cost.
     let length = ops.len() as u64;
-    let most = match asked.ask {
+    let most = match asked.shape.ask {
         _ if is_brief() => STEP * (2 * FEW + 32 * length),
         Ask::Existence => STEP * (2 * FEW + 32 * length),
         Ask::Within(steps) => steps.saturating_mul(8 * STEP).saturating_add(STEP * 32 * length),
         Ask::View => STEP * (8 * FEW + 256 * length),
         Ask::Verdict => u64::MAX,
     };
-    let own = &meter.with_work(most);
+    let own = &meter.with_work(most.min(work));
     let answer = meter.charge(bytes).and_then(|()| meter.check()).map(|()| decide(asked.decoder, own));
     meter.refund(bytes);
     asked.steps += own.worked() / STEP;
     answer.unwrap_or_else(|stop| Some(Answer::Open(stop, "nothing done yet".into()))).filter(|answer| {
         match answer {
-            Answer::Order(view) => !asked.has_ties || keeps_order(view, after),
+            Answer::Order(view) => !asked.shape.has_ties || keeps_order(view, after),
             // Short parts are searched, because that finds a core which can be verified.
             Answer::Conflict(Clue::Doubt(doubted)) => {
-                asked.ask.wants_evidence()
+                asked.shape.ask.wants_evidence()
                     && ops.len() > SHORT
                     && (asked.violates)(&history.subset(doubted, &[]), kind, model, meter).0 == Some(true)
             }
@@ -80,7 +93,7 @@ fn confirmed(
 }
 
 pub(super) fn sweep(asked: &mut Question<'_, '_>, _: u64) -> Passes {
-    let (part, ask, violates) = (asked.part, asked.ask, asked.violates);
+    let (part, ask, violates) = (asked.part, asked.shape.ask, asked.violates);
     let Part { history, kind, model, ops, after, meter } = *part;
     let widest = if ask == Ask::Existence { 0 } else { (ops.len() / 16).min(1 << 14) };
     let problem = &|ops: &[OpId]| Part { ops, ..*part }.problem(&mut |_| Ok(0)).ok();
@@ -118,11 +131,11 @@ fn until_found(
 }
 
 pub(super) fn windows(asked: &mut Question<'_, '_>, _: u64) -> Passes {
-    let (part, ask, decide, violates) = (asked.part, asked.ask, asked.decide, asked.violates);
+    let (part, ask, decide, violates) = (asked.part, asked.shape.ask, asked.decide, asked.violates);
     total_order::windows::decide(part, &|decoder, ops| {
         let window = Part { ops, ..*part };
         let mut question = Question::new(&window, decoder, ask, (decide, violates));
-        question.is_window = true;
+        question.shape.is_window = true;
         Ok(decide(&mut question)?.answer)
     })
 }
@@ -130,7 +143,7 @@ pub(super) fn windows(asked: &mut Question<'_, '_>, _: u64) -> Passes {
 pub(super) fn reads_from_in_time(asked: &mut Question<'_, '_>, budget: u64) -> Passes {
     let mut answer = known_reads_from::by_time(asked.part, budget).map(of_search);
     if let Some(Answer::Conflict(Clue::Stuck { op: stuck, prefixes: called, .. })) = &mut answer
-        && asked.ask.wants_evidence()
+        && asked.shape.ask.wants_evidence()
     {
         let problem = &asked.compiled()?.problem;
         let last = problem.events.len().saturating_sub(1) as u32;
@@ -149,6 +162,20 @@ pub(super) fn chains(asked: &mut Question<'_, '_>, budget: u64) -> Passes {
     Ok(Some(of_search(chain_search::interleave(asked.part, budget)?)))
 }
 
+/// The search by process, with real time as one more order to respect.
+pub(super) fn chains_in_time(asked: &mut Question<'_, '_>, budget: u64) -> Passes {
+    // That search would also follow levels, which this table does not ask about.
+    if levels::count(asked.part.history, asked.part.model) {
+        return Ok(None);
+    }
+
+    let budget = budget.min(asked.shape.steps_for(Budget::Asked));
+    let answer = of_search(timed_chains::interleave(asked.part, asked.decoder, budget, None)?);
+    let is_open = matches!(answer, Answer::Open(..));
+    asked.steps += if is_open { budget } else { asked.part.ops.len() as u64 };
+    Ok((!is_open).then_some(answer))
+}
+
 /// The answer of a search that respects the order of each process.
 pub(in crate::engine::total_order) fn of_search(outcome: Result<Answer<DeadEnd>, Stop>) -> Answer {
     outcome
@@ -159,7 +186,7 @@ pub(in crate::engine::total_order) fn of_search(outcome: Result<Answer<DeadEnd>,
 /// The complete search in real time. While it cannot get past a return, the last operations before that are checked alone, because
 /// most violations show there.
 pub(super) fn search(asked: &mut Question<'_, '_>, budget: u64) -> Passes {
-    let (part, ask, violates) = (asked.part, asked.ask, asked.violates);
+    let (part, ask, violates) = (asked.part, asked.shape.ask, asked.violates);
     if !ask.wants_evidence() {
         let (answer, steps) = search_a_little(part, asked.compiled()?, ask);
         asked.steps += steps;
@@ -197,12 +224,8 @@ pub(super) fn recent(asked: &mut Question<'_, '_>, budget: u64) -> Passes {
     Ok(asked.compiled()?.find_without_late_effects(budget, meter).ok().flatten().map(Answer::Order))
 }
 
-pub(super) fn factored_briefly(asked: &mut Question<'_, '_>, budget: u64) -> Passes {
-    factored(asked, budget.min(factored::BRIEF))
-}
-
 pub(super) fn factored(asked: &mut Question<'_, '_>, budget: u64) -> Passes {
-    let (part, ask) = (asked.part, asked.ask);
+    let (part, ask) = (asked.part, asked.shape.ask);
     let compiled = asked.compiled()?;
     let mut steps = 0;
 
@@ -270,7 +293,7 @@ fn refute_before(
 
 pub(super) fn subsets(asked: &mut Question<'_, '_>, _: u64) -> Passes {
     let Part { model, after, .. } = *asked.part;
-    Ok(asked.part.operations().order_of_small_bank(model, after).map(Answer::Order))
+    Ok(asked.part.operations().order_by_subsets(model, after).map(Answer::Order))
 }
 
 pub(super) fn local(asked: &mut Question<'_, '_>, patience: u64) -> Passes {

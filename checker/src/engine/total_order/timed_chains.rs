@@ -1,16 +1,16 @@
-//! Any data type whose operations have levels, versions, latest moments, or all of these: a search over how far each chain has come.
+//! A search over how far each chain has come, within real time. It serves levels, versions, latest moments and coarse clocks.
 //!
 //! The predecessors of each operation are closed under the order of the chains, so they are a vector with one counter per chain.
-//! The search of [`sequential`](super::super::chain_search) uses these vectors like the ones that it derives itself.
+//! The search of [`sequential`](super::chain_search) uses these vectors like the ones that it derives itself.
 //!
 //! # Complexity
 //! That of the search, plus O(n · k · log n) to prepare it, for k chains.
 
-use super::super::answer::{Answer, DeadEnd};
-use super::super::chain_search::order::Order;
-use super::super::chain_search::problem::Component;
-use super::super::chain_search::search;
-use super::super::part::Part;
+use super::answer::{Answer, DeadEnd};
+use super::chain_search::order::Order;
+use super::chain_search::problem::Component;
+use super::chain_search::search;
+use super::part::Part;
 use crate::history::OpId;
 use crate::limits::Stop;
 use crate::problem::chains::Chains;
