@@ -18,6 +18,7 @@ mod locks;
 mod mutex;
 mod named;
 mod pairing;
+mod peeks;
 mod priority_queue;
 mod queue;
 mod register;
@@ -29,6 +30,7 @@ pub(super) mod touching;
 mod values;
 
 use crate::engine::total_order::answer::{Answer, Clue};
+use crate::engine::total_order::part::keeps_order;
 use crate::evidence::{ENUMERABLE, Refutation};
 use crate::history::OpId;
 use crate::limits::Meter;
@@ -62,7 +64,13 @@ pub(crate) fn decide(
     }
     let line = Timeline::new(history, model, ops)?;
     if kind.definition().is_some() {
-        return named::decide(decoder, kind, &line, after, meter);
+        let found = match peeks::decide(history, kind, &line, meter) {
+            Some(Answer::Order(view)) if !after.is_empty() && !keeps_order(&view, after) => {
+                touching::decide(decoder, model, kind, ops, after, meter)
+            }
+            found => found,
+        };
+        return found.or_else(|| named::decide(decoder, kind, &line, after, meter));
     }
     let after: FxHashMap<OpId, OpId> = match after.is_empty() {
         true => FxHashMap::default(),
@@ -140,6 +148,7 @@ fn by(decoder: &mut Decoder<'_>, kind: SpecKind, line: &Timeline, meter: &Meter)
         SpecKind::Stack => stack::decide(decoder, line, meter),
         SpecKind::AppendList => append_list::decide(decoder, line),
         SpecKind::PriorityQueue => priority_queue::decide(decoder, line, meter),
+        SpecKind::Deque | SpecKind::OrderedSet => peeks::decide(decoder.history(), kind, line, meter),
         _ => None,
     }
 }

@@ -21,7 +21,7 @@ use crate::history::OpId;
 use crate::limits::{Meter, ask_for_answer};
 use crate::spec::named::value::number;
 use crate::spec::{Decoder, Named, RecordedSpec, SequentialSpec, SpecKind, object_of};
-use call::Calls;
+pub(super) use call::Calls;
 use defined::Defined;
 use locks::Crowded;
 use rustc_hash::FxHashMap;

@@ -233,19 +233,19 @@ fn descending(decoder: &mut Decoder<'_>, queue: &Container, line: &Timeline) -> 
 }
 
 /// Cells that nothing covers: a disjoint-set forest in which a covered cell leads to the next one.
-struct Gaps(UnionFind);
+pub(super) struct Gaps(UnionFind);
 
 impl Gaps {
-    fn new(cells: u32) -> Self {
+    pub(super) fn new(cells: u32) -> Self {
         Self(UnionFind::new(cells + 1))
     }
 
     /// The first cell from this one on that is not covered; the last cell never is.
-    fn next(&mut self, cell: u32) -> u32 {
+    pub(super) fn next(&mut self, cell: u32) -> u32 {
         self.0.root(cell)
     }
 
-    fn cover(&mut self, begin: u32, end: u32) {
+    pub(super) fn cover(&mut self, begin: u32, end: u32) {
         if begin >= end {
             return;
         }

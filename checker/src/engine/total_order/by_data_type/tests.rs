@@ -3,6 +3,8 @@
 //!
 //! `TRIBUNAL_CASES` sets the number of histories per data type.
 
+mod coarse;
+mod ends;
 mod random;
 
 use crate::certificate::verify::{Verification, VerifyOptions, verify};

@@ -25,6 +25,7 @@
 //!
 //! - It only observes, or works on a part of the object that C does not touch.
 //! - In a queue, stack or priority queue, it works on a value that C does not name (`left_out::containers` says when).
+//! - The same in a deque or an ordered set (`left_out::ends`).
 //! - In a type with footprints, every operation of C that shares a cell with it comes before it.
 //! - In a string or list, no read of C shows it (`left_out::lists`).
 //! - Of a lock, it belongs to a hold that is left out as a whole (`left_out::locks`).

@@ -3,7 +3,9 @@
 use super::super::container::{Container, Entry};
 use super::super::timeline::{NONE, Timeline};
 use crate::sort;
+use std::ops::Range;
 use tribunal_base::fenwick::FenwickTree;
+use tribunal_base::sort::Sort;
 
 /// For each value of a queue, the rank by which it must have left. [`NONE`] if it may stay, or is known to have been taken.
 pub(in crate::engine::total_order::by_data_type) fn queue(queue: &Container, line: &Timeline) -> Vec<u32> {
@@ -54,6 +56,33 @@ pub(in crate::engine::total_order::by_data_type) fn priority_queue(
         }
     }
     unless_empty(queue, line, until)
+}
+
+/// An operation that found a value at one end of a container, or found nothing.
+pub(in crate::engine::total_order::by_data_type) struct Sighting {
+    /// No value of a lower depth was inside then. Depths order the values by their distance from that end.
+    pub depth: i64,
+    /// The ranks between which it took effect.
+    pub window: Range<u32>,
+}
+
+/// The deadlines for any container. Each value is its greatest possible depth, and the rank by which it was inserted.
+pub(in crate::engine::total_order::by_data_type) fn passed_by(
+    mut sightings: Vec<Sighting>,
+    values: &[(i64, u32)],
+    line: &Timeline,
+) -> Vec<u32> {
+    sightings.sort_by_rank_of(|sighting| sighting.depth);
+    let (mut deeper, mut until) = (Latest::new(line.end), vec![NONE; values.len()]);
+
+    for value in sort::sorted(0..values.len(), |value| values[value].0).into_iter().rev() {
+        let (depth, inserted) = values[value];
+        while let Some(Sighting { window, .. }) = sightings.pop_if(|sighting| sighting.depth > depth) {
+            deeper.insert(window.start, window.end);
+        }
+        until[value] = deeper.after(inserted);
+    }
+    until
 }
 
 /// Nothing is inside when a removal finds nothing.

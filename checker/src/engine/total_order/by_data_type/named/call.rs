@@ -13,7 +13,7 @@ use std::hash::BuildHasher;
 const RECENT: usize = 256;
 
 /// A call with its answer.
-pub(super) struct Call {
+pub(in crate::engine::total_order::by_data_type) struct Call {
     pub name: &'static str,
     pub op: Invocation,
     pub result: Option<Datum>,
@@ -24,7 +24,7 @@ pub(super) struct Call {
 }
 
 /// The calls of a timeline. Each is decoded on demand, because storing all of them takes longer than checking them.
-pub(super) struct Calls<'a> {
+pub(in crate::engine::total_order::by_data_type) struct Calls<'a> {
     history: &'a History,
     line: &'a Timeline,
     /// The names so far, each with its place among the calls of the type.
@@ -36,7 +36,10 @@ pub(super) struct Calls<'a> {
 }
 
 impl<'a> Calls<'a> {
-    pub(super) fn new(history: &'a History, line: &'a Timeline) -> Self {
+    pub(in crate::engine::total_order::by_data_type) fn new(
+        history: &'a History,
+        line: &'a Timeline,
+    ) -> Self {
         let recent = RefCell::new((0..RECENT.min(line.op.len())).map(|_| None).collect());
         Self { history, line, rows: RefCell::default(), recent, is_misfit: Cell::new(false) }
     }
@@ -52,7 +55,10 @@ impl<'a> Calls<'a> {
     }
 
     /// All calls in order, up to the first one that does not fit the type.
-    pub(super) fn iter(&self, spec: &Named) -> impl Iterator<Item = Call> {
+    pub(in crate::engine::total_order::by_data_type) fn iter(
+        &self,
+        spec: &Named,
+    ) -> impl Iterator<Item = Call> {
         (0..self.line.op.len())
             .inspect(|&item| limits::ask_at(item))
             .map_while(|item| self.decode(spec, item))

@@ -27,10 +27,12 @@ mod moves;
 mod replay;
 mod shift;
 
-use super::NONE;
 use super::call::Calls;
 use super::sweep::{MUST, Sweep, Swept, World};
+use super::{NONE, Timeline};
+use crate::limits::Meter;
 use crate::spec::{Named, SequentialSpec, SpecKind};
+use lost::{Exits, Guess};
 use moves::Moves;
 use replay::Stretches;
 use rustc_hash::{FxBuildHasher, FxHashSet};
@@ -38,6 +40,8 @@ use std::hash::BuildHasher;
 use std::ops::Range;
 
 const ROUNDS: usize = 2_000;
+/// The most guesses of what the pops of unknown outcome took.
+const GUESSES: usize = 32;
 /// This many rounds may pass without a drop in the number of false clauses.
 const PATIENCE: usize = 100;
 /// Configurations for each operation. They are cheap here.
@@ -56,7 +60,7 @@ struct Clause {
 }
 
 struct Repair<'a> {
-    all: Moves,
+    all: &'a Moves,
     sweep: Sweep<'a>,
     order: Vec<u32>,
     /// The place of each operation in the order.
@@ -74,7 +78,7 @@ pub(super) fn decide(kind: SpecKind, spec: &Named, calls: &Calls<'_>, sweep: Swe
     let Sweep { line, meter, mut wishes, .. } = sweep;
     let (count, ret) = (line.op.len(), &line.ret);
     let is_lost = |item: u32| ret[item as usize] == NONE;
-    let Some(mut all) = Moves::new(kind, spec, calls.iter(spec), line) else { return Swept::Open };
+    let Some(all) = Moves::new(kind, spec, calls.iter(spec), line) else { return Swept::Open };
     let is_impossible =
         |pair: &&(u32, u32)| pair.0 == pair.1 || line.ret[pair.1 as usize] < line.call[pair.0 as usize];
     if let Some(&(first, then)) = all
@@ -95,29 +99,66 @@ pub(super) fn decide(kind: SpecKind, spec: &Named, calls: &Calls<'_>, sweep: Swe
         let first = first as usize;
         line.ret[first] = line.ret[first].min(line.ret[then as usize]);
     }
-    let guesses = lost::guesses(&all, &line);
-    for &lost::Guess { pop, value, deadline } in &guesses {
-        all.assume(pop, value);
-        line.ret[pop as usize] = deadline;
-    }
-    // Assume that the other calls of unknown outcome did not happen.
-    let is_left_out: Vec<bool> = line.ret.iter().map(|&ret| ret == NONE).collect();
-    let is_exact = guesses.is_empty() && !is_left_out.contains(&true);
     wishes.iter_mut().for_each(|wishes| wishes.retain(|wish| !is_lost(wish.0)));
     wishes.resize(count, Vec::new());
-    let mut sweep = Sweep::new(&line, meter, wishes);
+
+    let fits_definition = |order: &[u32]| {
+        let step = |state, &item: &u32| {
+            let (call, mut after) = (calls.decode(spec, item as usize)?, None);
+            spec.run(&state, &call.op, call.result.as_ref(), &mut |_, state| after = Some(state));
+            after
+        };
+        order.iter().try_fold(spec.initial(), step).is_some()
+    };
+    let swept = match line.ret.contains(&NONE) {
+        true => by_guesses(&all, &line, &wishes, meter),
+        false => by_repair(&all, &line, wishes, meter),
+    };
+    let Swept::Order(order) = swept else { return swept };
+
+    // The moves say all that the definition says, unless an outcome is unknown. They are much faster to replay.
+    let fits_moves = !ret.contains(&NONE) && all.allow(&order, kind);
+    debug_assert!(!fits_moves || fits_definition(&order));
+    if fits_moves || fits_definition(&order) { Swept::Order(order) } else { Swept::Open }
+}
+
+/// Looks for an order in which some pops of unknown outcome took guessed values, and the other calls without a return did not happen.
+fn by_guesses(all: &Moves, line: &Timeline, wishes: &[Vec<(u32, u32)>], meter: &Meter) -> Swept {
+    let mut exits = Exits::new(all, line);
+    for _ in 0..GUESSES {
+        let guesses = exits.guesses(all, line);
+        let (mut assumed, mut completed) = (all.clone(), line.clone());
+        for &Guess { pop, value, deadline } in &guesses {
+            assumed.assume(pop, value);
+            completed.ret[pop as usize] = deadline;
+        }
+        assumed.order_before_assumed();
+
+        match by_repair(&assumed, &completed, wishes.to_vec(), meter) {
+            Swept::Stuck(stuck, conflict) if exits.revise(all, line, &guesses, stuck, &conflict) => {}
+            Swept::Stuck(..) => break,
+            swept => return swept,
+        }
+    }
+    Swept::Open
+}
+
+/// Orders the calls that have a return.
+fn by_repair(all: &Moves, line: &Timeline, wishes: Vec<Vec<(u32, u32)>>, meter: &Meter) -> Swept {
+    let mut sweep = Sweep::new(line, meter, wishes);
     for &(first, then) in
         all.orders.iter().filter(|pair| line.ret[pair.0 as usize] > line.call[pair.1 as usize])
     {
         sweep.wishes[then as usize].push((first, MUST));
     }
+
     let (order, mut latest): (Vec<u32>, _) =
-        ((0..count as u32).filter(|&item| !is_left_out[item as usize]).collect(), 0);
+        ((0..line.len()).filter(|&item| !line.is_pending(item)).collect(), 0);
     let clears = order.iter().filter(|&&item| all.moves[item as usize].clears).map(|&item| {
         latest = latest.max(line.ret[item as usize]);
         (item, latest)
     });
-    let (clears, place) = (clears.collect(), vec![0; count]);
+    let (clears, place) = (clears.collect(), vec![0; line.op.len()]);
     let mut repair = Repair {
         states: vec![(all.initial as i32, 0); order.len() + 1],
         all,
@@ -129,28 +170,15 @@ pub(super) fn decide(kind: SpecKind, spec: &Named, calls: &Calls<'_>, sweep: Swe
         clears,
         stretches: Stretches::default(),
     };
-    if let Err(swept) = repair.run() {
-        return if is_exact { swept } else { Swept::Open };
-    }
-    let fits_definition = || {
-        let step = |state, &item: &u32| {
-            let (call, mut after) = (calls.decode(spec, item as usize)?, None);
-            spec.run(&state, &call.op, call.result.as_ref(), &mut |_, state| after = Some(state));
-            after
-        };
-        repair.order.iter().try_fold(spec.initial(), step).is_some()
-    };
-    // The moves say all that the definition says, unless an outcome is unknown. They are much faster to replay.
-    let fits_moves = !ret.contains(&NONE) && repair.all.allow(&repair.order, kind);
-    debug_assert!(!fits_moves || fits_definition());
-    if fits_moves || fits_definition() { Swept::Order(repair.order) } else { Swept::Open }
+
+    repair.run().err().unwrap_or(Swept::Order(repair.order))
 }
 
 impl Repair<'_> {
     fn run(&mut self) -> Result<(), Swept> {
         let (whole, initial) = (0..self.order.len(), (self.all.initial as i32, 0));
-        self.sweep.hints = fifo::hints(&self.all, self.sweep.line, &self.order);
-        let dived = self.sweep.dive(&self.all, initial, &self.order);
+        self.sweep.hints = fifo::hints(self.all, self.sweep.line, &self.order);
+        let dived = self.sweep.dive(self.all, initial, &self.order);
         self.sweep.hints.clear();
         match dived {
             Ok(order) => self.adopt(whole.clone(), &order),
@@ -183,7 +211,7 @@ impl Repair<'_> {
 
     /// Sweeps the operations at these places again.
     fn reorder(&mut self, places: Range<usize>) -> Result<(), Swept> {
-        match self.sweep.run(&self.all, self.states[places.start], &self.order[places.clone()], EFFORT) {
+        match self.sweep.run(self.all, self.states[places.start], &self.order[places.clone()], EFFORT) {
             Swept::Order(order) => self.adopt(places, &order),
             other => return Err(other),
         }

@@ -2,6 +2,7 @@
 //! types come first, then those of the specific type.
 
 mod containers;
+mod ends;
 mod lists;
 mod locks;
 
@@ -34,6 +35,7 @@ impl LeftOut<'_> {
             SpecKind::Mutex | SpecKind::ReentrantMutex | SpecKind::Semaphore => {
                 locks::first_that_matters(&self)
             }
+            SpecKind::Deque | SpecKind::OrderedSet => ends::first_that_matters(&self),
             SpecKind::Custom => self.first_on_a_cell_of_the_core(),
             _ => containers::first_that_matters(&self),
         })

@@ -1,11 +1,13 @@
-//! A guess of what the pops of unknown outcome took, where values go in at the back and come out at the front.
+//! A guess of what the pops of unknown outcome took.
 //!
-//! A value that nobody is known to have taken must be out when a later value comes out, or when the queue is found empty. Calls of
-//! unknown outcome mostly take effect soon or never, so the last such pop before that time gets the value.
+//! A value that nobody is known to have taken must be out when a value behind it is found, or when the deque is found empty. Calls of
+//! unknown outcome mostly take effect soon or never, so the last such pop at that end before that time gets the value. If the guess
+//! leads to a conflict, a value in it must leave earlier.
 
+use super::super::super::assumed::deadline::{Sighting, passed_by};
 use super::super::{NONE, Timeline};
 use super::moves::Moves;
-use tribunal_base::sort::Sort;
+use crate::sort;
 
 /// A pop of unknown outcome, the value that it may have taken, and the rank of a return before which it did.
 pub(super) struct Guess {
@@ -14,39 +16,100 @@ pub(super) struct Guess {
     pub deadline: u32,
 }
 
-pub(super) fn guesses(all: &Moves, line: &Timeline) -> Vec<Guess> {
-    if all.lost_pops.is_empty() {
-        return Vec::new();
-    }
-
-    let (mut pops, mut unused) = (all.lost_pops.iter().copied().peekable(), Vec::new());
-    let guess = |(deadline, value): (u32, u32)| {
-        unused.extend(std::iter::from_fn(|| pops.next_if(|&pop| line.call[pop as usize] < deadline)));
-        Some(Guess { pop: unused.pop()?, value, deadline })
-    };
-    passed_over(all, line).into_iter().filter_map(guess).collect()
+/// How a value must leave unseen.
+#[derive(Clone, Copy)]
+struct Exit {
+    /// [`NONE`] if it may stay.
+    deadline: u32,
+    /// Its pop is called before this rank.
+    called_by: u32,
+    at_back: bool,
 }
 
-/// The values that must have left unseen, each after its deadline, ascending.
-fn passed_over(all: &Moves, line: &Timeline) -> Vec<(u32, u32)> {
-    // What went in before the first rank is out at the second.
-    let mut passes = Vec::new();
-    for (item, of) in all.moves.iter().enumerate().filter(|(_, of)| of.shows && !of.at_back) {
-        let put = all.values(of).first().map_or(item as u32, |&value| all.put_by[value as usize]);
-        passes.extend((put != NONE).then(|| (line.call[put as usize], line.ret[item])));
-    }
-    passes.sort_by_rank();
-    for at in (1..passes.len()).rev() {
-        passes[at - 1].1 = passes[at - 1].1.min(passes[at].1);
+/// The exit of each value. Empty if no pop has an unknown outcome.
+pub(super) struct Exits(Vec<Exit>);
+
+impl Exits {
+    pub(super) fn new(all: &Moves, line: &Timeline) -> Self {
+        if all.lost_pops.is_empty() {
+            return Self(Vec::new());
+        }
+
+        let [front, back] = [false, true].map(|at_back| deadlines(all, line, at_back));
+        let exit = |value: usize| {
+            let deadline = if all.taken_by[value] == NONE { front[value].min(back[value]) } else { NONE };
+            Exit { deadline, called_by: deadline, at_back: back[value] < front[value] }
+        };
+        Self((0..all.put_by.len()).map(exit).collect())
     }
 
-    let deadline = |(value, &put): (u32, &u32)| {
-        let is_left = put != NONE && all.taken_by[value as usize] == NONE && all.moves[put as usize].at_back;
-        let is_in = is_left.then(|| line.ret[put as usize])?;
-        Some((passes.get(passes.partition_point(|pass| pass.0 < is_in))?.1, value))
+    pub(super) fn guesses(&self, all: &Moves, line: &Timeline) -> Vec<Guess> {
+        let leaving = (0..).zip(&self.0).filter(|(_, exit)| exit.deadline != NONE);
+        let (mut pops, mut unused) = (all.lost_pops.iter().peekable(), [Vec::new(), Vec::new()]);
+
+        let guess = |(value, &Exit { deadline, called_by, at_back }): (u32, &Exit)| {
+            while let Some(&pop) = pops.next_if(|&&pop| line.call[pop as usize] < called_by) {
+                unused[usize::from(all.moves[pop as usize].at_back)].push(pop);
+            }
+            let pop = unused[usize::from(at_back)].pop().or_else(|| unused[usize::from(!at_back)].pop())?;
+            Some(Guess { pop, value, deadline })
+        };
+        sort::sorted(leaving, |(_, exit)| exit.called_by).into_iter().filter_map(guess).collect()
+    }
+
+    /// Lets a value leave earlier that was in the way of the call `stuck`. Returns false if the conflict has none.
+    pub(super) fn revise(
+        &mut self,
+        all: &Moves,
+        line: &Timeline,
+        guesses: &[Guess],
+        stuck: u32,
+        conflict: &[u32],
+    ) -> bool {
+        let is_unseen =
+            |&value: &u32| (value as usize) < self.0.len() && all.taken_by[value as usize] == NONE;
+        let Some(value) = conflict.iter().map(|&item| all.moves[item as usize].puts).rfind(is_unseen) else {
+            return false;
+        };
+
+        let own = guesses.iter().find(|guess| guess.value == value);
+        let blocked_until = guesses
+            .iter()
+            .find(|guess| guess.pop == stuck)
+            .map_or(line.ret[stuck as usize], |guess| guess.deadline);
+        let called_by = own.map_or(NONE, |own| line.call[own.pop as usize]).min(blocked_until);
+
+        let exit = &mut self.0[value as usize];
+        let is_earlier = called_by < exit.called_by;
+        *exit = Exit {
+            deadline: exit.deadline.min(blocked_until),
+            called_by,
+            at_back: all.moves[stuck as usize].at_back,
+        };
+        is_earlier
+    }
+}
+
+/// For each value, the first return of a call at one end that shows it to be out.
+fn deadlines(all: &Moves, line: &Timeline, at_back: bool) -> Vec<u32> {
+    let interval =
+        |item: u32| if item == NONE { (0, 0) } else { (line.call[item as usize], line.ret[item as usize]) };
+    // The least and the greatest distance from this end. Initial values lie between those that were pushed at the two ends.
+    let depths = |put: u32| {
+        let (call, ret) = (i64::from(interval(put).0), i64::from(interval(put).1));
+        let is_near = put != NONE && all.moves[put as usize].at_back == at_back;
+        if is_near { (-ret, -call) } else { (call, ret) }
     };
-    let mut values: Vec<(u32, u32)> = (0..).zip(&all.put_by).filter_map(deadline).collect();
-    values.retain(|&(deadline, _)| deadline != NONE);
-    values.sort_by_rank();
-    values
+
+    let mut sightings = Vec::new();
+    for (item, of) in (0..).zip(&all.moves).filter(|(_, of)| of.shows && of.at_back == at_back) {
+        let (call, ret) = interval(item);
+        sightings.push(match all.values(of).first().map(|&value| all.put_by[value as usize]) {
+            Some(put) => Sighting { depth: depths(put).0, window: call.max(interval(put).0)..ret },
+            None => Sighting { depth: i64::MAX, window: call..ret },
+        });
+    }
+
+    let values: Vec<_> = all.put_by.iter().map(|&put| (depths(put).1, interval(put).1)).collect();
+    passed_by(sightings, &values, line)
 }

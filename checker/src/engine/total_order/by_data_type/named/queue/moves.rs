@@ -36,6 +36,7 @@ pub(super) struct Move {
 }
 
 /// All calls.
+#[derive(Clone)]
 pub(super) struct Moves {
     pub moves: Vec<Move>,
     /// The values that the calls name. For each call, the one at its end comes first.
@@ -47,7 +48,7 @@ pub(super) struct Moves {
     pub taken_by: Vec<u32>,
     /// Pairs of calls that come in this order. A call that is paired with itself cannot be placed.
     pub orders: Vec<(u32, u32)>,
-    /// The calls of `pop-front` whose outcome is unknown.
+    /// The pops whose outcome is unknown.
     pub lost_pops: Vec<u32>,
     /// The effect of each call that returned is known. Otherwise only the pairs are certain.
     pub is_exact: bool,
@@ -91,14 +92,14 @@ impl Moves {
         let (mut moves, mut is_exact) = (Vec::with_capacity(line.op.len()), true);
         let mut lost_pops = Vec::new();
         for (call, &ret) in calls.zip(&line.ret) {
-            lost_pops.extend((call.name == "pop-front" && ret == NONE).then_some(moves.len() as u32));
+            lost_pops.extend((call.name.starts_with("pop-") && ret == NONE).then_some(moves.len() as u32));
             let fits = call
                 .result
                 .as_ref()
                 .is_none_or(|result| spec.definition.row(call.op.row).returns.fits(result));
             let of = Move::new(&call, kind, capacity, &mut numbers).filter(|_| fits);
             is_exact &= of.is_some() || ret == NONE;
-            moves.push(of.unwrap_or(Move::IDLE));
+            moves.push(of.unwrap_or(Move { at_back: call.name == "pop-back", ..Move::IDLE }));
         }
         let (initial, mut put_by) = (initial.len() as u32, vec![NONE; numbers.of.count()]);
         for (item, of) in (0..).zip(&moves).filter(|(_, of)| of.puts != NONE) {
@@ -131,9 +132,22 @@ impl Moves {
     pub(super) fn assume(&mut self, pop: u32, value: u32) {
         let values = (self.named.len() as u32, 1);
         self.named.push(value);
-        self.moves[pop as usize] = Move { values, shows: true, takes: true, ..Move::IDLE };
+        self.moves[pop as usize] = Move { values, shows: true, takes: true, ..self.moves[pop as usize] };
         self.taken_by[value as usize] = pop;
-        self.orders.push((self.put_by[value as usize], pop));
+        let put = self.put_by[value as usize];
+        self.orders.extend((put != NONE).then_some((put, pop)));
+    }
+
+    /// Orders the calls that show a value before the pop that is [assumed](Self::assume) to take it.
+    pub(super) fn order_before_assumed(&mut self) {
+        let mut orders = Vec::new();
+        for (item, of) in (0..).zip(&self.moves).filter(|(_, of)| of.shows && !of.takes) {
+            let takers = self.values(of).iter().map(|&value| self.taken_by[value as usize]);
+            orders.extend(
+                takers.filter(|pop| self.lost_pops.binary_search(pop).is_ok()).map(|pop| (item, pop)),
+            );
+        }
+        self.orders.append(&mut orders);
     }
 
     /// Whether each call finds its sizes and values in this order. The order must keep the times and [`orders`](Self::orders).

@@ -17,7 +17,7 @@
 //! others took as often as they were inserted. No removal of a known value may be cut off. An insertion may be cut off, because it
 //! still inserts the same value.
 
-use super::LeftOut;
+use super::{LeftOut, ends};
 use crate::certificate::verify::Case;
 use crate::history::{Function, History, KeyId, MicroOp, OpId, Outcome, Value};
 use crate::spec::SpecKind;
@@ -88,7 +88,8 @@ pub(in crate::certificate::verify::core) fn lost_removals(
     members: &FxHashSet<OpId>,
 ) -> Vec<OpId> {
     let history = case.history;
-    if !is_container(case.spec) {
+    let has_ends = matches!(case.spec, SpecKind::Deque | SpecKind::OrderedSet);
+    if !is_container(case.spec) && !has_ends {
         return Vec::new();
     }
 
@@ -97,9 +98,8 @@ pub(in crate::certificate::verify::core) fn lost_removals(
     let removes =
         |op: OpId| matches!(history.function(op), Function::Dequeue | Function::Pop | Function::Poll);
     let is_missing = |&op: &OpId| {
-        removes(op)
+        (if has_ends { ends::is_lost_removal(case, op) } else { removes(op) && is_lost(history, op) })
             && history.outcome(op) != Outcome::Fail
-            && is_lost(history, op)
             && !members.contains(&op)
             && key(op).is_some_and(|key| keys.contains(&key))
     };
