@@ -95,13 +95,13 @@ CASES = [
 CROWD = "-n 50000 -p 30 --spec"
 # For each optional procedure of `check --without` a model and a history that take longer without it.
 PROCEDURES = [
-    ("columns", "linearizable", "-n 300000 -p 10"),
+    ("columns", "linearizable", "-n 1000000 -p 100 -k 1000"),
     ("thin-air", "sequential", "shuffled -n 3000 -p 23 -k 5 --values 5 --violation thin-air"),
     ("ties", "linearizable", "coarse -n 20000 -p 10 --spec queue"),
-    ("direct-register", "linearizable", "-n 100000 -p 100 --cas 0.3"),
+    ("direct-register", "linearizable", "-n 50000 -p 300 --cas 0.3"),
     ("direct-counter", "linearizable", f"{CROWD} counter"),
     ("direct-set", "linearizable", f"{CROWD} set"),
-    ("direct-lock", "linearizable", f"{CROWD} semaphore"),
+    ("direct-lock", "linearizable", "-n 20000 -p 200 --spec mutex"),
     ("direct-bag", "linearizable", f"{CROWD} bag"),
     ("direct-ids", "linearizable", f"{CROWD} growing-ids"),
     ("direct-barrier", "linearizable", "named barrier"),
@@ -116,6 +116,7 @@ PROCEDURES = [
     ("windows", "linearizable", "rounds 100 600"),
     ("reads-from-in-time", "linearizable", "-n 5000 -p 50 -k 20 --spec multi-register"),
     ("lost-values", "linearizable", "-n 200 -p 25 -k 3 --values 1000 --spec multi-register"),
+    ("subset-search", STRICT, "banks 10000 12 50 transactions"),
     ("factored-search", "linearizable", "files 10000 20 0"),
     ("factored-search", "linearizable", "ranges 10000 20"),
     ("recent-search", "linearizable", "cache 2000 5 0.01"),
@@ -130,7 +131,12 @@ PROCEDURES = [
     ("saturation", "causal", "-n 20000 -p 20 -k 20 -m causal"),
     ("write-orders", "processor", "-n 1000 -p 5 -k 5 --values 5 -m processor"),
     ("assumed-sources", "causal", "-n 1000 -p 5 -k 5 --values 5 -m causal"),
-    ("transactions-in-time", STRICT, f"-n 1000 -p 10 -k 10 --values 5 -m {STRICT} {STALE}"),
+    (
+        "serial-order",
+        "strong-session-serializable",
+        "shuffled -n 1000 -p 4 -k 5 --values 5 -m snapshot-isolation",
+    ),
+    ("transactions-in-time", "strong-monotonic-atomic-view", "statements 5000 8"),
 ]
 
 
@@ -179,6 +185,34 @@ def store(kind: str, count: int, processes: int, seed: int = 1) -> list[Line]:
     return [header, *(line for _, line in calls)]
 
 
+def banks(count: int, length: int, processes: int, form: str) -> list[Line]:
+    """Banks of three accounts, each used for `length` operations, as `transactions` or as objects of the data type `bank`."""
+    draw = random.Random(1)
+    calls = clients(count, processes, draw)
+    for at, (_, line) in enumerate(calls):
+        line["key"] = at // length
+
+    balances = [dict.fromkeys("abc", 1000) for _ in range(0, count, length)]
+    for moment, line in sorted(calls, key=lambda call: call[0]):
+        rows, (one, other), amount = balances[line["key"]], draw.sample("abc", 2), draw.randint(1, 9)
+        if draw.random() < 0.5:
+            line |= {"f": "read", "value": dict(rows)}
+            steps = [("r", key, value) for key, value in rows.items()]
+        else:
+            line |= {"f": "transfer", "value": {"from": one, "to": other, "amount": amount}}
+            steps = [("inc", one, -amount), ("inc", other, amount)]
+            if moment >= 0:
+                rows |= {one: rows[one] - amount, other: rows[other] + amount}
+        if form == "transactions":
+            bank = line.pop("key")
+            line |= {"f": "txn", "value": [[f, f"{bank}{key}", value] for f, key, value in steps]}
+
+    header: Line = {"tribunal": 1, "initial": 1000}
+    if form == "bank":
+        header |= {"spec": "bank", "initial": dict.fromkeys("abc", 1000)}
+    return [header, *(line for _, line in calls)]
+
+
 def as_jepsen(bank: list[Line]) -> str:
     """A bank as Jepsen records it: events in EDN, without the first balances."""
     events = []
@@ -220,6 +254,23 @@ def snapshots(count: int, processes: int, values: int, lag: int = 0) -> list[Lin
             for key, value in writes.items():
                 versions[key].append((moment, value))
     return [line for _, line in calls]
+
+
+def statements(count: int, processes: int) -> list[Line]:
+    """A store of four registers and five values that takes a snapshot for each of `count` statements."""
+    draw, lines = random.Random(1), []
+    rows: dict[int, int] = {}
+    running: dict[int, Line] = {}
+    for now in range(count):
+        client, key = draw.randrange(processes), draw.randrange(4)
+        line = running.setdefault(client, {"process": client, "f": "txn", "value": [], "start": now})
+        if len(line["value"]) < 3:
+            line["value"].append(["r", key, rows.get(key)])
+        else:
+            rows[key] = draw.randrange(5)
+            line["value"].append(["w", key, rows[key]])
+            lines.append(running.pop(client) | {"end": now})
+    return lines
 
 
 def rounds(count: int, processes: int) -> list[Line]:
@@ -264,8 +315,12 @@ def make(program: str, recipe: str, path: Path) -> None:
     elif words[0] == "jepsen":
         path.write_text(as_jepsen(store("bank", *map(int, words[1:]))))
         return
+    elif words[0] == "banks":
+        lines = banks(int(words[1]), int(words[2]), int(words[3]), words[4])
     elif words[0] == "snapshots":
         lines = snapshots(*map(int, words[1:]))
+    elif words[0] == "statements":
+        lines = statements(*map(int, words[1:]))
     elif words[0] == "rounds":
         lines = rounds(*map(int, words[1:]))
     elif words[0] == "ranges":
