@@ -93,7 +93,7 @@ const FEW: Premise =
 const MANY: Premise =
     Premise { holds: |asked, _| asked.history.len() > SHORT, otherwise: "there are few transactions" };
 const NOT_MANY: Premise =
-    Premise { holds: |asked, _| asked.history.len() <= SHORT, otherwise: "there are many transactions" };
+    Premise { holds: |asked, stop| !(MANY.holds)(asked, stop), otherwise: "there are many transactions" };
 const CROWDED: Premise =
     Premise { holds: |asked, _| asked.is_crowded(), otherwise: "few transactions overlap" };
 const TIMED: Premise =
