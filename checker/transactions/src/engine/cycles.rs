@@ -18,7 +18,7 @@ pub(super) fn short(graph: &Graph, marks: &mut Marks, class: impl Fn(Edge) -> u8
             closing.push((of, class(edge), edge));
         }
     }
-    closing.sort_by_rank_of(|&(of, class, _)| (of, class));
+    closing.sort_by_rank_of(|&(of, class, _)| u64::from(of) << u8::BITS | u64::from(class));
     let mut cycles: Vec<Vec<Edge>> = Vec::new();
     let mut found = vec![0; count as usize + 1];
     let most = marks.work + 16 * graph.len() as u64 + 4096;

@@ -196,7 +196,7 @@ impl Trial<'_> {
                     }
                 }
                 None => {
-                    let weak = Weak { attempt, accesses: self.accesses() };
+                    let weak = Weak::new(attempt, self.accesses());
                     let outcome = if uncommitted {
                         uncommitted::judge(&weak.attempt, &base, &mut marks)
                     } else {

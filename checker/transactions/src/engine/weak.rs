@@ -25,14 +25,21 @@ use crate::graph::{Edge, Graph, Marks, Why};
 use crate::history::Outcome as Fate;
 use crate::level::{Isolation, Strength};
 use crate::sources::{NONE, Read};
+use std::cell::OnceCell;
 use tribunal_base::sort::Sort;
 
 pub(super) struct Weak<'a> {
     pub attempt: Attempt<'a>,
     pub accesses: &'a Accesses,
+    /// Reads-from and the base order. Its paths show how a reader saw a transaction.
+    visibility: OnceCell<Graph>,
 }
 
-impl Weak<'_> {
+impl<'a> Weak<'a> {
+    pub(super) fn new(attempt: Attempt<'a>, accesses: &'a Accesses) -> Self {
+        Self { attempt, accesses, visibility: OnceCell::new() }
+    }
+
     pub(super) fn judge(&self, base: &[Edge], marks: &mut Marks) -> Outcome {
         let scene = self.attempt.scene;
         let nodes = scene.nodes();
@@ -274,6 +281,11 @@ impl Weak<'_> {
 
     /// Adds the choices that an edge depends on.
     pub(super) fn choices(&self, edge: Edge, marks: &mut Marks, choices: &mut Vec<Choice>) {
+        // Without open reads nothing was chosen, and each path costs a search.
+        if self.attempt.chosen.is_empty() {
+            return;
+        }
+
         match edge.why() {
             Why::Reads(read) => self.attempt.choice(read, choices),
             Why::Version(_) => {
@@ -317,10 +329,13 @@ impl Weak<'_> {
         if let Some(other) = direct.clone().find(certain).or_else(|| direct.clone().next()) {
             return vec![Edge::new(seen, reader, Why::Reads(other))];
         }
-        let mut edges = Vec::new();
-        scene.base(&mut edges);
-        self.attempt.reads_from(&mut edges);
-        let graph = Graph::new(scene.nodes(), &edges);
+
+        let graph = self.visibility.get_or_init(|| {
+            let mut edges = Vec::new();
+            scene.base(&mut edges);
+            self.attempt.reads_from(&mut edges);
+            Graph::new(scene.nodes(), &edges)
+        });
         graph.way(seen, reader, marks, |_| true).unwrap_or_default()
     }
 }
