@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use std::fs::File;
 use std::io::{Cursor, Read, Seek, SeekFrom};
 use std::path::PathBuf;
-use std::sync::{Mutex, PoisonError};
+use std::sync::{Mutex, OnceLock, PoisonError};
 use tribunal_base::sort::Sort;
 use tribunal_history::history::{History, OpId};
 
@@ -45,6 +45,8 @@ pub struct Lines {
     kept: Mutex<Vec<u8>>,
     /// Where some lines begin, so that a file of many histories is not read from its start for each of them.
     offsets: Mutex<BTreeMap<u64, u64>>,
+    /// The header of a file is the same for all its histories. A stream may not have reached it yet.
+    header: OnceLock<Option<(u8, Vec<String>)>>,
 }
 
 impl Lines {
@@ -57,7 +59,7 @@ impl Lines {
     /// The part of a stream that follows this many `lines`.
     pub(crate) fn behind(lines: u64, mut text: Vec<u8>) -> Self {
         text.truncate(KEPT);
-        Self { kept: Mutex::new(text), offsets: Mutex::new([(lines + 1, 0)].into()), file: None }
+        Self { kept: Mutex::new(text), offsets: Mutex::new([(lines + 1, 0)].into()), ..Self::default() }
     }
 
     /// Keeps the next bytes of a stream, up to 8 MiB in all.
@@ -77,8 +79,12 @@ impl Lines {
     /// The members `id`, `request_id` and `trace_id` of these operations, in any spelling, from JSON, EDN or a table.
     #[must_use]
     pub fn ids(&self, history: &History, ops: &[OpId]) -> BTreeMap<OpId, Ids> {
-        let head = self.numbered((1..=HEAD as u64).collect(), 0);
-        let header = head.values().find_map(|line| header(line));
+        let find_header =
+            || self.numbered((1..=HEAD as u64).collect(), 0).values().find_map(|line| header(line));
+        let header = match self.file {
+            Some(_) => self.header.get_or_init(find_header),
+            None => &find_header(),
+        };
         let find = |ops: &[OpId]| -> BTreeMap<OpId, Ids> {
             let lines = self.of(history, ops);
             let of = |&op: &OpId| Some((op, ids(lines.get(&history.line(op))?, header.as_ref())));
