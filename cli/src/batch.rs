@@ -47,6 +47,10 @@ const STACK: usize = 8 << 20;
 /// This many small files weigh as much as one other history.
 const SMALL_FILES: usize = 32;
 
+/// A history of at most this many operations weighs as much as a small file. Waking the reader for each would cost more than its
+/// check.
+const SHORT: usize = 1 << 10;
+
 /// How often the caller is told that it waits.
 const TICK: Duration = Duration::from_millis(20);
 
@@ -249,8 +253,10 @@ fn read_apart<T: Send + 'static>(
 ) -> ControlFlow<()> {
     let (own_crew, budget) = (Arc::clone(crew), Arc::clone(budget));
     let take = move |history: ReadHistory| {
-        let held = budget.take(history.content.as_ref().map_or(0, |(history, _)| history.len()));
-        hand_on(&own_crew, SMALL_FILES, |place| Job::history(place, history, held))
+        let length = history.content.as_ref().map_or(0, |(history, _)| history.len());
+        let held = budget.take(length);
+        let weight = if length <= SHORT { 1 } else { SMALL_FILES };
+        hand_on(&own_crew, weight, |place| Job::history(place, history, held))
     };
 
     let timer = crew.timer();

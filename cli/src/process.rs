@@ -124,23 +124,28 @@ impl Allocator {
     }
 }
 
+// The methods are inlined into the program, because this crate is optimised for size.
 // SAFETY: the system's allocator does all the work and has the same contract. Waiting does not unwind.
 unsafe impl GlobalAlloc for Allocator {
+    #[inline]
     unsafe fn alloc(&self, layout: Layout) -> *mut u8 {
         // SAFETY: as the caller promises.
         Self::get(layout.size(), || unsafe { System.alloc(layout) })
     }
 
+    #[inline]
     unsafe fn alloc_zeroed(&self, layout: Layout) -> *mut u8 {
         // SAFETY: as the caller promises.
         Self::get(layout.size(), || unsafe { System.alloc_zeroed(layout) })
     }
 
+    #[inline]
     unsafe fn realloc(&self, old: *mut u8, layout: Layout, size: usize) -> *mut u8 {
         // SAFETY: as the caller promises; where this fails, the old block stays as it is.
         Self::get(size.saturating_sub(layout.size()), || unsafe { System.realloc(old, layout, size) })
     }
 
+    #[inline]
     unsafe fn dealloc(&self, old: *mut u8, layout: Layout) {
         if BRAKE.load(Ordering::Relaxed) {
             GROWN.set(GROWN.get().saturating_sub(layout.size()));
