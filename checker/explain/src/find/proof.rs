@@ -27,6 +27,9 @@ const PAIRS: usize = 48;
 /// All answers to something that the history leaves open.
 type Question = Vec<Assumption>;
 
+/// The answers to a question, each with the cycle that it closes at once, if it does.
+type Cases = Vec<(Assumption, Option<Cycle>)>;
+
 /// A cycle for each case, if the operations `about` lead to a proof within the budget.
 pub(super) fn by_cases(history: &History, model: Model, about: &[OpId]) -> Option<Vec<Branch>> {
     search(history, model, about, DEPTH)
@@ -59,8 +62,11 @@ impl Search<'_> {
         };
 
         let mut all = Vec::new();
-        for answer in self.most_telling(given, questions)? {
-            let mut branches = self.prove(&[given, &[answer]].concat())?;
+        for (answer, cycle) in self.most_telling(given, questions)? {
+            let mut branches = match cycle {
+                Some(cycle) => vec![cycle.branch()],
+                None => self.prove(&[given, &[answer]].concat())?,
+            };
             if !branches.iter().any(|branch| self.rests_on(branch, answer)) {
                 return Some(branches);
             }
@@ -91,17 +97,23 @@ impl Search<'_> {
     }
 
     /// The question that leaves the fewest answers without a cycle. `None` if the budget is spent.
-    fn most_telling(&self, given: &[Assumption], mut questions: Vec<Question>) -> Option<Question> {
+    fn most_telling(&self, given: &[Assumption], mut questions: Vec<Question>) -> Option<Cases> {
         questions.sort_by_key(Vec::len);
 
         let (mut best, mut fewest) = (None, usize::MAX);
         for question in questions {
-            let stays_open = |&&answer: &&Assumption| {
-                self.scene.is_spent() || self.derive(&[given, &[answer]].concat()).is_ok()
-            };
-            let open = question.iter().filter(stays_open).take(fewest).count();
+            let (mut cases, mut open) = (Cases::new(), 0);
+            for answer in question {
+                if open == fewest || self.scene.is_spent() {
+                    break;
+                }
+                let cycle = self.derive(&[given, &[answer]].concat()).err();
+                open += usize::from(cycle.is_none());
+                cases.push((answer, cycle));
+            }
+
             if open < fewest {
-                (best, fewest) = (Some(question), open);
+                (best, fewest) = (Some(cases), open);
             }
         }
         best.filter(|_| !self.scene.is_spent())
