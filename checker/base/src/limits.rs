@@ -24,7 +24,9 @@ pub use saved::SavedSearches;
 #[doc(hidden)]
 pub use scope::apart;
 #[doc(hidden)]
-pub use scope::{Here, ask, ask_at, ask_for, briefly, is_brief, within};
+pub use scope::{
+    Here, ask, ask_at, ask_for, briefly, for_verdict_only, is_brief, wants_small_evidence, within,
+};
 
 use std::fmt;
 use std::sync::Arc;

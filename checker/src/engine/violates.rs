@@ -7,7 +7,7 @@ use super::scope::Scope;
 use super::staleness;
 use super::total_order;
 use crate::history::History;
-use crate::limits::Meter;
+use crate::limits::{Meter, for_verdict_only};
 use crate::model::Model;
 use crate::problem::plan::{Family, Task};
 use crate::spec::SpecKind;
@@ -69,7 +69,7 @@ pub(crate) fn violates_at_length(
 ) -> Option<bool> {
     meter.check().ok()?;
     let options = Options { spec: Some(spec), limits: meter.rest_of(&options.limits), ..options.clone() };
-    match check(history, model, &options).ok()?.verdict {
+    match for_verdict_only(|| check(history, model, &options)).ok()?.verdict {
         Verdict::Violated(_) => Some(true),
         Verdict::Consistent(_) => Some(false),
         Verdict::Unknown(_) => None,

@@ -18,7 +18,9 @@ use std::time::{Duration, Instant};
 const LATER: Duration = Duration::from_millis(250);
 
 thread_local! {
-    static HERE: RefCell<Here> = const { RefCell::new(Here { scope: None, procedures: None, is_brief: false, allowance: None }) };
+    static HERE: RefCell<Here> = const {
+        RefCell::new(Here { scope: None, procedures: None, is_brief: false, is_verdict_only: false, allowance: None })
+    };
 }
 
 #[derive(Debug)]
@@ -49,6 +51,7 @@ pub struct Here {
     scope: Option<Arc<Scope>>,
     procedures: Option<Arc<Procedures>>,
     is_brief: bool,
+    is_verdict_only: bool,
     allowance: Option<Allowance>,
 }
 
@@ -134,6 +137,19 @@ pub fn briefly<T>(work: impl FnOnce() -> T) -> T {
 #[doc(hidden)]
 pub fn is_brief() -> bool {
     HERE.with_borrow(|here| here.is_brief)
+}
+
+/// Runs checks whose refutations nobody reads. These need not be minimised, which often costs more than the verdict.
+#[doc(hidden)]
+pub fn for_verdict_only<T>(work: impl FnOnce() -> T) -> T {
+    let _entered = Here { is_verdict_only: true, ..Here::new() }.enter();
+    work()
+}
+
+/// False while this thread works [for a verdict only](for_verdict_only).
+#[doc(hidden)]
+pub fn wants_small_evidence() -> bool {
+    HERE.with_borrow(|here| !here.is_verdict_only)
 }
 
 /// Runs work that is unrelated to this thread's current work, so that the limits of one do not stop the other. This is needed
