@@ -12,8 +12,8 @@
 
 use super::delta::{self, Attempt};
 use crate::evidence::{ENUMERABLE, Refutation};
-use crate::history::{Function, History, KeyId, MicroOp, OpId, Value};
-use crate::limits::Stop;
+use crate::history::{Function, History, KeyId, LockId, MicroOp, OpId, ProcessId, Value};
+use crate::limits::{Stop, wants_small_evidence};
 use crate::model::Model;
 use rustc_hash::{FxHashMap, FxHashSet};
 use tribunal_base::sort::Sort;
@@ -40,7 +40,7 @@ pub(crate) fn core(
     closure.close(&mut set);
     let mut operations: Vec<OpId> = set.iter().copied().collect();
     operations.sort_by_rank();
-    if operations.len() > SHRINKABLE || !violates(&set)? {
+    if operations.len() > SHRINKABLE || !wants_small_evidence() || !violates(&set)? {
         return Ok(Refutation::core(operations, true));
     }
     // The operations are sorted by id, so readers mostly come after the writes that they read from.
@@ -65,6 +65,7 @@ struct Closure<'a> {
     all_of_key: bool,
     by_key: FxHashMap<KeyId, Vec<OpId>>,
     writers: FxHashMap<(KeyId, Value), Vec<OpId>>,
+    releases: FxHashMap<(ProcessId, Option<LockId>), Vec<OpId>>,
 }
 
 impl<'a> Closure<'a> {
@@ -81,37 +82,33 @@ impl<'a> Closure<'a> {
                 by_key.entry(key).or_default().push(op);
             }
         }
-        Self { history, all_of_key, by_key, writers }
+
+        let mut releases: FxHashMap<_, Vec<_>> = FxHashMap::default();
+        for op in history.ops().filter(|&op| history.function(op) == Function::Release) {
+            releases.entry((history.process(op), history.micro(op).lock())).or_default().push(op);
+        }
+        Self { history, all_of_key, by_key, writers, releases }
     }
 
     /// What an operation needs.
-    fn needs(&self, op: OpId) -> Vec<OpId> {
+    fn needs(&self, op: OpId) -> &[OpId] {
         let history = self.history;
-        if self.all_of_key {
-            let key = history.micro(op).key();
-            return key.and_then(|key| self.by_key.get(&key)).cloned().unwrap_or_default();
-        }
-        match history.function(op) {
+        let needed = match history.function(op) {
+            _ if self.all_of_key => history.micro(op).key().and_then(|key| self.by_key.get(&key)),
             Function::Read | Function::Cas => {
                 let micro = history.micro(op);
-                let value = micro.key().map(|key| (key, micro.value));
-                value.and_then(|value| self.writers.get(&value)).cloned().unwrap_or_default()
+                micro.key().and_then(|key| self.writers.get(&(key, micro.value)))
             }
-            Function::Acquire => {
-                let same_lock = |other: &&OpId| {
-                    history.function(**other) == Function::Release
-                        && history.micro(**other).lock() == history.micro(op).lock()
-                };
-                history.program_order(history.process(op)).iter().filter(same_lock).copied().collect()
-            }
-            _ => Vec::new(),
-        }
+            Function::Acquire => self.releases.get(&(history.process(op), history.micro(op).lock())),
+            _ => None,
+        };
+        needed.map_or(&[], Vec::as_slice)
     }
 
     fn close(&self, set: &mut FxHashSet<OpId>) {
         let mut todo: Vec<OpId> = set.iter().copied().collect();
         while let Some(op) = todo.pop() {
-            for other in self.needs(op) {
+            for &other in self.needs(op) {
                 if set.insert(other) {
                     todo.push(other);
                 }

@@ -23,7 +23,7 @@ mod sources;
 use super::delta::{self, Attempt};
 use crate::evidence::{ENUMERABLE, Refutation};
 use crate::history::{Function, History, OpId};
-use crate::limits::Meter;
+use crate::limits::{Meter, wants_small_evidence};
 use crate::model::Model;
 use crate::problem::leases::is_given;
 use crate::problem::prefixes::Prefix;
@@ -42,6 +42,9 @@ const LONG: usize = 1_000;
 const RECENT: u64 = EFFORT / 8;
 /// The last operations go back this many writes. That effort is not enough for many more.
 const WRITES: usize = 1 << 13;
+
+/// Consistent parts of at most this many operations are remembered. A comparison with all of them is then cheaper than a check.
+const REMEMBERED: usize = 64;
 
 /// Whether a history is violated, and the steps that it took to say so.
 pub(crate) type Oracle<'a> = &'a (dyn Fn(&History, &Meter) -> (Option<bool>, u64) + 'a);
@@ -65,6 +68,11 @@ pub(crate) struct Violation<'a> {
 
 /// The refutation of a violated part, as small as the budget allows.
 pub(crate) fn refute(violation: Violation<'_>) -> Refutation {
+    // A core in real time is always wanted, because the procedures of weaker models are guided by it.
+    if violation.model == Model::Sequential && !wants_small_evidence() {
+        return told(violation, None);
+    }
+
     // A value that a lease gives back may repair any violation. Then nothing may be left out.
     if violation.ops.iter().any(|&op| is_given(violation.history, op)) {
         let whole = (violation.ops.to_vec(), Vec::new());
@@ -208,26 +216,40 @@ struct Shrinking<'a, 'b> {
 impl Shrinking<'_, '_> {
     /// Whether the operations violate the model by themselves. Also false if that is not decided in time.
     fn still_violates(&mut self, operations: &[OpId], pending: &[OpId]) -> bool {
+        self.ask(operations, pending) == Some(true)
+    }
+
+    /// Like `still_violates`, but `None` if it is not decided.
+    fn ask(&mut self, operations: &[OpId], pending: &[OpId]) -> Option<bool> {
         if *self.effort < operations.len() as u64 || self.violation.meter.check().is_err() {
             *self.effort = 0;
-            return false;
+            return None;
         }
         let part = self.violation.history.subset(operations, pending);
         let (violated, steps) = (self.violation.violates)(&part, self.violation.meter);
         *self.effort = self.effort.saturating_sub(operations.len() as u64 + steps);
-        violated == Some(true)
+        violated
     }
 
     /// Leaves out what can be left out of `rest`, which violates the model.
     fn shrink(&mut self, removal: &Removal<'_>, rest: Vec<OpId>, pending: &[OpId]) -> Prefix {
+        let mut consistent: Vec<Vec<OpId>> = Vec::new();
         let rest = delta::smallest(rest, &mut |rest, range| {
             // Even if nothing can be left out, the attempt costs a pass over the rest.
             *self.effort = self.effort.saturating_sub(rest.len() as u64 / 4);
-            match removal.without(rest, &rest[range], self.effort) {
-                Some(left) if self.still_violates(&left, &cut(pending, &left)) => Attempt::Violated(left),
-                _ if *self.effort == 0 => Attempt::Over,
-                _ => Attempt::Needed,
+            let left = removal.without(rest, &rest[range], self.effort);
+
+            // A sound part of a consistent one is consistent.
+            if let Some(left) =
+                left.filter(|left| !consistent.iter().any(|known| is_subsequence(left, known)))
+            {
+                match self.ask(&left, &cut(pending, &left)) {
+                    Some(true) => return Attempt::Violated(left),
+                    Some(false) if left.len() <= REMEMBERED => consistent.push(left),
+                    _ => {}
+                }
             }
+            if *self.effort == 0 { Attempt::Over } else { Attempt::Needed }
         });
         let pending = cut(pending, &rest);
         (rest, pending)
@@ -264,6 +286,11 @@ impl Shrinking<'_, '_> {
         }
         None
     }
+}
+
+fn is_subsequence(part: &[OpId], whole: &[OpId]) -> bool {
+    let mut rest = whole.iter();
+    part.iter().all(|op| rest.any(|other| other == op))
 }
 
 /// The pending operations that remain.

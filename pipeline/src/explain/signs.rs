@@ -103,7 +103,7 @@ pub(crate) fn of_violation(
     {
         return Some(Note::Mistake(Mistake::InitialValues, advice));
     }
-    let sign = sign.or_else(|| clocks_differ(history).filter(|_| model.needs_times()))?;
+    let sign = sign.or_else(|| model.needs_times().then(|| clocks_differ(history))?)?;
     Some(Note::Mistake(sign.mistake, sign.sentence))
 }
 

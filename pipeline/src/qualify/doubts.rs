@@ -16,7 +16,7 @@ use crate::pipeline::{Case, Pipeline};
 use crate::read::Reader;
 use tribunal_checker::engine::{self, Options};
 use tribunal_checker::history::{Datum, History};
-use tribunal_checker::limits::Limits;
+use tribunal_checker::limits::{Limits, for_verdict_only};
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecKind;
 use tribunal_checker::verdict::Verdict;
@@ -174,7 +174,7 @@ impl<'a> Checked<'a> {
                 Verdict::Unknown(_) => None,
             }
         };
-        caught(check).ok().flatten()
+        caught(|| for_verdict_only(check)).ok().flatten()
     }
 
     /// The data type, if neither the options nor the history name it.

@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use tribunal_base::sort::Sort;
 use tribunal_checker::engine::{Options, check};
 use tribunal_checker::history::{Datum, Function, History, KeyId, MicroOp, OpId, Outcome, Value};
-use tribunal_checker::limits::Limits;
+use tribunal_checker::limits::{Limits, for_verdict_only};
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecKind;
 use tribunal_checker::verdict::Verdict;
@@ -58,7 +58,8 @@ pub(super) fn advice(history: &History, model: Model, spec: SpecKind, wrong: &[O
 pub(super) fn is_consistent(history: &History, model: Model, spec: SpecKind) -> bool {
     let limits = Limits { memory: Some(TABLES), ..Limits::default() };
     let options = Options { spec: Some(spec), limits, ..Options::default() };
-    matches!(check(history, model, &options), Ok(judged) if matches!(judged.verdict, Verdict::Consistent(_)))
+    for_verdict_only(|| check(history, model, &options))
+        .is_ok_and(|judged| matches!(judged.verdict, Verdict::Consistent(_)))
 }
 
 /// For each key, the value of its first read if nobody had written it by then. For a list, the elements that nobody appended.

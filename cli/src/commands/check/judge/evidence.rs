@@ -5,7 +5,7 @@ use crate::commands::check::Certificates;
 use crate::commands::check::judged::CertificateFile;
 use crate::report::{Answer, Carried, Outcome, Renderer, ReportFormat};
 use tribunal_checker::history::History;
-use tribunal_pipeline::{INLINE, carried_by_default};
+use tribunal_pipeline::{Detail, INLINE, Question, carried_by_default};
 
 /// The most operations of a history whose witness goes anywhere.
 pub(super) fn witnesses_up_to(renderers: &[Renderer], certificates: Option<&Certificates>) -> Option<usize> {
@@ -19,6 +19,15 @@ pub(super) fn witnesses_up_to(renderers: &[Renderer], certificates: Option<&Cert
 }
 
 impl Judge {
+    /// Whether no refutation is explained, written or reused. Without a renderer the caller takes the results as they are.
+    pub(super) fn shows_only_verdicts(&self) -> bool {
+        let pipeline = &self.pipeline;
+        pipeline.detail == Detail::Verdicts
+            && pipeline.witnesses_up_to.is_none()
+            && matches!(pipeline.question, Question::Models(_))
+            && !self.renderers.is_empty()
+    }
+
     /// Which results carry their certificates.
     pub(super) fn carried(&self, operations: usize) -> Carried {
         match &self.certificates {
