@@ -4,16 +4,22 @@
 //! So no two anomalies share a read, and one wrong read is one anomaly. Each is verified in the whole history.
 
 use crate::explanation::Explanation;
-use crate::find::{Claims, transactions};
+use crate::find::Claims;
+use crate::find::transactions::{self, Effort};
 use crate::subject::Subject;
 use crate::wording;
 use std::collections::BTreeSet;
 use tribunal_checker::certificate::Refutation;
 use tribunal_checker::certificate::verify::VerifyOptions;
 use tribunal_checker::history::{History, OpId};
+use tribunal_checker::isolation::{Prepared, Refuted, meant_by};
+use tribunal_checker::limits::Meter;
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecKind;
 use tribunal_claims::{Anomaly, At, Claim, Count, Transactions};
+
+/// The most violations among neighbours that are examined.
+const NEARBY: usize = 24;
 
 /// The anomalies that were found so far.
 pub struct Census<'a> {
@@ -65,14 +71,39 @@ impl<'a> Census<'a> {
         rest.without_results(reads)
     }
 
-    /// Counts the anomaly of a refutation of the [rest](Self::rest). Returns whether it has a separate one.
-    pub fn add(&mut self, rest: &History, refutation: &Refutation) -> bool {
+    /// Counts the anomaly of a refutation of the [rest](Self::rest). Returns whether it has a separate one. Only if it
+    /// `is_thorough` does it verify one that takes a long search.
+    pub fn add(&mut self, rest: &History, refutation: &Refutation, is_thorough: bool) -> bool {
         let (Refutation::Transactions(refuted), Some(numbered)) = (refutation, Transactions::of(rest)) else {
             return false;
         };
         let subject = Subject { history: rest, ..self.subject };
-        transactions::anomaly(subject, &numbered, refuted, self.claims.verifier())
+        let effort = if is_thorough { Effort::Full } else { Effort::ShortSearch };
+        transactions::anomaly(subject, &numbered, refuted, self.claims.verifier(), effort)
             .is_some_and(|anomaly| self.count(anomaly))
+    }
+
+    /// Counts the anomalies of single reads and of neighbouring transactions, at about the cost of one check. Returns whether it
+    /// left some of them out.
+    pub fn add_nearby(&mut self, meter: &Meter) -> bool {
+        let Subject { history, model, .. } = self.subject;
+        let (Ok(prepared), Some(level)) = (Prepared::of(history), meant_by(history, model)) else {
+            return false;
+        };
+        let (trial, stop) = (prepared.trial(), || meter.check().is_err());
+        let mut violations = trial.nearby_violations(level, &stop);
+
+        for violation in violations.by_ref().take(NEARBY) {
+            let refuted = Refuted::new(&prepared.bridge.ops, &violation);
+            let verifier = self.claims.verifier();
+            let found = verifier.transactions().and_then(|numbered| {
+                transactions::anomaly(self.subject, numbered, &refuted, verifier, Effort::Nothing)
+            });
+            if let Some(anomaly) = found {
+                self.count(anomaly);
+            }
+        }
+        violations.next().is_some()
     }
 
     fn count(&mut self, anomaly: Anomaly) -> bool {

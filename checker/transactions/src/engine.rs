@@ -25,6 +25,7 @@ mod cycles;
 mod evidence;
 mod lessons;
 mod mend;
+mod nearby;
 mod pasts;
 mod saturate;
 mod scene;
@@ -48,6 +49,7 @@ use accesses::Accesses;
 use scene::Scene;
 use solve::rival::Rival;
 use std::sync::{Arc, OnceLock};
+use tribunal_base::limits::wants_small_evidence;
 use verdict::Budget;
 use witness::Replayed;
 
@@ -173,7 +175,7 @@ impl<'a> Trial<'a> {
         by: impl Fn(&Trial<'_>) -> (Verdict, u64),
     ) -> Verdict {
         let explain = |trial: &Trial<'_>| match by(trial) {
-            (Verdict::Violated(violation), work) => {
+            (Verdict::Violated(violation), work) if wants_small_evidence() => {
                 Verdict::Violated(weakest::explained(trial, violation, work, limits))
             }
             (other, _) => other,

@@ -1,7 +1,8 @@
 //! How much of a history is wrong, beyond its first counterexample: how many keys fail, or how many anomalies there are.
 //!
 //! Keys are checked one by one where the model is local. For transactions, the history is checked again without the reads of the
-//! anomalies that were found. The budget counts operations.
+//! anomalies that were found. A long history can afford only a few such checks, so most of its anomalies are found
+//! among neighbouring transactions. The budget counts operations.
 
 use super::Violation;
 use crate::clocked::clocked;
@@ -12,7 +13,7 @@ use tribunal_checker::certificate::verify::VerifyOptions;
 use tribunal_checker::engine::{self, Options};
 use tribunal_checker::history::{History, KeyId, OpId};
 use tribunal_checker::isolation::has_looks;
-use tribunal_checker::limits::{Limits, briefly};
+use tribunal_checker::limits::{Limits, Meter, briefly};
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::{Object, SpecKind, object_of};
 use tribunal_checker::verdict::Verdict;
@@ -24,6 +25,13 @@ use tribunal_report::{Answer, Look, Note, Outcome, count, picture};
 /// The operations that all further checks may have together, and with `--all`.
 const BUDGET: usize = 200_000;
 const BUDGET_FOR_ALL: usize = 20_000_000;
+
+/// Without `--all`, transactions are checked again this often, and for this many operations more.
+const CHECKS: usize = 2;
+const FREE: usize = 10_000;
+
+/// Up to this length, that is enough checks to find the anomalies one by one.
+const SHORT: usize = 256;
 
 /// What a check costs beside its operations.
 const OVERHEAD: usize = 200;
@@ -98,7 +106,7 @@ impl Survey {
         self.budget = left;
 
         let part = part();
-        let meter = tribunal_checker::limits::Meter::start(&self.options.limits);
+        let meter = Meter::start(&self.options.limits);
         let verdict =
             briefly(|| engine::answer(&part, self.model, &self.options)).map(|judgement| judgement.verdict);
         self.options.limits.timeout = meter.left();
@@ -168,12 +176,7 @@ impl Survey {
 
         let options = VerifyOptions { settle: self.options.settle, limits: self.options.limits.clone() };
         let mut census = Census::new(history, self.model, self.spec, first, options)?;
-        while let Some((rest, refutation)) = self.refute(cost, || census.rest()) {
-            if !census.add(&rest, &refutation) {
-                self.is_partial = true;
-                break;
-            }
-        }
+        self.count_anomalies(&mut census, history.len(), cost);
 
         let counts = census.finish(first);
         if self.look.is_some() {
@@ -184,6 +187,28 @@ impl Survey {
         let each: Vec<String> = counts.iter().map(|(name, count)| format!("{count} {name}")).collect();
         let text = format!("{total} separate anomalies: {}", each.join(", "));
         (total > 1).then(|| self.note(total, counts.len(), &text))
+    }
+
+    /// Adds further anomalies while the budget lasts. One check of the history has this `cost`.
+    fn count_anomalies(&mut self, census: &mut Census<'_>, length: usize, cost: usize) {
+        let is_thorough = self.look.is_some();
+        if !is_thorough {
+            self.budget = self.budget.min(cost.saturating_mul(CHECKS).saturating_add(FREE));
+        }
+
+        // A whole check comes first, because it is the only one if there is no second anomaly.
+        let mut looks_nearby = !is_thorough && length > SHORT;
+        while !self.is_partial
+            && let Some((rest, refutation)) = self.refute(cost, || census.rest())
+        {
+            self.is_partial = !census.add(&rest, &refutation, is_thorough);
+
+            if std::mem::take(&mut looks_nearby) {
+                let meter = Meter::start(&self.options.limits);
+                self.is_partial |= census.add_nearby(&meter);
+                self.options.limits.timeout = meter.left();
+            }
+        }
     }
 
     fn note(&self, found: usize, kinds: usize, text: &str) -> Note {

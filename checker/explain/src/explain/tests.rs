@@ -1,6 +1,7 @@
 //! Planted violations explained: the paragraph and the orders are about the same operations.
 
 use super::*;
+use crate::census::Census;
 use crate::find::reasons;
 use crate::minimise::smallest;
 use crate::notation::{found, who, words};
@@ -9,7 +10,7 @@ use std::collections::BTreeSet;
 use std::sync::LazyLock;
 use tribunal_checker::engine::{Options, check};
 use tribunal_checker::history::{Datum, Function, OpId};
-use tribunal_checker::limits::Limits;
+use tribunal_checker::limits::{Limits, Meter, for_verdict_only};
 use tribunal_checker::verdict::Verdict;
 use tribunal_claims::{Because, Claim, Reason, Stay, Verifier};
 use tribunal_corpus::{Generate, Values, Violation, generate};
@@ -214,6 +215,39 @@ fn a_value_that_was_overwritten_again_and_again_was_written() {
     let explanation = explain(&history, model, spec, &refutation, &part);
     assert!(!explanation.text().contains("nobody"), "{}", explanation.text());
     assert_eq!(explanation.operations.len(), 3, "{}", explanation.text());
+}
+
+#[test]
+fn a_verdict_alone_is_not_minimised() {
+    let (model, violation) = (Model::Sequential, Some(Violation::StaleRead));
+    let plan = Generate { model, violation, operations: 60, ..Generate::new(SpecKind::Register) };
+    let history = generate(&plan).unwrap().history;
+    let size = || match check(&history, model, &Options::default()).unwrap().verdict {
+        Verdict::Violated(Refutation::Core { operations, .. }) => operations.len(),
+        other => panic!("{other:?}"),
+    };
+
+    assert!(for_verdict_only(size) > size());
+}
+
+#[test]
+fn one_pass_counts_each_anomaly_among_neighbours_once() {
+    // Three pairs are a write skew, and the second lies in two windows.
+    let transaction = |own: usize| {
+        let read = if [5, 58, 190].contains(&(own / 2)) { own ^ 1 } else { own };
+        format!(r#"{{"process":{},"f":"txn","value":[["r",{read},null],["w",{own},1]]}}"#, own % 2) + "\n"
+    };
+    let text: String = (0..400).map(transaction).collect();
+    let read =
+        tribunal_formats::read_bytes(text.as_bytes(), "a.jsonl", &tribunal_formats::ReadOptions::new());
+    let history = read.unwrap().remove(0).history.unwrap();
+
+    let (model, spec) = (Model::from_name("serializable").unwrap(), SpecKind::MultiRegister);
+    let mut first = explained(&history, model, spec).expect("violated");
+    let mut census = Census::new(&history, model, spec, &first, VerifyOptions::default()).unwrap();
+
+    assert!(!census.add_nearby(&Meter::unlimited()));
+    assert_eq!(census.finish(&mut first), [("G2-item (write skew)".to_owned(), 3)]);
 }
 
 #[test]

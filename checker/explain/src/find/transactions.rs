@@ -19,6 +19,7 @@ use tribunal_claims::{
     Access, Anomaly, At, Claim, Dependency, Evidence, ReadFault, Transactions, Verifier, forbids,
     name_by_definition,
 };
+use tribunal_transactions::verify::has_order;
 
 /// For at most this many transactions, a search is repeated for the weaker levels.
 const SEARCHED_AGAIN: usize = 10;
@@ -26,10 +27,23 @@ const SEARCHED_AGAIN: usize = 10;
 /// Of a transaction that no step is cited of, this many steps are repeated in the claims.
 const STEPS: usize = 4;
 
+/// The steps of a search for an anomaly that is only counted.
+const SHORT_SEARCH: u64 = 1 << 18;
+
+/// What may be spent on an anomaly that no read or cycle among the named transactions shows.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Effort {
+    Nothing,
+    ShortSearch,
+    Full,
+}
+
 /// Adds the claims about the first anomaly, and returns the transaction that they blame.
 pub(super) fn first(subject: Subject<'_>, refuted: &Refuted, claims: &mut Claims<'_>) -> Option<OpId> {
     let verifier = claims.verifier();
-    let found = verifier.transactions().and_then(|numbered| anomaly(subject, numbered, refuted, verifier));
+    let found = verifier
+        .transactions()
+        .and_then(|numbered| anomaly(subject, numbered, refuted, verifier, Effort::Full));
 
     match found {
         Some(anomaly) => add(subject, &anomaly, claims),
@@ -105,6 +119,7 @@ pub(crate) fn anomaly(
     numbered: &Transactions,
     refuted: &Refuted,
     verifier: &Verifier<'_>,
+    effort: Effort,
 ) -> Option<Anomaly> {
     let (history, violation) = (subject.history, &*refuted.0);
     let has_scans = has_looks(history);
@@ -143,7 +158,14 @@ pub(crate) fn anomaly(
                 stronger.filter(|stronger| stronger.name.is_some() || weaker.is_none()).or(weaker)
             }
         };
-        let search = |level: Level| checked(level, (Evidence::Search(ops.clone()), Vec::new()));
+        let search = |level: Level| {
+            let is_affordable = match effort {
+                Effort::Nothing => false,
+                Effort::ShortSearch => has_order(&numbered.history, level, &named, SHORT_SEARCH).is_some(),
+                Effort::Full => true,
+            };
+            is_affordable.then(|| checked(level, (Evidence::Search(ops.clone()), Vec::new())))?
+        };
         cycle
             .or_else(|| search(level))
             .or_else(|| Some(asked).filter(|&asked| asked != level).and_then(search))
@@ -155,7 +177,11 @@ pub(crate) fn anomaly(
         .or_else(|| of_reads(reads::of_one_version(numbered, &numbers(&witnesses))))
         .or_else(|| among(witnesses))
         // The engine's cycle may rest on orders that it derived from other transactions, which it does not name.
-        .or_else(|| among(violated_part(subject, &Refutation::Transactions(refuted.clone()))))
+        .or_else(|| {
+            let refutation =
+                (effort != Effort::Nothing).then(|| Refutation::Transactions(refuted.clone()))?;
+            among(violated_part(subject, &refutation))
+        })
 }
 
 /// The anomaly with its name and with the weakest level that it refutes, at most `level`. The strongest claim comes first.

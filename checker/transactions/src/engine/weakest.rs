@@ -184,8 +184,8 @@ fn closed(trial: &Trial<'_>, transactions: &[u32]) -> Option<Vec<u32>> {
 }
 
 /// Some transactions of a history, with names of their own for sessions, keys and operations.
-struct Part<'a> {
-    history: History,
+pub(super) struct Part<'a> {
+    pub history: History,
     transactions: &'a [u32],
     keys: Vec<u32>,
     /// For each transaction the places of the operations that were kept.
@@ -196,7 +196,7 @@ struct Part<'a> {
 
 impl<'a> Part<'a> {
     /// With `shown`, it includes the orders of appends that other readers saw in the lists.
-    fn new(trial: &Trial<'_>, transactions: &'a [u32], shown: bool) -> Option<Self> {
+    pub(super) fn new(trial: &Trial<'_>, transactions: &'a [u32], shown: bool) -> Option<Self> {
         let (whole, sources) = (trial.history, &trial.sources);
         let mut builder = Builder::new();
         let (mut keys, mut key_of, mut sessions) = (Vec::new(), FxHashMap::default(), Interner::default());
@@ -265,7 +265,7 @@ impl<'a> Part<'a> {
     }
 
     /// Translates a violation to the names of the whole history.
-    fn back(&self, violation: &Violation) -> Option<Violation> {
+    pub(super) fn back(&self, violation: &Violation) -> Option<Violation> {
         let mut found = violation.renamed(&Names {
             transaction: &|t| self.transactions.get(t as usize).copied(),
             position: &|t, position| self.kept[t as usize][position as usize],

@@ -1,6 +1,7 @@
 //! The engine agrees with the definitions.
 
 mod memory;
+mod nearby;
 mod random;
 mod repeated;
 mod searches;
