@@ -70,7 +70,8 @@ pub struct Generate {
     /// The share of its time that a client spends inside operations. At 1 it calls as soon as the last call has returned, so
     /// every operation overlaps about as many others as there are clients.
     pub busy: f64,
-    /// The share of operations whose outcome is unknown (`info`); about half of them took effect.
+    /// The share of operations whose outcome is unknown (`info`); about half of them took effect. Under weak, release and entry
+    /// consistency these are only reads and writes, and a client that holds a lock keeps its process.
     pub info: f64,
     /// The share of operations that failed, without effect.
     pub fail: f64,
@@ -196,7 +197,7 @@ impl Generate {
         if !satisfied {
             return Err(GenerateError::NoGenerator { model, spec });
         }
-        let certain = model.is_synchronised() || model == Model::Eventual;
+        let certain = model == Model::Eventual;
         for (name, share, offered) in [("cas", self.cas, model.is_one_view()), ("info", self.info, !certain)]
         {
             if share > 0.0 && !offered {

@@ -112,7 +112,9 @@ impl Simulation<'_> {
                     let moment = event.time + self.random.below(4 * duration);
                     self.plans.plan(moment, Kind::Ghost, client, op, until);
                 }
-                self.plans.retire(client);
+                if !self.object.keeps_process(client) {
+                    self.plans.retire(client);
+                }
                 self.plans.plan(until, Kind::Call, client, 0, 0);
             }
         }
@@ -138,7 +140,7 @@ impl Simulation<'_> {
 
     fn outcome(&mut self, row: &Row) -> Outcome {
         let Generate { info, fail, .. } = *self.options;
-        if info > 0.0 && self.random.chance(info) {
+        if info > 0.0 && self.object.may_time_out(row) && self.random.chance(info) {
             Outcome::Info
         } else if fail > 0.0 && self.object.may_fail(row) && self.random.chance(fail / (1.0 - info)) {
             Outcome::Fail

@@ -36,6 +36,16 @@ pub(super) trait Object {
         true
     }
 
+    /// Whether the outcome of an operation may stay unknown.
+    fn may_time_out(&self, _: &Row) -> bool {
+        true
+    }
+
+    /// Whether a client must continue as the same process after a timeout.
+    fn keeps_process(&self, _: u32) -> bool {
+        false
+    }
+
     /// Whether an operation whose outcome stays unknown takes effect.
     fn takes_effect(&self, _: &Row, random: &mut Random) -> bool {
         random.chance(0.5)

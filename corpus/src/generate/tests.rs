@@ -140,7 +140,7 @@ fn weaker(model: Model, seed: u64) -> Generate {
     Generate {
         model,
         cas: 0.0,
-        info: if certain { 0.0 } else { small.info },
+        info: if model == Model::Eventual { 0.0 } else { small.info },
         timed: certain || seed.is_multiple_of(2),
         ..small
     }
@@ -169,6 +169,21 @@ fn weaker_models_hold_by_construction_and_are_violated_by_plants() {
             planted > 40 || matches!(model, Model::Session(_)) || !is_enumerated(model),
             "{model} {planted}"
         );
+    }
+}
+
+/// Histories that can be enumerated seldom have a timeout inside a critical section.
+#[test]
+fn locks_survive_timeouts() {
+    for model in [Model::Weak, Model::Release, Model::Entry] {
+        for seed in 0..10 {
+            let options =
+                Generate { operations: 60, info: 0.15, values: Values::Unique, ..weaker(model, seed) };
+            let history = generate(&options).expect("a history").history;
+
+            assert!(history.process_count() > options.processes, "{options:?}");
+            assert!(is_consistent_by_engine(&history, model, SpecKind::Register), "{options:?}");
+        }
     }
 }
 

@@ -118,6 +118,15 @@ impl Object for Replicas {
         !row.function.is_sync()
     }
 
+    fn may_time_out(&self, row: &Row) -> bool {
+        !row.function.is_sync()
+    }
+
+    /// Only the process that holds a lock can release it.
+    fn keeps_process(&self, client: u32) -> bool {
+        self.critical.as_ref().is_some_and(|critical| critical.favourite(client).is_some())
+    }
+
     fn apply(&mut self, row: &mut Row, event: Event) -> Effect {
         let client = event.client as usize;
         if let Some(critical) = self.critical.as_mut().filter(|_| row.function.is_sync()) {
