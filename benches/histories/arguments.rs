@@ -8,6 +8,7 @@ pub(crate) enum What {
     Parse,
     Scaling,
     Models,
+    Stores,
     Ladder,
     Repeated,
     Cliffs,
@@ -29,10 +30,11 @@ pub(crate) struct Arguments {
     pub(crate) threads: usize,
 }
 
-const NAMES: [(&str, What); 8] = [
+const NAMES: [(&str, What); 9] = [
     ("parse", What::Parse),
     ("scaling", What::Scaling),
     ("models", What::Models),
+    ("stores", What::Stores),
     ("ladder", What::Ladder),
     ("repeated", What::Repeated),
     ("cliffs", What::Cliffs),

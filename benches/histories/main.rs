@@ -1,7 +1,7 @@
 //! The benchmarks: how fast histories are read and checked, how the time grows, and how much memory it takes.
 //!
 //! ```text
-//! cargo bench --bench histories -- [parse] [scaling] [models] [ladder] [repeated] [cliffs] [threads] [corpora]
+//! cargo bench --bench histories -- [parse] [scaling] [models] [stores] [ladder] [repeated] [cliffs] [threads] [corpora]
 //!     [--full] [--only TEXT]… [--timeout SECONDS] [--threads N]
 //! ```
 //!
@@ -22,6 +22,8 @@ mod models;
 mod parse;
 mod repeated;
 mod scaling;
+mod skewed;
+mod stores;
 mod table;
 mod threads;
 
@@ -53,6 +55,7 @@ fn main() -> ExitCode {
             What::Parse => parse::run(&arguments),
             What::Scaling => scaling::run(&arguments),
             What::Models => models::run(&arguments),
+            What::Stores => stores::run(&arguments),
             What::Ladder => ladder::run(&arguments),
             What::Repeated => repeated::run(&arguments),
             What::Cliffs => cliffs::run(&arguments),
