@@ -123,7 +123,7 @@ PROCEDURES = [
     ("local-search", "sequential", f"{FEW} --spec stack"),
     ("beam-search", STRICT, "bank 10000 30"),
     ("linearization", "sequential", "-n 50000 -p 20 --spec queue"),
-    ("reads-from", "sequential", "shuffled -n 10000 -p 16 -k 16 -m sequential"),
+    ("schedule", "sequential", "shuffled -n 10000 -p 16 -k 16 -m sequential"),
     ("forced-orders", "sequential", f"{ONCE} --spec queue -m sequential --violation swapped-removals"),
     ("plain-search", "sequential", "-n 200 -p 6 --values 3 --spec bag --untimed"),
     ("stronger-model", "causal", "-n 50000 -p 10 -k 10 --values 5"),

@@ -15,6 +15,7 @@ mod profile;
 mod protocols;
 mod reads_from;
 mod scope;
+mod solver;
 mod staleness;
 #[doc(hidden)]
 pub mod stream;

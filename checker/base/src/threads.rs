@@ -4,10 +4,12 @@
 //! While a thread of a pool waits, rayon gives it other jobs, which may be other checks of the same program. They must not run
 //! under its limits. So a thread waits [`apart`] from its own work, and the engines reach rayon only through this module.
 
+mod columns;
 mod grown;
 mod locks;
 mod share;
 
+pub use columns::{join_for, order_of, tabulate};
 pub use grown::Grown;
 pub use locks::{Mutex, RwLock};
 pub use share::{each, filter, filter_map, find_first, map_numbers, map_with, try_map, try_map_with};

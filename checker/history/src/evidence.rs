@@ -92,6 +92,16 @@ pub enum Witness {
         /// The witness.
         encoded: Box<Witness>,
     },
+    /// fifo and causal without cas, where whole views would be too long: one order, and the stretch of it that each process
+    /// reorders. A process's view is that order with its stretch replaced, without the reads of other processes.
+    Windows {
+        /// Every read and write that happened.
+        order: Vec<OpId>,
+        /// For each process that reads, a permutation of a stretch of `order` that has all its reads.
+        views: Vec<View>,
+        /// Every read.
+        reads_from: ReadsFrom,
+    },
 }
 
 /// The operations that a crash undid.

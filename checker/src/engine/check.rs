@@ -18,7 +18,7 @@ use std::sync::Arc;
 /// # Errors
 /// If it cannot be checked: the model needs times and there are none, or operations do not fit the data type.
 pub fn check(history: &History, model: Model, options: &Options) -> Result<Judgement, CheckError> {
-    in_time(history, model, options, move |history, options| decide(history, model, options, None))
+    in_time(history, model, options, move |history, options| decide(history, model, options, None, true))
 }
 
 /// Like [`check`], for callers that need only the answer. For a consistent history it may return sooner, with
@@ -50,7 +50,7 @@ fn decide_without_witness(
         let verdict = Verdict::Consistent(Witness::Omitted);
         return Ok(Judgement::new(model, SpecKind::Register, verdict, total_order::DIRECT));
     }
-    decide(history, model, options, None)
+    decide(history, model, options, None, false)
 }
 
 /// Like [`check`], but long searches continue from their state in `saved`. They store their state there when they reach a limit
@@ -67,7 +67,9 @@ pub fn resume(
     saved: &Arc<SavedSearches>,
 ) -> Result<Judgement, CheckError> {
     let saved = Arc::clone(saved);
-    in_time(history, model, options, move |history, options| decide(history, model, options, Some(&saved)))
+    in_time(history, model, options, move |history, options| {
+        decide(history, model, options, Some(&saved), true)
+    })
 }
 
 /// Runs the check, and returns soon after a limit is reached, whatever the procedures do. Every procedure runs inside this
@@ -104,10 +106,12 @@ fn decide(
     model: Model,
     options: &Options,
     saved: Saved<'_>,
+    wants_witness: bool,
 ) -> Result<Judgement, CheckError> {
     let model = model.on(history);
-    let found = Plan::new(history, model, options.spec)
-        .and_then(|(plan, spec)| Ok(Judgement { model, spec, ..dispatch::follow(plan, options, saved)? }));
+    let found = Plan::new(history, model, options.spec).and_then(|(plan, spec)| {
+        Ok(Judgement { model, spec, ..dispatch::follow(plan, options, saved, wants_witness)? })
+    });
 
     // A step of a user-defined type that failed makes any result meaningless.
     if let Some(fault) = history.custom_fault() {

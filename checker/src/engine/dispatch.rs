@@ -17,9 +17,17 @@ use tribunal_base::threads::in_pool;
 pub(super) type Saved<'a> = Option<&'a Arc<SavedSearches>>;
 
 /// The result of a plan, on the threads that the limits allow.
-pub(super) fn follow(plan: Plan<'_>, options: &Options, saved: Saved<'_>) -> Result<Judgement, CheckError> {
+pub(super) fn follow(
+    plan: Plan<'_>,
+    options: &Options,
+    saved: Saved<'_>,
+    wants_witness: bool,
+) -> Result<Judgement, CheckError> {
     in_pool(options.limits.threads, || {
         let (mut judgement, task) = match plan {
+            Plan::Direct(task @ Task { family: Family::ReadsFrom, .. }) if !wants_witness => {
+                (reads_from::judge(&task.history, task.model, task.spec, options, saved, false)?, task)
+            }
             Plan::Direct(task) => (solve(&task, options, saved)?, task),
             Plan::Clocked(task) => (solve_with_clocks(&task, options, saved)?, task),
             Plan::Supposed(task) => (solve_by_supposing(&task, options)?, task),
@@ -45,7 +53,7 @@ fn solve(task: &Task<'_>, options: &Options, saved: Saved<'_>) -> Result<Judgeme
         Family::Isolation(level) => isolation::judge(history, model, level, spec, options, saved),
         Family::Convergence => convergence::judge(history, spec, options),
         Family::Staleness => staleness::judge(history, model, spec, options),
-        Family::ReadsFrom => reads_from::judge(history, model, spec, options, saved),
+        Family::ReadsFrom => reads_from::judge(history, model, spec, options, saved, true),
         Family::TotalOrder => total_order::decide(history, model, spec, &meter.saving(saved)).map(of_verdict),
     }
 }

@@ -121,12 +121,27 @@ pub const PROCEDURES: &[Procedure] = &[
         "a consistent history",
     ),
     search("search", "one order in real time"),
+    procedure(
+        "schedule",
+        "sequential consistency, by repairing the recorded order",
+        "registers whose values do not repeat",
+    ),
     procedure("version-order", "sequential consistency, in the order of the versions", "versions, and times"),
     procedure("linearization", "sequential consistency, of what is linearizable", "times"),
     procedure(
         "reads-from",
         "sequential consistency, by who read from whom",
         "registers whose values nearly never repeat",
+    ),
+    procedure(
+        "solver",
+        "sequential consistency, by clause learning",
+        "registers, and some hundred operations",
+    ),
+    procedure(
+        "solver-windows",
+        "weaker models of registers whose values repeat, window by window",
+        "a consistent history",
     ),
     procedure(
         "forced-orders",
@@ -160,7 +175,7 @@ pub const PROCEDURES: &[Procedure] = &[
         "weaker models of registers whose values repeat, by assumed sources",
         "few reads that could have several",
     ),
-    search("search-of-views", "weaker models of registers"),
+    search("search-of-views", "weaker models of registers, by clause learning"),
     procedure(
         "serial-order",
         "isolation levels, by committing one transaction after the other",

@@ -7,7 +7,6 @@ mod eventual;
 mod lock_notes;
 mod nearly;
 pub(crate) mod saturation;
-pub(crate) mod search;
 mod session_logs;
 mod strategy;
 pub(crate) mod stronger;
@@ -33,12 +32,14 @@ pub(crate) fn judge(
     spec: SpecKind,
     options: &Options,
     saved: Option<&Arc<SavedSearches>>,
+    witness: bool,
 ) -> Result<Judgement, CheckError> {
     fits(history)?;
     let meter = Meter::start(&options.limits).saving(saved);
-    let scope = Scope { settle: options.settle, ..Scope::new(history, model) };
-    let notes = if model.is_synchronised() { lock_notes::notes(history, model) } else { Vec::new() };
-    Ok(match decide(scope, &meter) {
+    let scope = Scope { settle: options.settle, witness, ..Scope::new(history, model) };
+    let notes = || if model.is_synchronised() { lock_notes::notes(history, model) } else { Vec::new() };
+    let (decided, notes) = tribunal_base::threads::join_for(history.len(), || decide(scope, &meter), notes);
+    Ok(match decided {
         Ok(finding) => {
             let labelling = finding.labelling;
             let verdict = match finding.evidence {

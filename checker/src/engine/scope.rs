@@ -19,12 +19,18 @@ pub(crate) struct Scope<'a> {
     pub(crate) settle: i64,
     /// Whether the evidence matters. If not, a verdict may come with empty evidence.
     pub(crate) evidence: bool,
+    /// Whether the evidence matters also if the model holds.
+    pub(crate) witness: bool,
 }
 
 impl<'a> Scope<'a> {
     /// All of a history.
     pub(crate) fn new(history: &'a History, model: Model) -> Self {
-        Self { history, model, keep: None, settle: 0, evidence: true }
+        Self { history, model, keep: None, settle: 0, evidence: true, witness: true }
+    }
+
+    pub(crate) fn wants_witness(&self) -> bool {
+        self.evidence && self.witness
     }
 
     /// Whether an operation counts.
@@ -38,16 +44,19 @@ impl<'a> Scope<'a> {
     /// # Errors
     /// The limit that was reached.
     pub(crate) fn registers(&self, meter: &Meter) -> Result<Registers, Stop> {
-        Registers::of(self.history, self.model.is_synchronised(), |op| self.keeps(op), meter)
+        Registers::of(self.history, self.model, |op| self.keeps(op), meter)
     }
 }
 
 /// Whether every operation is one of a register, or ignored.
 pub(super) fn fits(history: &History) -> Result<(), CheckError> {
-    let mut decoder = Decoder::new(history);
-    let judged = |op: &OpId| kept(history, SpecKind::Register, *op);
-    for op in history.ops().filter(judged) {
-        Register::decode(&mut decoder, op)?;
-    }
+    const BLOCK: usize = 1 << 14;
+
+    let fits = |decoder: &mut Decoder<'_>, block: usize| {
+        let ops = (block * BLOCK..history.len()).take(BLOCK).map(OpId::from_index);
+        ops.filter(|&op| kept(history, SpecKind::Register, op))
+            .try_for_each(|op| Register::decode(decoder, op).map(drop))
+    };
+    crate::sync::try_map_with(history.len().div_ceil(BLOCK), || Decoder::new(history), fits)?;
     Ok(())
 }

@@ -4,3 +4,4 @@ mod agreement;
 mod levels;
 mod recovery;
 mod resumed;
+mod solver;

@@ -37,12 +37,16 @@ pub(super) fn weaken(history: &History, witness: &Witness, from: Model, to: Mode
         return of_order(history, &single(history, witness, timed)?, to);
     }
     Some(match (witness, to) {
-        (Witness::ReadsFrom(_), Model::Safe) => witness.clone(),
+        (Witness::Windows { .. }, Model::Slow) => Witness::Omitted,
+        (Witness::ReadsFrom(_), Model::Safe) | (Witness::Windows { .. }, Model::Fifo) => witness.clone(),
         (Witness::Arbitrated { .. } | Witness::Logs, Model::Session(_))
         | (Witness::Synchronised { .. }, Model::Release | Model::Entry) => witness.clone(),
-        (Witness::Arbitrated { reads_from, .. } | Witness::Causal { reads_from, .. }, Model::CausalWeak) => {
-            Witness::ReadsFrom(reads_from.clone())
-        }
+        (
+            Witness::Arbitrated { reads_from, .. }
+            | Witness::Causal { reads_from, .. }
+            | Witness::Windows { reads_from, .. },
+            Model::CausalWeak,
+        ) => Witness::ReadsFrom(reads_from.clone()),
         (Witness::Views(views) | Witness::Causal { views, .. }, _) => {
             of_views(history, views, from == Model::Cache, to)?
         }

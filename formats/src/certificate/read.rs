@@ -19,6 +19,9 @@ struct Raw<'a> {
     crashes: Option<Vec<(usize, usize)>>,
     #[serde(borrow)]
     views: Option<Vec<RawView<'a>>>,
+    timeline: Option<Vec<u32>>,
+    #[serde(borrow)]
+    windows: Option<Vec<RawView<'a>>>,
     k: Option<u32>,
     delta: Option<u64>,
     reads_from: Option<Vec<(u32, Option<u32>)>>,
@@ -124,6 +127,10 @@ impl Reader<'_> {
     fn witness(&self, raw: Raw<'_>) -> Result<Witness, CertificateError> {
         let reads_from = raw.reads_from.map(|pairs| self.reads_from(pairs)).transpose()?;
         let views = raw.views.map(|views| self.views(&views)).transpose()?;
+        if let (Some(order), Some(windows), Some(reads_from)) = (&raw.timeline, &raw.windows, &reads_from) {
+            let (order, views) = (self.ops(order)?, self.views(windows)?);
+            return Ok(Witness::Windows { order, views, reads_from: reads_from.clone() });
+        }
         let bound = raw.k.map(Staleness::Versions).or(raw.delta.map(Staleness::Time));
         if let (Some(bound), Some(views)) = (bound, &views) {
             return Ok(Witness::Stale { views: views.clone(), bound });

@@ -39,6 +39,11 @@ fn witnesses_come_back() {
     for witness in [
         Witness::View(ops(&[2, 0, 1])),
         Witness::Views(views.clone()),
+        Witness::Windows {
+            order: views[0].order.clone(),
+            views: views.clone(),
+            reads_from: reads_from.clone(),
+        },
         Witness::Causal { views: views.clone(), reads_from: reads_from.clone() },
         Witness::Stale { views: views.clone(), bound: Staleness::Versions(3) },
         Witness::Stale { views, bound: Staleness::Time(u64::MAX) },

@@ -17,6 +17,11 @@ pub fn write_witness(history: &History, witness: &Witness) -> String {
         Witness::Causal { views, reads_from } => {
             object([("views", self::views(history, views)), ("reads_from", self::reads_from(reads_from))])
         }
+        Witness::Windows { order, views, reads_from } => object([
+            ("timeline", ids(order)),
+            ("windows", self::views(history, views)),
+            ("reads_from", self::reads_from(reads_from)),
+        ]),
         Witness::ReadsFrom(reads_from) => object([("reads_from", self::reads_from(reads_from))]),
         Witness::Arbitrated { reads_from, arbitration } => {
             object([("reads_from", self::reads_from(reads_from)), ("arbitration", ids(arbitration))])

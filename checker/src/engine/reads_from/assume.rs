@@ -33,7 +33,7 @@ use crate::history::{Function, Mixer, OpId};
 use crate::limits::{Meter, Running, Stop};
 use crate::minimise::delta::one_by_one;
 use crate::model::{Guarantees, Model};
-use crate::problem::reads_from::{Kind, NONE, Parts, Registers, Runs, UNKNOWN};
+use crate::problem::reads_from::{NONE, Parts, Registers, Runs, UNKNOWN, releases};
 use clocks::Knows;
 use estimate::{Agree, Assumed, Sweep};
 use learnt::Learnt;
@@ -49,16 +49,14 @@ const ROOM: usize = 1 << 28;
 /// A conflict with more operations than this is not shrunk.
 const SHRINKABLE: usize = 100;
 
-/// How many assumptions are checked if another search can take over.
-const PATIENCE: u32 = 200;
-
-/// A verdict on a history with open reads, if one is found. For slow and cache it must be of one key.
+/// A verdict on a history with open reads, if `patience` rounds find one. For slow and cache it must be of one key.
 ///
 /// # Errors
 /// The limit that was reached.
 pub(crate) fn decide(
     scope: Scope<'_>,
     registers: &Registers,
+    patience: u32,
     meter: &Meter,
 ) -> Result<Option<Finding>, Stop> {
     let width = registers.chains.len();
@@ -80,7 +78,7 @@ pub(crate) fn decide(
         }
     }
     let open = sweep.order.iter().copied().filter(|&node| known[node as usize] == UNKNOWN).collect();
-    let assuming = Assuming::new(scope, registers, (known, open), meter);
+    let assuming = Assuming::new(scope, registers, (known, open), patience, meter);
     if scope.model.is_synchronised() {
         // The other reads show in which order the processes synchronised.
         match assuming.without_open()? {
@@ -115,6 +113,7 @@ struct Assuming<'a> {
     /// The place of each of these reads.
     places: FxHashMap<u32, usize>,
     node_of: FxHashMap<OpId, u32>,
+    patience: u32,
     meter: &'a Meter,
 }
 
@@ -123,11 +122,12 @@ impl<'a> Assuming<'a> {
         scope: Scope<'a>,
         registers: &'a Registers,
         (known, open): (Vec<u32>, Vec<u32>),
+        patience: u32,
         meter: &'a Meter,
     ) -> Self {
         let places = open.iter().copied().zip(0..).collect();
         let node_of = registers.nodes().map(|node| (registers.op(node), node)).collect();
-        Self { scope, registers, known, open, places, node_of, meter }
+        Self { scope, registers, known, open, places, node_of, patience, meter }
     }
 
     fn decide(&self, sweep: &Sweep<'_>) -> Result<Option<Finding>, Stop> {
@@ -154,7 +154,7 @@ impl<'a> Assuming<'a> {
     fn name(&self) -> u128 {
         let mut name = Mixer::new();
         name.add_bytes(&self.scope.history.fingerprint().to_le_bytes());
-        name.add_bytes(format!("assume {:?}", self.scope.model).as_bytes());
+        name.add_bytes(format!("assume {:?} {}", self.scope.model, self.patience).as_bytes());
         self.registers.nodes().for_each(|node| name.add(self.registers.op(node).0.into()));
         name.sum()
     }
@@ -212,7 +212,7 @@ impl<'a> Assuming<'a> {
                 return Ok(ControlFlow::Break(Some(Finding::suspects(std::mem::take(met), METHOD))));
             }
         }
-        if !learned || *rounds == PATIENCE && registers.len() <= super::search::MOST_NODES {
+        if !learned || *rounds >= self.patience {
             return Ok(ControlFlow::Break(None));
         }
         *last = Some(sources);
@@ -226,7 +226,7 @@ impl<'a> Assuming<'a> {
         let sources: Vec<u32> = registers.nodes().map(|node| registers.source(node)).collect();
         let nodes: Vec<u32> = registers.nodes().filter(|&node| sources[node as usize] != UNKNOWN).collect();
         let part = Parts::new(registers, &sources).take(&nodes);
-        saturation::decide(self.scope, &part, self.meter)
+        saturation::decide(Scope { witness: true, ..self.scope }, &part, self.meter)
     }
 
     /// Reduces these nodes and their sources to as few as possible that violate the model by themselves. `None` if they do not
@@ -257,15 +257,8 @@ impl<'a> Assuming<'a> {
     /// The operations that may end the holds that some of these nodes begin.
     fn releases(&self, nodes: &[u32]) -> Vec<u32> {
         let (registers, history) = (self.registers, self.scope.history);
-        let is = |node: u32, function| {
-            registers.kind(node) == Kind::Sync && history.function(registers.op(node)) == function
-        };
-        let of_hold = |&acquire: &u32| {
-            let own = acquire..registers.chains.range(registers.chains.of(acquire)).end;
-            own.filter(move |&node| {
-                is(node, Function::Release) && registers.key(node) == registers.key(acquire)
-            })
-        };
-        nodes.iter().filter(|&&node| is(node, Function::Acquire)).flat_map(of_hold).collect()
+        let acquires =
+            nodes.iter().filter(|&&node| history.function(registers.op(node)) == Function::Acquire);
+        acquires.flat_map(|&acquire| releases(history, registers, acquire)).collect()
     }
 }

@@ -47,7 +47,10 @@ pub(crate) fn decide(scope: Scope<'_>, meter: &Meter) -> Result<Finding, Stop> {
     };
     finding = certain(scope, &registers, finding);
     finding = with_core(scope, finding, meter)?;
-    if let (Ok(Witness::Synchronised { sync_order, .. }), true) = (&finding.evidence, scope.evidence) {
+    if let Ok(Witness::Synchronised { sync_order, .. }) = &finding.evidence
+        && scope.evidence
+        && finding.labelling.is_none()
+    {
         finding.labelling = saturation::labelled(scope, &registers, sync_order, meter)?;
     }
     // What clients observe never violates it. Only a cas, or a value that nobody wrote, can.
@@ -88,7 +91,17 @@ pub(crate) fn with_core(scope: Scope<'_>, finding: Finding, meter: &Meter) -> Re
         return Ok(finding);
     }
     let kept: Vec<OpId> = scope.history.ops().filter(|&op| scope.keeps(op)).collect();
-    let violates = |part: &FxHashSet<OpId>| Ok(!verdict(Scope { keep: Some(part), ..scope }, meter)?);
+    let meter = &meter.with_work(meter.worked() + crate::engine::solver::SHRINKING);
+    let violates = |part: &FxHashSet<OpId>| {
+        // A check passes over all operations of its history, so a small part is copied.
+        let holds = if scope.model != Model::Eventual && scope.history.len() > 64 * part.len() {
+            let history = &scope.history.subset(&Vec::from_iter(part.iter().copied()), &[]);
+            verdict(Scope { history, keep: Some(&history.ops().collect()), ..scope }, meter)
+        } else {
+            verdict(Scope { keep: Some(part), ..scope }, meter)
+        };
+        if holds == Err(Stop::Budget) { Ok(false) } else { Ok(!holds?) }
+    };
     let refutation = minimise::registers::core(scope.history, scope.model, &kept, operations, &violates)?;
     Ok(Finding { evidence: Err(refutation), suspected: false, ..finding })
 }

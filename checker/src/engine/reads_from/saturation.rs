@@ -1,9 +1,11 @@
 //! Polynomial algorithms for the models between strict and eventual, where reads-from is known.
 
+mod ancestors;
+mod arbiter;
 mod cache;
+mod causal_order;
 mod causal_past;
 mod clauses;
-mod estimated_time;
 mod explain;
 mod happens_before;
 mod levels;
@@ -14,6 +16,7 @@ mod slow;
 pub(crate) mod synchronised;
 mod trace;
 mod views;
+pub(crate) mod windows;
 
 use crate::engine::finding::Finding;
 use crate::engine::scope::Scope;
@@ -22,13 +25,12 @@ use crate::model::{Guarantees, Model};
 use crate::problem::reads_from::{Registers, Runs};
 
 pub(crate) use cache::cache;
-pub(crate) use causal_past::{convergent, weak};
 pub(in crate::engine) use happens_before::HappensBefore;
 pub(crate) use processor::processor;
 pub(crate) use session::{is_linear, session};
 pub(crate) use slow::slow;
 pub(crate) use synchronised::{happens_before, labelled, synchronised};
-pub(crate) use views::{causal, conflicts, fifo};
+pub(crate) use views::conflicts;
 
 /// The result of the polynomial procedures if every source is known. `None` if they cannot decide.
 ///
@@ -43,15 +45,15 @@ pub(crate) fn decide(
     // Reads of a chain with a parent would have to know the parent's.
     let apart = plain || registers.chains.whole();
     match scope.model {
-        Model::CausalWeak => weak(registers, &mut Runs::new(registers), meter).map(Some),
-        Model::CausalConvergent => convergent(registers, &mut Runs::new(registers), meter).map(Some),
-        Model::Causal if plain => causal(scope, registers, &Runs::new(registers), meter).map(Some),
-        Model::Fifo if plain => fifo(scope, registers, &Runs::new(registers), meter).map(Some),
+        Model::CausalWeak | Model::CausalConvergent => {
+            causal_order::decide(scope, registers, meter).map(Some)
+        }
+        Model::Causal | Model::Fifo if plain => views::decide(scope, registers, meter).map(Some),
         Model::Slow if plain => slow(scope, registers, &Runs::new(registers), meter).map(Some),
         Model::Cache => cache(registers, meter).map(Some),
         Model::Processor if plain => processor(scope, registers, meter),
         Model::Session(set) if apart && is_linear(set) => session(registers, set, meter).map(Some),
-        Model::Session(set) => guarantees(registers, set, meter),
+        Model::Session(set) => guarantees(scope, registers, set, meter),
         model if model.is_synchronised() => synchronised(scope, registers, meter),
         _ => Ok(None),
     }
@@ -60,7 +62,12 @@ pub(crate) fn decide(
 /// Checks any set of the guarantees. All four together equal causal-convergent: a read then sees the writes of its causal past,
 /// and a cas is a read and a write in both. An arbitration for all four is also one for each subset. A smaller set needs its own
 /// search only if that check fails.
-fn guarantees(registers: &Registers, set: Guarantees, meter: &Meter) -> Result<Option<Finding>, Stop> {
-    let finding = convergent(registers, &mut Runs::new(registers), meter)?;
+fn guarantees(
+    scope: Scope<'_>,
+    registers: &Registers,
+    set: Guarantees,
+    meter: &Meter,
+) -> Result<Option<Finding>, Stop> {
+    let finding = causal_order::decide(scope, registers, meter)?;
     Ok(Some(finding).filter(|finding| set == Guarantees::ALL || finding.evidence.is_ok()))
 }

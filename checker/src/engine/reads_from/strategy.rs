@@ -1,12 +1,13 @@
 //! Which procedure decides a weaker model of registers: a table, and the loop that asks its rows.
 //!
 //! The rows of [`FIRST`] see the whole history. If the model checks each key by itself, the hard keys are then [taken apart](by_key).
-//! The rows of [`THEN`] see each piece. The complete [`search`] comes last. It is exponential, and for some thousand operations at most.
+//! The rows of [`THEN`] see each piece. The complete [`solver`] comes last. It is exponential, and for some thousand operations at most.
 //! Each incomplete procedure has its own budget of steps, as a constant in its file.
 
-use super::{assume, by_key, saturation, search, stronger, write_orders};
+use super::{assume, by_key, saturation, stronger, write_orders};
 use crate::engine::finding::Finding;
 use crate::engine::scope::Scope;
+use crate::engine::solver;
 use crate::limits::{Meter, Stop, applies, search_by, try_ask};
 use crate::model::Model;
 use crate::problem::reads_from::Registers;
@@ -32,7 +33,10 @@ const THEN: &[Row] = &[
         premises: &[REPEATED, LONG, PROCESSOR, WHOLE, CERTAIN],
         decide: write_orders::holds,
     },
-    Row { name: "assumed-sources", premises: &[REPEATED, LONG, NO_CAS], decide: assume::decide },
+    // Where the first guess is nearly right, this is many times quicker than the solver.
+    Row { name: "assumed-sources", premises: &[REPEATED, LONG, WHOLE, NO_CAS], decide: assume_briefly },
+    Row { name: "solver-windows", premises: &[REPEATED, LARGE, WHOLE, CHECKABLE], decide: by_windows },
+    Row { name: "assumed-sources", premises: &[REPEATED, LARGE, NO_CAS], decide: assume_patiently },
 ];
 
 type Premise = crate::limits::Premise<fn(Scope<'_>, &Registers) -> bool>;
@@ -46,6 +50,17 @@ const REPEATED: Premise = Premise {
 /// A shorter history is searched at once.
 const LONG: Premise =
     Premise { holds: |_, registers| registers.len() > 24, otherwise: "there are few operations" };
+const LARGE: Premise = Premise {
+    holds: |_, registers| registers.len() > solver::FEW_NODES,
+    otherwise: "there are few operations",
+};
+const CHECKABLE: Premise = Premise {
+    holds: |scope, registers| {
+        registers.cas == 0
+            || !matches!(scope.model, Model::Causal | Model::Fifo | Model::Slow | Model::Processor)
+    },
+    otherwise: "every view must explain each compare-and-set",
+};
 const NO_CAS: Premise =
     Premise { holds: |_, registers| registers.cas == 0, otherwise: "there is a compare-and-set" };
 const PROCESSOR: Premise =
@@ -77,8 +92,32 @@ pub(super) fn decide(scope: Scope<'_>, registers: &Registers, meter: &Meter) -> 
 
 /// Decides registers that cannot be taken apart any more.
 fn alone(scope: Scope<'_>, registers: &Registers, meter: &Meter) -> Result<Finding, Stop> {
-    let search = || search_by("search-of-views", Result::is_ok, || search::decide(scope, registers, meter));
+    let search = || search_by("search-of-views", Result::is_ok, || solver::decide(scope, registers, meter));
     ask_rows(THEN, scope, registers, meter)?.map_or_else(search, Ok)
+}
+
+/// The rounds of assumptions that take about as long as the solver.
+const ROUNDS: usize = 200;
+
+/// The more reads are open, the less is gained by correcting a few in each round.
+fn assume_briefly(scope: Scope<'_>, registers: &Registers, meter: &Meter) -> Result<Option<Finding>, Stop> {
+    let rounds = (8 * registers.len() / registers.sources.open.len()).min(ROUNDS);
+    let found = assume::decide(scope, registers, rounds as u32, meter)?;
+
+    // The solver tells better which operations a violation needs.
+    Ok(found.filter(|found| found.evidence.is_ok() || !scope.evidence || registers.len() > solver::FEW_NODES))
+}
+
+fn assume_patiently(scope: Scope<'_>, registers: &Registers, meter: &Meter) -> Result<Option<Finding>, Stop> {
+    let rounds = if registers.len() > solver::MOST_NODES { u32::MAX } else { ROUNDS as u32 };
+    assume::decide(scope, registers, rounds, meter)
+}
+
+fn by_windows(scope: Scope<'_>, registers: &Registers, meter: &Meter) -> Result<Option<Finding>, Stop> {
+    let check = |guessed: &Registers| {
+        Ok(saturation::decide(scope, guessed, meter)?.filter(|found| found.evidence.is_ok()))
+    };
+    solver::windows::guess(scope, registers, meter, &check)
 }
 
 fn ask_rows(

@@ -2,8 +2,8 @@
 
 use crate::certificate::verify::{Verification, VerifyOptions, verify};
 use crate::engine::reads_from::decide::{decide, with_core};
-use crate::engine::reads_from::search;
 use crate::engine::scope::Scope;
+use crate::engine::solver;
 use crate::engine::{CheckError, Labelling, Options, check};
 use crate::evidence::{Certificate, Refutation, Witness};
 use crate::history::{Function, History, HistoryBuilder, Micro, Operation, Outcome, Value};
@@ -19,14 +19,14 @@ use proptest::prelude::*;
 pub(super) struct Random(pub(super) u64);
 
 impl Random {
-    fn below(&mut self, below: u64) -> u64 {
+    pub(super) fn below(&mut self, below: u64) -> u64 {
         self.0 ^= self.0 << 13;
         self.0 ^= self.0 >> 7;
         self.0 ^= self.0 << 17;
         (self.0 >> 11) % below
     }
 
-    fn chance(&mut self, percent: u64) -> bool {
+    pub(super) fn chance(&mut self, percent: u64) -> bool {
         self.below(100) < percent
     }
 }
@@ -112,7 +112,7 @@ pub(super) fn random(random: &mut Random, recipe: Recipe) -> History {
     builder.finish().unwrap()
 }
 
-fn models() -> Vec<Model> {
+pub(super) fn models() -> Vec<Model> {
     let plain = Model::NAMED.iter().copied().filter(|model| {
         !model.is_one_view() && !matches!(model, Model::Session(_) | Model::Eventual)
             // They have tests of their own.
@@ -121,7 +121,7 @@ fn models() -> Vec<Model> {
     plain.chain(Guarantees::sets().map(Model::Session)).collect()
 }
 
-fn show(history: &History) -> String {
+pub(super) fn show(history: &History) -> String {
     let mut text = String::new();
     for op in history.ops() {
         let micros: Vec<_> = history.micros(op).map(|micro| history.values().display(micro.value)).collect();
@@ -169,7 +169,7 @@ fn saturation_agrees_with_search() {
                     continue;
                 }
                 let fast = decide(scope, &meter).unwrap();
-                let slow = search::decide(scope, &registers, &meter).unwrap();
+                let slow = solver::decide(scope, &registers, &meter).unwrap();
                 let message = format!("{model}: {fast:?} {slow:?}\n{}", show(&history));
                 assert_eq!(fast.evidence.is_ok(), slow.evidence.is_ok(), "{message}");
                 // With evidence nothing must go wrong either.
@@ -211,7 +211,7 @@ fn clocks_agree_with_search() {
                     continue;
                 };
                 let quiet = Scope { evidence: false, ..scope };
-                let slow = search::decide(quiet, &registers, &meter).unwrap();
+                let slow = solver::decide(quiet, &registers, &meter).unwrap();
                 let fast = with_core(scope, fast, &meter).unwrap();
                 let message = format!("{model}: {fast:?}\n{}", show(&history));
                 assert_eq!(fast.evidence.is_ok(), slow.evidence.is_ok(), "{message}");
@@ -274,7 +274,7 @@ fn assumptions_agree_with_the_definition() {
                     continue;
                 }
                 let Some(found) =
-                    crate::engine::reads_from::assume::decide(scope, &registers, &meter).unwrap()
+                    crate::engine::reads_from::assume::decide(scope, &registers, 200, &meter).unwrap()
                 else {
                     continue;
                 };

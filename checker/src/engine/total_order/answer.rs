@@ -45,6 +45,8 @@ pub(crate) enum Clue {
     Core(Refutation),
     /// These operations conflict if the removals with lost results took the assumed values. A search must confirm it.
     Doubt(Vec<OpId>),
+    /// These operations are violated by themselves, and have every write that they may have read.
+    Among(Vec<OpId>),
     /// The operations up to the return of `stuck` show the violation.
     Conflicting {
         /// The conflicting operation that returns last.
@@ -77,7 +79,7 @@ impl Clue {
     pub(crate) fn named(self) -> Vec<OpId> {
         match self {
             Self::Shown(refutation) | Self::Core(refutation) => refutation.named(),
-            Self::Doubt(conflict) | Self::Conflicting { conflict, .. } => conflict,
+            Self::Doubt(conflict) | Self::Among(conflict) | Self::Conflicting { conflict, .. } => conflict,
             Self::Stuck { op, .. } => op.into_iter().collect(),
             Self::Window { clue, .. } => clue.named(),
         }

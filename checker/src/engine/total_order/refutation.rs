@@ -31,6 +31,7 @@ pub(super) fn refute(
             let exhausted = operations.len() > ENUMERABLE;
             with_stuck(part, decoder, conflict(None, operations, exhausted))
         }
+        Clue::Among(ops) => Ok(small(&Part { ops: &ops, ..*part }, Vec::new(), None, Vec::new())),
         Clue::Conflicting { stuck, conflict, within } => {
             until(&Part { ops: &within, ..*part }, decoder, stuck, conflict)
         }

@@ -33,8 +33,8 @@ use crate::spec::named::Definition;
 use crate::spec::{Decoder, SpecKind, kept};
 use crate::sync;
 use premises::{
-    CERTAIN, COARSE, EVIDENCE, FIXED_ORDER, FOOTPRINTS, LONG, NO_TIES, ONE_OBJECT, PATIENT, Premise, SHORT,
-    TIES, UNKNOWN_OUTCOMES, WHOLE, WORTH_A_PASS,
+    CERTAIN, COARSE, EVIDENCE, FITS_SOLVER, FIXED_ORDER, FOOTPRINTS, LONG, NO_TIES, ONE_OBJECT, PATIENT,
+    Premise, SHORT, TIES, UNKNOWN_OUTCOMES, WHOLE, WORTH_A_PASS,
 };
 pub(super) use question::Decided;
 use question::Question;
@@ -107,6 +107,7 @@ const IN_TIME: &[Row] = &[
     // This decides transactions on several keys, in which the complete search is lost.
     row!("reads-from-in-time", Register | MultiRegister, [CERTAIN], Asked, reads_from_in_time),
     // For the searches in real time, all operations of one tick are in flight. This one sees only the next of each process.
+    row!("solver",        Register,           [CERTAIN, FITS_SOLVER],       Asked,     solver),
     row!("search-by-process", _, [CERTAIN, COARSE], ShortTurn, chains_in_time),
     // The complete search keeps every subset of the running transfers, with a state that is slow to compute.
     row!("subset-search", Bank, [CERTAIN], OnePass, subsets),

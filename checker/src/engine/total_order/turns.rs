@@ -21,11 +21,11 @@
 use super::answer::Answer;
 use super::part::{Ask, Part};
 use super::strategy::{self, SEARCH};
-use super::{chain_search, plain_search, refutation, thin_air};
+use super::{chain_search, plain_search, refutation, registers, thin_air};
 use crate::engine::judgement::CheckError;
 use crate::evidence::Refutation;
 use crate::history::{Function, History, KeyId, MicroOp, OpId, Outcome};
-use crate::limits::{Meter, Stop};
+use crate::limits::{Meter, Stop, ask_for_answer};
 use crate::model::Model;
 use crate::problem::interval;
 use crate::problem::levels;
@@ -287,12 +287,20 @@ pub(super) fn by_process(
     kind: SpecKind,
     meter: &Meter,
 ) -> Result<Vec<(Judged, &'static str)>, CheckError> {
+    let (model, after) = (Model::Sequential, &FxHashMap::default());
+    if kind == SpecKind::Register
+        && history.len() > FEW_OPERATIONS
+        && let Some(answer) = ask_for_answer("schedule", || registers::by_schedule(history, meter))
+    {
+        let whole = Part { history, kind, model, ops: &[], after, meter };
+        return Ok(vec![(told(&whole, &mut Decoder::new(history), 0, answer)?, SEARCH)]);
+    }
+
     let view = strategy::in_version_order(history, kind, meter)
         .or_else(|| strategy::linearization(history, kind, meter));
     if let Some(view) = view {
         return Ok(vec![(Answer::Order((0, view)), SEARCH)]);
     }
-    let (model, after) = (Model::Sequential, &FxHashMap::default());
     let mut components = chain_search::problem::components(history, kind);
     sort::by(&mut components, |a, b| a.len().cmp(&b.len()));
     let mut decoder = Decoder::new(history);

@@ -1,7 +1,8 @@
 //! Chains: the pieces of program order.
 //!
 //! A process's operations form one chain, except for `info` operations that are not its last. Program order puts the earlier
-//! operations before such an operation and nothing after it. So it is a chain of its own, after a `parent`.
+//! operations before such an operation and nothing after it. So it is a chain of its own, after a `parent`. An `info` release
+//! stays in the chain of its process, where it ends a hold.
 
 use super::NONE;
 use crate::history::ProcessId;
@@ -68,6 +69,13 @@ impl Chains {
     #[inline]
     pub(crate) fn parent(&self, chain: usize) -> u32 {
         self.parent[chain]
+    }
+
+    /// The node before this one in its chain, or the chain's parent.
+    #[inline]
+    pub(crate) fn previous(&self, node: u32) -> u32 {
+        let chain = self.of(node);
+        if node == self.first[chain] { self.parent[chain] } else { node - 1 }
     }
 
     /// True if every chain is a whole process.

@@ -18,14 +18,14 @@ use crate::limits::{Meter, Stop};
 #[derive(Debug)]
 pub(crate) enum Halt {
     /// The causal order has a cycle.
-    Stuck(Stuck),
+    Stuck,
     /// A limit.
     Stop(Stop),
 }
 
 impl From<Stuck> for Halt {
-    fn from(stuck: Stuck) -> Self {
-        Self::Stuck(stuck)
+    fn from(_: Stuck) -> Self {
+        Self::Stuck
     }
 }
 
@@ -105,7 +105,7 @@ enum Inner<E> {
 
 impl<E> From<Stuck> for Inner<E> {
     fn from(stuck: Stuck) -> Self {
-        Self::Halt(Halt::Stuck(stuck))
+        Self::Halt(stuck.into())
     }
 }
 

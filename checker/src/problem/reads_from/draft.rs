@@ -1,6 +1,6 @@
 //! Operations on registers in rows, before they are numbered as nodes.
 
-use crate::history::{History, OpId};
+use crate::history::{Function, History, OpId, Outcome, Value};
 
 /// What a node does.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -28,27 +28,45 @@ impl Kind {
     }
 }
 
-/// Rows of operations before they are numbered as nodes: process by process, in program order.
-#[derive(Default, Debug)]
-pub(super) struct Draft {
-    pub(super) op: Vec<OpId>,
-    pub(super) kind: Vec<Kind>,
-    pub(super) key: Vec<u32>,
-    /// Empty until the first `info` row.
-    pub(super) info: Vec<bool>,
-    /// Where each process begins, and the end.
-    pub(super) starts: Vec<usize>,
+/// An operation that counts.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Row {
+    pub(super) kind: Kind,
+    /// Its key, or its lock.
+    pub(super) key: u32,
+    /// Its outcome is `info`.
+    pub(super) is_unanswered: bool,
+    /// It is a cas that mismatched: a read of any value but its own.
+    pub(super) is_mismatch: bool,
+    /// The value that it read, or else wrote.
+    pub(super) value: Value,
 }
 
-impl Draft {
-    pub(super) fn push(&mut self, history: &History, op: OpId, kind: Kind, info: bool) {
+impl Row {
+    /// The row of an operation, if it shows anything. An acquire or a sync of unknown outcome can only add constraints, so it is
+    /// taken not to have happened.
+    pub(super) fn of(history: &History, op: OpId, with_syncs: bool) -> Option<Self> {
+        let (function, outcome) = (history.function(op), history.outcome(op));
+        let is_unanswered = outcome == Outcome::Info;
+        let is_mismatch = function == Function::Cas && !is_unanswered && history.answer(op) == Some(false);
+        let kind = match function {
+            _ if outcome == Outcome::Fail => return None,
+            _ if is_mismatch => Kind::Read,
+            Function::Write => Kind::Write,
+            Function::Cas => Kind::Cas,
+            Function::Release if with_syncs => Kind::Sync,
+            _ if is_unanswered => return None,
+            Function::Read => Kind::Read,
+            _ if with_syncs && function.is_sync() => Kind::Sync,
+            _ => return None,
+        };
+
         let micro = history.micro(op);
-        if info || !self.info.is_empty() {
-            self.info.resize(self.op.len(), false);
-            self.info.push(info);
-        }
-        self.op.push(op);
-        self.kind.push(kind);
-        self.key.push(micro.key().map_or_else(|| micro.lock().map_or(0, |lock| lock.0), |key| key.0));
+        let key = micro.key().map_or_else(|| micro.lock().map_or(0, |lock| lock.0), |key| key.0);
+        let is_known = function != Function::Read || micro.value.is_known();
+        is_known.then_some(Self { kind, key, is_unanswered, is_mismatch, value: micro.value })
     }
 }
+
+/// For each operation of a history its row, if it counts.
+pub(super) type Draft = [Option<Row>];

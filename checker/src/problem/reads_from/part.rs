@@ -49,6 +49,7 @@ impl<'a> Parts<'a> {
             kind: nodes.iter().map(|&node| registers.kind(node)).collect(),
             key: nodes.iter().map(|&node| registers.key(node)).collect(),
             sources: registers.sources.part(sources, open, optional, number),
+            unanswered: nodes.iter().map(|&node| registers.is_unanswered(node)).collect(),
             keys: registers.keys,
             set_aside: 0,
             cas: nodes.iter().filter(|&&node| registers.kind(node) == Kind::Cas).count(),
@@ -82,6 +83,7 @@ impl Registers {
             op: self.op.clone(),
             kind: self.kind.clone(),
             key: self.key.clone(),
+            unanswered: self.unanswered.clone(),
             sources: Sources::known(sources),
             ..*self
         }

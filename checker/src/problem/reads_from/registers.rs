@@ -1,14 +1,20 @@
 //! The operations of a register history that count, as dense columns.
 //!
-//! Failed operations and `info` reads are dropped, because they show nothing. A mismatched `cas` is set aside with a note. An
+//! Failed operations and `info` reads are dropped, because they show nothing. Weak models set a mismatched `cas` aside. An
 //! `info` write stays only if something may have read from it. A write that was not read can be left out of any witness, because
 //! no view, visible set or arbitration needs it.
 
-use super::draft::{Draft, Kind};
+use super::draft::{Draft, Kind, Row};
 use super::sources;
-use super::{Chains, NONE, Sources};
-use crate::history::{Function, History, OpId, Outcome, ProcessId};
+use super::{Chains, NONE, Sources, UNKNOWN};
+use crate::history::{History, OpId, ProcessId};
 use crate::limits::{Meter, Stop};
+use crate::model::Model;
+use bitvec::vec::BitVec;
+use rustc_hash::FxHashSet;
+use std::sync::atomic::{AtomicUsize, Ordering};
+use tribunal_base::sort::Sort;
+use tribunal_base::threads;
 
 /// The operations that count: rows are nodes, 17 bytes each.
 #[derive(Clone, Debug)]
@@ -21,6 +27,8 @@ pub(crate) struct Registers {
     pub(crate) kind: Vec<Kind>,
     /// The key of each node, or the lock of a synchronisation operation.
     pub(crate) key: Vec<u32>,
+    /// Whether the outcome of each node is `info`.
+    pub(crate) unanswered: BitVec,
     /// What each node reads from.
     pub(crate) sources: Sources,
     /// The number of keys of the history.
@@ -32,76 +40,42 @@ pub(crate) struct Registers {
 }
 
 impl Registers {
-    /// Extracts the operations that `keep` selects from a history, with synchronisation operations on request.
+    /// Extracts the operations that `keep` selects from a history, as a model sees them.
     ///
     /// # Errors
     /// The limit that was reached.
     pub(crate) fn of(
         history: &History,
-        with_syncs: bool,
-        keep: impl Fn(OpId) -> bool,
+        model: Model,
+        keep: impl Fn(OpId) -> bool + Sync,
         meter: &Meter,
     ) -> Result<Self, Stop> {
-        let mut draft = Draft::default();
-        let mut set_aside = 0;
-        let mut any_info = false;
-        for process in 0..history.process_count() {
-            draft.starts.push(draft.op.len());
-            for (step, &op) in history.program_order(ProcessId::from_index(process)).iter().enumerate() {
-                meter.check_at(step)?;
-                if !keep(op) {
-                    continue;
-                }
-                let outcome = history.outcome(op);
-                let kind = match history.function(op) {
-                    _ if outcome == Outcome::Fail => continue,
-                    Function::Read if outcome == Outcome::Info => continue,
-                    Function::Read if !history.micro(op).value.is_known() => continue,
-                    Function::Read => Kind::Read,
-                    Function::Write => Kind::Write,
-                    Function::Cas if outcome == Outcome::Ok && history.answer(op) == Some(false) => {
-                        set_aside += 1;
-                        continue;
-                    }
-                    Function::Cas => Kind::Cas,
-                    function if with_syncs && function.is_sync() => Kind::Sync,
-                    _ => continue,
-                };
-                any_info |= outcome == Outcome::Info;
-                draft.push(history, op, kind, outcome == Outcome::Info);
+        let (with_syncs, set_aside) = (model.is_synchronised(), AtomicUsize::new(0));
+        let mut draft = threads::tabulate(history.len(), |at| {
+            let op = Some(OpId::from_index(at)).filter(|&op| keep(op))?;
+            let row = Row::of(history, op, with_syncs)?;
+            if row.is_mismatch && !model.is_one_view() {
+                set_aside.fetch_add(1, Ordering::Relaxed);
+                return None;
             }
-        }
-        draft.starts.push(draft.op.len());
-        let resolved = sources::resolve(history, &draft, meter)?;
+            Some(row)
+        });
+        let sources = sources::resolve(history, &mut draft);
         meter.check()?;
-        let (order, chains) = if any_info { renumber(&draft, &resolved.kept) } else { plain(&draft) };
-        Ok(Self::assemble(history, draft, resolved, &order, chains, set_aside))
-    }
 
-    fn assemble(
-        history: &History,
-        draft: Draft,
-        resolved: sources::Resolved,
-        order: &Option<Vec<u32>>,
-        chains: Chains,
-        set_aside: usize,
-    ) -> Self {
-        let keys = history.key_count();
-        let (op, kind, key, sources) = match order {
-            None => (draft.op, draft.kind, draft.key, resolved.sources),
-            Some(order) => {
-                let pick = |row: &u32| *row as usize;
-                let sources = resolved.sources.renumber(order, draft.op.len());
-                (
-                    order.iter().map(|row| draft.op[pick(row)]).collect(),
-                    order.iter().map(|row| draft.kind[pick(row)]).collect(),
-                    order.iter().map(|row| draft.key[pick(row)]).collect(),
-                    sources,
-                )
-            }
+        let (op, chains, unanswered) = number(history, &draft);
+        let columns = || {
+            let kind = threads::tabulate(op.len(), |node| {
+                draft[op[node].index()].map_or(Kind::Sync, |row| row.kind)
+            });
+            let key = threads::tabulate(op.len(), |node| draft[op[node].index()].map_or(0, |row| row.key));
+            (kind, key)
         };
+        let (sources, (kind, key)) = threads::join_for(op.len(), || sources.renumber(&op), columns);
+
         let cas = kind.iter().filter(|&&kind| kind == Kind::Cas).count();
-        Self { chains, op, kind, key, sources, keys, set_aside, cas }
+        let (keys, set_aside) = (history.key_count(), set_aside.into_inner());
+        Ok(Self { chains, op, kind, key, unanswered, sources, keys, set_aside, cas })
     }
 
     /// The number of nodes.
@@ -132,6 +106,71 @@ impl Registers {
         self.op[node as usize]
     }
 
+    #[inline]
+    pub(crate) fn is_unanswered(&self, node: u32) -> bool {
+        self.unanswered[node as usize]
+    }
+
+    /// The node directly before this one in program order, or [`NONE`].
+    #[inline]
+    pub(crate) fn previous(&self, node: u32) -> u32 {
+        let mut previous = self.chains.previous(node);
+        while previous != NONE && self.is_unanswered(previous) {
+            previous = self.chains.previous(previous);
+        }
+        previous
+    }
+
+    /// For each node, the last node of its class before it in program order, or [`NONE`]. Classes are numbers below `classes`.
+    pub(crate) fn program_order_within(
+        &self,
+        classes: usize,
+        class_of: impl Fn(u32) -> Option<u32>,
+    ) -> Vec<u32> {
+        let chains = &self.chains;
+        let branches = (0..chains.len()).filter(|&chain| chains.parent(chain) != NONE);
+        let mut branches = branches.map(|chain| (chains.parent(chain), chains.range(chain).start)).peekable();
+
+        let mut previous = vec![NONE; self.len()];
+        let mut last = vec![NONE; classes];
+        for chain in (0..chains.len()).filter(|&chain| chains.parent(chain) == NONE) {
+            let own = chains.range(chain);
+            let mut visit = |node: u32| {
+                let Some(class) = class_of(node) else { return };
+                let last = &mut last[class as usize];
+                previous[node as usize] = if own.contains(last) { *last } else { NONE };
+                if !self.is_unanswered(node) {
+                    *last = node;
+                }
+            };
+
+            for node in own.clone() {
+                visit(node);
+                while let Some((_, child)) = branches.next_if(|&(parent, _)| parent == node) {
+                    visit(child);
+                }
+            }
+        }
+        previous
+    }
+
+    /// These nodes with their possible sources, and the sources of those, ascending.
+    pub(crate) fn with_their_sources(&self, mut nodes: Vec<u32>) -> Vec<u32> {
+        let (mut closed, mut classes) = (FxHashSet::default(), FxHashSet::default());
+        while let Some(node) = nodes.pop() {
+            if node < UNKNOWN && closed.insert(node) {
+                match self.sources.class_of(node) {
+                    Some(class) if classes.insert(class) => nodes.extend(self.sources.class(class)),
+                    _ => nodes.push(self.source(node)),
+                }
+            }
+        }
+
+        nodes.extend(closed);
+        nodes.sort_by_rank();
+        nodes
+    }
+
     /// The operations of nodes.
     pub(crate) fn ops(&self, nodes: &[u32]) -> Vec<OpId> {
         nodes.iter().map(|&node| self.op(node)).collect()
@@ -153,41 +192,41 @@ impl Registers {
     }
 }
 
-/// Chains where no operation is `info`: the processes.
-fn plain(draft: &Draft) -> (Option<Vec<u32>>, Chains) {
-    let lengths = draft.starts.windows(2).enumerate().map(|(process, bounds)| {
-        #[expect(clippy::cast_possible_truncation, reason = "a history has fewer than 2^32 operations")]
-        ((bounds[1] - bounds[0]) as u32, ProcessId::from_index(process), NONE)
-    });
-    (None, Chains::new(lengths))
-}
+/// The operation of each node, the chains, and which nodes are unanswered. An `info` write that is not the last of its process gets
+/// a chain of its own at the end.
+fn number(history: &History, draft: &Draft) -> (Vec<OpId>, Chains, BitVec) {
+    // A byte for each row, because the processes jump through the history.
+    let is_unanswered = threads::tabulate(draft.len(), |at| draft[at].map(|row| row.is_unanswered));
+    let mut ops = Vec::with_capacity(draft.len());
+    let (mut chains, mut alone, mut unanswered) = (Vec::new(), Vec::new(), Vec::new());
 
-/// Drops the rows that are not kept. Moves `info` rows that are not last in their process to chains of their own at the end.
-#[expect(clippy::cast_possible_truncation, reason = "a history has fewer than 2^32 operations")]
-fn renumber(draft: &Draft, kept: &[bool]) -> (Option<Vec<u32>>, Chains) {
-    let (mut order, mut alone, mut lengths) = (Vec::new(), Vec::new(), Vec::new());
-    for (process, bounds) in draft.starts.windows(2).enumerate() {
-        let before = order.len();
-        let mut last_info = None;
-        for row in (bounds[0]..bounds[1]).filter(|&row| kept[row]) {
-            if draft.info[row] {
-                let parent = if order.len() > before { order.len() as u32 - 1 } else { NONE };
-                if let Some(earlier) = last_info.replace((row as u32, parent, process)) {
-                    alone.push(earlier);
+    for process in (0..history.process_count()).map(ProcessId::from_index) {
+        let (order, start) = (history.program_order(process), ops.len());
+        let last = order.iter().rfind(|op| is_unanswered[op.index()].is_some());
+        for op in order {
+            match is_unanswered[op.index()] {
+                None => continue,
+                Some(false) => {}
+                Some(true) if Some(op) == last || history.function(*op).is_sync() => {
+                    unanswered.push(ops.len())
                 }
-            } else {
-                alone.extend(last_info.take());
-                order.push(row as u32);
+                Some(true) => {
+                    alone.push((*op, if ops.len() > start { ops.len() as u32 - 1 } else { NONE }));
+                    continue;
+                }
             }
+            ops.push(*op);
         }
-        if let Some((row, ..)) = last_info {
-            order.push(row);
-        }
-        lengths.push(((order.len() - before) as u32, ProcessId::from_index(process), NONE));
+        chains.extend((ops.len() > start).then(|| ((ops.len() - start) as u32, process, NONE)));
     }
-    for (row, parent, process) in alone {
-        order.push(row);
-        lengths.push((1, ProcessId::from_index(process), parent));
+
+    for (op, parent) in alone {
+        unanswered.push(ops.len());
+        ops.push(op);
+        chains.push((1, history.process(op), parent));
     }
-    (Some(order), Chains::new(lengths))
+
+    let mut bits = BitVec::repeat(false, ops.len());
+    unanswered.into_iter().for_each(|node| bits.set(node, true));
+    (ops, Chains::new(chains), bits)
 }

@@ -103,8 +103,8 @@ fn arbitrate(
     let edges = match conflicts(registers, runs, meter) {
         Ok(edges) => edges,
         Err(End::Halt(Halt::Stop(stop))) => return Err(stop),
-        Err(End::Halt(Halt::Stuck(stuck))) => {
-            let finding = causal_cycle(registers, &stuck, meter)?;
+        Err(End::Halt(Halt::Stuck)) => {
+            let finding = causal_cycle(registers, meter)?;
             return Ok(Err(Failure::Found(Box::new(finding))));
         }
         Err(End::Finding(finding)) => return Ok(Err(Failure::Found(finding))),
@@ -202,10 +202,15 @@ fn overwritten(
 }
 
 /// The evidence against a causal order with a cycle.
-pub(super) fn causal_cycle(registers: &Registers, stuck: &Stuck, meter: &Meter) -> Result<Finding, Stop> {
-    let hops = short_cycle(&registers.chains, stuck, |node, into| {
-        into.extend(Some(registers.source(node)).filter(|&source| source < UNKNOWN));
-    });
+pub(super) fn causal_cycle(registers: &Registers, meter: &Meter) -> Result<Finding, Stop> {
+    let source = |node: u32| Some(registers.source(node)).filter(|&source| source < UNKNOWN);
+    let walked = walk(
+        &registers.chains,
+        |node, visited| source(node).filter(|&source| !visited.contains(source)),
+        |_| Ok(()),
+    );
+    let stuck: Stuck = walked.expect_err("the causal order has a cycle");
+    let hops = short_cycle(&registers.chains, &stuck, |node, into| into.extend(source(node)));
     explain::causal(registers, &hops, METHOD, meter)
 }
 

@@ -23,7 +23,7 @@ pub(super) enum Early {
 impl From<Halt> for Early {
     fn from(halt: Halt) -> Self {
         match halt {
-            Halt::Stuck(_) => Self::Cycle,
+            Halt::Stuck => Self::Cycle,
             Halt::Stop(stop) => Self::Stop(stop),
         }
     }
@@ -86,10 +86,15 @@ fn readers(
 
 /// The nodes from one to a later one in the causal order.
 pub(super) fn path(registers: &Registers, from: u32, to: u32) -> Vec<u32> {
+    find_path(registers, from, to).unwrap_or_else(|| vec![from, to])
+}
+
+/// Like [`path`], where it is not known that there is one.
+pub(super) fn find_path(registers: &Registers, from: u32, to: u32) -> Option<Vec<u32>> {
     let sources = |node: u32, into: &mut Vec<u32>| {
         into.extend(Some(registers.source(node)).filter(|&source| source < UNKNOWN));
     };
-    short_path(&registers.chains, from, to, sources).unwrap_or_else(|| vec![from, to])
+    short_path(&registers.chains, from, to, sources)
 }
 
 /// The steps along a path of program order and reads-from.

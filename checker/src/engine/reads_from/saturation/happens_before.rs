@@ -15,10 +15,8 @@
 //! at most one for each acquiring operation.
 
 use crate::engine::scope::Scope;
-use crate::history::{Function, KeyId};
 use crate::limits::{Meter, Stop};
-use crate::model::Model;
-use crate::problem::reads_from::{Chains, Kind, NONE, Registers};
+use crate::problem::reads_from::{Chains, Kind, NONE, Registers, Role, clocks_of_keys, role};
 use rustc_hash::FxHashMap;
 
 /// What happens before each operation on a key: clocks of one counter a chain.
@@ -53,42 +51,6 @@ struct Making<'a> {
     made: HappensBefore,
 }
 
-/// Locks are numbered from 0; this stands for what all processes, or all syncs, share.
-pub(super) const COMMON: u32 = NONE - 1;
-
-/// What a synchronisation operation does.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) struct Role {
-    /// Which of its process's clocks it is about: a lock's, or [`COMMON`].
-    pub(super) through: u32,
-    /// Where clocks are handed over: a lock, or [`COMMON`].
-    pub(super) place: u32,
-    /// It hears what was handed over.
-    pub(super) takes: bool,
-    /// It hands over.
-    pub(super) gives: bool,
-}
-
-/// What a synchronisation operation on a lock does for happens-before, if anything.
-pub(super) fn role(model: Model, function: Function, lock: u32) -> Option<Role> {
-    let (through, place, takes, gives) = match (model, function) {
-        (Model::Weak, _) | (Model::Release, Function::Sync) => (COMMON, COMMON, true, true),
-        (Model::Release, Function::Acquire) => (COMMON, lock, true, false),
-        (Model::Release, _) => (COMMON, lock, false, true),
-        (_, Function::Acquire) => (lock, lock, true, false),
-        (_, Function::Release) => (lock, lock, false, true),
-        _ => return None,
-    };
-    Some(Role { through, place, takes, gives })
-}
-
-/// For each key, the clock that its operations use. Entry has one clock for each guard.
-pub(super) fn clocks_of_keys(scope: Scope<'_>) -> Vec<u32> {
-    let guard = |key| scope.history.guard_or_default(KeyId::from_index(key)).map_or(NONE, |lock| lock.0);
-    let through = |key| if scope.model == Model::Entry { guard(key) } else { COMMON };
-    (0..scope.history.key_count()).map(through).collect()
-}
-
 impl HappensBefore {
     /// The happens-before of the scope's model from an order of the synchronisation operations.
     ///
@@ -111,7 +73,7 @@ impl HappensBefore {
             meter,
             heard: FxHashMap::default(),
             handed: FxHashMap::default(),
-            through: clocks_of_keys(scope),
+            through: clocks_of_keys(scope.history, scope.model),
             cursor: empty.clone(),
             made: Self { width, rows: empty, row_of: vec![0; registers.len()], order: Vec::new() },
         };

@@ -5,7 +5,7 @@
 //!
 //! Algorithm: processor implies fifo and cache, so a violation of either is a violation of processor. Otherwise we try orders of
 //! the writes to each key, and repair them. The orders extend the sequence in which each process reads and writes a key. Apart
-//! from that they follow the [moments](super::estimated_time) at which the writes probably took effect. Given the orders, the
+//! from that they follow the [moments](Moments) at which the writes probably took effect. Given the orders, the
 //! [views](views) exist or show conflicts. Each conflict is an impossible conjunction of orders of two writes to a key: a
 //! [clause](super::clauses). One of its orders must be turned the next time. Long histories are repaired [slice by slice](slices)
 //! first.
@@ -18,15 +18,14 @@
 mod slices;
 mod views;
 
+use super::cache;
 use super::clauses::{Clauses, Literal, Pair};
-use super::estimated_time::estimated_time;
-use super::{cache, fifo};
 use crate::engine::finding::Finding;
 use crate::engine::scope::Scope;
 use crate::evidence::{View, Witness};
 use crate::limits::{Meter, Stop};
 use crate::model::Model;
-use crate::problem::reads_from::{Kind, NONE, Registers, Runs, UNKNOWN};
+use crate::problem::reads_from::{Kind, Moments, NONE, Registers, Runs, UNKNOWN};
 use slices::Slice;
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
@@ -55,18 +54,13 @@ pub(crate) fn processor(
     if let Err(refutation) = cached.evidence {
         return Ok(Some(Finding::suspects(refutation.named(), METHOD)));
     }
-    let runs = Runs::new(registers);
-    let quiet = Scope { model: Model::Fifo, evidence: false, ..scope };
-    if fifo(quiet, registers, &runs, meter)?.evidence.is_err() {
-        let finding = fifo(Scope { evidence: scope.evidence, ..quiet }, registers, &runs, meter)?;
-        return match finding.evidence {
-            Err(refutation) => Ok(Some(Finding::suspects(refutation.named(), METHOD))),
-            Ok(_) => Ok(None),
-        };
+    let fifo = Scope { model: Model::Fifo, witness: false, ..scope };
+    if let Err(refutation) = super::views::decide(fifo, registers, meter)?.evidence {
+        return Ok(Some(Finding::suspects(refutation.named(), METHOD)));
     }
-    let moments: Vec<i64> = registers.nodes().map(|node| estimated_time(scope, registers, node)).collect();
-    let mut clauses = slices::clauses(scope, registers, &moments, SLICE, meter)?;
-    let views = mend(scope, registers, &moments, &mut clauses, meter)?;
+    let moments = Moments::new(scope.history, registers);
+    let mut clauses = slices::clauses(scope, registers, moments.as_slice(), SLICE, meter)?;
+    let views = mend(scope, registers, moments.as_slice(), &mut clauses, meter)?;
     Ok(views.map(|views| Finding::holds(views.map_or(Witness::Omitted, Witness::Views), METHOD)))
 }
 

@@ -20,40 +20,36 @@
 //!
 //! Correct: a witness is valid by the definition. The necessary order holds in every order that the definition may choose, so a
 //! contradiction refutes them all. Not complete: if none of the tried orders explains the reads, another might (finding it may be
-//! NP-hard). The complete search then takes over, if the history is small enough.
+//! NP-hard). The solver then takes over, if the history is small enough.
 //!
-//! Complexity: O(n k) time for k chains and each round; memory for the clocks and the edges that happens-before does not
-//! imply.
+//! Complexity: nearly linear for each order that is tried. O(n k) time and memory for k chains and each round.
 
 mod arbitration;
+mod attempt;
 mod build;
 mod constraints;
 mod explain;
 mod forced;
+mod handovers;
 mod known;
 pub(crate) mod labelled;
 mod locks;
-mod moments;
-mod objects;
 mod repair;
 mod syncs;
 
 pub(crate) use labelled::{happens_before, labelled};
 
-use super::causal_past::reads_from;
-use super::happens_before::HappensBefore;
 use crate::engine::finding::Finding;
 use crate::engine::scope::Scope;
-use crate::evidence::Witness;
-use crate::history::Outcome;
+use crate::engine::solver;
+use crate::history::OpId;
 use crate::limits::{Meter, Stop};
-use crate::problem::reads_from::{Kind, Registers};
+use crate::problem::reads_from::{Kind, Moments, NONE, Parts, Registers, releases};
 use arbitration::{Arbitration, readers};
 use constraints::Constraints;
 use explain::{Contradiction, explain};
 use forced::{Edge, Forced};
-use objects::{Objects, Orders};
-use repair::Repaired;
+use rustc_hash::{FxHashMap, FxHashSet};
 use syncs::Syncs;
 use tribunal_base::csr::Csr;
 
@@ -69,15 +65,56 @@ pub(crate) fn synchronised(
     registers: &Registers,
     meter: &Meter,
 ) -> Result<Option<Finding>, Stop> {
-    let unsure = |node: u32| {
-        registers.kind(node) == Kind::Sync && scope.history.outcome(registers.op(node)) == Outcome::Info
+    let moments = &Moments::new(scope.history, registers);
+    let likely = &moments.order();
+
+    let order = crate::sync::filter(likely, |node| registers.kind(node) == Kind::Sync);
+    let is_legal = || {
+        let mut locks = FxHashMap::default();
+        order.iter().all(|&sync| locks::step(scope, registers, &mut locks, sync))
     };
-    if !registers.chains.whole() || registers.nodes().any(unsure) {
+    if is_legal()
+        && let Ok(finding) = attempt::attempt(scope, registers, likely, &order, meter)?
+    {
+        return Ok(Some(finding));
+    }
+
+    let is_unsure = order.iter().any(|&sync| registers.is_unanswered(sync));
+    if is_unsure && scope.history.has_latest() {
         return Ok(None);
     }
-    let readers = readers(registers);
-    let syncs = Syncs::new(scope, registers);
-    Saturation { scope, registers, readers: &readers, syncs: &syncs, meter }.decide()
+
+    let scope = Scope { evidence: scope.evidence || is_unsure, ..scope };
+    let (readers, syncs) = (&readers(registers), &Syncs::new(scope, registers));
+    match (Saturation { scope, registers, readers, syncs, moments, likely, meter }).decide()? {
+        Some(Finding { evidence: Err(refutation), .. }) if is_unsure => {
+            confirm(scope, registers, syncs, &refutation.named(), meter)
+        }
+        finding => Ok(finding),
+    }
+}
+
+/// The orders above keep a release of unknown outcome in its place in program order, but it may have come later. So the solver must
+/// confirm a violation. It gets the suspects and every release that may end one of their holds.
+fn confirm(
+    scope: Scope<'_>,
+    registers: &Registers,
+    syncs: &Syncs,
+    suspects: &[OpId],
+    meter: &Meter,
+) -> Result<Option<Finding>, Stop> {
+    let suspects: FxHashSet<OpId> = suspects.iter().copied().collect();
+    let mut nodes: Vec<u32> =
+        registers.nodes().filter(|&node| suspects.contains(&registers.op(node))).collect();
+
+    let acquires =
+        (0..syncs.nodes.len()).filter(|&rank| syncs.holds(rank).is_some()).map(|rank| syncs.nodes[rank]);
+    for acquire in acquires.filter(|&node| suspects.contains(&registers.op(node))) {
+        nodes.extend(releases(scope.history, registers, acquire));
+    }
+
+    let part = Parts::new(registers, registers.sources.all()).take(&registers.with_their_sources(nodes));
+    Ok(Some(solver::decide(scope, &part, meter)?).filter(|finding| finding.evidence.is_err()))
 }
 
 struct Saturation<'a> {
@@ -85,6 +122,9 @@ struct Saturation<'a> {
     registers: &'a Registers,
     readers: &'a Csr,
     syncs: &'a Syncs,
+    moments: &'a Moments,
+    /// All nodes by their moments.
+    likely: &'a [u32],
     meter: &'a Meter,
 }
 
@@ -93,11 +133,37 @@ impl Saturation<'_> {
         if let Some(pair) = self.syncs.again {
             return self.violated(Contradiction::Again(pair), &[]).map(Some);
         }
-        let objects = Objects::new(self.scope, self.registers);
-        let mut edges = constraints::unreleased(self.registers, self.syncs);
-        if let Some(finding) = self.mended(&objects, &edges)? {
-            return Ok(Some(finding));
+        if let found @ Some(_) = self.alone()? {
+            return Ok(found);
         }
+        if let found @ Some(_) = self.repair(&constraints::unreleased(self.registers, self.syncs))? {
+            return Ok(found);
+        }
+
+        // Each chain takes a counter in the clocks. What is forced without the short ones is also forced with them.
+        let nodes = self.without_branches();
+        let registers = &Parts::new(self.registers, self.registers.sources.all()).take(&nodes);
+        let (readers, syncs) = (&readers(registers), &Syncs::new(self.scope, registers));
+        let original =
+            |edge: &Edge| Edge { from: nodes[edge.from as usize], to: nodes[edge.to as usize], ..*edge };
+        Saturation { registers, readers, syncs, ..*self }
+            .derive(|edges| self.repair(&edges.iter().map(original).collect::<Vec<_>>()))
+    }
+
+    /// All nodes but the writes of unknown outcome in the middle of a process, and what read from them.
+    fn without_branches(&self) -> Vec<u32> {
+        let (registers, chains) = (self.registers, &self.registers.chains);
+        let branches = registers.nodes().filter(|&node| chains.parent(chains.of(node)) != NONE);
+        let is_dropped = tribunal_base::graph::reachable(self.readers, branches.collect());
+        registers.nodes().filter(|&node| !is_dropped[node as usize]).collect()
+    }
+
+    /// Derives forced orders in rounds. `repair` tries to extend them to an order that explains the reads.
+    fn derive(
+        &self,
+        repair: impl Fn(&[Edge]) -> Result<Option<Finding>, Stop>,
+    ) -> Result<Option<Finding>, Stop> {
+        let mut edges = constraints::unreleased(self.registers, self.syncs);
         let mut round = 1;
         let mut tried = None;
         loop {
@@ -111,7 +177,7 @@ impl Saturation<'_> {
             let little = (edges.len() - known) * LITTLE <= known;
             if little && tried.is_none() || known == edges.len() && tried != Some(known) {
                 tried = Some(edges.len());
-                if let Some(finding) = self.mended(&objects, &edges)? {
+                if let Some(finding) = repair(&edges)? {
                     return Ok(Some(finding));
                 }
             }
@@ -124,7 +190,7 @@ impl Saturation<'_> {
 
     /// The new orders that follow from these in one round.
     fn round(&self, edges: &[Edge], round: usize) -> Result<Result<Vec<Edge>, Contradiction>, Stop> {
-        let Self { scope, registers, readers, syncs, meter } = *self;
+        let Self { scope, registers, readers, syncs, meter, .. } = *self;
         let order = match Forced::new(scope, registers, syncs, edges, meter)? {
             Ok(order) => order,
             Err(cycle) => return Ok(Err(Contradiction::Order(cycle))),
@@ -143,24 +209,6 @@ impl Saturation<'_> {
         known.before.refund(meter);
         order.refund(meter);
         Ok(outcome)
-    }
-
-    /// The result of repairing an order that contains the forced edges.
-    fn mended(&self, objects: &Objects, edges: &[Edge]) -> Result<Option<Finding>, Stop> {
-        Ok(match self.repair(objects, edges)? {
-            Repaired::Order(order, orders) => Some(self.holds(&order, &orders)),
-            Repaired::Impossible(nodes) => Some(Finding::suspects(self.registers.ops(&nodes), METHOD)),
-            Repaired::Unknown => None,
-        })
-    }
-
-    fn holds(&self, order: &[u32], orders: &Orders) -> Finding {
-        let registers = self.registers;
-        let sync_order = registers.ops(order);
-        let written = orders.iter().filter(|writes| !writes.is_empty());
-        let arbitration = written.map(|writes| registers.ops(writes)).collect();
-        let reads_from = reads_from(registers);
-        Finding::holds(Witness::Synchronised { sync_order, reads_from, arbitration }, METHOD)
     }
 
     fn violated(&self, contradiction: Contradiction, edges: &[Edge]) -> Result<Finding, Stop> {

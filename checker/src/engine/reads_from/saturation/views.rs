@@ -14,18 +14,34 @@ use crate::engine::finding::{Finding, MOST_ENTRIES};
 use crate::engine::scope::Scope;
 use crate::evidence::{View, Witness};
 use crate::limits::{Meter, Stop};
-use crate::problem::reads_from::{Before, Halt, Kind, Pasts, Registers, Runs};
+use crate::model::Model;
+use crate::problem::reads_from::{Before, Halt, Kind, Moments, Pasts, Registers, Runs};
 use crate::sync;
 
 const METHOD: &str = "saturation";
 
+/// A step of a [window](super::windows) takes about as long as this many counters of a vector.
+const COUNTERS: usize = 4;
+
+/// Decides the scope's model, which is fifo or causal. For each operation, vectors take a counter for each chain, and windows take
+/// a step for each process that is alive. The cheaper of the two is used.
+///
+/// # Errors
+/// The limit that was reached.
+pub(super) fn decide(scope: Scope<'_>, registers: &Registers, meter: &Meter) -> Result<Finding, Stop> {
+    if registers.chains.len() > 2 * COUNTERS {
+        let moments = Moments::new(scope.history, registers);
+        if registers.chains.len() > COUNTERS * moments.live_chains(registers) {
+            return super::windows::decide(scope, registers, &moments, meter);
+        }
+    }
+
+    let by_vectors = if scope.model == Model::Causal { causal } else { fifo };
+    by_vectors(scope, registers, &Runs::new(registers), meter)
+}
+
 /// fifo. Every source must be known, and no node a cas.
-pub(crate) fn fifo(
-    scope: Scope<'_>,
-    registers: &Registers,
-    runs: &Runs,
-    meter: &Meter,
-) -> Result<Finding, Stop> {
+fn fifo(scope: Scope<'_>, registers: &Registers, runs: &Runs, meter: &Meter) -> Result<Finding, Stop> {
     let before = Before::Program(&registers.chains);
     match each_view(registers, runs, before, meter)? {
         Some((chain, broken)) => refute(scope, registers, runs, before, chain, &broken, meter),
@@ -37,25 +53,22 @@ pub(crate) fn fifo(
 }
 
 /// causal (CM). Every source must be known, and no node a cas.
-pub(crate) fn causal(
-    scope: Scope<'_>,
-    registers: &Registers,
-    runs: &Runs,
-    meter: &Meter,
-) -> Result<Finding, Stop> {
+fn causal(scope: Scope<'_>, registers: &Registers, runs: &Runs, meter: &Meter) -> Result<Finding, Stop> {
     let pasts = match Pasts::new(registers, meter) {
         Ok(pasts) => pasts,
         Err(Halt::Stop(stop)) => return Err(stop),
-        Err(Halt::Stuck(stuck)) => return causal_cycle(registers, &stuck, meter),
+        Err(Halt::Stuck) => return causal_cycle(registers, meter),
     };
     let before = Before::Causal(&registers.chains, &pasts);
     let finding = match each_view(registers, runs, before, meter)? {
         Some((chain, broken)) => refute(scope, registers, runs, before, chain, &broken, meter)?,
         None => {
             let views = witness(scope, registers, runs, before, meter)?;
-            let reads_from = reads_from(registers);
             Finding::holds(
-                views.map_or(Witness::Omitted, |views| Witness::Causal { views, reads_from }),
+                views.map_or(Witness::Omitted, |views| Witness::Causal {
+                    views,
+                    reads_from: reads_from(registers),
+                }),
                 METHOD,
             )
         }
@@ -73,7 +86,7 @@ pub(crate) fn conflicts(registers: &Registers, causes: bool, meter: &Meter) -> R
     let pasts = match causes.then(|| Pasts::new(registers, meter)).transpose() {
         Ok(pasts) => pasts,
         Err(Halt::Stop(stop)) => return Err(stop),
-        Err(Halt::Stuck(_)) => return Ok(Vec::new()),
+        Err(Halt::Stuck) => return Ok(Vec::new()),
     };
     let chains = &registers.chains;
     let before = pasts.as_ref().map_or(Before::Program(chains), |pasts| Before::Causal(chains, pasts));
@@ -124,7 +137,7 @@ fn witness(
 ) -> Result<Option<Vec<View>>, Stop> {
     let readers = readers(registers);
     let writes = registers.nodes().filter(|&node| registers.kind(node).writes()).count();
-    if !scope.evidence || writes.saturating_mul(readers.len()) > MOST_ENTRIES {
+    if !scope.wants_witness() || writes.saturating_mul(readers.len()) > MOST_ENTRIES {
         return Ok(None);
     }
     let view = |reader: usize| {

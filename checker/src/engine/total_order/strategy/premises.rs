@@ -1,6 +1,8 @@
 //! The conditions under which a row is asked. `check --trace` names the first one that does not hold.
 
 use super::shape::{Budget, Shape};
+use crate::engine::solver;
+use crate::engine::total_order::part::Ask;
 use crate::engine::total_order::windows;
 use crate::model::Model;
 
@@ -11,6 +13,12 @@ pub(super) type Premise = crate::limits::Premise<fn(&Shape) -> bool>;
 
 pub(super) const CERTAIN: Premise =
     Premise { holds: |asked| !asked.is_in_doubt, otherwise: "a crash has cut off an operation" };
+
+/// Its formula grows with the square of the length. A caller that only hopes for a view has no use for a refutation.
+pub(super) const FITS_SOLVER: Premise = Premise {
+    holds: |asked| asked.ask != Ask::View && (SHORT..=2 * solver::FEW_NODES).contains(&asked.length),
+    otherwise: "the search by process is quicker for so few or so many operations",
+};
 
 pub(super) const TIES: Premise = Premise { holds: |asked| asked.has_ties, otherwise: "no times touch" };
 

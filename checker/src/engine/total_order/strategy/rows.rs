@@ -158,6 +158,10 @@ pub(super) fn reads_from(asked: &mut Question<'_, '_>, budget: u64) -> Passes {
     Ok(known_reads_from::by_process(asked.part, budget).map(of_search))
 }
 
+pub(super) fn solver(asked: &mut Question<'_, '_>, budget: u64) -> Passes {
+    Ok(total_order::registers::by_solver(asked.part, asked.shape.ask.wants_evidence(), budget))
+}
+
 pub(super) fn chains(asked: &mut Question<'_, '_>, budget: u64) -> Passes {
     Ok(Some(of_search(chain_search::interleave(asked.part, budget)?)))
 }

@@ -7,6 +7,8 @@
 //! # Complexity
 //! O(m log m) for views of m operations in all, and O(n).
 
+mod windows;
+
 use super::Case;
 use super::causal;
 use super::fault::{Fault, refuted};
@@ -33,6 +35,9 @@ pub(super) fn check(case: &Case<'_>, witness: &Witness) -> Result<(), Fault> {
                 legal(case, &view.order)?;
             }
             if case.model == Model::Processor { agree(case, views) } else { Ok(()) }
+        }
+        (Model::Causal | Model::Fifo, Witness::Windows { order, views, reads_from }) => {
+            windows::check(case, order, views, reads_from)
         }
         (model, _) => refuted(format!("{model} needs views of another kind")),
     }

@@ -14,7 +14,7 @@ use super::mend;
 use crate::engine::reads_from::saturation::clauses::Clauses;
 use crate::engine::scope::Scope;
 use crate::limits::{Meter, Stop};
-use crate::problem::reads_from::{NONE, Registers, UNKNOWN};
+use crate::problem::reads_from::{NONE, Parts, Registers, UNKNOWN};
 use crate::sync;
 
 /// How a history is cut.
@@ -50,22 +50,29 @@ pub(super) fn clauses(
         source_of[op] = if source < UNKNOWN { registers.op(source).0 } else { NONE };
     }
     let starts: Vec<usize> = (0..length).step_by(slice).collect();
-    let learnt = sync::try_map(starts.len(), |index| {
-        let start = starts[index];
-        let near = start.saturating_sub(margin)..start + slice + margin;
-        let keep = |op: usize| {
-            let source = source_of[op];
-            node_of[op] != NONE && near.contains(&op) && (source == NONE || near.contains(&(source as usize)))
-        };
-        let part = Registers::of(scope.history, false, |op| keep(op.index()), meter)?;
-        let nodes: Vec<u32> = part.op.iter().map(|op| node_of[op.index()]).collect();
-        let moments: Vec<i64> = nodes.iter().map(|&node| moments[node as usize]).collect();
-        let mut clauses = Clauses::default();
-        if part.chains.whole() {
-            mend(Scope { evidence: false, ..scope }, &part, &moments, &mut clauses, meter)?;
-        }
-        Ok(clauses.renamed(|node| nodes[node as usize]))
-    })?;
+    let learnt = sync::try_map_with(
+        starts.len(),
+        || Parts::new(registers, registers.sources.all()),
+        |parts, index| {
+            let start = starts[index];
+            let near = start.saturating_sub(margin)..start + slice + margin;
+            let keep = |op: usize| {
+                let source = source_of[op];
+                node_of[op] != NONE
+                    && near.contains(&op)
+                    && (source == NONE || near.contains(&(source as usize)))
+            };
+            let nodes = (near.start..near.end.min(length)).filter(|&op| keep(op)).map(|op| node_of[op]);
+            let nodes = crate::sort::sorted(nodes, |node| node);
+            let part = parts.take(&nodes);
+            let moments: Vec<i64> = nodes.iter().map(|&node| moments[node as usize]).collect();
+            let mut clauses = Clauses::default();
+            if part.chains.whole() {
+                mend(Scope { evidence: false, ..scope }, &part, &moments, &mut clauses, meter)?;
+            }
+            Ok(clauses.renamed(|node| nodes[node as usize]))
+        },
+    )?;
     for clauses in learnt {
         all.extend(clauses);
     }
@@ -76,8 +83,8 @@ pub(super) fn clauses(
 mod tests {
     use super::super::literal;
     use super::*;
-    use crate::engine::reads_from::saturation::estimated_time::estimated_time;
     use crate::model::Model;
+    use crate::problem::reads_from::Moments;
     use crate::testing::Draft;
 
     /// In each slice x's 1 seems to be older than its 2, but cannot be: R saw it after a write that Q made after 2.
@@ -96,8 +103,7 @@ mod tests {
         let (scope, meter) = (Scope::new(&history, Model::Processor), Meter::unlimited());
         let registers = scope.registers(&meter).unwrap();
         let nodes: Vec<u32> = registers.nodes().collect();
-        let moments: Vec<i64> =
-            registers.nodes().map(|node| estimated_time(scope, &registers, node)).collect();
+        let moments: Vec<i64> = Moments::new(scope.history, &registers).as_slice().to_vec();
         let wishes = |length| {
             let slice = Slice { length, margin: 0 };
             let mut learnt = clauses(scope, &registers, &moments, slice, &meter).unwrap();

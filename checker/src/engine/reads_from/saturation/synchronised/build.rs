@@ -9,11 +9,10 @@
 use super::forced::{Edge, graph};
 use super::locks::step;
 use super::syncs::Syncs;
-use crate::engine::reads_from::saturation::estimated_time::estimated_time;
 use crate::engine::scope::Scope;
 use crate::history::OpId;
 use crate::limits::{Meter, Stop};
-use crate::problem::reads_from::Registers;
+use crate::problem::reads_from::{Moments, Registers};
 use rustc_hash::FxHashMap;
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
@@ -27,12 +26,13 @@ pub(super) fn order(
     scope: Scope<'_>,
     registers: &Registers,
     syncs: &Syncs,
+    moments: &Moments,
     edges: &[Edge],
     wishes: &[(u32, u32)],
     meter: &Meter,
 ) -> Result<Option<Vec<u32>>, Stop> {
     let count = syncs.nodes.len();
-    let mut next = Next::new(scope, registers, syncs, edges, wishes);
+    let mut next = Next::new(scope, registers, syncs, moments, edges, wishes);
     let (mut locks, mut waiting) = (FxHashMap::default(), FxHashMap::<u32, Vec<usize>>::default());
     let mut order = Vec::with_capacity(count);
     let mut placed = vec![false; count];
@@ -62,7 +62,7 @@ pub(super) fn order(
 
 /// What may come next.
 struct Next<'a> {
-    scope: Scope<'a>,
+    moments: &'a Moments,
     registers: &'a Registers,
     syncs: &'a Syncs,
     /// Reversed edges, of what is forced and of what is wished for.
@@ -84,6 +84,7 @@ impl<'a> Next<'a> {
         scope: Scope<'a>,
         registers: &'a Registers,
         syncs: &'a Syncs,
+        moments: &'a Moments,
         edges: &[Edge],
         wishes: &[(u32, u32)],
     ) -> Self {
@@ -102,7 +103,7 @@ impl<'a> Next<'a> {
         let (missing, wished) = (pointing(&forced, vertices), pointing(&hopes, count));
         let (forced, hopes) = (Csr::incoming(vertices, &forced), Csr::incoming(count, &hopes));
         let (ready, hoping) = (BinaryHeap::new(), BinaryHeap::new());
-        let mut next = Self { scope, registers, syncs, forced, hopes, missing, wished, ready, hoping };
+        let mut next = Self { moments, registers, syncs, forced, hopes, missing, wished, ready, hoping };
         for rank in 0..count {
             if next.missing[rank] == 0 {
                 next.push(rank);
@@ -114,7 +115,7 @@ impl<'a> Next<'a> {
     /// This rank has no forced predecessor left.
     fn push(&mut self, rank: usize) {
         let node = self.syncs.nodes[rank];
-        let moment = (estimated_time(self.scope, self.registers, node), self.registers.op(node));
+        let moment = (self.moments.of(node), self.registers.op(node));
         let heap = if self.wished[rank] == 0 { &mut self.ready } else { &mut self.hoping };
         heap.push(Reverse((moment, rank)));
     }
@@ -175,7 +176,15 @@ mod tests {
         let history = draft.builder.finish().unwrap();
         let (scope, meter) = (Scope::new(&history, Model::Release), Meter::unlimited());
         let registers = scope.registers(&meter).unwrap();
-        let order = order(scope, &registers, &Syncs::new(scope, &registers), &[], &[], &meter);
+        let order = order(
+            scope,
+            &registers,
+            &Syncs::new(scope, &registers),
+            &Moments::new(&history, &registers),
+            &[],
+            &[],
+            &meter,
+        );
         let ops: Vec<u32> =
             registers.ops(&order.unwrap().expect("no deadlock")).iter().map(|op| op.0).collect();
         assert_eq!(ops, [0, 4, 2, 6, 1, 8]);

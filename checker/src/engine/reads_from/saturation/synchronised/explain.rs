@@ -12,10 +12,9 @@ use super::arbitration::{Arbitration, Conflict};
 use super::forced::{Edge, Forced, Reason};
 use super::known::{Known, known};
 use super::syncs::last_below;
-use crate::engine::reads_from::saturation::happens_before::clocks_of_keys;
 use crate::limits::Stop;
 use crate::model::Model;
-use crate::problem::reads_from::{INITIAL, Kind, NONE, Registers, UNKNOWN, short_path};
+use crate::problem::reads_from::{INITIAL, Kind, NONE, Registers, UNKNOWN, clocks_of_keys, short_path};
 use rustc_hash::{FxHashMap, FxHashSet};
 use std::collections::{BTreeMap, BTreeSet};
 use tribunal_base::csr::Csr;
@@ -85,7 +84,7 @@ struct Then {
 impl Then {
     /// `None` in round 0, which needs no reasons.
     fn new(case: &Saturation<'_>, edges: &[Edge], round: usize) -> Result<Option<Self>, Stop> {
-        let Saturation { scope, registers, readers, syncs, meter } = *case;
+        let Saturation { scope, registers, readers, syncs, meter, .. } = *case;
         let earlier: Vec<Edge> = edges.iter().filter(|edge| edge.round < round).copied().collect();
         let Ok(order) = Forced::new(scope, registers, syncs, &earlier, meter)? else { return Ok(None) };
         let known = known(scope, registers, syncs, &order, meter)?;
@@ -194,7 +193,7 @@ impl Inquiry<'_> {
             return;
         }
         let goal = chains.of(a);
-        let through = clocks_of_keys(scope)[registers.key(b) as usize];
+        let through = clocks_of_keys(scope.history, scope.model)[registers.key(b) as usize];
         let mut chain = chains.of(b);
         loop {
             let hears = |&rank: &usize| {
@@ -244,7 +243,7 @@ impl Inquiry<'_> {
         let Saturation { scope, registers, readers, syncs, .. } = *self.case;
         let chains = &registers.chains;
         let given = chains.range(chains.of(give)).start..give;
-        let (clocks, role) = (clocks_of_keys(scope), syncs.roles[syncs.rank(take)]);
+        let (clocks, role) = (clocks_of_keys(scope.history, scope.model), syncs.roles[syncs.rank(take)]);
         let hears = |node: &u32| {
             registers.kind(*node) != Kind::Sync
                 && role.is_some_and(|role| clocks[registers.key(*node) as usize] == role.through)

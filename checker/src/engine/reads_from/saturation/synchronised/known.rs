@@ -4,11 +4,11 @@
 
 use super::forced::Forced;
 use super::syncs::{Syncs, last_below};
-use crate::engine::reads_from::saturation::happens_before::{COMMON, HappensBefore, clocks_of_keys};
+use crate::engine::reads_from::saturation::happens_before::HappensBefore;
 use crate::engine::scope::Scope;
 use crate::limits::{Meter, Stop};
 use crate::model::Model;
-use crate::problem::reads_from::{Kind, NONE, Registers};
+use crate::problem::reads_from::{COMMON, Kind, NONE, Registers, clocks_of_keys};
 use rustc_hash::FxHashMap;
 
 /// What happens before each operation on a key for certain, and the row of each taking operation by rank (0: none).
@@ -57,7 +57,7 @@ pub(super) fn known(
 
 /// Gives every operation on a key the row that its process has there.
 fn spread(scope: Scope<'_>, registers: &Registers, syncs: &Syncs, mut known: Known) -> Known {
-    let through = clocks_of_keys(scope);
+    let through = clocks_of_keys(scope.history, scope.model);
     let mut row_of = vec![0; registers.len()];
     let mut order = Vec::with_capacity(registers.len() - syncs.nodes.len());
     let (mut common, mut of_lock, mut chain, mut rank) = (0, FxHashMap::default(), usize::MAX, 0);

@@ -1,11 +1,13 @@
 //! Whether a history is properly labelled by an order of its synchronisation operations.
 
+use super::handovers;
 use crate::engine::labelling::Labelling;
+use crate::engine::reads_from::saturation::ancestors::Ancestors;
 use crate::engine::reads_from::saturation::happens_before::HappensBefore;
 use crate::engine::scope::Scope;
 use crate::history::OpId;
 use crate::limits::{Meter, Stop};
-use crate::problem::reads_from::{Kind, NONE, Registers};
+use crate::problem::reads_from::{Kind, Moments, Registers, Timeline};
 use rustc_hash::FxHashMap;
 
 /// Whether a history is properly labelled by this order of its synchronisation operations. `None` if operations of unknown
@@ -19,13 +21,12 @@ pub(crate) fn labelled(
     sync_order: &[OpId],
     meter: &Meter,
 ) -> Result<Option<Labelling>, Stop> {
-    if !registers.chains.whole() || !registers.sources.optional.is_empty() {
+    if !registers.sources.optional.is_empty() {
         return Ok(None);
     }
-    let before = happens_before(scope, registers, sync_order, meter)?;
-    let labelling = label(registers, &before);
-    before.refund(meter);
-    Ok(Some(labelling))
+    let likely = Moments::new(scope.history, registers).order();
+    let timeline = handovers::timeline(scope, registers, &likely, &nodes_of(registers, sync_order));
+    label(registers, &timeline, meter).map(Some)
 }
 
 /// What happens before what by an order of the synchronisation operations.
@@ -38,44 +39,56 @@ pub(crate) fn happens_before(
     sync_order: &[OpId],
     meter: &Meter,
 ) -> Result<HappensBefore, Stop> {
+    HappensBefore::new(scope, registers, &nodes_of(registers, sync_order), meter)
+}
+
+fn nodes_of(registers: &Registers, sync_order: &[OpId]) -> Vec<u32> {
     let syncs = registers.nodes().filter(|&node| registers.kind(node) == Kind::Sync);
     let node_of: FxHashMap<OpId, u32> = syncs.map(|node| (registers.op(node), node)).collect();
-    let syncs: Vec<u32> = sync_order.iter().filter_map(|op| node_of.get(op).copied()).collect();
-    HappensBefore::new(scope, registers, &syncs, meter)
+    sync_order.iter().filter_map(|op| node_of.get(op).copied()).collect()
 }
 
 /// Whether the history is properly labelled: of any two operations on one key, one of them a write, one happens before the other.
-/// The operations are visited in an order that extends happens-before. So it is enough to look back at each chain's last write to
-/// the key, and for a write also at each chain's last read.
-fn label(registers: &Registers, before: &HappensBefore) -> Labelling {
-    let mut last: FxHashMap<u32, Vec<(usize, u32, u32)>> = FxHashMap::default();
-    for &node in &before.order {
-        let (home, clock) = (registers.chains.of(node), before.before(node));
-        let (reads, writes) = (registers.kind(node).reads(), registers.kind(node).writes());
-        let of_key = last.entry(registers.key(node)).or_default();
-        let mut own = None;
-        for (at, &(chain, read, write)) in of_key.iter().enumerate() {
-            if chain == home {
-                own = Some(at);
-                continue;
+/// The timeline extends happens-before. So it is enough to look back at the last write to the key, and for a write also at the
+/// reads since then.
+///
+/// # Errors
+/// The limit that was reached.
+pub(super) fn label(registers: &Registers, timeline: &Timeline, meter: &Meter) -> Result<Labelling, Stop> {
+    let mut ancestors = Ancestors::new(timeline);
+    // By key: the last write, if there is one, and the reads since then.
+    let mut recent: Vec<Vec<u32>> = vec![Vec::new(); registers.keys];
+
+    for (place, step) in (0..).zip(&timeline.steps).filter(|(_, step)| step.kind != Kind::Sync) {
+        if ancestors.work > 1 << 14 {
+            ancestors.work = 0;
+            meter.check()?;
+        }
+
+        let recent = &mut recent[step.key as usize];
+        let racing = match recent.first() {
+            _ if step.kind.writes() => ancestors.first_outside(recent, place),
+            Some(&write) if timeline.step(write).kind.writes() => {
+                // Any of the recent operations will do, because the reads among them follow the write.
+                let mut follows = false;
+                ancestors.reset();
+                ancestors.search(place, write, |_, earlier| {
+                    follows |= earlier.key == step.key && earlier.kind != Kind::Sync;
+                    !follows
+                });
+                (!follows).then_some(write)
             }
-            let races = |other: u32| other != NONE && other >= clock[chain];
-            if races(write) || writes && races(read) {
-                let other = if races(write) { write } else { read };
-                let (a, b) = (registers.op(other), registers.op(node));
-                return Labelling::Race(a.min(b), a.max(b));
-            }
+            _ => None,
+        };
+        if let Some(racing) = racing {
+            let (a, b) = (registers.op(timeline.step(racing).node), registers.op(step.node));
+            return Ok(Labelling::Race(a.min(b), a.max(b)));
         }
-        let at = own.unwrap_or_else(|| {
-            of_key.push((home, NONE, NONE));
-            of_key.len() - 1
-        });
-        if reads {
-            of_key[at].1 = node;
+
+        if step.kind.writes() {
+            recent.clear();
         }
-        if writes {
-            of_key[at].2 = node;
-        }
+        recent.push(place);
     }
-    Labelling::Proper
+    Ok(Labelling::Proper)
 }

@@ -3,7 +3,7 @@
 //! Problem: finding such an order may be NP-hard. But recorded histories nearly give it: the order of the input is wrong only
 //! between concurrent operations.
 //!
-//! Algorithm: build an order, and find the [conflicts](super::objects) between its happens-before and the reads. A conflict is an
+//! Algorithm: build an order, and find the [conflicts](super::attempt) between its happens-before and the reads. A conflict is an
 //! impossible conjunction of *links*. A link says that a giving operation comes before a taking one. One link of each conflict
 //! must go, which is a [clause](super::super::clauses). The closer its two operations are in the input, the less it costs to turn
 //! a link. The chosen turns become *wishes* when the next order is built.
@@ -12,23 +12,20 @@
 //! link of a conflict, no order explains the reads, which is a violation. Not complete: it gives up when many orders in a row
 //! have no fewer conflicts than the best.
 //!
-//! Complexity: for each order that is tried, one vector operation for each synchronisation operation, and O(n k) time for n
-//! operations and k chains.
+//! Complexity: for each order that is tried, O(n log n) time and one [attempt].
 
-use super::arbitration::Conflict;
+use super::attempt::attempt;
 use super::build;
 use super::constraints::whole_holds;
 use super::forced::{Edge, graph};
-use super::moments::Moments;
-use super::objects::{Given, Objects, Orders};
 use super::syncs::last_below;
-use super::{HappensBefore, Saturation};
+use super::{METHOD, Saturation};
+use crate::engine::finding::Finding;
 use crate::engine::reads_from::saturation::clauses::{Clauses, Literal};
-use crate::engine::reads_from::saturation::estimated_time::estimated_time;
-use crate::engine::reads_from::saturation::happens_before::{COMMON, clocks_of_keys};
+use crate::engine::scope::Scope;
 use crate::limits::Stop;
 use crate::model::Model;
-use crate::problem::reads_from::NONE;
+use crate::problem::reads_from::{COMMON, NONE, clocks_of_keys};
 use rustc_hash::FxHashMap;
 use tribunal_base::sort::Sort;
 
@@ -38,16 +35,6 @@ const PATIENCE: usize = 12;
 /// How far news of one operation is followed on its way to another, in synchronisation operations for each chain.
 const REACH: usize = 32;
 
-/// The result of repairing an order.
-pub(super) enum Repaired {
-    /// It explains the reads, with these orders of the writes to each key.
-    Order(Vec<u32>, Orders),
-    /// No order explains the reads. That follows from these nodes.
-    Impossible(Vec<u32>),
-    /// None was found.
-    Unknown,
-}
-
 /// A giving synchronisation operation that comes before a taking one.
 type Link = (u32, u32);
 
@@ -56,11 +43,8 @@ impl Saturation<'_> {
     ///
     /// # Errors
     /// If a limit is reached.
-    pub(super) fn repair(&self, objects: &Objects, edges: &[Edge]) -> Result<Repaired, Stop> {
-        let Self { scope, registers, syncs, meter, .. } = *self;
-        if let Some(nodes) = self.alone(objects)? {
-            return Ok(Repaired::Impossible(nodes));
-        }
+    pub(super) fn repair(&self, edges: &[Edge]) -> Result<Option<Finding>, Stop> {
+        let Self { scope, registers, syncs, moments, likely, meter, .. } = *self;
         let mut clauses = Clauses::default();
         let forced = graph(scope, registers, syncs, edges);
         let vertices = if scope.history.is_timed() { 2 * syncs.nodes.len() } else { syncs.nodes.len() };
@@ -73,78 +57,40 @@ impl Saturation<'_> {
                 |wish| self.literal(wish, self.against(wish)),
                 meter,
             )?;
-            let Some(order) = build::order(scope, registers, syncs, edges, &wishes, meter)? else {
-                return Ok(Repaired::Unknown);
+            let Some(order) = build::order(scope, registers, syncs, moments, edges, &wishes, meter)? else {
+                return Ok(None);
             };
-            let before = HappensBefore::new(scope, registers, &order, meter)?;
+            let conflicts = match attempt(scope, registers, likely, &order, meter)? {
+                Ok(finding) => return Ok(Some(finding)),
+                Err(conflicts) => conflicts,
+            };
             let order: Vec<usize> = order.into_iter().map(|sync| syncs.rank(sync)).collect();
             let mut place = vec![0; order.len()];
             for (at, &rank) in (0..).zip(&order) {
                 place[rank] = at;
             }
-            let moments = Moments::new(scope, registers, syncs, &place);
-            let judged = objects.judge(Given { registers, before: &before, moments: &moments }, meter)?;
-            drop(moments);
-            let conflicts = match judged {
-                Ok(orders) => {
-                    before.refund(meter);
-                    let order = order.into_iter().map(|rank| syncs.nodes[rank]).collect();
-                    return Ok(Repaired::Order(order, orders));
-                }
-                Err(conflicts) => conflicts,
-            };
             since += 1;
             if conflicts.len() < best {
                 (best, since) = (conflicts.len(), 0);
             }
-            for conflict in conflicts {
+            for pairs in conflicts {
                 meter.check()?;
-                let pairs = self.pairs(&before, &conflict);
                 let found: Vec<_> = pairs.iter().map(|&(a, b)| self.links(&order, &place, a, b)).collect();
                 let links: Vec<Link> = found.iter().flatten().flatten().copied().collect();
                 if !clauses.add(self.clause(&links)) && found.iter().all(Option::is_some) {
-                    before.refund(meter);
-                    return Ok(Repaired::Impossible(self.nodes(&pairs, &links)));
+                    return Ok(Some(Finding::suspects(registers.ops(&self.nodes(&pairs, &links)), METHOD)));
                 }
             }
-            before.refund(meter);
         }
-        Ok(Repaired::Unknown)
+        Ok(None)
     }
 
     /// A conflict of processes with themselves. It is cheap to find, and no order of the synchronisation operations repairs it.
-    fn alone(&self, objects: &Objects) -> Result<Option<Vec<u32>>, Stop> {
-        let Self { scope, registers, syncs, meter, .. } = *self;
-        let before = HappensBefore::new(scope, registers, &[], meter)?;
-        let moments = Moments::new(scope, registers, syncs, &vec![NONE - 1; syncs.nodes.len()]);
-        let judged = objects.judge(Given { registers, before: &before, moments: &moments }, meter)?;
-        let conflicts = judged.err().unwrap_or_default();
-        let nodes = conflicts.iter().map(|conflict| self.nodes(&self.pairs(&before, conflict), &[]));
-        let least = nodes.min_by_key(Vec::len);
-        before.refund(meter);
-        Ok(least)
-    }
-
-    /// The pairs that a conflict is about: one happens before the other or is before it in its process.
-    fn pairs(&self, before: &HappensBefore, conflict: &Conflict) -> Vec<(u32, u32)> {
-        let (registers, chains) = (self.registers, &self.registers.chains);
-        match *conflict {
-            Conflict::Future { read } => vec![(read, registers.source(read))],
-            Conflict::Initial { read, write } => vec![(write, read)],
-            Conflict::Cycle(ref writes) => {
-                let why = |(at, &from): (usize, &u32)| {
-                    let to = writes[(at + 1) % writes.len()];
-                    if before.holds(chains, from, to) {
-                        return Some((from, to));
-                    }
-                    let reads = |&&read: &&u32| read != from && before.holds(chains, from, read);
-                    let read = self.readers.of(to).iter().find(reads).copied();
-                    // Else it is a cas that reads from the write.
-                    Some((from, read.unwrap_or(to)))
-                };
-                writes.iter().enumerate().filter_map(why).collect()
-            }
-        }
+    pub(super) fn alone(&self) -> Result<Option<Finding>, Stop> {
+        let Self { scope, registers, likely, meter, .. } = *self;
+        let conflicts = attempt(Scope { evidence: false, ..scope }, registers, likely, &[], meter)?.err();
+        let nodes = conflicts.iter().flatten().map(|pairs| self.nodes(pairs, &[]));
+        Ok(nodes.min_by_key(Vec::len).map(|nodes| Finding::suspects(registers.ops(&nodes), METHOD)))
     }
 
     /// The links by which one operation on a key happens before another; none within a process. `None` if there are too many to
@@ -152,24 +98,27 @@ impl Saturation<'_> {
     fn links(&self, order: &[usize], place: &[u32], a: u32, b: u32) -> Option<Vec<Link>> {
         let Self { scope, registers, syncs, .. } = *self;
         let chains = &registers.chains;
-        let (from, to) = (chains.of(a), chains.of(b));
-        if from == to {
+        if chains.ordered(a, b) || registers.source(b) == a {
             return Some(Vec::new());
         }
+
+        // A write of unknown outcome knows what its process knew when it was called.
+        let lock = clock_of_key(self, b);
+        let b = Some(chains.parent(chains.of(b))).filter(|&parent| parent != NONE).unwrap_or(b);
+        let (from, to) = (chains.of(a), chains.of(b));
         if scope.model == Model::Release {
             return self.relayed(order, place, a, b);
         }
         // It is enough to use the first giving operation after `a` and the last taking operation before `b`.
-        let lock = clock_of_key(self, b);
         let give = syncs
             .gives
             .of(lock)
             .find(|gives| gives.0 == from)
             .and_then(|(_, gives)| gives.get(gives.partition_point(|&give| give < a)).copied());
         let take = if lock == COMMON {
-            syncs.gives.of(lock).find(|gives| gives.0 == to).and_then(|(_, syncs)| last_below(syncs, b))
+            syncs.gives.of(lock).find(|gives| gives.0 == to).and_then(|(_, syncs)| last_below(syncs, b + 1))
         } else {
-            syncs.excluded(lock, false).find(|of| of.0 == to).and_then(|(_, takes)| last_below(takes, b))
+            syncs.excluded(lock, false).find(|of| of.0 == to).and_then(|(_, takes)| last_below(takes, b + 1))
         };
         give.zip(take).map(|link| vec![link])
     }
@@ -225,7 +174,10 @@ impl Saturation<'_> {
 }
 
 fn clock_of_key(case: &Saturation<'_>, node: u32) -> u32 {
-    clocks_of_keys(case.scope).get(case.registers.key(node) as usize).copied().unwrap_or(NONE)
+    clocks_of_keys(case.scope.history, case.scope.model)
+        .get(case.registers.key(node) as usize)
+        .copied()
+        .unwrap_or(NONE)
 }
 
 impl Saturation<'_> {
@@ -243,7 +195,7 @@ impl Saturation<'_> {
     }
 
     fn literal(&self, holds: Link, instead: Link) -> Literal {
-        let at = |sync: u32| estimated_time(self.scope, self.registers, sync);
+        let at = |sync: u32| self.moments.of(sync);
         Literal { cost: at(holds.1).saturating_sub(at(holds.0)).max(1), holds, instead }
     }
 

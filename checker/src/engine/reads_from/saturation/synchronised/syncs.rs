@@ -1,9 +1,8 @@
 //! The synchronisation operations: what each of them does for happens-before, the holds of locks, and which meet.
 
-use crate::engine::reads_from::saturation::happens_before::{Role, role};
 use crate::engine::scope::Scope;
 use crate::history::Function;
-use crate::problem::reads_from::{Chains, Kind, NONE, Registers};
+use crate::problem::reads_from::{Chains, Kind, NONE, Registers, Role, role};
 use rustc_hash::FxHashMap;
 use tribunal_base::sort::Sort;
 

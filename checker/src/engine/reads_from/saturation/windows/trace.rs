@@ -1,0 +1,126 @@
+//! Finds the operations that show that a process has no view.
+//!
+//! When the [construction](super::window) is stuck, each remaining step waits for a successor, or for the source of the read that
+//! holds its key. These waits lead to a cycle, or to an initial value. A wait for a source is justified because the step precedes
+//! the holding read: the successors that freed the step lead to that read or to an earlier one.
+
+use super::window::{Slot, Window};
+use crate::engine::reads_from::saturation::explain;
+use crate::problem::reads_from::{NONE, Registers};
+use rustc_hash::FxHashSet;
+
+/// The nodes from which it follows that the window's process has no view, each read with its source.
+pub(super) fn trace(registers: &Registers, window: &Window<'_>) -> Vec<u32> {
+    let mut trace = Trace { registers, window, nodes: Vec::new(), held: Vec::new() };
+    trace.follow(&trace.deadlock());
+
+    let mut justified = FxHashSet::default();
+    while let Some(place) = trace.held.pop() {
+        if !justified.insert(place) {
+            continue;
+        }
+
+        trace.meet(trace.slot(place).held_by);
+        if !trace.is_own(place) {
+            let next = |&later: &u32| {
+                (!trace.is_own(later)).then(|| trace.source_or(later, trace.slot(later).freed_by))
+            };
+            let path: Vec<u32> = std::iter::once(place)
+                .chain(std::iter::successors(Some(trace.slot(place).freed_by), next))
+                .collect();
+            trace.follow(&path);
+        }
+    }
+    registers.with_their_sources(trace.nodes)
+}
+
+struct Trace<'a> {
+    registers: &'a Registers,
+    window: &'a Window<'a>,
+    nodes: Vec<u32>,
+    /// Steps whose wait for a source must still be justified.
+    held: Vec<u32>,
+}
+
+impl Trace<'_> {
+    fn index(&self, place: u32) -> usize {
+        (place - self.window.range.start) as usize
+    }
+
+    fn slot(&self, place: u32) -> Slot {
+        self.window.slots[self.index(place)]
+    }
+
+    fn is_own(&self, place: u32) -> bool {
+        self.window.reads.binary_search(&place).is_ok()
+    }
+
+    fn meet(&mut self, place: u32) {
+        self.nodes.push(self.window.timeline.step(place).node);
+    }
+
+    /// The version for which a step had to wait, or else `successor`.
+    fn source_or(&self, place: u32, successor: u32) -> u32 {
+        match self.slot(place).held_by {
+            NONE => successor,
+            read => self.window.timeline.step(read).source,
+        }
+    }
+
+    /// Steps of which each waits for the next. The last is the first again, or an initial value.
+    fn deadlock(&self) -> Vec<u32> {
+        let window = self.window;
+        let mut is_left = vec![true; window.range.len()];
+        for &place in &window.placed {
+            is_left[self.index(place)] = false;
+        }
+
+        let mut successors = vec![NONE; window.range.len()];
+        let mut place = NONE;
+        for left in window.range.clone().filter(|&place| is_left[self.index(place)]) {
+            place = left;
+            for predecessor in window.predecessors(left, self.is_own(left)) {
+                if window.range.contains(&predecessor) {
+                    successors[self.index(predecessor)] = left;
+                }
+            }
+        }
+
+        let mut path = Vec::new();
+        while window.range.contains(&place) && std::mem::take(&mut is_left[self.index(place)]) {
+            path.push(place);
+            place = self.source_or(place, successors[self.index(place)]);
+        }
+
+        let start = path.iter().position(|&earlier| earlier == place).unwrap_or(path.len() - 1);
+        path.push(place);
+        path.split_off(start)
+    }
+
+    /// Adds the operations that a path depends on.
+    fn follow(&mut self, path: &[u32]) {
+        let timeline = self.window.timeline;
+        let is_edge = |&from: &u32, &to: &u32| {
+            to < timeline.len() && self.window.predecessors(to, self.is_own(to)).contains(&from)
+        };
+        let runs: Vec<&[u32]> = path.chunk_by(is_edge).collect();
+
+        for (at, run) in runs.iter().enumerate().filter(|(_, run)| run[0] < timeline.len()) {
+            let (first, last) = (run[0], run[run.len() - 1]);
+            self.meet(first);
+            self.meet(last);
+            self.held.extend((at + 1 < runs.len()).then_some(last));
+
+            if !self.window.is_causal {
+                let reads = run.windows(2).filter(|pair| timeline.step(pair[1]).previous != pair[0]);
+                reads.for_each(|pair| self.meet(pair[1]));
+            } else if first != last {
+                self.nodes.extend(explain::path(
+                    self.registers,
+                    timeline.step(first).node,
+                    timeline.step(last).node,
+                ));
+            }
+        }
+    }
+}

@@ -1,0 +1,68 @@
+//! Sequential consistency of plain registers, by the procedures that work on reads-from.
+
+use super::answer::{Answer, Clue};
+use super::part::Part;
+use super::schedule;
+use crate::engine::scope::{Scope, fits};
+use crate::engine::solver;
+use crate::evidence::Witness;
+use crate::history::{Function, History, OpId, Outcome};
+use crate::limits::Meter;
+use crate::model::Model;
+use crate::problem::reads_from::Registers;
+use std::sync::atomic::{AtomicBool, Ordering};
+use tribunal_base::sort::Sort;
+
+/// So much work of the solver takes about as long as a step of a search.
+const STEP: u64 = 64;
+
+/// Decides a whole history, if each read names its write and the [schedule] does not give up.
+pub(super) fn by_schedule(history: &History, meter: &Meter) -> Option<Answer> {
+    let registers =
+        registers_of(history, None, meter).filter(|registers| registers.sources.open.is_empty())?;
+    Some(schedule::decide(history, &registers, meter).ok()?.map_or_else(conflict, Answer::Order))
+}
+
+/// Decides a part by the [solver], if that takes at most `budget` steps.
+pub(super) fn by_solver(part: &Part<'_>, wants_evidence: bool, budget: u64) -> Option<Answer> {
+    let registers = registers_of(part.history, Some(part.ops), part.meter)?;
+    let scope = Scope { evidence: wants_evidence, ..Scope::new(part.history, Model::Sequential) };
+
+    match solver::decide(scope, &registers, &part.meter.with_work(budget.saturating_mul(STEP)))
+        .map(|found| found.evidence)
+    {
+        Ok(Ok(Witness::View(order))) => Some(Answer::Order(order)),
+        Ok(Err(refutation)) => Some(conflict(refutation.named())),
+        _ => None,
+    }
+}
+
+fn conflict(mut ops: Vec<OpId>) -> Answer {
+    ops.sort_by_rank();
+    Answer::Conflict(Clue::Among(ops))
+}
+
+/// Some ascending operations, or all, if program order is their only order and every value that they read was written.
+fn registers_of(history: &History, ops: Option<&[OpId]>, meter: &Meter) -> Option<Registers> {
+    if history.has_leases() || history.has_latest() || fits(history).is_err() {
+        return None;
+    }
+
+    // A view must also have the reads whose results were not recorded, and those are no nodes.
+    let is_blind = |op: OpId| {
+        history.function(op) == Function::Read
+            && history.outcome(op) == Outcome::Ok
+            && !history.micro(op).value.is_known()
+    };
+    let has_blind_reads = AtomicBool::new(false);
+    let keep = |op: OpId| {
+        let is_kept = ops.is_none_or(|ops| ops.binary_search(&op).is_ok());
+        if is_kept && is_blind(op) {
+            has_blind_reads.store(true, Ordering::Relaxed);
+        }
+        is_kept
+    };
+
+    let registers = Registers::of(history, Model::Sequential, keep, meter).ok()?;
+    (registers.sources.thin_air.is_empty() && !has_blind_reads.into_inner()).then_some(registers)
+}

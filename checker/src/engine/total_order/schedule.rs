@@ -1,0 +1,304 @@
+//! Sequential consistency of registers whose reads name their writes, at a cost that does not grow with the number of processes.
+//!
+//! # Algorithm
+//! Operations are placed in the order of a [timeline](Timeline). An operation *waits* for its predecessor in program order and
+//! for its source. A write also waits for the readers of the value that it replaces. Whatever is waited for is placed first.
+//!
+//! A deadlock shows that some writes were placed too early. The pairs "w is before w'" that it depends on become a *nogood*. The
+//! order is undone back to the last of these writes, which from then on waits for one of its partners while the other pairs hold.
+//!
+//! ```text
+//! placed   W(x)1
+//! P        W(x)2 ── R(x)1     the write waits for the read, and the read for the write: W(x)1 is not before W(x)2
+//! ```
+//!
+//! # Why it is correct
+//! A write is placed only when the old value has no readers left, so every read returns its source. In a deadlock, each operation
+//! needs another one of them first in every order in which the pairs hold, so no legal order has all these pairs. A nogood without
+//! pairs is therefore a violation.
+//!
+//! # Complexity
+//! Linear where the timeline is nearly right. It gives up after a budget of steps.
+
+use crate::history::{History, OpId};
+use crate::limits::{Charged, Meter, Stop};
+use crate::problem::reads_from::{Moments, NONE, Registers, Timeline};
+use rustc_hash::{FxHashMap, FxHashSet};
+use tribunal_base::sort::Sort;
+
+/// A legal order, or operations that have none. Every source must be known.
+///
+/// # Errors
+/// The limit that was reached, or [`Stop::Budget`].
+pub(crate) fn decide(
+    history: &History,
+    registers: &Registers,
+    meter: &Meter,
+) -> Result<Result<Vec<OpId>, Vec<OpId>>, Stop> {
+    let mut memory = Charged::new(meter);
+    memory.now(registers.len() * Timeline::BYTES)?;
+    let timeline = &Timeline::causal(registers, &Moments::new(history, registers).order());
+
+    // The search with vector clocks comes next, and would take about as long.
+    let budget = registers.len() as u64 * (32 + 4 * registers.chains.len().min(1 << 10) as u64);
+    let mut schedule = Schedule::new(timeline);
+    if schedule.run(&meter.with_work(budget))? {
+        return Ok(Ok(timeline.ops(registers, &schedule.order)));
+    }
+
+    let nodes = schedule.culprits().map(|place| timeline.step(place).node).collect();
+    Ok(Err(registers.ops(&registers.with_their_sources(nodes))))
+}
+
+/// Why a step cannot be placed now.
+#[derive(Clone, Copy)]
+enum Wait {
+    Previous(u32),
+    Source(u32),
+    /// For this reader of its key's value.
+    Reader(u32),
+    /// For one of its partners in this nogood.
+    Nogood(u32),
+}
+
+/// Pairs of writes that are not all in this order, and what that follows from.
+#[derive(Default)]
+struct Nogood {
+    pairs: Vec<(u32, u32)>,
+    steps: Vec<u32>,
+    nogoods: Vec<u32>,
+}
+
+#[derive(Clone, Copy)]
+struct Slot {
+    /// Its index in the order, or [`NONE`].
+    position: u32,
+    /// The version that it replaced.
+    replaced: u32,
+    is_pulled: bool,
+    has_nogoods: bool,
+}
+
+/// The value of a key.
+#[derive(Clone, Copy)]
+struct Current {
+    version: u32,
+    /// Its readers before this one are placed.
+    reader: u32,
+}
+
+struct Schedule<'a> {
+    timeline: &'a Timeline,
+    order: Vec<u32>,
+    slots: Vec<Slot>,
+    current: Vec<Current>,
+    /// All steps before this one are placed.
+    goal: u32,
+    nogoods: Vec<Nogood>,
+    /// For each write, the nogoods in which it is the first of a pair.
+    nogoods_of: FxHashMap<u32, Vec<u32>>,
+    nogood_bytes: usize,
+    work: usize,
+}
+
+impl<'a> Schedule<'a> {
+    fn new(timeline: &'a Timeline) -> Self {
+        let current = |version| Current { version, reader: timeline.first_reader(version) };
+        let unplaced = Slot { position: NONE, replaced: NONE, is_pulled: false, has_nogoods: false };
+        Self {
+            timeline,
+            order: Vec::with_capacity(timeline.steps.len()),
+            slots: vec![unplaced; timeline.steps.len()],
+            current: timeline.initial_versions().map(current).collect(),
+            goal: 0,
+            nogoods: Vec::new(),
+            nogoods_of: FxHashMap::default(),
+            nogood_bytes: 0,
+            work: 0,
+        }
+    }
+
+    /// Whether all steps can be placed. If not, the last nogood has no pairs.
+    fn run(&mut self, meter: &Meter) -> Result<bool, Stop> {
+        let mut memory = Charged::new(meter);
+        let mut pulled = Vec::new();
+
+        while self.goal < self.timeline.len() {
+            if self.work > 1 << 12 {
+                meter.spend(std::mem::take(&mut self.work))?;
+                memory.now(self.nogood_bytes)?;
+            }
+
+            let place = pulled.last().copied().unwrap_or(self.goal);
+            if !self.is_missing(place) {
+                self.goal += 1;
+                continue;
+            }
+            let Some(wait) = self.wait(place) else {
+                self.place(place);
+                pulled.pop();
+                continue;
+            };
+
+            self.slots[place as usize].is_pulled = true;
+            if let Some(next) = self.awaited(place, wait).find(|&next| !self.slots[next as usize].is_pulled) {
+                pulled.push(next);
+                continue;
+            }
+
+            for place in pulled.drain(..).chain([self.goal]) {
+                self.slots[place as usize].is_pulled = false;
+            }
+            match self.way_out(place) {
+                Ok(ready) => self.place(ready),
+                Err(nogood) if nogood.pairs.is_empty() => {
+                    self.nogoods.push(nogood);
+                    return Ok(false);
+                }
+                Err(nogood) => self.learn(nogood),
+            }
+        }
+        Ok(true)
+    }
+
+    #[inline]
+    fn position(&self, place: u32) -> u32 {
+        self.slots[place as usize].position
+    }
+
+    /// Whether this is a step, and it is not placed.
+    #[inline]
+    fn is_missing(&self, place: u32) -> bool {
+        self.slots.get(place as usize).is_some_and(|slot| slot.position == NONE)
+    }
+
+    #[inline]
+    fn wait(&mut self, place: u32) -> Option<Wait> {
+        let step = self.timeline.step(place);
+        self.work += 1;
+        if self.is_missing(step.previous) {
+            return Some(Wait::Previous(step.previous));
+        }
+        if self.is_missing(step.cause) {
+            return Some(Wait::Source(step.cause));
+        }
+        if !step.kind.writes() {
+            return None;
+        }
+
+        if self.slots[place as usize].has_nogoods {
+            let would_hold = |&(first, second): &(u32, u32)| {
+                if first == place {
+                    self.is_missing(second)
+                } else {
+                    self.position(first) < self.position(second)
+                }
+            };
+            let nogoods = &self.nogoods_of[&place];
+            let found =
+                nogoods.iter().find(|&&nogood| self.nogoods[nogood as usize].pairs.iter().all(would_hold));
+            self.work += nogoods.len();
+            if let Some(&nogood) = found {
+                return Some(Wait::Nogood(nogood));
+            }
+        }
+
+        let key = step.key as usize;
+        let first =
+            self.timeline.readers_from(self.current[key].reader).find(|&read| self.is_missing(read))?;
+        self.current[key].reader = first;
+        self.timeline
+            .readers_from(first)
+            .find(|&read| read != place && self.is_missing(read))
+            .map(Wait::Reader)
+    }
+
+    /// The steps of which one must be placed before a waiting step.
+    fn awaited(&self, place: u32, wait: Wait) -> impl Iterator<Item = u32> {
+        let (step, pairs) = match wait {
+            Wait::Previous(step) | Wait::Source(step) | Wait::Reader(step) => (Some(step), &[][..]),
+            Wait::Nogood(nogood) => (None, &self.nogoods[nogood as usize].pairs[..]),
+        };
+        step.into_iter().chain(pairs.iter().filter(move |pair| pair.0 == place).map(|pair| pair.1))
+    }
+
+    #[inline]
+    fn place(&mut self, place: u32) {
+        let (step, slot) = (self.timeline.step(place), &mut self.slots[place as usize]);
+        slot.position = self.order.len() as u32;
+        slot.is_pulled = false;
+        self.order.push(place);
+
+        if step.kind.writes() {
+            let written = Current { version: place, reader: self.timeline.first_reader(place) };
+            slot.replaced = std::mem::replace(&mut self.current[step.key as usize], written).version;
+        }
+    }
+
+    /// Follows all waits from a step. Returns one that does not wait, or the nogood of the deadlock.
+    fn way_out(&mut self, start: u32) -> Result<u32, Nogood> {
+        let mut nogood = Nogood::default();
+        let mut seen = FxHashSet::from_iter([start]);
+        let mut stack = vec![start];
+
+        while let Some(place) = stack.pop() {
+            let Some(wait) = self.wait(place) else { return Ok(place) };
+            stack.extend(self.awaited(place, wait).filter(|&next| seen.insert(next)));
+
+            match wait {
+                Wait::Previous(_) => {}
+                Wait::Source(_) => nogood.steps.push(place),
+                Wait::Reader(read) => {
+                    let version = self.timeline.step(read).source;
+                    nogood.steps.extend([place, read]);
+                    nogood.pairs.extend((version < self.timeline.len()).then_some((version, place)));
+                }
+                Wait::Nogood(earlier) => {
+                    nogood.nogoods.push(earlier);
+                    nogood
+                        .pairs
+                        .extend(self.nogoods[earlier as usize].pairs.iter().filter(|pair| pair.0 != place));
+                }
+            }
+        }
+
+        nogood.pairs.sort_by_rank();
+        nogood.pairs.dedup();
+        self.work += 4 * nogood.pairs.len();
+        Err(nogood)
+    }
+
+    /// Keeps a nogood, and undoes the order until one of its pairs is open.
+    fn learn(&mut self, nogood: Nogood) {
+        let mut last = 0;
+        for pairs in nogood.pairs.chunk_by(|a, b| a.0 == b.0) {
+            let write = pairs[0].0;
+            last = last.max(self.position(write));
+            self.slots[write as usize].has_nogoods = true;
+            self.nogoods_of.entry(write).or_default().push(self.nogoods.len() as u32);
+        }
+        self.nogood_bytes += 2 * size_of::<Nogood>() + 16 * (nogood.pairs.len() + nogood.steps.len());
+        self.nogoods.push(nogood);
+
+        for place in self.order.drain(last as usize..).rev() {
+            let (step, slot) = (self.timeline.step(place), &mut self.slots[place as usize]);
+            let version = if step.kind.writes() { slot.replaced } else { step.source };
+            slot.position = NONE;
+            self.current[step.key as usize] =
+                Current { version, reader: self.timeline.first_reader(version) };
+            self.goal = self.goal.min(place);
+        }
+    }
+
+    /// The steps from which the last nogood follows.
+    fn culprits(&self) -> impl Iterator<Item = u32> {
+        let mut used = FxHashSet::from_iter([self.nogoods.len() as u32 - 1]);
+        let nogoods =
+            (0..self.nogoods.len() as u32).zip(&self.nogoods).rev().filter(move |(number, nogood)| {
+                let is_used = used.contains(number);
+                used.extend(nogood.nogoods.iter().filter(|_| is_used));
+                is_used
+            });
+        nogoods.flat_map(|(_, nogood)| nogood.steps.iter().copied())
+    }
+}

@@ -1,0 +1,171 @@
+//! When each operation probably took effect.
+//!
+//! Procedures begin with the order of these moments, and repair it. The fewer operations are out of place, the less there is to
+//! repair. The moments never affect a verdict.
+
+use super::{Kind, NONE, Registers, Stuck, UNKNOWN, walk};
+use crate::history::{Function, History, Outcome};
+use tribunal_base::threads;
+
+/// So few operations are quick to repair from any order.
+const FEW: usize = 64;
+
+/// A moment for each node. Moments grow along a process. That of a synchronisation operation lies within its recorded times.
+#[derive(Debug)]
+pub(crate) struct Moments(Vec<i64>);
+
+impl Moments {
+    /// The recorded moments, unless the recording is a concatenation of logs. Then they follow from who read from whom.
+    pub(crate) fn new(history: &History, registers: &Registers) -> Self {
+        let mut moments =
+            Self(threads::tabulate(registers.len(), |node| recorded(history, registers, node as u32)));
+
+        let are_binding = history.is_timed() && registers.kind.contains(&Kind::Sync);
+        if registers.len() > FEW
+            && !are_binding
+            && moments.are_misleading(registers)
+            && let Some(depths) = causal_depths(registers)
+        {
+            return Self(depths);
+        }
+
+        moments.delay_unanswered_writes(registers);
+        moments
+    }
+
+    #[inline]
+    pub(crate) fn of(&self, node: u32) -> i64 {
+        self.0[node as usize]
+    }
+
+    pub(crate) fn as_slice(&self) -> &[i64] {
+        &self.0
+    }
+
+    /// All nodes by their moments.
+    pub(crate) fn order(&self) -> Vec<u32> {
+        threads::order_of(&self.0)
+    }
+
+    /// How many chains have begun and not ended, on average.
+    pub(crate) fn live_chains(&self, registers: &Registers) -> usize {
+        let chains = &registers.chains;
+        let span = |first: i64, last: i64| u128::from(last.abs_diff(first)) + 1;
+        let (mut first, mut last, mut lives) = (i64::MAX, i64::MIN, 0);
+
+        for range in (0..chains.len()).map(|chain| chains.range(chain)) {
+            let (start, end) = (self.of(range.start), self.of(range.end - 1));
+            (first, last) = (first.min(start), last.max(end));
+            lives += span(start, end);
+        }
+        lives.div_ceil(span(first, last)) as usize
+    }
+
+    /// Whether reads return the future about as much as the past. A sample is enough to tell.
+    fn are_misleading(&self, registers: &Registers) -> bool {
+        let (mut ahead, mut behind) = (0, 0);
+        for node in registers.nodes().step_by((registers.len() / 1024) | 1) {
+            let source = registers.source(node);
+            if source < UNKNOWN {
+                let side = if self.of(source) > self.of(node) { &mut ahead } else { &mut behind };
+                *side += u128::from(self.of(source).abs_diff(self.of(node)));
+            }
+        }
+
+        4 * ahead > behind || !registers.sources.open.is_empty() && !self.interleave(registers)
+    }
+
+    /// Whether any two processes were recorded side by side.
+    fn interleave(&self, registers: &Registers) -> bool {
+        let chains = &registers.chains;
+        let ranges = (0..chains.len()).map(|chain| chains.range(chain)).filter(|range| range.len() > 1);
+        let spans =
+            crate::sort::sorted(ranges.map(|range| (range.start, range.end - 1)), |span| self.of(span.0));
+        spans.windows(2).any(|pair| self.of(pair[1].0) < self.of(pair[0].1))
+    }
+
+    /// A write that timed out may take effect much later. It is put just before its first reader.
+    fn delay_unanswered_writes(&mut self, registers: &Registers) {
+        if registers.unanswered.not_any() {
+            return;
+        }
+
+        // It may have been called while its predecessor was running.
+        for node in registers.unanswered.iter_ones() {
+            let previous = self.0.get(registers.previous(node as u32) as usize);
+            self.0[node] = self.0[node].max(previous.copied().unwrap_or(i64::MIN));
+        }
+
+        let mut first_reads = rustc_hash::FxHashMap::default();
+        for node in registers.nodes() {
+            let source = registers.source(node);
+            if source < UNKNOWN && registers.is_unanswered(source) {
+                let first = first_reads.entry(source).or_insert(i64::MAX);
+                *first = self.of(node).min(*first);
+            }
+        }
+
+        for (write, read) in first_reads {
+            self.0[write as usize] = self.of(write).max(read.saturating_sub(1));
+        }
+    }
+}
+
+/// A release takes effect at its start. An acquire may have waited long, so it takes effect at its end. Other operations lie in
+/// between. Without times, an operation lasts until the next one of its process, in the order of the input.
+fn recorded(history: &History, registers: &Registers, node: u32) -> i64 {
+    let op = registers.op(node);
+    let (start, end) = if history.is_timed() {
+        (history.start(op), history.end(op))
+    } else {
+        let is_last = registers.chains.range(registers.chains.of(node)).end == node + 1;
+        (i64::from(op.0), i64::from(if is_last { op.0 } else { registers.op(node + 1).0 }))
+    };
+
+    match history.function(op) {
+        _ if history.outcome(op) == Outcome::Info => start,
+        Function::Release => start,
+        Function::Acquire => end,
+        _ => start.midpoint(end),
+    }
+}
+
+/// Moments from program order and reads-from alone, unless these have a cycle. An operation on which another process depends is
+/// as late as it can be, because a new process does not show when it began. The others are as early as they can be.
+fn causal_depths(registers: &Registers) -> Option<Vec<i64>> {
+    let causes = |node: u32| {
+        [registers.chains.previous(node), registers.source(node)].into_iter().filter(|&cause| cause < UNKNOWN)
+    };
+    let earliest = |depths: &[i64], node: u32| causes(node).map(|cause| depths[cause as usize] + 1).max();
+
+    let mut order = Vec::with_capacity(registers.len());
+    let mut depths = vec![0; registers.len()];
+    let visit = |node: u32| -> Result<(), Stuck> {
+        depths[node as usize] = earliest(&depths, node).unwrap_or(0);
+        order.push(node);
+        Ok(())
+    };
+    walk(&registers.chains, |node, visited| causes(node).find(|&cause| !visited.contains(cause)), visit)
+        .ok()?;
+
+    let mut is_needed = vec![false; registers.len()];
+    for &node in order.iter().rev() {
+        let previous = if is_needed[node as usize] { registers.chains.previous(node) } else { NONE };
+        for cause in causes(node) {
+            let is_foreign = registers.chains.of(cause) != registers.chains.of(node);
+            let latest = depths[node as usize] - 1;
+            let cause = cause as usize;
+            if is_needed[cause] {
+                depths[cause] = depths[cause].min(latest);
+            } else if is_foreign || cause == previous as usize {
+                is_needed[cause] = true;
+                depths[cause] = latest;
+            }
+        }
+    }
+
+    for &node in &order {
+        depths[node as usize] = depths[node as usize].max(earliest(&depths, node).unwrap_or(0));
+    }
+    Some(depths)
+}

@@ -1,0 +1,205 @@
+//! Looks up the writers of the value that each operation read, on all threads. Rows are numbered like the history's operations.
+
+use super::{INITIAL, NONE, Sources, UNKNOWN};
+use crate::history::{History, KeyId, OpId, Value};
+use crate::problem::reads_from::draft::{Draft, Kind, Row};
+use hashbrown::HashTable;
+use rustc_hash::{FxBuildHasher, FxHashMap, FxHashSet};
+use std::hash::BuildHasher;
+use tribunal_base::threads;
+
+/// The rows that one thread takes at a time. There is also one table for this many rows, so that it fits into a cache.
+const BLOCK: usize = if cfg!(test) { 4 } else { 1 << 14 };
+
+/// The source of every row that reads. Removes the `info` writes that nothing may have read.
+pub(in crate::problem::reads_from) fn resolve(history: &History, draft: &mut Draft) -> Sources {
+    let writers = Writers::new(history, draft);
+    let of = threads::tabulate(draft.len(), |at| {
+        draft[at].filter(|row| row.kind.reads()).map_or(NONE, |row| writers.only(at as u32, row))
+    });
+
+    let is_special = |at: usize| of[at] == UNKNOWN || draft[at].is_some_and(|row| row.is_unanswered);
+    let special = threads::filter_map(draft.len(), |at| {
+        draft[at].filter(|_| is_special(at)).map(|row| (at as u32, row))
+    });
+    let mut sources = Sources::known(of);
+    sources.classify(&writers, &special);
+
+    let unanswered = special.iter().filter(|(_, row)| row.is_unanswered && row.kind.writes());
+    sources.drop_unread(draft, &unanswered.map(|&(at, _)| at).collect::<Vec<u32>>());
+    sources
+}
+
+/// The first row that writes each value.
+struct Writers<'a> {
+    history: &'a History,
+    draft: &'a Draft,
+    /// A power of two of them. An entry also says whether other rows write the value.
+    tables: Vec<HashTable<(u32, bool)>>,
+}
+
+impl<'a> Writers<'a> {
+    fn new(history: &'a History, draft: &'a Draft) -> Self {
+        let mut writers = Self { history, draft, tables: Vec::new() };
+        let blocks = draft.len().div_ceil(BLOCK);
+        let count = blocks.next_power_of_two().min(1 << 8);
+
+        let hashed = threads::map_numbers(blocks, |block| {
+            let mut by_table = vec![Vec::new(); count];
+            for at in (block * BLOCK..draft.len()).take(BLOCK) {
+                if let Some(cell) = writers.written(at as u32) {
+                    let hash = hash(cell);
+                    by_table[table_of(hash, count)].push((at as u32, hash));
+                }
+            }
+            by_table
+        });
+
+        writers.tables = threads::map_numbers(count, |number| {
+            let mut table =
+                HashTable::<(u32, bool)>::with_capacity(hashed.iter().map(|block| block[number].len()).sum());
+            for &(at, short) in hashed.iter().flat_map(|block| &block[number]) {
+                let is_same = |entry: &(u32, bool)| writers.written(entry.0) == writers.written(at);
+                let rehash =
+                    |entry: &(u32, bool)| writers.written(entry.0).map_or(0, |cell| widen(hash(cell)));
+                table
+                    .entry(widen(short), is_same, rehash)
+                    .and_modify(|entry| entry.1 = true)
+                    .or_insert((at, false));
+            }
+            table
+        });
+        writers
+    }
+
+    /// The key and the value that a row writes.
+    #[inline]
+    fn written(&self, at: u32) -> Option<(u32, Value)> {
+        let row = self.draft[at as usize]?;
+        match row.kind {
+            Kind::Write => Some((row.key, row.value)),
+            Kind::Cas => Some((row.key, self.history.micros(OpId(at)).last()?.value)),
+            Kind::Read | Kind::Sync => None,
+        }
+    }
+
+    /// The source of a row that reads, or [`UNKNOWN`] unless its value has exactly one writer.
+    #[inline]
+    fn only(&self, at: u32, row: Row) -> u32 {
+        let hash = hash((row.key, row.value));
+        let table = &self.tables[table_of(hash, self.tables.len())];
+        let entry = table.find(widen(hash), |entry| self.written(entry.0) == Some((row.key, row.value)));
+
+        match (entry, row.value == self.history.initial(KeyId(row.key))) {
+            _ if row.is_mismatch => UNKNOWN,
+            (None, true) => INITIAL,
+            (Some(&(writer, false)), false) if writer != at => writer,
+            _ => UNKNOWN,
+        }
+    }
+}
+
+#[inline]
+fn hash(cell: (u32, Value)) -> u32 {
+    FxBuildHasher.hash_one(cell) as u32
+}
+
+#[inline]
+fn table_of(hash: u32, tables: usize) -> usize {
+    (widen(hash) >> 40) as usize & (tables - 1)
+}
+
+#[inline]
+fn widen(hash: u32) -> u64 {
+    u64::from(hash).wrapping_mul(0x9E37_79B9_7F4A_7C15)
+}
+
+impl Sources {
+    /// Lists the writers for those of the rows whose source is [`UNKNOWN`]. Some turn out to have one source, or none.
+    fn classify(&mut self, writers: &Writers<'_>, rows: &[(u32, Row)]) {
+        let mut numbers = FxHashMap::default();
+        let mut classes: Vec<(Row, Vec<u32>)> = Vec::new();
+        let mut mismatches: FxHashMap<u32, Vec<usize>> = FxHashMap::default();
+        let mut reads = Vec::new();
+        for &(at, row) in rows.iter().filter(|(at, _)| self.of(*at) == UNKNOWN) {
+            let class = *numbers.entry((row.key, row.value, row.is_mismatch)).or_insert_with(|| {
+                if row.is_mismatch {
+                    mismatches.entry(row.key).or_default().push(classes.len());
+                }
+                classes.push((row, Vec::new()));
+                classes.len() - 1
+            });
+            reads.push((at, class as u32));
+        }
+        if reads.is_empty() {
+            return;
+        }
+
+        for at in 0..self.of.len() as u32 {
+            let Some((key, value)) = writers.written(at) else { continue };
+            for &class in numbers
+                .get(&(key, value, false))
+                .into_iter()
+                .chain(mismatches.get(&key).into_iter().flatten())
+            {
+                let (row, members) = &mut classes[class];
+                members.extend(((row.value == value) != row.is_mismatch).then_some(at));
+            }
+        }
+
+        for (row, members) in classes {
+            let is_initial = row.value == writers.history.initial(KeyId(row.key));
+            self.writers
+                .extend(members.into_iter().chain((is_initial != row.is_mismatch).then_some(INITIAL)));
+            self.class_start.push(self.writers.len() as u32);
+        }
+
+        for (at, class) in reads {
+            let mut others = self.class(class).iter().copied().filter(|&writer| writer != at);
+            match (others.next(), others.next()) {
+                (None, _) => {
+                    self.of[at as usize] = NONE;
+                    self.thin_air.push(at);
+                }
+                (Some(only), None) => self.of[at as usize] = only,
+                _ => self.open.push((at, class)),
+            }
+        }
+    }
+
+    /// An `info` write stays if a row that stays may read from it. It is optional unless a row that certainly happened must.
+    fn drop_unread(&mut self, draft: &mut Draft, unanswered: &[u32]) {
+        if unanswered.is_empty() {
+            return;
+        }
+        let is_unanswered = |at: u32| at < UNKNOWN && draft[at as usize].is_some_and(|row| row.is_unanswered);
+
+        let mut certain = FxHashSet::default();
+        let mut sources = threads::filter_map(draft.len(), |at| {
+            Some(self.of[at]).filter(|&source| is_unanswered(source) && !is_unanswered(at as u32))
+        });
+        while let Some(write) = sources.pop() {
+            if is_unanswered(write) && certain.insert(write) {
+                sources.push(self.of(write));
+            }
+        }
+        let has_happened = |at: &u32| !is_unanswered(*at) || certain.contains(at);
+
+        let mut optional = FxHashSet::default();
+        let mut seen_classes = FxHashSet::default();
+        let mut readers: Vec<u32> = self.open.iter().map(|open| open.0).filter(has_happened).collect();
+        while let Some(read) = readers.pop() {
+            let writers = match self.class_of(read) {
+                Some(class) if seen_classes.insert(class) => self.class(class),
+                _ => std::slice::from_ref(&self.of[read as usize]),
+            };
+            readers.extend(writers.iter().filter(|&write| !has_happened(write) && optional.insert(*write)));
+        }
+
+        self.thin_air.retain(has_happened);
+        for at in unanswered.iter().filter(|at| !certain.contains(at) && !optional.contains(at)) {
+            draft[*at as usize] = None;
+        }
+        self.optional = optional.into_iter().collect();
+    }
+}
