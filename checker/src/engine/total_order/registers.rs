@@ -18,14 +18,18 @@ const STEP: u64 = 64;
 
 /// Decides a whole history, if each read names its write and the [schedule] does not give up.
 pub(super) fn by_schedule(history: &History, meter: &Meter) -> Option<Answer> {
-    let registers =
-        registers_of(history, None, meter).filter(|registers| registers.sources.open.is_empty())?;
+    // A cas that mismatched does not name its write. A weak model sets it aside, without listing all that it may have read.
+    let registers = registers_of(history, Model::Causal, None, meter)?;
+    if registers.set_aside > 0 || !registers.sources.open.is_empty() {
+        return None;
+    }
+
     Some(schedule::decide(history, &registers, meter).ok()?.map_or_else(conflict, Answer::Order))
 }
 
 /// Decides a part by the [solver], if that takes at most `budget` steps.
 pub(super) fn by_solver(part: &Part<'_>, wants_evidence: bool, budget: u64) -> Option<Answer> {
-    let registers = registers_of(part.history, Some(part.ops), part.meter)?;
+    let registers = registers_of(part.history, Model::Sequential, Some(part.ops), part.meter)?;
     let scope = Scope { evidence: wants_evidence, ..Scope::new(part.history, Model::Sequential) };
 
     match solver::decide(scope, &registers, &part.meter.with_work(budget.saturating_mul(STEP)))
@@ -43,7 +47,7 @@ fn conflict(mut ops: Vec<OpId>) -> Answer {
 }
 
 /// Some ascending operations, or all, if program order is their only order and every value that they read was written.
-fn registers_of(history: &History, ops: Option<&[OpId]>, meter: &Meter) -> Option<Registers> {
+fn registers_of(history: &History, model: Model, ops: Option<&[OpId]>, meter: &Meter) -> Option<Registers> {
     if history.has_leases() || history.has_latest() || fits(history).is_err() {
         return None;
     }
@@ -63,6 +67,6 @@ fn registers_of(history: &History, ops: Option<&[OpId]>, meter: &Meter) -> Optio
         is_kept
     };
 
-    let registers = Registers::of(history, Model::Sequential, keep, meter).ok()?;
+    let registers = Registers::of(history, model, keep, meter).ok()?;
     (registers.sources.thin_air.is_empty() && !has_blind_reads.into_inner()).then_some(registers)
 }

@@ -107,7 +107,6 @@ const IN_TIME: &[Row] = &[
     // This decides transactions on several keys, in which the complete search is lost.
     row!("reads-from-in-time", Register | MultiRegister, [CERTAIN], Asked, reads_from_in_time),
     // For the searches in real time, all operations of one tick are in flight. This one sees only the next of each process.
-    row!("solver",        Register,           [CERTAIN, FITS_SOLVER],       Asked,     solver),
     row!("search-by-process", _, [CERTAIN, COARSE], ShortTurn, chains_in_time),
     // The complete search keeps every subset of the running transfers, with a state that is slow to compute.
     row!("subset-search", Bank, [CERTAIN], OnePass, subsets),
@@ -138,6 +137,7 @@ const BY_PROCESS: &[Row] = &[
     row!("beam-search",   Bank | AppendList,  [CERTAIN, EVIDENCE, PATIENT], Patience,  beam),
     row!("local-search",  if |kind| is_guessed(kind) && kind != Bank,
                                               [CERTAIN, EVIDENCE, PATIENT], Patience,  local),
+    row!("solver",        Register,           [CERTAIN, FITS_SOLVER],       Asked,     solver),
     row!("search-by-process", _,              [],                           Last,      chains, Complete),
 ];
 

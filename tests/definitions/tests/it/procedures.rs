@@ -54,6 +54,9 @@ const LONG: &[(&str, &str)] = &[
     ("-n 20 -p 3 -k 2 --untimed -m causal --values 3", "causal"),
     ("-n 80 -p 4 -k 2 --untimed -m processor --values 6", "processor"),
     ("-n 60 -p 4 -k 3 --untimed -m fifo --values 10", "fifo"),
+    ("-n 600 -p 4 -k 8 --untimed -m fifo --values 30", "fifo"),
+    ("-n 600 -p 3 -k 4 --untimed -m sequential", "sequential"),
+    ("-n 100 -p 10 -k 3 --untimed -m fifo --values 8", "sequential"),
 ];
 
 /// The verdict, and the procedures that were used for it.

@@ -69,24 +69,22 @@ pub(crate) fn synchronised(
     let likely = &moments.order();
 
     let order = crate::sync::filter(likely, |node| registers.kind(node) == Kind::Sync);
-    let is_legal = || {
-        let mut locks = FxHashMap::default();
-        order.iter().all(|&sync| locks::step(scope, registers, &mut locks, sync))
-    };
-    if is_legal()
-        && let Ok(finding) = attempt::attempt(scope, registers, likely, &order, meter)?
-    {
-        return Ok(Some(finding));
+    let is_unsure = order.iter().any(|&sync| registers.is_unanswered(sync));
+    let (mut locks, mut tried) = (FxHashMap::default(), None);
+    if order.iter().all(|&sync| locks::step(scope, registers, &mut locks, sync)) {
+        match attempt::attempt(scope, registers, likely, &order, meter)? {
+            Ok(finding) => return Ok(Some(finding)),
+            Err(conflicts) => tried = Some((order, conflicts)),
+        }
     }
 
-    let is_unsure = order.iter().any(|&sync| registers.is_unanswered(sync));
     if is_unsure && scope.history.has_latest() {
         return Ok(None);
     }
 
     let scope = Scope { evidence: scope.evidence || is_unsure, ..scope };
     let (readers, syncs) = (&readers(registers), &Syncs::new(scope, registers));
-    match (Saturation { scope, registers, readers, syncs, moments, likely, meter }).decide()? {
+    match (Saturation { scope, registers, readers, syncs, moments, likely, meter }).decide(tried)? {
         Some(Finding { evidence: Err(refutation), .. }) if is_unsure => {
             confirm(scope, registers, syncs, &refutation.named(), meter)
         }
@@ -129,14 +127,14 @@ struct Saturation<'a> {
 }
 
 impl Saturation<'_> {
-    fn decide(&self) -> Result<Option<Finding>, Stop> {
+    fn decide(&self, tried: Option<repair::Tried>) -> Result<Option<Finding>, Stop> {
         if let Some(pair) = self.syncs.again {
             return self.violated(Contradiction::Again(pair), &[]).map(Some);
         }
         if let found @ Some(_) = self.alone()? {
             return Ok(found);
         }
-        if let found @ Some(_) = self.repair(&constraints::unreleased(self.registers, self.syncs))? {
+        if let found @ Some(_) = self.repair(tried, &constraints::unreleased(self.registers, self.syncs))? {
             return Ok(found);
         }
 
@@ -147,7 +145,7 @@ impl Saturation<'_> {
         let original =
             |edge: &Edge| Edge { from: nodes[edge.from as usize], to: nodes[edge.to as usize], ..*edge };
         Saturation { registers, readers, syncs, ..*self }
-            .derive(|edges| self.repair(&edges.iter().map(original).collect::<Vec<_>>()))
+            .derive(|edges| self.repair(None, &edges.iter().map(original).collect::<Vec<_>>()))
     }
 
     /// All nodes but the writes of unknown outcome in the middle of a process, and what read from them.

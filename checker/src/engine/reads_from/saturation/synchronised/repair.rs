@@ -21,6 +21,7 @@ use super::forced::{Edge, graph};
 use super::syncs::last_below;
 use super::{METHOD, Saturation};
 use crate::engine::finding::Finding;
+use crate::engine::reads_from::saturation::arbiter::Conflict;
 use crate::engine::reads_from::saturation::clauses::{Clauses, Literal};
 use crate::engine::scope::Scope;
 use crate::limits::Stop;
@@ -35,6 +36,9 @@ const PATIENCE: usize = 12;
 /// How far news of one operation is followed on its way to another, in synchronisation operations for each chain.
 const REACH: usize = 32;
 
+/// An order of the synchronisation operations, and its conflicts.
+pub(super) type Tried = (Vec<u32>, Vec<Conflict>);
+
 /// A giving synchronisation operation that comes before a taking one.
 type Link = (u32, u32);
 
@@ -43,26 +47,26 @@ impl Saturation<'_> {
     ///
     /// # Errors
     /// If a limit is reached.
-    pub(super) fn repair(&self, edges: &[Edge]) -> Result<Option<Finding>, Stop> {
+    pub(super) fn repair(&self, mut tried: Option<Tried>, edges: &[Edge]) -> Result<Option<Finding>, Stop> {
         let Self { scope, registers, syncs, moments, likely, meter, .. } = *self;
         let mut clauses = Clauses::default();
         let forced = graph(scope, registers, syncs, edges);
         let vertices = if scope.history.is_timed() { 2 * syncs.nodes.len() } else { syncs.nodes.len() };
         let (mut best, mut since) = (usize::MAX, 0);
         while since < PATIENCE {
-            let wishes = clauses.settle(
-                vertices,
-                &forced,
-                &syncs.nodes,
-                |wish| self.literal(wish, self.against(wish)),
-                meter,
-            )?;
-            let Some(order) = build::order(scope, registers, syncs, moments, edges, &wishes, meter)? else {
-                return Ok(None);
-            };
-            let conflicts = match attempt(scope, registers, likely, &order, meter)? {
-                Ok(finding) => return Ok(Some(finding)),
-                Err(conflicts) => conflicts,
+            let (order, conflicts) = if let Some(tried) = tried.take() {
+                tried
+            } else {
+                let literal = |wish| self.literal(wish, self.against(wish));
+                let wishes = clauses.settle(vertices, &forced, &syncs.nodes, literal, meter)?;
+                let Some(order) = build::order(scope, registers, syncs, moments, edges, &wishes, meter)?
+                else {
+                    return Ok(None);
+                };
+                match attempt(scope, registers, likely, &order, meter)? {
+                    Ok(finding) => return Ok(Some(finding)),
+                    Err(conflicts) => (order, conflicts),
+                }
             };
             let order: Vec<usize> = order.into_iter().map(|sync| syncs.rank(sync)).collect();
             let mut place = vec![0; order.len()];
