@@ -9,6 +9,7 @@ use crate::evidence::Witness;
 use crate::history::{Function, History, OpId, Outcome};
 use crate::limits::Meter;
 use crate::model::Model;
+use crate::problem::leases::end_by_themselves;
 use crate::problem::reads_from::Registers;
 use std::sync::atomic::{AtomicBool, Ordering};
 use tribunal_base::sort::Sort;
@@ -48,7 +49,7 @@ fn conflict(mut ops: Vec<OpId>) -> Answer {
 
 /// Some ascending operations, or all, if program order is their only order and every value that they read was written.
 fn registers_of(history: &History, model: Model, ops: Option<&[OpId]>, meter: &Meter) -> Option<Registers> {
-    if history.has_leases() || history.has_latest() || fits(history).is_err() {
+    if end_by_themselves(history) || history.has_latest() || fits(history).is_err() {
         return None;
     }
 
