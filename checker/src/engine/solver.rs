@@ -105,7 +105,9 @@ fn candidates(registers: &Registers, moments: &Moments, read: u32) -> Vec<u32> {
 fn shrink(problem: Problem<'_>, viewers: &[usize], nodes: &mut Vec<u32>, meter: &Meter) -> Result<(), Stop> {
     let registers = problem.registers;
     let mut encoding = Encoding::new(problem, viewers, true, meter)?;
-    let is_assumed = |node: &u32| registers.kind(*node) != Kind::Sync && !problem.is_optional(*node);
+
+    // A write of unknown outcome happened only as long as something that read it remains.
+    let is_assumed = |node: &u32| registers.kind(*node) != Kind::Sync && !registers.is_unanswered(*node);
 
     let mut assumed: Vec<u32> = problem.likely.iter().copied().filter(is_assumed).collect();
     let reads: Vec<u32> =

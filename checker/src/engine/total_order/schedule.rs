@@ -46,7 +46,15 @@ pub(crate) fn decide(
         return Ok(Ok(timeline.ops(registers, &schedule.order)));
     }
 
-    let nodes = schedule.culprits().map(|place| timeline.step(place).node).collect();
+    // Only its readers show that a write of unknown outcome happened.
+    let (mut places, mut seen) = (Vec::from_iter(schedule.culprits()), FxHashSet::default());
+    while let Some(place) = places.pop() {
+        if seen.insert(place) && registers.is_unanswered(timeline.step(place).node) {
+            places.extend(timeline.readers(place));
+        }
+    }
+
+    let nodes = seen.into_iter().map(|place| timeline.step(place).node).collect();
     Ok(Err(registers.ops(&registers.with_their_sources(nodes))))
 }
 

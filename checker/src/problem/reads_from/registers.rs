@@ -208,7 +208,7 @@ fn number(history: &History, draft: &Draft) -> (Vec<OpId>, Chains, BitVec) {
                 None => continue,
                 Some(false) => {}
                 Some(true) if Some(op) == last || history.function(*op).is_sync() => {
-                    unanswered.push(ops.len())
+                    unanswered.push(ops.len());
                 }
                 Some(true) => {
                     alone.push((*op, if ops.len() > start { ops.len() as u32 - 1 } else { NONE }));
