@@ -25,10 +25,7 @@ pub(super) fn follow(
 ) -> Result<Judgement, CheckError> {
     in_pool(options.limits.threads, || {
         let (mut judgement, task) = match plan {
-            Plan::Direct(task @ Task { family: Family::ReadsFrom, .. }) if !wants_witness => {
-                (reads_from::judge(&task.history, task.model, task.spec, options, saved, false)?, task)
-            }
-            Plan::Direct(task) => (solve(&task, options, saved)?, task),
+            Plan::Direct(task) => (solve_for(&task, options, saved, wants_witness)?, task),
             Plan::Clocked(task) => (solve_with_clocks(&task, options, saved)?, task),
             Plan::Supposed(task) => (solve_by_supposing(&task, options)?, task),
         };
@@ -38,6 +35,16 @@ pub(super) fn follow(
 }
 
 fn solve(task: &Task<'_>, options: &Options, saved: Saved<'_>) -> Result<Judgement, CheckError> {
+    solve_for(task, options, saved, true)
+}
+
+/// Without `wants_witness`, a pass may have [`Witness::Omitted`].
+fn solve_for(
+    task: &Task<'_>,
+    options: &Options,
+    saved: Saved<'_>,
+    wants_witness: bool,
+) -> Result<Judgement, CheckError> {
     let &Task { ref history, model, spec, family, .. } = task;
     let meter = Meter::start(&options.limits);
     let of_verdict = |(verdict, method)| Judgement::new(model, spec, verdict, method);
@@ -53,7 +60,7 @@ fn solve(task: &Task<'_>, options: &Options, saved: Saved<'_>) -> Result<Judgeme
         Family::Isolation(level) => isolation::judge(history, model, level, spec, options, saved),
         Family::Convergence => convergence::judge(history, spec, options),
         Family::Staleness => staleness::judge(history, model, spec, options),
-        Family::ReadsFrom => reads_from::judge(history, model, spec, options, saved, true),
+        Family::ReadsFrom => reads_from::judge(history, model, spec, options, saved, wants_witness),
         Family::TotalOrder => total_order::decide(history, model, spec, &meter.saving(saved)).map(of_verdict),
     }
 }

@@ -4,6 +4,7 @@ use super::check::check;
 use super::judgement::Options;
 use super::reads_from::decide;
 use super::scope::Scope;
+use super::solver;
 use super::staleness;
 use super::total_order;
 use crate::history::History;
@@ -52,7 +53,11 @@ pub(crate) fn violates_briefly(
         Family::Staleness if spec == SpecKind::Register => (staleness::violates(history, model, meter), 0),
         Family::ReadsFrom if spec == SpecKind::Register => {
             let scope = Scope { settle: options.settle, ..Scope::new(history, model) };
-            (decide::verdict(scope, meter).ok().map(|holds| !holds), 0)
+            let holds = decide::verdict(scope, meter);
+
+            // Saturation counts its work too, but the shrinker has paid for that by the operation.
+            let searched = meter.worked().saturating_sub(solver::STEP * history.len() as u64);
+            (holds.ok().map(|holds| !holds), searched / solver::SHRINKING_STEP)
         }
         // The other families have only a whole check.
         _ => (None, 0),

@@ -50,6 +50,10 @@ impl Questions {
 
         let is_violated = violates_at_length(part, self.model, self.spec, options, &meter);
         match is_violated {
+            // The solver has shrunk these already, and a check from the start has none of its learnt clauses.
+            Some(true) if (self.model, self.spec) == (Model::Sequential, SpecKind::Register) => {
+                self.price = Some(OUT_OF_PROPORTION);
+            }
             Some(true) => _ = self.price.get_or_insert(IN_PROPORTION),
             Some(false) => {}
             None => self.misses += 1,

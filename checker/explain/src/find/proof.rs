@@ -10,6 +10,7 @@ mod locks;
 mod scene;
 mod views;
 
+use crate::subject::SHOWN;
 use graph::Cycle;
 use ground::Ground;
 use scene::{Scene, Sources};
@@ -42,7 +43,7 @@ pub(super) fn directly(history: &History, model: Model, about: &[OpId]) -> Optio
 
 fn search(history: &History, model: Model, about: &[OpId], depth: usize) -> Option<Vec<Branch>> {
     let scene = Scene::around(history, model, about)?;
-    Search { scene: &scene, ground: Ground::new(&scene, &[]), depth }.prove(&[])
+    Search { scene: &scene, ground: Ground::new(&scene, &[]), depth }.prove(&[], &[])
 }
 
 struct Search<'a> {
@@ -53,19 +54,20 @@ struct Search<'a> {
 }
 
 impl Search<'_> {
-    /// The branches below a case. They list only the assumptions that they add to `given`.
-    fn prove(&self, given: &[Assumption]) -> Option<Vec<Branch>> {
+    /// The branches below a case. They list only the assumptions that they add to `given`. The `refuted` answers closed a cycle in
+    /// an enclosing case, so they do here.
+    fn prove(&self, given: &[Assumption], refuted: &[(Assumption, Cycle)]) -> Option<Vec<Branch>> {
         let questions = match self.derive(given) {
             Err(cycle) => return Some(vec![cycle.branch()]),
             Ok(_) if given.len() >= self.depth => return None,
             Ok(questions) => questions,
         };
 
-        let mut all = Vec::new();
-        for (answer, cycle) in self.most_telling(given, questions)? {
+        let (mut all, mut refuted) = (Vec::new(), refuted.to_vec());
+        for (answer, cycle) in self.most_telling(given, questions, &mut refuted)? {
             let mut branches = match cycle {
                 Some(cycle) => vec![cycle.branch()],
-                None => self.prove(&[given, &[answer]].concat())?,
+                None => self.prove(&[given, &[answer]].concat(), &refuted)?,
             };
             if !branches.iter().any(|branch| self.rests_on(branch, answer)) {
                 return Some(branches);
@@ -97,8 +99,22 @@ impl Search<'_> {
     }
 
     /// The question that leaves the fewest answers without a cycle. `None` if the budget is spent.
-    fn most_telling(&self, given: &[Assumption], mut questions: Vec<Question>) -> Option<Cases> {
-        questions.sort_by_key(Vec::len);
+    fn most_telling(
+        &self,
+        given: &[Assumption],
+        mut questions: Vec<Question>,
+        refuted: &mut Vec<(Assumption, Cycle)>,
+    ) -> Option<Cases> {
+        let inherited = refuted.len();
+        let known = |refuted: &[(Assumption, Cycle)], answer: Assumption| {
+            refuted[..inherited].iter().position(|earlier| earlier.0 == answer)
+        };
+        questions.sort_by_cached_key(|answers| {
+            answers.iter().filter(|&&answer| known(refuted, answer).is_none()).count()
+        });
+
+        // Few cases matter most in a proof that is shown whole. In a larger one, any question will do that opens no second case.
+        let enough = usize::from(self.scene.members.len() > SHOWN && !given.is_empty());
 
         let (mut best, mut fewest) = (None, usize::MAX);
         for question in questions {
@@ -107,13 +123,20 @@ impl Search<'_> {
                 if open == fewest || self.scene.is_spent() {
                     break;
                 }
-                let cycle = self.derive(&[given, &[answer]].concat()).err();
+                let cycle = known(refuted, answer).map(|at| refuted[at].1.clone()).or_else(|| {
+                    let cycle = self.derive(&[given, &[answer]].concat()).err()?;
+                    refuted.push((answer, cycle.clone()));
+                    Some(cycle)
+                });
                 open += usize::from(cycle.is_none());
                 cases.push((answer, cycle));
             }
 
             if open < fewest {
                 (best, fewest) = (Some(cases), open);
+            }
+            if fewest <= enough {
+                break;
             }
         }
         best.filter(|_| !self.scene.is_spent())

@@ -23,7 +23,7 @@ struct Row {
 
 /// Most recorded histories come from systems that are better than the model asks for, and one view is a witness of every weaker model.
 const FIRST: &[Row] =
-    &[Row { name: "stronger-model", premises: &[LONG, HARD, WHOLE], decide: stronger::holds }];
+    &[Row { name: "stronger-model", premises: &[LONG, HARD, WHOLE, MAY_HOLD], decide: stronger::holds }];
 
 const THEN: &[Row] = &[
     // Polynomial, and decides most models.
@@ -34,7 +34,11 @@ const THEN: &[Row] = &[
         decide: write_orders::holds,
     },
     // Where the first guess is nearly right, this is many times quicker than the solver.
-    Row { name: "assumed-sources", premises: &[REPEATED, LONG, WHOLE, NO_CAS], decide: assume_briefly },
+    Row {
+        name: "assumed-sources",
+        premises: &[REPEATED, LONG, WHOLE, NO_CAS, MAY_HOLD],
+        decide: assume_briefly,
+    },
     Row { name: "solver-windows", premises: &[REPEATED, LARGE, WHOLE, CHECKABLE], decide: by_windows },
     Row { name: "assumed-sources", premises: &[REPEATED, LARGE, NO_CAS], decide: assume_patiently },
 ];
@@ -53,6 +57,11 @@ const LONG: Premise =
 const LARGE: Premise = Premise {
     holds: |_, registers| registers.len() > solver::FEW_NODES,
     otherwise: "there are few operations",
+};
+/// A shrinker asks about hundreds of parts at the edge of a violation. A guess rarely helps there, and its work is not counted.
+const MAY_HOLD: Premise = Premise {
+    holds: |scope, registers| scope.evidence || registers.len() > solver::FEW_NODES,
+    otherwise: "a small part of a violation is checked",
 };
 const CHECKABLE: Premise = Premise {
     holds: |scope, registers| {
@@ -105,7 +114,7 @@ fn assume_briefly(scope: Scope<'_>, registers: &Registers, meter: &Meter) -> Res
     let found = assume::decide(scope, registers, rounds as u32, meter)?;
 
     // The solver tells better which operations a violation needs.
-    Ok(found.filter(|found| found.evidence.is_ok() || !scope.evidence || registers.len() > solver::FEW_NODES))
+    Ok(found.filter(|found| found.evidence.is_ok() || registers.len() > solver::FEW_NODES))
 }
 
 fn assume_patiently(scope: Scope<'_>, registers: &Registers, meter: &Meter) -> Result<Option<Finding>, Stop> {

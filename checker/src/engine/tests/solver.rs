@@ -229,6 +229,25 @@ fn timelines_give_evidence_that_holds() {
     assert!(verdicts.as_flattened().iter().all(|&count| count >= 5), "{verdicts:?}");
 }
 
+/// A cas of unknown outcome need not have happened, unless one of its readers is blamed with it.
+#[test]
+fn the_culprits_of_the_schedule_are_a_violated_history() {
+    let (mut numbers, meter) = (Random(0x5899_65CC_7537_4CC3), &Meter::unlimited());
+    let mut with_unanswered = 0;
+
+    for _ in 0..cases(300, 3000) {
+        let history = simulate(Store { operations: 30, faults: 20, cas: 60, ..CORRECT }, &mut numbers);
+        let registers = Scope::new(&history, Model::Sequential).registers(meter).unwrap();
+        let Ok(Err(culprits)) = schedule::decide(&history, &registers, meter) else { continue };
+
+        let part = history.subset(&crate::sort::sorted(culprits, |op| op), &[]);
+        let verdict = check(&part, Model::Sequential, &Options::default()).unwrap().verdict;
+        assert!(matches!(verdict, Verdict::Violated(_)), "{}", show(&history));
+        with_unanswered += usize::from(part.ops().any(|op| part.outcome(op) == Outcome::Info));
+    }
+    assert!(with_unanswered >= 5, "{with_unanswered}");
+}
+
 /// Vector clocks for the hundred names of these histories would not fit.
 #[test]
 fn memory_does_not_grow_with_the_names_of_clients() {

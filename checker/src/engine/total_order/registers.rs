@@ -14,9 +14,6 @@ use crate::problem::reads_from::Registers;
 use std::sync::atomic::{AtomicBool, Ordering};
 use tribunal_base::sort::Sort;
 
-/// So much work of the solver takes about as long as a step of a search.
-const STEP: u64 = 64;
-
 /// Decides a whole history, if each read names its write and the [schedule] does not give up.
 pub(super) fn by_schedule(history: &History, meter: &Meter) -> Option<Answer> {
     // A cas that mismatched does not name its write. A weak model sets it aside, without listing all that it may have read.
@@ -28,14 +25,21 @@ pub(super) fn by_schedule(history: &History, meter: &Meter) -> Option<Answer> {
     Some(schedule::decide(history, &registers, meter).ok()?.map_or_else(conflict, Answer::Order))
 }
 
-/// Decides a part by the [solver], if that takes at most `budget` steps.
-pub(super) fn by_solver(part: &Part<'_>, wants_evidence: bool, budget: u64) -> Option<Answer> {
+/// Decides a part by the [solver], if that takes at most `budget` steps. Adds what that costs a shrinker to `steps`.
+pub(super) fn by_solver(
+    part: &Part<'_>,
+    wants_evidence: bool,
+    budget: u64,
+    steps: &mut u64,
+) -> Option<Answer> {
     let registers = registers_of(part.history, Model::Sequential, Some(part.ops), part.meter)?;
     let scope = Scope { evidence: wants_evidence, ..Scope::new(part.history, Model::Sequential) };
 
-    match solver::decide(scope, &registers, &part.meter.with_work(budget.saturating_mul(STEP)))
-        .map(|found| found.evidence)
-    {
+    let meter = part.meter.with_work(budget.saturating_mul(solver::STEP));
+    let found = solver::decide(scope, &registers, &meter);
+    *steps += meter.worked() / solver::SHRINKING_STEP;
+
+    match found.map(|found| found.evidence) {
         Ok(Ok(Witness::View(order))) => Some(Answer::Order(order)),
         Ok(Err(refutation)) => Some(conflict(refutation.named())),
         _ => None,

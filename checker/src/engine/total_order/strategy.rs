@@ -131,7 +131,7 @@ const IN_TIME: &[Row] = &[
 const BY_PROCESS: &[Row] = &[
     row!("thin-air",   _,                        [EVIDENCE], OnePass, thin_air),
     row!("reads-from", Register | MultiRegister, [],         Eighth,  reads_from),
-    row!("search-by-process", if is_guessed,  [CERTAIN, EVIDENCE, PATIENT], ShortTurn, chains),
+    row!("search-by-process", if is_guessed,  [CERTAIN, PATIENT],           ShortTurn, chains),
     row!("forced-orders", Set | Queue | Stack | PriorityQueue | AppendList,
                                               [CERTAIN, EVIDENCE, PATIENT], Patience,  forced),
     row!("beam-search",   Bank | AppendList,  [CERTAIN, EVIDENCE, PATIENT], Patience,  beam),
@@ -168,8 +168,12 @@ fn in_time(question: &mut Question<'_, '_>) -> Result<Decided, CheckError> {
 /// # Errors
 /// If the history does not fit the data type.
 pub(super) fn interleave(part: &Part<'_>, ask: Ask) -> Result<Answer, CheckError> {
+    Ok(by_process(part, ask)?.answer)
+}
+
+fn by_process(part: &Part<'_>, ask: Ask) -> Result<Decided, CheckError> {
     let decoder = &mut Decoder::new(part.history);
-    Ok(ask_recorded(BY_PROCESS, &mut Question::new(part, decoder, ask, (in_time, violates)))?.answer)
+    ask_recorded(BY_PROCESS, &mut Question::new(part, decoder, ask, (in_time, violates)))
 }
 
 /// Decides a part of typed calls. `run` runs a search within a budget.
@@ -261,7 +265,8 @@ pub(super) fn violates(
         for ops in chain_search::problem::components(history, kind) {
             steps += 2 * ops.len() as u64;
             let part = Part { history, kind, model, ops: &ops, after: &FxHashMap::default(), meter };
-            match interleave(&part, Ask::Existence) {
+            let decided = by_process(&part, Ask::Existence).inspect(|decided| steps += decided.steps);
+            match decided.map(|decided| decided.answer) {
                 Ok(Answer::Order(_)) => {}
                 Ok(Answer::Conflict(_)) => return (Some(true), steps),
                 _ => return (None, steps + FEW),

@@ -45,7 +45,8 @@ const SHORT_EACH: u64 = 8;
 /// Each turn has this many times the steps of the previous one.
 const GROWTH: u64 = 16;
 
-/// A component of at most this many operations gets a shorter turn before its first.
+/// A component of at most this many operations gets a shorter turn before its first. A longer history of registers is
+/// first given to the schedule, whose counterexamples may span more keys than they need.
 const FEW_OPERATIONS: usize = 512;
 
 /// The result for a part. An order comes with the number of its part.

@@ -156,7 +156,8 @@ impl<'a> Graph<'a> {
         let mut seen = vec![0_u64; self.width];
         seen[root / BITS] = 1 << (root % BITS);
 
-        let (mut queue, mut next) = (vec![root], 0);
+        let (mut queue, mut next) = (Vec::with_capacity(parents.len()), 0);
+        queue.push(root);
         while let Some(&node) = queue.get(next) {
             next += 1;
             for (word, seen) in seen.iter_mut().enumerate() {

@@ -42,6 +42,8 @@ pub(super) struct Scene<'a> {
     pub(super) holds: Vec<(Node, Option<Node>)>,
     /// The possible sources of each read. `None` is the initial value.
     candidates: BTreeMap<Node, Vec<Option<Node>>>,
+    /// The writes to each key, ascending.
+    writes: BTreeMap<Option<KeyId>, Vec<Node>>,
     steps_left: Cell<usize>,
 }
 
@@ -76,8 +78,12 @@ impl<'a> Scene<'a> {
             members: members(history, &ops),
             holds: Vec::new(),
             candidates: BTreeMap::new(),
+            writes: BTreeMap::new(),
             steps_left: Cell::new(STEPS.min(STEPS_EACH * ops.len())),
         };
+        for (node, member) in scene.members.iter().enumerate().filter(|(_, member)| member.writes.is_some()) {
+            scene.writes.entry(member.key).or_default().push(node);
+        }
         for (acquire, release) in holds {
             scene.holds.push((scene.node(acquire), release.map(|release| scene.node(release))));
         }
@@ -250,6 +256,12 @@ impl Sources {
     /// The writes that happened.
     pub(super) fn writes(&self, scene: &Scene<'_>) -> impl Iterator<Item = Node> {
         scene.nodes().filter(|&node| scene.members[node].writes.is_some() && self.happened[node])
+    }
+
+    /// The other writes to the key of a node that happened.
+    pub(super) fn writes_beside(&self, scene: &Scene<'_>, node: Node) -> impl Iterator<Item = Node> {
+        let writes = scene.writes.get(&scene.members[node].key).map_or(&[][..], Vec::as_slice);
+        writes.iter().copied().filter(move |&write| write != node && self.happened[write])
     }
 
     /// The possible sources of each read whose source is still open.

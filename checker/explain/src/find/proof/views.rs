@@ -54,9 +54,7 @@ fn unordered(scene: &Scene<'_>, sources: &Sources, views: &[View<'_, '_>]) -> Ve
         let is_agreed =
             |other: Node| [&older, &newer].iter().any(|side| side.iter().all(|paths| paths.has(other)));
 
-        let open = sources
-            .writes(scene)
-            .filter(|&other| other != write && scene.share_key(write, other) && !is_agreed(other));
+        let open = sources.writes_beside(scene, write).filter(|&other| !is_agreed(other));
         pairs.extend(open.map(|other| (write.min(other), write.max(other))));
     }
     pairs.into_iter().collect()
@@ -89,6 +87,10 @@ fn round(scene: &Scene<'_>, views: &mut [View<'_, '_>], rule: Rule) -> Result<bo
     let mut has_grown = false;
 
     for at in 0..views.len() {
+        if matches!(rule, Rule::Overtaken) && views[at].visibility.is_some() {
+            continue;
+        }
+
         for read in views[at].reads.clone().into_iter().take_while(|_| !scene.is_spent()) {
             let sight = views[at].look_at(read);
             sight.contradiction().map_or(Ok(()), Err)?;
@@ -156,9 +158,8 @@ impl<'a, 'b> View<'a, 'b> {
 
     /// The writes to the key of a read that happened, apart from its source.
     fn rivals(&self, read: Node) -> impl Iterator<Item = Node> {
-        let (scene, source) = (self.scene, self.sources.of[&read]);
-        let writes = self.sources.writes(scene);
-        writes.filter(move |&write| write != read && Some(write) != source && scene.share_key(read, write))
+        let source = self.sources.of[&read];
+        self.sources.writes_beside(self.scene, read).filter(move |&write| Some(write) != source)
     }
 }
 
@@ -212,12 +213,12 @@ impl Sight<'_, '_> {
                 let older = rivals.filter(|&write| self.visible.has(write) && !known.has(write));
                 older.map(|write| self.overwritten(write, source)).collect()
             }
-            (Rule::Overtaken, _) if self.view.visibility.is_none() => {
+            (Rule::Overtaken, _) => {
                 let known = self.view.order.after(self.read);
                 let newer = rivals.filter(|&write| self.is_newer(write) && !known.has(write));
                 newer.map(|write| self.overtaken(write)).collect()
             }
-            _ => Vec::new(),
+            (Rule::Overwritten, None) => Vec::new(),
         }
     }
 

@@ -16,8 +16,8 @@ pub(super) const CERTAIN: Premise =
 
 /// Its formula grows with the square of the length. A caller that only hopes for a view has no use for a refutation.
 pub(super) const FITS_SOLVER: Premise = Premise {
-    holds: |asked| asked.ask != Ask::View && (SHORT..=2 * solver::FEW_NODES).contains(&asked.length),
-    otherwise: "the search by process is quicker for so few or so many operations",
+    holds: |asked| asked.ask != Ask::View && asked.length <= 2 * solver::FEW_NODES,
+    otherwise: "the search by process is quicker for so many operations",
 };
 
 pub(super) const TIES: Premise = Premise { holds: |asked| asked.has_ties, otherwise: "no times touch" };

@@ -159,7 +159,12 @@ pub(super) fn reads_from(asked: &mut Question<'_, '_>, budget: u64) -> Passes {
 }
 
 pub(super) fn solver(asked: &mut Question<'_, '_>, budget: u64) -> Passes {
-    Ok(total_order::registers::by_solver(asked.part, asked.shape.ask.wants_evidence(), budget))
+    Ok(total_order::registers::by_solver(
+        asked.part,
+        asked.shape.ask.wants_evidence(),
+        budget,
+        &mut asked.steps,
+    ))
 }
 
 pub(super) fn chains(asked: &mut Question<'_, '_>, budget: u64) -> Passes {
