@@ -124,6 +124,8 @@ PROCEDURES = [
     ("beam-search", STRICT, "bank 10000 30"),
     ("linearization", "sequential", "-n 50000 -p 20 --spec queue"),
     ("schedule", "sequential", "shuffled -n 10000 -p 16 -k 16 -m sequential"),
+    ("reads-from", "sequential", "shuffled -n 3000 -p 10 -k 10 --spec multi-register"),
+    ("solver", "sequential", "-n 100 -p 10 -k 3 --values 8 -m fifo"),
     ("forced-orders", "sequential", f"{ONCE} --spec queue -m sequential --violation swapped-removals"),
     ("plain-search", "sequential", "-n 200 -p 6 --values 3 --spec bag --untimed"),
     ("stronger-model", "causal", "-n 50000 -p 10 -k 10 --values 5"),
@@ -131,6 +133,7 @@ PROCEDURES = [
     ("saturation", "causal", "-n 20000 -p 20 -k 20 -m causal"),
     ("write-orders", "processor", "-n 1000 -p 5 -k 5 --values 5 -m processor"),
     ("assumed-sources", "causal", "-n 1000 -p 5 -k 5 --values 5 -m causal"),
+    ("solver-windows", "causal", "-n 10000 -p 5 -k 20 --values 5 -m causal"),
     (
         "serial-order",
         "strong-session-serializable",

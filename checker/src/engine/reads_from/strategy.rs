@@ -8,7 +8,7 @@ use super::{assume, by_key, saturation, stronger, write_orders};
 use crate::engine::finding::Finding;
 use crate::engine::scope::Scope;
 use crate::engine::solver;
-use crate::limits::{Meter, Stop, applies, search_by, try_ask};
+use crate::limits::{Meter, Stop, applies, is_brief, search_by, try_ask};
 use crate::model::Model;
 use crate::problem::reads_from::Registers;
 
@@ -60,7 +60,7 @@ const LARGE: Premise = Premise {
 };
 /// A shrinker asks about hundreds of parts at the edge of a violation. A guess rarely helps there, and its work is not counted.
 const MAY_HOLD: Premise = Premise {
-    holds: |scope, registers| scope.evidence || registers.len() > solver::FEW_NODES,
+    holds: |scope, registers| scope.evidence && !is_brief() || registers.len() > solver::FEW_NODES,
     otherwise: "a small part of a violation is checked",
 };
 const CHECKABLE: Premise = Premise {

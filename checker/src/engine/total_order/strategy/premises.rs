@@ -20,6 +20,11 @@ pub(super) const FITS_SOLVER: Premise = Premise {
     otherwise: "the search by process is quicker for so many operations",
 };
 
+pub(super) const SMALL_FORMULA: Premise = Premise {
+    holds: |asked| asked.length <= solver::FEW_NODES,
+    otherwise: "the local search comes first for so many operations",
+};
+
 pub(super) const TIES: Premise = Premise { holds: |asked| asked.has_ties, otherwise: "no times touch" };
 
 pub(super) const NO_TIES: Premise =

@@ -51,6 +51,8 @@ pub(super) enum Budget {
     Asked,
     /// An eighth of that, because each of its steps draws many consequences.
     Eighth,
+    /// Four times the caller's steps, which take as long as a [patient](Self::Patience) search without progress.
+    Fourfold,
     /// A few steps for each operation. When they are used up, the next row is asked.
     ShortTurn,
     /// So much work without progress as the caller's steps would take.
@@ -115,6 +117,7 @@ impl Shape {
             Budget::Eighth if asked < u64::MAX => asked / 8,
             Budget::ShortTurn if self.model == Model::Sequential => length + (1 << 10),
             Budget::ShortTurn => 8 * length + (1 << 14),
+            Budget::Fourfold => asked.saturating_mul(4),
             Budget::Brief => asked.min(factored::BRIEF),
             Budget::Patience => asked.saturating_mul(WORK),
             _ => asked,
