@@ -33,8 +33,8 @@ use crate::spec::named::Definition;
 use crate::spec::{Decoder, SpecKind, kept};
 use crate::sync;
 use premises::{
-    CERTAIN, COARSE, EVIDENCE, FITS_SOLVER, FIXED_ORDER, FOOTPRINTS, LONG, NO_TIES, ONE_OBJECT, PATIENT,
-    Premise, SHORT, SMALL_FORMULA, TIES, UNKNOWN_OUTCOMES, WHOLE, WORTH_A_PASS,
+    CERTAIN, COARSE, EVIDENCE, FITS_SOLVER, FIXED_ORDER, FOOTPRINTS, LATER_TURN, LONG, NO_TIES, ONE_OBJECT,
+    PATIENT, Premise, SHORT, TIES, UNKNOWN_OUTCOMES, WHOLE, WORTH_A_PASS,
 };
 pub(super) use question::Decided;
 use question::Question;
@@ -135,8 +135,8 @@ const BY_PROCESS: &[Row] = &[
     row!("forced-orders", Set | Queue | Stack | PriorityQueue | AppendList,
                                               [CERTAIN, EVIDENCE, PATIENT], Patience,  forced),
     row!("beam-search",   Bank | AppendList,  [CERTAIN, EVIDENCE, PATIENT], Patience,  beam),
-    // The solver is quick to refute, and the local search is quick to find an order. On a short part, that search takes longer to fail.
-    row!("solver",        Register,           [CERTAIN, EVIDENCE, SMALL_FORMULA], Fourfold, solver),
+    // The solver refutes a short history sooner than the local search fails again.
+    row!("solver",        Register,           [CERTAIN, LATER_TURN],        Fourfold,  solver),
     row!("local-search",  if |kind| is_guessed(kind) && kind != Bank,
                                               [CERTAIN, EVIDENCE, PATIENT], Patience,  local),
     row!("solver",        Register,           [CERTAIN, FITS_SOLVER],       Asked,     solver),

@@ -1,6 +1,6 @@
 //! The conditions under which a row is asked. `check --trace` names the first one that does not hold.
 
-use super::shape::{Budget, Shape};
+use super::shape::{Budget, FEW, Shape};
 use crate::engine::solver;
 use crate::engine::total_order::part::Ask;
 use crate::engine::total_order::windows;
@@ -20,9 +20,10 @@ pub(super) const FITS_SOLVER: Premise = Premise {
     otherwise: "the search by process is quicker for so many operations",
 };
 
-pub(super) const SMALL_FORMULA: Premise = Premise {
-    holds: |asked| asked.length <= solver::FEW_NODES,
-    otherwise: "the local search comes first for so many operations",
+/// Only a short history has a short first turn. After it, the local search has failed once with nearly all its patience.
+pub(super) const LATER_TURN: Premise = Premise {
+    holds: |asked| asked.history_length <= solver::FEW_NODES && asked.steps_for(Budget::Asked) > FEW,
+    otherwise: "the local search comes first",
 };
 
 pub(super) const TIES: Premise = Premise { holds: |asked| asked.has_ties, otherwise: "no times touch" };

@@ -20,6 +20,8 @@ pub(in crate::engine::total_order) struct Shape {
     pub ask: Ask,
     /// The number of operations.
     pub length: usize,
+    /// Those of the whole history.
+    pub history_length: usize,
     pub has_unknown_outcomes: bool,
     /// False only for a user's spec that has none.
     pub has_footprints: bool,
@@ -74,6 +76,7 @@ impl Shape {
             model,
             ask,
             length,
+            history_length: length,
             has_unknown_outcomes: false,
             has_footprints: false,
             is_in_doubt: false,
@@ -95,6 +98,7 @@ impl Shape {
         Self {
             has_unknown_outcomes: ops.iter().any(|&op| history.outcome(op) == Outcome::Info),
             has_footprints: history.custom_type().is_none_or(|spec| spec.has_footprints()),
+            history_length: history.len(),
             is_in_doubt: part.is_in_doubt(),
             has_ties,
             history_has_ties: !after.is_empty(),
