@@ -2,6 +2,7 @@
 import { execFileSync } from "node:child_process";
 import { copyFileSync, cpSync, mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
+import { gzipSync } from "node:zlib";
 import { fileURLToPath } from "node:url";
 import zopfli from "@gfx/zopfli";
 
@@ -121,7 +122,8 @@ for (const license of readdirSync(shim).filter((name) => name.startsWith("LICENS
   copyFileSync(join(shim, license), join(page, "wasi", license));
 }
 // Zopfli writes ordinary gzip, and takes a minute to make it 5 % smaller than zlib does.
-const compressed = await zopfli.gzipAsync(readFileSync(program), { numiterations: 1 });
+const compressed =
+  process.argv[3] === "quick" ? gzipSync(readFileSync(program)) : await zopfli.gzipAsync(readFileSync(program), { numiterations: 1 });
 writeFileSync(join(page, "tribunal.wasm.gz"), compressed);
 writeFileSync(join(page, "lists.json"), JSON.stringify({ version, size: compressed.length, models, specs, examples }));
 console.log(`web/dist: the program takes ${(compressed.length / 1e6).toFixed(1)} MB compressed`);

@@ -1,7 +1,7 @@
 //! Snippets and commands of the README and the manual run as they are pasted, in a folder with the files that they name.
 //!
 //! Rust snippets are doctests. Python snippets run in `python/tests/test_docs.py` and `tests/cli/languages.rs`. Commands that build or install run in
-//! `.ci/run` and `python/test`.
+//! `.ci/run`, `.ci/release` and `python/test`.
 
 use crate::support::{CONSISTENT, VIOLATED, folder, timeless};
 use std::path::Path;
