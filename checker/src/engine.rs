@@ -14,6 +14,7 @@ mod procedures;
 mod profile;
 mod protocols;
 mod reads_from;
+mod replicated;
 mod scope;
 mod solver;
 mod staleness;

@@ -7,6 +7,7 @@
 //! | --- | --- | --- |
 //! | `total_order` | where a search got stuck | the core of a certificate, for models of one order |
 //! | `registers` | operations from which a violation follows | the same for the other models |
+//! | `replicated` | the same | a part of sets, lists or counters that violates a weak model |
 //! | `whole` | any refutation | the smallest part of a history, for people |
 //!
 //! All of them remove as much as possible by one loop, [`delta`] debugging. They differ in what may be removed together. The cores of
@@ -17,6 +18,7 @@ pub mod delta;
 mod needs;
 mod part;
 pub(crate) mod registers;
+pub(crate) mod replicated;
 mod rules;
 mod start;
 #[cfg(test)]

@@ -19,7 +19,8 @@
 //! The problem is again a history, whose times are windows. The procedures run over its columns, and nothing is copied unless a
 //! feature requires it.
 //!
-//! **Who read from whom.** The weaker models ask for several orders, which depend on that: [`reads_from`].
+//! **Who read from whom.** The weaker models ask for several orders, which depend on that: [`reads_from`]. On sets, lists and
+//! counters a read has many sources: [`replicated`].
 //!
 //! [`contains`] decides whether a solution of one problem solves another one, so that a verdict may be reused.
 
@@ -39,6 +40,7 @@ pub(crate) mod parts;
 pub(crate) mod plan;
 pub(crate) mod prefixes;
 pub(crate) mod reads_from;
+pub(crate) mod replicated;
 mod total_order;
 pub(crate) mod transitions;
 pub(crate) mod version_order;

@@ -4,6 +4,7 @@
 
 mod budget;
 mod one_key;
+mod replicated;
 mod transactions;
 
 use crate::engine::{Judgement, Options, check};
@@ -15,6 +16,7 @@ use crate::model::Model;
 use crate::problem::crashes::after_crashes;
 use crate::problem::levels;
 use crate::spec::SpecKind;
+use crate::spec::replicated::as_operations;
 use crate::verdict::Verdict;
 use budget::Questions;
 use std::borrow::Cow;
@@ -141,6 +143,12 @@ fn shrunk(
 ) -> Shrunk {
     if let Refutation::OneStep { kind: OneStep::Impossible, read, .. } = refutation {
         return alone(history, *read, model, spec, options);
+    }
+    if let Some(operations) = as_operations(history, model) {
+        return shrunk(&operations, model, spec, refutation, options);
+    }
+    if let Some(shrunk) = replicated::shrink(history, model, spec, refutation, options) {
+        return shrunk;
     }
     if let Refutation::Clocked { encoded: shown, .. } = refutation
         && let Some((encoded, by)) = crate::model::clocks::encode(history, model)

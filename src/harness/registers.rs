@@ -8,6 +8,7 @@ use super::message;
 use super::trial::Trial;
 use crate::checker::engine::{built_in_history, register_history_after, register_kind};
 use crate::checker::history::MicroOp;
+use crate::checker::spec::replicated::as_operations;
 use crate::{
     CallError, Function, History, Judgement, Model, OpId, Outcome, Refutation, SequentialSpec, SpecKind,
     Value,
@@ -57,6 +58,8 @@ impl Judged {
         let task =
             Task { history: &history, model, spec: Some(kind), settle: trial.settle, wants_witness: true };
         let judgement = task.run(trial.limits.clone())?;
+        let kind = if model.is_replicated() { judgement.spec } else { kind };
+        let history = as_operations(&history, model).unwrap_or(history);
         Ok(Self { history, kind, judgement })
     }
 
@@ -93,7 +96,7 @@ impl Judged {
     fn results(&self) -> usize {
         let history = &self.history;
         let has_result = |&op: &OpId| match history.function(op) {
-            Function::Enqueue | Function::Push | Function::Insert => false,
+            Function::Enqueue | Function::Push | Function::Insert | Function::Append => false,
             Function::Inc => history.returned(op).is_known(),
             _ => history.micro(op).value.is_known(),
         };

@@ -10,6 +10,7 @@ use tribunal_checker::certificate::verify::VerifyOptions;
 use tribunal_checker::history::History;
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecKind;
+use tribunal_checker::spec::replicated::{self, Events};
 
 /// Explains a violation of a [settled](tribunal_claims::settled) history by its smallest part. Without one, it uses the
 /// certificate of the whole history.
@@ -23,6 +24,8 @@ pub fn explain(
     refutation: &Refutation,
     smallest: &Smallest,
 ) -> Explanation {
+    let operations = replicated::as_operations(history, model);
+    let history = operations.as_ref().unwrap_or(history);
     let subject = Subject { history, model, spec };
     let mut claims = find::Claims::new(
         subject,
@@ -30,6 +33,13 @@ pub fn explain(
     );
     if find::reported::find(subject, refutation, smallest, &mut claims) {
         return wording::reported::render(subject, &claims);
+    }
+    if replicated::applies(model, spec)
+        && let Ok(events) = &Events::of(history, spec)
+    {
+        find::replicated::find(events, refutation, smallest, &mut claims);
+        let neighbours = find::replicated::neighbours(subject, refutation, smallest);
+        return wording::replicated::render(subject, events, &claims, &neighbours);
     }
     if let Some(breach) = find::logs::find(subject, refutation, smallest, &mut claims) {
         return wording::logs::render(subject, &breach, &claims);

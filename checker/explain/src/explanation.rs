@@ -6,7 +6,7 @@ use crate::subject::SHOWN;
 use std::collections::{BTreeMap, BTreeSet};
 use tribunal_base::sort::Sort;
 use tribunal_checker::certificate::{Edge, Why};
-use tribunal_checker::history::{Clock, History, NEVER, OpId, ReplicaId};
+use tribunal_checker::history::{Clock, Function, History, NEVER, OpId, ReplicaId};
 use tribunal_checker::model::Model;
 use tribunal_checker::protocols::figure::Figure;
 use tribunal_checker::spec::SpecKind;
@@ -284,7 +284,14 @@ fn spans_along(history: &History, shown: &[OpId], orders: &[Edge]) -> BTreeMap<O
         true => a < b,
         false => orders.contains(&Edge { from: a, to: b, why: Why::Sync }),
     };
-    let supplies = |a: OpId, b: OpId| cells(a, false).any(|put| cells(b, true).any(|found| found == put));
+    let supplies = |a: OpId, b: OpId| {
+        let is_element = matches!(
+            history.function(a),
+            Function::Add | Function::Remove | Function::Append | Function::Inc
+        );
+        is_element && orders.contains(&Edge { from: a, to: b, why: Why::ReadsFrom })
+            || cells(a, false).any(|put| cells(b, true).any(|found| found == put))
+    };
     let leads = |a: OpId, b: OpId| must_lead(a, b) || !is_own(a, b) && supplies(a, b);
 
     let (mut left, mut spans) = (shown.to_vec(), BTreeMap::<OpId, Span>::new());

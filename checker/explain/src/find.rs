@@ -10,6 +10,7 @@ mod orders;
 mod path;
 mod proof;
 pub(crate) mod reasons;
+pub(crate) mod replicated;
 pub(crate) mod reported;
 pub(crate) mod row;
 mod split;

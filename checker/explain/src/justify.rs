@@ -55,6 +55,14 @@ fn in_words(history: &History, model: Model, witness: &Witness) -> Option<(Strin
 
     Some(match (model, witness) {
         (_, Witness::View(order)) if model.is_one_view() => one_order(history, model, order),
+        (_, Witness::View(order)) if model.is_replicated() => one_order(history, Model::Sequential, order),
+        (_, Witness::Visibility(visibility)) => {
+            let text = format!(
+                "each read has the result of the updates that it saw. Those are the ones below, and all that {} makes visible with them or with the earlier operations of the reader.",
+                visibility.model
+            );
+            (text, lists::visibility(history, visibility))
+        }
         (_, Witness::Transactions(witness)) if model.is_one_view() => {
             one_order(history, model, &witness.commit_order())
         }

@@ -7,7 +7,7 @@ use tribunal_checker::history::{Function, History, MicroOp, OpId, Outcome};
 use tribunal_checker::limits::{Limits, Meter};
 use tribunal_checker::model::Model;
 use tribunal_checker::shrink::{ShrinkOptions, Shrunk, shrink};
-use tribunal_checker::spec::SpecKind;
+use tribunal_checker::spec::{SpecKind, replicated};
 use tribunal_checker::steps::{Steps, steps};
 use tribunal_versions::{self as store, log, stream};
 
@@ -63,8 +63,8 @@ impl Numbered {
 }
 
 /// Finds a smallest violated part of a [settled](tribunal_claims::settled) history for a report. The effort is bounded, counted in work, and within the
-/// limits. `settle` is the same as in the check. Returns nothing if that was too much work, and for transactions, whose
-/// refutations are small.
+/// limits. `settle` is the same as in the check. Returns nothing if that was too much work, and for transactions and the
+/// weak models of sets, lists and counters, whose refutations are small.
 pub fn smallest(
     history: &History,
     model: Model,
@@ -85,6 +85,9 @@ pub fn smallest(
         Refutation::Transactions(_) | Refutation::Versions { .. } | Refutation::Promise { .. }
     ) {
         return Smallest { numbered: Numbered::of(history, limits), ..nothing };
+    }
+    if replicated::applies(model, spec) {
+        return nothing;
     }
     let tables = TABLES + TABLES_EACH * history.len() as u64;
     let memory = Some(limits.memory.map_or(tables, |most| most.min(tables)));

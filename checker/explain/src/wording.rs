@@ -7,6 +7,7 @@ pub(crate) mod logs;
 mod order;
 mod proof;
 mod reasons;
+pub(crate) mod replicated;
 pub(crate) mod reported;
 mod rows;
 mod rule;

@@ -6,8 +6,10 @@ mod cases;
 #[doc(hidden)]
 pub mod json;
 pub mod rules;
+mod visibility;
 
 pub use cases::{Assumption, Branch};
+pub use visibility::{UpdateOrder, Visibility};
 
 use crate::history::{History, KeyId, OpId, ProcessId};
 use crate::isolation::{Refuted, Witnessed};
@@ -102,6 +104,8 @@ pub enum Witness {
         /// Every read.
         reads_from: ReadsFrom,
     },
+    /// fifo, the causal models and the client-centric guarantees, on sets, lists and counters.
+    Visibility(Visibility),
 }
 
 /// The operations that a crash undid.
@@ -302,7 +306,8 @@ pub enum OneStep {
     Returned,
     /// A list of a set's elements contains an element twice.
     Repeated,
-    /// A final read of a counter is not a sum of the added amounts.
+    /// A final read of a counter is not a sum of the added amounts. In a weak model, a read is out of the bounds that the
+    /// increments allow. It then names the earlier read of its process that the bounds start from, if there is one.
     WrongSum,
     /// A transaction read a value that differs from the one it had itself read or written there just before.
     Torn,

@@ -27,6 +27,8 @@ mod priority_queue;
 mod queue;
 mod register;
 mod registers;
+#[doc(hidden)]
+pub mod replicated;
 mod semaphore;
 mod set;
 mod stack;

@@ -1,7 +1,7 @@
 //! Follows a [`Plan`]: one `match` gives each task to its family of procedures.
 
 use super::judgement::{CheckError, Judgement, Options};
-use super::{convergence, isolation, protocols, reads_from, staleness, total_order, versioned};
+use super::{convergence, isolation, protocols, reads_from, replicated, staleness, total_order, versioned};
 use crate::evidence::Witness;
 use crate::history::{History, OpId};
 use crate::isolation::has_lists;
@@ -61,6 +61,7 @@ fn solve_for(
         Family::Convergence => convergence::judge(history, spec, options),
         Family::Staleness => staleness::judge(history, model, spec, options),
         Family::ReadsFrom => reads_from::judge(history, model, spec, options, saved, wants_witness),
+        Family::Replicated => replicated::judge(history, model, spec, options, wants_witness),
         Family::TotalOrder => total_order::decide(history, model, spec, &meter.saving(saved)).map(of_verdict),
     }
 }

@@ -140,7 +140,7 @@ pub const PROCEDURES: &[Procedure] = &[
     ),
     procedure(
         "solver-windows",
-        "weaker models of registers whose values repeat, window by window",
+        "weaker models where values repeat or are sums, window by window",
         "a consistent history",
     ),
     procedure(
@@ -156,15 +156,11 @@ pub const PROCEDURES: &[Procedure] = &[
     search("search-by-process", "one order that keeps that of each process"),
     procedure(
         "stronger-model",
-        "weaker models of registers, of what satisfies a stronger one",
+        "weaker models, of what satisfies a stronger one",
         "a stronger model that is quick to check",
     ),
     procedure("nearly-linearizable", "the same, where a few reads were stale", "a linearizable rest"),
-    procedure(
-        "saturation",
-        "weaker models of registers, by the orders that are forced",
-        "known sources of all reads",
-    ),
+    procedure("saturation", "weaker models, by the orders that are forced", "known sources of all reads"),
     procedure(
         "write-orders",
         "processor consistency, by orders of the writes",
@@ -175,7 +171,7 @@ pub const PROCEDURES: &[Procedure] = &[
         "weaker models of registers whose values repeat, by assumed sources",
         "few reads that could have several",
     ),
-    search("search-of-views", "weaker models of registers, by clause learning"),
+    search("search-of-views", "weaker models, by clause learning"),
     procedure(
         "serial-order",
         "isolation levels, by committing one transaction after the other",

@@ -13,11 +13,12 @@ use super::weaken::weaken;
 use crate::evidence::Certificate;
 use crate::history::History;
 use crate::isolation::{has_transactions, level_of, meant_by};
-use crate::limits::Allowance;
+use crate::limits::{Allowance, briefly};
 use crate::model::{Guarantees, Model};
 use crate::problem::contains::Lattice;
 use crate::problem::crashes;
 use crate::sort;
+use crate::spec::replicated;
 use crate::verdict::{Unknown, Verdict};
 use std::time::{Duration, Instant};
 
@@ -147,7 +148,14 @@ pub fn profile_by(
         (history.is_protocol() && Model::promises(history).next().is_none()).then_some(Model::Linearizable);
     let rest = Model::promises(history).chain(others.iter().map(|model| model.on(history))).chain(nothing);
     let models = levels.chain(named).chain(recovery).chain(rest).collect();
-    let mut entries = in_rounds(history, models, (options, &lattice), judge)?;
+    // A hard counter is hard for nine weak models, so only those that were asked for get their whole budget.
+    let mut judge = |model: Model| {
+        let is_aside = model.is_replicated()
+            && !others.contains(&model)
+            && applies(history, model, options).is_ok_and(|spec| replicated::applies(model, spec));
+        if is_aside { briefly(|| judge(model)) } else { judge(model) }
+    };
+    let mut entries = in_rounds(history, models, (options, &lattice), &mut judge)?;
     let named = Model::NAMED.iter().chain(Model::RECOVERY).copied();
     let all: Vec<Model> = named.chain(Model::levels()).collect();
     let place = |model: Model| all.iter().position(|&named| model == named).unwrap_or(usize::MAX);
@@ -241,6 +249,7 @@ fn implied(model: Model, entries: &[Entry], lattice: &Lattice) -> Option<Entry> 
 fn is_name_of(history: &History, model: Model, level: Model, lattice: &Lattice) -> bool {
     // A model with one order of everything may check things that a level sets aside.
     level != model
+        && replicated::as_operations(history, model).is_none()
         && meant_by(history, model).map(Model::Isolation) == Some(level)
         && (level_of(history, model).is_some() || lattice.fingerprint(model) == lattice.fingerprint(level))
 }
@@ -271,12 +280,19 @@ impl Profile {
     pub fn evidence(&self, history: &History, model: Model) -> Option<Certificate> {
         let entry = self.entry(model)?;
         let source = entry.because.map_or(Some(entry), |because| self.entry(because))?;
-        match &source.judgement.as_ref()?.verdict {
+        let judgement = source.judgement.as_ref()?;
+        match &judgement.verdict {
             Verdict::Consistent(witness) if source.model == model => {
                 Some(Certificate::Witness(witness.clone()))
             }
+            // On sets, lists and counters, the verifier accepts the witness of a stronger model as it is.
+            Verdict::Consistent(witness) if replicated::applies(model, judgement.spec) => {
+                Some(Certificate::Witness(witness.clone()))
+            }
             Verdict::Consistent(witness) => {
-                weaken(history, witness, source.model, model).map(Certificate::Witness)
+                let operations = replicated::as_operations(history, model);
+                weaken(operations.as_ref().unwrap_or(history), witness, source.model, model)
+                    .map(Certificate::Witness)
             }
             Verdict::Violated(refutation) => Some(Certificate::Refutation(refutation.clone())),
             Verdict::Unknown(_) => None,

@@ -29,6 +29,7 @@ mod epochs;
 mod formula;
 mod locks;
 mod replay;
+pub(super) mod replicated;
 mod theory;
 pub(super) mod windows;
 mod witness;

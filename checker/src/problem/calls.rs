@@ -14,7 +14,7 @@ use super::error::CheckError;
 use crate::history::{HistoryError, OperationLevel, Outcome};
 use crate::model::Model;
 use crate::sort;
-use crate::spec::SequentialSpec;
+use crate::spec::{SequentialSpec, replicated};
 use thiserror::Error;
 
 /// What one client did and saw.
@@ -157,6 +157,9 @@ impl CallPlan {
         model: Model,
     ) -> Self {
         let has_crashes = !features.crashes.is_empty();
+        if spec.built_in(&[]).is_some_and(|(kind, _)| replicated::applies(model, kind)) {
+            return Self::BuiltIn;
+        }
         if !model.is_one_view() || model == Model::BufferedDurableLinearizable && has_crashes {
             return Self::Registers;
         }

@@ -3,6 +3,7 @@
 use crate::history::OpId;
 use crate::isolation::NotTransactions;
 use crate::model::{Model, unfit};
+use crate::spec::replicated::Unfit;
 use crate::spec::{NotOneWriter, SpecError, SpecKind};
 use thiserror::Error;
 
@@ -49,11 +50,20 @@ pub enum CheckError {
     },
     /// The model is about single operations, the history about transactions.
     #[error(
-        "{model} is about single operations, but the history is of transactions; ask for an isolation level, such as strict-serializable, SI (snapshot-isolation) or RC (read-committed)"
+        "{model} is about single operations, but the history is of transactions; ask for an isolation level, such as {}, SI (snapshot-isolation) or RC (read-committed)",
+        if .model.is_replicated() { "transactional-causal" } else { "strict-serializable" }
     )]
     NotOfTransactions {
         /// The model.
         model: Model,
+    },
+    /// The model needs to know which appends a list consists of.
+    #[error("{model} is about lists of appended elements, but {cause}")]
+    NotAppended {
+        /// The model.
+        model: Model,
+        /// The operation that prevents it, and the remedy.
+        cause: String,
     },
     /// The transactions contradict each other.
     #[error(transparent)]
@@ -104,13 +114,20 @@ pub enum CheckError {
 }
 
 impl CheckError {
+    pub(crate) fn of_events(model: Model, unfit: Unfit) -> Self {
+        match unfit {
+            Unfit::Spec(error) => error.into(),
+            other => Self::NotAppended { model, cause: other.to_string() },
+        }
+    }
+
     /// What is missing, in a word or two: the `reason` of an `inapplicable` model.
     #[must_use]
     pub fn reason(&self) -> &'static str {
         match self {
             Self::NoTimes { .. } => "no times",
             Self::NoInstants => "no instants",
-            Self::NotRegisters { .. } => "not registers",
+            Self::NotRegisters { .. } | Self::NotAppended { .. } => "not registers",
             Self::NotTransactions { .. } => "not transactions",
             Self::NoCursors { .. } => "no cursors",
             Self::NotOfTransactions { .. } => "transactions",

@@ -7,7 +7,7 @@ use crate::isolation::{Isolation, Stamped, has_cursors, has_lists};
 use crate::model::{Model, clocks};
 use crate::spec::{
     Concern, Decoder, Scope, SpecError, SpecKind, as_register, concerns, converges, infer, judged_as,
-    one_writer,
+    one_writer, replicated,
 };
 
 /// The data type as which a model checks a history. `named` is the one that the caller asks for.
@@ -26,6 +26,9 @@ pub(crate) fn data_type(
         return of_store(history, model, named);
     }
 
+    if let Some(operations) = replicated::as_operations(history, model) {
+        return of_operations(&operations, model, named.filter(|&spec| spec != SpecKind::MultiRegister));
+    }
     if lacks_times(history, model) {
         // Vector clocks can stand in for the times of registers.
         let has_clocks = matches!(clocks::counted(history, model), Some(Ok(_)));
@@ -62,6 +65,13 @@ fn of_operations(history: &History, model: Model, named: Option<SpecKind>) -> Re
         return Ok(spec);
     }
 
+    if model.is_replicated() && history.has(Function::Txn) {
+        return Err(CheckError::NotOfTransactions { model });
+    }
+    if replicated::applies(model, spec) {
+        return has_elements(history, model, spec).map(|()| spec);
+    }
+
     // All other models are about registers. A user-defined type may behave as one.
     if let (SpecKind::Custom, Some(register)) = (spec, as_register(history)) {
         return has_registers(register, model).map(|()| spec);
@@ -73,6 +83,18 @@ fn of_operations(history: &History, model: Model, named: Option<SpecKind>) -> Re
         return Err(CheckError::NotRegisters { model, spec });
     }
     has_registers(history, model).map(|()| SpecKind::Register)
+}
+
+/// Whether all lists consist of appended elements. Only a `put` or a string can prevent that.
+fn has_elements(history: &History, model: Model, spec: SpecKind) -> Result<(), CheckError> {
+    let is_doubtful = |op: OpId| match history.function(op) {
+        Function::Read => history.values().with_text(history.micro(op).value, |_| ()).is_some(),
+        function => function == Function::Put,
+    };
+    if spec == SpecKind::AppendList && history.ops().any(is_doubtful) {
+        replicated::Events::of(history, spec).map_err(|unfit| CheckError::of_events(model, unfit))?;
+    }
+    Ok(())
 }
 
 /// Whether a history of registers records what a weaker model needs.

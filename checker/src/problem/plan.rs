@@ -7,7 +7,7 @@ use super::{levels, versions};
 use crate::history::History;
 use crate::isolation::{Level, declaring, level_of};
 use crate::model::{Model, clocks};
-use crate::spec::{SpecKind, as_register, converges};
+use crate::spec::{SpecKind, as_register, converges, replicated};
 use std::borrow::Cow;
 use tribunal_protocols::Promises;
 use tribunal_versions::log::Log;
@@ -60,6 +60,8 @@ pub(crate) enum Family<'h> {
     Staleness,
     /// Several orders of registers, by who read from whom.
     ReadsFrom,
+    /// A weak model of sets, lists or counters, by which updates each read saw.
+    Replicated,
     /// Linearizable, strict or sequential.
     TotalOrder,
 }
@@ -102,6 +104,10 @@ impl<'h> Task<'h> {
     /// # Errors
     /// If the model asks when a crash came, and that was not recorded.
     pub(crate) fn new(history: &'h History, model: Model, spec: SpecKind) -> Result<Self, CheckError> {
+        if let Some(operations) = replicated::as_operations(history, model) {
+            let family = family(&operations, model, spec);
+            return Ok(Self { history: Cow::Owned(operations), model, spec, family, notes: Vec::new() });
+        }
         if !model.is_recovery() {
             let family = recorded_family(history, model).unwrap_or_else(|| family(history, model, spec));
             let is_level = matches!(family, Family::Isolation(_));
@@ -128,6 +134,11 @@ impl<'h> Task<'h> {
     }
 }
 
+/// Whether a model asks for one order of a history's operations, and for nothing else.
+pub(crate) fn is_one_order(history: &History, model: Model, spec: SpecKind) -> bool {
+    !lacks_times(history, model) && matches!(family(history, model, spec), Family::TotalOrder)
+}
+
 /// The family of a recording that is no list of clients' operations, or of a model that is about such recordings.
 fn recorded_family(history: &History, model: Model) -> Option<Family<'_>> {
     if let Model::Protocol(promises) = model {
@@ -151,6 +162,8 @@ fn family(history: &History, model: Model, spec: SpecKind) -> Family<'static> {
         Family::Staleness
     } else if model.is_one_view() {
         Family::TotalOrder
+    } else if replicated::applies(model, spec) {
+        Family::Replicated
     } else {
         Family::ReadsFrom
     }

@@ -13,6 +13,7 @@
 //! - causal pasts: `causal::weak`, `causal::convergent`;
 //! - happens-before (`synchronised`): `weak`, `release`, `entry`;
 //! - the client-centric guarantees: `session`, or `replicas` where logs are recorded;
+//! - fifo, the causal models and those guarantees on sets, lists and counters: `replicated`;
 //! - `eventual`, `eventual::converged` for sets and counters, `eventual::written` for registers with replicas;
 //! - stale reads: `stale::{k_atomic, delta_atomic, regular, safe}`;
 //! - crashes: `recovery`, and `one_view::buffered` where what was done may be lost.
@@ -32,6 +33,7 @@ pub(crate) mod recovery;
 mod registers;
 mod relation;
 mod replicas;
+mod replicated;
 mod session;
 mod slow;
 mod stale;
@@ -43,6 +45,7 @@ use crate::history::{History, OpId, Outcome};
 use crate::isolation::{NotTransactions, level_of};
 use crate::limits::{Limits, Meter, Stop};
 use crate::model::{Model, unfit};
+use crate::spec::replicated::{Events, Unfit, applies as is_replicated, as_operations};
 use crate::spec::{NotOneWriter, Scope, SpecError, SpecKind, converges, infer, judged_as, kept, one_writer};
 use one_view::{buffered, levels, linearizable, sequential, strict};
 use registers::World;
@@ -181,6 +184,10 @@ pub fn judge(history: &History, model: Model, options: &NaiveOptions) -> Result<
     if history.is_protocol() || matches!(model, Model::Protocol(_)) {
         return Err(NaiveError::Protocol);
     }
+    if let Some(operations) = as_operations(history, model) {
+        let spec = options.spec.filter(|&spec| spec != SpecKind::MultiRegister);
+        return judge(&operations, model, &NaiveOptions { spec, ..options.clone() });
+    }
     let by_levels = model == Model::Linearizable && history.has_levels();
     if let Some(level) = level_of(history, model).filter(|_| !by_levels) {
         // The order that was found is not reported.
@@ -226,6 +233,14 @@ pub fn judge(history: &History, model: Model, options: &NaiveOptions) -> Result<
                 _ => observed.broken.is_empty(),
             };
             holds.then(|| Witness::FinalReads(observed.finals.into_iter().collect()))
+        }
+        _ if is_replicated(model, spec) => {
+            fits(history.ops().filter(|&op| kept(history, spec, op)).count(), options)?;
+            let events = Events::of(history, spec).map_err(|unfit| match unfit {
+                Unfit::Spec(error) => error.into(),
+                _ => NaiveError::NotRegisters { model, spec },
+            })?;
+            replicated::holds(&events, model, &meter)?.then_some(Witness::Omitted)
         }
         _ if spec != SpecKind::Register => return Err(NaiveError::NotRegisters { model, spec }),
         Model::KAtomic(bound) => k_atomic::judge(history, bound, options, &meter)?,

@@ -5,8 +5,8 @@ use crate::value::parse_value;
 use serde::Deserialize;
 use serde_json::value::RawValue;
 use tribunal_history::evidence::{
-    Assumption, Branch, Certificate, Edge, OneStep, ReadsFrom, Recovery, Refutation, Staleness, View, Why,
-    Witness, rules,
+    Assumption, Branch, Certificate, Edge, OneStep, ReadsFrom, Recovery, Refutation, Staleness, UpdateOrder,
+    View, Visibility, Why, Witness, rules,
 };
 use tribunal_history::history::{History, OpId, Value};
 use tribunal_history::model::{Model, clocks};
@@ -29,6 +29,9 @@ struct Raw<'a> {
     arbitration: Option<&'a RawValue>,
     sync_order: Option<Vec<u32>>,
     final_reads: Option<Vec<u32>>,
+    visibility: Option<String>,
+    seen: Option<Vec<(OpId, OpId)>>,
+    update_orders: Option<Vec<UpdateOrder>>,
     logs: Option<bool>,
     omitted: Option<bool>,
     kind: Option<String>,
@@ -125,6 +128,10 @@ struct Reader<'a> {
 
 impl Reader<'_> {
     fn witness(&self, raw: Raw<'_>) -> Result<Witness, CertificateError> {
+        if let (Some(model), Some(seen), Some(orders)) = (raw.visibility, raw.seen, raw.update_orders) {
+            let model = Model::from_name(&model).ok_or(CertificateError::Shape)?;
+            return Ok(Witness::Visibility(Visibility { model, seen, orders }));
+        }
         let reads_from = raw.reads_from.map(|pairs| self.reads_from(pairs)).transpose()?;
         let views = raw.views.map(|views| self.views(&views)).transpose()?;
         if let (Some(order), Some(windows), Some(reads_from)) = (&raw.timeline, &raw.windows, &reads_from) {

@@ -5,12 +5,14 @@
 mod medium;
 mod named;
 mod random;
+mod replicas;
 mod times;
 mod transactions;
 
 pub use medium::{Shape, simulate, simulate_from};
 pub use named::longer;
 pub use random::Random;
+pub use replicas::Replicas;
 pub use times::one_by_one;
 pub use transactions::{Run, WORKLOADS, simulated, transactions};
 

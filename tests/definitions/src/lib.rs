@@ -12,6 +12,7 @@ pub mod objects;
 pub mod orders;
 pub mod record;
 pub mod registers;
+pub mod replicated;
 pub mod search;
 pub mod serial;
 
@@ -52,6 +53,9 @@ pub fn satisfies(history: &History, model: &str) -> Option<bool> {
         // The history needs at least one read through a cursor.
         _ if model.ends_with("cursor-stability") && !levels::has_cursors(history) => None,
         _ if history.spec == "transactions" => Some(levels::explains(history, model)),
+        _ if ["set", "append-list", "counter"].contains(&history.spec.as_str()) => {
+            replicated::explains(history, model)
+        }
         _ => registers::explains(history, model),
     }
 }

@@ -2,10 +2,10 @@
 
 use crate::holds::holds;
 use crate::justification::{Item, Listing};
-use crate::notation::{did, object, predicate, process, versions, who};
+use crate::notation::{did, object, predicate, process, versions, who, words};
 use crate::replicas::{Logs, is_implicit};
 use std::collections::BTreeMap;
-use tribunal_checker::certificate::{ReadsFrom, View};
+use tribunal_checker::certificate::{ReadsFrom, View, Visibility};
 use tribunal_checker::history::{Function, History, LockId, OpId, Outcome};
 use tribunal_checker::model::Model;
 
@@ -46,6 +46,20 @@ pub(super) fn reads(history: &History, reads_from: &ReadsFrom) -> Listing {
         item(history, read, format!("{}: {source}", did(history, read)))
     };
     by_client(history, reads_from.iter().map(read).collect())
+}
+
+/// Each read of a set, a list or a counter with the updates that it newly saw.
+pub(super) fn visibility(history: &History, visibility: &Visibility) -> Vec<Listing> {
+    let mut items = Vec::new();
+    for order in &visibility.orders {
+        for &read in &order.reads {
+            let seen = visibility.seen.iter().chain(&order.seen).filter(|pair| pair.1 == read);
+            let updates: Vec<String> = seen.map(|pair| words(history, pair.0)).collect();
+            let updates = if updates.is_empty() { "nothing new".into() } else { updates.join(", ") };
+            items.push(item(history, read, format!("{}: {updates}", did(history, read))));
+        }
+    }
+    vec![by_client(history, items)]
 }
 
 /// The holds of each lock in their order. Weak consistency does not tell locks apart, so it gets one list.

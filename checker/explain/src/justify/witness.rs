@@ -9,7 +9,13 @@ use tribunal_checker::model::Model;
 /// Of the next operations of the objects, it takes the one that began first among those that program order allows. That keeps real
 /// time too: some next operation waits for nothing, so it began before any remaining one ended, and the chosen one began no later.
 pub(super) fn merged(history: &History, model: Model, witness: &Witness) -> Option<Witness> {
-    let (Witness::Views(views), true) = (witness, model.is_one_view()) else { return None };
+    let (Witness::Views(views), true) = (witness, model.is_one_view() || model.is_replicated()) else {
+        return None;
+    };
+    if views.iter().any(|view| view.process.is_some()) || views.is_empty() && !model.is_one_view() {
+        return None;
+    }
+
     let mut left: Vec<&[OpId]> = views.iter().map(|view| &view.order[..]).collect();
     let mut order = Vec::new();
 

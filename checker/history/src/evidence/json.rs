@@ -4,7 +4,9 @@ mod transactions;
 
 pub use transactions::PLAIN;
 
-use crate::evidence::{Assumption, Branch, Edge, ReadsFrom, Refutation, Staleness, View, Why, Witness};
+use crate::evidence::{
+    Assumption, Branch, Edge, ReadsFrom, Refutation, Staleness, UpdateOrder, View, Visibility, Why, Witness,
+};
 use crate::history::{Datum, History, OpId};
 use std::fmt::{Display, Write};
 
@@ -44,6 +46,17 @@ pub fn write_witness(history: &History, witness: &Witness) -> String {
             object([
                 ("clocked", text(model.name())),
                 ("encoded", write_witness(of.as_ref().map_or(history, |of| &of.0), encoded)),
+            ])
+        }
+        Witness::Visibility(Visibility { model, seen, orders }) => {
+            let pairs = |pairs: &[(OpId, OpId)]| list(pairs.iter().map(|&(from, to)| ids(&[from, to])));
+            let order = |UpdateOrder { reads, before, seen }: &UpdateOrder| {
+                object([("reads", ids(reads)), ("before", pairs(before)), ("seen", pairs(seen))])
+            };
+            object([
+                ("visibility", text(model.name())),
+                ("seen", pairs(seen)),
+                ("update_orders", list(orders.iter().map(order))),
             ])
         }
         Witness::Logs => object([("logs", "true".to_owned())]),

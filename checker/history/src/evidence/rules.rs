@@ -46,6 +46,21 @@
 //!
 //! Every operation that a cycle names must have happened: it is `ok`, or an operation that happened reads from it. A cas that
 //! answered "mismatch" takes part in one-view models only, as a read whose source a case must assume.
+//!
+//! # Sets, lists and counters
+//!
+//! Here reads-from leads from an update to a read that cannot have its result without it. An update *contradicts* a read of a set or
+//! a list if the read does not find the element as the update leaves it.
+//!
+//! | rule | from → to | `because` |
+//! |---|---|---|
+//! | [`MISSED`] | a read, and an update that it cannot have seen | empty |
+//! | [`LIST_ORDER`] | the only appends of two elements | a read that has them in this order |
+//! | [`OVERWRITTEN`] | an update that contradicts a read, and the only update that undoes it | a way from `from` to the read |
+//! | [`UNDONE`] | that second update, and the read | the first update, then a way from it to the read |
+//!
+//! A cycle has at most one [`MISSED`], and the rest is then a way. [`LIST_ORDER`] and [`OVERWRITTEN`] order updates. In fifo and
+//! causal these orders come from one process, and ways may use them. In causal-weak they come from one read.
 
 /// If a write is before a read that reads from another write, it is before that other write. Otherwise the read would have
 /// returned its value, or a later one.
@@ -72,6 +87,26 @@ pub const GUARDED: &str = "guarded";
 /// In a proof by cases: the order that this case assumes.
 pub const ASSUMED: &str = "assumed";
 
+/// A read is before an update with which it would have had another result.
+pub const MISSED: &str = "missed";
+
+/// Appends are in the order in which a list has their elements.
+pub const LIST_ORDER: &str = "list-order";
+
+/// A read that saw an update, but not its effect, also saw the update that undid it.
+pub const UNDONE: &str = "undone";
+
 /// All rules.
-pub const ALL: &[&str] =
-    &[OVERWRITTEN, READS_INITIAL, FROM_READ, TRANSITIVE, EXCLUSION, UNRELEASED, GUARDED, ASSUMED];
+pub const ALL: &[&str] = &[
+    OVERWRITTEN,
+    READS_INITIAL,
+    FROM_READ,
+    TRANSITIVE,
+    EXCLUSION,
+    UNRELEASED,
+    GUARDED,
+    ASSUMED,
+    MISSED,
+    LIST_ORDER,
+    UNDONE,
+];

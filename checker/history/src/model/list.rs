@@ -11,7 +11,8 @@ use tribunal_transactions::level::Level;
 
 /// A consistency model, by name.
 ///
-/// The first three apply to any data type with a sequential specification. The others are about registers.
+/// The first three apply to any data type with a sequential specification. Fifo, the causal models and the session guarantees
+/// apply to registers, sets, lists and counters. The others are about registers.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 #[non_exhaustive]
 pub enum Model {
@@ -273,6 +274,16 @@ impl Model {
     #[must_use]
     pub fn is_stale_view(self) -> bool {
         matches!(self, Self::KAtomic(_) | Self::DeltaAtomic(_))
+    }
+
+    /// Whether it speaks only of updates and reads, so that it also applies to sets, lists and counters.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn is_replicated(self) -> bool {
+        matches!(
+            self,
+            Self::Fifo | Self::Causal | Self::CausalWeak | Self::CausalConvergent | Self::Session(_)
+        )
     }
 
     /// Whether it is about registers that one process alone writes: regular, safe.

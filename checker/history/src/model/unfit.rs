@@ -15,8 +15,9 @@ pub fn no_times(model: &Model) -> String {
 /// The model is about registers, the history about something else.
 #[doc(hidden)]
 pub fn not_registers(model: &Model, spec: &impl Display) -> String {
+    let types = if model.is_replicated() { "registers, sets, lists and counters" } else { "registers" };
     format!(
-        "{model} is about registers, but the history is of {spec}; ask for strict, linearizable or sequential"
+        "{model} is about {types}, but the history is of {spec}; ask for strict, linearizable or sequential"
     )
 }
 

@@ -180,7 +180,7 @@ impl RecordedSpec for AppendList {
 }
 
 /// Whether the object of an operation is a string.
-fn is_string(decoder: &Decoder<'_>, op: OpId) -> bool {
+pub(super) fn is_string(decoder: &Decoder<'_>, op: OpId) -> bool {
     let history = decoder.history();
     let initial = history.micro(op).key().map_or(Value::NULL, |key| history.initial(key));
     is_text(history, initial).unwrap_or_else(|| {

@@ -23,6 +23,7 @@ pub(crate) fn advice(history: &History, model: Model, spec: SpecKind, verdict: &
         history.ops().take(SAMPLE).filter(|&op| history.outcome(op) != Outcome::Fail).collect();
     let (mut written, mut repeats, mut sums) = (FxHashSet::default(), false, false);
     let (mut removes, mut overwrites) = (false, false);
+    let mut has_removals = false;
     for &op in &ops {
         let mut read = FxHashSet::default();
         for micro in history.micros(op).take(16) {
@@ -38,6 +39,7 @@ pub(crate) fn advice(history: &History, model: Model, spec: SpecKind, verdict: &
                 Function::Add if spec == SpecKind::Set => {
                     repeats |= !written.insert((micro.key(), micro.value));
                 }
+                Function::Remove if model.is_replicated() => has_removals = true,
                 Function::Transfer | Function::Inc => sums = true,
                 Function::Dequeue | Function::Pop | Function::Poll => {
                     removes |= history.outcome(op) == Outcome::Info;
@@ -59,6 +61,10 @@ pub(crate) fn advice(history: &History, model: Model, spec: SpecKind, verdict: &
         (
             repeats && spec != SpecKind::Custom,
             "values repeat: write each value once, so that each read names its write. Most such histories need no search",
+        ),
+        (
+            has_removals,
+            "a read does not tell whether an absent element was removed or not yet seen: add unique elements, and remove each at most once",
         ),
         (
             sums,

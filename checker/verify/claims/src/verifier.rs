@@ -29,16 +29,18 @@ use std::cell::OnceCell;
 use tribunal_history::history::{History, OpId};
 use tribunal_history::model::Model;
 use tribunal_history::spec::SpecKind;
+use tribunal_history::spec::replicated::{applies as is_replicated, as_operations};
 use tribunal_verify::certificate::verify::{VerifyOptions, after_crashes};
 
-/// The history that explanations are about. Where versions fix the order, it has that order.
+/// The history that explanations are about. Where versions fix the order, it has that order. Where the model takes
+/// transactions of one step for operations, it has those.
 pub fn settled(history: Cow<'_, History>, model: Model) -> Cow<'_, History> {
     if model == Model::Linearizable
         && let Some(Ok(settled)) = history.settled()
     {
         return Cow::Owned(settled);
     }
-    history
+    as_operations(&history, model).map_or(history, Cow::Owned)
 }
 
 /// Checks the claims about one violation, in their order.
@@ -118,6 +120,7 @@ impl<'a> Verifier<'a> {
             Claim::Legal(legal) => self.legal(legal),
             Claim::Precedes(arrow) => self.precedes(arrow).and_then(|()| self.arrow_names(arrow)),
             Claim::Forced(_) | Claim::Cases(_) => self.forced(claim),
+            Claim::Rule(rule) if is_replicated(self.model, self.spec) => self.rule(rule),
             Claim::Rule(rule) => self.rule(rule).and_then(|()| self.rule_names(rule)),
             Claim::Row(row) => self.row(row),
             Claim::Hint(hint) => self.hint(hint),

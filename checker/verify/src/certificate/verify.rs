@@ -34,12 +34,15 @@ mod pasts;
 mod process_views;
 mod protocols;
 mod recovery;
+mod replicated;
 mod sessions;
 mod staleness;
 mod synchronised;
 mod versions;
 
 pub use fault::VerifyError;
+#[doc(hidden)]
+pub use replicated::sum_bounds;
 
 use super::earlier::translations;
 use super::{Certificate, Refutation, Witness};
@@ -47,7 +50,8 @@ use crate::history::History;
 use crate::isolation::{declaring, explains, meant_by, refutes};
 use crate::limits::{self, Limits, Stop};
 use crate::model::Model;
-use crate::spec::{SpecKind, as_register, converges, judged_as, one_writer as check_one_writer};
+use crate::spec::replicated::{applies as is_replicated, as_operations};
+use crate::spec::{SpecKind, as_register, converges, infer, judged_as, one_writer as check_one_writer};
 use facts::orders::Orders;
 use facts::{causal, clocks, orders, reads_from, registers, replay};
 use fault::Fault;
@@ -217,11 +221,19 @@ fn of_operations(
             Err(Unexplained::Unverified(why)) => Verification::Unverified(why),
         });
     }
+    if let Some(operations) = as_operations(history, model) {
+        let spec = if spec == SpecKind::MultiRegister { infer(&operations)? } else { spec };
+        return of_operations(&operations, model, spec, certificate, options);
+    }
     if model == Model::Eventual && converges(spec) {
         return converged::check(history, spec, options.settle, certificate);
     }
     let about_transactions = matches!(model, Model::Isolation(_));
-    if !model.is_one_view() && !about_transactions && spec != SpecKind::Register {
+    if !model.is_one_view()
+        && !about_transactions
+        && spec != SpecKind::Register
+        && !is_replicated(model, spec)
+    {
         return Err(VerifyError::NotRegisters { model, spec });
     }
     if model.is_one_writer() {
@@ -272,6 +284,7 @@ struct Case<'a> {
 impl<'a> Case<'a> {
     fn verify(&self, certificate: &Certificate) -> Result<Verification, VerifyError> {
         let checked = match certificate {
+            _ if is_replicated(self.model, self.spec) => replicated::check(self, certificate),
             Certificate::Witness(witness) => self.witness(witness),
             Certificate::Refutation(refutation) => self.refutation(refutation),
         };

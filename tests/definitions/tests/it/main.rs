@@ -9,3 +9,4 @@ mod medium;
 mod medium_logs;
 mod medium_transactions;
 mod procedures;
+mod replicated;

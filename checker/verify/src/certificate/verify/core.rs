@@ -139,7 +139,7 @@ fn by_itself(case: &Case<'_>, operations: &[OpId], pending: &[OpId]) -> Result<(
 }
 
 /// Checks that some operations have no order.
-fn is_violated(case: &Case<'_>, operations: &[OpId], pending: &[OpId]) -> Result<(), Fault> {
+pub(super) fn is_violated(case: &Case<'_>, operations: &[OpId], pending: &[OpId]) -> Result<(), Fault> {
     let history = case.history.subset(operations, pending);
     let consistent = || refuted(format!("the core by itself is consistent with {}", case.model));
     let options = NaiveOptions {

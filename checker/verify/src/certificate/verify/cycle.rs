@@ -161,7 +161,7 @@ impl Facts<'_> {
 
 /// The fault for an edge whose reason does not hold.
 #[deny(clippy::wildcard_enum_match_arm)]
-fn unjustified<T>(edge: &Edge) -> Result<T, Fault> {
+pub(super) fn unjustified<T>(edge: &Edge) -> Result<T, Fault> {
     let why = match &edge.why {
         Why::ProgramOrder => "program order",
         Why::RealTime => "real time",

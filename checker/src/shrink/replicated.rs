@@ -1,0 +1,37 @@
+//! Shrinks a violation of a weak model on sets, lists or counters.
+
+use super::{ShrinkOptions, Shrunk};
+use crate::engine::{Options, check, violates_at_length};
+use crate::evidence::Refutation;
+use crate::history::{History, OpId};
+use crate::limits::Meter;
+use crate::minimise::replicated::smallest;
+use crate::model::Model;
+use crate::spec::SpecKind;
+use crate::spec::replicated::{Events, applies};
+
+/// `None` for other models and data types.
+pub(super) fn shrink(
+    history: &History,
+    model: Model,
+    spec: SpecKind,
+    refutation: &Refutation,
+    options: &ShrinkOptions,
+) -> Option<Shrunk> {
+    let events = applies(model, spec).then(|| Events::of(history, spec).ok())??;
+    let meter = Meter::start(&options.check.limits);
+    let (mut effort, mut minimal) = (options.effort, true);
+
+    let operations = smallest(&events, &refutation.named(), &mut |part: &[OpId]| {
+        effort = effort.saturating_sub(part.len() as u64);
+        let ask = || violates_at_length(&history.subset(part, &[]), model, spec, &options.check, &meter);
+        let answer = (effort > 0).then(ask).flatten();
+        minimal &= answer.is_some();
+        answer
+    });
+
+    // Without its updates, a part would be taken for one of registers.
+    let part = history.subset(&operations, &[]).with_spec(spec.name());
+    let judgement = check(&part, model, &Options { spec: Some(spec), ..options.check.clone() }).ok();
+    Some(Shrunk { operations, pending: Vec::new(), history: part, judgement, minimal })
+}
