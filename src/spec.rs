@@ -12,7 +12,8 @@
 //!
 //! Strict, linearizable and sequential consistency apply to every spec. Causal, fifo, eventual and the session guarantees apply to
 //! [`Registers`], and to every type that says which registers its calls read and write ([`SequentialSpec::registers`],
-//! [`Plain::registers`]). A model that does not apply fails the assertion.
+//! [`Plain::registers`]). Apart from eventual, they also apply to [`Set`], to [`Counter`], and to the lists of [`Transactions`] of one
+//! step. A model that does not apply fails the assertion.
 //!
 //! # A type of your own: describe it by a step
 //! Describe the data type by a state and a step, and check calls however they were recorded:

@@ -254,3 +254,14 @@ def test_logs_of_commits_and_checkpoints():
     for log, model in [(split, "atomic-commit"), (orphan, "consistent-snapshots")]:
         assert tribunal.check(log, model).verdict == "violated"
         assert tribunal.check(log[:3], model).verdict == "consistent"
+
+
+def test_a_list_that_goes_back_breaks_monotonic_reads():
+    chat = [
+        {"process": 0, "f": "append", "value": "a"},
+        {"process": 0, "f": "append", "value": "b"},
+        {"process": 1, "f": "read", "value": ["a", "b"]},
+        {"process": 1, "f": "read", "value": ["a"]},
+    ]
+    assert tribunal.check(chat, model="monotonic-writes")
+    assert "P1 saw b, but no longer saw it" in tribunal.check(chat, model="monotonic-reads").summary

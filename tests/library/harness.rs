@@ -7,6 +7,7 @@ mod messages;
 mod models;
 mod recording;
 mod replay;
+mod replicated;
 mod vacuous;
 
 use std::path::PathBuf;

@@ -133,6 +133,25 @@ fn a_replica_of_redis_converges_unless_it_is_detached() {
 }
 
 #[test]
+#[ignore = "needs redis-server, redis-cli"]
+fn a_detached_replica_of_redis_keeps_the_order_of_updates_but_hides_them() {
+    let mut lab = Lab::new();
+    let primary = servers::redis(&lab, "--repl-diskless-sync-delay 0");
+    let replica = servers::redis(&lab, &format!("--replicaof 127.0.0.1 {}", primary.port));
+    let _running = [primary.start(), replica.start()];
+    lab.share(&[&primary.url, "--read-url", &replica.url, "--rate", "500"]);
+
+    let follow = |whom: &str| format!("redis-cli -p {} replicaof {whom}", replica.port);
+    let (detach, attach) = (follow("no one"), follow(&format!("127.0.0.1 {}", primary.port)));
+    for workload in ["set", "counter"] {
+        let words = format!("--workload {workload} -m read-your-writes,monotonic-writes");
+        let ran = lab.run_with(&words, &["--fault-command", &detach, "--heal-command", &attach]);
+        ran.assert(1, "read-your-writes: VIOLATED");
+        ran.assert(1, "monotonic-writes: consistent");
+    }
+}
+
+#[test]
 #[ignore = "needs etcd, curl"]
 fn a_run_on_etcd_stays_within_its_own_prefix() {
     let lab = Lab::new();

@@ -5,6 +5,7 @@
 //! ends is an execution that the model allows. One that fails proves nothing.
 
 mod replica;
+mod world;
 
 use super::sums::Sums;
 use crate::evidence::{UpdateOrder, Visibility};
@@ -14,7 +15,8 @@ use crate::problem::replicated::{ops, pairs};
 use crate::sort;
 use crate::spec::SpecKind;
 use crate::spec::replicated::{Events, guarantees};
-use replica::{Mark, Replica, World, scramble};
+use replica::{Mark, Replica, scramble};
+use world::World;
 
 /// The work for each event, and the same in a check that is only one of many.
 const WORK: u64 = 1 << 13;
@@ -24,7 +26,10 @@ const BRIEF_WORK: u64 = 1 << 10;
 const HORIZON: usize = 1 << 11;
 
 /// It gives up after so many failures without progress.
-const FAILURES: usize = 1 << 9;
+const FAILURES: usize = 1 << 11;
+
+/// A read is postponed by at most twice so many events at a time.
+const POSTPONED: usize = 1 << 7;
 
 /// The meter hears of work in portions of this size.
 const PORTION: usize = 1 << 14;
@@ -114,7 +119,7 @@ impl<'a> Replay<'a> {
 
             failures = if event > self.stuck { 1 } else { failures + 1 };
             self.stuck = self.stuck.max(event);
-            if failures > FAILURES.min(self.order.len()) {
+            if failures > FAILURES.min(4 * self.order.len()) {
                 return Ok(false);
             }
             random = scramble(random + 1);
@@ -162,16 +167,18 @@ impl<'a> Replay<'a> {
         let (events, now) = (self.world.events, self.trail.len());
         let is_own = |event: u32| events[event].process == events[read].process;
 
-        if failures % 4 == 1 {
-            let end = self.order.len().min(now + 4 * failures);
+        // Most repairs stay near, however many have failed.
+        let distance = (failures >> (scramble(random) % 8)).max(1);
+        if failures.is_power_of_two() {
+            let end = self.order.len().min(now + 2 * failures.min(POSTPONED));
             sort::by_key(&mut self.order[now..end], |event| u32::from(is_own(event)));
             self.world.work += end - now;
             return;
         }
 
         // Mostly the process itself has received the wrong updates. Otherwise an update that it needs has the wrong past.
-        let blames_others = failures.is_multiple_of(4) && self.world.model != Model::Fifo;
-        let reach = if blames_others { 2 * failures } else { 1 + failures / 4 };
+        let blames_others = failures.is_multiple_of(3) && self.world.model != Model::Fifo;
+        let reach = if blames_others { 4 + distance } else { 2 + distance / 8 };
         let has_chosen = |&place: &usize| {
             let event = self.order[place];
             self.world.has_received(event) && is_own(event) != blames_others

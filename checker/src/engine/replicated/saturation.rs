@@ -20,7 +20,7 @@
 //!
 //! # Complexity
 //! Linear in the elements that are read, plus a search for each process, back to the oldest update that it missed. With removals
-//! that search covers the whole past, and is repeated until no edge is new.
+//! that search goes back to the first update of the key, and is repeated until no edge is new.
 
 mod graph;
 mod past;
@@ -29,7 +29,7 @@ mod proof;
 use super::results::Sources;
 use crate::engine::finding::{Finding, MOST_ENTRIES};
 use crate::evidence::{UpdateOrder, Visibility, Witness};
-use crate::limits::{Charged, Meter, Stop};
+use crate::limits::{Charged, Meter, Stop, is_brief};
 use crate::model::{Guarantees, Model};
 use crate::problem::reads_from::{NONE, UNKNOWN};
 use crate::problem::replicated::{Program, ops, pairs};
@@ -44,7 +44,7 @@ use tribunal_base::threads;
 
 const METHOD: &str = "saturation";
 
-/// The work for each event, where saturation can only refute.
+/// The work for each event, where saturation can only refute, or is slow and only one of many checks.
 const REFUTING: u64 = 1 << 11;
 
 /// The verdict, unless a choice is left.
@@ -64,7 +64,8 @@ pub(super) fn decide(
     }
 
     // Without monotonic reads, each read needs edges of its own from all removals. The four guarantees together are cheaper.
-    if sources.has_removals && !set.contains(Guarantees::MONOTONIC_READS) {
+    let is_quadratic = sources.has_removals && !set.contains(Guarantees::MONOTONIC_READS);
+    if is_quadratic {
         let strongest = decide(events, Model::Session(Guarantees::ALL), wants_witness, meter)?;
         if strongest.as_ref().is_none_or(|finding| finding.evidence.is_ok()) {
             return Ok(strongest);
@@ -72,7 +73,8 @@ pub(super) fn decide(
     }
 
     let is_open = sources.leave_a_choice();
-    let own = &meter.with_work(if is_open { REFUTING * events.all.len() as u64 } else { u64::MAX });
+    let is_bounded = is_open || is_quadratic && is_brief();
+    let own = &meter.with_work(if is_bounded { REFUTING * events.all.len() as u64 } else { u64::MAX });
     let program = &Program::new(events, set);
     let mut saturation = Saturation::new(events, model, sources, program, own);
 

@@ -1,14 +1,13 @@
 //! Passes each event to the right checkers, and acts on their results.
 
 use super::engine::Moment;
-use super::kinds::{appends, fits, has, may_need_all, needs_all, tells};
+use super::kinds::{appends, data_type, fits, has, may_need_all, needs_all, tells};
 use super::linearizable::linearizable;
 use super::recheck::{Found, Recheck};
 use super::sessions::{Sessions, Step as Deed};
 use super::written::Written;
 use super::{Judge, Online, OnlineError, Standing, Step, Violation};
 use crate::engine::CheckError;
-use crate::engine::check::applies;
 use crate::history::{HistoryBuilder, OpId};
 use crate::isolation::level_of;
 use crate::limits::Stop;
@@ -131,7 +130,7 @@ impl Online {
                 SpecKind::AppendList => content_is_known(history) || held > ROWS,
                 _ => named || history.ops().any(|op| tells(history, op)) || held > HELD,
             };
-            match applies(history, model, options) {
+            match data_type(history, model, options) {
                 // The second writer's write may fail yet.
                 Err(CheckError::NotOneWriter(_)) if !last => Ok(None),
                 kind if known || last => kind.map(Some),
@@ -147,7 +146,7 @@ impl Online {
             return Err(error);
         }
         let (model, options) = (self.model, &self.options);
-        match stream.lend(|history| applies(history, model, options))? {
+        match stream.lend(|history| data_type(history, model, options))? {
             kind if Some(kind) == self.spec => Err(error),
             kind => self.begin(stream, kind),
         }
@@ -178,12 +177,14 @@ impl Online {
         // Which value comes first is known only when all values are known.
         let whole = self.whole || matches!(kind, SpecKind::PriorityBag | SpecKind::GrowingIds);
         // A prefix need not show that there are lists.
-        let level = if self.lists { stream.lend(|history| level_of(history, self.model)) } else { None };
+        let is_level = self.lists && !self.model.is_replicated();
+        let level = if is_level { stream.lend(|history| level_of(history, self.model)) } else { None };
         self.judge = match level.map_or(self.model, Model::Isolation) {
             Model::Linearizable if !whole => Judge::Stream(linearizable(kind)),
             model => {
                 let recheck = Box::new(Recheck::new(model, kind, self.options.clone()));
-                match Sessions::new(model) {
+                let has_registers = matches!(kind, SpecKind::Register | SpecKind::Custom);
+                match Sessions::new(model).filter(|_| has_registers) {
                     Some(sessions) => Judge::Sessions(Box::new(sessions), Some(recheck)),
                     None => Judge::Recheck(recheck),
                 }

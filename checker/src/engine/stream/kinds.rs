@@ -1,8 +1,16 @@
 //! What single operations say about the data type of a stream.
 
-use crate::engine::CheckError;
+use crate::engine::{CheckError, Options, applies};
 use crate::history::{Function, History, MicroOp, OpId};
+use crate::model::Model;
 use crate::spec::{Concern, Decoder, RecordedSpec, Register, SpecKind, concerns};
+
+/// The data type of the events so far. Transactions stay transactions, because a later one may have more steps.
+pub(super) fn data_type(history: &History, model: Model, options: &Options) -> Result<SpecKind, CheckError> {
+    let kind = applies(history, model, options)?;
+    let has_steps = crate::spec::replicated::as_operations(history, model).is_some();
+    Ok(if has_steps { SpecKind::MultiRegister } else { kind })
+}
 
 /// Whether an operation reveals the data type of a history.
 pub(super) fn tells(history: &History, op: OpId) -> bool {

@@ -25,14 +25,14 @@
 
 use super::status::Violation;
 use super::written::written;
-use crate::engine::{CheckError, Options, check, violates};
+use crate::engine::{CheckError, Options, check, violates_briefly};
 use crate::history::{Function, History, KeyId, NEVER, OpId, Outcome, Value};
-use crate::limits::{Limits, Stop};
+use crate::limits::{Meter, Stop, for_verdict_only};
 use crate::model::Model;
 use crate::spec::{SpecKind, one_writer};
+use crate::verdict::Verdict;
 use rustc_hash::{FxHashMap, FxHashSet};
 use std::sync::Arc;
-use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
 /// The history is checked after each event, up to this many events.
@@ -219,24 +219,18 @@ impl Recheck {
         if self.model.is_one_writer() {
             one_writer(history)?;
         }
-        if let Some(violated) = violates(history, self.model, self.spec, &self.options) {
+        let meter = Meter::start(&self.options.limits);
+        if let (Some(violated), _) = violates_briefly(history, self.model, self.spec, &self.options) {
             return Ok(Ok(violated));
         }
-        // Why there is no answer: an operation that does not fit, or a limit.
-        let limits = &self.options.limits;
-        let at_once = Limits { timeout: Some(Duration::ZERO), ..limits.clone() };
-        check(
-            history,
-            self.model,
-            &Options { spec: Some(self.spec), limits: at_once, ..self.options.clone() },
-        )?;
-        Ok(Err(if limits.interrupt.as_ref().is_some_and(|flag| flag.load(Ordering::Relaxed)) {
-            Stop::Interrupted
-        } else if limits.timeout.is_some() {
-            Stop::Timeout
-        } else {
-            Stop::Memory
-        }))
+
+        let limits = meter.rest_of(&self.options.limits);
+        let options = Options { spec: Some(self.spec), limits, ..self.options.clone() };
+        Ok(match for_verdict_only(|| check(history, self.model, &options))?.verdict {
+            Verdict::Consistent(_) => Ok(false),
+            Verdict::Violated(_) => Ok(true),
+            Verdict::Unknown(unknown) => Err(unknown.reason),
+        })
     }
 }
 

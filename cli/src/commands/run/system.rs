@@ -7,7 +7,7 @@ use std::net::{TcpStream, ToSocketAddrs};
 use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
-use tribunal_checker::model::Model;
+use tribunal_checker::model::{Guarantees, Model};
 use tribunal_drivers::sql::{Database, Dialect, Forms};
 use tribunal_drivers::{Address, Driver, Options};
 use tribunal_runner::faults::{Commands, Relay, Server};
@@ -315,8 +315,10 @@ fn settings(args: &RunArgs, workload: Workload, addresses: &[Address]) -> Result
     let start_timeout = if args.start.is_empty() { START_TIME } else { SERVER_START_TIME };
     let must_converge = args.models.is_empty() || args.models.contains(&Model::Eventual);
     // Under these models a client need not even see its own writes.
-    let allows_lag =
-        |model: &Model| matches!(model, Model::Eventual | Model::KAtomic(_) | Model::DeltaAtomic(_));
+    let allows_lag = |model: &Model| match model {
+        Model::Session(set) => !set.contains(Guarantees::READ_YOUR_WRITES),
+        _ => matches!(model, Model::Eventual | Model::KAtomic(_) | Model::DeltaAtomic(_)),
+    };
     let may_lag = !args.models.is_empty() && args.models.iter().all(allows_lag);
 
     Ok(Settings {

@@ -84,6 +84,17 @@ fn missed(phrases: &Phrases<'_>, path: &[Edge], &Edge { from: read, to: update, 
         return format!("{reader} saw {lacked} before that had happened: {}", clauses(phrases, path));
     }
 
+    let events = phrases.events;
+    let finds = |op: OpId| {
+        Some(events[events.read_of(read)?].found().contains(&events[events.update_of(op)?].change()?.0))
+    };
+    if rule(&path[0]) == Some(rules::LIST_ORDER) && finds(path[0].to) == Some(true) {
+        let (missing, found) = (phrases.argument(update), phrases.argument(path[0].to));
+        return format!(
+            "{reader} saw {found} without {lacked}, although another read by {reader} has {missing} before {found}"
+        );
+    }
+
     let own_steps = path.iter().rev().take_while(|edge| edge.why == Why::ProgramOrder).count();
     let Some((sight, before)) = path[..path.len() - own_steps].split_last() else {
         return format!(
@@ -103,12 +114,12 @@ fn missed(phrases: &Phrases<'_>, path: &[Edge], &Edge { from: read, to: update, 
     let (writer, wrote) = (phrases.who(sight.from), phrases.did(sight.from));
     let contrast = format!("{reader} saw {} but not {lacked}", phrases.effect(sight.from));
     match before {
+        [] if sight.to == read => {
+            format!("{reader} {}, which is impossible both with and without {lacked}", phrases.did(read))
+        }
         [] => format!("{reader} saw {lacked}, but no longer saw it in a later read"),
         [seen, Edge { why: Why::ProgramOrder, .. }] if is_sight(seen) => {
             format!("{contrast}, which {writer} had seen before it {wrote}")
-        }
-        [order] if rule(order) == Some(rules::LIST_ORDER) => {
-            format!("{contrast}, although in another read {}", clause(phrases, order))
         }
         _ => format!("{contrast}, although {}", clauses(phrases, before)),
     }
@@ -190,7 +201,12 @@ fn derivation(phrases: &Phrases<'_>, edge: &Edge, lemmas: &[Edge]) -> Option<Str
     let way = || clauses(phrases, &Vec::from_iter(steps(edge).map(step)));
 
     match rule(edge)? {
-        rules::UNDONE => Some(format!("{}, because {}", clause(phrases, edge), way())),
+        rules::UNDONE => Some(format!(
+            "{}, so {} must have seen {}",
+            way(),
+            phrases.who(edge.to),
+            phrases.effect(edge.from)
+        )),
         rules::OVERWRITTEN => {
             let (what, reader) = (noun(phrases, edge.from), phrases.who(*edge.way().last()?));
             Some(format!(

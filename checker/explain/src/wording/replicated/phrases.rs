@@ -94,7 +94,7 @@ impl<'a> Phrases<'a> {
         let mut entries: Vec<Option<&Datum>> = items.iter().map(|item| Some(item).filter(is_shown)).collect();
         entries.dedup_by(|a, b| a.is_none() && b.is_none());
         if entries == [None] {
-            return Some(format!("[{} others]", items.len()));
+            return Some(format!("[{} elements]", items.len()));
         }
 
         if entries.len() > ENTRIES {

@@ -2,15 +2,15 @@
 //!
 //! In a model with views, the update of an element that arrives last wins. Otherwise the one that ran last does.
 
-use crate::engine::replicated::sums::Sums;
+use super::world::World;
 use crate::model::{Guarantees, Model};
 use crate::problem::reads_from::NONE;
-use crate::problem::replicated::Program;
 use crate::sort;
 use crate::spec::SpecKind;
-use crate::spec::replicated::{Action, Events, guarantees};
-use rustc_hash::{FxHashMap, FxHashSet};
+use crate::spec::replicated::{Action, Events};
+use rustc_hash::FxHashSet;
 use std::collections::BTreeSet;
+use std::ops::RangeInclusive;
 
 /// A read gives up after so many updates that it had to take back.
 const SETBACKS: usize = 1 << 8;
@@ -19,123 +19,6 @@ const SETBACKS: usize = 1 << 8;
 pub(super) fn scramble(number: u64) -> u64 {
     let mixed = number.wrapping_mul(0x9e37_79b9_7f4a_7c15);
     (mixed ^ mixed >> 32).wrapping_mul(0x9e37_79b9_7f4a_7c15) >> 32
-}
-
-/// What all replicas share: the events that have run.
-pub(super) struct World<'a> {
-    pub(super) events: &'a Events,
-    pub(super) model: Model,
-    program: Program,
-    sums: Sums,
-    /// By counter, or by element of a set: its updates that have run.
-    updates: Vec<Vec<u32>>,
-    /// By update: its index there, and its place among all events.
-    indices: Vec<usize>,
-    places: Vec<usize>,
-    /// By read: the updates that its replica chose to receive, and their total number.
-    received: Vec<Vec<u32>>,
-    edges: usize,
-    /// Among the events of a process and a key: for a read the next read, and for an update the previous certain update.
-    neighbours: Vec<u32>,
-    /// By element: the last read that found it.
-    finder: Vec<u32>,
-    pub(super) work: usize,
-}
-
-impl<'a> World<'a> {
-    pub(super) fn new(events: &'a Events, model: Model, sums: Sums) -> Self {
-        let count = events.all.len();
-        let (mut neighbours, mut last) = (vec![NONE; count], FxHashMap::default());
-        for (number, event) in events.numbers().zip(&events.all) {
-            let last = last.entry((event.process, event.key, event.is_update())).or_insert(NONE);
-            if event.is_update() {
-                neighbours[number as usize] = *last;
-            } else if *last != NONE {
-                neighbours[*last as usize] = number;
-            }
-            if event.is_certain {
-                *last = number;
-            }
-        }
-
-        Self {
-            events,
-            model,
-            program: Program::new(events, guarantees(model)),
-            sums,
-            updates: vec![Vec::new(); events.of_key.rows().max(events.of_element.rows())],
-            indices: vec![0; count],
-            places: vec![0; count],
-            received: vec![Vec::new(); count],
-            edges: 0,
-            neighbours,
-            finder: vec![NONE; events.of_element.rows()],
-            work: 0,
-        }
-    }
-
-    pub(super) fn has_views(&self) -> bool {
-        matches!(self.model, Model::Fifo | Model::Causal)
-    }
-
-    fn guarantees(&self, guarantee: Guarantees) -> bool {
-        guarantees(self.model).contains(guarantee)
-    }
-
-    pub(super) fn bytes(&self) -> usize {
-        self.edges * size_of::<u32>()
-    }
-
-    /// The counter or the element of an update.
-    fn object(&self, update: u32) -> usize {
-        let event = &self.events[update];
-        event.change().map_or(event.key, |(element, _)| element) as usize
-    }
-
-    pub(super) fn run(&mut self, event: u32, place: usize) {
-        self.work += 1;
-        self.edges += self.received[event as usize].len();
-        if self.events[event].is_update() {
-            let object = self.object(event);
-            self.indices[event as usize] = self.updates[object].len();
-            self.places[event as usize] = place;
-            self.updates[object].push(event);
-        }
-    }
-
-    /// Takes back the last event that has run.
-    pub(super) fn take_back(&mut self, event: u32) {
-        self.edges -= self.received[event as usize].drain(..).len();
-        if self.events[event].is_update() {
-            let object = self.object(event);
-            self.updates[object].pop();
-        }
-    }
-
-    pub(super) fn has_received(&self, event: u32) -> bool {
-        !self.received[event as usize].is_empty()
-    }
-
-    pub(super) fn edges_to(&self, read: u32) -> impl Iterator<Item = (u32, u32)> {
-        self.received[read as usize].iter().map(move |&update| (update, read))
-    }
-
-    /// The pairs of updates of an element that ran in a row.
-    pub(super) fn arbitration(&self) -> impl Iterator<Item = (u32, u32)> {
-        let of_elements = self.updates.iter().filter(|_| self.events.spec == SpecKind::Set);
-        of_elements.flat_map(|updates| updates.windows(2).map(|pair| (pair[0], pair[1])))
-    }
-
-    /// The sum of a read without the increments that it sees in any case.
-    fn target(&self, read: u32) -> Option<i128> {
-        let Action::Sum(sum) = self.events.all.get(read as usize)?.action else { return None };
-        Some(sum - self.sums.through(read))
-    }
-
-    /// The sum that a replica must not exceed before a read, which may be [`NONE`].
-    fn ceiling(&self, read: u32) -> i128 {
-        self.target(read).filter(|_| self.sums.only_grows(self.events[read].key)).unwrap_or(i128::MAX)
-    }
 }
 
 /// A state of a replica to return to.
@@ -152,9 +35,14 @@ pub(super) struct Replica {
     log: Vec<u32>,
     /// By counter or element: it has at least so many of the first updates.
     complete: Vec<usize>,
-    /// By counter: the sum as in [`World::target`], and the most that the next read allows.
+    /// By counter: the sum as in [`World::target`].
     sums: Vec<i128>,
-    ceilings: Vec<i128>,
+    /// By key: the next read that will see what it has now, or [`NONE`].
+    next_reads: Vec<u32>,
+    /// By element: its first and its last read that finds it. Without one, the range is empty.
+    sightings: Vec<RangeInclusive<u32>>,
+    /// It ignores the events that ran before this place.
+    floor: usize,
     /// By element: the update that has won, or [`NONE`].
     winners: Vec<u32>,
     /// Each former winner with the next one.
@@ -166,9 +54,14 @@ pub(super) struct Replica {
 impl Replica {
     pub(super) fn new(world: &mut World<'_>, process: u32) -> Self {
         let (events, keys) = (world.events, world.events.of_key.rows());
-        let mut ceilings = vec![i128::MAX; keys];
+        let mut next_reads = vec![NONE; keys];
+        let mut sightings = vec![RangeInclusive::new(NONE, 0); events.of_element.rows()];
         for read in events.reads_of(process).rev().filter(|_| world.guarantees(Guarantees::MONOTONIC_READS)) {
-            ceilings[events[read].key as usize] = world.ceiling(read);
+            next_reads[events[read].key as usize] = read;
+            for &element in events[read].found() {
+                let sighting = &mut sightings[element as usize];
+                *sighting = read..=read.max(*sighting.end());
+            }
         }
 
         world.work += world.updates.len() + events.all.len() / 16;
@@ -179,7 +72,9 @@ impl Replica {
             log: Vec::new(),
             complete: vec![0; world.updates.len()],
             sums: vec![0; keys],
-            ceilings,
+            next_reads,
+            sightings,
+            floor: 0,
             winners: vec![NONE; events.of_element.rows()],
             changes: Vec::new(),
             present: (0..keys as u32).flat_map(initial).collect(),
@@ -205,20 +100,22 @@ impl Replica {
         let (events, start) = (world.events, self.mark());
         let key = events[read].key as usize;
         events[read].found().iter().for_each(|&element| world.finder[element as usize] = read);
-        self.ceilings[key] = world.ceiling(read);
+        self.next_reads[key] = read;
+        self.floor = world.floor(read);
 
         let chosen = if self.receive(world, read) { self.choose(world, read, seed) } else { None };
         if chosen.is_some() && world.guarantees(Guarantees::MONOTONIC_READS) {
-            self.ceilings[key] = world.ceiling(world.neighbours[read as usize]);
+            self.next_reads[key] = world.neighbours[read as usize];
         } else {
             self.take_back(world, read, start);
         }
         let Some(mut chosen) = chosen else { return false };
+        chosen.extend(self.log[start.nodes..].iter().filter_map(|&node| world.undone_by(node)));
 
         // The last update of a process brings the earlier ones along.
         if world.guarantees(Guarantees::MONOTONIC_WRITES) {
             let mut writers = FxHashSet::default();
-            chosen.reverse();
+            sort::by_key(&mut chosen, |update| !update);
             chosen.retain(|&update| !events[update].is_certain || writers.insert(events[update].process));
         }
         world.received[read as usize].extend(chosen);
@@ -229,7 +126,7 @@ impl Replica {
     pub(super) fn take_back(&mut self, world: &World<'_>, read: u32, mark: Mark) {
         self.undo(world, mark);
         let next = if world.guarantees(Guarantees::MONOTONIC_READS) { read } else { NONE };
-        self.ceilings[world.events[read].key as usize] = world.ceiling(next);
+        self.next_reads[world.events[read].key as usize] = next;
     }
 
     /// Receives updates until the read has its result, by a depth-first search. Returns them.
@@ -318,21 +215,40 @@ impl Replica {
         if is_own && world.guarantees(Guarantees::READ_YOUR_WRITES) { 0 } else { event.amount() }
     }
 
-    /// Adds a node to the past. Returns whether its counter stays below the ceiling.
+    /// Adds a node to the past. Returns whether the next read of its key can still have its result.
     fn add(&mut self, world: &World<'_>, node: u32) -> bool {
-        if std::mem::replace(&mut self.has[node as usize], true) {
+        let events = world.events;
+        if self.has[node as usize] || world.places[node as usize % events.all.len()] < self.floor {
             return true;
         }
+        self.has[node as usize] = true;
         self.log.push(node);
 
-        let Some(key) = world.events.all.get(node as usize).map(|event| event.key as usize) else {
+        let Some(event) = events.all.get(node as usize).filter(|event| event.is_update()) else {
             return true;
         };
+        let key = event.key as usize;
         self.sums[key] += self.amount(world, node);
-        self.sums[key] <= self.ceilings[key]
+
+        match (self.next_reads[key], event.change()) {
+            (NONE, _) => true,
+            (read, None) => world.can_reach(self.sums[key], read),
+            (_, Some((element, _)))
+                if world.origin(element).is_none() || !world.guarantees(Guarantees::MONOTONIC_READS) =>
+            {
+                true
+            }
+            // Such an element does not come back once it is removed.
+            (read, Some((element, false))) => *self.sightings[element as usize].end() < read,
+            (read, Some((element, true))) => {
+                let sighting = &self.sightings[element as usize];
+                let is_removed = sighting.is_empty() && events.of_element.of(element).len() > 1;
+                is_removed || sighting.contains(&read) || !matches!(events[read].action, Action::Elements(_))
+            }
+        }
     }
 
-    /// Receives a node with its past. It stops halfway and returns false if a counter gets too high.
+    /// Receives a node with its past. It stops halfway and returns false if that rules out the result of a later read.
     fn receive(&mut self, world: &mut World<'_>, node: u32) -> bool {
         let (events, start) = (world.events, self.log.len());
         let (mut next, mut fits) = (start, self.add(world, node));
@@ -347,11 +263,12 @@ impl Replica {
                 .program
                 .before(later)
                 .chain(seen.iter().copied())
+                .chain(world.undone_by(later))
                 .all(|earlier| self.add(world, earlier));
             world.work += 1 + seen.len() / 4;
             next += 1;
         }
-        if events.spec == SpecKind::Counter {
+        if !fits || events.spec == SpecKind::Counter {
             return fits;
         }
 

@@ -39,6 +39,8 @@ pub(super) struct Graph<'a> {
     places: Vec<u32>,
     /// By key: the place and the element of each update that a read may see, ascending.
     pub(super) updates: Csr<(u32, u32)>,
+    /// By key: the lowest place of any update.
+    pub(super) oldest: Vec<Option<u32>>,
 }
 
 impl<'a> Graph<'a> {
@@ -85,7 +87,9 @@ impl<'a> Graph<'a> {
             Some((event.key, (place, event.change()?.0)))
         });
 
-        Self { program, updates: Csr::new(events.of_key.rows(), updates), seen, places }
+        let oldest = |key: u32| events.of_key.of(key).iter().map(|&update| places[update as usize]).min();
+        let oldest = (0..events.of_key.rows() as u32).map(oldest).collect();
+        Self { program, updates: Csr::new(events.of_key.rows(), updates), oldest, seen, places }
     }
 
     pub(super) fn nodes(&self) -> usize {

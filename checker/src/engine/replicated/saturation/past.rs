@@ -124,10 +124,13 @@ impl<'a> Past<'a> {
     /// The lowest place of an update that may contradict a read.
     fn floor(&self, read: u32) -> u32 {
         let event = &self.events[read];
+        let of_key = self.graph.oldest[event.key as usize];
         let oldest = match event.action {
-            Action::Sum(_) => self.sources.sums.only_grows(event.key).then_some(0),
-            _ if self.sources.has_removals => Some(0),
-            Action::Contains(_, true) => self.events.update_of(event.op).map(|own| self.graph.place(own)),
+            Action::Sum(_) => of_key.filter(|_| self.sources.sums.only_grows(event.key)),
+            Action::Elements(_) if self.sources.has_removals => of_key,
+            Action::Contains(_, true) if !self.sources.has_removals => {
+                self.events.update_of(event.op).map(|own| self.graph.place(own))
+            }
             Action::Contains(..) => {
                 self.events.relevant(read).iter().map(|&update| self.graph.place(update)).min()
             }
