@@ -68,7 +68,9 @@ def simulate(store: Store, operations: int) -> Iterator[dict[str, object]]:
 
         if rng.random() < 0.5:
             own, other = clocks[client], rng.choice(clocks)
-            news = (update for log, has, gets in zip(made, own, other) for update in log[has:gets])
+            news = (
+                update for log, has, gets in zip(made, own, other, strict=True) for update in log[has:gets]
+            )
             for value, target in sorted(news):
                 replica.get(target, []).append(value)
             clocks[client] = list(map(max, own, other))

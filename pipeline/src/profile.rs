@@ -6,10 +6,10 @@ use crate::pipeline::{Case, Pipeline};
 use crate::qualify::substance::without_pretence;
 use crate::remarks;
 use tribunal_checker::certificate::{Certificate, Staleness, Witness};
-use tribunal_checker::engine::{self, CheckError, Entry, Options, Profile, ProfileAnswer, applies};
+use tribunal_checker::engine::{self, CheckError, Entry, Options, Profile, ProfileAnswer};
 use tribunal_checker::limits::Allowance;
 use tribunal_checker::model::Model;
-use tribunal_checker::spec::SpecKind;
+use tribunal_checker::spec::{SpecKind, replicated};
 use tribunal_checker::verdict::Verdict;
 use tribunal_report::{Answer, Kind, Note, Outcome, Standing};
 
@@ -143,13 +143,10 @@ impl Pipeline {
                 );
             }
             (Some(judgement), _) => {
-                let options = Options { spec: Some(judgement.spec), ..Options::default() };
-                let own = model.is_one_view() || matches!(source.model, Model::Isolation(_));
-                let spec = match model.is_replicated() && !own {
-                    true => applies(history, model, &options).unwrap_or(SpecKind::Register),
-                    false if own => judgement.spec,
-                    false => SpecKind::Register,
-                };
+                let own = model.is_one_view()
+                    || matches!(source.model, Model::Isolation(_))
+                    || replicated::applies(model, judgement.spec);
+                let spec = if own { judgement.spec } else { SpecKind::Register };
                 outcome.spec = Some(spec);
                 outcome.method = Some("lattice");
                 outcome.notes.extend(judgement.remarks.iter().cloned().map(Note::Observed));

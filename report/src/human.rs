@@ -237,6 +237,7 @@ pub(crate) fn told(reason: &str) -> &str {
     match reason {
         "timeout" => "the time was up",
         "memory" => "the memory limit was reached",
+        "budget" => "the search used up its steps",
         NOTHING => "nothing to check",
         other => other,
     }

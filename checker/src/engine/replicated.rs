@@ -2,13 +2,14 @@
 //!
 //! 1. [Saturation](saturation) adds the orders that the results force. It decides every history in which no element is added twice
 //!    or removed twice, apart from rare ones under causal. It may refute any other.
-//! 2. The others leave a choice. A stronger model or a [replay] of the replicas may find a witness.
+//! 2. The others leave a choice. A stronger model, a guess of [unique] elements or a [replay] of the replicas may find a witness.
 //! 3. The [solver](super::solver::replicated) gets the reads at which that failed, and then the whole history, within a budget.
 
 mod replay;
 mod results;
 mod saturation;
 mod sums;
+mod unique;
 
 use super::finding::Finding;
 use super::judgement::{CheckError, Judgement, Options};
@@ -24,7 +25,7 @@ use crate::spec::SpecKind;
 use crate::spec::replicated::Events;
 use crate::verdict::{Unknown, Verdict};
 
-/// The solver's work for a whole history, and for a check that is only one of many.
+/// The solver's work for a whole history unless there is a timeout, and for a check that is only one of many.
 const WORK: u64 = 1 << 28;
 const BRIEF_WORK: u64 = 1 << 22;
 
@@ -105,7 +106,11 @@ impl Question<'_> {
                 return Ok(self.core(part));
             }
 
-            let work = if limits::is_brief() { BRIEF_WORK } else { WORK };
+            let work = match self.limits.timeout {
+                _ if limits::is_brief() => BRIEF_WORK,
+                Some(_) => u64::MAX,
+                None => WORK,
+            };
             Ok(match solve(events, model, &meter.with_work(work))? {
                 Some(visibility) => Finding::holds(Witness::Visibility(visibility), "search"),
                 None => self.core(history.ops().filter(|&op| !events.of_op(op).is_empty()).collect()),
@@ -138,13 +143,16 @@ impl Question<'_> {
     fn guess(&self, suspects: &mut Vec<Vec<OpId>>) -> Result<Option<Witness>, Stop> {
         let Self { history, events, model, wants_witness, meter, .. } = *self;
 
+        if let Some(guess) = unique::guess(history, events)
+            && let Some(finding) = saturation::decide(&guess, model, wants_witness, meter)?
+        {
+            match finding.evidence {
+                Ok(witness) => return Ok(Some(witness)),
+                Err(proof) => suspects.push(proof.named()),
+            }
+        }
         if events.spec == SpecKind::AppendList {
-            let found =
-                saturation::decide(&results::told_apart(history, events), model, wants_witness, meter)?;
-            let evidence = found.map(|finding| finding.evidence);
-            return Ok(
-                evidence.and_then(|evidence| evidence.map_err(|proof| suspects.push(proof.named())).ok())
-            );
+            return Ok(None);
         }
 
         match replay::witness(events, model, meter)? {

@@ -1,23 +1,18 @@
 //! A history with other results than the recorded ones. Explanations ask such histories what an operation should have returned.
 
 use super::{Datum, Function, History, OpId, Value};
-use crate::spec::SpecKind;
 
 impl History {
-    /// The same history, in which each transaction is the operation of its step. `None` unless there are transactions, and each
-    /// has one step on one key.
-    pub(crate) fn without_transactions(&self) -> Option<Self> {
-        let transactions = || self.ops().filter(|&op| self.function(op) == Function::Txn);
-        let are_steps = self.has(Function::Txn) && transactions().all(|op| self.micros(op).len() == 1);
-        if !are_steps || self.is_picture() || crate::isolation::has_looks(self) {
-            return None;
-        }
-
+    /// The same history, in which each transaction is the operation of its first step, and the header names this data type.
+    pub(crate) fn without_transactions(&self, spec: Option<&str>) -> Self {
         let mut history = self.clone();
-        history.spec.take_if(|name| SpecKind::from_name(name) == Some(SpecKind::MultiRegister));
+        history.spec = spec.map(Into::into);
+
         let functions = &mut history.columns.function;
-        transactions().for_each(|op| functions[op.index()] = self.micro(op).function);
-        Some(history)
+        for op in self.ops().filter(|&op| self.function(op) == Function::Txn) {
+            functions[op.index()] = self.micro(op).function;
+        }
+        history
     }
 
     /// The same history, in which a step has another value. A user-defined type sees that only in a [subset](Self::subset).

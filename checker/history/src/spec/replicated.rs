@@ -7,7 +7,7 @@ mod decode;
 mod strings;
 
 use super::{SpecError, SpecKind};
-use crate::history::{History, OpId};
+use crate::history::{Function, History, OpId};
 use crate::model::{Guarantees, Model};
 use std::ops::Range;
 use thiserror::Error;
@@ -25,7 +25,23 @@ pub fn guarantees(model: Model) -> Guarantees {
 
 /// The history with each transaction as the operation of its only step, if the model checks it in that form.
 pub fn as_operations(history: &History, model: Model) -> Option<History> {
-    let operations = model.is_replicated().then(|| history.without_transactions())??;
+    // The key of a scan or a count is a map, which stands for many keys.
+    let is_on_one_key =
+        |op: OpId| history.micro(op).key().is_some_and(|key| !history.values().is_map(history.key_name(key)));
+    let is_single = |op: OpId| {
+        history.function(op) != Function::Txn || history.micros(op).len() == 1 && is_on_one_key(op)
+    };
+    if !model.is_replicated()
+        || !history.has(Function::Txn)
+        || history.is_picture()
+        || !history.ops().all(is_single)
+    {
+        return None;
+    }
+
+    let declared =
+        history.declared_spec().filter(|&name| SpecKind::from_name(name) != Some(SpecKind::MultiRegister));
+    let operations = history.without_transactions(declared);
     let spec = super::infer(&operations).ok()?;
 
     // On registers, causal-convergent is also the name of an isolation level, which gives the same verdict.

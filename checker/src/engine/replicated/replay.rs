@@ -18,9 +18,9 @@ use crate::spec::replicated::{Events, guarantees};
 use replica::{Mark, Replica, scramble};
 use world::World;
 
-/// The work for each event, and the same in a check that is only one of many.
-const WORK: u64 = 1 << 13;
-const BRIEF_WORK: u64 = 1 << 10;
+/// The work of a replay, and more for each event. A check that is only one of many gets less.
+const WORK: (u64, u64) = (1 << 25, 1 << 9);
+const BRIEF_WORK: (u64, u64) = (1 << 21, 1 << 7);
 
 /// A replay never goes back by more events than this.
 const HORIZON: usize = 1 << 11;
@@ -57,7 +57,8 @@ pub(super) fn witness(events: &Events, model: Model, meter: &Meter) -> Result<Re
             continue;
         }
 
-        let own = &meter.with_work(events.all.len() as u64 * if is_brief() { BRIEF_WORK } else { WORK });
+        let (fixed, each) = if is_brief() { BRIEF_WORK } else { WORK };
+        let own = &meter.with_work(fixed + each * events.all.len() as u64);
         let mut replay = Replay::new(World::new(events, model, sums));
         match replay.run(own) {
             Ok(true) => return Ok(Ok(replay.witness())),

@@ -3,7 +3,6 @@
 use super::sums::Sums;
 use crate::engine::finding::Finding;
 use crate::evidence::OneStep;
-use crate::history::History;
 use crate::model::Guarantees;
 use crate::problem::reads_from::{NONE, UNKNOWN};
 use crate::spec::SpecKind;
@@ -56,7 +55,7 @@ impl<'a> Sources<'a> {
         let initial = events.initial.of(event.key);
         match &event.action {
             &Action::Contains(element, false) if events.is_initial(element) => {
-                visit(self.only(read, element, false))
+                visit(self.only(read, element, false));
             }
             Action::Elements(found) if !initial.is_empty() => {
                 let found = crate::sort::sorted(found.iter().copied(), |element| element);
@@ -105,31 +104,4 @@ pub(super) fn impossible(events: &Events) -> Option<Finding> {
         let kind = is_unexplained.then_some(OneStep::ThinAir).or(is_repeated.then_some(OneStep::Repeated))?;
         Some(Finding::one_step(kind, events[read].op, Vec::new(), "values"))
     })
-}
-
-/// Lists in which each append has an element of its own. The first copy of a value in a read is taken for its first certain append,
-/// and so on. No read may be [impossible].
-pub(super) fn told_apart(history: &History, events: &Events) -> Events {
-    let mut appends = events.of_element.clone();
-    for element in 0..appends.rows() as u32 {
-        crate::sort::by_key(appends.of_mut(element), |append| u32::from(!events[append].is_certain));
-    }
-
-    let mut all = events.all.clone();
-    let mut copies = vec![0; appends.rows()];
-    for (number, event) in events.numbers().zip(&mut all) {
-        match &mut event.action {
-            Action::Insert(element) => *element = number,
-            Action::Elements(found) => {
-                found.iter().for_each(|&element| copies[element as usize] = 0);
-                for element in found {
-                    let copy = &mut copies[*element as usize];
-                    *element = appends.of(*element)[*copy];
-                    *copy += 1;
-                }
-            }
-            _ => {}
-        }
-    }
-    Events::new(history, events.spec, all, events.all.len(), events.initial.clone())
 }

@@ -109,7 +109,7 @@ impl Sums {
         let misses_later = set.contains(Guarantees::WRITES_FOLLOW_READS);
 
         // By process and key: the increments that its next read may see or miss, and its last read with the sum.
-        let mut sessions: FxHashMap<(u32, u32), (Spread, Option<(u32, i128)>)> = FxHashMap::default();
+        let mut sessions = FxHashMap::default();
         for event in &events.all {
             let total = self.totals[event.key as usize];
             let (free, _) = sessions.entry((event.process, event.key)).or_insert((total, None));

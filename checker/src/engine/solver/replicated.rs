@@ -14,8 +14,9 @@ use crate::spec::replicated::{Action, Events, guarantees};
 use batsat::Lit;
 use std::collections::BTreeMap;
 
-/// A formula may take at most this share of the work to build. A larger one would not be solved.
+/// A formula may take at most this share of the work to build, and at most so much. A larger one would not be solved.
 const BUILDING: u64 = 4;
+const MOST_BUILDING: u64 = 1 << 26;
 
 /// About the work for one literal with its clauses.
 const LITERAL: usize = 64;
@@ -90,7 +91,7 @@ impl<'a> Encoding<'a> {
 
         let literals: u64 = groups.iter().flatten().map(|&read| events.relevant(read).len() as u64).sum();
         let size = (LITERAL as u64 * literals + u64::from(nodes).pow(2) / 16).saturating_mul(graphs as u64);
-        let building = meter.work_left() / BUILDING;
+        let building = MOST_BUILDING.min(meter.work_left() / BUILDING);
         if size > building {
             return Err(Stop::Budget);
         }

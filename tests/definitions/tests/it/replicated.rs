@@ -263,3 +263,26 @@ fn lists_have_the_same_verdicts_as_strings_and_as_transactions() {
         }
     });
 }
+
+#[test]
+fn a_stream_gets_the_verdict_of_its_history() {
+    on_histories(cases(10, 60), 10, |random, text, require| {
+        let as_events = |line: &str| {
+            let mut call: Value = serde_json::from_str(line).unwrap();
+            let outcome = call.as_object_mut().unwrap().remove("outcome").unwrap_or(json!("ok"));
+            let mut answer = call.clone();
+            answer["type"] = outcome;
+            call["type"] = json!("invoke");
+            if call["f"].is_null() { format!("{line}\n") } else { format!("{call}\n{answer}\n") }
+        };
+
+        let (events, model) = (text.lines().map(as_events).collect::<String>(), random.one(&MODELS));
+        let verdict = |command: &str, text: &str| {
+            results(&[command, "-m", model], text).pop().map(|result| result["verdict"].clone())
+        };
+        require(
+            verdict("monitor", &events) == verdict("check", text),
+            format!("the monitor of {model} differs"),
+        );
+    });
+}

@@ -36,7 +36,16 @@ pub(super) fn tell(phrases: &Phrases<'_>, cycle: &Branch) -> Told {
             format!("{}, although {}", undid(phrases, last), clauses(phrases, path)),
             Some(correction(phrases, last.from)),
         ),
-        _ => {
+        Some(_) => {
+            let summary = format!(
+                "{}, although its {} came later: {}",
+                undid(phrases, last),
+                noun(phrases, last.from),
+                clauses(phrases, path)
+            );
+            (summary, last.way().first().map(|&undone| correction(phrases, undone)))
+        }
+        None => {
             (format!("{} before that had happened: {}", clause(phrases, last), clauses(phrases, path)), None)
         }
     };

@@ -46,7 +46,13 @@ fn wrong_sum(phrases: &Phrases<'_>, read: OpId, earlier: Option<OpId>) -> Option
     let own: i128 =
         events.relevant(number).iter().filter(counts).map(|&update| events[update].amount()).sum();
 
-    let known = match (earlier.map(|earlier| phrases.did(earlier)), own) {
+    let seen = since.map(|since| match events[since].action {
+        Action::Sum(then) if events.update_of(events[since].op).is_some() => {
+            format!("found {} when it incremented the counter", then + initial)
+        }
+        _ => phrases.did(events[since].op),
+    });
+    let known = match (seen, own) {
         (None, 0) if set.contains(Guarantees::WRITES_FOLLOW_READS) => {
             "with the increments that it can have seen,".into()
         }

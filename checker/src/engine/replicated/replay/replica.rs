@@ -7,7 +7,7 @@ use crate::model::{Guarantees, Model};
 use crate::problem::reads_from::NONE;
 use crate::sort;
 use crate::spec::SpecKind;
-use crate::spec::replicated::{Action, Events};
+use crate::spec::replicated::{Action, Event, Events};
 use rustc_hash::FxHashSet;
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
@@ -272,7 +272,7 @@ impl Replica {
             return fits;
         }
 
-        let is_update = |&node: &u32| events.all.get(node as usize).is_some_and(|event| event.is_update());
+        let is_update = |&node: &u32| events.all.get(node as usize).is_some_and(Event::is_update);
         let place = |update: u32| world.places[update as usize] as u32;
         for update in sort::sorted(self.log[start..].iter().copied().filter(is_update), place) {
             let former = self.winners[world.object(update)];

@@ -7,7 +7,7 @@ use crate::evidence::{Edge, Refutation, Why, rules};
 use crate::model::Model;
 use crate::problem::reads_from::NONE;
 use crate::problem::replicated::Program;
-use crate::spec::replicated::{Events, guarantees};
+use crate::spec::replicated::{Event, Events, guarantees};
 use rustc_hash::{FxHashMap, FxHashSet};
 use std::collections::{BTreeSet, VecDeque};
 use tribunal_base::csr::Csr;
@@ -64,9 +64,8 @@ pub(super) fn of(
     let hops = match flaw {
         Flaw::Missed(Missed { read, updates }) => prover.path(updates, *read, links.len(), viewer.is_some()),
         Flaw::Cycle(nodes) => {
-            let updates = nodes
-                .iter()
-                .filter(|&&node| events.all.get(node as usize).is_some_and(|event| event.is_update()));
+            let updates =
+                nodes.iter().filter(|&&node| events.all.get(node as usize).is_some_and(Event::is_update));
             let starts = updates.clone().step_by(updates.count().div_ceil(TRIES));
             let cycles =
                 starts.map(|&update| prover.joined(prover.path(&[update], update, links.len(), true)));

@@ -78,7 +78,7 @@ fn left_out(events: &Events, operations: &[OpId]) -> Option<OpId> {
         elements.extend(event.found().iter().copied());
         match event.action {
             Action::Insert(element) | Action::Remove(element) | Action::Contains(element, _) => {
-                _ = elements.insert(element)
+                elements.insert(element);
             }
             Action::Elements(_) | Action::Sum(_) => _ = read_keys.insert(event.key),
             _ => {}
