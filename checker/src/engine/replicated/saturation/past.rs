@@ -91,8 +91,14 @@ impl<'a> Past<'a> {
         self.forget();
 
         for read in self.events.reads_of(process) {
+            if self.work > PORTION {
+                self.meter.spend(std::mem::take(&mut self.work))?;
+                self.memory.now(self.links * size_of::<Link>())?;
+            }
+
             self.events[read].found().iter().for_each(|&element| self.finder[element as usize] = read);
-            let floor = self.overlay.lowest(self.floor(read));
+            let oldest = self.floor(read);
+            let floor = self.overlay.lowest(oldest);
             if floor > self.graph.place(read) {
                 continue;
             }
@@ -106,11 +112,6 @@ impl<'a> Past<'a> {
             if derived.missed.is_some() {
                 break;
             }
-
-            if self.work > PORTION {
-                self.meter.spend(std::mem::take(&mut self.work))?;
-                self.memory.now(self.links * size_of::<Link>())?;
-            }
         }
         Ok(derived)
     }
@@ -122,7 +123,7 @@ impl<'a> Past<'a> {
     }
 
     /// The lowest place of an update that may contradict a read.
-    fn floor(&self, read: u32) -> u32 {
+    fn floor(&mut self, read: u32) -> u32 {
         let event = &self.events[read];
         let of_key = self.graph.oldest[event.key as usize];
         let oldest = match event.action {
@@ -132,10 +133,11 @@ impl<'a> Past<'a> {
                 self.events.update_of(event.op).map(|own| self.graph.place(own))
             }
             Action::Contains(..) => {
+                self.work += self.events.relevant(read).len();
                 self.events.relevant(read).iter().map(|&update| self.graph.place(update)).min()
             }
             _ => {
-                let mut updates = self.graph.updates.of(event.key).iter();
+                let mut updates = self.graph.updates.of(event.key).iter().inspect(|_| self.work += 1);
                 updates.find(|&&(_, element)| self.finder[element as usize] != read).map(|&(place, _)| place)
             }
         };
@@ -263,6 +265,7 @@ impl<'a> Past<'a> {
                 event.found().iter().for_each(|&element| examine(element, true));
                 visible.retain(is_open);
             }
+            self.work += visible.len();
             found.extend(visible.iter().copied().filter(contradicts));
         }
 
