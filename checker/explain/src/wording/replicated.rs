@@ -102,7 +102,7 @@ fn holding(models: &[Model]) -> Option<String> {
     })
 }
 
-/// The edges from updates to the reads that saw them, and those along a process.
+/// The edges from updates to the reads that saw them. The row of a process shows its own order.
 fn arrows(Subject { history, .. }: Subject<'_>, events: &Events, cycle: &Branch) -> Vec<Edge> {
     let mut arrows = Vec::new();
     for edge in &cycle.edges {
@@ -119,8 +119,8 @@ fn arrows(Subject { history, .. }: Subject<'_>, events: &Events, cycle: &Branch)
         for (from, to) in ends.into_iter().filter(|ends| !is_derived(ends)) {
             let is_own =
                 history.process(from) == history.process(to) && events.of_op(from) < events.of_op(to);
-            let arrow = Edge { from, to, why: if is_own { Why::ProgramOrder } else { Why::ReadsFrom } };
-            if !arrows.contains(&arrow) {
+            let arrow = Edge { from, to, why: Why::ReadsFrom };
+            if !is_own && !arrows.contains(&arrow) {
                 arrows.push(arrow);
             }
         }
