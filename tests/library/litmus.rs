@@ -101,7 +101,11 @@ fn profiles_agree_and_prove_it() {
         for entry in found.entries.iter().filter(|entry| entry.because.is_some()) {
             followed += 1;
             let evidence = found.evidence(&history, entry.model).expect("made over");
-            let spec = if entry.model.is_one_view() { infer(&history) } else { Ok(SpecKind::Register) };
+            let is_own = |spec| {
+                entry.model.is_one_view() || tribunal::checker::spec::replicated::applies(entry.model, spec)
+            };
+            let spec =
+                if infer(&history).is_ok_and(is_own) { infer(&history) } else { Ok(SpecKind::Register) };
             let spec = spec.expect("it was judged");
             let verified = verify(&history, entry.model, spec, &evidence, &VerifyOptions::default());
             if verified != Ok(Verification::Verified) {

@@ -139,12 +139,12 @@ fn a_detached_replica_of_redis_keeps_the_order_of_updates_but_hides_them() {
     let primary = servers::redis(&lab, "--repl-diskless-sync-delay 0");
     let replica = servers::redis(&lab, &format!("--replicaof 127.0.0.1 {}", primary.port));
     let _running = [primary.start(), replica.start()];
-    lab.share(&[&primary.url, "--read-url", &replica.url, "--rate", "500"]);
+    lab.share(&[&primary.url, "--read-url", &replica.url]);
 
     let follow = |whom: &str| format!("redis-cli -p {} replicaof {whom}", replica.port);
     let (detach, attach) = (follow("no one"), follow(&format!("127.0.0.1 {}", primary.port)));
     for workload in ["set", "counter"] {
-        let words = format!("--workload {workload} -m read-your-writes,monotonic-writes");
+        let words = format!("--workload {workload} --rate 500 -m read-your-writes,monotonic-writes");
         let ran = lab.run_with(&words, &["--fault-command", &detach, "--heal-command", &attach]);
         ran.assert(1, "read-your-writes: VIOLATED");
         ran.assert(1, "monotonic-writes: consistent");

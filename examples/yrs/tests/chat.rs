@@ -94,5 +94,5 @@ fn a_merge_puts_messages_before_those_that_were_read() {
 #[test]
 fn a_client_that_moves_to_a_replica_that_is_behind_loses_messages() {
     let report = check(&record(0, true), "monotonic-reads").unwrap_err();
-    assert!(report.contains("P1 saw 2 in chat, but no longer saw it in a later read."), "{report}");
+    assert!(report.contains("P2 saw 86 in chat, but no longer saw it in a later read"), "{report}");
 }

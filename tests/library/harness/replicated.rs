@@ -17,7 +17,7 @@ fn a_reply_that_is_seen_without_its_post_violates_causal_but_not_fifo() {
     Trial::new().check(&calls, &Set::new(), Model::Fifo).unwrap();
     let report = Trial::new().check(&calls, &Set::new(), Model::Causal).unwrap_err().to_string();
     assert!(
-        report.contains("P2 saw reply but not post, which P1 had seen before it added reply"),
+        report.contains(r#"P2 saw "reply" but not "post", which P1 had seen before it added "reply""#),
         "{report}"
     );
 }
