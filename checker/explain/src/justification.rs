@@ -26,6 +26,9 @@ pub struct Listing {
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize, Debug)]
 pub struct Item {
     pub operation: OpId,
+    /// Its file, in a joined history.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub file: Option<String>,
     /// Its line in the input, or 0.
     pub line: u64,
     /// One sentence, without its full stop.

@@ -24,7 +24,9 @@ mod function;
 mod guards;
 mod ids;
 mod impossible;
+mod lanes;
 mod lines;
+mod machines;
 mod names;
 mod operation;
 mod provenance;
@@ -56,6 +58,10 @@ pub use event::{Clock, Event, EventKind, LogLine, Span, Stamp, Timestamp};
 pub use fingerprint::Mixer;
 pub use function::{Function, Outcome};
 pub use ids::{KeyId, LockId, OpId, ProcessId, ReplicaId};
+#[doc(hidden)]
+pub use lanes::lane_name;
+#[doc(hidden)]
+pub use machines::Files;
 pub use operation::{Micro, Operation};
 pub use value::{Value, Values};
 #[doc(hidden)]

@@ -130,6 +130,8 @@ pub struct History {
     guessed: bool,
     /// Counters that may have any initial value.
     free: FxHashSet<u32>,
+    /// The ends include the error of the clocks, so the transactions of a session may overlap. They are still ordered.
+    pub(crate) is_widened: bool,
 }
 
 impl History {

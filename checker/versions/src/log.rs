@@ -301,6 +301,12 @@ impl Builder {
         Partition(self.log.partitions.number(name.as_bytes()))
     }
 
+    /// The number of the client with this name.
+    #[doc(hidden)]
+    pub fn client(&mut self, name: &str) -> i64 {
+        self.log.values.client(name)
+    }
+
     /// The consumer group of that name.
     pub fn group(&mut self, name: &str) -> Group {
         Group(self.log.groups.number(name.as_bytes()))

@@ -190,6 +190,12 @@ impl Builder {
         Self::default()
     }
 
+    /// The number of the client with this name.
+    #[doc(hidden)]
+    pub fn client(&mut self, name: &str) -> i64 {
+        self.stream.tokens.client(name)
+    }
+
     /// The fencing token of that text.
     pub fn token(&mut self, text: impl AsRef<[u8]>) -> Token {
         Token(self.stream.tokens.number(text.as_ref()))

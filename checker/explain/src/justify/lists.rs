@@ -38,10 +38,10 @@ pub(super) fn writes_to_key(history: &History, writes: &[OpId]) -> Option<Listin
 /// Each read with the write that it returned.
 pub(super) fn reads(history: &History, reads_from: &ReadsFrom) -> Listing {
     let read = |&(read, write): &(OpId, Option<OpId>)| {
-        let source = match write.map(|write| (write, who(history, write), history.line(write))) {
+        let source = match write.map(|write| (write, who(history, write), history.place(write))) {
             None => "the initial value".to_owned(),
-            Some((write, writer, 0)) => format!("{writer}'s write, operation {write}"),
-            Some((_, writer, line)) => format!("{writer}'s write on line {line}"),
+            Some((write, writer, None)) => format!("{writer}'s write, operation {write}"),
+            Some((_, writer, Some(place))) => format!("{writer}'s write on {place}"),
         };
         item(history, read, format!("{}: {source}", did(history, read)))
     };
@@ -140,5 +140,6 @@ fn by_client(history: &History, mut items: Vec<Item>) -> Listing {
 }
 
 fn item(history: &History, operation: OpId, text: String) -> Item {
-    Item { operation, line: history.line(operation), text }
+    let (file, line) = history.origin(operation);
+    Item { operation, file: file.map(Into::into), line, text }
 }

@@ -35,6 +35,27 @@ impl History {
         self
     }
 
+    /// The same operations on registers: each is a read or a write of its key, with this value.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_accesses(&self, accesses: Vec<(Function, Option<Datum>)>) -> Self {
+        let mut copy = self.clone();
+        let history = &mut *copy;
+        let intern =
+            |access: (_, Option<Datum>)| access.1.map_or(Value::ABSENT, |value| history.values.datum(&value));
+
+        let columns = &mut history.columns;
+        columns.function = accesses.iter().map(|access| access.0).collect();
+        columns.flags = self.ops().map(|op| self.outcome(op) as u8).collect();
+        columns.first.clear();
+        columns.micro_function.clone_from(&columns.function);
+        columns.micro_object = self.ops().map(|op| self.micro(op).object).collect();
+        columns.micro_value = accesses.into_iter().map(intern).collect();
+
+        history.spec = None;
+        copy
+    }
+
     /// The same history, in which an operation got another yes-or-no answer.
     #[doc(hidden)]
     #[must_use]

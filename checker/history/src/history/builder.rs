@@ -20,6 +20,7 @@ use super::error::HistoryError;
 use super::event::{Event, LogLine, PendingLog, Span, Stamps};
 use super::impossible::Impossible;
 use super::lines::Lines;
+use super::machines::Machines;
 use super::names::Names;
 use super::operation::{Micro, Operation};
 use super::provenance::Provenance;
@@ -84,6 +85,9 @@ pub struct HistoryBuilder {
     pub(super) orders: FxHashMap<KeyId, Vec<OpId>>,
     /// For each operation that ends a lease, the operation that was given the lease.
     pub(super) lease_of: FxHashMap<OpId, OpId>,
+    pub(super) machines: Machines,
+    /// Overlapping calls are still to be moved to lanes.
+    pub(super) splits_clients: bool,
     marks: Marks,
     busy: Busy,
     in_flight: InFlight,
@@ -267,6 +271,29 @@ impl HistoryBuilder {
         self.set_times(op, line, times)?;
         self.append(op, operation);
         Ok(op)
+    }
+
+    /// Appends a read that shows what the update `op` left in its key. It has the same interval, and so a process of its own.
+    ///
+    /// # Errors
+    /// If the history is too long.
+    #[doc(hidden)]
+    pub fn push_read_beside(&mut self, op: OpId, value: Value) -> Result<OpId, HistoryError> {
+        let client = self.processes.get(self.columns.process[op.index()].index());
+        let process = self.process_text(&format!("{}+result", self.values.plain(client)));
+        let micros = [Micro { function: super::Function::Read, value, ..self.micro(op, 0) }];
+
+        self.push(&Operation {
+            start: self.columns.start.get(op.index()).copied(),
+            end: self.columns.end.get(op.index()).copied(),
+            line: self.lines.get(op),
+            ..Operation::new(process, super::Function::Read, &micros)
+        })
+    }
+
+    /// Lets this history share the files, the clock error and the lanes of the one whose operations it gets.
+    pub(crate) fn share_machines(&mut self, of: &super::History) {
+        self.machines = of.machines.clone();
     }
 
     /// Records at which replica an operation ran.

@@ -10,8 +10,7 @@ pub enum HistoryError {
     /// Two `ok` operations of one process overlap.
     #[error(
         "operations {first} (line {first_line}) and {second} (line {second_line}) of process {process} overlap: the \
-         later starts at {start}, before the earlier has ended at {end}; a process does one thing at a time, so give \
-         concurrent calls processes of their own"
+         later starts at {start}, before the earlier has ended at {end}; a process does one thing at a time"
     )]
     Overlap {
         /// The process, as written.

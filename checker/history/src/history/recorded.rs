@@ -5,6 +5,7 @@ use super::custom::Defined;
 use super::event::Stamps;
 use super::impossible::Impossible;
 use super::lines::Lines;
+use super::machines::Machines;
 use super::names::Names;
 use super::provenance::Provenance;
 use super::{
@@ -75,6 +76,10 @@ pub struct Recorded {
     pub(super) latest: FxHashMap<OpId, i64>,
     /// How many results were left out because the history is an excerpt.
     pub(super) excused: usize,
+    pub(super) is_excerpt: bool,
+    pub(super) machines: Machines,
+    /// Its instants are places in a list of events that has no times.
+    pub(super) counts_events: bool,
     /// What its reader could not decide. No verdict of the engine depends on it.
     pub(super) doubts: Option<Arc<dyn Any + Send + Sync>>,
     pub(crate) kept: Kept,

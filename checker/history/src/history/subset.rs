@@ -111,6 +111,7 @@ impl History {
         let mut part = Part { whole: self, ids: &[], builder: HistoryBuilder::new(), micros: Vec::new() };
         // The versions of the transactions that do not touch the key are missing.
         part.builder.let_versions_skip();
+        part.builder.share_machines(self);
         let initial = part.value(initial);
         part.builder.set_initial(initial);
         let mut ops = Vec::new();
@@ -174,6 +175,7 @@ impl Part<'_> {
 
     fn header(&mut self) {
         self.builder.set_name(self.whole.name());
+        self.builder.share_machines(self.whole);
         self.builder.provenance.clone_from(&self.whole.provenance);
         // The versions of the operations that are left out are missing.
         self.builder.let_versions_skip();

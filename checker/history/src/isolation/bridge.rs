@@ -139,6 +139,7 @@ impl Bridge {
             )));
         }
         let mut builder = Builder::new();
+        builder.widened(history.is_widened());
         keys.begin(&mut builder);
         let mut cells =
             chosen.map(|(rows, choice)| rows::Cells::begin(rows, choice, keys.len(), &mut builder));

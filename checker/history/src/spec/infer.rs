@@ -1,7 +1,7 @@
 //! Infers the data type of a history.
 
 use super::{Concern, Scope, SpecError, SpecKind, concerns};
-use crate::history::{Function, History, OpId, Value};
+use crate::history::{Datum, Function, History, OpId, Value};
 
 /// The data type of a history: the one its header names, else the one that its functions belong to.
 ///
@@ -45,6 +45,7 @@ pub fn infer(history: &History) -> Result<SpecKind, SpecError> {
     }
     let kind = that_has(&functions).ok_or_else(|| ambiguous(&functions))?;
     match functions.as_slice() {
+        [Function::Read] if reads_only_empty_lists(history) => Ok(SpecKind::Set),
         [Function::Read] if history.default_initial() == Value::NULL => {
             unwritten(history).map_or(Ok(kind), Err)
         }
@@ -86,6 +87,17 @@ fn ambiguous(functions: &[Function]) -> SpecError {
         return SpecError::Misnamed { functions: names, found, of, spec, instead };
     }
     SpecError::Ambiguous { functions: names }
+}
+
+/// A register holds no list that nobody wrote, but a set begins empty.
+fn reads_only_empty_lists(history: &History) -> bool {
+    let empty = history.values().find(&Datum::List(Vec::new()));
+    let mut results = history.ops().map(|op| history.micro(op).value).filter(|value| value.is_known());
+
+    empty.is_some()
+        && history.default_initial() == Value::NULL
+        && history.initial_values().len() == 0
+        && results.all(|value| Some(value) == empty)
 }
 
 /// The first read that found a map.

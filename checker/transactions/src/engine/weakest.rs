@@ -199,6 +199,7 @@ impl<'a> Part<'a> {
     pub(super) fn new(trial: &Trial<'_>, transactions: &'a [u32], shown: bool) -> Option<Self> {
         let (whole, sources) = (trial.history, &trial.sources);
         let mut builder = Builder::new();
+        builder.widened(whole.is_widened);
         let (mut keys, mut key_of, mut sessions) = (Vec::new(), FxHashMap::default(), Interner::default());
         let mut kept = Vec::with_capacity(transactions.len());
         for &transaction in transactions {

@@ -129,6 +129,12 @@ impl Builder {
         self.history.initial = value;
     }
 
+    /// Says whether the ends include the error of the clocks, so that the transactions of a session may overlap.
+    #[doc(hidden)]
+    pub fn widened(&mut self, is_widened: bool) {
+        self.history.is_widened = is_widened;
+    }
+
     /// Sets the initial value of one register.
     pub fn initial_of(&mut self, key: u32, value: u64) {
         self.history.initial_of.insert(key, value);
@@ -321,7 +327,7 @@ fn kinds(history: &mut History) -> Result<(), HistoryError> {
 
 /// A session runs one transaction at a time.
 fn sessions(history: &History) -> Result<(), HistoryError> {
-    if !history.is_timed() {
+    if !history.is_timed() || history.is_widened {
         return Ok(());
     }
     let mut last = vec![u32::MAX; history.sessions as usize];

@@ -25,7 +25,24 @@ fn at<'a>(bytes: &'a [u8], ends: &[usize], number: u32) -> &'a [u8] {
     &bytes[begin..ends[number]]
 }
 
+/// Clients that have names are numbered from here.
+const NAMED_CLIENTS: i64 = -(1 << 52);
+
 impl Texts {
+    /// The number of the client with this name.
+    pub(crate) fn client(&mut self, name: &str) -> i64 {
+        NAMED_CLIENTS + i64::from(self.number(name.as_bytes()))
+    }
+
+    /// What a sentence calls a client.
+    pub(crate) fn client_name(&self, client: i64) -> String {
+        let named = u32::try_from(client.saturating_sub(NAMED_CLIENTS)).ok();
+        match named.filter(|&number| (number as usize) < self.len()) {
+            Some(number) => String::from_utf8_lossy(self.get(number)).into_owned(),
+            None => format!("P{client}"),
+        }
+    }
+
     /// The number of a string, which is new if it was not seen before.
     pub(crate) fn number(&mut self, text: &[u8]) -> u32 {
         let Self { bytes, ends, numbers } = self;

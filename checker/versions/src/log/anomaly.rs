@@ -220,7 +220,7 @@ impl Finding {
                         (false, false) => "transaction",
                     };
                     let failed = if operation.outcome == Outcome::Fail { " failed" } else { "" };
-                    format!("P{}'s{failed} {what}", operation.process)
+                    format!("{}'s{failed} {what}", log.values.client_name(operation.process))
                 },
             )
         };

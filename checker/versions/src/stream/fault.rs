@@ -56,7 +56,7 @@ impl Violation {
     pub fn sentence(&self, stream: &Stream) -> String {
         let one = |place: usize| {
             let operation = self.operations.get(place).map(|&op| stream.operation(op));
-            operation.map_or_else(|| "a client".into(), |operation| name(&operation))
+            operation.map_or_else(|| "a client".into(), |operation| name(stream, &operation))
         };
         let answered = |place: usize| match self.operations.get(place).map(|&op| stream.operation(op).outcome)
         {
@@ -93,7 +93,9 @@ impl Violation {
                     _ => None,
                 };
                 let but = match self.operations.get(1).map(|&op| stream.operation(op).client) {
-                    Some(client) => format!("P{client} had set the token to {}", token(held)),
+                    Some(client) => {
+                        format!("{} had set the token to {}", stream.tokens.client_name(client), token(held))
+                    }
                     None => format!("the token of the stream was {}", token(held)),
                 };
                 format!("{} succeeded with the fencing token {}, but {but}", one(0), token(asked))
@@ -118,14 +120,14 @@ impl Violation {
     }
 }
 
-fn name(operation: &Operation<'_>) -> String {
+fn name(stream: &Stream, operation: &Operation<'_>) -> String {
     let what = match operation.action {
         Action::Append(append) => format!("append of {}", count(append.records.len())),
         Action::Read(0, _) | Action::Digest(_) => "read".into(),
         Action::Read(from, _) => format!("read from place {from}"),
         Action::Tail => "check of the tail".into(),
     };
-    format!("P{}'s {what}", operation.client)
+    format!("{}'s {what}", stream.tokens.client_name(operation.client))
 }
 
 fn count(records: usize) -> String {

@@ -64,7 +64,7 @@ fn stamps(history: &History, op: OpId) -> Option<(Timestamp, Timestamp)> {
 }
 
 fn place(history: &History, op: OpId) -> String {
-    if history.line(op) > 0 { format!("on line {}", history.line(op)) } else { format!("number {op}") }
+    history.place(op).map_or_else(|| format!("number {op}"), |place| format!("on {place}"))
 }
 
 fn key(history: &History, at: At) -> Option<String> {

@@ -66,6 +66,7 @@ impl History {
             let found = self.micros(op).enumerate().filter(|(_, micro)| is_strange(micro));
             strange.extend(found.map(|(place, micro)| (first + place, known_elements(micro))));
         }
+        self.is_excerpt = true;
         if !strange.is_empty() {
             let history = &mut *self;
             history.excused += strange.len();
@@ -84,6 +85,13 @@ impl History {
             micros.filter(|micro| functions.contains(&micro.function)).filter_map(MicroOp::key).collect()
         };
         &keys_with([Function::Append, Function::Add]) - &keys_with([Function::Write, Function::Put])
+    }
+
+    /// Whether it is a part of a longer history.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn is_excerpt(&self) -> bool {
+        self.is_excerpt
     }
 
     /// How many results [`as_excerpt`](Self::as_excerpt) left unchecked, as a whole or in part.

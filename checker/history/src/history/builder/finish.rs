@@ -20,6 +20,10 @@ impl HistoryBuilder {
     /// Linear where each process's operations come in the order of their starts; else O(n log n).
     pub fn finish(mut self) -> Result<History, HistoryError> {
         self.check_renumbered()?;
+        if self.splits_clients {
+            self.busy.forget();
+            self.split_into_lanes();
+        }
         self.settle_deletes();
         self.settle_additions();
         let drains = self.settle_open()?;
@@ -65,9 +69,12 @@ impl HistoryBuilder {
             lease_of: self.lease_of,
             drains,
             orders: self.orders,
+            counts_events: self.marks.is_list() && !self.marks.by_time && self.marks.times.is_empty(),
             clock: self.marks.times,
             latest: FxHashMap::default(),
             excused: 0,
+            is_excerpt: false,
+            machines: self.machines,
             doubts: None,
             kept: Default::default(),
         };
@@ -106,6 +113,10 @@ impl HistoryBuilder {
             sort::by_key(ops, |op| end[op.index()]);
             sort::by_key(ops, |op| start[op.index()]);
         }
+        if self.machines.is_widened {
+            return Ok(());
+        }
+
         let mut last: Option<OpId> = None;
         for &op in &*ops {
             if self.columns.flags[op.index()] & 3 != Outcome::Ok as u8 {

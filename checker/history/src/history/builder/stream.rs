@@ -88,6 +88,9 @@ impl HistoryBuilder {
             clock: Vec::new(),
             latest: rustc_hash::FxHashMap::default(),
             excused: 0,
+            is_excerpt: false,
+            machines: Default::default(),
+            counts_events: false,
             doubts: None,
             kept: Default::default(),
             store: None,
@@ -99,6 +102,8 @@ impl HistoryBuilder {
         look(&history);
         let history = history.into_recorded();
         *self = Self {
+            machines: Default::default(),
+            splits_clients: false,
             name: history.name,
             columns: history.columns,
             values: history.values,

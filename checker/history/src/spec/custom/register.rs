@@ -147,6 +147,7 @@ fn role(row: &[Option<u32>]) -> Option<Role> {
 fn rewritten(history: &History, role: &dyn Fn(usize) -> Role) -> Option<History> {
     let mut builder = HistoryBuilder::new();
     builder.set_name(history.name());
+    builder.share_machines(history);
     let state = |number: u32| Value::small_int(number.into());
     builder.set_initial(state(0)?);
     for op in history.ops() {

@@ -232,6 +232,7 @@ impl<'a> Guesses<'a> {
 /// The history with lists instead of counters. Each element is the position of an addition.
 fn listed(history: &History, lists: &FxHashMap<u32, &Guess>) -> Option<History> {
     let mut builder = Builder::new();
+    builder.widened(history.is_widened);
     let mut read = FxHashMap::default();
     let elements = |key: u32, writer: u32| {
         let range = history.range(writer);

@@ -1,0 +1,160 @@
+//! Recordings of several machines: the files that a history was joined from, and how far their clocks may differ.
+
+use super::{History, NEVER, OpId};
+use std::sync::Arc;
+
+/// What a history knows about the machines and clients that recorded it.
+#[derive(Clone, Default, Debug)]
+pub(super) struct Machines {
+    files: Option<Arc<Files>>,
+    clock_error: i64,
+    /// Each end is later by the clock error, so the operations of one process may overlap, and are still ordered.
+    pub(super) is_widened: bool,
+    /// A client may have several calls in flight. They are in [lanes](super::lanes).
+    pub(super) has_lanes: bool,
+}
+
+/// The files of a joined history. Its lines are numbered through all of them.
+#[derive(Default, Debug)]
+pub struct Files {
+    names: Vec<String>,
+    /// Where the numbering jumps: a line of the history, its file, and its line there.
+    runs: Vec<(u64, usize, u64)>,
+}
+
+impl Files {
+    /// Begins the next file.
+    pub fn begin(&mut self, name: &str) {
+        self.names.push(name.into());
+    }
+
+    /// Says that the next line of the history is this line of the last file.
+    pub fn push(&mut self, joined: u64, line: u64) {
+        let file = self.names.len().saturating_sub(1);
+        if self.runs.last().is_none_or(|&(first, of, at)| (of, at + (joined - first)) != (file, line)) {
+            self.runs.push((joined, file, line));
+        }
+    }
+
+    /// The names, in their order.
+    pub fn names(&self) -> &[String] {
+        &self.names
+    }
+
+    /// The file that a line of the history is in, and its line there.
+    pub fn locate(&self, joined: u64) -> Option<(&str, u64)> {
+        let &(first, file, line) = self.runs[..self.runs.partition_point(|run| run.0 <= joined)].last()?;
+        Some((self.names.get(file)?, line.saturating_add(joined - first)))
+    }
+
+    /// A message in which each `line 7` has become the file and its line there.
+    pub fn relocate(&self, message: &str) -> String {
+        let mut parts = message.split("line ");
+        let mut relocated = String::from(parts.next().unwrap_or_default());
+        for part in parts {
+            let (number, rest) = part.split_at(part.bytes().take_while(u8::is_ascii_digit).count());
+            let is_word = !relocated.ends_with(|c: char| c.is_alphanumeric() || c == '"');
+            match number.parse().ok().filter(|_| is_word).and_then(|line| self.locate(line)) {
+                Some((file, line)) => relocated += &format!("{file}:{line}{rest}"),
+                None => relocated.extend(["line ", part]),
+            }
+        }
+        relocated
+    }
+}
+
+#[doc(hidden)]
+impl History {
+    /// Says which files its lines are in.
+    #[must_use]
+    pub fn with_files(mut self, files: Arc<Files>) -> Self {
+        self.machines.files = Some(files);
+        self
+    }
+
+    /// The files that it was joined from.
+    pub fn files(&self) -> Option<&Files> {
+        self.machines.files.as_deref()
+    }
+
+    /// The file of an operation, if the history was joined, and its line in its file.
+    pub fn origin(&self, op: OpId) -> (Option<&str>, u64) {
+        let line = self.line(op);
+        self.files()
+            .and_then(|files| files.locate(line))
+            .map_or((None, line), |(file, line)| (Some(file), line))
+    }
+
+    /// Where an operation was recorded: `line 7`, or `a.jsonl:7` in a joined history.
+    pub fn place(&self, op: OpId) -> Option<String> {
+        match self.origin(op) {
+            (_, 0) => None,
+            (None, line) => Some(format!("line {line}")),
+            (Some(file), line) => Some(format!("{file}:{line}")),
+        }
+    }
+
+    /// Takes over the files, the clock error and the lanes of the history that it was made from.
+    #[must_use]
+    pub fn with_machines_of(mut self, other: &Self) -> Self {
+        self.machines = other.machines.clone();
+        self
+    }
+
+    /// Whether its instants are only places in a list of events that has no times.
+    pub fn counts_events(&self) -> bool {
+        self.counts_events
+    }
+
+    /// Says how far the clocks of two processes may differ. That takes effect in the [widened](Self::widened) history.
+    #[must_use]
+    pub fn with_clock_error(self, error: i64) -> Self {
+        let mut history = self.narrowed().by_clock();
+        history.machines.clock_error = error.max(0);
+        history
+    }
+
+    /// How far the clocks of two processes may differ.
+    pub fn clock_error(&self) -> i64 {
+        self.machines.clock_error
+    }
+
+    /// The history in which each operation ends later by the clock error. So it precedes an operation of another process only if it
+    /// ended more than that before the other began. Program order stays, and the intervals no longer imply it.
+    ///
+    /// # Complexity
+    /// O(n).
+    #[must_use]
+    pub fn widened(self) -> Self {
+        self.with_widening(true)
+    }
+
+    /// The history with its recorded ends again.
+    #[must_use]
+    pub fn narrowed(self) -> Self {
+        self.with_widening(false)
+    }
+
+    /// Whether its ends include the clock error.
+    pub fn is_widened(&self) -> bool {
+        self.machines.is_widened
+    }
+
+    fn with_widening(mut self, is_widened: bool) -> Self {
+        if self.is_widened() == is_widened || self.clock_error() == 0 || self.is_empty() {
+            return self;
+        }
+
+        let shift = if is_widened { self.clock_error() } else { -self.clock_error() };
+        let history = &mut *self;
+        for (end, &start) in history.columns.end.iter_mut().zip(&history.columns.start) {
+            if *end != NEVER {
+                *end = end.saturating_add(shift).min(NEVER - 1).max(start);
+            }
+        }
+
+        history.machines.is_widened = is_widened;
+        history.apart = false;
+        self
+    }
+}
