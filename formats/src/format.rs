@@ -237,6 +237,8 @@ pub struct ReadOptions {
     pub(crate) is_mapped: bool,
     /// A field that is not used is an error.
     pub(crate) is_strict: bool,
+    /// The input is the records of several files, one file after the other.
+    pub(crate) is_joined: bool,
     /// A history that cannot be `keyed` is an error.
     pub(crate) insists_on_keys: bool,
     /// The values that the caller gives the keys at first.

@@ -48,6 +48,16 @@ impl<'a> Token<'a> {
         }
     }
 
+    /// The integer that these digits spell, if they are few enough to fit for certain.
+    #[inline]
+    pub(crate) fn of_digits(text: &[u8]) -> Option<Self> {
+        if matches!(text, [] | [b'0', _, ..]) || text.len() > 18 {
+            return None;
+        }
+        let add = |sum: i64, digit: &u8| digit.is_ascii_digit().then(|| 10 * sum + i64::from(digit - b'0'));
+        text.iter().try_fold(0, add).map(Self::Int)
+    }
+
     /// The handle of the value; absent stays absent.
     ///
     /// # Errors

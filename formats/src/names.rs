@@ -256,6 +256,9 @@ impl Verb {
         if let Some(function) = Function::from_name(name) {
             return Some(Self::Is(function));
         }
+        if let Some(&function) = CALLED.get(name) {
+            return Some(Self::Is(function));
+        }
         let name = plain(name);
         Some(match &*name {
             "decrement" | "decr" | "dec" | "decrementandget" => Self::Decrement,
@@ -284,12 +287,21 @@ pub fn returns_value(function: &str) -> bool {
     verb.is_some_and(|verb| verb.function().returns_value() || verb == Verb::Is(Function::Txn))
 }
 
+/// The function of a data type under any of its names, unless it must be translated.
+#[inline]
+pub(crate) fn function(name: &str) -> Option<Function> {
+    Function::from_name(name).or_else(|| match Verb::called(name)? {
+        Verb::Is(function) => Some(function),
+        _ => None,
+    })
+}
+
 /// The event type that people call by this name: `None` for a call, otherwise the outcome of the answer.
 #[cold]
 pub(crate) fn event_type(name: &str) -> Option<Option<Outcome>> {
     match &*plain(name) {
         "invoke" | "invocation" | "call" => Some(None),
-        "ok" => Some(Some(Outcome::Ok)),
+        "ok" | "return" => Some(Some(Outcome::Ok)),
         "fail" => Some(Some(Outcome::Fail)),
         "info" => Some(Some(Outcome::Info)),
         _ => None,

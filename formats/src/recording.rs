@@ -3,6 +3,7 @@
 use crate::error::{ErrorKind, FormatError};
 use crate::format::{Format, ReadOptions};
 use crate::mapping::PASTE;
+use crate::names::Member;
 use std::ops::ControlFlow;
 use std::sync::atomic::{AtomicBool, Ordering};
 use tribunal_history::history::{History, HistoryBuilder};
@@ -109,6 +110,15 @@ impl<'a> Source<'a> {
         if let Heed::First(met) = self.words {
             met.store(true, Ordering::Relaxed);
         }
+    }
+
+    /// How a first reading takes the names that only inference knows. If a record then does not fit, or two fields claim one meaning,
+    /// the history is read again as a whole.
+    pub(crate) fn early_inference(&self) -> Option<fn(&str) -> Option<Member>> {
+        let options = self.options;
+        let is_open = !options.is_mapped && options.mapping.ignore.is_empty() && options.types.is_empty();
+        (matches!(self.words, Heed::First(_)) && is_open && !options.takes_any_call())
+            .then_some(crate::words::clock)
     }
 
     /// Whether its events are Jepsen's, which specifies more than the other formats.

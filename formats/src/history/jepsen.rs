@@ -10,6 +10,7 @@ mod ahead;
 mod backwards;
 mod dialect;
 mod edn;
+mod extras;
 mod json;
 mod kind;
 mod layout;

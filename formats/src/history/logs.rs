@@ -20,6 +20,7 @@ mod streams;
 #[cfg(test)]
 mod tests;
 
+use crate::clock::{Typed, Unit};
 use crate::error::{ErrorKind, FormatError};
 use crate::format::Format;
 use crate::input::Input;
@@ -93,8 +94,7 @@ fn shows_logs(source: &Source<'_>, head: &[u8]) -> bool {
     }
 
     let (mut shows, mut has_sends, mut has_polls) = (false, false, false);
-    let mut look = |found: Found<'_>| {
-        let Found::Record(mut record) = found else { return Ok(()) };
+    let mut look = |mut record: Record| {
         match record.function().as_deref() {
             None if record.has("spec") => {
                 shows = *record.get("spec") == Datum::text(SpecKind::Log.name());
@@ -111,11 +111,32 @@ fn shows_logs(source: &Source<'_>, head: &[u8]) -> bool {
         }
         Ok(())
     };
-    // The head may end inside a record. Errors are for the reader that gets the input.
-    if let Ok(mut input) = Input::new(head, source.name) {
-        _ = scan::records(&mut input, &Source { words: Heed::Alone, ..*source }, &mut look);
-    }
+    sample(source, head, &mut look);
     shows || has_sends && has_polls
+}
+
+/// Shows the records of the head of an input to `look`, until that refuses one.
+fn sample(source: &Source<'_>, head: &[u8], look: &mut dyn FnMut(Record) -> Expected) {
+    let Ok(mut input) = Input::new(head, source.name) else { return };
+
+    // The head may end inside a record. Errors are for the reader that gets the input.
+    _ = scan::records(&mut input, &Source { words: Heed::Alone, ..*source }, &mut |found| match found {
+        Found::Record(record) => look(record),
+        Found::Cells(..) => Err(String::new()),
+        Found::Event(..) => Ok(()),
+    });
+}
+
+/// The unit of times if some of the first have a fraction. Whole numbers before those are seconds too.
+fn first_unit(source: &Source<'_>, head: &[u8]) -> Unit {
+    let mut unit = Unit::Unknown;
+    sample(source, &head[..head.len().min(SHOWING)], &mut |record| {
+        let roles = ["start", "end"].into_iter().chain(source.options.is_joined.then_some("time"));
+        let times = roles.filter_map(|role| Typed::of(record.get(role)));
+        times.filter(|time| matches!(time, Typed::Fraction(..))).for_each(|time| _ = unit.take(time));
+        Ok(())
+    });
+    unit
 }
 
 /// Whether an input begins like one of these histories: with a header that names logs, or with an event of S2's.
@@ -140,8 +161,14 @@ pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -
     }
     let source = &Source { words: Heed::Alone, ..*source };
     let mut logs = Logs::default();
+    logs.reader.unit = first_unit(source, input.peek(SHOWING)?);
+    logs.streams.unit = logs.reader.unit;
     let scanned = scan::records(input, source, &mut |found| match found {
         Found::Record(record) => logs.take(record, source),
+        Found::Cells(line, cells, roles) => logs.reader.plain(line, cells, roles).ok_or_else(String::new),
+        Found::Event(..) if source.options.is_joined => {
+            Err("events with times, which order those of several files".into())
+        }
         Found::Event(event, line) => logs.streams.event(event, line),
     });
     let notes = match scanned.and_then(|notes| Ok([notes, logs.unused.warnings(source)?].concat())) {

@@ -57,7 +57,7 @@ impl<'s, 'k> Reader<'s, 'k> {
             sink,
             draft: Draft::new(*source, ""),
             names: FxHashMap::default(),
-            scratch: Scratch::default(),
+            scratch: Scratch::new(source),
             marker: memmem::Finder::new("\"history\""),
         }
     }
@@ -65,7 +65,8 @@ impl<'s, 'k> Reader<'s, 'k> {
     /// Processes all remaining lines of an input.
     fn lines(&mut self, input: &mut Input<'_>) -> Result<ControlFlow<()>, FormatError> {
         loop {
-            let (length, lines) = self.draft.plain(input.bytes(), input.place().line, &mut self.scratch);
+            let (length, lines) =
+                self.draft.plain(input.bytes(), (input.place().line, input.offset()), &mut self.scratch);
             input.pass_lines(length, lines);
             let Some(line) = input.next_line()? else { return Ok(ControlFlow::Continue(())) };
             if self.line(&line).is_break() {

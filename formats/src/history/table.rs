@@ -216,19 +216,31 @@ pub(crate) fn scan(
         raw.copy(begin.byte()..end, &mut bytes);
         // Blank lines in front were ignored.
         let blank = bytes.iter().take_while(|byte| matches!(byte, b'\r' | b'\n')).count();
-        let line = first_line + begin.line() - 1 + memchr_iter(b'\n', &bytes[..blank]).count() as u64;
+        let line = first_line + begin.line() - 1
+            + bytes[..blank].iter().filter(|&&byte| byte == b'\n').count() as u64;
         let text = std::str::from_utf8(&bytes[blank..]).map_err(|error| {
             let at = blank + error.valid_up_to();
             not_utf8(file, Position { line, column: (at - blank) as u64 + 1 }, &bytes[at..])
         })?;
         let text = text.trim_end_matches(['\r', '\n']);
-        if memchr_iter(b'"', text.as_bytes()).count() % 2 == 1 && text.contains('\n') && raw.is_over(end)? {
+        let has_quotes = memchr(b'"', text.as_bytes()).is_some();
+        if has_quotes
+            && memchr_iter(b'"', text.as_bytes()).count() % 2 == 1
+            && text.contains('\n')
+            && raw.is_over(end)?
+        {
             let found = "the end of the input in a quoted cell";
             return Err(FormatError::new(file, line, 0, found, "a closing `\"`")
                 .help("a quote inside a quoted cell is written twice"));
         }
-        let fields = record.iter().map(|field| std::str::from_utf8(field).unwrap_or_default());
-        if names.is_empty() {
+        let is_first = names.is_empty();
+        // Without quotes, the cells stand in the text as they are.
+        let fields = record.iter().scan(0, |at, field| {
+            let start = std::mem::replace(at, *at + field.len() + 1);
+            let cell = text.get(start..start + field.len()).filter(|_| !has_quotes && !is_first);
+            Some(cell.unwrap_or_else(|| std::str::from_utf8(field).unwrap_or_default()))
+        });
+        if is_first {
             names.extend(fields.map(|name| name.trim().to_owned()));
             let kind = |name: &&String| {
                 use Member::{Event, F, History, Tribunal, Type};
@@ -326,7 +338,8 @@ fn cells<'a>(
             Some(name) => cells.push(Cell { name, value, at }),
             None => return Err(at),
         }
-        at += width(&text.as_bytes()[at..], separator);
+        let rest = &text.as_bytes()[at..];
+        at += if rest.starts_with(b"\"") { width(rest, separator) } else { rest.len().min(field.len() + 1) };
     }
     Ok(cells)
 }

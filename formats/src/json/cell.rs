@@ -14,7 +14,16 @@ pub(crate) struct Cell<'a> {
 }
 
 /// The value that a cell holds. Databases write `NULL` or `\N` where there is none, spreadsheets `TRUE`.
+#[inline]
 pub(crate) fn typed(text: &str) -> Token<'_> {
+    match text.as_bytes() {
+        // No other value begins with these letters.
+        [b'a'..=b'e' | b'g'..=b'm' | b'o'..=b's' | b'u'..=b'z', .., b'!'..=b'~'] => Token::Text(text),
+        bytes => Token::of_digits(bytes).unwrap_or_else(|| spelled(text)),
+    }
+}
+
+fn spelled(text: &str) -> Token<'_> {
     match text.trim() {
         "NULL" | "\\N" => Token::Null,
         "TRUE" | "True" => Token::Bool(true),

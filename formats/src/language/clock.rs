@@ -6,7 +6,7 @@
 //! [scales](Unit::factor) the integers before it.
 
 use jiff_core::civil::Date;
-use tribunal_history::history::Clock;
+use tribunal_history::history::{Clock, Datum};
 
 /// A time as written in the input.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -43,8 +43,22 @@ pub(crate) enum Timed {
 }
 
 impl Typed {
+    /// The time that a value is.
+    pub(crate) fn of(value: &Datum) -> Option<Self> {
+        match value {
+            Datum::Int(int) => Some(Self::Whole(*int)),
+            Datum::Text(text) => Self::parse(text),
+            Datum::Float(_) => Self::parse(&value.to_string()),
+            _ => None,
+        }
+    }
+
     /// The time that a text spells.
     pub(crate) fn parse(text: &str) -> Option<Self> {
+        if let Some(time) = rfc_3339(text.as_bytes()) {
+            return Some(Self::Date(time));
+        }
+
         let text = text.trim();
         if let Ok(whole) = text.parse() {
             return Some(Self::Whole(whole));
@@ -117,6 +131,14 @@ impl Unit {
         (0..i64::MAX).contains(&time).then_some(Timed::At(time))
     }
 
+    /// A time with the unit that it would give a history if it were the first.
+    #[inline]
+    pub(crate) fn of(typed: Typed) -> Option<(i64, Self)> {
+        let mut unit = Self::Unknown;
+        let Timed::At(time) = unit.take(typed)? else { return None };
+        Some((time, unit))
+    }
+
     /// How times were written.
     pub(crate) fn clock(self) -> Clock {
         match self {
@@ -171,6 +193,42 @@ fn exponent(text: &str) -> Option<Typed> {
     Some(if fraction.is_empty() { Typed::Whole(whole) } else { Typed::Fraction(whole, billionths(fraction)) })
 }
 
+/// Like [`date`], for the form that programs write, in which each number has its fixed place.
+#[inline]
+pub(crate) fn rfc_3339(text: &[u8]) -> Option<i64> {
+    let (head, rest) = text.split_first_chunk::<19>()?;
+    matches!([4, 7, 10, 13, 16].map(|at| head[at]), [b'-', b'-', b'T' | b' ', b':', b':']).then_some(())?;
+    let two = |at: usize| digits(&head[at..at + 2]);
+
+    let (fraction, east) = match rest {
+        [fraction @ .., b'Z'] => (fraction, 0),
+        &[ref fraction @ .., sign @ (b'+' | b'-'), a, b, b':', c, d] => {
+            let minutes = 60 * digits(&[a, b])? + digits(&[c, d])?;
+            (fraction, if sign == b'-' { -minutes } else { minutes })
+        }
+        fraction => (fraction, 0),
+    };
+    let nanoseconds = match fraction {
+        [] => 0,
+        [b'.', part @ ..] if part.len() <= 9 => digits(part)? * 10_i64.pow(9 - part.len() as u32),
+        _ => return None,
+    };
+
+    let year = digits(&head[..4]).filter(|year| (1970..2262).contains(year))?;
+    let day = Date::new(year as i16, two(5)? as i8, two(8)? as i8).ok()?.to_unix_epoch_day().day();
+    let (hours, minutes, seconds) = (two(11)?, two(14)?, two(17)?);
+    (hours < 24 && minutes < 60 && seconds <= 60).then_some(())?;
+
+    let seconds = ((i64::from(day) * 24 + hours) * 60 + minutes - east) * 60 + seconds;
+    Some(seconds * 1_000_000_000 + nanoseconds)
+}
+
+/// The number that at most nine digits spell.
+#[inline]
+fn digits(text: &[u8]) -> Option<i64> {
+    text.iter().try_fold(0, |sum, digit| digit.is_ascii_digit().then(|| 10 * sum + i64::from(digit - b'0')))
+}
+
 /// `2026-12-20T05:00:00.123Z`, in nanoseconds since 1970. A blank may replace the `T`, and a comma the point. Seconds and the
 /// zone may be missing. The default zone is UTC.
 fn date(text: &str) -> Option<i64> {
@@ -222,7 +280,7 @@ fn day(text: &str, in_halves: bool) -> Option<(i64, i64, i64)> {
         text.splitn(3, char::from(joint)).map(|part| number(part, part.len()).filter(|_| part.len() <= 4));
     let (first, second, third) = (numbers.next()??, numbers.next()??, numbers.next()??);
     Some(match joint {
-        b'-' if first > 31 => (first, second, third),
+        b'-' | b'/' if first > 31 => (first, second, third),
         b'/' if second > 12 || in_halves && first <= 12 => (third, first, second),
         _ => (third, second, first),
     })

@@ -97,10 +97,12 @@ pub(crate) struct Ledger {
     entries: Vec<Entry>,
     by_name: FxHashMap<Box<str>, usize>,
     count: u64,
+    /// The entry after the last one that was asked for. Fields come in the same order on each line.
+    next: usize,
     /// The isolation levels that transactions name: the first, and the first other one.
     levels: Vec<(Box<str>, Datum, u64)>,
     /// An operation without a result has null in the field for results.
-    has_null_results: bool,
+    pub(crate) has_null_results: bool,
     /// Other operations have their results in that field, so its nulls are no surprise.
     pub(crate) has_results: bool,
     /// Its transactions were made of statements.
@@ -116,7 +118,6 @@ impl Ledger {
     ///
     /// # Errors
     /// If the field could change a verdict, or if the options are strict.
-    #[cold]
     pub(crate) fn left_over(
         &mut self,
         source: &Source<'_>,
@@ -163,7 +164,7 @@ impl Ledger {
         let ask =
             |path: &str, value: &Datum, about| Err(question(source.name, line, function, path, value, about));
 
-        let is_known = has_result(builder, op);
+        let is_known = (changes || class != Class::Other) && has_result(builder, op);
         let may_refuse = changes && !is_known && matches!(class, Class::Result | Class::Other);
         let no = may_refuse.then(|| no_in(name, &value)).flatten();
         let mut says_no = no.is_some();
@@ -258,7 +259,7 @@ impl Ledger {
             }
             column.is_beside_value |= record.has_value;
             column.is_beside_success |= succeeded;
-            column.cells.push((op, value));
+            column.push(op, value);
         }
         Ok(())
     }
@@ -280,11 +281,17 @@ impl Ledger {
     }
 
     fn entry(&mut self, source: &Source<'_>, name: &str) -> usize {
-        if let Some(&at) = self.by_name.get(name) {
+        let expected = self.entries.get(self.next).filter(|entry| *entry.column.name == *name);
+        if let Some(at) = expected.map(|_| self.next).or_else(|| self.by_name.get(name).copied()) {
+            self.next = if at + 1 == self.entries.len() { 0 } else { at + 1 };
             return at;
         }
+
         let class = if source.options.mapping.ignores(name) { Class::Ignored } else { class(name) };
-        let is_word = words::is_word(name) || name == words::FINAL;
+        let is_word = words::is_word(name)
+            || name == words::FINAL
+            || source.early_inference().is_some()
+                && matches!(Member::called(name), Some(Member::Start | Member::End));
         self.by_name.insert(name.into(), self.entries.len());
         self.entries.push(Entry {
             column: Column::new(name),

@@ -17,6 +17,8 @@ pub(crate) enum Means {
 pub(crate) struct Called {
     rows: Vec<(Box<str>, Means)>,
     by_name: FxHashMap<Box<str>, u32>,
+    /// The meaning of a name that is no alias.
+    pub(crate) infer: Option<fn(&str) -> Option<Member>>,
 }
 
 impl Called {
@@ -27,7 +29,7 @@ impl Called {
             return (self.rows[row as usize].1, row);
         }
         let row = u32::try_from(self.rows.len()).unwrap_or(u32::MAX);
-        let means = match Member::called(name) {
+        let means = match Member::called(name).or_else(|| self.infer?(name)) {
             Some(member) => Means::Member(member),
             None => Means::Nothing,
         };

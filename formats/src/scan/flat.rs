@@ -24,11 +24,27 @@ pub(crate) fn flat(token: Json<'_>, text: &str, tape: &mut Tape) -> Result<(), F
             };
             let node = tape.next();
             tape.push(Token::List(Kind::List, node));
-            while let Some(element) = elements.element()? {
-                flat(element, text, tape)?;
+            if !push_integers(raw, tape) {
+                while let Some(element) = elements.element()? {
+                    flat(element, text, tape)?;
+                }
             }
             tape.close(node);
         }
     }
     Ok(())
+}
+
+/// Appends the items of a list if all are integers without a sign, as those of most long lists are.
+fn push_integers(list: &str, tape: &mut Tape) -> bool {
+    let first = tape.next();
+    let items = list.as_bytes().get(1..list.len() - 1).unwrap_or_default();
+    for item in items.split(|&byte| byte == b',') {
+        let Some(Json::Int(int)) = Json::of_digits(item.trim_ascii_start()) else {
+            tape.truncate(first);
+            return false;
+        };
+        tape.push(Token::Int(int));
+    }
+    true
 }

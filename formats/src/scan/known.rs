@@ -24,6 +24,11 @@ impl Known {
         Some(Self { bytes: u128::from_le_bytes(bytes), mask, length: text.len() })
     }
 
+    /// A text of any length.
+    pub(crate) fn pieces(text: &str) -> Vec<Self> {
+        text.as_bytes().chunks(WIDTH).filter_map(Self::new).collect()
+    }
+
     /// The number of bytes. It is 0 for the default, which has no text.
     #[inline]
     pub(crate) fn len(&self) -> usize {

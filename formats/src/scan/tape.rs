@@ -3,7 +3,6 @@
 //! A collection is a token that knows where its content ends, followed by its content. Values that are rare in histories (maps,
 //! floats, texts with escapes, …) are stored as data next to the tape.
 
-use std::io::Write;
 use tribunal_history::history::{Datum, HistoryBuilder, KeyId, Value};
 
 /// What a collection is.
@@ -60,6 +59,11 @@ impl Tape {
     /// The node that will be pushed next.
     pub(crate) fn next(&self) -> Node {
         Node(index(self.tokens.len()))
+    }
+
+    /// Takes back the tokens from this node on.
+    pub(crate) fn truncate(&mut self, node: Node) {
+        self.tokens.truncate(node.0 as usize);
     }
 
     /// Appends a token.
@@ -213,11 +217,18 @@ impl Tape {
 /// A list as the text of [`Token::Ints`], if it is one of such integers.
 fn decimals(items: &[Token]) -> Option<Vec<u8>> {
     let mut text = Vec::with_capacity(4 * items.len());
-    for item in items {
-        let Token::Int(int @ 0..) = item else { return None };
-        let blank = if text.is_empty() { "" } else { " " };
-        write!(text, "{blank}{int}").ok()?;
+    // The text is built backwards, as the digits come.
+    for item in items.iter().rev() {
+        let &Token::Int(mut int @ 0..) = item else { return None };
+        while int >= 10 {
+            text.push(b'0' + (int % 10) as u8);
+            int /= 10;
+        }
+        text.extend_from_slice(&[b'0' + int as u8, b' ']);
     }
+
+    text.pop();
+    text.reverse();
     (!text.is_empty()).then_some(text)
 }
 

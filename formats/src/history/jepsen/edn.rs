@@ -64,13 +64,14 @@ impl Dialect for Edn {
         };
         let bytes = &bytes[start..];
         // Hardly any transaction has the shape of another.
-        let known = if self.steps.is_empty() { self.shapes.read(bytes) } else { None };
+        let known =
+            if self.steps.is_empty() && !self.layout.has_extras { self.shapes.read(bytes) } else { None };
         let (length, event) = match known {
             Some(read) => read,
             None => {
                 self.steps.clear();
                 let read = self.layout.plain(bytes, &mut self.steps)?;
-                if self.steps.is_empty() {
+                if self.steps.is_empty() && read.1.extras.is_empty() {
                     self.shapes.learn(bytes, &read.1, &self.layout);
                 }
                 read

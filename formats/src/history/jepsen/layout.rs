@@ -5,6 +5,7 @@
 //! names need not be read again. If not, the event is scanned as if there were no layout. Nothing is accepted here that the
 //! scanner would refuse.
 
+use super::extras::Extras;
 use super::kind::function;
 use super::mapper::Kind;
 use super::plain::{Plain, Simple};
@@ -26,8 +27,10 @@ pub(super) struct Layout {
     parts: Vec<Part>,
     /// How the event ends.
     end: Known,
-    /// It has exactly the fields of a plain event, and each value ends where the text after it begins.
+    /// Its known fields are those of a plain event, and each value ends where the text after it begins.
     is_plain: bool,
+    /// It has unknown fields.
+    pub(super) has_extras: bool,
 }
 
 /// A field, and the text before its value.
@@ -84,12 +87,12 @@ impl Layout {
             Some(end) => self.end = end,
             None => self.clear(),
         }
+        self.has_extras = self.parts.iter().any(|part| part.name().is_none());
         let clocks = [Name::Time, Name::Index];
         let names = self.parts.iter().filter_map(Part::name).filter(|name| !clocks.contains(name));
         let fields = names.clone().filter(|name| PLAIN.contains(name)).count();
         let texts = self.parts.iter().skip(1).map(|part| part.text).chain([self.end]);
         self.is_plain = (fields, names.count()) == (PLAIN.len(), PLAIN.len())
-            && self.parts.iter().all(|part| part.name().is_some())
             && texts.into_iter().all(|text| ends_atom(text.first()));
     }
 
@@ -109,12 +112,19 @@ impl Layout {
             value: Simple::One(nothing),
             time: None,
             index: None,
+            extras: Extras::default(),
         };
         for part in &self.parts {
             if !part.text.stands(bytes, glance.at) {
                 return None;
             }
+            let before = glance.at;
             glance.at += part.text.len();
+            if let Named::Unknown(_, name) = part.field {
+                event.extras.pass(before + name, &mut glance)?;
+                continue;
+            }
+
             match part.name() {
                 Some(Name::Process) => event.process = glance.number()?,
                 Some(Name::Type) => event.kind = glance.kind()?,

@@ -5,6 +5,7 @@
 //! event that could be wrong or needs a closer look is not plain. It takes the general path ([`Mapper::event`]), which gives the
 //! same result for plain events.
 
+use super::extras::Extras;
 use super::mapper::{Keys, Kind, Mapper, outcome};
 use crate::edn::{decimal, run};
 use crate::error::FormatError;
@@ -20,6 +21,8 @@ pub(super) struct Plain {
     pub(super) value: Simple,
     pub(super) time: Option<i64>,
     pub(super) index: Option<i64>,
+    /// Its unknown fields.
+    pub(super) extras: Extras,
 }
 
 /// The value of a plain event: small numbers, nil, or the steps of a transaction, which are stored separately.

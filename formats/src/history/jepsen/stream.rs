@@ -2,8 +2,12 @@
 
 use super::ahead::Ahead;
 use super::dialect::{Dialect, Step};
-use super::mapper::Mapper;
-use super::plain::Simple;
+use super::mapper::{Keys, Kind, Mapper};
+use super::plain::{Plain, Simple};
+use super::steps::Access;
+use crate::ledger::Record;
+use tribunal_history::history::OpId;
+
 use crate::error::{ErrorKind, FormatError, found};
 use crate::event::{Event, Form};
 use crate::input::{Input, LIMIT, Position};
@@ -85,9 +89,9 @@ pub(super) fn events(
                 Some(ahead) if read_ahead.is_some() => ahead.steps(),
                 _ => dialect.steps(),
             };
-            let is_taken = match event.value {
-                Simple::Steps => mapper.plain_txn(&event, (steps, input.bytes()), line)?,
-                _ => mapper.plain(&event, line)?,
+            let is_taken = match event.extras.is_empty() {
+                true => mapper.push_plain(&event, (steps, input.bytes()), line)?,
+                false => mapper.push_with_extras(&event, (steps, input.bytes()), (line, input.offset()))?,
             };
             if is_taken {
                 input.advance(end - start);
@@ -155,6 +159,64 @@ pub(super) fn events(
             }
             Err(stop) => return Err(stopped(input, file, stop)),
         }
+    }
+}
+
+impl Mapper<'_> {
+    /// Appends a plain event with its steps and its bytes. Returns false if it must take the general path.
+    #[inline]
+    fn push_plain(
+        &mut self,
+        event: &Plain,
+        text: (&[Access], &[u8]),
+        line: u64,
+    ) -> Result<bool, FormatError> {
+        match event.value {
+            Simple::Steps => self.plain_txn(event, text, line),
+            _ => self.plain(event, line),
+        }
+    }
+
+    /// Like `push_plain`, and accounts for the unknown fields.
+    fn push_with_extras(
+        &mut self,
+        event: &Plain,
+        (steps, bytes): (&[Access], &[u8]),
+        (line, offset): (u64, u64),
+    ) -> Result<bool, FormatError> {
+        // Beside a failure, such a field may say what was found.
+        if event.kind == Kind::Fail
+            || !self.reader.has_operations()
+            || matches!(self.keys, Keys::Undecided(_))
+        {
+            return Ok(false);
+        }
+
+        let builder = self.builder();
+        let process = builder.process(event.process);
+        let op = builder.in_flight(process).unwrap_or(OpId::from_index(builder.len()));
+        if !self.push_plain(event, (steps, bytes), line)? {
+            return Ok(false);
+        }
+
+        let is_call = event.kind == Kind::Invoke;
+        let record = Record {
+            op,
+            function: event.function.name(),
+            line,
+            is_call,
+            succeeded: event.kind == Kind::Ok,
+            has_until: false,
+            has_value: is_call && !event.function.returns_value(),
+            is_followed: false,
+        };
+        for (name, value) in event.extras.fields(bytes) {
+            self.reader.left_field(record, name, &value)?;
+        }
+
+        let span = event.extras.span();
+        self.builder().push_extra(op, offset + u64::from(span.start), u32::from(span.end - span.start));
+        Ok(true)
     }
 }
 

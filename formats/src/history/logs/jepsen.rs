@@ -7,15 +7,18 @@
 //! ```
 //! The completion says what an operation did. A call that was never completed may have taken effect.
 
+mod plain;
+
 use super::record::{Account, Expected, Frame, Record as Fields, list, name};
 use super::{FUNCTIONS, OF_LOGS, OF_STREAMS};
+use crate::clock::Unit;
 use crate::error::{ErrorKind, FormatError, found};
 use crate::of_run;
 use crate::recording::{Recording, Source};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use tribunal_history::history::{
-    Datum, Function, HistoryBuilder, HistoryError, Micro, Operation as Drawn, Outcome as Known,
+    Datum, Function, HistoryBuilder, HistoryError, Micro, Operation as Drawn, Outcome as Known, Value,
 };
 use tribunal_versions::log::{Builder, Group, Operation, Outcome, Partition, Position, Record};
 
@@ -25,6 +28,8 @@ const IDLE: [&str; 2] = ["crash", "debug-topic-partitions"];
 /// A completion, or a call that waits for one.
 struct Event {
     process: i64,
+    /// Its name in the picture.
+    drawn: Value,
     value: Datum,
     f: Box<str>,
     rebalanced: Datum,
@@ -38,7 +43,7 @@ struct Event {
 
 impl Event {
     /// Takes what a function uses of a record, and gives its value the shape that it has in Jepsen's events.
-    fn new(mut record: Fields, f: String, process: i64) -> Expected<Self> {
+    fn new(mut record: Fields, f: String, (process, drawn): (i64, Value)) -> Expected<Self> {
         let step = |parts: Vec<Datum>| Datum::List(vec![Datum::List(parts)]);
         let mut value =
             if matches!(&*f, "poll" | "committed") { record.result() } else { record.take("value") };
@@ -56,7 +61,16 @@ impl Event {
 
         let rebalanced = record.take(if record.has("rebalanced") { "rebalanced" } else { "rebalance-log" });
         let seeks = record.take("seek-to-beginning?") == Datum::Bool(true) || f == "seek";
-        Ok(Self { process, value, f: f.into(), rebalanced, group: record.take("group"), seeks, rest: record })
+        Ok(Self {
+            process,
+            drawn,
+            value,
+            f: f.into(),
+            rebalanced,
+            group: record.take("group"),
+            seeks,
+            rest: record,
+        })
     }
 }
 
@@ -82,6 +96,8 @@ pub(super) struct Reader {
     groups: BTreeMap<i64, Group>,
     /// The number of events so far: the clock.
     now: i64,
+    pub(super) unit: Unit,
+    scratch: plain::Scratch,
     account: Account,
     /// The first function of an event that logs do not have, and its line.
     unknown: Option<(Box<str>, u64)>,
@@ -115,12 +131,17 @@ impl Reader {
     /// What was expected.
     pub(super) fn event(&mut self, mut record: Fields, f: String, source: &Source<'_>) -> Expected {
         self.now += 1;
-        let process = record.integer("process")?.ok_or("a \"process\": the client's number")?;
+        let client @ (process, _) = self.client(&record.process()?);
         let is_call = record.is_invocation();
         if !record.has("type") {
             return Err("a \"start\", or the \"type\" of an event".into());
         }
         let outcome = if is_call { None } else { record.outcome()? };
+        if source.options.is_joined {
+            self.now = record
+                .time("time", &mut self.unit)?
+                .ok_or("a \"time\", which orders the events of several files")?;
+        }
         for role in ["type", "time", "index"] {
             record.take(role);
         }
@@ -130,7 +151,7 @@ impl Reader {
         } else if !IDLE.contains(&&*f) && !OF_STREAMS.contains(&&*f) {
             self.unknown.get_or_insert_with(|| (f.as_str().into(), record.line));
         }
-        let mut event = Event::new(record, f, process)?;
+        let mut event = Event::new(record, f, client)?;
         let Some(outcome) = outcome else {
             if let Some((start, call)) = self.calls.insert(process, (self.now, event)) {
                 self.unanswered(start, &call, source);
@@ -154,6 +175,12 @@ impl Reader {
         Ok(())
     }
 
+    /// The number of a client in the log, and its name in the picture.
+    fn client(&mut self, process: &Datum) -> (i64, Value) {
+        let number = if let Datum::Int(number) = process { *number } else { self.log.client(&name(process)) };
+        (number, self.picture.datum(process))
+    }
+
     /// Adds a call that got no completion, and so may have taken effect.
     fn unanswered(&mut self, start: i64, call: &Event, source: &Source<'_>) {
         // Only its steps can be malformed, and then they give no information.
@@ -169,8 +196,8 @@ impl Reader {
     pub(super) fn whole(&mut self, mut record: Fields, f: String, source: &Source<'_>) -> Expected {
         let impossible = record.take_impossible();
         let node = self.picture.is_of_run().then(|| record.take_text("replica")).flatten();
-        let Frame { process, start, end, outcome } = record.frame()?;
-        let event = Event::new(record, f, process)?;
+        let Frame { process, start, end, outcome } = record.frame(&mut self.unit)?;
+        let event = Event::new(record, f, self.client(&process))?;
         self.has_known = true;
         self.operation(&event, outcome, start, end)?;
         of_run::describe_last(&mut self.picture, node.as_deref(), impossible.as_deref());
@@ -325,13 +352,13 @@ impl Reader {
             Outcome::Fail => Known::Fail,
             Outcome::Info => Known::Info,
         };
-        let process = self.picture.process_int(event.process);
+
         let drawn = Drawn {
             outcome: known,
             start: Some(start),
             end: Some(end),
             line: event.rest.line,
-            ..Drawn::new(process, function, &micros)
+            ..Drawn::new(self.picture.process(event.drawn), function, &micros)
         };
         self.picture.push(&drawn).map(drop)
     }
@@ -341,6 +368,7 @@ impl Reader {
         for (_, (start, call)) in std::mem::take(&mut self.calls) {
             self.unanswered(start, &call, source);
         }
+        self.picture.set_clock(self.unit.clock());
         let history = self.picture.finish().map(|history| history.with_log(Arc::new(self.log.finish())));
         let mut recording = self.account.close(source, "", history);
 

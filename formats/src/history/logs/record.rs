@@ -1,5 +1,6 @@
 //! The fields of one record, whatever its syntax, and what each function takes of them.
 
+use crate::clock::{Timed, Typed, Unit};
 use crate::error::FormatError;
 use crate::ledger::{self, Ledger};
 use crate::mapping::Mapping;
@@ -49,9 +50,9 @@ pub(super) struct Record {
 }
 
 /// Who did an operation, when, and how it went.
-#[derive(Clone, Copy)]
 pub(super) struct Frame {
-    pub(super) process: i64,
+    /// An integer or a string.
+    pub(super) process: Datum,
     pub(super) start: i64,
     pub(super) end: i64,
     pub(super) outcome: Outcome,
@@ -63,7 +64,10 @@ pub(super) fn role(name: &str, mapping: &Mapping) -> &'static str {
     let exact = Member::from_name(name).and_then(standard).or(FIELDS.into_iter().find(|&own| own == name));
     let inferred = || {
         let word = plain(name);
-        FIELDS.into_iter().find(|own| plain(own) == word).or_else(|| standard(Member::called(name)?))
+        FIELDS
+            .into_iter()
+            .find(|own| plain(own) == word)
+            .or_else(|| standard(Member::called(name).or_else(|| crate::words::clock(name))?))
     };
     exact.or_else(|| if mapping.is_complete { None } else { inferred() }).unwrap_or_default()
 }
@@ -86,6 +90,14 @@ pub(super) fn restore_integers(value: &mut Datum) {
         Datum::Map(fields) => fields.iter_mut().for_each(|field| restore_integers(&mut field.1)),
         _ => {}
     }
+}
+
+/// A time in the unit of its history. `None` if it would change the unit of the earlier ones.
+pub(super) fn in_unit(typed: Typed, unit: &mut Unit) -> Option<i64> {
+    let mut next = *unit;
+    let Timed::At(time) = next.take(typed)? else { return None };
+    *unit = next;
+    Some(time)
 }
 
 pub(super) fn list(datum: &Datum) -> &[Datum] {
@@ -139,6 +151,26 @@ impl Record {
         }
     }
 
+    /// Takes the client.
+    pub(super) fn process(&mut self) -> Expected<Datum> {
+        match self.take("process") {
+            name @ (Datum::Int(_) | Datum::Text(_)) => Ok(name),
+            _ => Err("a \"process\": an integer or a string".into()),
+        }
+    }
+
+    /// Takes a time, in the unit of its history.
+    pub(super) fn time(&mut self, role: &str, unit: &mut Unit) -> Expected<Option<i64>> {
+        let time = match self.take(role) {
+            Datum::Null => return Ok(None),
+            Datum::Int(time @ (..0 | i64::MAX)) if matches!(unit, Unit::Unknown | Unit::Written) => {
+                Some(time)
+            }
+            value => Typed::of(&value).and_then(|typed| in_unit(typed, unit)),
+        };
+        time.map(Some).ok_or_else(|| format!("a time as {role:?}, written like those of the first records"))
+    }
+
     /// The fields that were not taken, by their recorded names.
     pub(super) fn rest(&self) -> impl Iterator<Item = (&str, &Datum)> {
         self.fields.iter().map(|field| (field.name.as_deref().unwrap_or(field.role), &field.value))
@@ -187,7 +219,7 @@ impl Record {
     pub(super) fn outcome(&mut self) -> Expected<Option<Outcome>> {
         let named = |value: &Datum| match value {
             Datum::Text(word) if &**word == "ok" => Some(Known::Ok),
-            Datum::Text(word) => names::outcome(word),
+            Datum::Text(word) => names::outcome(word).or_else(|| names::event_type(word)?),
             _ => None,
         };
         let kind = self.take("type");
@@ -222,17 +254,17 @@ impl Record {
 
     /// Takes the client, the outcome and the times of a whole operation. One that is not `ok` may lack an end, and then ends at its
     /// start.
-    pub(super) fn frame(&mut self) -> Expected<Frame> {
+    pub(super) fn frame(&mut self, unit: &mut Unit) -> Expected<Frame> {
         let outcome = self.outcome()?.unwrap_or(if self.has("end") { Outcome::Ok } else { Outcome::Info });
-        let process = self.integer("process")?;
-        let start = self.integer("start")?.ok_or("a \"start\"")?;
-        let end = match (self.integer("end")?, outcome) {
+
+        let start = self.time("start", unit)?.ok_or("a \"start\"")?;
+        let end = match (self.time("end", unit)?, outcome) {
             (Some(end), _) if end < start => return Err("an \"end\" that is not before its \"start\"".into()),
             (Some(end), _) => end,
             (None, Outcome::Ok) => return Err("an \"end\", or the type info".into()),
             (None, _) => start,
         };
-        Ok(Frame { process: process.ok_or("a \"process\": the client's number")?, start, end, outcome })
+        Ok(Frame { process: self.process()?, start, end, outcome })
     }
 }
 

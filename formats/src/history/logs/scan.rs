@@ -14,6 +14,7 @@ use crate::recording::Source;
 use crate::scan::Stop;
 use crate::usage::FieldMapper;
 use crate::{etcd_log, objects, table};
+use rustc_hash::FxHashMap;
 use tribunal_history::history::Datum;
 
 /// This many bytes are requested at once.
@@ -22,6 +23,8 @@ const AHEAD: usize = 64 << 10;
 /// What a scanner finds.
 pub(super) enum Found<'a> {
     Record(Record),
+    /// The line and the cells of a record, with their standard names. If this is refused, it comes again as a record.
+    Cells(u64, &'a [Cell<'a>], &'a [&'static str]),
     /// An event of S2's tests, and its line.
     Event(s2::Event<'a>, u64),
 }
@@ -33,6 +36,10 @@ struct Scan<'a> {
     take: &'a mut dyn FnMut(Found<'_>) -> Expected,
     notes: Vec<String>,
     error: Option<FormatError>,
+    /// The standard names of the last cells.
+    roles: Vec<&'static str>,
+    /// The standard name of each name so far.
+    role_of: FxHashMap<Box<str>, &'static str>,
 }
 
 /// Passes on all records of an input, and returns notes about its other lines.
@@ -46,7 +53,15 @@ pub(super) fn records(
 ) -> Result<Vec<String>, FormatError> {
     let mapping = &source.options.mapping;
     let mapper = (source.options.is_mapped || !mapping.ignore.is_empty()).then(|| FieldMapper::new(mapping));
-    let mut scan = Scan { source, mapper, take, notes: Vec::new(), error: None };
+    let mut scan = Scan {
+        source,
+        mapper,
+        take,
+        notes: Vec::new(),
+        error: None,
+        roles: Vec::new(),
+        role_of: FxHashMap::default(),
+    };
 
     let is_json = matches!(input.peek(AHEAD)?.trim_ascii_start(), [] | [b'{' | b'[', ..]);
     match source.format {
@@ -66,11 +81,18 @@ impl Scan<'_> {
         self.error.is_none()
     }
 
+    fn role(&mut self, name: &str) -> &'static str {
+        let known = self.role_of.get(name).copied();
+        known.unwrap_or_else(|| {
+            *self.role_of.entry(name.into()).or_insert(role(name, &self.source.options.mapping))
+        })
+    }
+
     fn fields(&mut self, line: u64, text: &[u8], mut fields: Vec<(&str, Datum)>) -> bool {
         fields.iter_mut().for_each(|field| restore_integers(&mut field.1));
         let (mapping, mut record) = (&self.source.options.mapping, Record::new(line));
         match &mut self.mapper {
-            None => fields.into_iter().for_each(|(name, value)| record.add(role(name, mapping), name, value)),
+            None => fields.into_iter().for_each(|(name, value)| record.add(self.role(name), name, value)),
             Some(mapper) => {
                 let mapped = mapper.map(fields);
                 if mapped.is_dropped() {
@@ -87,6 +109,17 @@ impl Scan<'_> {
     }
 
     fn cells(&mut self, line: u64, text: &str, cells: &[Cell<'_>]) -> Result<bool, Fault> {
+        if self.mapper.is_none() {
+            self.roles.clear();
+            for cell in cells {
+                let role = self.role(cell.name);
+                self.roles.push(role);
+            }
+            if (self.take)(Found::Cells(line, cells, &self.roles)).is_ok() {
+                return Ok(true);
+            }
+        }
+
         let mut fields = Vec::with_capacity(cells.len());
         // A data frame has NaN in a gap.
         for cell in cells.iter().filter(|cell| cell.value != Token::Raw("NaN") || cell.name == "value") {

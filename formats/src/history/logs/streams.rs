@@ -2,6 +2,7 @@
 
 use super::record::{Account, Expected, Frame, Record, list, name};
 use super::s2::{Event, Finish, Moment, Start};
+use crate::clock::Unit;
 use crate::recording::{Recording, Source};
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -22,7 +23,13 @@ struct Reader {
 }
 
 impl Reader {
-    fn push(&mut self, operation: &Operation<'_>, key: &str, line: u64) -> Result<(), HistoryError> {
+    fn push(
+        &mut self,
+        operation: &Operation<'_>,
+        client: &Datum,
+        key: &str,
+        line: u64,
+    ) -> Result<(), HistoryError> {
         self.stream.push(operation);
         let writes = matches!(operation.action, Action::Append(_));
         let value = match operation.outcome {
@@ -36,7 +43,8 @@ impl Reader {
             Outcome::Failed => Known::Fail,
             Outcome::Unknown => Known::Info,
         };
-        let process = self.picture.process_int(operation.client);
+        let client = self.picture.datum(client);
+        let process = self.picture.process(client);
         let micros = [Micro::new(function, key, value)];
         let (start, end) = (Some(operation.call), Some(operation.end));
         self.picture
@@ -62,6 +70,7 @@ pub(super) struct Streams {
     begun: Begun<'static>,
     /// The number of events so far: their clock.
     now: i64,
+    pub(super) unit: Unit,
 }
 
 impl Streams {
@@ -74,12 +83,15 @@ impl Streams {
     /// # Errors
     /// What was expected.
     pub(super) fn operation(&mut self, mut record: Record, f: &str, source: &Source<'_>) -> Expected {
-        let Frame { process: client, start: call, end, outcome: became } = record.frame()?;
+        let Frame { process, start: call, end, outcome: became } = record.frame(&mut self.unit)?;
         let key = match record.take("key") {
             Datum::Null => String::new(),
             key => name(&key),
         };
         let reader = self.readers.entry(key.clone()).or_default();
+        reader.picture.set_clock(self.unit.clock());
+        let client =
+            if let Datum::Int(number) = process { number } else { reader.stream.client(&name(&process)) };
         let tail = record.integer("tail")?;
         let value = match f {
             "append" => record.take("value"),
@@ -119,7 +131,7 @@ impl Streams {
             (Became::Ok, None, _) => return Err(format!("the \"tail\" after the {f}")),
         };
         reader
-            .push(&Operation { client, call, end, action, outcome }, &key, record.line)
+            .push(&Operation { client, call, end, action, outcome }, &process, &key, record.line)
             .map_err(|error| error.to_string())?;
         reader.account.add(source, &mut reader.picture, (&record, f), false);
         Ok(())
@@ -192,7 +204,7 @@ impl Streams {
             _ => return Err("a Finish that fits the operation's Start".into()),
         };
         let operation = Operation { client, call: start, end, action, outcome };
-        reader.push(&operation, "stream", line).map_err(|error| error.to_string())
+        reader.push(&operation, &Datum::Int(client), "stream", line).map_err(|error| error.to_string())
     }
 
     /// The histories. Each has the name of its stream, unless it is alone in its input.

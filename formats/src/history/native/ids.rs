@@ -25,6 +25,15 @@ impl Ids {
         }
     }
 
+    /// Whether an id was seen.
+    pub(super) fn contains(&self, id: Token<'_>) -> bool {
+        match id {
+            Token::Int(id) => self.runs.range(..=id).next_back().is_some_and(|(_, &(last, _))| id <= last),
+            Token::Text(text) | Token::Raw(text) => self.texts.contains_key(text),
+            _ => false,
+        }
+    }
+
     /// True if no id was seen by both.
     pub(super) fn is_disjoint(&self, other: &Self) -> bool {
         let overlaps = |(&first, &(last, _)): (&i64, &(i64, u64))| {

@@ -12,6 +12,7 @@ mod time;
 mod told;
 
 pub(super) use event::no_event;
+pub(super) use time::typed;
 
 use super::custom;
 use super::ids::Ids;
@@ -43,6 +44,14 @@ pub(super) struct Scratch {
     micros: Vec<Micro>,
     values: Vec<Option<Value>>,
     form: Form,
+}
+
+impl Scratch {
+    pub(super) fn new(source: &Source<'_>) -> Self {
+        let mut scratch = Self::default();
+        scratch.found.called.infer = source.early_inference();
+        scratch
+    }
 }
 
 /// How a history is written: its lines are operations, or calls and answers.
@@ -285,8 +294,12 @@ impl<'s> Draft<'s> {
             return Err(row.wrong(Field::Id, expected).help("an operation is recorded once, on one line"));
         }
         self.details(row, op, scratch)?;
-        if scratch.found.beside.is_empty() && row.is_json() {
-            scratch.layouts.learn(row.text, parts.spelled.function == Function::Call);
+        if row.is_json() {
+            scratch.layouts.learn(
+                row.text,
+                parts.spelled.function == Function::Call,
+                &mut scratch.found.called,
+            );
         }
         Ok(())
     }
@@ -315,10 +328,15 @@ impl<'s> Draft<'s> {
         self.source.options.nil_read
     }
 
-    /// Times are integers and are not converted.
+    /// The unit of its times.
     #[inline]
-    pub(super) fn counts_as_written(&self) -> bool {
-        self.unit == Unit::Written
+    pub(super) fn unit(&self) -> Unit {
+        self.unit
+    }
+
+    /// The ids of its operations.
+    pub(super) fn ids(&mut self) -> &mut Ids {
+        &mut self.ids
     }
 
     /// A put is known to write a register.

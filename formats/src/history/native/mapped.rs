@@ -135,10 +135,10 @@ impl Layout {
                 return None;
             }
             fields.push(field);
-            parts.push((pieces(&line[from..start]), role));
+            parts.push((Known::pieces(&line[from..start]), role));
             from = end;
         }
-        Some(Self { parts, end: pieces(&line[from..]) })
+        Some(Self { parts, end: Known::pieces(&line[from..]) })
     }
 
     /// Reads the line at the start of `bytes`, and returns its length including the line end.
@@ -187,10 +187,6 @@ impl<'a> Data<'a> {
         self.result = Some(result.key);
         Some(())
     }
-}
-
-fn pieces(text: &str) -> Vec<Known> {
-    text.as_bytes().chunks(size_of::<u128>()).filter_map(Known::new).collect()
 }
 
 #[inline]

@@ -145,7 +145,7 @@ impl<'s, 'r> Work<'s, 'r> {
 
     /// The work of the helper threads.
     fn help(&self) {
-        let (mut scratch, mut room) = (Scratch::default(), HistoryBuilder::new());
+        let (mut scratch, mut room) = (Scratch::new(self.source), HistoryBuilder::new());
         let mut queue = self.queue();
         loop {
             if let Some((number, part)) = queue.parts.pop_front() {
@@ -269,7 +269,7 @@ fn feed<'s, 'r>(
     size: Size<'_>,
 ) -> Result<ControlFlow<()>, FormatError> {
     let (mut cut, mut end) = (0, None);
-    let (mut scratch, mut room) = (Scratch::default(), HistoryBuilder::new());
+    let (mut scratch, mut room) = (Scratch::new(work.source), HistoryBuilder::new());
     let ahead = (AHEAD * reader.source.options.parsers()) as u64;
     let mut queue = work.queue();
     loop {
@@ -336,7 +336,7 @@ fn parse<'s>(
     scratch: &mut Scratch,
 ) -> Option<Parsed<'s>> {
     loop {
-        let (length, plain) = piece.plain(input.bytes(), input.place().line, scratch);
+        let (length, plain) = piece.plain(input.bytes(), (input.place().line, input.offset()), scratch);
         input.pass_lines(length, plain);
         let Some(line) = input.next_line().ok()? else { break };
         let Some(row) = scan(&line, source, scratch).ok()? else { continue };

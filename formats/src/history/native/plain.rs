@@ -14,18 +14,26 @@
 //! plain lines.
 
 mod call;
+mod cells;
 mod event;
+mod extras;
 
 use super::layouts::{Plain, Simple, Step};
 use super::line::{Draft, Scratch};
 use super::mapped::Mapped;
-use tribunal_history::history::{Function, Operation};
+use crate::clock::Unit;
+use tribunal_history::history::{Function, OpId, Operation, Outcome, Value};
 
 impl Draft<'_> {
-    /// Processes the plain lines at the start of `bytes`, the first of which has the number `first`. Returns the number of bytes
+    /// Processes the plain lines at the start of `bytes`, the first of which has the number `first` and this offset. Returns the number of bytes
     /// and lines.
     #[inline]
-    pub(super) fn plain(&mut self, bytes: &[u8], first: u64, scratch: &mut Scratch) -> (usize, u64) {
+    pub(super) fn plain(
+        &mut self,
+        bytes: &[u8],
+        (first, offset): (u64, u64),
+        scratch: &mut Scratch,
+    ) -> (usize, u64) {
         #[cfg(test)]
         if tests::LONG_WAY.get() {
             return (0, 0);
@@ -40,7 +48,11 @@ impl Draft<'_> {
         let (mut at, mut line) = (0, first);
         if self.takes_plain() {
             while let Some((length, plain)) = layouts.read::<Plain<'_>>(&bytes[at..]) {
-                if !self.push(&plain, line) {
+                let pushed = match layouts.extras().len() {
+                    0 => self.push(&plain, line),
+                    _ => self.push_with_extras(&plain, &bytes[at..], (line, offset + at as u64), layouts),
+                };
+                if pushed.is_none() {
                     break;
                 }
                 at += length;
@@ -50,36 +62,62 @@ impl Draft<'_> {
         (at, line - first)
     }
 
-    /// Appends an operation, a call or an answer. Returns false if it must take the general path.
+    /// Appends an operation, a call or an answer. Returns `None` if it must take the general path.
     #[inline(always)]
-    fn push(&mut self, plain: &Plain<'_>, line: u64) -> bool {
+    fn push(&mut self, plain: &Plain<'_>, line: u64) -> Option<OpId> {
         match plain.step {
-            Step::Whole => !self.has_events() && self.push_plain(plain, line),
-            _ => self.has_events() && self.push_event(plain, line),
+            _ if self.has_events() == (plain.step == Step::Whole) => None,
+            Step::Whole if plain.result.is_some() => self.push_with_result(plain, line),
+            Step::Whole => self.push_plain(plain, line),
+            _ => self.push_event(plain, line),
         }
     }
 
-    /// Whether the process has a name, and any times are in the unit in which they were written.
+    /// Appends a read whose value is in the field for results, or an update that has null there.
+    fn push_with_result(&mut self, plain: &Plain<'_>, line: u64) -> Option<OpId> {
+        use Function::{Dequeue, Enqueue, Pop, Push, Put, Read, Write};
+
+        let result = plain.result.filter(|_| plain.outcome == Outcome::Ok)?;
+        match (plain.function, plain.value, result) {
+            (Read | Dequeue | Pop, Simple::Small(Value::ABSENT | Value::NULL), value) => {
+                self.ledger().has_results = true;
+                self.push_plain(&Plain { value, ..*plain }, line)
+            }
+            (Write | Put | Enqueue | Push, _, Simple::Small(Value::NULL)) => {
+                self.ledger().has_null_results = true;
+                self.push_plain(plain, line)
+            }
+            _ => None,
+        }
+    }
+
+    /// Whether the process has a name, and any times are in the unit of the history.
     #[inline]
     fn is_placed(&self, plain: &Plain<'_>) -> bool {
         let is_named = match plain.process {
             Simple::Small(value) => value.as_small_int().is_some(),
             Simple::Text(_) => true,
         };
-        let is_timed = plain.start.is_some() || plain.end.is_some();
-        is_named && (!is_timed || self.counts_as_written())
+        is_named && (plain.unit == Unit::Unknown || plain.unit == self.unit())
     }
 
-    /// Appends an operation. Returns false if it must take the general path.
+    /// Appends an operation. Returns `None` if it must take the general path.
     #[inline]
-    pub(super) fn push_plain(&mut self, plain: &Plain<'_>, line: u64) -> bool {
+    pub(super) fn push_plain(&mut self, plain: &Plain<'_>, line: u64) -> Option<OpId> {
         let function = match plain.function {
             Function::Put if self.puts_write() => Function::Write,
             function => function,
         };
         if !plain.fits(function) || !self.is_placed(plain) {
-            return false;
+            return None;
         }
+        let answer = match (function, plain.answer) {
+            (Function::Cas, answer) | (_, answer @ None) => answer,
+            // The queue may be a bounded one.
+            (Function::Enqueue, _) | (_, Some(false)) => return None,
+            (_, Some(true)) => None,
+        };
+
         let builder = self.builder();
         let name = plain.process.intern(builder);
         let process = builder.process(name);
@@ -89,20 +127,20 @@ impl Draft<'_> {
             function,
             micros: &micros[..count],
             outcome: plain.outcome,
-            answer: None,
+            answer,
             shared: false,
             start: plain.start,
             end: plain.end,
             line,
         };
-        builder.push(&operation).is_ok()
+        builder.push(&operation).ok()
     }
 
     /// Like [`plain`](Self::plain), for mapped lines.
     fn plain_mapped(&mut self, bytes: &[u8], first: u64, mapped: &mut Mapped) -> (usize, u64) {
         let (mut at, mut line) = (0, first);
         while let Some((length, plain)) = mapped.read(&bytes[at..])
-            && self.push(&plain, line)
+            && self.push(&plain, line).is_some()
         {
             at += length;
             line += 1;

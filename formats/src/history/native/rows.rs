@@ -18,9 +18,10 @@
 use super::line::{Draft, Scratch};
 use super::row::{Cell, Field, Row, Scanned};
 use crate::error::FormatError;
+use crate::ledger::Record;
 use crate::recording::{Recording, Source};
 use crate::usage::Usage;
-use tribunal_history::history::{HistoryBuilder, OpId};
+use tribunal_history::history::{Datum, HistoryBuilder, OpId};
 
 /// A history that is read row by row.
 #[derive(Debug)]
@@ -44,7 +45,7 @@ impl<'s> Rows<'s> {
     }
 
     fn with(source: &Source<'s>, draft: Draft<'s>) -> Self {
-        Self { source: *source, draft, scratch: Scratch::default(), json: String::new() }
+        Self { source: *source, draft, scratch: Scratch::new(source), json: String::new() }
     }
 
     /// The history of the records that a scanner has made.
@@ -56,6 +57,10 @@ impl<'s> Rows<'s> {
 
     /// Adds the next row. Its text is at `offset` of the input, in this 1-based line. After an error, rows are skipped.
     pub(crate) fn take(&mut self, line: u64, offset: u64, text: &str, cells: &[Cell<'_>]) {
+        if self.draft.push_row(cells, line, &mut self.scratch.found.called).is_some() {
+            return;
+        }
+
         let is_header = cells.iter().any(|cell| cell.name == Field::Tribunal.name());
         if self.draft.makes_record(is_header) && !self.draft.is_wrong() {
             self.draft.tell_cells((line, offset), text, cells, &mut self.scratch);
@@ -90,6 +95,21 @@ impl<'s> Rows<'s> {
     #[inline]
     pub(crate) fn mark(&mut self, time: Option<i64>, index: Option<i64>) {
         self.draft.mark_plain(time, index);
+    }
+
+    /// Accounts for an unknown field of the event that a fast path has added.
+    ///
+    /// # Errors
+    /// If the field could change a verdict.
+    #[inline]
+    pub(crate) fn left_field(
+        &mut self,
+        record: Record<'_>,
+        name: &str,
+        value: &dyn Fn() -> Datum,
+    ) -> Result<(), FormatError> {
+        self.draft.left_field(record, name, value);
+        self.draft.error_mut().map_or(Ok(()), |error| Err(error.clone()))
     }
 
     /// Whether an event has come.

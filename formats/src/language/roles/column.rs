@@ -144,13 +144,7 @@ pub(super) fn is_blank(value: &Datum) -> bool {
 
 /// The time that a value spells, as whole units and billionths.
 pub(super) fn time(value: &Datum) -> Option<(i64, u32)> {
-    let typed = match value {
-        Datum::Int(int) => Typed::Whole(*int),
-        Datum::Text(text) => Typed::parse(text)?,
-        Datum::Float(_) => Typed::parse(&value.to_string())?,
-        _ => return None,
-    };
-    Some(match typed {
+    Some(match Typed::of(value)? {
         Typed::Whole(whole) | Typed::Date(whole) => (whole, 0),
         Typed::Fraction(whole, part) => (whole, part),
     })
@@ -165,6 +159,16 @@ const INNER: usize = 8;
 impl Column {
     pub(crate) fn new(name: &str) -> Self {
         Self { name: name.into(), ..Self::default() }
+    }
+
+    /// Adds the value of a record. That of a response replaces that of its invocation, unless it is blank.
+    #[inline]
+    pub(crate) fn push(&mut self, op: OpId, value: Datum) {
+        match self.cells.get_mut(op.index()) {
+            Some(cell) if cell.0 == op && is_blank(&value) => {}
+            Some(cell) if cell.0 == op => cell.1 = value,
+            _ => self.cells.push((op, value)),
+        }
     }
 
     /// Appends the column of a later part of the history, whose operations begin at `first`.

@@ -88,6 +88,11 @@ const LOST: &[&str] = &[
 
 /// What a text says, without the names that programming languages put around it: `java.util.NoSuchElementException`.
 pub(in crate::language) fn tells(text: &str) -> Option<Tells> {
+    // Most strings are ids, and no word has a digit.
+    if text.bytes().any(|byte| byte.is_ascii_digit()) && !text.contains([':', '(', '\n', '.', '/']) {
+        return None;
+    }
+
     let last = text.trim_start_matches('(').split([':', '(', '\n']).next().unwrap_or(text).trim();
     let last = last.rsplit(['.', '/']).next().unwrap_or(last);
     let plain: String = last.chars().filter(|c| c.is_alphanumeric()).flat_map(char::to_lowercase).collect();

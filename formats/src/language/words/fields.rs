@@ -266,3 +266,11 @@ mod tests {
         }
     }
 }
+
+/// The start, end or time that a name such as `start_ns` or `sent_at` stands for.
+pub(crate) fn clock(name: &str) -> Option<Member> {
+    match word(name)? {
+        Word::Clock(member, unit) if member != Member::Time || unit.is_some() => Some(member),
+        _ => None,
+    }
+}

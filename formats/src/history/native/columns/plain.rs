@@ -1,7 +1,8 @@
 //! Plain rows of tables.
 
 use super::{Cell, is_word};
-use crate::history::native::layouts::{Plain, Simple, Step};
+use crate::clock::Unit;
+use crate::history::native::layouts::{Members, Plain, Simple};
 use crate::history::native::line::Draft;
 use crate::history::native::row::Field;
 use tribunal_history::history::{Function, Outcome, Value};
@@ -27,7 +28,7 @@ impl Draft<'_> {
     #[inline]
     pub(super) fn push_cells(&mut self, cells: [Cell<'_>; 7], row: u64) -> bool {
         let is_plain = self.takes_plain() && !self.is_mapped() && !self.has_events();
-        is_plain && Plain::of(cells).is_some_and(|plain| self.push_plain(&plain, row))
+        is_plain && Plain::of(cells).is_some_and(|plain| self.push_plain(&plain, row).is_some())
     }
 }
 
@@ -41,12 +42,12 @@ impl<'a> Plain<'a> {
         };
         let Cell::Text(f) = f else { return None };
         Some(Self {
-            step: Step::Whole,
+            unit: if start == Cell::Missing { Unit::Unknown } else { Unit::Written },
             process: Simple::of(process)?,
             function: Function::from_name(f)?,
             key: if key == Cell::Missing { Simple::Small(Value::NULL) } else { Simple::of(key)? },
             value: Simple::of(value)?,
-            new: None,
+
             start: time(start)?,
             end: time(end)?,
             outcome: match outcome {
@@ -55,6 +56,7 @@ impl<'a> Plain<'a> {
                 Cell::Text("info") => Outcome::Info,
                 _ => return None,
             },
+            ..Self::EMPTY
         })
     }
 }

@@ -24,6 +24,8 @@ pub(in crate::history::native) enum Any<'a> {
 }
 
 impl<'a> Members<'a> for PlainCall<'a> {
+    const IS_CALL: bool = true;
+
     const EMPTY: Self = Self { plain: Plain::EMPTY, name: "", value: None, result: None };
 
     #[inline]

@@ -1,5 +1,6 @@
 //! Values that are read eight bytes at a time: small numbers, short words, and texts without escapes.
 
+use crate::clock::{Typed, rfc_3339};
 use crate::glance::Glance;
 use crate::json::Scanner;
 use tribunal_history::history::{HistoryBuilder, Value};
@@ -50,6 +51,12 @@ pub(super) fn simple<'a>(glance: &mut Glance<'a>) -> Option<Simple<'a>> {
 /// An ASCII text without escapes, whose opening quote comes next.
 #[inline]
 pub(super) fn text<'a>(glance: &mut Glance<'a>) -> Option<&'a str> {
+    std::str::from_utf8(ascii(glance)?).ok()
+}
+
+/// The bytes of such a text.
+#[inline]
+fn ascii<'a>(glance: &mut Glance<'a>) -> Option<&'a [u8]> {
     const ONES: u64 = u64::MAX / 0xff;
     const HIGH: u64 = ONES << 7;
     let zeros = |word: u64| word.wrapping_sub(ONES) & !word;
@@ -70,17 +77,41 @@ pub(super) fn text<'a>(glance: &mut Glance<'a>) -> Option<&'a str> {
         if glance.bytes[glance.at] != b'"' {
             return None;
         }
-        let text = std::str::from_utf8(&glance.bytes[start..glance.at]).ok();
         glance.at += 1;
-        return text;
+        return Some(&glance.bytes[start..glance.at - 1]);
     }
+}
+
+/// The next time, if it is in quotes or has a fraction.
+pub(super) fn typed(glance: &mut Glance<'_>) -> Option<Typed> {
+    if glance.bytes.get(glance.at) == Some(&b'"') {
+        let text = ascii(glance)?;
+        return rfc_3339(text).map(Typed::Date).or_else(|| Typed::parse(std::str::from_utf8(text).ok()?));
+    }
+
+    let whole = glance.clock()?;
+    let billionths = fraction(glance)?;
+    Some(if billionths == 0 { Typed::Whole(whole) } else { Typed::Fraction(whole, billionths) })
+}
+
+/// The point that comes next and its digits, in billionths.
+fn fraction(glance: &mut Glance<'_>) -> Option<u32> {
+    let rest = glance.bytes.get(glance.at..)?.strip_prefix(b".")?;
+    let digits = &rest[..rest.iter().position(|byte| !byte.is_ascii_digit()).filter(|&count| count > 0)?];
+    glance.at += 1 + digits.len();
+    Some((0..9).fold(0, |sum, at| 10 * sum + digits.get(at).map_or(0, |digit| u32::from(digit - b'0'))))
 }
 
 /// Passes over any value that ends on its line.
 #[inline]
 pub(in crate::history::native) fn skip(glance: &mut Glance<'_>) -> Option<()> {
     let (start, bytes) = (glance.at, glance.bytes);
-    if simple(glance).is_some() && matches!(bytes.get(glance.at), Some(b',' | b'}')) {
+    let is_passed = match bytes.get(start)? {
+        b'"' => ascii(glance).is_some(),
+        b'0'..=b'9' => glance.clock().inspect(|_| _ = fraction(glance)).is_some(),
+        _ => simple(glance).is_some(),
+    };
+    if is_passed && matches!(bytes.get(glance.at), Some(b',' | b'}')) {
         return Some(());
     }
     let rest = &bytes[start..];

@@ -87,8 +87,20 @@ impl Draft<'_> {
             has_value: true,
             is_followed: false,
         };
-        let value = || value.datum().unwrap_or(Datum::Null);
-        if let Err(error) = self.ledger.left_over(&self.source, &mut self.builder, record, name, &value) {
+        self.left_field(record, name, &|| value.datum().unwrap_or(Datum::Null));
+    }
+
+    /// Accounts for a field of a record that was just appended on a fast path.
+    #[inline]
+    pub(in crate::history::native) fn left_field(
+        &mut self,
+        record: Record<'_>,
+        name: &str,
+        value: &dyn Fn() -> Datum,
+    ) {
+        if !self.is_wrong()
+            && let Err(error) = self.ledger.left_over(&self.source, &mut self.builder, record, name, value)
+        {
             self.reject(error);
         }
     }

@@ -59,7 +59,7 @@ impl Draft<'_> {
             self.source.doubt();
         }
         if !scratch.found.beside.is_empty() {
-            self.keep_extras(row, op, &scratch.found);
+            self.keep_extras(op, (row.text.as_bytes(), row.offset), scratch.found.beside.iter().cloned());
         }
         self.account(row, op, &scratch.found)?;
         let says_more = row.has(Field::Result) || matches!(row.get(Field::Value), Token::Bool(_));
@@ -174,26 +174,24 @@ impl Draft<'_> {
         Ok(())
     }
 
-    /// Keeps the positions of the members that no operation stores.
-    fn keep_extras(&mut self, row: &Row<'_>, op: OpId, found: &Found) {
-        let mut joined: Option<Range<usize>> = None;
-        for range in &found.beside {
-            match &mut joined {
-                Some(last) if row.text[last.end..range.start].trim_ascii() == "," => last.end = range.end,
-                _ => {
-                    if let Some(done) = joined.replace(range.clone()) {
-                        self.extra(row, op, done);
-                    }
-                }
+    /// Keeps the positions of the members that no operation stores, in a line at this offset.
+    #[inline]
+    pub(in crate::history::native) fn keep_extras(
+        &mut self,
+        op: OpId,
+        (line, offset): (&[u8], u64),
+        members: impl Iterator<Item = Range<usize>>,
+    ) {
+        let mut members = members.peekable();
+        while let Some(Range { start, mut end }) = members.next() {
+            while let Some(next) = members.next_if(|next| line[end..next.start].trim_ascii() == b",") {
+                end = next.end;
             }
+            self.builder.push_extra(
+                op,
+                offset + start as u64,
+                u32::try_from(end - start).unwrap_or(u32::MAX),
+            );
         }
-        if let Some(done) = joined {
-            self.extra(row, op, done);
-        }
-    }
-
-    fn extra(&mut self, row: &Row<'_>, op: OpId, range: Range<usize>) {
-        let length = u32::try_from(range.len()).unwrap_or(u32::MAX);
-        self.builder.push_extra(op, row.offset + range.start as u64, length);
     }
 }

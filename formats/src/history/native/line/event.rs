@@ -70,7 +70,7 @@ impl Draft<'_> {
         }
         self.details(row, op, scratch)?;
         if self.followed.is_none() && row.is_json() {
-            scratch.layouts.learn(row.text, false);
+            scratch.layouts.learn(row.text, false, &mut scratch.found.called);
         }
         Ok(())
     }

@@ -72,7 +72,8 @@ impl Draft<'_> {
 }
 
 /// The time that a value spells.
-pub(super) fn typed(token: Token<'_>) -> Option<Typed> {
+#[inline]
+pub(in crate::history::native) fn typed(token: Token<'_>) -> Option<Typed> {
     match token {
         Token::Int(time) => Some(Typed::Whole(time)),
         Token::Text(text) | Token::Raw(text) => Typed::parse(text),

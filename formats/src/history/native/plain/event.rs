@@ -3,40 +3,38 @@
 use crate::format::NilRead;
 use crate::history::native::layouts::{Plain, Simple, Step};
 use crate::history::native::line::Draft;
-use tribunal_history::history::{Function, Operation, Outcome, Response, Value};
+use tribunal_history::history::{Function, OpId, Operation, Outcome, Response, Value};
 
 impl Draft<'_> {
-    /// Appends a call or an answer. Returns false if it must take the general path.
+    /// Appends a call or an answer. Returns `None` if it must take the general path.
     #[inline]
-    pub(super) fn push_event(&mut self, plain: &Plain<'_>, line: u64) -> bool {
+    pub(super) fn push_event(&mut self, plain: &Plain<'_>, line: u64) -> Option<OpId> {
         if !self.is_placed(plain) || matches!(plain.process, Simple::Text("nemesis")) {
-            return false;
+            return None;
         }
-        let is_taken = match plain.step {
+        let op = match plain.step {
             Step::Answer => self.answer_plain(plain, line),
             _ => self.call_plain(plain, line),
-        };
-        if is_taken {
-            self.mark_plain(plain.start, plain.end);
-        }
-        is_taken
+        }?;
+        self.mark_plain(plain.start, plain.end);
+        Some(op)
     }
 
-    fn call_plain(&mut self, plain: &Plain<'_>, line: u64) -> bool {
+    fn call_plain(&mut self, plain: &Plain<'_>, line: u64) -> Option<OpId> {
         let function = match plain.function {
             Function::Put if self.puts_write() => Function::Write,
             function => function,
         };
         let is_nothing = matches!(plain.value, Simple::Small(Value::ABSENT | Value::NULL));
         if !plain.fits(function) || function.returns_value() != is_nothing && function != Function::Cas {
-            return false;
+            return None;
         }
         let (time, builder) = (self.position(), self.builder());
         let name = plain.process.intern(builder);
         let process = builder.process(name);
         // A process that still waits for an answer cannot call.
         if builder.in_flight(process).is_some() {
-            return false;
+            return None;
         }
         let (mut micros, count) = plain.micros(function, builder);
         if function.returns_value() {
@@ -44,15 +42,15 @@ impl Draft<'_> {
         }
         let call =
             Operation { start: Some(time), line, ..Operation::new(process, function, &micros[..count]) };
-        builder.invoke(&call).is_ok()
+        builder.invoke(&call).ok()
     }
 
-    fn answer_plain(&mut self, plain: &Plain<'_>, line: u64) -> bool {
+    fn answer_plain(&mut self, plain: &Plain<'_>, line: u64) -> Option<OpId> {
         let (time, takes_nil) = (self.position(), self.nil_read() != Some(NilRead::Any));
         let builder = self.builder();
         let name = plain.process.intern(builder);
         let process = builder.process(name);
-        let Some(call) = builder.in_flight(process) else { return false };
+        let call = builder.in_flight(process)?;
         let called = builder.function(call);
         let function = match plain.function {
             // The call has decided what this means.
@@ -60,12 +58,12 @@ impl Draft<'_> {
             function => function,
         };
         if function != called || !plain.fits(function) || function == Function::Inc {
-            return false;
+            return None;
         }
         if !matches!(plain.key, Simple::Small(Value::NULL)) {
             let name = plain.key.intern(builder);
             if builder.micro(call, 0).key().is_none_or(|key| builder.key_name(key) != name) {
-                return false;
+                return None;
             }
         }
         let mut result = None;
@@ -73,7 +71,7 @@ impl Draft<'_> {
             let value = plain.value.intern(builder);
             if function.returns_value() {
                 if value == Value::ABSENT || value == Value::NULL && !takes_nil {
-                    return false;
+                    return None;
                 }
                 result = Some(value);
             } else {
@@ -81,7 +79,7 @@ impl Draft<'_> {
                 let new = plain.new.map(|new| new.intern(builder));
                 let repeats = |(at, value)| builder.micro(call, at).value == value;
                 if !(0..).zip([Some(value), new].into_iter().flatten()).all(repeats) {
-                    return false;
+                    return None;
                 }
             }
         }
@@ -94,6 +92,6 @@ impl Draft<'_> {
             time,
             line,
         };
-        builder.respond(&response).is_ok()
+        builder.respond(&response).ok()
     }
 }

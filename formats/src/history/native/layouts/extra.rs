@@ -1,0 +1,36 @@
+//! The fields of a plain line that its operation does not store.
+
+use super::Field;
+
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub(in crate::history::native) struct Extra {
+    pub name: Box<str>,
+    pub purpose: Purpose,
+    /// The bytes from the beginning of its name to its value, if the history keeps its position.
+    pub name_length: Option<usize>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(in crate::history::native) enum Purpose {
+    /// The ledger decides about it.
+    Unused,
+    Id,
+    /// A `level`. The line is plain only if that is the usual severity of a log message.
+    Severity,
+}
+
+impl Extra {
+    /// `None` if the field needs the general path. `before` is the text between the last value and its own.
+    pub(super) fn of(name: &str, field: Option<Field>, before: &str) -> Option<Self> {
+        let purpose = match field {
+            None | Some(Field::Time | Field::Index) => Purpose::Unused,
+            Some(Field::Id) => Purpose::Id,
+            Some(Field::Level) => Purpose::Severity,
+            Some(_) => return None,
+        };
+
+        let is_kept = field.is_none_or(|field| purpose != Purpose::Unused && name == field.name());
+        let name_length = is_kept.then_some(before.len() - before.find('"')?);
+        Some(Self { name: name.into(), purpose, name_length })
+    }
+}
