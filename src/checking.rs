@@ -8,7 +8,7 @@ use std::sync::atomic::AtomicBool;
 use std::time::Duration;
 use tribunal_base::threads::{in_pool, on_large_stack};
 use tribunal_pipeline::read::DataType;
-use tribunal_pipeline::{Case, Detail, HistoryReport, INLINE, Pipeline, Question, caught, error};
+use tribunal_pipeline::{Case, ClockError, Detail, HistoryReport, INLINE, Pipeline, Question, caught, error};
 
 /// Checks histories as `tribunal check` does, and returns a [`Report`].
 ///
@@ -103,6 +103,13 @@ impl Check {
         self
     }
 
+    /// Says that the clocks of two processes differ by at most this much, in the history's clock. That counts nanoseconds unless the
+    /// times are integers.
+    pub fn clock_error(mut self, time: u64) -> Self {
+        self.pipeline.reader.clock_error = Some(ClockError::Ticks(time.try_into().unwrap_or(i64::MAX)));
+        self
+    }
+
     /// Makes the report show why a short history passes, and the steps that lead to each violation.
     ///
     /// # Examples
@@ -154,6 +161,13 @@ impl Check {
     pub fn file(&self, path: impl AsRef<std::path::Path>) -> Report {
         let path = path.as_ref();
         self.run(&|| self.pipeline.file(path, &self.limits))
+    }
+
+    /// Checks files as one history. A file without a process field is one process. This needs the feature `formats`.
+    #[cfg(feature = "formats")]
+    pub fn join(&self, paths: impl IntoIterator<Item = impl AsRef<std::path::Path>>) -> Report {
+        let paths: Vec<_> = paths.into_iter().map(|path| path.as_ref().to_owned()).collect();
+        self.run(&|| self.pipeline.joined(&paths, &self.limits))
     }
 
     /// Checks the histories in the content of a file, whose name in the report is `-`. This needs the feature `formats`.

@@ -3,7 +3,7 @@
 mod result;
 
 pub use result::{Explanation, ModelResult, Verdict};
-pub use tribunal_report::{Mistake, Note, Problem, ProblemKind, Remark};
+pub use tribunal_report::{Mistake, Note, Problem, ProblemKind, Reads, Remark};
 
 use serde::ser::{Error, Serialize, Serializer};
 use serde_json::value::RawValue;

@@ -21,6 +21,7 @@ use tribunal_checker::history::Datum;
 use tribunal_checker::model::Model;
 use tribunal_checker::protocols::Promise;
 use tribunal_formats::{EventOrder, Format, Mapping, NilRead, ReadOptions};
+use tribunal_pipeline::ClockError;
 use tribunal_pipeline::read::Reader;
 
 // How histories are read.
@@ -47,6 +48,10 @@ pub(crate) struct ReadArgs {
     /// For entry consistency, the lock that guards each key: x=L1,y=L2 [default: the header's, else Lx guards x]
     #[arg(long, value_name = "GUARDS", value_parser = units::guards)]
     guards: Option<BTreeMap<String, String>>,
+
+    /// The clocks of two processes differ by at most this: an integer in the unit of the recorded times, or 5ms in a clock of nanoseconds
+    #[arg(long, value_name = "TIME", value_parser = units::clock_error)]
+    clock_error: Option<ClockError>,
 
     /// The histories are parts of longer ones: a value that nobody wrote may be from an operation that is not shown
     #[arg(long)]
@@ -92,6 +97,7 @@ impl fmt::Debug for ReadArgs {
             initial,
             initial_of,
             guards,
+            clock_error,
             excerpt,
             nil_read,
             keyed,
@@ -114,6 +120,9 @@ impl fmt::Debug for ReadArgs {
         }
         if let Some(guards) = guards {
             all.field("guards", guards);
+        }
+        if let Some(error) = clock_error {
+            all.field("clock_error", error);
         }
         if *strict {
             all.field("strict", strict);
@@ -179,6 +188,7 @@ impl ReadArgs {
             initial: self.initial.clone(),
             initial_of: self.initial_of.clone(),
             guards: self.guards.clone().unwrap_or_default(),
+            clock_error: self.clock_error,
             is_excerpt: self.excerpt,
             is_unordered: matches!(self.order, Some(OrderArg::None)),
             is_strict: self.strict,

@@ -233,7 +233,7 @@ fn produce<T: Send + 'static>(reading: Reading, crew: &Arc<Crew<T>>, work: &Work
             let ending = ending.clone();
             hand_on(crew, 1, |place| Job::file(place, input, Vec::new(), ending))
         } else {
-            let stdin = stdin.take_if(|_| matches!(input, Input::Stdin));
+            let stdin = stdin.take_if(|_| input.has_stdin());
             read_apart(&input, stdin, reading.options.clone(), crew, &budget)
         };
         if flow.is_break() {

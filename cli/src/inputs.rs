@@ -3,6 +3,7 @@
 mod folder;
 #[cfg(feature = "check")]
 mod in_order;
+mod joined;
 mod listing;
 mod read;
 mod timer;
@@ -13,6 +14,7 @@ use clap::Args;
 pub(crate) use folder::Folder;
 #[cfg(feature = "check")]
 pub(crate) use in_order::{read, read_within};
+pub(crate) use joined::Joined;
 use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -25,6 +27,10 @@ pub(crate) struct FolderArgs {
     /// Read the subfolders of folders, too
     #[arg(long, help_heading = "Reading")]
     recursive: bool,
+
+    /// The files are one history, such as one file for each client; a file without a process field is one process
+    #[arg(long, help_heading = "Reading")]
+    pub(crate) join: bool,
 
     #[arg(skip)]
     is_strict: bool,
@@ -50,6 +56,8 @@ pub(crate) enum Input {
     End(Arc<Folder>),
     /// A folder that is one history.
     Report(PathBuf),
+    /// Inputs that are one history.
+    Joined(Arc<Joined>),
 }
 
 impl Input {
@@ -58,6 +66,14 @@ impl Input {
         match self {
             Self::File(path, Some(_)) | Self::Listed(path, Some(_), _) => Some(path.clone()),
             _ => None,
+        }
+    }
+
+    /// Whether reading it takes standard input.
+    pub(crate) fn has_stdin(&self) -> bool {
+        match self {
+            Self::Joined(joined) => joined.inputs.iter().any(Self::has_stdin),
+            input => matches!(input, Self::Stdin),
         }
     }
 
@@ -77,6 +93,7 @@ impl Input {
                 path.to_string_lossy().into_owned()
             }
             Self::End(folder) => folder.name(),
+            Self::Joined(joined) => joined.name.clone(),
         }
     }
 }
@@ -140,6 +157,12 @@ pub(crate) fn expand(
     folders: FolderArgs,
     output: &OutputArgs,
 ) -> impl Iterator<Item = Input> {
+    let mut inputs = each(paths, folders, output);
+    let joined = folders.join.then(|| Joined::input(paths, inputs.by_ref().collect()));
+    joined.into_iter().chain(inputs)
+}
+
+fn each(paths: &[PathBuf], folders: FolderArgs, output: &OutputArgs) -> impl Iterator<Item = Input> {
     let written: Vec<PathBuf> =
         output.output.iter().chain(&output.beside).filter_map(|path| whole(path)).collect();
     paths.iter().flat_map(move |path| {

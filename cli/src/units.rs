@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 use tribunal_checker::history::Datum;
+use tribunal_pipeline::ClockError;
 
 /// A duration: `30s`, `250ms`, `2m`, `1h30m`; a bare number is seconds.
 pub(crate) fn duration(text: &str) -> Result<Duration, String> {
@@ -25,6 +26,8 @@ pub(crate) fn duration(text: &str) -> Result<Duration, String> {
 fn part(text: &str) -> Result<Duration, String> {
     let (amount, unit) = split(text);
     let seconds = match unit {
+        "ns" => 1e-9,
+        "us" => 1e-6,
         "ms" => 0.001,
         "" | "s" => 1.0,
         "m" | "min" => 60.0,
@@ -41,6 +44,14 @@ pub(crate) fn settle(text: &str) -> Result<i64, String> {
         return if ticks < 0 { Err("expected a time from 0 up".into()) } else { Ok(ticks) };
     }
     i64::try_from(duration(text)?.as_nanos()).map_err(|_| "that is too long".into())
+}
+
+/// A clock error: an integer in the unit of the recorded times, or a duration.
+pub(crate) fn clock_error(text: &str) -> Result<ClockError, String> {
+    if part(text).is_ok_and(|time| time.is_zero()) {
+        return Ok(ClockError::Ticks(0));
+    }
+    settle(text).map(if text.trim().parse::<i64>().is_ok() { ClockError::Written } else { ClockError::Ticks })
 }
 
 /// A size in bytes: `2GiB`, `500MB`, `64K`; a bare number is bytes, K, M, G and T alone are powers of 1024.

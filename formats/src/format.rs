@@ -307,6 +307,20 @@ impl ReadOptions {
         Self { initial, ..self }
     }
 
+    /// Adds `overlap = true` to the mapping.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_overlap(mut self) -> Self {
+        self.mapping.overlap = true;
+        self
+    }
+
+    /// Whether the mapping lets a client have several calls in flight.
+    #[doc(hidden)]
+    pub fn allows_overlap(&self) -> bool {
+        self.mapping.overlap
+    }
+
     /// Whether records are changed before they are read, in a format that does not take `[key value]` apart by itself.
     pub(crate) fn rewrites(&self) -> bool {
         self.is_mapped || self.keyed == Some(true)

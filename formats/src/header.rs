@@ -6,6 +6,8 @@ use tribunal_history::history::{Datum, Function, HistoryBuilder, KeyId, OpId, Va
 /// The header of a native or notation history.
 #[derive(Clone, Default, Debug)]
 pub(crate) struct Header {
+    /// The file has it. Otherwise it was inferred.
+    pub(crate) is_recorded: bool,
     pub(crate) spec: Option<String>,
     pub(crate) initial: Option<Value>,
     /// Initial values of keys of their own, by the keys' names.

@@ -50,7 +50,7 @@ use history::{
     table,
 };
 use history::{of_run, research, sections, unused};
-use language::{clock, keyed, ledger, meaning, order, roles, stamps, usage, words};
+use language::{absent, clock, keyed, ledger, meaning, order, roles, stamps, usage, words};
 
 pub use error::{ErrorKind, FormatError, WriteError};
 pub use format::{EventOrder, Format, NilRead, ReadOptions};
@@ -70,11 +70,11 @@ pub use names::returns_value;
 #[doc(hidden)]
 pub use native::{Followed, Follower, Transcript, columns, native_order};
 #[doc(hidden)]
-pub use read::{Reread, is_report, read_counted};
+pub use read::{Join, Reread, is_report, read_counted};
 pub use read::{inspect, read_bytes, read_file, read_path, read_stream};
 pub use recording::Recording;
 #[doc(hidden)]
-pub use roles::{Doubt, Reading, Tried, doubts};
+pub use roles::{AbsentResults, Doubt, Reading, Tried, doubts};
 pub use survey::Term;
 #[doc(hidden)]
 pub use trial::{Sibling, siblings};

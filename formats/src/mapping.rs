@@ -6,7 +6,7 @@
 mod parse;
 mod print;
 
-pub(crate) use print::{PASTE, inline_field, inline_key, inline_rule};
+pub(crate) use print::{PASTE, inline_field, inline_fields, inline_key, inline_rule};
 
 use crate::error::FormatError;
 use crate::names::{self, Member, Verb};
@@ -60,6 +60,10 @@ pub struct Mapping {
     pub(crate) each: Option<Box<str>>,
     /// Records have all fields, with a zero in those that their function does not use.
     pub(crate) zeros: Option<bool>,
+    /// A read without a result found nothing. With `false`, its result was not recorded.
+    pub(crate) absent_is_none: Option<bool>,
+    /// A client may have several calls in flight.
+    pub(crate) overlap: bool,
     /// The lock that guards each key, by their names.
     pub(crate) guards: BTreeMap<String, String>,
     /// Nothing is inferred.
@@ -194,6 +198,16 @@ impl Mapping {
     /// If the text is not TOML, or not a mapping. The error has the line and the column.
     pub fn from_toml(text: &str, file: &str) -> Result<Self, FormatError> {
         parse::mapping(text, file)
+    }
+
+    /// This mapping after a user has added the entries of a hint to it.
+    pub(crate) fn with(mut self, hint: Self) -> Self {
+        self.fields.retain(|place| !hint.has_role(&place.role));
+        self.fields.extend(hint.fields);
+        self.functions.extend(hint.functions);
+        self.ignore.extend(hint.ignore);
+        self.rules.extend(hint.rules);
+        Self { spec: hint.spec.or(self.spec), overlap: self.overlap || hint.overlap, ..self }
     }
 
     /// Adds a place where a standard field may be, after those that it has.

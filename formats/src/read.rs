@@ -1,10 +1,12 @@
 //! Reading: from a path, a stream or bytes to the histories they hold.
 
+mod join;
 mod mapped;
 mod parts;
 mod reread;
 mod title;
 
+pub use join::Join;
 pub use mapped::inspect;
 pub use reread::Reread;
 

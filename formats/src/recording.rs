@@ -3,7 +3,6 @@
 use crate::error::{ErrorKind, FormatError};
 use crate::format::{Format, ReadOptions};
 use crate::mapping::PASTE;
-use crate::names::Member;
 use std::ops::ControlFlow;
 use std::sync::atomic::{AtomicBool, Ordering};
 use tribunal_history::history::{History, HistoryBuilder};
@@ -112,13 +111,12 @@ impl<'a> Source<'a> {
         }
     }
 
-    /// How a first reading takes the names that only inference knows. If a record then does not fit, or two fields claim one meaning,
+    /// Whether a first reading takes the names of clocks that only inference knows. If a record then does not fit, or two fields claim one meaning,
     /// the history is read again as a whole.
-    pub(crate) fn early_inference(&self) -> Option<fn(&str) -> Option<Member>> {
+    pub(crate) fn infers_early(&self) -> bool {
         let options = self.options;
         let is_open = !options.is_mapped && options.mapping.ignore.is_empty() && options.types.is_empty();
-        (matches!(self.words, Heed::First(_)) && is_open && !options.takes_any_call())
-            .then_some(crate::words::clock)
+        matches!(self.words, Heed::First(_)) && is_open && !options.takes_any_call()
     }
 
     /// Whether its events are Jepsen's, which specifies more than the other formats.
@@ -143,6 +141,9 @@ impl<'a> Source<'a> {
     pub(crate) fn finish(&self, mut builder: HistoryBuilder) -> Result<History, FormatError> {
         if let Some(spec) = &self.options.spec {
             builder.set_spec(spec);
+        }
+        if self.options.mapping.overlap {
+            builder.allow_overlap();
         }
         builder.settle_puts();
         let definition = self.options.definition(builder.spec());

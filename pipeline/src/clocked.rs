@@ -1,13 +1,40 @@
 //! The form in which a model sees a history.
 
 use super::bank;
+use crate::simplest::as_registers;
 use std::borrow::Cow;
 use tribunal_checker::history::{History, Value};
-use tribunal_checker::model::Model;
+use tribunal_checker::model::{Model, clocks};
 
 /// The history with the times that a model uses. Models that measure time use the recorded clock, if there is one besides the
 /// order of events. The transfers of a bank are transactions to an isolation level, and where neither the data type nor the first balances are given.
+///
+/// Ends include the clock error, the calls of a client keep their order across its lanes, and a model of registers sees no tags.
 pub fn clocked(history: &History, model: Model, settle: i64) -> Cow<'_, History> {
+    let mut history = with_times(history, model, settle);
+    if !model.is_one_view()
+        && let Some(registers) = as_registers(&history)
+    {
+        history = Cow::Owned(registers);
+    }
+
+    if !uses_times(model) {
+        return with_order_of_clients(&history, model).map_or(history, Cow::Owned);
+    }
+    if history.clock_error() > 0 { Cow::Owned(history.into_owned().widened()) } else { history }
+}
+
+/// Whether times can change a verdict of this model.
+pub(crate) fn uses_times(model: Model) -> bool {
+    model.needs_times() || model.is_synchronised()
+}
+
+/// The history with vector clocks across the lanes of its clients, if the model takes them.
+pub(crate) fn with_order_of_clients(history: &History, model: Model) -> Option<History> {
+    history.with_order_of_clients().filter(|ordered| clocks::may_count(ordered, model) == Some(true))
+}
+
+fn with_times(history: &History, model: Model, settle: i64) -> Cow<'_, History> {
     if history.first_impossible().is_some() {
         return Cow::Borrowed(history);
     }
@@ -17,7 +44,7 @@ pub fn clocked(history: &History, model: Model, settle: i64) -> Cow<'_, History>
     if (is_open || matches!(model, Model::Isolation(_)))
         && let Some(transactions) = bank::as_transactions(history)
     {
-        return Cow::Owned(transactions);
+        return Cow::Owned(transactions.with_machines_of(history));
     }
     let measured = matches!(model, Model::DeltaAtomic(_)) || (model == Model::Eventual && settle > 0);
     match measured && history.has_clock() {

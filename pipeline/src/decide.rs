@@ -1,16 +1,16 @@
 //! The second stage: the engine's answer, or the reason why there is none, as a result.
 
-use crate::caught;
 use crate::clocked::clocked;
 use crate::pipeline::{Case, Pipeline};
 use crate::supervisor::Task;
+use crate::{caught, clock_error};
 use std::time::Instant;
 use tribunal_checker::engine::{CheckError, Judgement};
 use tribunal_checker::limits::Stop;
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecError;
 use tribunal_checker::verdict::Verdict;
-use tribunal_report::{Answer, Kind, Note, Outcome, Size};
+use tribunal_report::{Answer, Kind, Machines, Note, Outcome, Size};
 
 impl Pipeline {
     /// The engine's verdict as a result. It is neither qualified nor explained.
@@ -20,6 +20,10 @@ impl Pipeline {
 
     /// Like `decide`, with the caller's answer for a model that does not apply.
     pub fn decide_or(&self, case: Case<'_>, model: Model, unfit: fn(&CheckError) -> Answer) -> Outcome {
+        if let Some(refusal) = clock_error::refusal(case.history, model) {
+            return Outcome { answer: error(refusal), ..self.outcome(case, model) };
+        }
+
         let begin = Instant::now();
         let result = caught(|| self.judgement(case, model));
         let mut outcome = Outcome { elapsed: begin.elapsed(), ..self.outcome(case, model) };
@@ -49,6 +53,7 @@ impl Pipeline {
         let answer = Answer::Unknown { reason: Stop::Interrupted.reason(), progress: String::new() };
         Outcome {
             size: Size::of(case.history),
+            machines: Machines::of(case.history),
             clock: case.history.clock(),
             notes: case.notes.iter().map(|note| Note::of_text(note)).collect(),
             settle: self.settle,

@@ -15,6 +15,7 @@
 #![doc(hidden)]
 
 mod bank;
+mod clock_error;
 mod clocked;
 mod conclude;
 mod decide;
@@ -26,9 +27,11 @@ mod qualify;
 pub mod read;
 mod remarks;
 mod report;
+mod simplest;
 mod stages;
 mod supervisor;
 
+pub use clock_error::ClockError;
 pub use clocked::clocked;
 pub use conclude::{Requirements, conclusion};
 #[cfg(feature = "formats")]
@@ -38,8 +41,9 @@ pub use decide::{error, fill, unfinished, unreported};
 pub use explain::attach_lines;
 pub use explain::{Violation, signs};
 pub use pipeline::{Case, Detail, Pipeline, Question, Rule};
-pub use qualify::{coverage, substance};
+pub use qualify::{coverage, reads, substance};
 pub use report::{HistoryReport, INLINE, carried_by_default};
+pub use simplest::as_checked;
 pub use supervisor::{Guard, Supervisor, Task};
 
 use std::panic::{AssertUnwindSafe, catch_unwind};

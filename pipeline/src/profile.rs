@@ -4,7 +4,7 @@ use crate::caught;
 use crate::decide::{error, fill, inapplicable};
 use crate::pipeline::{Case, Pipeline};
 use crate::qualify::substance::without_pretence;
-use crate::remarks;
+use crate::{clock_error, remarks};
 use tribunal_checker::certificate::{Certificate, Staleness, Witness};
 use tribunal_checker::engine::{self, CheckError, Entry, Options, Profile, ProfileAnswer};
 use tribunal_checker::limits::Allowance;
@@ -20,6 +20,7 @@ impl Pipeline {
             Options { spec: self.reader.spec(), settle: self.settle, limits: case.supervisor.begin().0 };
         let mut judged = |model| match model {
             Model::Strict if !has_instants => Err(CheckError::NoInstants),
+            _ if clock_error::refusal(case.history, model).is_some() => Err(CheckError::NoInstants),
             _ => self.judgement(case, model),
         };
         let result = caught(|| engine::profile_by(case.history, required, &options, &mut judged));
@@ -129,7 +130,10 @@ impl Pipeline {
         let source = entry.because.and_then(|because| profile.entry(because)).unwrap_or(entry);
         match (&source.judgement, &entry.answer) {
             (_, ProfileAnswer::Inapplicable(error)) => {
-                let (reason, message) = (error.reason(), error.to_string());
+                let (reason, message) = match clock_error::refusal(history, model) {
+                    Some(refusal) => ("clock error", refusal),
+                    None => (error.reason(), error.to_string()),
+                };
                 outcome.answer = Answer::Inapplicable { reason, message };
             }
             (Some(judgement), _) if entry.because.is_none() => {

@@ -4,6 +4,7 @@ pub mod coverage;
 #[cfg(feature = "formats")]
 mod doubts;
 mod guards;
+pub mod reads;
 pub mod substance;
 
 use crate::pipeline::{Case, Pipeline};

@@ -5,6 +5,7 @@ mod data_type;
 pub use data_type::{DataType, Listed};
 
 use crate::bank;
+use crate::clock_error::ClockError;
 use std::collections::BTreeMap;
 use std::time::Duration;
 use tribunal_checker::history::{Datum, History, Value};
@@ -29,6 +30,7 @@ pub struct Reader {
     pub initial_of: Option<Datum>,
     /// The lock that guards each key, by their names.
     pub guards: BTreeMap<String, String>,
+    pub clock_error: Option<ClockError>,
     pub is_excerpt: bool,
     /// A queue guarantees no order.
     pub is_unordered: bool,
@@ -103,6 +105,10 @@ impl Reader {
             _ => history,
         };
         let history = history.with_guards(&self.guards);
+        let history = match self.clock_error {
+            Some(error) => error.apply(history),
+            None => history,
+        };
         let history = if self.is_excerpt { history.as_excerpt() } else { history };
         let listed = self.listed().find(|own| history.declared_spec() == Some(own.0));
         match self.spec.as_ref().or(listed.map(|own| own.1)) {

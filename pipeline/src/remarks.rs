@@ -1,14 +1,17 @@
 //! What follows the evidence: what a pass did not test, and the recording mistake that a violation looks like.
 
-use crate::caught;
 use crate::explain::signs;
-use crate::qualify::coverage;
+use crate::qualify::{coverage, reads};
+use crate::{caught, clock_error};
 use tribunal_checker::history::History;
 use tribunal_checker::model::Model;
-use tribunal_report::{Answer, Note, Outcome};
+use tribunal_report::{Answer, Mistake, Note, Outcome};
 
 /// Adds the remarks to the results of one history. In a profile, the `required` models get them too.
 pub(super) fn add(outcomes: &mut [Outcome], history: &History, required: &[Model]) {
+    let reads = (!history.is_protocol()).then(|| reads::of(history));
+    outcomes.iter_mut().for_each(|outcome| outcome.reads = reads);
+
     // Warnings differ only in whether the model needs times.
     let mut warnings = [None, None];
     for outcome in outcomes.iter_mut().filter(|outcome| is_pass(outcome, required)) {
@@ -16,6 +19,7 @@ pub(super) fn add(outcomes: &mut [Outcome], history: &History, required: &[Model
         let warnings = warnings[usize::from(needs_times)]
             .get_or_insert_with(|| coverage::warnings(history, needs_times));
         outcome.notes.extend_from_slice(warnings);
+        outcome.notes.extend(coverage::of_machines(history, outcome.model));
     }
 
     for outcome in outcomes.iter_mut().filter(|outcome| matches!(outcome.answer, Answer::Unknown { .. })) {
@@ -39,7 +43,12 @@ pub(super) fn add(outcomes: &mut [Outcome], history: &History, required: &[Model
                 .map(Note::Info)
                 .or_else(|| signs::of_violation(history, outcome.model, spec, explanation))
         });
-        outcome.notes.extend(sign.ok().flatten());
+        let excuse = caught(|| clock_error::excuse(history, outcome)).ok().flatten();
+
+        // The size of the error says more than the sign of one.
+        let is_needed = |sign: &Note| excuse.is_none() || !matches!(sign, Note::Mistake(Mistake::Clocks, _));
+        outcome.notes.extend(sign.ok().flatten().filter(is_needed));
+        outcome.notes.extend(excuse.map(Note::Info));
     }
 }
 

@@ -7,10 +7,12 @@ mod input;
 
 use crate::explain::note_fault;
 use crate::pipeline::{Case, Detail, Pipeline, Question};
+use crate::simplest::as_registers;
 use crate::{caught, remarks};
+use tribunal_checker::history::Files;
 use tribunal_checker::limits::Allowance;
 use tribunal_checker::model::Model;
-use tribunal_report::Outcome;
+use tribunal_report::{Answer, Kind, Note, Outcome};
 
 impl Pipeline {
     /// The results of a history, one for each model. [`conclude`](Self::conclude) makes its report of them.
@@ -32,11 +34,25 @@ impl Pipeline {
 
         #[cfg(feature = "formats")]
         self.compare_expectations(case, &mut outcomes);
+        if let Some(files) = case.history.files() {
+            outcomes.iter_mut().for_each(|outcome| name_files(outcome, files));
+        }
         outcomes
     }
 
     /// The result of one history and one model.
     pub fn check(&self, case: Case<'_>, model: Model) -> Outcome {
+        // Registers have short proofs, which a richer type lacks. Their pass would leave the tags unchecked.
+        if model == Model::Sequential
+            && self.reader.spec().is_none()
+            && let Some(registers) = as_registers(case.history)
+        {
+            let outcome = self.check(Case { history: &registers, ..case }, model);
+            if outcome.answer.kind() == Kind::Violated {
+                return outcome;
+            }
+        }
+
         let counted = Allowance::new(i64::MAX);
         let mut outcome = counted.during(|| self.decide(case, model));
         self.qualify(&mut outcome, case);
@@ -50,5 +66,18 @@ impl Pipeline {
         }
         remarks::add(std::slice::from_mut(&mut outcome), case.history, &[]);
         outcome
+    }
+}
+
+/// Readers and the engine number the lines of a joined history through all its files. This puts the files into their messages.
+fn name_files(outcome: &mut Outcome, files: &Files) {
+    if let Answer::Error { message, line, .. } = &mut outcome.answer {
+        let place = files.locate(std::mem::take(line)).map(|(file, line)| format!("{file}:{line}: "));
+        *message = place.unwrap_or_default() + &files.relocate(message);
+    }
+    for note in &mut outcome.notes {
+        if let Note::Unused(text) | Note::Info(text) | Note::AbsentResults(text) = note {
+            *text = files.relocate(text);
+        }
     }
 }

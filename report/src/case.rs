@@ -51,6 +51,11 @@ pub struct Case {
     /// More lines, such as a picture; may be empty.
     pub(crate) details: String,
     pub(crate) notes: Vec<String>,
+    /// The files of a joined history, and the one that the line is in.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(crate) joined: Vec<String>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) file: Option<String>,
     /// Place in the file, 1-based.
     pub(crate) line: Option<u64>,
     pub(crate) column: Option<u64>,
@@ -92,6 +97,11 @@ impl Case {
         if record.spec.as_deref() == Some("protocol") {
             facts.truncate(2);
         }
+        facts.extend(
+            record
+                .reads
+                .map(|reads| ("reads checked".into(), format!("{} of {}", reads.checked, reads.total))),
+        );
         facts.extend(record.spec.clone().map(|spec| ("spec".into(), spec)));
         Self {
             history: record.history.clone(),
@@ -106,6 +116,8 @@ impl Case {
             .into(),
             message: message(record),
             bound: record.bound(),
+            joined: record.machines.joined.clone(),
+            file: record.explanation.as_ref().and_then(|shown| shown.file.clone()),
             details: record.picture().filter(|_| record.known.is_none()).unwrap_or_default(),
             notes: record.notes.iter().map(ToString::to_string).collect(),
             line: record.error.as_ref().map_or_else(|| record.explanation.as_ref()?.line, |error| error.line),
@@ -174,9 +186,10 @@ impl Case {
 pub(crate) fn shown(outcome: &Outcome, history: Option<&History>) -> Option<Shown> {
     let (explanation, history) = outcome.explanation.as_ref().zip(history)?;
     let place = explanation.guilty.first().or_else(|| explanation.operations.last());
-    let line = place.map(|&op| history.line(op)).filter(|&line| line > 0);
+    let (file, line) = place.map_or((None, 0), |&op| history.origin(op));
+    let (file, line) = (file.map(Into::into), Some(line).filter(|&line| line > 0));
     let picture = human::violation(outcome, history, &LOOK);
-    Some(Shown { line, picture, provenance: provenance(history), text: String::new() })
+    Some(Shown { line, file, picture, provenance: provenance(history), text: String::new() })
 }
 
 fn provenance(history: &History) -> BTreeMap<String, String> {

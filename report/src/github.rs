@@ -97,7 +97,7 @@ fn title(case: &Case) -> String {
 /// The command of a case, with its line end.
 fn annotation(case: &Case, kind: &str) -> String {
     let mut text = format!("::{kind} ");
-    if let Some(file) = file(&case.history) {
+    if let Some(file) = file(case.file.as_ref().or(case.joined.first()).unwrap_or(&case.history)) {
         let _ = write!(text, "file={},", property(file));
         for (name, number) in [("line", case.line), ("col", case.column)] {
             if let Some(number) = number {

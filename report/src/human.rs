@@ -177,10 +177,17 @@ fn verdict(record: &Record, look: &Look) -> String {
     let model = &record.model;
     let facts = |verdict: &str| {
         let facts = facts(record);
-        let used = plain_width(&format!("{}: {model}: {verdict} {facts}", record.history));
-        match used > look.width {
-            true => format!("\n{}", paragraph(&facts, "  ", look, Role::Faint)),
-            false => format!(" {}\n", look.paint(Role::Faint, &facts)),
+        // Room for any usual time, so that lines break alike in each run.
+        let spare = "10.0 ms".len().saturating_sub(time(record.elapsed_ms).len());
+        let fits = |line: String| plain_width(&line) + spare <= look.width;
+        if fits(format!("{}: {model}: {verdict} {facts}", record.history)) {
+            return format!(" {}\n", look.paint(Role::Faint, &facts));
+        }
+
+        let lines = |text: &str| paragraph(text, "  ", look, Role::Faint);
+        match facts.split_once("; ").filter(|_| !fits(format!("  {facts}"))) {
+            Some((size, rest)) => format!("\n{}{}", lines(&format!("{size};")), lines(rest)),
+            None => format!("\n{}", lines(&facts)),
         }
     };
     let why = || {
@@ -252,6 +259,9 @@ pub(crate) fn facts(record: &Record) -> String {
     let keys = if record.keys > 0 { format!(", {}", count(record.keys, "key")) } else { String::new() };
     let (operations, processes) = (count(record.operations, "operation"), count(record.processes, "process"));
     let mut facts = format!("({spec}{operations}, {processes}{keys}; ");
+    if let Some(reads) = record.reads.filter(|reads| reads.total > 0) {
+        facts += &format!("{} of {} checked; ", grouped(reads.checked), count(reads.total, "read"));
+    }
     if let Some(method) = &record.method {
         facts.push_str(told(method));
         facts.push_str(", ");
@@ -281,7 +291,8 @@ fn justification(Justification { text, lists }: &Justification, look: &Look) -> 
 
 /// A title, and below it each item with its place in the input.
 fn listing(list: &Listing, look: &Look) -> String {
-    let places: Vec<String> = list.items.iter().map(|item| place(item.line, item.operation)).collect();
+    let places: Vec<String> =
+        list.items.iter().map(|item| place((item.file.as_deref(), item.line), item.operation)).collect();
     let width = places.iter().map(String::len).max().unwrap_or(0);
     let mut text = paragraph(&format!("{}:", list.title), "  ", look, Role::Name);
 
@@ -344,8 +355,9 @@ fn walk(history: &History, explanation: &Explanation, look: &Look) -> String {
         let told = "there are no further steps to show, because the operations above contradict each other";
         return paragraph(told, "  ", look, Role::Faint) + "\n";
     };
-    let told =
-        |op: OpId| look.spell(&format!("{}  {}", place(history.line(op), op), explanation.did(history, op)));
+    let told = |op: OpId| {
+        look.spell(&format!("{}  {}", place(history.origin(op), op), explanation.did(history, op)))
+    };
     let width = steps.iter().map(|step| plain_width(&told(step.0))).max().unwrap_or(0).min(look.width / 2);
     let mut text = paragraph(
         &format!("step by step: each operation, and the row \"{name}\" after it"),
@@ -386,7 +398,7 @@ fn walk(history: &History, explanation: &Explanation, look: &Look) -> String {
 /// The operations in the order of time, each with its place in the input.
 pub(crate) fn operations(history: &History, explanation: &Explanation, look: &Look) -> String {
     let told = explanation.in_time(history);
-    let places: Vec<String> = told.iter().map(|&op| place(history.line(op), op)).collect();
+    let places: Vec<String> = told.iter().map(|&op| place(history.origin(op), op)).collect();
     let width = places.iter().map(String::len).max().unwrap_or(0);
     let mut text = String::new();
     for (&op, place) in told.iter().zip(&places) {
@@ -416,10 +428,11 @@ fn commands(history: &History, op: OpId, indent: usize, look: &Look) -> String {
 }
 
 /// Where an operation stands in the input.
-fn place(line: u64, op: OpId) -> String {
-    match line {
-        0 => format!("operation {op}"),
-        line => format!("line {line}"),
+pub(crate) fn place(origin: (Option<&str>, u64), op: OpId) -> String {
+    match origin {
+        (_, 0) => format!("operation {op}"),
+        (None, line) => format!("line {line}"),
+        (Some(file), line) => format!("{}:{line}", clean(file)),
     }
 }
 

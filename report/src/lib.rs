@@ -45,7 +45,7 @@ pub use {
     look::{Color, color, colors_wanted},
     notation::{count, short, who},
     note::{Mistake, Note},
-    outcome::{Answer, NOTHING, Outcome, ReportFormat, Size, Standing, Totals, VACUOUS},
+    outcome::{Answer, Machines, NOTHING, Outcome, Reads, ReportFormat, Size, Standing, Totals, VACUOUS},
     piece::{Piece, Renderer},
     problem::{Problem, ProblemKind},
     record::{Carried, Kind, Record},

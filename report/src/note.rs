@@ -28,6 +28,16 @@ pub enum Note {
     UnreadWrites(usize),
     /// This many operations should have a result, but none was recorded.
     MissingResults(usize),
+    /// Some reads have no result, and the model is violated if that means that nothing was there.
+    AbsentResults(String),
+    /// Each process has one operation, and no times order them.
+    NoOrder,
+    /// An excerpt has no update that its reads could contradict.
+    NoUpdates,
+    /// The clock error is longer than the recording, so real time was not tested.
+    LongClockError,
+    /// Clients have several calls in flight, and the order of their other calls was tested only in part.
+    Lanes,
     /// A bank has one read, from which its initial balances were computed.
     OnlyInitialBalances,
     /// Locks are taken, but none guards a key. These keys were used under these locks.
@@ -62,6 +72,11 @@ impl Note {
             self,
             Self::Unused(_)
                 | Self::Excused(_)
+                | Self::AbsentResults(_)
+                | Self::NoOrder
+                | Self::NoUpdates
+                | Self::LongClockError
+                | Self::Lanes
                 | Self::CoarseClock
                 | Self::NoOverlap
                 | Self::UnreadWrites(_)
@@ -94,6 +109,7 @@ impl fmt::Display for Note {
 
         match self {
             Self::Unused(text)
+            | Self::AbsentResults(text)
             | Self::Mistake(_, text)
             | Self::UnmetExpectation(text)
             | Self::IncompleteRun(text)
@@ -112,6 +128,20 @@ impl fmt::Display for Note {
             Self::CoarseClock => f.write_str(
                 "no operation ends before another begins, so real time was not tested; record the times \
                  with a finer clock",
+            ),
+            Self::NoOrder => {
+                f.write_str("each process has one operation, and no times order them, so no order was tested")
+            }
+            Self::NoUpdates => {
+                f.write_str("the excerpt has no update, so its reads may have returned anything")
+            }
+            Self::LongClockError => f.write_str(
+                "the clock error is longer than the recording, so real time was not tested; unless times \
+                 are nanoseconds, give it as a number in their unit",
+            ),
+            Self::Lanes => f.write_str(
+                "a client with several calls in flight counts as several processes here, so its order was \
+                 tested only in part",
             ),
             Self::NoOverlap => f.write_str("no two operations overlap, so concurrency was not tested"),
             Self::UnreadWrites(writes) => write!(

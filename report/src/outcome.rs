@@ -19,6 +19,9 @@ pub struct Outcome {
     pub spec: Option<SpecKind>,
     pub answer: Answer,
     pub size: Size,
+
+    pub reads: Option<Reads>,
+    pub machines: Machines,
     /// The procedure that found the answer.
     pub method: Option<&'static str>,
     pub elapsed: Duration,
@@ -69,6 +72,11 @@ impl Outcome {
         }
     }
 
+    /// The reads that the verdict rests on, if there is one.
+    pub fn checked_reads(&self) -> Option<Reads> {
+        self.reads.filter(|_| matches!(self.answer.kind(), Kind::Consistent | Kind::Violated))
+    }
+
     /// An outcome with an answer and no other facts about the history.
     pub fn new(history: &str, model: Model, spec: Option<SpecKind>, answer: Answer) -> Self {
         Self {
@@ -77,6 +85,8 @@ impl Outcome {
             spec,
             answer,
             size: Size::default(),
+            reads: None,
+            machines: Machines::default(),
             method: None,
             elapsed: Duration::ZERO,
             vacuous: false,
@@ -111,6 +121,44 @@ impl Size {
     /// The size of a history.
     pub fn of(history: &History) -> Self {
         Self { operations: history.len(), processes: history.process_count(), keys: history.key_count() }
+    }
+}
+
+/// The reads of a history, and the other results that depend on the state.
+#[derive(Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, Debug)]
+#[non_exhaustive]
+pub struct Reads {
+    /// Those that succeeded, and whose result is known.
+    pub checked: usize,
+    /// All of them.
+    pub total: usize,
+}
+
+/// How the recordings of several machines were read. `certify` reads them in the same way.
+#[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize, Debug)]
+#[serde(default)]
+pub struct Machines {
+    /// The files that are one history.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub joined: Vec<String>,
+    /// In the history's clock.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub clock_error: Option<i64>,
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub overlap: bool,
+}
+
+impl Machines {
+    pub fn of(history: &History) -> Self {
+        Self {
+            joined: history.files().map(|files| files.names().to_vec()).unwrap_or_default(),
+            clock_error: Some(history.clock_error()).filter(|&error| error > 0),
+            overlap: history.allows_overlap(),
+        }
+    }
+
+    pub(crate) fn is_one(&self) -> bool {
+        *self == Self::default()
     }
 }
 

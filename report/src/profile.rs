@@ -52,6 +52,7 @@ pub(crate) fn human(outcomes: &[Outcome], history: &History, look: &Look, quiet:
 fn heading(outcomes: &[Outcome], look: &Look) -> String {
     let all = Outcome {
         history: outcomes[0].history.clone(),
+        machines: outcomes[0].machines.clone(),
         method: None,
         justification: None,
         examples: Vec::new(),

@@ -2,7 +2,7 @@
 //! read from the results of another.
 
 pub use super::outcome::Kind;
-use super::{Answer, NOTHING, Note, Outcome, Problem, VACUOUS};
+use super::{Answer, Machines, NOTHING, Note, Outcome, Problem, Reads, VACUOUS};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use tribunal_explain::{Justification, Labelling, Missing};
@@ -28,6 +28,10 @@ pub struct Record {
     pub(crate) elapsed_ms: f64,
     /// The version of this form.
     pub(crate) tribunal: u8,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) reads: Option<Reads>,
+    #[serde(default, skip_serializing_if = "Machines::is_one")]
+    pub(crate) machines: Machines,
     /// For `unknown`: the limit that was reached. For `inapplicable`: what the history lacks.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reason: Option<String>,
@@ -91,6 +95,9 @@ pub(crate) struct Shown {
     /// The line of the operation that does not fit.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) line: Option<u64>,
+    /// The file of that line, in a joined history.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) file: Option<String>,
     /// The explanation as a terminal shows it.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub(crate) picture: String,
@@ -191,6 +198,8 @@ impl Record {
             method: outcome.method.map(str::to_owned),
             elapsed_ms: (outcome.elapsed.as_secs_f64() * 1e6).round() / 1e3,
             tribunal: 1,
+            reads: outcome.checked_reads(),
+            machines: outcome.machines.clone(),
             reason: match &outcome.answer {
                 Answer::Unknown { reason, .. } | Answer::Inapplicable { reason, .. } => {
                     Some((*reason).to_owned())

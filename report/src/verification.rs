@@ -93,6 +93,8 @@ impl Verification {
             bound: None,
             details: String::new(),
             notes: Vec::new(),
+            joined: Vec::new(),
+            file: None,
             line: None,
             column: None,
             seconds: 0.0,

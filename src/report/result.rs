@@ -97,6 +97,12 @@ impl<'a> ModelResult<'a> {
         &self.outcome.problems
     }
 
+    /// How many reads and other results were checked, of how many. `None` without a verdict, and for the log of a protocol.
+    #[must_use]
+    pub fn reads(&self) -> Option<tribunal_report::Reads> {
+        self.outcome.checked_reads()
+    }
+
     /// What is wrong, for a violation.
     #[must_use]
     pub fn explanation(&self) -> Option<Explanation<'a>> {

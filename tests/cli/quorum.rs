@@ -253,3 +253,12 @@ fn older_paths_lead_to_the_crate() {
     let rules = tribunal_quorum::Protocol::Register.into();
     assert_eq!(judge(&system, &rules, &Limits::default()).unwrap().verdict, Verdict::Safe);
 }
+
+#[test]
+fn a_zone_that_is_spelt_in_two_ways_is_a_warning() {
+    for (zone, warns) in [("US_West", true), ("us-west", false), ("us-east", false)] {
+        let nodes = format!("a = {{ zone = \"us-west\" }}\nb = {{ zone = \"{zone}\" }}");
+        let output = tribunal(&["-"], &format!("[nodes]\n{nodes}\n[quorum]\nr = 1\nw = 2\n"));
+        assert_eq!(String::from_utf8_lossy(&output.stderr).contains("two zones"), warns, "{zone}");
+    }
+}

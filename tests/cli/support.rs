@@ -24,8 +24,10 @@ pub(crate) const CONSISTENT: &str = r#"{"process":0,"f":"write","key":"x","value
 "#;
 
 /// Sequential, but without times.
-pub(crate) const UNTIMED: &str =
-    "{\"process\":0,\"f\":\"write\",\"value\":1}\n{\"process\":1,\"f\":\"read\",\"value\":1}\n";
+pub(crate) const UNTIMED: &str = r#"{"process":0,"f":"write","value":1}
+{"process":1,"f":"read","value":1}
+{"process":1,"f":"read","value":1}
+"#;
 
 /// The program with arguments and a settled environment.
 pub(crate) fn tribunal(args: &[&str]) -> Command {

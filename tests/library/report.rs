@@ -67,7 +67,7 @@ fn the_settings_change_the_answer() {
     assert_eq!(verdicts(&report), (vec![Verdict::Consistent], 4));
     assert_eq!(report.results().next().unwrap().problems()[0].kind, ProblemKind::TooFewOperations);
 
-    let line = r#"{"process":0,"f":"glimpse","value":0}"#;
+    let line = r#"{"process":0,"f":"glimpse","value":0,"start":1,"end":2}"#;
     let mapping = Mapping::from_toml("[read.functions]\nglimpse = \"read\"", "mapping").unwrap();
     assert_eq!(check.bytes(line).exit_code(), 2);
     check.mapping(mapping).bytes(line).assert_ok();

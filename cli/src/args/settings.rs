@@ -41,6 +41,7 @@ impl Settings {
             initial: options.value("initial", units::value)?,
             initial_of: options.value("initial-of", units::object)?,
             guards: options.value("guards", units::guards)?,
+            clock_error: options.value("clock-error", units::clock_error)?,
             excerpt: options.flag("excerpt")?,
             nil_read: options.value("nil-read", EnumValueParser::new())?,
             keyed: options.value("keyed", EnumValueParser::new())?,

@@ -15,7 +15,7 @@ use claim::{Claim, claims};
 use clap::Args;
 use std::io::Read;
 use std::ops::ControlFlow;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use tribunal_checker::certificate::Certificate;
 use tribunal_checker::certificate::verify::{Verification as Checked, VerifyOptions, verify};
@@ -23,12 +23,13 @@ use tribunal_checker::history::History;
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::{SpecKind, infer};
 use tribunal_formats::{Recording, certificate, read_path};
-use tribunal_pipeline::clocked;
+use tribunal_pipeline::{as_checked, clocked};
 
 // The arguments of `certify`.
 #[derive(Args, Debug)]
 pub(crate) struct CertifyArgs {
-    /// The history: a file, `FILE#NAME` for one history of several, a folder, `-` for standard input
+    /// The history: a file, `FILE#NAME` for one history of several, a folder, `-` for standard input. For the result of a joined history: its
+    /// folder, or any of its files
     #[arg(value_name = "HISTORY")]
     history: String,
 
@@ -137,18 +138,16 @@ type Emit<'e> = &'e mut dyn FnMut(Verification) -> ControlFlow<()>;
 impl Session<'_> {
     /// Reads the input and emits the result of each claim about its histories. Returns remarks about folders.
     fn read(&mut self, stdin: Stdin, emit: Emit<'_>) -> Vec<String> {
-        let options = self.args.read.reader().options();
+        let mut options = self.args.read.reader().options();
+        if self.claims.iter().any(|claim| claim.machines.overlap) {
+            options = options.with_overlap();
+        }
         let (path, name) = split(&self.args.history);
         let (path, name) = (path.to_owned(), name.map(str::to_owned));
         let wanted = |recording: &Recording| {
             name.as_ref().is_none_or(|name| recording.name.strip_prefix(&path) == Some(&format!("#{name}")))
         };
-        let inputs: Vec<Input> = inputs::expand(
-            &[path.clone().into()],
-            self.args.folders.with(&self.args.read),
-            &self.args.output,
-        )
-        .collect();
+        let inputs = self.inputs(Path::new(&path));
         let error = |error| Verification::error(&self.args.history, self.args.model, error);
         let limits = (&Arc::clone(&self.watchdog), self.args.limits.timeout);
         let (remarks, unread) =
@@ -177,6 +176,22 @@ impl Session<'_> {
         remarks
     }
 
+    /// What a path stands for. Files are joined as the results say: those that they list, or else those of a folder that was moved.
+    fn inputs(&self, path: &Path) -> Vec<Input> {
+        let lists =
+            || self.claims.iter().map(|claim| &claim.machines.joined).filter(|files| !files.is_empty());
+        let whole = path.canonicalize().unwrap_or_else(|_| path.into());
+        let is_given =
+            |file: &String| Path::new(file).canonicalize().is_ok_and(|file| file.starts_with(&whole));
+        let listed = lists().find(|files| files.iter().any(is_given));
+        let paths: Vec<PathBuf> =
+            listed.map_or_else(|| vec![path.into()], |files| files.iter().map(Into::into).collect());
+
+        let mut folders = self.args.folders.with(&self.args.read);
+        folders.join |= listed.is_some() || lists().count() == self.claims.len();
+        inputs::expand(&paths, folders, &self.args.output).collect()
+    }
+
     fn recording(&self, recording: Recording, emit: Emit<'_>) -> ControlFlow<()> {
         let Recording { name, history, .. } = recording;
         let model = self.args.model;
@@ -184,7 +199,10 @@ impl Session<'_> {
             Ok(history) => self.args.read.reader().adapt(history),
             Err(error) => return emit(Verification::error(&name, model, error.to_string())),
         };
-        let about = self.claims.iter().filter(|claim| claim.is_about(&name, model));
+        let about = self
+            .claims
+            .iter()
+            .filter(|claim| claim.is_about(&name, model) || claim.is_about_joined(&name, &history, model));
         let claims: Vec<&Claim> = about.filter(|claim| claim.claims_something()).collect();
         // A single claim about a history that had another path when the claim was made.
         let claims = match (claims.as_slice(), self.claims.as_slice()) {
@@ -235,6 +253,11 @@ impl Session<'_> {
 
     fn verify(&self, name: &str, history: &History, claim: &Claim) -> Verification {
         let model = claim.model.or(self.args.model).unwrap_or(Model::Linearizable);
+        let history = &as_checked(history, claim.spec);
+        let recorded = claim.machines.clock_error.filter(|_| self.args.read.reader().clock_error.is_none());
+        let history =
+            &recorded.map_or_else(|| history.clone(), |error| history.clone().with_clock_error(error));
+
         let (spec, checked) = match self.spec(history, claim) {
             Ok(spec) => (Some(spec), self.check_with_explanation(history, model, spec, claim)),
             Err(error) => (None, Err(error)),

@@ -1,5 +1,6 @@
 //! `tribunal check`: verdicts.
 
+mod apart;
 mod checkpoint;
 mod given;
 #[cfg(feature = "check")]
@@ -224,21 +225,21 @@ impl From<&str> for Certificates {
 
 /// Runs `check`.
 pub(super) fn run(args: CheckArgs, console: &mut Console<'_>) -> Result<Exit, Failure> {
-    try_all(args.histories, Question::of_models(&args.models), args.trial, console)
+    try_all(&args.histories, Question::of_models(&args.models), args.trial, console)
 }
 
 /// Checks histories and reports the results.
 pub(super) fn try_all(
-    histories: Vec<PathBuf>,
+    histories: &[PathBuf],
     question: Question,
     mut args: TrialArgs,
     console: &mut Console<'_>,
 ) -> Result<Exit, Failure> {
-    inputs::check(&histories)?;
-    inputs::spare_below(&histories, args.folders, &args.results.output)?;
+    inputs::check(histories)?;
+    inputs::spare_below(histories, args.folders, &args.results.output)?;
     for (path, _) in &args.results.report {
         inputs::spare_below(
-            &histories,
+            histories,
             args.folders,
             &OutputArgs { output: Some(path.clone()), beside: None },
         )?;
@@ -253,14 +254,14 @@ pub(super) fn try_all(
     let watchdog = console.watch_over(args.limits.memory, watchdog::LATE);
     pace.end().into_iter().for_each(|end| watchdog.end_at(end));
     let stdin = console.take_input();
-    let progress = console.progress_below(&histories, args.folders, &args.results.output);
-    let sources = judge::Sources::new(&stdin.lines, &histories);
+    let progress = console.progress_below(histories, args.folders, &args.results.output);
+    let sources = judge::Sources::new(&stdin.lines, histories);
     let mut output = Output::open(&args.results.output, &mut *console.stdout)?;
     let reader = args.read.reader();
     let threads = args.limits.threads();
     let folders = Folders::default();
     let reading = Reading {
-        histories: histories.into(),
+        histories: histories.to_vec().into(),
         listing: args.folders.with(&args.read),
         output: args.results.output.clone(),
         folders: Arc::clone(&folders),
@@ -309,6 +310,7 @@ pub(super) fn try_all(
         earlier,
         shard: args.shard,
         procedures: args.procedures,
+        unwritten: (histories.len() > 1 || histories.iter().any(|path| path.is_dir())).then(Default::default),
         sources,
         ..Judge::new(pipeline, args.limits.timeout, watchdog, renderers, args.results.certificates)
     });
@@ -358,6 +360,13 @@ pub(super) fn try_all(
     refused.iter().chain(&strangers).for_each(|refused| console.warn(refused));
     for folder in folders.lock().unwrap_or_else(PoisonError::into_inner).iter() {
         folder.remarks().iter().for_each(|remark| console.warn(remark));
+    }
+    if let Some(unwritten) = judge.unwritten.as_ref().filter(|_| tally.fails) {
+        let inputs = inputs::expand(histories, args.folders, &args.results.output);
+        let timer = inputs::Timer::start(&judge.watchdog, args.limits.timeout);
+        unwritten
+            .advice(inputs, &judge.pipeline.reader.options().threads(threads), &timer)
+            .inspect(|advice| console.warn(advice));
     }
     Ok(tally.conclude(unknown_passes, &mut |warning| console.warn(warning)))
 }

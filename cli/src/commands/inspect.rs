@@ -114,6 +114,10 @@ fn read(
             found.push(Inspection::from(recording));
             ControlFlow::Continue(())
         })?,
+        Input::Joined(joined) => {
+            let join = joined.collect(&mut Some(console.take_input()), options, &inputs::Timer::default())?;
+            found.extend(join.inspect(&name)?);
+        }
         Input::End(folder) => {
             folder.remarks().iter().for_each(|remark| console.warn(remark));
             folder.fault().map_or(Ok(()), Err)?;

@@ -102,6 +102,9 @@ pub(super) fn run(args: &MonitorArgs, console: &mut Console<'_>) -> Result<Exit,
         let what = "events are checked as they come, not in the order of their time: for that, run check --order time";
         return Err(Failure::Usage(what.into()));
     }
+    if args.read.reader().clock_error.is_some() || args.read.reader().parsing.allows_overlap() {
+        return Err(Failure::Usage("--clock-error and `overlap` need the whole history: run check".into()));
+    }
     // Report a model that cannot check streams before anything is read.
     Online::new(args.model, &Options::default()).map_err(|error| Failure::Usage(error.to_string()))?;
     inputs::spare(args.file.as_slice(), &args.output)?;

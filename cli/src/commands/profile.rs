@@ -28,7 +28,7 @@ pub(crate) struct ProfileArgs {
 /// Runs `profile`.
 pub(super) fn run(args: ProfileArgs, console: &mut Console<'_>) -> Result<Exit, Failure> {
     try_all(
-        args.histories,
+        &args.histories,
         Question::Profile { required: args.require, has_instants: true },
         args.trial,
         console,

@@ -155,6 +155,10 @@ pub(super) fn run(args: &QuorumArgs, console: &mut Console<'_>) -> Result<Exit, 
             evaluate::evaluate(&config, args.timeout, args.quorums, &console.progress_of_steps(&args.output))
         })
         .map_err(|error| Failure::Usage(error.to_string()))?;
+    if let Some(warning) = misspelt_zone(&outcome) {
+        console.warn(&warning);
+    }
+
     let mut output = Output::open(&args.output, &mut *console.stdout)?;
     output.print(&match args.format {
         QuorumFormat::Human => {
@@ -166,6 +170,18 @@ pub(super) fn run(args: &QuorumArgs, console: &mut Console<'_>) -> Result<Exit, 
     })?;
     output.finish()?;
     Ok(exit(&outcome))
+}
+
+/// A warning about two zones whose names differ only in case, spaces or punctuation. A system seems to survive more with them.
+fn misspelt_zone(outcome: &report::Outcome) -> Option<String> {
+    let mut spellings = std::collections::HashMap::new();
+    outcome.system.replicas().iter().filter_map(|replica| replica.zone.as_deref()).find_map(|zone| {
+        let letters: String =
+            zone.chars().filter(|c| c.is_alphanumeric()).flat_map(char::to_lowercase).collect();
+        let first = *spellings.entry(letters).or_insert(zone);
+        (first != zone)
+            .then(|| format!("{first:?} and {zone:?} count as two zones; if they are one, spell them alike"))
+    })
 }
 
 fn exit(outcome: &report::Outcome) -> Exit {

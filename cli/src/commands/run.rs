@@ -163,7 +163,7 @@ fn check(
         Question::of_models(&args.models)
     };
     let trial = TrialArgs::of_recorded(args.unknown, args.require_ops, args.limits, args.results, problems);
-    try_all(vec![history.into()], question, trial, console)
+    try_all(&[history.into()], question, trial, console)
 }
 
 fn check_command(args: &RunArgs, history: &Path) -> String {

@@ -194,6 +194,7 @@ impl Session<'_> {
         self.tally.add(&report.tally);
         self.describe(outcome);
 
+        let history = tribunal_pipeline::as_checked(&history, outcome.spec);
         let history = clocked(&history, outcome.model, outcome.settle);
         match outcome.answer {
             Answer::Violated(_) => self.shrink(&history, outcome, supervisor, output),
@@ -301,7 +302,7 @@ impl Session<'_> {
         shrunk: &Shrunk,
         output: &mut Output<'_>,
     ) -> Result<(), Failure> {
-        let part = shrunk.history.clone();
+        let part = shrunk.history.clone().narrowed();
         // The part alone may not show the data type that the whole history showed.
         let part = if infer(&part) == Ok(spec) { part } else { part.with_spec(spec.name()) };
         let bytes = match self.args.format {
@@ -323,7 +324,8 @@ impl Session<'_> {
 
     /// The part in textbook notation, if the notation can hold it. It must still be violated when it is read back.
     fn notation(&self, part: &History, spec: SpecKind) -> Option<Vec<u8>> {
-        let bytes = rendered(part, Format::Notation).ok()?;
+        // The columns of a figure are not the times that a clock error is about.
+        let bytes = rendered(part, Format::Notation).ok().filter(|_| part.clock_error() == 0)?;
         let mut options = ReadOptions::new();
         options.format = Some(Format::Notation);
         let mut back = read_bytes(&bytes, "-", &options).ok()?;

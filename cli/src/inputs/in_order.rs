@@ -40,7 +40,7 @@ pub(crate) fn read_within(
     let (meter, mut stdin, mut unread) = (Arc::clone(&stdin.meter), Some(stdin), Vec::new());
     for input in inputs {
         let timer = Timer::start(watchdog, timeout);
-        let mut stdin = stdin.take_if(|_| matches!(input, Input::Stdin));
+        let mut stdin = stdin.take_if(|_| input.has_stdin());
         let (own, options, own_timer, meter) =
             (input.clone(), options.clone(), Arc::clone(&timer), Arc::clone(&meter));
         let read = move |send: &dyn Fn((Item, Sender<ControlFlow<()>>))| {

@@ -44,6 +44,7 @@ impl Input {
                 folder.settle(path, read)
             }
             Self::Report(path) => read_path(path, options, sink),
+            Self::Joined(joined) => joined.read(stdin, options, timer, sink),
             Self::End(_) => return Ok(()),
         };
         meter.input_ends();

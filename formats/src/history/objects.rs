@@ -81,7 +81,26 @@ pub(crate) fn each(
     file: &str,
     take: &mut dyn FnMut(u64, &str) -> Result<bool, Fault>,
 ) -> Result<(), FormatError> {
-    let mut objects = Objects { input, file, last: 0, place: Place::Anywhere };
+    walk(Objects { input, file, last: 0, place: Place::Anywhere }, take)
+}
+
+/// Like [`each`], with at most one array around the objects.
+///
+/// # Errors
+/// Also if that array is not closed.
+pub(crate) fn each_of_list(
+    input: &mut Input<'_>,
+    file: &str,
+    take: &mut dyn FnMut(u64, &str) -> Result<bool, Fault>,
+) -> Result<(), FormatError> {
+    walk(Objects { input, file, last: 0, place: Place::Before }, take)
+}
+
+fn walk(
+    mut objects: Objects<'_, '_>,
+    take: &mut dyn FnMut(u64, &str) -> Result<bool, Fault>,
+) -> Result<(), FormatError> {
+    let file = objects.file;
     while let Some(object) = objects.next()? {
         let taken = take(object.line, object.text).map_err(|fault| {
             let mut error = fault.error(file, object.line, 0, object.text);
@@ -89,10 +108,13 @@ pub(crate) fn each(
             error
         });
         if !taken? {
-            break;
+            return Ok(());
         }
     }
-    Ok(())
+
+    let Place::Inside(from) = objects.place else { return Ok(()) };
+    Err(FormatError::new(file, from.line, from.column, "an array that is not closed", "`]`")
+        .help("was its writer cut off?"))
 }
 
 /// An object of the input.

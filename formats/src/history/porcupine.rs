@@ -101,7 +101,8 @@ impl Operations {
         let number = if let Token::Int(id) = id.value { id } else { 0 };
         let say = |member: Member, value, at| Cell { name: member.name(), value, at };
         let process = find("clientid").unwrap_or(id);
-        let mut cells = vec![say(Member::Process, process.value, process.at)];
+        let mut cells =
+            vec![say(Member::Process, process.value, process.at), say(Member::Id, id.value, id.at)];
         if kind.value == Token::Bool(false) {
             let mut input = inner(value)?;
             let verb = self.function(&mut input);
@@ -117,7 +118,7 @@ impl Operations {
             Some(_) => inner(value)?,
             None => vec![say(Member::Value, value.value, value.at)],
         };
-        self.output(&output, reads, &mut cells);
+        self.output(&output, verb, reads, &mut cells);
         let outcome = cells
             .iter()
             .position(|cell| cell.name == Member::Outcome.name())
@@ -176,7 +177,7 @@ impl Operations {
                 false => cells.push(cell),
             }
         }
-        self.output(&output, reads, &mut cells);
+        self.output(&output, verb, reads, &mut cells);
         Ok(cells)
     }
 
@@ -223,7 +224,13 @@ impl Operations {
     }
 
     /// What an output says about the operation.
-    fn output<'a>(&mut self, output: &[Cell<'a>], reads: bool, cells: &mut Vec<Cell<'a>>) {
+    fn output<'a>(
+        &mut self,
+        output: &[Cell<'a>],
+        verb: Option<Verb>,
+        reads: bool,
+        cells: &mut Vec<Cell<'a>>,
+    ) {
         // A struct has all its flags, so the gravest counts.
         let statuses = output.iter().filter_map(|cell| Some((Status::of(cell)?, cell.at)));
         let (status, at) = statuses.max_by_key(|status| status.0).unwrap_or((Status::Good, 0));
@@ -246,6 +253,9 @@ impl Operations {
                 // Go writes a value that was never set as its zero.
                 Some(Member::Value | Member::Result)
                     if reads || matches!(cell.value, Token::Null | Token::Int(0) | Token::Text("")) => {}
+                Some(Member::Value | Member::Result) if verb == Some(Verb::Is(Function::Append)) => {
+                    cells.push(Cell { name: "Output", ..*cell });
+                }
                 Some(Member::Value | Member::Result) => cells.push(Cell { name: "Output.Value", ..*cell }),
                 Some(Member::Ok) if says_if_found => {}
                 _ if Status::of(cell).is_some() => {}

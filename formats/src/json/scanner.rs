@@ -293,6 +293,8 @@ impl<'a> Scanner<'a> {
         loop {
             if object {
                 self.name()?;
+            } else {
+                self.skip_integers();
             }
             match self.peek() {
                 Some(b'[' | b'{') => self.skip(depth - 1)?,
@@ -303,5 +305,17 @@ impl<'a> Scanner<'a> {
             }
             self.expect(b',', if object { "`,` or `}`" } else { "`,` or `]`" })?;
         }
+    }
+
+    /// Skips positive integers that each have a comma after them. Long lists mostly consist of those.
+    #[inline]
+    fn skip_integers(&mut self) {
+        let mut rest = &self.text.as_bytes()[self.at..];
+        while let [b'1'..=b'9', tail @ ..] | [b' ', b'1'..=b'9', tail @ ..] = rest {
+            let digits = tail.iter().take_while(|byte| byte.is_ascii_digit()).count();
+            let [b',', next @ ..] = &tail[digits..] else { break };
+            rest = next;
+        }
+        self.at = self.text.len() - rest.len();
     }
 }

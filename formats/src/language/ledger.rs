@@ -27,7 +27,7 @@ use crate::error::{FormatError, shorten};
 use crate::mapping::TXN;
 use crate::names::{Member, Verb};
 use crate::recording::Source;
-use crate::roles::{Column, Suspicion};
+use crate::roles::{AbsentResults, Column, Suspicion};
 use crate::words;
 use fields::{Class, class, condition_in, is_expiry, is_identifier, no_in};
 use rustc_hash::FxHashMap;
@@ -107,6 +107,8 @@ pub(crate) struct Ledger {
     pub(crate) has_results: bool,
     /// Its transactions were made of statements.
     pub(crate) has_statements: bool,
+    /// Reads that may have found nothing.
+    pub(crate) absent: Option<AbsentResults>,
     /// The versions that no header claims. Another field may be a condition on them.
     versions: Column,
     /// In a followed history: the name and the line of the first field with a new sort of value, since this was cleared.
@@ -132,7 +134,11 @@ impl Ledger {
         if class == Class::Ignored || class == Class::Error && !succeeded {
             // A read may fail because nothing was there, which is a result.
             let is_read = builder.function(op).returns_value() && builder.outcome(op) == Outcome::Fail;
-            if class == Class::Error && is_read && words::finds_nothing(&value()) {
+            let may_be_key = is_word
+                && class == Class::Ignored
+                && builder.find_key(Value::NULL).is_some()
+                && words::may_be_key(name);
+            if may_be_key || class == Class::Error && is_read && words::finds_nothing(&value()) {
                 source.doubt();
             }
             return Ok(());
@@ -151,7 +157,7 @@ impl Ledger {
         let writes = matches!(builder.function(op), Function::Write | Function::Put);
         let is_version = matches!(class, Class::Version | Class::Condition) && words::is_version(name);
         let is_of_statement = name == TXN && builder.function(op) != Function::Txn;
-        let may_be_type = matches!(&value, Datum::Text(word) if **word == *"invoke");
+        let may_be_type = matches!(&value, Datum::Text(word) if matches!(word.len(), 4 | 6) && ["invoke", "call"].iter().any(|call| word.eq_ignore_ascii_case(call)));
         if is_word
             || is_of_statement
             || may_be_type
@@ -290,8 +296,11 @@ impl Ledger {
         let class = if source.options.mapping.ignores(name) { Class::Ignored } else { class(name) };
         let is_word = words::is_word(name)
             || name == words::FINAL
-            || source.early_inference().is_some()
-                && matches!(Member::called(name), Some(Member::Start | Member::End));
+            || Member::called(name) == Some(Member::Value)
+                && name != Member::Value.name()
+                && class != Class::Ignored
+            || words::may_be_key(name) && !source.options.mapping.ignores(name)
+            || source.infers_early() && matches!(Member::called(name), Some(Member::Start | Member::End));
         self.by_name.insert(name.into(), self.entries.len());
         self.entries.push(Entry {
             column: Column::new(name),

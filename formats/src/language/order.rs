@@ -44,6 +44,15 @@ pub(crate) fn settle(builder: &mut HistoryBuilder, wanted: Option<EventOrder>) -
     Some(note.into())
 }
 
+/// Orders the events of several files by their times, or else by their indices. Returns false if they have neither.
+pub(crate) fn across_files(builder: &mut HistoryBuilder, notes: &mut Vec<String>) -> bool {
+    let is_ordered = [By::Time, By::Index].into_iter().any(|by| builder.order_events(Some(by)).is_some());
+    if !is_ordered {
+        notes.push("some events have no \"time\", so nothing orders those of different files".into());
+    }
+    is_ordered
+}
+
 /// Events that are held back until the last one is read. The first was an answer, so they are listed newest first, as log viewers
 /// export them, or in no order at all.
 #[derive(Debug)]

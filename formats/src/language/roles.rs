@@ -12,6 +12,8 @@
 //!
 //! [`steps`] has the roles of a field within the statements of a transaction. No role contradicts what is [`settled`].
 //!
+//! A field that is [`derived`] from the value has no role that could excuse a stale read.
+//!
 //! Each role that fits is a [`Reading`]: a mapping, which a caller [tries](crate::trial) once it has a verdict to compare with.
 //!
 //! A loose fit is enough to question a violation, because the reading must then explain the whole history. To question a pass takes
@@ -21,6 +23,7 @@
 //! A few passes over each column, and one sort of the operations.
 
 mod column;
+mod derived;
 mod groups;
 mod reading;
 mod results;
@@ -30,7 +33,7 @@ mod updates;
 
 pub(crate) use column::{Column, Context, Idleness};
 pub(crate) use groups::join_keys;
-pub use reading::{Doubt, Reading, Tried, doubts};
+pub use reading::{AbsentResults, Doubt, Reading, Tried, doubts};
 pub(crate) use reading::{Doubts, Part, Suspicion, is_unused};
 pub(crate) use settled::means_success;
 

@@ -10,14 +10,15 @@
 //! | step | files |
 //! | --- | --- |
 //! | apply a [`Mapping`] | [`apply`], [`reshape`], [`keys`] |
-//! | infer one: these only look at records, and their word lists are frozen | [`members`], [`missing`], [`functions`], [`answers`], [`balances`] |
-//! | standard steps, which guess nothing | [`frames`], [`clients`], [`calls`], [`start`], [`workloads`], [`zeros`], [`results`], [`statements`] |
+//! | infer one: these only look at records, and their word lists are frozen | [`members`], [`missing`], [`values`], [`functions`], [`answers`], [`balances`] |
+//! | standard steps, which guess nothing | [`frames`], [`clients`], [`overlap`], [`vectors`], [`appends`], [`calls`], [`start`], [`workloads`], [`zeros`], [`results`], [`statements`] |
 //!
 //! Each part of the inferred mapping is applied before the next is inferred, in the order in which a whole mapping is applied. So that
 //! mapping, read back, gives the same records. A data type whose calls are identified by name has a vocabulary of its own, and [`named`]
 //! reads its operations by that.
 
 mod answers;
+mod appends;
 mod apply;
 mod balances;
 mod calls;
@@ -31,6 +32,7 @@ mod members;
 mod missing;
 mod named;
 mod nameless;
+mod overlap;
 mod record;
 mod reshape;
 mod results;
@@ -39,6 +41,8 @@ mod start;
 mod statements;
 mod steps;
 mod survey;
+mod values;
+mod vectors;
 mod workloads;
 mod zeros;
 
@@ -132,6 +136,20 @@ impl Usage {
         self.rows.push(row);
     }
 
+    /// Its first records, on which [hints](crate::language::hints) are tried.
+    pub(crate) fn sample(&self) -> Self {
+        const SAMPLE: usize = 1 << 12;
+
+        let mut sample = Self { rows: self.rows.iter().take(SAMPLE).cloned().collect(), ..Self::default() };
+        sample.layouts.is_exact = self.layouts.is_exact;
+        sample
+    }
+
+    /// Whether it has the records up to this line.
+    pub(crate) fn reaches(&self, line: u64) -> bool {
+        self.rows.iter().any(|row| row.line >= line)
+    }
+
     /// Whether nothing has come yet.
     pub(crate) fn is_empty(&self) -> bool {
         self.rows.is_empty()
@@ -169,7 +187,7 @@ impl Usage {
             Ok(()) => Ok(retold),
             Err(error) => Err(
                 match retold.rows.iter().find(|row| row.line == error.line && error.found.contains("no \"")) {
-                    Some(row) => offer(error, row),
+                    Some(row) => offer(error, row, &[]),
                     None => error,
                 },
             ),

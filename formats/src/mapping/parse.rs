@@ -19,7 +19,7 @@ pub(super) const UNITS: [(&str, i64); 4] =
 /// The roles of fields that are not stored with an operation under their own name.
 const ROLES: [&str; 5] = [DURATION, TXN, "error", "expected_version", "new_version"];
 
-const KEYS: &str = "fields, functions, ignore, rules, each, spec, guards, keyed, zeros, units, quoted_numbers, write_version or infer";
+const KEYS: &str = "fields, functions, ignore, rules, each, spec, guards, keyed, zeros, absent, overlap, units, quoted_numbers, write_version or infer";
 const EFFECTS: &str = "outcome, ok, result, take, f, type, fields, each, spec or drop";
 
 pub(super) fn mapping(text: &str, file: &str) -> Result<Mapping, FormatError> {
@@ -84,6 +84,10 @@ impl Parser<'_> {
             "spec" => self.mapping.spec = Some(self.spec(item)?.into()),
             "each" => self.mapping.each = Some(self.path(item)?),
             "zeros" => self.mapping.zeros = Some(self.bool(item)?),
+            "absent" => {
+                self.mapping.absent_is_none = Some(self.word(item, &["none", "unrecorded"])? == "none");
+            }
+            "overlap" => self.mapping.overlap = self.bool(item)?,
             "units" => self.units(item)?,
             "keyed" => self.mapping.keyed = Some(self.bool(item)?),
             "quoted_numbers" => self.mapping.quoted_numbers = Some(self.bool(item)?),

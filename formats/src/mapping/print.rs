@@ -19,6 +19,11 @@ impl fmt::Display for Mapping {
             ("guards", (!self.guards.is_empty()).then(|| table(guards))),
             ("each", self.each.as_deref().map(string)),
             ("zeros", self.zeros.map(|zeros| zeros.to_string())),
+            (
+                "absent",
+                self.absent_is_none.map(|is_none| string(if is_none { "none" } else { "unrecorded" })),
+            ),
+            ("overlap", self.overlap.then(|| "true".into())),
             ("keyed", self.keyed.map(|keyed| keyed.to_string())),
             ("quoted_numbers", self.quoted_numbers.map(|quoted| quoted.to_string())),
             ("write_version", write_version.map(string)),
@@ -85,6 +90,11 @@ pub(crate) fn inline_rule(rule: &Rule) -> String {
 /// The place of one standard field as a line of the `[read]` table.
 pub(crate) fn inline_field(role: &str, path: &str) -> String {
     format!("fields = {{ {} }}", entry_of(&Place::new(role, path)))
+}
+
+/// The same for several roles.
+pub(crate) fn inline_fields(paths: &std::collections::BTreeMap<&str, String>) -> String {
+    format!("fields = {}", table(paths.iter().map(|(role, path)| entry_of(&Place::new(role, path)))))
 }
 
 fn entry_of(place: &Place) -> String {

@@ -120,8 +120,8 @@ fn clocks_differ(history: &History) -> Option<Sign> {
 
 /// An operation, as a sentence names it: `P1 on line 7`.
 fn place(history: &History, op: OpId) -> String {
-    match history.line(op) {
-        0 => format!("{} in operation {op}", who(history, op)),
-        line => format!("{} on line {line}", who(history, op)),
+    match history.place(op) {
+        None => format!("{} in operation {op}", who(history, op)),
+        Some(place) => format!("{} on {place}", who(history, op)),
     }
 }

@@ -1,7 +1,10 @@
 //! What a pass did not test. A history can be consistent because the model's main constraint never applied to it.
 
+use crate::clock_error;
+use crate::clocked::with_order_of_clients;
 use tribunal_base::sort::Sort;
 use tribunal_checker::history::{Function, History, MicroOp, OpId, Outcome};
+use tribunal_checker::model::Model;
 use tribunal_report::Note;
 
 /// A history with fewer operations is an example, whose author sees what it tests.
@@ -29,6 +32,21 @@ pub fn warnings(history: &History, needs_times: bool) -> Vec<Note> {
         warnings.extend(unread(history));
     }
     warnings
+}
+
+/// The warnings about orders that a clock error, or calls in flight, have kept a model from testing.
+pub(crate) fn of_machines(history: &History, model: Model) -> impl Iterator<Item = Note> {
+    let error = history.clock_error();
+    let is_too_long =
+        error > 0 && model.needs_times() && history.len() >= FEWEST && error >= clock_error::span(history);
+
+    let orders_lanes =
+        || if model.needs_times() { error == 0 } else { with_order_of_clients(history, model).is_some() };
+    let has_loose_lanes = !history.lanes().is_empty() && !orders_lanes();
+
+    [is_too_long.then_some(Note::LongClockError), has_loose_lanes.then_some(Note::Lanes)]
+        .into_iter()
+        .flatten()
 }
 
 /// The operations whose end is known.
@@ -111,7 +129,7 @@ fn has_result(history: &History, op: OpId) -> bool {
             || history.function(op) == Function::Call && of_call())
 }
 
-fn changes(history: &History, op: OpId) -> bool {
+pub(super) fn changes(history: &History, op: OpId) -> bool {
     history.micros(op).any(|micro| match micro.function {
         Function::Call => !history.shared(op),
         Function::Contains | Function::Echo | Function::Ack => false,

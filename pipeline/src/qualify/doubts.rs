@@ -4,6 +4,7 @@
 //! | --- | --- |
 //! | an unused field that a role fits | an error, with the mapping of each reading |
 //! | an unused field that may be a refusal or an expiry ([`suspects`]) | the same, in place of a violation |
+//! | absent results, which may mean that nothing was there | an error in place of a pass; a warning if the file has the standard names |
 //! | the data type, which was inferred | the violation names the type that holds |
 
 mod suspects;
@@ -20,8 +21,8 @@ use tribunal_checker::limits::{Limits, for_verdict_only};
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecKind;
 use tribunal_checker::verdict::Verdict;
-use tribunal_formats::{Doubt, Reading, Sibling, Tried, doubts, siblings};
-use tribunal_report::{Answer, Note, Outcome};
+use tribunal_formats::{AbsentResults, Doubt, Reading, Sibling, Tried, doubts, siblings};
+use tribunal_report::{Answer, Note, Outcome, count};
 
 /// At most this many readings of one history are checked for one model.
 const READINGS: usize = 12;
@@ -83,6 +84,8 @@ pub(super) fn weigh(pipeline: &Pipeline, case: Case<'_>, outcome: &mut Outcome) 
 
     if finding == Finding::Violated {
         outcome.notes.extend(checked.other_types()?);
+    } else {
+        outcome.notes.extend(checked.absent_results()?);
     }
     Ok(())
 }
@@ -148,6 +151,32 @@ impl<'a> Checked<'a> {
         self.finding(&|| reading.of(self.history).map(|history| self.read.adapt(history)), spec)
     }
 
+    /// For a pass: the warning about absent results, if they violate the model where they mean that nothing was there.
+    ///
+    /// # Errors
+    /// The same, unless the file has the standard names and the options are not strict.
+    fn absent_results(&self) -> Result<Option<Note>, Question> {
+        let Some(absent) = AbsentResults::of(self.history) else { return Ok(None) };
+        let is_violated = match self.finding(&|| Some(absent.as_nothing(self.history)), self.options.spec) {
+            Some(Finding::Consistent | Finding::Vacuous) => return Ok(None),
+            finding => finding.is_some(),
+        };
+
+        let line = self.history.line(absent.steps[0].0);
+        let verdict = if is_violated { "is" } else { "may be" };
+        let message = format!(
+            "the verdict depends on {} without a result, from line {line} on: {} {verdict} violated if that means that nothing \
+             was there; {}",
+            count(absent.steps.len(), "read"),
+            self.model,
+            AbsentResults::entries()
+        );
+        match self.read.is_strict || !absent.has_standard_names && is_violated {
+            true => Err(Question { message, line }),
+            false => Ok(Some(Note::AbsentResults(message))),
+        }
+    }
+
     /// The verdict on another history, if it has one within the budget.
     fn finding(&self, history: &dyn Fn() -> Option<History>, spec: Option<SpecKind>) -> Option<Finding> {
         let budget = TABLES + TABLES_PER_OPERATION * self.history.len() as u64;
@@ -159,7 +188,7 @@ impl<'a> Checked<'a> {
         };
 
         let check = || {
-            let history = history()?;
+            let history = history()?.with_machines_of(self.history);
             let model = self.model.on(&history);
             let judgement =
                 engine::answer(&clocked(&history, model, options.settle), model, &options).ok()?;

@@ -1,6 +1,7 @@
 //! Decides whether there was anything to check. A history in which nothing could be wrong proves nothing, and must not look like
 //! a proof.
 
+use super::coverage::changes;
 use super::guards;
 use tribunal_checker::history::{Function, History, Outcome as Effect, Value};
 use tribunal_checker::history::{HistoryBuilder, OpId};
@@ -102,6 +103,9 @@ pub(crate) fn without_pretence(outcome: &mut Outcome, history: &History) {
             true => Some(Note::OnlyInitialBalances),
             false => without_results(history),
         });
+    } else if let Some(reason) = could_not_fail(history, outcome.model) {
+        outcome.vacuous = true;
+        outcome.notes.push(reason);
     } else if outcome.model == Model::Entry && guards::are_missing(history) {
         outcome.vacuous = true;
         outcome.notes.push(Note::Unguarded(guards::suggest(history)));
@@ -115,6 +119,29 @@ pub(crate) fn without_pretence(outcome: &mut Outcome, history: &History) {
 pub fn proves_nothing(history: &History, spec: Option<SpecKind>, model: Model) -> bool {
     !matches!(model, Model::Protocol(_))
         && (Substance::of(history).is_lacking(spec, model) || has_only_its_balances(history))
+}
+
+/// Why no order of the operations was tested, although they have results.
+fn could_not_fail(history: &History, model: Model) -> Option<Note> {
+    if history.is_picture() || matches!(model, Model::Protocol(_)) {
+        return None;
+    }
+
+    let is_update = |op| {
+        history.outcome(op) != Effect::Fail
+            && (changes(history, op)
+                || history.function(op).is_sync()
+                || history.function(op) == Function::Generate)
+    };
+    if history.is_excerpt() && !history.ops().any(is_update) {
+        return Some(Note::NoUpdates);
+    }
+
+    // An operation that both reads and writes, or that reads a whole collection, orders others by itself.
+    let is_access = |op| matches!(history.function(op), Function::Read | Function::Write);
+    let is_ordered = history.is_timed() || history.has_vector_clocks() || !history.logs().is_empty();
+    (!is_ordered && history.process_count() >= history.len() && history.ops().all(is_access))
+        .then_some(Note::NoOrder)
 }
 
 /// Whether a history is a bank without initial balances, and its only result is the read that they are computed from.

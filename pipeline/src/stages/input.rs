@@ -9,10 +9,12 @@ use crate::supervisor::Supervisor;
 use std::fs::File;
 use std::io::{self, Read};
 use std::ops::ControlFlow;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use tribunal_checker::limits::{Limits, Meter, Stop};
-use tribunal_formats::{FormatError, Lines, ReadOptions, Recording, read_counted, read_path, read_stream};
+use tribunal_formats::{
+    FormatError, Join, Lines, ReadOptions, Recording, read_counted, read_path, read_stream,
+};
 
 type Sink<'a> = &'a mut dyn FnMut(Recording) -> ControlFlow<()>;
 type Parse<'a> = &'a dyn Fn(&ReadOptions, &Timer, Sink<'_>) -> Result<(), FormatError>;
@@ -33,6 +35,21 @@ impl Pipeline {
             } else {
                 read_stream(Timed(file, timer), &name, options, sink)
             }
+        })
+    }
+
+    /// The report of the history that these files are together.
+    pub fn joined(&self, paths: &[PathBuf], supervisor: &dyn Supervisor) -> Vec<HistoryReport> {
+        let names: Vec<String> = paths.iter().map(|path| path.to_string_lossy().into()).collect();
+        let name = Join::name(&names);
+
+        self.input(&name, &Arc::default(), supervisor, &|options, timer, sink| {
+            let go_on = &|| timer.go_on();
+            match Join::of(&names, &mut |at| Ok(Box::new(File::open(&paths[at])?)), options, go_on) {
+                Ok(join) => join.read(&name, go_on, sink)?,
+                Err(error) => _ = sink(Join::failed(error)),
+            }
+            Ok(())
         })
     }
 

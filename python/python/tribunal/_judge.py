@@ -59,6 +59,15 @@ def _one(results: Sequence[Result], advice: str) -> Result:
     return results[0]
 
 
+def _files(source: Source) -> list[Source]:
+    """Return the paths of a history that is to be joined."""
+    named = several(reusable(source), "")
+    files = [source] if named is None else [one for _, one in named]
+    if not all(map(is_path, files)):
+        raise UsageError("join takes a folder or paths: put operations in memory into one list")
+    return files
+
+
 def check(
     history: Source,
     model: str = "linearizable",
@@ -71,6 +80,8 @@ def check(
     format: Optional[str] = None,  # noqa: A002
     mapping: Optional[MappingSource] = None,
     strict: bool = False,
+    join: bool = False,
+    clock_error: Union[int, str, None] = None,
     settle: Union[int, str, None] = None,
     timeout: Union[float, str, None] = None,
     memory: Union[int, str, None] = None,
@@ -85,6 +96,7 @@ def check(
     dicts; a ``Recorder``; a data frame, or anything else that speaks Arrow's C stream interface. The options are those of
     ``tribunal check``: ``timeout`` in seconds, ``certificates="inline"`` for the evidence of long histories, too.
     ``mapping`` says what fields, functions and results mean: the ``[read]`` table of ``tribunal.toml`` as a dict, or a file.
+    With ``join``, a folder or a list of paths is one history. ``clock_error`` is how far the clocks of two processes may differ.
     ``no_explain`` gives only the verdict, without the search for a small counterexample.
 
     Other threads keep running, and Ctrl-C ends the check.
@@ -105,6 +117,8 @@ def check(
             "format": format,
             "mapping": mapping,
             "strict": strict,
+            "join": join,
+            "clock_error": clock_error,
             "settle": settle,
             "timeout": timeout,
             "memory": memory,
@@ -115,7 +129,8 @@ def check(
     )
     if not isinstance(model, str):
         raise UsageError("model is no text: check_all takes several models")
-    results = Question(model).ask(options, prepare(history, options, name))
+    sources = _files(history) if join else [history]
+    results = Question(model).ask(options, *(prepare(source, options, name) for source in sources))
     return _one(results, "check_all checks them all")
 
 
@@ -156,7 +171,7 @@ def _run_on_all(
             result for one in inputs if not apart or one.histories for result in question.ask(settled, one)
         ]
 
-    histories = reusable(histories)
+    histories = _files(histories) if options.get("join") else reusable(histories)
     named = several(histories, name)
     if named is None:
         return run(histories, name)
@@ -193,7 +208,8 @@ def profile(
     """
     history = reusable(history)
     profiles = profile_all(history, require=require, **options)
-    if len(profiles) > 1 or options.get("by") or several(history, "") is not None:
+    are_several = several(history, "") is not None and not options.get("join")
+    if len(profiles) > 1 or options.get("by") or are_several:
         return profiles
     if len(profiles) == 0:
         raise HistoryError("there is no history")
@@ -284,6 +300,9 @@ def certify(
             claim = file.read()
     else:
         claim = json.dumps(certificate.to_dict() if isinstance(certificate, Result) else certificate).encode()
+    if options.get("join"):
+        # The result lists the other files.
+        history = _files(history)[0]
     name = options.pop("name", "history")
     settled = Options(history, options)
     source = prepare(history, settled, name)

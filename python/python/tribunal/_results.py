@@ -93,6 +93,11 @@ class Result(Mapping[str, Any]):
         return int(self._record["operations"])
 
     @property
+    def reads(self) -> Optional[dict[str, int]]:
+        """How many reads were ``checked``, and their ``total``."""
+        return self._record.get("reads")
+
+    @property
     def notes(self) -> list[str]:
         """Further notes on the verdict."""
         return list(self._record.get("notes", ()))

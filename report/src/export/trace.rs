@@ -87,7 +87,7 @@ fn slice(
     json!({
         "name": format!("{mark}{}", short(history, op, LONGEST)), "cat": history.function(op).name(), "ph": "X", "pid": 1,
         "tid": history.process(op).0, "ts": start, "dur": end - start,
-        "args": {"operation": op.0, "outcome": history.outcome(op).name(), "line": history.line(op)},
+        "args": {"operation": op.0, "outcome": history.outcome(op).name(), "line": history.origin(op).1},
     })
 }
 

@@ -112,7 +112,8 @@ pub(super) fn json(
         let text = name.cloned().unwrap_or_else(|| label(history, op, LONGEST, has_several_objects));
         let (text, length) = (clip(&text, 2 * LONGEST), end.map(|end| end - start));
         let (matters, lane) = (u8::from(matter.contains(&op)), lane_of[own.index()]);
-        json!([place, op.0, line, index, text, start, length, outcome, matters, lane, lines.get(&line)])
+        let shown = if history.files().is_some() { json!(history.place(op)) } else { json!(line) };
+        json!([place, op.0, shown, index, text, start, length, outcome, matters, lane, lines.get(&line)])
     };
     let rows = taken.into_iter().map(row).collect();
     (names.into(), rows)

@@ -68,7 +68,7 @@ fn justification(model: Model, why: &Justification) -> Markup {
     let items = |list: &Listing| {
         html! {
             @for item in &list.items {
-                li { @if item.line > 0 { span .faint { "line " (item.line) } " " } (item.text) }
+                li { @if item.line > 0 { span .faint { (crate::human::place((item.file.as_deref(), item.line), item.operation)) } " " } (item.text) }
             }
         }
     };
@@ -145,7 +145,7 @@ fn story(history: &History, cause: &Cause) -> Markup {
                 li .guilty[cause.guilty.contains(&op)] data-op=(op) {
                     (clip(&said(history, &cause.names, op), 300))
                     (correction(cause.instead.as_ref().filter(|_| cause.guilty.contains(&op)), &cause.names, op))
-                    "." @if history.line(op) > 0 { " " span .faint { "line " (history.line(op)) } }
+                    "." @if let Some(place) = history.place(op) { " " span .faint { (place) } }
                     @if let Some(marks) = cause.marks.get(&op).filter(|marks| !marks.is_empty()) { " " span .faint { (marks) } }
                 }
             }
@@ -171,7 +171,7 @@ fn operations(history: &History, cause: &Cause) -> Markup {
                     @for &op in &cause.operations {
                         tr data-op=(op) {
                             td .number { (op) }
-                            td .number { @if history.line(op) > 0 { (history.line(op)) } }
+                            td .number { @if let Some(place) = history.place(op) { (place.trim_start_matches("line ")) } }
                             td { (who(history, op)) }
                             td .mono { (clip(&label(history, &cause.operations, &cause.names, op, 48), 160)) }
                             @if history.is_timed() {

@@ -265,8 +265,8 @@ fn bar_of(history: &History, op: OpId, label: &str, spot: Spot, open: bool, caus
                 path .open d={ "M" (number(spot.right - 7.0)) " " (number(spot.top + 6.0)) " l7 7 l-7 7" } fill="none" stroke=(line) {}
             }
             text x=(number(at)) y=(number(middle)) font-size="12" fill=(ink) text-anchor=(if open { "start" } else { "middle" }) { (label) }
-            @if history.line(op) > 0 {
-                text .place x=(number(spot.left + 2.0)) y=(number(spot.top - 3.0)) font-size="10" fill=(FAINT) { "line " (history.line(op)) }
+            @if let Some(place) = history.place(op) {
+                text .place x=(number(spot.left + 2.0)) y=(number(spot.top - 3.0)) font-size="10" fill=(FAINT) { (place) }
             }
             @if let Some(instead) = cause.instead.as_ref().filter(|_| guilty) {
                 text .instead x=(number(spot.right.max(points(plain_width(&instead.to_string())) + 4.0))) y=(number(spot.top + BAR + 15.0)) font-size="12" font-weight="700" fill=(BAD) text-anchor="end" { (instead) }

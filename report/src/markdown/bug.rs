@@ -230,12 +230,17 @@ fn further(anomalies: &[&Case], heading: &str) -> Option<String> {
 fn command(anomalies: &[&Case]) -> Option<String> {
     let first = anomalies.first()?;
     let models: Vec<&str> = anomalies.iter().map(|case| &*case.model).collect();
-    let (models, path) = (models.join(","), file(&first.history).unwrap_or("-"));
-    let end_of_options = (path.starts_with('-') && path != "-").then_some("--");
+    let models = models.join(",");
+    let mut paths: Vec<&str> = first.joined.iter().map(String::as_str).collect();
+    let join = (!paths.is_empty()).then_some("--join");
+    if paths.is_empty() {
+        paths.push(file(&first.history).unwrap_or("-"));
+    }
+    let end_of_options = paths.iter().any(|&path| path.starts_with('-') && path != "-").then_some("--");
 
-    let options = first.options.iter().flatten().map(String::as_str);
+    let options = first.options.iter().flatten().map(String::as_str).chain(join);
     let words = ["tribunal", "check", "-m", &models].into_iter().chain(options).chain(end_of_options);
-    let words: Vec<String> = words.chain([path]).map(shell_word).collect();
+    let words: Vec<String> = words.chain(paths).map(shell_word).collect();
     let missing = if first.options.is_some() { "" } else { ", add the first check's options for reading to" };
     Some(format!("To check it again{missing}:\n\n{}", block("sh", &words.join(" "))))
 }

@@ -1,8 +1,10 @@
 //! Mappings, fields that are not used, and `inspect`.
 
+mod accounting;
 mod forms;
 mod frames;
 mod guesses;
+mod machines;
 mod properties;
 mod roles;
 mod shapes;

@@ -187,7 +187,7 @@ fn a_stale_read_is_not_blamed_on_the_recording() {
 fn a_suggested_option_makes_the_history_consistent_with_all_its_results() {
     let mut suggested = 0;
     for spec in ["register", "counter", "append-list"] {
-        for seed in 1..=3 {
+        for seed in 1..=6 {
             // The second half of a run begins with what the first has left.
             let mut records = correct(spec, seed);
             records.retain(|record| record.get("f").is_some());

@@ -7,7 +7,8 @@ fn no_explain_gives_only_verdicts_and_their_certificates() {
     let folder = folder(&[("stale", VIOLATED), ("tribunal.toml", "[check]\nexplain = true\nall = true\n")]);
 
     let ran = run_in(folder.path(), &["check", "--no-explain", "stale", "--report", "r.jsonl"]);
-    assert_eq!((ran.code, ran.out.lines().count()), (1, 1), "{}{}", ran.out, ran.err);
+    // The verdict, and its facts in parentheses.
+    assert_eq!((ran.code, ran.out.lines().count()), (1, 2), "{}{}", ran.out, ran.err);
     assert_eq!(run_in(folder.path(), &["certify", "stale", "r.jsonl"]).code, 0);
 
     let profile =

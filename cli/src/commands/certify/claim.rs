@@ -1,7 +1,11 @@
 //! The input to certify: results, or a bare certificate.
 
+use crate::report::Machines;
 use serde::Deserialize;
 use serde_json::value::RawValue;
+use std::ffi::OsStr;
+use std::path::Path;
+use tribunal_checker::history::History;
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecKind;
 
@@ -16,6 +20,7 @@ pub(super) struct Claim {
     pub(super) verdict: Option<String>,
     /// eventual: the settle time.
     pub(super) settle: Option<i64>,
+    pub(super) machines: Machines,
     pub(super) certificate: Option<Box<RawValue>>,
     pub(super) explanation: Option<Box<RawValue>>,
 }
@@ -27,6 +32,8 @@ struct Raw {
     spec: Option<String>,
     verdict: Option<String>,
     settle: Option<i64>,
+    #[serde(default)]
+    machines: Machines,
     certificate: Option<Box<RawValue>>,
     explanation: Option<Box<RawValue>>,
 }
@@ -35,6 +42,18 @@ impl Claim {
     /// Whether it is about the history of that name, and of the model that was asked for.
     pub(super) fn is_about(&self, name: &str, model: Option<Model>) -> bool {
         self.is_of(model) && self.history.as_ref().is_none_or(|history| history == name)
+    }
+
+    /// Whether it is about the same joined files, whose history has another name if they were given in another way.
+    pub(super) fn is_about_joined(&self, name: &str, history: &History, model: Option<Model>) -> bool {
+        fn bare(files: &[String]) -> impl Iterator<Item = Option<&OsStr>> {
+            files.iter().map(|file| Path::new(file).file_name())
+        }
+        let part = |name: &str| name.rsplit_once('#').map(|(_, part)| part.to_owned());
+
+        self.is_of(model)
+            && self.history.as_deref().and_then(part) == part(name)
+            && history.files().is_some_and(|files| bare(files.names()).eq(bare(&self.machines.joined)))
     }
 
     /// Whether it says anything that could be certified: a model that does not apply has no verdict.
@@ -75,6 +94,7 @@ fn claim(object: Box<RawValue>) -> Result<Claim, Box<dyn std::error::Error>> {
             spec: None,
             verdict: None,
             settle: None,
+            machines: Machines::default(),
             certificate: Some(object),
             explanation: None,
         });
@@ -91,6 +111,7 @@ fn claim(object: Box<RawValue>) -> Result<Claim, Box<dyn std::error::Error>> {
         spec: spec.transpose()?,
         verdict: raw.verdict,
         settle: raw.settle,
+        machines: raw.machines,
         certificate: raw.certificate,
         explanation: raw.explanation,
     })

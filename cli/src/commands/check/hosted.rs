@@ -13,6 +13,7 @@ impl Host {
     /// Checks files, folders, or the host's histories (`-`), and returns the exit code. Each history gets a line of JSON with
     /// its results and their text.
     #[doc(hidden)]
+    #[expect(clippy::needless_pass_by_value, reason = "the bindings call it with this signature")]
     pub fn check(
         self,
         histories: Vec<PathBuf>,
@@ -25,7 +26,7 @@ impl Host {
         let result = caught(|| {
             let args = HostArgs::new(settings)?;
             color(args.color);
-            try_all(histories, question, args.trial, &mut console)
+            try_all(&histories, question, args.trial, &mut console)
         });
         conclude(result.unwrap_or_else(|fault| Err(Failure::Usage(fault))), &mut console)
     }

@@ -6,6 +6,7 @@ mod supervised;
 
 pub(super) use sources::Sources;
 
+use super::apart::Unwritten;
 use super::checkpoint::{self, Earlier};
 use super::judged::{Judged, Known, Open, is_open};
 use super::pace::Pace;
@@ -39,6 +40,8 @@ pub(crate) struct Judge {
     pub(super) shard: Option<Shard>,
     pub(super) procedures: ProcedureArgs,
     pub(super) sources: Sources,
+    /// `None` unless several files are checked apart.
+    pub(super) unwritten: Option<Unwritten>,
 }
 
 impl Judge {
@@ -62,6 +65,7 @@ impl Judge {
             shard: None,
             procedures: ProcedureArgs::default(),
             sources: Sources::default(),
+            unwritten: None,
         }
     }
 
@@ -109,6 +113,9 @@ impl Judge {
                         supervisor,
                     });
                     self.sources.attach(&mut outcomes, &history, file.as_deref());
+                    if let Some((unwritten, file)) = self.unwritten.as_ref().zip(file.as_deref()) {
+                        unwritten.add(file, &history, &outcomes);
+                    }
                     (Some(history), outcomes)
                 });
                 said = notes;

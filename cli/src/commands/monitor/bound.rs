@@ -5,7 +5,7 @@ use crate::report::{Answer, Outcome};
 use tribunal_checker::history::{Function, History};
 use tribunal_checker::limits::Stop;
 use tribunal_checker::model::Model;
-use tribunal_formats::{Follower, Reread, Tried, doubts, suspects};
+use tribunal_formats::{AbsentResults, Follower, Reread, Tried, doubts, suspects};
 use tribunal_pipeline::read::Reader;
 
 /// This many bytes of each history are always kept.
@@ -41,6 +41,10 @@ impl Bound {
         }
         let Some(history) = only_history(read, reader) else { return false };
         if history.is_empty() || !is_read_alike(follower.stream().clone(), &history) {
+            return false;
+        }
+        // Only a check of the whole history tries both readings of absent results.
+        if AbsentResults::of(&history).is_some() {
             return false;
         }
         // Whether transfers are those of a bank is a question that any later balance may raise.

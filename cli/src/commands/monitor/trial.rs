@@ -3,7 +3,7 @@
 use super::MonitorArgs;
 use crate::Failure;
 use crate::commands::check::Judge;
-use crate::report::{Answer, Note, Outcome, Size};
+use crate::report::{Answer, Note, Outcome, Reads, Size};
 use crate::watchdog::StopHandle;
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -14,8 +14,8 @@ use tribunal_checker::engine::online::{Online, OnlineError, Standing, Violation}
 use tribunal_checker::history::{History, HistoryBuilder, OpId};
 use tribunal_checker::limits::Stop;
 use tribunal_checker::model::Model;
-use tribunal_pipeline::Case;
 use tribunal_pipeline::substance::Substance;
+use tribunal_pipeline::{Case, reads};
 
 /// A history being checked.
 pub(super) struct Trial {
@@ -35,6 +35,7 @@ pub(super) struct Trial {
     told: bool,
     /// The recorded results that could have been wrong.
     substance: Substance,
+    reads: Reads,
 }
 
 impl Trial {
@@ -59,6 +60,7 @@ impl Trial {
             line: 0,
             told: false,
             substance: Substance::default(),
+            reads: Reads::default(),
         })
     }
 
@@ -70,6 +72,7 @@ impl Trial {
         }
         self.events += 1;
         self.line = line;
+        reads::add_event(&mut self.reads, stream, op, is_answer);
         if is_answer {
             self.substance.answered(stream, op);
         }
@@ -176,8 +179,13 @@ impl Trial {
         }
 
         checked.notes.append(&mut outcome.notes);
-        *outcome =
-            Outcome { size: outcome.size, elapsed: outcome.elapsed, method: outcome.method, ..checked };
+        *outcome = Outcome {
+            size: outcome.size,
+            reads: outcome.reads,
+            elapsed: outcome.elapsed,
+            method: outcome.method,
+            ..checked
+        };
         Some(History::clone(history))
     }
 
@@ -207,6 +215,7 @@ impl Trial {
                 processes: stream.process_count(),
                 keys: stream.key_count(),
             },
+            reads: Some(self.reads),
             method: Some(self.online.method()),
             elapsed: self.begin.elapsed(),
             ..Outcome::new(&self.name, self.model, self.online.spec(), answer)

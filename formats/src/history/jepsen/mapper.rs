@@ -19,7 +19,7 @@ use crate::order::Backwards;
 use crate::recording::{Heed, Recording, Source};
 use crate::scan::Token;
 use crate::usage::{Nameless, Usage};
-use tribunal_history::history::{Datum, Function, History, HistoryBuilder, Micro, MicroOp, Outcome, Value};
+use tribunal_history::history::{Datum, Function, History, HistoryBuilder, Micro, Value};
 use tribunal_history::spec::SpecKind;
 
 /// The differences between formats of events.
@@ -170,9 +170,6 @@ impl<'a> Mapper<'a> {
         let Recording { mut history, notes, .. } = self.reader.finish();
         if self.rules.begins_empty {
             history = history.map(unless_reads_say_nil);
-        }
-        if self.source.options.nil_read.is_none() && !self.rules.plain {
-            self.notes.extend(history.as_ref().ok().and_then(nil_reads));
         }
         self.notes.extend(notes);
         (history, self.notes)
@@ -349,20 +346,6 @@ fn unless_reads_say_nil(history: History) -> History {
     } else {
         history.with_initial(&Datum::Null)
     }
-}
-
-/// The note about reads of nil, which Knossos takes for reads of any value.
-fn nil_reads(history: &History) -> Option<String> {
-    let is_nil = |micro: &MicroOp| micro.function == Function::Read && micro.value == Value::NULL;
-    let reads = history
-        .ops()
-        .filter(|&op| history.outcome(op) == Outcome::Ok && history.function(op) != Function::Cas);
-    let reads = match reads.map(|op| history.micros(op).filter(is_nil).count()).sum() {
-        0_usize => return None,
-        1 => "a read".into(),
-        reads => format!("{reads} reads"),
-    };
-    Some(format!("{reads} returned nil: read as the initial value, null (--nil-read any: as any value)"))
 }
 
 /// The value of a clock, in whole units.

@@ -112,16 +112,14 @@ fn reads_of_nil_return_the_initial_value_or_anything() {
                 {:process 0 :type :invoke :f :txn :value [[:r 1 nil]]} {:process 0 :type :ok :f :txn :value [[:r 1 nil]]}\
                 {:process 0 :type :invoke :f :dequeue} {:process 0 :type :ok :f :dequeue :value nil}\
                 {:process 0 :type :invoke :f :txn :value [[:r 1 nil]]} {:process 0 :type :info :f :txn :value [[:r 1 nil]]}";
-    for (nil_read, expected, notes) in [
-        (None, Value::NULL, 1),
-        (Some(NilRead::Initial), Value::NULL, 0),
-        (Some(NilRead::Any), Value::ABSENT, 0),
-    ] {
+    for (nil_read, expected) in
+        [(None, Value::NULL), (Some(NilRead::Initial), Value::NULL), (Some(NilRead::Any), Value::ABSENT)]
+    {
         let recording = record(text, &ReadOptions { nil_read, ..ReadOptions::new() });
         let history = recording.history.unwrap();
         let values: Vec<_> = history.ops().map(|op| history.micro(op).value).collect();
         assert_eq!(values, [expected, expected, Value::NULL, Value::ABSENT]);
-        assert_eq!(recording.notes.len(), notes);
+        assert!(recording.notes.is_empty());
     }
 }
 

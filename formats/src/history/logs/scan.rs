@@ -6,12 +6,10 @@ use crate::edn::Lexer;
 use crate::error::{ErrorKind, FormatError, found};
 use crate::format::Format;
 use crate::input::Input;
-use crate::jepsen::fault;
 use crate::json::object;
 use crate::json::{Fault, Token};
 use crate::native::Cell;
 use crate::recording::Source;
-use crate::scan::Stop;
 use crate::usage::FieldMapper;
 use crate::{etcd_log, objects, table};
 use rustc_hash::FxHashMap;
@@ -65,7 +63,9 @@ pub(super) fn records(
 
     let is_json = matches!(input.peek(AHEAD)?.trim_ascii_start(), [] | [b'{' | b'[', ..]);
     match source.format {
-        Format::JepsenEdn => scan.edn(input),
+        Format::JepsenEdn => {
+            objects::edn::each(input, source.name, &mut |line, text, map| scan.map(line, text, map))
+        }
         Format::JepsenLog => scan.lines(input),
         _ if is_json => objects::each(input, source.name, &mut |line, text| scan.object(line, text)),
         _ => table::scan(input, source, &mut scan),
@@ -141,33 +141,6 @@ impl Scan<'_> {
         };
         let (names, values): (Vec<_>, Vec<_>) = pairs.into_iter().unzip();
         self.fields(line, text, names.iter().map(|name| &**name).zip(values).collect())
-    }
-
-    fn edn(&mut self, input: &mut Input<'_>) -> Result<(), FormatError> {
-        while self.error.is_none() {
-            let whole = input.peek(AHEAD)?.len() < AHEAD;
-            let mut lexer = Lexer::new(input.bytes(), whole);
-            let (first, at) = (lexer.blank(), lexer.at);
-            let length = match first {
-                None if whole => break,
-                None => Ok(at),
-                // The list around the events.
-                Some(b'[' | b']' | b'(' | b')') => Ok(at + 1),
-                Some(_) => lexer.datum(0).map(|event| {
-                    self.map(input.locate(at).line, &input.bytes()[at..], event);
-                    lexer.at
-                }),
-            };
-            match length {
-                Ok(length) => input.consume(length),
-                Err(Stop::Incomplete) if input.more()? => {}
-                Err(stop) => {
-                    let at = stop.at().min(input.bytes().len());
-                    return Err(fault(self.source.name, input.locate(at), &input.bytes()[at..], stop));
-                }
-            }
-        }
-        Ok(())
     }
 
     /// Reads Jepsen's `history.txt` or `jepsen.log`.

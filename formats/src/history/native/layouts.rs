@@ -244,7 +244,7 @@ impl<'a> Members<'a> for Plain<'a> {
             Field::Outcome if next == b'"' => self.set_outcome(text(glance)?)?,
             Field::Result => self.result = Some(simple(glance)?),
             Field::Ok if matches!(next, b't' | b'f') => {
-                self.answer = simple(glance).map(|_| Some(next == b't'))?
+                self.answer = simple(glance).map(|_| Some(next == b't'))?;
             }
             Field::Type if next == b'"' => {
                 (self.step, self.outcome) = match text(glance)? {

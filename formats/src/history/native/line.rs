@@ -23,7 +23,7 @@ use super::row::{Field, Found, Row};
 use crate::clock::Unit;
 use crate::error::FormatError;
 use crate::event::Form;
-use crate::format::NilRead;
+use crate::format::{Format, NilRead};
 use crate::header::Header;
 use crate::ledger::Ledger;
 use crate::order::{Backwards, Clock};
@@ -49,7 +49,7 @@ pub(super) struct Scratch {
 impl Scratch {
     pub(super) fn new(source: &Source<'_>) -> Self {
         let mut scratch = Self::default();
-        scratch.found.called.infer = source.early_inference();
+        scratch.found.called.infer = source.infers_early().then_some(crate::words::clock);
         scratch
     }
 }
@@ -82,6 +82,14 @@ pub(super) struct Draft<'s> {
     /// Makes the records, if the mapping is applied to each line by itself.
     alone: Option<Box<Usage>>,
     is_sorted: bool,
+    /// A field has another name than the standard one.
+    has_own_names: bool,
+    /// A rule has said that the results of some reads mean nothing.
+    ignores_results: bool,
+    /// How many reads of null were made of other operations.
+    implied_nulls: usize,
+    /// What appends left in their keys, by their results.
+    appended: Vec<(OpId, Value)>,
     /// Answers to an acquire that say more than that it was taken.
     fences: u64,
     ids: Ids,
@@ -117,6 +125,10 @@ impl<'s> Draft<'s> {
             told: is_together.then(usage),
             alone: (!is_together && source.options.rewrites()).then(usage),
             is_sorted: false,
+            has_own_names: source.format == Format::Porcupine,
+            implied_nulls: 0,
+            ignores_results: false,
+            appended: Vec::new(),
             fences: 0,
             ids: Ids::default(),
             begun: !name.is_empty(),
@@ -287,7 +299,9 @@ impl<'s> Draft<'s> {
         let op = self.builder.push(&operation).map_err(|error| refused(row, error))?;
         parts.spelled.record(op, &scratch.micros, &mut self.builder);
         self.note_impossible(row, op, &scratch.found);
+        // Each of several files may count its operations from the start.
         if row.has(Field::Id)
+            && !self.source.options.is_joined
             && let Some(earlier) = self.ids.note(row.get(Field::Id), row.line)
         {
             let expected = format!("an id of its own (line {earlier} has it)");
@@ -332,6 +346,11 @@ impl<'s> Draft<'s> {
     #[inline]
     pub(super) fn unit(&self) -> Unit {
         self.unit
+    }
+
+    /// Whether it is made of several files.
+    pub(super) fn is_joined(&self) -> bool {
+        self.source.options.is_joined
     }
 
     /// The ids of its operations.

@@ -35,7 +35,7 @@ pub(super) fn process(row: &Row<'_>, builder: &mut HistoryBuilder) -> Result<Pro
         }
         Token::Absent => {
             let error = row.missing(Field::Process, expected);
-            let help = "operations of one client never overlap: a member tells whose each is";
+            let help = "a field must say whose each operation is, unless each file is one client and --join reads them as one history";
             return Err(if error.help.is_none() { error.help(help) } else { error });
         }
         Token::Raw(raw) if raw.starts_with(['[', '{']) => {

@@ -13,6 +13,7 @@ use crate::names::Member;
 use crate::native::{Cell, Rows};
 use crate::recording::{Sink, Source};
 use crate::scan::{Stop, utf8};
+use tribunal_history::history::Datum;
 
 /// The minimum number of bytes to request. A map is rarely longer.
 const AHEAD: usize = 64 << 10;
@@ -56,6 +57,40 @@ pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -
     }
     // One input holds one history: there is nothing to stop.
     _ = sink(rows.finish());
+    Ok(())
+}
+
+/// Passes each map to `take`, with its line and the text from its start, until that returns false.
+pub(crate) fn each(
+    input: &mut Input<'_>,
+    file: &str,
+    take: &mut dyn FnMut(u64, &[u8], Datum) -> bool,
+) -> Result<(), FormatError> {
+    let mut goes_on = true;
+    while goes_on {
+        let whole = input.peek(AHEAD)?.len() < AHEAD;
+        let mut lexer = Lexer::new(input.bytes(), whole);
+        let (first, at) = (lexer.blank(), lexer.at);
+        let length = match first {
+            None if whole => break,
+            None => Ok(at),
+            // The list around the maps.
+            Some(b'[' | b']' | b'(' | b')') => Ok(at + 1),
+            Some(_) => lexer.datum(0).map(|map| {
+                goes_on = take(input.locate(at).line, &input.bytes()[at..], map);
+                lexer.at
+            }),
+        };
+
+        match length {
+            Ok(length) => input.consume(length),
+            Err(Stop::Incomplete) if input.more()? => {}
+            Err(stop) => {
+                let at = stop.at().min(input.bytes().len());
+                return Err(fault(file, input.locate(at), &input.bytes()[at..], stop));
+            }
+        }
+    }
     Ok(())
 }
 
@@ -136,7 +171,7 @@ fn next(bytes: &[u8], whole: bool, entries: &mut Vec<Entry>) -> Result<Option<(u
                 utf8(&bytes[from..to], from)?.to_owned()
             }
             _ => match lexer.datum(1)? {
-                tribunal_history::history::Datum::Text(name) => name.into(),
+                Datum::Text(name) => name.into(),
                 name => name.to_string(),
             },
         };

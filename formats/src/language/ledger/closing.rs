@@ -35,6 +35,7 @@ impl Ledger {
                 .filter(|entry| entry.lines > 0)
                 .map(|entry| entry.column.name.clone())
                 .collect(),
+            absent: self.absent.take(),
             ..Doubts::default()
         };
 
@@ -96,7 +97,7 @@ impl Ledger {
         roles::join_keys(&mut doubts.fields);
         warnings.truncate(super::SHOWN);
         warnings.extend(self.warnings());
-        let is_empty = doubts.unused.is_empty() && doubts.functions.is_empty();
+        let is_empty = doubts.unused.is_empty() && doubts.functions.is_empty() && doubts.absent.is_none();
         (if is_empty { history } else { history.with_doubts(Arc::new(doubts)) }, warnings)
     }
 

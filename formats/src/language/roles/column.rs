@@ -115,6 +115,18 @@ impl<'a> Context<'a> {
         }
     }
 
+    /// The object of an operation with its value.
+    pub(super) fn cell(&self, op: OpId) -> (Option<Value>, Value) {
+        (self.object(op), self.value(op))
+    }
+
+    /// Whether an operation may have stored its value.
+    pub(super) fn stores(&self, op: OpId) -> bool {
+        use Function::{Cas, Enqueue, Insert, Push, Put, Write};
+        matches!(self.kind(op), Write | Put | Cas | Enqueue | Push | Insert)
+            && self.history.outcome(op) != Outcome::Fail
+    }
+
     /// Whether an operation asked for something, succeeded, and has no answer.
     pub(super) fn lacks_result(&self, op: OpId) -> bool {
         self.is_ok(op)

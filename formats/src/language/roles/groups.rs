@@ -1,12 +1,13 @@
 //! The roles of a field that reads and updates have alike: part of the key, the id of a transaction, a time.
 
 use super::column::{Column, Context, time};
+use super::derived::follows_from_value;
 use super::reading::{Doubt, Reading, Tried};
 use crate::mapping::{Mapping, TXN};
 use crate::names::Member;
 use rustc_hash::{FxHashMap, FxHashSet};
 use std::sync::Arc;
-use tribunal_history::history::{Datum, Function, OpId, Outcome, ProcessId, Value};
+use tribunal_history::history::{Datum, Function, OpId, ProcessId, Value};
 
 /// A field follows from the client if this many operations repeat the value of an earlier one of their client.
 const REPEATS: usize = 4;
@@ -24,11 +25,21 @@ pub(super) fn readings(column: &Arc<Column>, others: &[Arc<Column>], context: &C
 
 fn key(column: &Arc<Column>, context: &Context<'_>) -> Option<Reading> {
     let history = context.history;
+    let is_constant =
+        column.cells.len() == history.len() && column.cells.windows(2).all(|two| two[0].1 == two[1].1);
+    if history.has(Function::Txn) || is_constant || is_soon_refuted(column, context) {
+        return None;
+    }
+
     let is_lock = history.key_count() == 0;
     let looks = |op| context.is_read(op) || matches!(history.function(op), Function::Release | Function::Cas);
     let covers =
         history.ops().filter(|&op| context.is_ok(op) && column.get(op).is_none()).count() * 2 < history.len();
-    if history.has(Function::Txn) || !covers {
+    if !covers
+        || column.follows_from(history, 0, |op| context.object(op))
+        || column.follows_from(history, REPEATS, |op| history.process(op))
+        || column.follows_from(history, 1, |op| context.function(op))
+    {
         return None;
     }
 
@@ -40,18 +51,42 @@ fn key(column: &Arc<Column>, context: &Context<'_>) -> Option<Reading> {
         true => column.values().any(|(op, value)| looks(op) && updated.contains(value)),
         false => column.values().any(|cell| !seen.insert(cell.1)),
     };
-    if !is_shared
-        || column.follows_from(history, 0, |op| context.object(op))
-        || column.follows_from(history, REPEATS, |op| history.process(op))
-        || column.follows_from(history, 1, |op| context.function(op))
-    {
+    if !is_shared {
         return None;
     }
     let tried = Tried::always_if(reads_stay_apart(column, context)?);
 
     let member = if is_lock { Member::Lock } else { Member::Key };
     let is_named = history.ops().any(|op| context.object(op).is_some_and(|name| name != Value::NULL));
-    Some(of_key(column, context, (member, is_named), tried))
+    (!follows_from_value(column, context, is_named))
+        .then(|| of_key(column, context, (member, is_named), tried))
+}
+
+/// Whether one of the first reads shows that reads do not [stay apart](reads_stay_apart). For most fields, that spares the tables.
+fn is_soon_refuted(column: &Column, context: &Context<'_>) -> bool {
+    const FIRST: usize = 1 << 12;
+
+    let mut fields = FxHashMap::default();
+    let stray = context.history.ops().take(FIRST).find(|&op| {
+        if context.stores(op) {
+            fields.insert(context.cell(op), column.get(op));
+        }
+        is_read_of_value(op, context)
+            && fields.get(&context.cell(op)).is_some_and(|&field| field != column.get(op))
+    });
+
+    stray.is_some_and(|read| {
+        let (cell, field) = (context.cell(read), column.get(read));
+        !context
+            .history
+            .ops()
+            .any(|op| column.get(op) == field && context.stores(op) && context.cell(op) == cell)
+    })
+}
+
+fn is_read_of_value(op: OpId, context: &Context<'_>) -> bool {
+    use Function::{Dequeue, Poll, Pop, Read};
+    matches!(context.kind(op), Read | Dequeue | Pop | Poll) && context.value(op) != Value::NULL
 }
 
 /// The reading in which a column is the key or the lock, or a part of it if operations are `is_named` by one already.
@@ -113,13 +148,9 @@ pub(crate) fn join_keys(doubts: &mut [Doubt]) {
 /// `None` if a read returns a value that was written only under other values of the field. Otherwise whether nearly all reads have
 /// the field's value of the last write of their result. Where few values are written again and again, only that means something.
 fn reads_stay_apart(column: &Column, context: &Context<'_>) -> Option<bool> {
-    use Function::{Cas, Dequeue, Enqueue, Insert, Poll, Pop, Push, Put, Read, Write};
     let history = context.history;
-    let stores = |op| {
-        matches!(context.kind(op), Write | Put | Cas | Enqueue | Push | Insert)
-            && history.outcome(op) != Outcome::Fail
-    };
-    let stored = |op| (context.object(op), context.value(op));
+    let stores = |op| context.stores(op);
+    let stored = |op| context.cell(op);
     let all: FxHashSet<_> = history.ops().filter(|&op| stores(op)).map(stored).collect();
     let own: FxHashSet<_> =
         history.ops().filter(|&op| stores(op)).map(|op| (stored(op), column.get(op))).collect();
@@ -128,10 +159,7 @@ fn reads_stay_apart(column: &Column, context: &Context<'_>) -> Option<bool> {
     for op in context.by_start() {
         if stores(op) {
             last.insert(stored(op), column.get(op));
-        } else if matches!(context.kind(op), Read | Dequeue | Pop | Poll)
-            && context.value(op) != Value::NULL
-            && all.contains(&stored(op))
-        {
+        } else if is_read_of_value(op, context) && all.contains(&stored(op)) {
             own.contains(&(stored(op), column.get(op))).then_some(())?;
             if last.get(&stored(op)).is_none_or(|&value| value == column.get(op)) {
                 matches += 1;
@@ -160,7 +188,14 @@ fn transaction(column: &Arc<Column>, context: &Context<'_>) -> Option<Reading> {
         });
         runs.filter_map(|run| Some((column.get(run[0])?, run)))
     };
-    groups().any(|group| group.1.len() > 1).then_some(())?;
+    // A field that follows from the value groups only operations with one value.
+    groups()
+        .any(|(_, run)| {
+            run.iter().any(|&op| {
+                context.cell(op) != context.cell(run[0]) || history.function(op) == Inc && op != run[0]
+            })
+        })
+        .then_some(())?;
     let mut seen = FxHashSet::default();
     groups().all(|(id, run)| seen.insert((id, history.process(run[0])))).then_some(())?;
 

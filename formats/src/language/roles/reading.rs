@@ -5,18 +5,29 @@ use crate::mapping::{Effect, Mapping, PASTE, Place, Rule, Test};
 use crate::names::Member;
 use std::collections::BTreeMap;
 use std::sync::Arc;
-use tribunal_history::history::{Datum, Function, History};
+use tribunal_history::history::{Datum, Function, History, OpId};
 
 /// What is attached to a history.
 #[derive(Default, Debug)]
 pub(crate) struct Doubts {
     pub(crate) fields: Vec<Doubt>,
+    pub(crate) absent: Option<AbsentResults>,
     /// The names of all unused fields.
     pub(crate) unused: Vec<Box<str>>,
     /// The fields that may explain a violation.
     pub(crate) suspicions: Vec<Suspicion>,
     /// The standard names that inference gave to recorded functions.
     pub(crate) functions: BTreeMap<Box<str>, Box<str>>,
+}
+
+/// The reads of a history whose absent results may mean that nothing was there.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct AbsentResults {
+    /// The operation and the step of each; at least one.
+    pub steps: Vec<(OpId, usize)>,
+    /// The file's fields have the standard names, so its author may know the default.
+    pub has_standard_names: bool,
 }
 
 /// Why a field is suspect.

@@ -1,6 +1,7 @@
 //! The roles of a field of statements: a part of the key, an amount, or a result. A transaction has a value of it for each step.
 
 use super::column::{Column, Context};
+use super::derived::is_word;
 use super::groups::of_key;
 use super::reading::{Part, Reading, Tried};
 use crate::names::Member;
@@ -66,7 +67,11 @@ fn tells_keys_apart(steps: &Steps<'_>) -> bool {
     let mut reads = steps
         .iter()
         .filter(|(step, _)| step.function == Function::Read && written.contains(&(step.key(), step.value)));
-    steps.iter().all(|step| step.1.is_some())
+    // A checksum is new with each value.
+    let is_chosen = fields.values().map(FxHashSet::len).sum::<usize>() != written.len()
+        || steps.iter().all(|step| step.1.is_some_and(is_word));
+    is_chosen
+        && steps.iter().all(|step| step.1.is_some())
         && reads.clone().all(|&(step, value)| own.contains(&(step.key(), step.value, value)))
         && reads.any(|(step, _)| fields[&step.key()].len() > 1)
 }

@@ -1,6 +1,7 @@
 //! The roles of a field that only updates have: a condition, or a flag that deletes or refuses.
 
 use super::column::{Column, Context, is_blank};
+use super::derived::is_word;
 use super::reading::{Reading, Tried};
 use super::settled::means_success;
 use crate::mapping::{Effect, Mapping, Place, Rule, Test};
@@ -186,6 +187,13 @@ fn flags(column: &Arc<Column>, context: &Context<'_>) -> Vec<Reading> {
 
     let history = context.history;
     let updates = history.ops().filter(|&op| context.is_ok(op) && !context.is_read(op)).count();
+    // A checksum or an id is new with each update.
+    if values.len() >= updates.max(2)
+        && values.iter().all(|value| matches!(value, Datum::Text(_)) && !is_word(value))
+    {
+        return Vec::new();
+    }
+
     let is_yes = |value: &Datum| {
         *value == Datum::Bool(true) || *value == Datum::Int(1) && values.contains(&Datum::Int(0))
     };

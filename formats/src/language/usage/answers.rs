@@ -291,10 +291,17 @@ pub(super) fn of_blocking_pops(rows: &[Told]) -> Vec<Rule> {
 }
 
 /// The rules for functions such as `create` and `insert`, which fail where the key exists. One that says that it succeeded has written.
+/// So has one that returned before any other update of its key began, if the store `begins_empty`.
 ///
 /// # Errors
 /// If two on one key say nothing about how they went.
-pub(super) fn of_creates(rows: &[Told], ops: &[Op], file: &str) -> Result<Vec<Rule>, FormatError> {
+pub(super) fn of_creates(
+    rows: &[Told],
+    ops: &[Op],
+    file: &str,
+    begins_empty: bool,
+    notes: &mut Vec<String>,
+) -> Result<Vec<Rule>, FormatError> {
     let creates = responses(rows, ops).filter(|&(call, row, verb)| {
         let is_named_so = call.recorded().and_then(Verb::called) == Some(Verb::PutIfAbsent);
         let has_answer = row.get(Member::Ok).or(row.some(Member::Result)).is_some() || row.meaning.is_some();
@@ -309,11 +316,16 @@ pub(super) fn of_creates(rows: &[Told], ops: &[Op], file: &str) -> Result<Vec<Ru
     };
 
     let (mut functions, mut keys) = (BTreeSet::new(), BTreeSet::new());
+    let mut silent = Vec::new();
     for (call, row, _) in creates {
         let function = call.recorded().unwrap_or_default();
         if row.get(Member::Outcome).or(row.get(Member::Type)).is_some() {
             functions.insert(function);
-        } else if !keys.insert(call.get(Member::Key))
+            continue;
+        }
+
+        silent.push(call);
+        if !keys.insert(call.get(Member::Key))
             && Verb::called(function).is_none_or(|verb| verb.function() == Function::Insert)
         {
             let found = format!("a second `{function}` of a key");
@@ -324,7 +336,66 @@ pub(super) fn of_creates(rows: &[Told], ops: &[Op], file: &str) -> Result<Vec<Ru
                 .help(format!("{PASTE}, if all did: {}", inline_rule(&rule(function)))));
         }
     }
+
+    if begins_empty && come_first(&silent, rows) {
+        functions.extend(silent.iter().filter_map(|create| create.recorded()));
+    } else if let Some(function) = silent.first().and_then(|create| create.recorded()) {
+        let entry = inline_rule(&rule(function));
+        notes.push(format!("warning: `{function}` does not say whether it wrote, so its outcome is unknown; {PASTE}, if all did: {entry}"));
+    }
     Ok(functions.into_iter().map(rule).collect())
+}
+
+/// Whether each of these operations precedes all other updates of its key.
+fn come_first(creates: &[&Told], rows: &[Told]) -> bool {
+    let by_key: BTreeMap<_, _> = creates.iter().map(|&create| (create.get(Member::Key), create)).collect();
+    let precedes = |create: &Told, other: &Told| match (create.some(Member::End), other.some(Member::Start)) {
+        (Some(end), Some(start)) => end < start,
+        _ => create.line < other.line && create.get(Member::Process) == other.get(Member::Process),
+    };
+
+    by_key.len() == creates.len()
+        && rows.iter().all(|row| {
+            let create = by_key.get(&row.get(Member::Key));
+            create.is_none_or(|&create| {
+                std::ptr::eq(create, row) || precedes(create, row) || super::zeros::reads(row)
+            })
+        })
+}
+
+/// Makes sure that removals return one value, and no list of the values that were put in one by one.
+///
+/// # Errors
+/// If all return lists, and not only the rows of one column.
+pub(super) fn refuse_batches(rows: &[Told], ops: &[Op], file: &str) -> Result<(), FormatError> {
+    let removals = responses(rows, ops)
+        .filter(|(.., verb)| matches!(verb, Verb::Is(Function::Dequeue | Function::Pop | Function::Poll)));
+    let mut results = removals.filter_map(|(call, row, verb)| Some((row, reply(call, row, verb)?)));
+    let is_list = |value: &Datum| matches!(value, Datum::List(_));
+
+    let batch =
+        results.clone().find(|(_, said)| matches!(&said.value, Datum::List(items) if items.len() != 1));
+    let Some((row, said)) = batch else { return Ok(()) };
+    if !results.all(|(_, said)| is_list(&said.value) || said.value == Datum::Null)
+        || written(rows, ops).into_iter().any(is_list)
+    {
+        return Ok(());
+    }
+
+    let when = vec![("f".into(), Test::is(Datum::text(row.recorded().unwrap_or_default())))];
+    let rule = Rule { when, then: Effect { each: Some((*said.name).into()), ..Effect::default() } };
+    let help = format!(
+        "record each value of a batch as an operation; or {PASTE}, if it is a batch: {}",
+        inline_rule(&rule)
+    );
+    let error = FormatError::new(
+        file,
+        row.line,
+        0,
+        &format!("`{}`", said.value),
+        "one value, because no list was put in",
+    );
+    Err(error.kind(ErrorKind::Unexplained).help(help))
 }
 
 /// Whether numbers were written, and all reads return them as strings.

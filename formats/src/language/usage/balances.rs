@@ -23,16 +23,27 @@ pub(super) fn accounts(rows: &[Told]) -> Accounts {
 
 /// The reads of all accounts whose results are not balances yet.
 fn odd_reads(rows: &[Told]) -> impl Iterator<Item = (&Told, &Datum)> {
+    reads(rows)
+        .filter(|(_, result)| matches!(result, Datum::List(_) | Datum::Map(_)) && !are_balances(result))
+}
+
+/// The first read, if none returns anything like an account.
+fn read_of_no_account<'r>(rows: &'r [Told], accounts: &Accounts) -> Option<(&'r Told, &'r Datum)> {
+    let is_other = |name: &str| !accounts.contains(name) && !name.bytes().any(|byte| byte.is_ascii_digit());
+    let has_none = |result: &Datum| matches!(result, Datum::Map(fields) if !fields.is_empty() && fields.iter().all(|field| is_other(&field.0)));
+    reads(rows).next().filter(|_| reads(rows).all(|read| has_none(read.1)))
+}
+
+/// The successful reads with their results.
+fn reads(rows: &[Told]) -> impl Iterator<Item = (&Told, &Datum)> {
     let is_read = |row: &&Told| {
         row.verb() == Some(Verb::Is(Function::Read))
             && row.outcome() == Some(Outcome::Ok)
             && !keys::has_steps(row)
     };
-    let results = rows
-        .iter()
+    rows.iter()
         .filter(is_read)
-        .filter_map(|row| Some((row, row.some(Member::Result).or(row.some(Member::Value))?)));
-    results.filter(|(_, result)| matches!(result, Datum::List(_) | Datum::Map(_)) && !are_balances(result))
+        .filter_map(|row| Some((row, row.some(Member::Result).or(row.some(Member::Value))?)))
 }
 
 /// Whether a value has an amount for each account, by its name or its number. Jepsen records null for a row that is missing.
@@ -59,10 +70,15 @@ pub(super) fn infer(rows: &[Told], accounts: &Accounts) -> Vec<Rule> {
 /// # Errors
 /// If one does not. The error has a rule for each way to find them in it.
 pub(super) fn confirm(rows: &[Told], accounts: &Accounts, file: &str) -> Result<(), FormatError> {
-    let Some((row, result)) = odd_reads(rows).next() else { return Ok(()) };
+    let Some((row, result)) = odd_reads(rows).next().or_else(|| read_of_no_account(rows, accounts)) else {
+        return Ok(());
+    };
     let ways: Vec<String> =
         ways(result, accounts).into_iter().map(|then| inline_rule(&rule(row.recorded(), then))).collect();
     let help = match &ways[..] {
+        [] if are_balances(result) => {
+            "no transfer has such an account; record the balance of each, and not their total".into()
+        }
         [] => {
             "record whole amounts, such as cents; a rule with `take` finds them in rows or in a nested object"
                 .into()

@@ -2,6 +2,7 @@
 //!
 //! Every operation is looked at, so that the position of a record never changes its meaning.
 
+use super::apply::{inside, key_name};
 use crate::error::{ErrorKind, FormatError};
 use crate::words::finds_nothing;
 use rustc_hash::FxHashSet;
@@ -62,6 +63,7 @@ pub(crate) fn could_tell_more(history: &Result<History, FormatError>) -> bool {
                 || has_odd_results(history)
                 || is_of_elements(history)
                 || returns_bits(history)
+                || reads_no_account(history)
         }
     }
 }
@@ -131,10 +133,32 @@ fn has_odd_results(history: &History) -> bool {
         && written(history, &[Function::Write, Function::Put, Function::Inc])
             .find(|&value| value != Value::NULL)
             .is_some_and(|value| value.as_small_int().is_some())
-        || has_collection && written(history, &[Function::Write]).next().is_some_and(is_plain)
+        || has_collection
+            && written(history, &[Function::Write, Function::Enqueue, Function::Push, Function::Insert])
+                .next()
+                .is_some_and(is_plain)
         || has_other_than_balances
             && (history.has(Function::Txn)
                 || written(history, &[Function::Transfer]).any(|value| values.is_map(value)))
+}
+
+/// Whether the first read of a bank lacks an account of its first transfer.
+fn reads_no_account(history: &History) -> bool {
+    if !history.has(Function::Read) || !history.has(Function::Txn) && !history.has(Function::Transfer) {
+        return false;
+    }
+
+    let values = history.values();
+    let account = history.ops().find_map(|op| {
+        let step = history.micros(op).next()?;
+        match step.function {
+            Function::Inc => values.get(history.key_name(step.key()?)),
+            Function::Transfer => inside(&values.get(step.value)?, Some("from")).cloned(),
+            _ => None,
+        }
+    });
+    let read = results(history).find(|&value| values.is_map(value)).and_then(|read| values.get(read));
+    account.zip(read).is_some_and(|(account, read)| inside(&read, Some(&key_name(&account))).is_none())
 }
 
 /// Whether increments or acquires returned 0, and perhaps 1. These may be no and yes, or sums and fences.

@@ -5,8 +5,9 @@ use super::{Told, functions};
 use crate::clock::Typed;
 use crate::error::{ErrorKind, FormatError};
 use crate::ledger;
-use crate::mapping::{Effect, Mapping, PASTE, Rule, TXN, Test, inline_field, inline_rule};
+use crate::mapping::{Effect, Mapping, PASTE, Rule, TXN, Test, inline_field, inline_fields, inline_rule};
 use crate::names::{self, Member, Verb};
+use crate::words::may_be_key;
 use std::collections::{BTreeMap, BTreeSet};
 use tribunal_history::history::{Datum, Function};
 
@@ -35,7 +36,7 @@ pub(super) fn infer(rows: &[Told], notes: &mut Vec<String>) -> Mapping {
     };
     let are_types = |words: &BTreeSet<&str>| {
         words.len() > 1
-            && words.contains("invoke")
+            && words.iter().any(|word| names::event_type(word) == Some(None))
             && words.iter().all(|word| names::event_type(word).is_some())
     };
 
@@ -55,8 +56,8 @@ pub(super) fn infer(rows: &[Told], notes: &mut Vec<String>) -> Mapping {
     mapping
 }
 
-/// Adds to the error about a record the entries for its unused fields that may be what it lacks.
-pub(crate) fn offer(mut error: FormatError, row: &Told) -> FormatError {
+/// Adds to the error about a record the entries for its unused fields that may be what it lacks. `later` are the records after it.
+pub(crate) fn offer(mut error: FormatError, row: &Told, later: &[Told]) -> FormatError {
     let lacks = |member| row.get(member).is_none();
     let is_name = |value: &Datum| matches!(value, Datum::Int(_) | Datum::Text(_));
     let is_time = |value: &Datum| Typed::parse(value.to_string().trim_matches('"')).is_some();
@@ -69,20 +70,31 @@ pub(crate) fn offer(mut error: FormatError, row: &Told) -> FormatError {
 
     let unused = || row.open_fields().filter(|said| !ledger::is_ignored(&said.name));
     let mut offers = Vec::new();
-    let mut wanted = |role: &str, fits: &dyn Fn(&Datum) -> bool| {
-        let entry = |said: &Said| {
-            format!("if {} is the {role}: {}", Datum::text(&said.name), inline_field(role, &said.name))
-        };
-        offers.extend(unused().filter(|said| fits(&said.value)).take(OFFERED).map(entry));
+    let entry = |role: &str, said: &Said| {
+        format!("if {} is the {role}: {}", Datum::text(&said.name), inline_field(role, &said.name))
     };
+    let mut wanted = |role: &str, fits: &dyn Fn(&Datum) -> bool| {
+        offers.extend(unused().filter(|said| fits(&said.value)).take(OFFERED).map(|said| entry(role, said)));
+    };
+
     // The errors of data types name the argument that is missing.
     let argument = error.found.rsplit_once("no \"").and_then(|(_, name)| name.strip_suffix('"'));
     let is_about_end = error.to_string().contains("no \"end\"");
+    let nested = unused().find_map(|said| nested_fields(said, row));
     match () {
+        () if nested.is_some() => offers.extend(nested),
         () if lacks(Member::F) => wanted("f", &is_name),
         () if lacks(Member::Process) => {
-            wanted("process", &is_name);
-            wanted(TXN, &is_name);
+            let groups = || {
+                row.open_fields().filter(|said| is_name(&said.value) && groups_operations(said, row, later))
+            };
+            offers.extend(groups().take(OFFERED).map(|said| entry("process", said)));
+            offers.extend(
+                groups()
+                    .filter(|said| !ledger::is_ignored(&said.name))
+                    .take(OFFERED)
+                    .map(|said| entry(TXN, said)),
+            );
         }
         () if lacks(Member::Start) && !lacks(Member::End) => wanted("start", &is_time),
         () if !is_about_end && (argument.is_some() || lacks(Member::Value) && needs_value) => {
@@ -113,4 +125,35 @@ pub(crate) fn offer(mut error: FormatError, row: &Told) -> FormatError {
     }
     let before = error.help.take().map_or_else(String::new, |help| format!("{help}; or "));
     error.help(format!("{before}{PASTE}, {}", offers.join("; ")))
+}
+
+/// The entry for an object whose members have the names of standard fields that the record lacks, the value among them.
+fn nested_fields(said: &Said, row: &Told) -> Option<String> {
+    let Datum::Map(members) = &said.value else { return None };
+    let paths: BTreeMap<&str, String> = members
+        .iter()
+        .filter_map(|(name, _)| {
+            let member = Member::called(name).or(may_be_key(name).then_some(Member::Key))?;
+            row.get(member).is_none().then(|| (member.name(), format!("{}.{name}", &*said.name)))
+        })
+        .collect();
+
+    paths
+        .contains_key(Member::Value.name())
+        .then(|| format!("if {} holds the arguments: {}", Datum::text(&said.name), inline_fields(&paths)))
+}
+
+/// Whether some operations with different values share a value of this field. One that is new in each record, or that follows from
+/// the value, would leave no order within a process that could be violated.
+fn groups_operations(field: &Said, row: &Told, later: &[Told]) -> bool {
+    let mut first = BTreeMap::new();
+    let is_call = |row: &&Told| !matches!(row.event(), Some(Some(_)));
+    let mut calls = [row].into_iter().chain(later).filter(is_call);
+
+    !later.iter().any(|row| is_call(&row))
+        || calls.any(|row| {
+            let value = row.some(Member::Value).or(row.some(Member::Result));
+            let earlier = row.named(&field.name).and_then(|group| first.insert(group, value));
+            earlier.is_some_and(|earlier| earlier != value || value.is_none())
+        })
 }

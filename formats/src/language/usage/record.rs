@@ -31,6 +31,8 @@ pub(super) struct Fate {
     pub(super) each: Option<Box<str>>,
     /// The data type of its object.
     pub(super) spec: Option<Box<str>>,
+    /// What its result says that an append left in its key.
+    pub(super) state_after: Option<Datum>,
 }
 
 /// What a record with only the plainest fields says apart from its data.
@@ -62,6 +64,22 @@ impl Told {
     /// Whether a rule says that it is no operation.
     pub(crate) fn is_dropped(&self) -> bool {
         self.fate.as_ref().is_some_and(|fate| fate.is_dropped)
+    }
+
+    /// What its result says that an append left in its key.
+    pub(crate) fn state_after(&self) -> Option<&Datum> {
+        self.fate.as_ref()?.state_after.as_ref()
+    }
+
+    /// Whether it was an update that found nothing, and has become a read of null.
+    pub(crate) fn is_implied_null(&self) -> bool {
+        self.meaning == Some(Meaning::Previous) && self.get(Member::Value) == Some(&Datum::Null)
+    }
+
+    /// Whether it is a read whose result a rule ignores.
+    pub(crate) fn is_ignored_read(&self) -> bool {
+        self.meaning == Some(Meaning::Ignored)
+            && self.verb().is_none_or(|verb| verb.function().returns_value())
     }
 
     /// The fields that have no meaning yet.

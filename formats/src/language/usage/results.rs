@@ -19,12 +19,17 @@ use tribunal_history::spec::{Answer, SpecKind, answers};
 pub(super) fn settle(rows: &mut [Told], ops: &[Op], spec: Option<&str>, notes: &mut Vec<String>) {
     let is_bounded = spec == Some(SpecKind::BoundedQueue.name());
     // Where a read says no beside its result, that is only the zero of a field that all records have.
-    let is_beside_result = |row: &Told| {
-        row.get(Member::Ok) == Some(&Datum::Bool(false))
-            && row.verb().is_some_and(|verb| verb.function().returns_value())
+    let has_result = |row: &Told| {
+        row.verb().is_some_and(|verb| verb.function().returns_value())
             && row.some(Member::Result).or(row.some(Member::Value)).is_some_and(|found| !is_zero(found))
     };
+    let is_beside_result = |row: &Told| row.get(Member::Ok) == Some(&Datum::Bool(false)) && has_result(row);
     let no_is_idle = rows.iter().any(is_beside_result);
+
+    // A no that only some reads with a result have says something, so it is left over.
+    if no_is_idle && rows.iter().any(|row| has_result(row) && !is_beside_result(row)) {
+        rows.iter_mut().filter(|row| is_beside_result(row)).for_each(|row| row.release(Member::Ok));
+    }
 
     let (mut refused, mut previous) = (0, 0);
     for &op in ops {
@@ -108,6 +113,10 @@ pub(super) fn settle_alone(row: &mut Told, spec: Option<&str>) -> bool {
     let reads = row.verb().is_some_and(|verb| verb.function().returns_value());
     let found_none = row.verb() == Some(Verb::Delete) && row.get(Member::Ok) == Some(&Datum::Bool(false));
     let has_previous = !reads && matches!(row.meaning, Some(Meaning::Previous | Meaning::None));
+    if row.function() == Some("append") && matches!(row.meaning, Some(Meaning::Previous | Meaning::Value)) {
+        return false;
+    }
+
     match row.event() {
         Some(Some(Outcome::Ok)) if found_none || has_previous => return false,
         Some(None) => {}

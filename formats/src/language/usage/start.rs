@@ -6,6 +6,30 @@ use std::collections::{BTreeMap, BTreeSet};
 use tribunal_base::sort::Sort;
 use tribunal_history::history::{Datum, Function, HistoryBuilder, Outcome};
 
+/// Makes operations of a list of responses alone. When each began is not known, so they have no times.
+pub(super) fn without_invocations(rows: &mut Vec<Told>, notes: &mut Vec<String>) {
+    let mut processes = BTreeSet::new();
+    let mut responses = rows.iter().filter(|row| row.event().is_some() && row.function().is_some());
+    // With one response for each process, the invocations may stand before the first line.
+    if rows.iter().any(|row| row.event() == Some(None) || super::keys::has_steps(row))
+        || responses.all(|row| processes.insert(row.get(Member::Process)))
+    {
+        return;
+    }
+
+    rows.retain(|row| {
+        row.event().is_none() || row.verb().is_some() || row.event() != Some(Some(Outcome::Info))
+    });
+    for row in rows.iter_mut().filter(|row| row.event().is_some()) {
+        let outcome = row.outcome().unwrap_or(Outcome::Info);
+        [Member::Type, Member::Time, Member::Index].into_iter().for_each(|member| row.leave_out(member));
+        if outcome != Outcome::Ok {
+            row.set_outcome(outcome.name());
+        }
+    }
+    notes.push("there are only responses: each is an operation whose start is not known".into());
+}
+
 /// Puts the missing calls in front; true if there are any.
 pub(super) fn complete(rows: &mut Vec<Told>, notes: &mut Vec<String>) -> bool {
     // A history of transactions may record only their ends.

@@ -1,8 +1,8 @@
 //! The order of the steps that give records their standard form.
 
 use super::{
-    Op, Told, answers, apply, balances, calls, clients, frames, functions, keys, members, missing, named,
-    pairs, reshape, results, start, statements, workloads, zeros,
+    Op, Told, answers, appends, apply, balances, calls, clients, frames, functions, keys, members, missing,
+    named, overlap, pairs, reshape, results, start, statements, values, vectors, workloads, zeros,
 };
 use crate::error::{ErrorKind, FormatError};
 use crate::format::Format;
@@ -138,12 +138,23 @@ impl Retold {
             }
         }
         if self.infers {
+            values::release_labels(&mut self.rows);
             let inferred = missing::infer(&self.rows, &mut self.notes);
             self.adopt(inferred);
             self.rows.iter_mut().for_each(|row| apply::function(row, given));
+
+            let is_open = given.rules.is_empty() && source.options.types.is_empty();
+            let arguments = is_open.then(|| values::arguments_in_value(&self.rows, &mut self.notes));
+            self.adopt(arguments.flatten().unwrap_or_default());
+            let status =
+                is_open.then(|| values::status_in_result(&self.rows, &self.initial, &mut self.notes));
+            self.adopt(status.flatten().unwrap_or_default());
         }
         frames::restore(&mut self.rows, source.format, &mut self.notes);
         clients::set_aside(&mut self.rows);
+        if given.overlap {
+            overlap::assign_lanes(&mut self.rows, source.name)?;
+        }
 
         if !given.rules.is_empty() {
             let ops = pairs(&self.rows);
@@ -192,6 +203,7 @@ impl Retold {
     }
 
     fn infer_fields(&mut self, arguments: &[&str]) {
+        vectors::name_entries(&mut self.rows, &mut self.notes);
         members::release_stamps(&mut self.rows);
         for place in members::synonyms(&self.rows).fields {
             place.paths.iter().for_each(|path| self.mapping.add_field(&place.role, path));
@@ -200,6 +212,9 @@ impl Retold {
             let inferred = members::infer(&self.rows, &self.mapping, arguments, &mut self.notes);
             self.adopt(inferred);
             self.adopt_rules(answers::of_blocking_pops(&self.rows));
+
+            let key = arguments.is_empty().then(|| values::remark_as_key(&self.rows, &mut self.notes));
+            self.adopt(key.flatten().unwrap_or_default());
         }
     }
 
@@ -315,6 +330,7 @@ impl Retold {
         }
         self.installed = workloads::initial_rows(&mut self.rows);
         let begun_with = workloads::settle(&mut self.rows);
+        start::without_invocations(&mut self.rows, &mut self.notes);
         let is_part = start::complete(&mut self.rows, &mut self.notes);
         let ops = pairs(&self.rows);
         calls::complete(&mut self.rows, &ops);
@@ -349,6 +365,12 @@ impl Retold {
         if self.mapping.zeros == Some(true) {
             zeros::drop(&mut self.rows, ops);
         }
+
+        let omits_empty = source.format == Format::Porcupine;
+        if self.infers {
+            self.adopt_rules(Vec::from_iter(appends::infer(&self.rows, ops, omits_empty)));
+        }
+        appends::take_results(&mut self.rows, ops, omits_empty, &mut self.notes);
 
         if self.infers {
             self.infer_results(source, ops, has_header)?;
@@ -405,7 +427,12 @@ impl Retold {
         let rules =
             answers::of_results(&self.rows, ops, source, (has_header, &self.initial), &mut self.notes)?;
         self.adopt_rules(rules);
-        self.adopt_rules(answers::of_creates(&self.rows, ops, source.name)?);
+        let rules =
+            answers::of_creates(&self.rows, ops, source.name, self.initial.is_empty(), &mut self.notes)?;
+        self.adopt_rules(rules);
+        if !has_header {
+            answers::refuse_batches(&self.rows, ops, source.name)?;
+        }
 
         // Those workloads also specify that a read returns what was written.
         let may_quote = self.mapping.quoted_numbers.is_none() && !(trusts_failures && source.is_jepsen());

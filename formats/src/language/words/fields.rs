@@ -239,6 +239,20 @@ pub(crate) fn is_word(name: &str) -> bool {
     word(name).is_some_and(|word| !matches!(word, Word::Lasts(_)))
 }
 
+/// The start, end or time that a name such as `start_ns` or `sent_at` stands for.
+pub(crate) fn clock(name: &str) -> Option<Member> {
+    match word(name)? {
+        Word::Clock(member, unit) if member != Member::Time || unit.is_some() => Some(member),
+        _ => None,
+    }
+}
+
+/// Whether a remark of this name may say what an operation works on. Those that name a machine do not: a read at another node
+/// is what most real violations look like.
+pub(crate) fn may_be_key(name: &str) -> bool {
+    ["addr", "address", "stack"].iter().any(|remark| name.eq_ignore_ascii_case(remark))
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -264,13 +278,5 @@ mod tests {
         ] {
             assert_eq!(word(name), means, "{name}");
         }
-    }
-}
-
-/// The start, end or time that a name such as `start_ns` or `sent_at` stands for.
-pub(crate) fn clock(name: &str) -> Option<Member> {
-    match word(name)? {
-        Word::Clock(member, unit) if member != Member::Time || unit.is_some() => Some(member),
-        _ => None,
     }
 }

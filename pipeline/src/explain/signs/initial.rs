@@ -3,6 +3,7 @@
 //! An option is suggested only if the history is then consistent, and all its results are still checked. So `--excerpt`, which leaves
 //! results out, never is.
 
+use crate::clocked::clocked;
 use std::collections::{BTreeMap, BTreeSet};
 use tribunal_base::sort::Sort;
 use tribunal_checker::engine::{Options, check};
@@ -35,7 +36,7 @@ pub(super) fn advice(history: &History, model: Model, spec: SpecKind, wrong: &[O
     if let (1, Some(&value)) = (values.len(), values.first())
         && right(&history.clone().with_initial(value))
     {
-        return Some(format!("--initial '{value}' {HELD}"));
+        return Some(format!("--initial {} {HELD}", quoted(value)));
     }
     if named.is_empty() || !right(&history.clone().with_initial_of(named.clone())) {
         // Textbooks let every variable start at 0, and their readers look for the anomaly that is left then.
@@ -51,14 +52,19 @@ pub(super) fn advice(history: &History, model: Model, spec: SpecKind, wrong: &[O
         other => other.to_string().into(),
     };
     let object = Datum::map(named.iter().map(|(name, value)| (key(name), value.clone())).collect());
-    Some(format!("--initial-of '{object}' {HELD}"))
+    Some(format!("--initial-of {} {HELD}", quoted(&object)))
+}
+
+/// A value as one word for a shell.
+fn quoted(value: &Datum) -> String {
+    format!("'{}'", value.to_string().replace('\'', r"'\''"))
 }
 
 /// Whether a check with bounded effort finds the history consistent.
 pub(super) fn is_consistent(history: &History, model: Model, spec: SpecKind) -> bool {
     let limits = Limits { memory: Some(TABLES), ..Limits::default() };
     let options = Options { spec: Some(spec), limits, ..Options::default() };
-    for_verdict_only(|| check(history, model, &options))
+    for_verdict_only(|| check(&clocked(history, model, 0), model, &options))
         .is_ok_and(|judged| matches!(judged.verdict, Verdict::Consistent(_)))
 }
 
@@ -77,16 +83,18 @@ fn held(history: &History) -> BTreeMap<KeyId, Datum> {
     reads.sort_by_rank_of(|&op| if history.is_timed() { history.end(op) } else { i64::from(op.0) });
     let mut held = BTreeMap::new();
     for op in reads {
-        for micro in
-            history.micros(op).filter(|micro| micro.function == Function::Read && micro.value.is_known())
+        for (step, micro) in
+            history.micros(op).enumerate().filter(|(_, micro)| micro.function == Function::Read)
         {
             let (Some(key), Some(value)) = (micro.key(), history.values().get(micro.value)) else { continue };
+            let is_own = history
+                .micros(op)
+                .take(step)
+                .any(|earlier| earlier.function == Function::Write && earlier.key() == Some(key));
             let first = match value {
                 Datum::Null | Datum::Map(_) => continue,
-                _ if held.contains_key(&key) => continue,
-                Datum::Int(sum) if history.has(Function::Inc) => {
-                    Datum::Int(sum.saturating_sub(added_before(history, key, op)))
-                }
+                _ if is_own || held.contains_key(&key) => continue,
+                Datum::Int(_) if may_include_increments(history, key, op) => continue,
                 Datum::List(items) if !put(key, &Datum::List(items.clone()), op) => {
                     let old: Vec<Datum> =
                         items.into_iter().take_while(|item| !put(key, item, OpId(u32::MAX))).collect();
@@ -104,13 +112,12 @@ fn held(history: &History) -> BTreeMap<KeyId, Datum> {
     held
 }
 
-/// What the increments of a key had certainly added when `read` began.
-fn added_before(history: &History, key: KeyId, read: OpId) -> i64 {
-    let is_before = |&op: &OpId| history.outcome(op) == Outcome::Ok && history.end(op) < history.start(read);
-    let steps = history.ops().filter(is_before).flat_map(|op| history.micros(op));
-    let increments = steps.filter(|step| step.function == Function::Inc && step.key() == Some(key));
-
-    increments.filter_map(|step| step.value.as_small_int()).sum()
+/// Whether an increment of a key may have come before `read`. Any wrong sum is then right for some initial value, so none is offered.
+fn may_include_increments(history: &History, key: KeyId, read: OpId) -> bool {
+    let is_before =
+        |&op: &OpId| if history.is_timed() { history.start(op) <= history.end(read) } else { op <= read };
+    let mut steps = history.ops().filter(is_before).flat_map(|op| history.micros(op));
+    steps.any(|step| step.function == Function::Inc && step.key() == Some(key))
 }
 
 /// Whether an operation read a value that nobody wrote.

@@ -76,14 +76,11 @@ fn floats_and_python_literals_are_read_as_the_clean_records() {
 }
 
 #[test]
-fn an_empty_cell_for_a_result_is_named() {
-    let text = b"process,f,value\n0,write,1\n0,read,\n0,read,NULL\n";
-    let notes = read_bytes(text, "run.csv", &ReadOptions::new()).expect("a format").remove(0).notes;
+fn an_empty_cell_for_a_result_is_counted() {
+    let ran =
+        super::run("process,f,value\n0,read,NULL\n0,write,1\n0,read,\n", "", &["check", "-m", "causal"]);
 
-    assert!(
-        notes[0].starts_with("warning: an empty cell") && notes[0].contains("(line 3, 1 in all)"),
-        "{notes:?}"
-    );
+    assert!(ran.code == 0 && ran.out.contains("1 of 2 reads checked"), "{}", ran.out);
 }
 
 #[test]

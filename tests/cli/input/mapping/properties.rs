@@ -2,7 +2,7 @@
 
 use super::forms::{FORMS, Form, Random, Record, content, events, of_every_type, read, text};
 use serde_json::{Value, json};
-use tribunal::formats::{Mapping, ReadOptions, inspect, read_bytes};
+use tribunal::formats::{Mapping, ReadOptions, inspect, read_bytes, returns_value};
 use tribunal_tiers::{by_tier, cases};
 
 fn options(spec: &str) -> ReadOptions {
@@ -137,8 +137,14 @@ fn mutate(record: &mut Record, random: &mut Random) -> Option<String> {
 }
 
 /// Whether another field of the operation has said the same, and has priority.
-fn is_redundant(name: &str, operation: &Record, spec: &str) -> bool {
+fn is_redundant(name: &str, value: Option<&Value>, operation: &Record, spec: &str) -> bool {
+    let reads = operation["f"].as_str().is_some_and(returns_value);
+    let result = operation.get("ok").or(operation.get("result")).or(operation.get("value").filter(|_| reads));
+    let is_nothing =
+        result.is_some_and(|result| [json!(null), json!(false), json!(0), json!([])].contains(result));
+
     match name {
+        "ok" | "result" | "output" if is_nothing && value == Some(&json!(false)) => true,
         "f" => operation["f"] == "txn",
         "error" => operation.get("ok") == Some(&json!(false)),
         "ok" => operation.get("result") == Some(&Value::Null),
@@ -162,9 +168,18 @@ fn every_field_changes_the_history_or_is_named() {
                 let mut changed = records.clone();
                 let mutated =
                     mutate(&mut changed[at], &mut random).filter(|_| !operation.contains_key("outcome"));
-                let Some(name) = mutated.filter(|name| !is_redundant(name, operation, spec)) else {
+                let Some(name) =
+                    mutated.filter(|name| !is_redundant(name, changed[at].get(name), operation, spec))
+                else {
                     continue;
                 };
+                // A missing cell of a data frame is null, which is an empty collection.
+                if form == Form::Frame
+                    && records[at].get(&name) == Some(&json!([]))
+                    && !changed[at].contains_key(&name)
+                {
+                    continue;
+                }
 
                 tried += 1;
                 let recording = read(&changed, form, &options);

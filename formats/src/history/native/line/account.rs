@@ -20,6 +20,10 @@ impl Draft<'_> {
             Function::Write | Function::Cas => verb(row).unwrap_or(Verb::Is(function)),
             _ => Verb::Is(function),
         };
+        self.has_own_names = self.has_own_names
+            || found.lent.iter().any(|&(field, name)| found.called.name(name) != field.name())
+            || row.scanned.is_some_and(|scanned| scanned.event.form.has_lent());
+
         let event = self.last.filter(|_| row.has(Field::Type)).map(|(_, is_answer)| !is_answer);
         for field in
             crate::ledger::OPTIONAL.into_iter().filter(|&field| row.has(field)).chain(row.misplaced())

@@ -78,7 +78,8 @@ impl Draft<'_> {
         if !matches!(row.get(Field::Tribunal), Token::Int(1) | Token::Text("1") | Token::Raw("1.0")) {
             return Err(row.wrong(Field::Tribunal, "version 1 of the format, the only one there is"));
         }
-        let mut header = Header { spec: row.string(Field::Spec)?.map(Into::into), ..Header::default() };
+        let mut header =
+            Header { spec: row.string(Field::Spec)?.map(Into::into), is_recorded: true, ..Header::default() };
         if row.has(Field::Initial) {
             header.initial = Some(row.value(Field::Initial, &mut self.builder)?);
         }

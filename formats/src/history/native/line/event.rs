@@ -193,13 +193,21 @@ impl Draft<'_> {
         Ok(op)
     }
 
-    /// Makes sure that an answer names the key, or the lock and its mode, of its call, or none.
+    /// Makes sure that an answer names the key, or the lock with its mode and permits, of its call, or none.
     fn is_on_the_object_of(&mut self, row: &Row<'_>, call: OpId) -> Result<(), FormatError> {
         let own = self.builder.micro(call, 0);
         if row.get(Field::Mode) == Token::Text("shared") && !self.builder.is_shared(call) {
             return Err(row
                 .wrong(Field::Mode, "the mode of its call")
                 .help("an answer repeats it, or leaves it out"));
+        }
+        if let (Token::Int(permits), Some(_)) = (row.get(Field::Permits), own.lock()) {
+            let asked = (self.builder.micro_count(call) > 1).then(|| self.builder.micro(call, 1).value);
+            if asked != (permits != 1).then(|| self.builder.int(permits)) {
+                return Err(row
+                    .wrong(Field::Permits, "the permits of its call")
+                    .help("an answer repeats them, or leaves them out"));
+            }
         }
         for field in [Field::Key, Field::Lock] {
             if matches!(row.get(field), Token::Absent | Token::Null) {
@@ -284,6 +292,14 @@ impl Draft<'_> {
             // Jepsen leaves out the nil of `[:r k nil]`.
             let left_out = scratch.values.iter_mut().filter(|value| **value == Some(Value::ABSENT));
             left_out.for_each(|value| *value = Some(Value::NULL));
+        }
+        // A whole history gets this reading at its end.
+        if self.followed.is_some()
+            && self.source.options.mapping.absent_is_none == Some(true)
+            && (function.returns_value() || function == Function::Txn)
+        {
+            let absent = scratch.values.iter_mut().filter(|value| **value == Some(Value::ABSENT));
+            absent.for_each(|value| *value = Some(Value::NULL));
         }
         if self.source.options.nil_read == Some(NilRead::Any) {
             let own = self.builder.micro_count(call);

@@ -2,17 +2,38 @@
 
 use super::{Draft, Style};
 use crate::error::{ErrorKind, FormatError};
-use crate::format::{Format, NilRead};
+use crate::format::{EventOrder, NilRead};
 use crate::input::Line;
-use crate::recording::Recording;
-use crate::{order, usage};
+use crate::language::hints;
+use crate::mapping::Mapping;
+use crate::recording::{Recording, Source};
+use crate::roles::AbsentResults;
+use crate::{absent, order, usage};
 use std::sync::atomic::Ordering;
 use tribunal_history::history::{Function, History, HistoryBuilder, OpId, Outcome, Value};
 use tribunal_history::spec::SpecKind;
 
 impl Draft<'_> {
     /// The history, or its first error.
-    pub(in crate::history::native) fn finish(mut self) -> Recording {
+    pub(in crate::history::native) fn finish(self) -> Recording {
+        let (source, header) = (self.source, self.header.clone());
+        let sample = self.told.as_ref().map(|told| (told.sample(), self.builder.clone()));
+        let mut recording = self.into_recording();
+        let Err(error) = &mut recording.history else { return recording };
+
+        hints::offer_overlap(error, source.options);
+        if let Some((records, builder)) = sample.filter(|sample| sample.0.reaches(error.line)) {
+            hints::keep_helpful(error, source.options, &|options| {
+                let mut draft = Draft::within(Source { options, ..source }, "", builder.clone());
+                draft.header.clone_from(&header);
+                draft.adopt(Box::new(records.sample()));
+                draft.into_recording().history.err()
+            });
+        }
+        recording
+    }
+
+    fn into_recording(mut self) -> Recording {
         let is_retold = self.told.is_some();
         let (begins_with, mapping) = self.retell();
         let is_named = is_retold && self.definition().is_some();
@@ -32,21 +53,15 @@ impl Draft<'_> {
             )),
             Some(error) => Err(error),
             None => {
-                self.begin_with(begins_with);
+                let begins_late = !begins_with.is_empty();
+self.begin_with(begins_with);
                 if let Some(header) = &self.header {
                     header.apply(&mut self.builder);
                 }
                 if !self.header.as_ref().is_some_and(|header| header.versions) {
                     self.notes.extend(unclaimed(self.builder.forget_versions()));
                 }
-                if self.style == Some(Style::Events) {
-                    self.notes.extend(order::settle(&mut self.builder, self.source.options.order));
-                }
-                self.notes.extend(order::drains(&mut self.builder, self.source.options));
-                self.builder.set_clock(self.unit.clock());
-                let is_excerpt = self.header.as_ref().is_some_and(|header| header.is_excerpt);
-                let history = self.source.finish(self.builder);
-                if is_excerpt { history.map(History::as_excerpt) } else { history }
+                self.build(begins_late)
             }
         };
         if self.header.is_none() && usage::may_spell_nothing(&history) {
@@ -54,13 +69,11 @@ impl Draft<'_> {
         }
         // The kind keeps this error from being replaced by that of the first reading, which knew no such function.
         let history = history.map_err(|error| if is_named { error.of_call() } else { error });
-        if self.source.format == Format::Table && self.source.options.nil_read.is_none() {
-            self.notes.extend(history.as_ref().ok().and_then(empty_results));
-        }
         self.notes.extend(order::fences(self.fences));
         let history = match history {
             Ok(history) => {
                 let mapping = mapping.as_ref().unwrap_or(&self.source.options.mapping);
+                let history = self.with_absent_results(history, mapping);
                 let (history, warnings) = self.ledger.conclude(history, &self.source, mapping);
                 self.notes.extend(warnings);
                 Ok(history)
@@ -71,6 +84,49 @@ impl Draft<'_> {
             }
         };
         Recording { notes: self.notes, ..self.source.recording(&self.name, history) }
+    }
+
+    /// Puts the events in order, and makes the history. `begins_late` means that its first values are from before its first line.
+    fn build(&mut self, begins_late: bool) -> Result<History, FormatError> {
+        let (mut builder, options) = (std::mem::take(&mut self.builder), self.source.options);
+        let mut is_ordered = true;
+        if self.has_events() && options.is_joined && options.order != Some(EventOrder::Position) {
+            is_ordered = order::across_files(&mut builder, &mut self.notes);
+        } else if self.has_events() {
+            self.notes.extend(order::settle(&mut builder, options.order));
+        }
+
+        for &(append, state) in &self.appended {
+            builder
+                .push_read_beside(append, state)
+                .map_err(|error| FormatError::history(self.source.name, 0, error))?;
+        }
+        self.notes.extend(order::drains(&mut builder, options));
+        builder.set_clock(self.unit.clock());
+
+        let history = self.source.finish(builder)?;
+        let history = if is_ordered { history } else { history.without_times() };
+        let is_excerpt = self.header.as_ref().is_some_and(|header| header.is_excerpt)
+            || begins_late && history.ops().all(|op| history.function(op) == Function::Read);
+        Ok(if is_excerpt { history.as_excerpt() } else { history })
+    }
+
+    /// Gives [absent results](crate::absent) the meaning that the mapping names, or notes that they have two.
+    fn with_absent_results(&mut self, history: History, mapping: &Mapping) -> History {
+        let options = self.source.options;
+        let is_settled = self.header.as_ref().is_some_and(|header| header.is_recorded)
+            || options.nil_read == Some(NilRead::Any)
+            || self.ignores_results;
+
+        match mapping.absent_is_none {
+            Some(true) => return absent::as_nothing(history, &options.initial),
+            None if !is_settled => {
+                let has_standard_names = !self.has_own_names && mapping.fields.is_empty();
+                self.ledger.absent = AbsentResults::find(&history, has_standard_names, self.implied_nulls);
+            }
+            _ => {}
+        }
+        history
     }
 
     /// Names the options that were given, and that mean nothing for this history.
@@ -136,6 +192,9 @@ impl Draft<'_> {
         self.ledger.absorb(&self.source, piece.ledger, lines, operations);
         self.style = self.style.or(piece.style);
         self.begun |= piece.begun;
+        self.has_own_names |= piece.has_own_names;
+        self.ignores_results |= piece.ignores_results;
+        self.implied_nulls += piece.implied_nulls;
         Some(piece.builder)
     }
 
@@ -155,25 +214,6 @@ impl Draft<'_> {
         ));
         true
     }
-}
-
-/// The warning about reads with an empty cell, which is also how pandas writes null.
-fn empty_results(history: &History) -> Option<String> {
-    let is_read = |op: OpId| {
-        history.function(op).returns_value() || history.function(op) == Function::Call && history.shared(op)
-    };
-    let is_empty = |&op: &OpId| {
-        history.outcome(op) == Outcome::Ok
-            && is_read(op)
-            && history.micros(op).last().is_some_and(|result| !result.value.is_known())
-    };
-
-    let mut empty = history.ops().filter(is_empty);
-    let line = history.line(empty.next()?);
-    Some(format!(
-        "warning: an empty cell is a result that was not recorded, and is not checked (line {line}, {} in all); where nothing was there, write NULL",
-        1 + empty.count()
-    ))
 }
 
 /// A note about versions that the header does not claim.

@@ -8,7 +8,7 @@ use crate::json::object::members;
 use crate::mapping::Mapping;
 use crate::usage::{self, Told, Usage};
 use std::fmt::Write;
-use tribunal_history::history::Datum;
+use tribunal_history::history::{Datum, OpId};
 
 impl Draft<'_> {
     /// Whether the next line becomes a record. A header before all others does not.
@@ -101,10 +101,11 @@ impl Draft<'_> {
         }
 
         let (mut scratch, mut json) = (Scratch::default(), String::new());
-        for row in retold.rows {
+        let mut rows = retold.rows.into_iter();
+        while let Some(row) = rows.next() {
             self.take_record(&row, &mut scratch, &mut json);
             if let Some(error) = self.error.take() {
-                self.error = Some(usage::offer(error, &row));
+                self.error = Some(usage::offer(error, &row, rows.as_slice()));
                 break;
             }
         }
@@ -126,6 +127,13 @@ impl Draft<'_> {
         let row = Row::of_record(self.source.name, record, cells, &mut scratch.found);
         scratch.found.recorded.extend(record.recorded());
         self.take_standard(&row, scratch);
+
+        self.ignores_results |= record.is_ignored_read();
+        self.implied_nulls += usize::from(record.is_implied_null());
+        if let Some(state) = record.state_after().filter(|_| self.error.is_none()) {
+            let op = self.last.map_or(OpId::from_index(self.builder.len() - 1), |last| last.0);
+            self.appended.push((op, self.builder.datum(state)));
+        }
     }
 
     /// Sets the initial values of the keys, unless the header does.

@@ -17,10 +17,10 @@ impl Draft<'_> {
         (line, offset): (u64, u64),
         layouts: &Layouts,
     ) -> Option<OpId> {
-        let is_whole = plain.step == Step::Whole;
+        let has_own_id = plain.step == Step::Whole && !self.is_joined();
         let are_plain = layouts.extras().all(|(extra, value)| match extra.purpose {
             Purpose::Unused => true,
-            Purpose::Id => !is_whole || !self.ids().contains(token(&bytes[value])),
+            Purpose::Id => !has_own_id || !self.ids().contains(token(&bytes[value])),
             Purpose::Severity => bytes[value].eq_ignore_ascii_case(b"\"info\""),
         });
         let op = are_plain.then(|| self.push(plain, line))??;
@@ -34,9 +34,9 @@ impl Draft<'_> {
             let value = || token(&bytes[start..end]);
             match extra.purpose {
                 Purpose::Unused => {
-                    self.left_field(record, &extra.name, &|| value().datum().unwrap_or(Datum::Null))
+                    self.left_field(record, &extra.name, &|| value().datum().unwrap_or(Datum::Null));
                 }
-                Purpose::Id if is_whole => _ = self.ids().note(value(), line),
+                Purpose::Id if has_own_id => _ = self.ids().note(value(), line),
                 Purpose::Id | Purpose::Severity => {}
             }
         }

@@ -6,6 +6,7 @@ use super::*;
 use crate::history::native::layouts::Layout;
 use crate::history::native::layouts::Layouts;
 use crate::input::{Line, LineEnd};
+use crate::names::Called;
 use crate::recording::Source;
 use crate::{Format, ReadOptions, read_bytes};
 use proptest::prelude::*;
@@ -23,6 +24,35 @@ const LINES: [&str; 10] = [
     r#"{"process":-7,"f":"write","value":-70000000000,"start":5,"end":6.5}"#,
     r#"{"process":1,"f":"enqueue","value":true,"start":5,"end":5}"#,
 ];
+
+/// Aliases, dates and unused fields.
+const SERVICE: &str = r#"{"client":"w1","op":"GET","val":"a","begin":"2026-03-01T10:00:00.5Z","finish":"2026-03-01T10:00:01Z","bytes":5}"#;
+
+/// For each column its names, and values of which the first two are usual.
+const COLUMNS: [(&[&str], &[&str]); 5] = [
+    (&["f", "op"], &["\"write\"", "\"read\"", "\"GET\"", "\"put\"", "\"delete\""]),
+    (&["key", "k", "addr"], &["\"x\"", "\"y\"", "7", "null"]),
+    (&["value", "val"], &["1", "2", "\"2\"", "null", "2.0"]),
+    (&["bytes", "node", "ttl", "result"], &["null", "17", "\"a\"", "false", "[1]"]),
+    (&["cached", "ok", "status", "error"], &["true", "true", "false", "\"ok\"", "null"]),
+];
+
+/// The names and values of a record. Each choice picks from a column.
+fn ordinary(at: usize, names: [usize; 6], values: [usize; 5]) -> Vec<(&'static str, String)> {
+    let time = |second: usize| match names[5] % 3 {
+        0 => second.to_string(),
+        1 => format!("{second}.25"),
+        _ => format!("\"2026-03-01T10:00:{second:02}Z\""),
+    };
+    let mut fields =
+        vec![("client", (at % 3).to_string()), ("start", time(2 * at)), ("end", time(2 * at + 1))];
+
+    for ((column, name), value) in COLUMNS.iter().zip(names).zip(values) {
+        let value = column.1.get(value).unwrap_or(&column.1[value % 2]);
+        fields.push((column.0[name % column.0.len()], (*value).into()));
+    }
+    fields
+}
 
 /// Calls and answers. The events of one process follow one another.
 const EVENTS: [&str; 14] = [
@@ -66,9 +96,9 @@ thread_local! {
 }
 
 /// The history in a text, or its error.
-fn read(text: &str, long: bool) -> String {
+fn read(text: &str, format: Format, long: bool) -> String {
     LONG_WAY.set(long);
-    let options = ReadOptions::new().format(Format::Native);
+    let options = ReadOptions::new().format(format);
     let recordings = read_bytes(text.as_bytes(), "a", &options).unwrap();
     LONG_WAY.set(false);
     format!("{recordings:?}")
@@ -77,15 +107,14 @@ fn read(text: &str, long: bool) -> String {
 #[test]
 fn what_is_plain_is_read_so() {
     let mut layouts = Layouts::default();
-    for line in &LINES[..6] {
-        layouts.learn(line, false);
+    for line in LINES[..6].iter().chain([&LINES[7], &SERVICE]) {
+        layouts.learn(line, false, &mut Called::default());
         let bytes = format!("{line}\r\n{line}\n                ");
         let (length, _) = layouts.read::<Plain<'_>>(bytes.as_bytes()).expect(line);
         assert_eq!(length, line.len() + 2);
         assert!(layouts.read::<Plain<'_>>(&bytes.as_bytes()[length..]).is_some());
     }
-    assert!(LINES[7..8].iter().all(|line| Layout::of(line, false).is_none()));
-    assert_eq!(EVENTS.iter().filter(|line| Layout::of(line, false).is_some()).count(), 13);
+    assert!(EVENTS.iter().all(|line| Layout::of(line, false, &mut Called::default()).is_some()));
 }
 
 #[test]
@@ -99,7 +128,7 @@ fn plain_events_are_read_so() {
         draft.take(&row, &mut scratch);
     }
     let text = [&EVENTS[..6]; 3].concat().join("\n") + "\n                    ";
-    assert_eq!(draft.plain(text.as_bytes(), 7, &mut scratch).1, 18);
+    assert_eq!(draft.plain(text.as_bytes(), (7, 0), &mut scratch).1, 18);
 }
 
 #[test]
@@ -112,7 +141,7 @@ fn plain_calls_are_read_so() {
         let row = scan(&first, &source, &mut scratch).ok().flatten().unwrap();
         draft.take(&row, &mut scratch);
         let text = format!("{line}\n{line}\n                    ");
-        assert_eq!(draft.plain(text.as_bytes(), 2, &mut scratch).1, 2, "{line}");
+        assert_eq!(draft.plain(text.as_bytes(), (2, 0), &mut scratch).1, 2, "{line}");
     }
 }
 
@@ -140,6 +169,39 @@ proptest! {
             lines.insert(0, r#"{"tribunal":1,"spec":"ordered-map"}"#.into());
         }
         let text = lines.join("\n") + "\n";
-        prop_assert_eq!(read(&text, false), read(&text, true));
+        prop_assert_eq!(read(&text, Format::Native, false), read(&text, Format::Native, true));
+    }
+
+    #[test]
+    fn ordinary_records_are_read_alike(
+        names in prop::array::uniform6(0..12_usize),
+        values in prop::collection::vec(prop::array::uniform5(0..40_usize), 2..16),
+    ) {
+        let (mut lines, mut table) = (String::new(), String::new());
+        for (at, &values) in values.iter().enumerate() {
+            let fields = ordinary(at, names, values);
+            let members: Vec<_> = fields.iter().map(|(name, value)| format!("\"{name}\":{value}")).collect();
+            lines += &format!("{{{}}}\n", members.join(","));
+
+            let (names, cells): (Vec<_>, Vec<_>) = fields.into_iter().unzip();
+            if at == 0 {
+                table = names.join(",") + "\n";
+            }
+            table += &(cells.join(",").replace('"', "") + "\n");
+        }
+
+        for (text, format) in [(lines, Format::Native), (table, Format::Table)] {
+            prop_assert_eq!(read(&text, format, false), read(&text, format, true), "{}", text);
+        }
+    }
+
+    #[test]
+    fn dates_with_fixed_places_are_read_alike(
+        day in "(19[6-9]|20[0-9])[0-9]-[01][0-9]-[0-3][0-9]",
+        time in "[0-2][0-9]:[0-6][0-9]:[0-6][0-9](\\.[0-9]{1,10})?(Z|[+-][01][0-9]:[03]0)?",
+    ) {
+        // Only the general parser takes a small t.
+        let parse = |separator| format!("{:?}", crate::clock::Typed::parse(&format!("{day}{separator}{time}")));
+        prop_assert_eq!(parse('T'), parse('t'));
     }
 }

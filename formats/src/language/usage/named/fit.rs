@@ -129,6 +129,9 @@ pub(super) fn answer(
     };
     let returns = call.returns;
     let result = result.filter(|result| !is_void || **result != Datum::Null);
+    // ZooKeeper's create returns the path, which is no version.
+    let is_key = |result: &Datum| matches!((result, &op.key), (Datum::Text(path), Some(Datum::Text(key))) if path == key);
+    let result = result.filter(|result| !(matches!(returns, Version | Conditional) && is_key(result)));
     let is_data = matches!(returns, Value | Versioned);
     let said = result
         .filter(|_| !is_data || op.is_strange)

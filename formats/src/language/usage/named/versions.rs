@@ -232,8 +232,10 @@ fn no_word_is_a_tag(all: &[Heard<'_>]) -> Result<(), Wrong> {
         let is_word = matches!(result, Datum::Text(text) if text.len() > 3 && text.bytes().all(|byte| !byte.is_ascii_digit()) && !text.bytes().all(|byte| byte.is_ascii_hexdigit()));
         is_word && word(result).is_none() && !tags.contains(result)
     };
-    let status =
-        all.iter().filter(|op| !reads(op)).find_map(|op| Some((op, op.result.as_ref().filter(is_status)?)));
+    let status = all
+        .iter()
+        .filter(|op| !reads(op))
+        .find_map(|op| Some((op, op.result.as_ref().filter(|_| op.result != op.key).filter(is_status)?)));
     status.map_or(Ok(()), |(op, result)| {
         let rule = |outcome| format!("rules = [{{ when = {{ result = {result} }}, {outcome} }}]");
         let expected = format!(

@@ -1,0 +1,121 @@
+//! Finds out whether files that were checked apart are one history: one has read a value that only another wrote.
+
+use crate::batch::read_again;
+use crate::inputs::{Input, Timer};
+use crate::progress::Meter;
+use crate::report::{Kind, Outcome};
+use std::collections::{BTreeMap, HashMap, HashSet};
+use std::ops::ControlFlow;
+use std::path::{Path, PathBuf};
+use std::sync::{Mutex, PoisonError};
+use tribunal_checker::history::{Datum, Function, History, OpId, Value};
+use tribunal_formats::ReadOptions;
+
+/// At most this many values are traced, in this many files of this many bytes together.
+const VALUES: usize = 256;
+const FILES: usize = 64;
+const BYTES: u64 = 256 << 20;
+
+/// The keys and values of counterexamples that nobody wrote in their own files.
+#[derive(Default)]
+pub(super) struct Unwritten(Mutex<BTreeMap<(Datum, Datum), PathBuf>>);
+
+impl Unwritten {
+    /// Takes in the results of a file.
+    pub(super) fn add(&self, file: &Path, history: &History, outcomes: &[Outcome]) {
+        let is_violated = |outcome: &&Outcome| outcome.answer.kind() == Kind::Violated;
+        let Some(outcome) =
+            outcomes.iter().find(is_violated).filter(|outcome| file == Path::new(&outcome.history))
+        else {
+            return;
+        };
+
+        let shown = outcome.explanation.iter().flat_map(|explanation| explanation.operations.iter().copied());
+        let read = shown.chain(history.ops()).take(VALUES).flat_map(|op| accesses(history, op, true));
+        let read = read.filter_map(|(key, value)| history.values().get(key).zip(history.values().get(value)));
+        let mut values: Vec<(Datum, Datum)> =
+            read.flat_map(elements).filter(|read| read.1 != Datum::Null).take(VALUES).collect();
+
+        let own = written(history, values.iter());
+        values.retain(|read| {
+            !own.contains(read) && history.values().find(&read.1) != Some(history.default_initial())
+        });
+
+        // The least ones are kept, so that the order of the threads does not matter.
+        let mut all = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        for value in values {
+            let reader = all.entry(value).or_insert_with(|| file.into());
+            *reader = file.min(reader).into();
+        }
+        while all.len() > VALUES {
+            all.pop_last();
+        }
+    }
+
+    /// The advice to join the inputs, if one of them wrote such a value.
+    pub(super) fn advice(
+        &self,
+        inputs: impl Iterator<Item = Input>,
+        options: &ReadOptions,
+        timer: &Timer,
+    ) -> Option<String> {
+        let all = std::mem::take(&mut *self.0.lock().unwrap_or_else(PoisonError::into_inner));
+        if all.is_empty() {
+            return None;
+        }
+
+        let mut bytes = 0;
+        let files = inputs.filter_map(|input| input.file().zip(input.length()));
+        let others = files.filter(|(file, _)| all.values().any(|reader| reader != file)).take(FILES);
+        for (file, length) in others {
+            bytes += length;
+            (bytes <= BYTES).then_some(())?;
+
+            let mut found = None;
+            _ = read_again(&file, options, (timer, &Meter::default()), &mut |read| {
+                found = read
+                    .content
+                    .ok()
+                    .and_then(|(history, _)| written(&history, all.keys()).into_iter().min());
+                ControlFlow::Break(())
+            });
+            if let Some(value) = found {
+                let (reader, writer) = (all[&value].display(), file.display());
+                return Some(format!(
+                    "{reader} has read a value that only {writer} wrote; if the files are one history, add --join"
+                ));
+            }
+        }
+        None
+    }
+}
+
+/// Those of these keys and values that a history writes.
+fn written<'v>(
+    history: &History,
+    wanted: impl Iterator<Item = &'v (Datum, Datum)>,
+) -> HashSet<(Datum, Datum)> {
+    let find = |datum| history.values().find(datum);
+    let mut wanted: HashMap<_, _> =
+        wanted.filter_map(|pair| Some((find(&pair.0).zip(find(&pair.1))?, pair))).collect();
+
+    let writes = history.ops().flat_map(|op| accesses(history, op, false));
+    writes.filter_map(|write| wanted.remove(&write)).cloned().collect()
+}
+
+/// The keys and values that an operation reads, or those that it writes. The amount of an increment is no value.
+fn accesses(history: &History, op: OpId, reads: bool) -> impl Iterator<Item = (Value, Value)> {
+    let call = history
+        .call_values(op)
+        .map(|[_, key, argument, result]| (key, if reads { result } else { argument }));
+    let steps = history.micros(op).filter(move |step| {
+        !matches!(step.function, Function::Call | Function::Inc) && step.function.returns_value() == reads
+    });
+    steps.filter_map(|step| Some((history.key_name(step.key()?), step.value))).chain(call)
+}
+
+/// The elements of a list that was read, or else the value itself.
+fn elements((key, value): (Datum, Datum)) -> impl Iterator<Item = (Datum, Datum)> {
+    let elements = if let Datum::List(elements) = value { elements } else { vec![value] };
+    elements.into_iter().map(move |element| (key.clone(), element))
+}

@@ -1,0 +1,103 @@
+//! A successful read without a result has two readings: the result was not recorded, or nothing was there.
+//!
+//! Go's `omitempty`, serde's skipped `None` and an empty cell all mean the second. The first is the default, and nobody questions it
+//! in a file that has tribunal's header or spells out a null result. The entry `absent` of a mapping and the trial of the second
+//! reading share [`fill`], so the hint does what it says.
+
+use crate::mapping::PASTE;
+use crate::roles::{AbsentResults, Doubts};
+use tribunal_history::history::{Datum, Function, History, OpId, Outcome, Value};
+use tribunal_history::spec::SpecKind;
+use tribunal_history::spec::named::Returns;
+
+/// The place of the result among the steps of a call by name.
+const RESULT: usize = 3;
+
+impl AbsentResults {
+    /// Those of a history, unless its file or its mapping says what they mean.
+    #[must_use]
+    pub fn of(history: &History) -> Option<&Self> {
+        history.doubts::<Doubts>()?.absent.as_ref()
+    }
+
+    /// The history in which they found nothing.
+    #[must_use]
+    pub fn as_nothing(&self, history: &History) -> History {
+        fill(history.clone(), &self.steps, &[])
+    }
+
+    /// The entries of a mapping for both readings.
+    #[must_use]
+    pub fn entries() -> String {
+        format!(
+            "{PASTE}, if nothing was there: absent = \"none\"; if the results were not recorded: absent = \"unrecorded\""
+        )
+    }
+
+    /// Finds them. The reader has made `implied` reads of null out of other operations, which the file does not spell out.
+    pub(crate) fn find(history: &History, has_standard_names: bool, implied: usize) -> Option<Self> {
+        let (steps, nulls) = absent_and_null(history);
+        (!steps.is_empty() && nulls <= implied).then_some(Self { steps, has_standard_names })
+    }
+}
+
+/// The history in which each read without a result found nothing. `initial` are the values that the options give its keys.
+pub(crate) fn as_nothing(history: History, initial: &[Datum]) -> History {
+    let (steps, _) = absent_and_null(&history);
+    fill(history, &steps, initial)
+}
+
+/// The absent results, and the number of null ones.
+fn absent_and_null(history: &History) -> (Vec<(OpId, usize)>, usize) {
+    let (mut absent, mut nulls) = (Vec::new(), 0);
+    for_each_result(history, |op, step, value| match value {
+        Value::ABSENT => absent.push((op, step)),
+        value => nulls += usize::from(value == Value::NULL),
+    });
+    (absent, nulls)
+}
+
+fn fill(mut history: History, absent: &[(OpId, usize)], initial: &[Datum]) -> History {
+    // Recorders leave out zeros as they do nulls.
+    let initial = initial.first().cloned().or_else(|| history.values().get(history.default_initial()));
+    let zero = initial.filter(|initial| [Datum::Int(0), Datum::text("")].contains(initial));
+    let empty = match zero {
+        Some(zero) => zero,
+        None if history.has(Function::Inc) => Datum::Int(0),
+        None if history.has(Function::Add) => Datum::List(Vec::new()),
+        None => Datum::Null,
+    };
+
+    for &(op, step) in absent {
+        history = match history.function(op) {
+            Function::Contains => history.with_answer(op, false),
+            Function::Read | Function::Txn => history.with_step(op, step, &empty),
+            _ => history.with_step(op, step, &Datum::Null),
+        };
+    }
+    history
+}
+
+/// Visits the results that may be nothing, each with its operation and step. A no counts as null.
+fn for_each_result(history: &History, mut visit: impl FnMut(OpId, usize, Value)) {
+    let definition = history.declared_spec().and_then(SpecKind::named).and_then(SpecKind::definition);
+    let calls = definition.iter().flat_map(|definition| definition.calls());
+    let reads = calls.filter(|call| matches!(call.returns, Returns::Value | Returns::Versioned));
+    let reads: Vec<Value> = reads.filter_map(|call| history.values().find(&Datum::text(call.name))).collect();
+
+    for op in history.ops().filter(|&op| history.outcome(op) == Outcome::Ok) {
+        match history.function(op) {
+            Function::Read | Function::Dequeue | Function::Pop | Function::Poll | Function::Txn => {
+                let steps = history.micros(op).enumerate().filter(|(_, step)| step.function.returns_value());
+                steps.for_each(|(at, step)| visit(op, at, step.value));
+            }
+            Function::Contains if history.answer(op) != Some(true) => {
+                visit(op, 0, history.answer(op).map_or(Value::ABSENT, |_| Value::NULL));
+            }
+            Function::Call if reads.contains(&history.micro(op).value) => {
+                history.micros(op).skip(RESULT).for_each(|result| visit(op, RESULT, result.value));
+            }
+            _ => {}
+        }
+    }
+}

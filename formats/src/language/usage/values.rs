@@ -1,0 +1,170 @@
+//! Fields whose values contradict their names. The values decide.
+//!
+//! | field | is | if |
+//! | --- | --- | --- |
+//! | `result` | a status | reads and updates alike say success in it |
+//! | `input`, `args` | the key and the value | updates have an object of both in it, and reads one of the key alone |
+//! | `type`, `phase` | a label | whole operations have it, and no value is the type of an event |
+//! | `event` | the type of an event | its values are |
+//! | a remark such as `addr` | the key | nothing else is, and reads return what was written under theirs |
+
+use super::zeros::reads;
+use super::{Said, Told};
+use crate::ledger::says_done;
+use crate::mapping::Mapping;
+use crate::names::{self, Member};
+use crate::words::answers::{status, tells};
+use crate::words::may_be_key;
+use rustc_hash::{FxHashMap, FxHashSet};
+use tribunal_history::history::Datum;
+
+/// Takes the meaning of their names from the fields that cannot have it.
+pub(super) fn release_labels(rows: &mut [Told]) {
+    let is_type = |value: &Datum| matches!(value, Datum::Text(word) if names::event_type(word).is_some());
+    let is_label = |row: &Told| {
+        row.field(Member::Type)
+            .is_none_or(|said| !said.is_placed && !is_type(&said.value) && row.get(Member::Start).is_some())
+    };
+    let are_labels = rows.iter().all(is_label);
+
+    for row in rows {
+        if are_labels {
+            row.release(Member::Type);
+        }
+        if row.get(Member::Event).is_some_and(is_type) {
+            row.release(Member::Event);
+        }
+    }
+}
+
+/// Takes the field for the value as an object of arguments, if it is one.
+pub(super) fn arguments_in_value(rows: &[Told], notes: &mut Vec<String>) -> Option<Mapping> {
+    let update = rows.iter().find(|row| row.verb().is_some() && !reads(row))?;
+    let Said { name, value: Datum::Map(members), is_placed: false, .. } = update.field(Member::Value)? else {
+        return None;
+    };
+    let inner = || members.iter().map(|member| &*member.0);
+    let key = inner().find(|name| Member::called(name) == Some(Member::Key) || may_be_key(name))?;
+    let value = inner().find(|name| Member::called(name) == Some(Member::Value))?;
+
+    // A stored document would come back whole.
+    let is_key_alone =
+        |asked: &Datum| matches!(asked, Datum::Map(members) if members.len() == 1 && *members[0].0 == *key);
+    let mut asked = rows.iter().filter(|row| reads(row)).filter_map(|row| row.named(name)).peekable();
+    (asked.peek().is_some()
+        && asked.all(is_key_alone)
+        && rows.iter().all(|row| row.get(Member::Key).is_none()))
+    .then_some(())?;
+
+    notes.push(format!("{} was read as the key and the value", Datum::text(name)));
+    let mut mapping = Mapping::default();
+    mapping.add_field(Member::Key.name(), &format!("{}.{key}", &**name));
+    mapping.add_field(Member::Value.name(), &format!("{}.{value}", &**name));
+
+    let mut names = rows.iter().flat_map(Told::fields).map(|field| field.1);
+    if let Some(other) = names.find(|&other| other != &**name && Member::called(other) == Some(Member::Value))
+    {
+        mapping.add_field(Member::Value.name(), other);
+    }
+    Some(mapping)
+}
+
+/// Takes the field for results as the status, if it is one.
+pub(super) fn status_in_result(rows: &[Told], initial: &[Datum], notes: &mut Vec<String>) -> Option<Mapping> {
+    let results = || rows.iter().filter_map(|row| Some((row, row.field(Member::Result)?)));
+    let is_success =
+        |value: &Datum| ![Datum::Null, Datum::text("")].contains(value) && says_done("status", value);
+    results().all(|(_, said)| !said.is_placed && is_status(&said.value)).then_some(())?;
+
+    let is_update = |row: &Told| row.verb().is_some() && !reads(row);
+    let (_, Said { name, value: success, .. }) =
+        results().find(|(row, said)| is_update(row) && is_success(&said.value))?;
+    // A number or a boolean may well be what was read, unless that is in another field.
+    let is_on_reads = results().any(|(row, said)| {
+        let has_value = row.get(Member::Value).is_some();
+        said.value == *success
+            && if matches!(success, Datum::Text(_)) {
+                reads(row) || !is_update(row) && has_value
+            } else {
+                reads(row) && row.some(Member::Value).is_some()
+            }
+    });
+
+    let member = if *success == Datum::Bool(true) { Member::Ok } else { Member::Outcome };
+    let is_free = |row: &Told| row.get(member).is_none() && row.get(Member::Value) != Some(success);
+    (is_on_reads && rows.iter().all(is_free) && !initial.contains(success)).then_some(())?;
+
+    notes.push(format!(
+        "{} was read as the status, because reads and updates alike have {success} in it",
+        Datum::text(name)
+    ));
+    let mut mapping = Mapping::default();
+    mapping.add_field(member.name(), name);
+
+    // Another name for results had to give way to this one.
+    let other = rows
+        .iter()
+        .flat_map(Told::open_fields)
+        .find(|said| Member::called(&said.name) == Some(Member::Result));
+    if let Some(said) = other {
+        mapping.add_field(Member::Result.name(), &said.name);
+    }
+    Some(mapping)
+}
+
+fn is_status(value: &Datum) -> bool {
+    match value {
+        Datum::Null | Datum::Bool(_) => true,
+        Datum::Int(code) => status(*code).is_some(),
+        Datum::Text(word) => names::outcome(word).is_some() || tells(word).is_some(),
+        _ => false,
+    }
+}
+
+/// Takes a remark as the key, if operations have none.
+pub(super) fn remark_as_key(rows: &[Told], notes: &mut Vec<String>) -> Option<Mapping> {
+    let operations = || rows.iter().filter(|row| row.function().is_some());
+    let name = &*operations().next()?.open_fields().find(|said| may_be_key(&said.name))?.name;
+
+    // The address of a server has a dot or a port, and Jepsen's keys are in pairs.
+    let is_object = |row: &Told| {
+        row.get(Member::Key).or(row.get(Member::Lock)).is_none()
+            && !(row.event().is_some()
+                && reads(row)
+                && matches!(row.get(Member::Value), Some(Datum::List(_))))
+            && match row.named(name) {
+                Some(Datum::Text(address)) => !address.contains(['.', ':']),
+                address => address.is_some() || matches!(row.event(), Some(Some(_))),
+            }
+    };
+    operations().all(is_object).then_some(())?;
+
+    // The address that each client always uses is its own, or its server's.
+    let addressed = || operations().filter_map(|row| Some((row, row.named(name)?)));
+    let mut homes = FxHashMap::default();
+    addressed()
+        .any(|(row, address)| *homes.entry(row.get(Member::Process)).or_insert(address) != address)
+        .then_some(())?;
+
+    let values = |of_reads: bool| {
+        let rows = addressed().filter(move |(row, _)| reads(row) == of_reads);
+        rows.filter_map(move |(row, address)| {
+            Some((row.some(Member::Value).or(row.some(Member::Result).filter(|_| of_reads))?, address))
+        })
+    };
+    let written: FxHashSet<_> = values(false).collect();
+    let anywhere: FxHashSet<_> = written.iter().map(|write| write.0).collect();
+    // Memory begins as zeros.
+    let is_own = |read: (&Datum, &Datum)| {
+        written.contains(&read) || !anywhere.contains(read.0) || *read.0 == Datum::Int(0)
+    };
+    values(true).all(is_own).then_some(())?;
+
+    let quoted = Datum::text(name);
+    notes.push(format!(
+        "{quoted} was read as the key, because nothing else is one, unless [read] has ignore = [{quoted}]"
+    ));
+    let mut mapping = Mapping::default();
+    mapping.add_field(Member::Key.name(), name);
+    Some(mapping)
+}

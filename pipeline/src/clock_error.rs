@@ -1,0 +1,111 @@
+//! Clocks that differ: where a stated error applies, and how large an error would excuse a violation.
+
+use crate::clocked::{clocked, uses_times};
+use tribunal_checker::engine::{Options, answer};
+use tribunal_checker::history::{Clock, History, NEVER};
+use tribunal_checker::limits::{Limits, for_verdict_only};
+use tribunal_checker::model::Model;
+use tribunal_checker::verdict::Verdict;
+use tribunal_report::Outcome;
+
+/// A counterexample with more operations is not checked again.
+const MOST: usize = 1 << 10;
+
+/// Bytes for the tables of one such check. They bound its work.
+const TABLES: u64 = 4 << 20;
+
+/// How far the clocks of two processes may differ.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum ClockError {
+    /// In the unit in which the times are written.
+    Written(i64),
+    /// In the history's clock, which counts nanoseconds unless the times are integers.
+    Ticks(i64),
+}
+
+impl ClockError {
+    pub(crate) fn apply(self, history: History) -> History {
+        let ticks = match (self, history.clock()) {
+            (Self::Written(amount), Clock::Fractions(unit)) => amount.saturating_mul(unit),
+            (Self::Written(ticks) | Self::Ticks(ticks), _) => ticks,
+        };
+        if ticks > 0 { history.with_clock_error(ticks) } else { history }
+    }
+}
+
+/// Why a model cannot take the clock error of a history.
+pub(crate) fn refusal(history: &History, model: Model) -> Option<String> {
+    let why = (history.clock_error() > 0).then(|| obstacle(history, model))??;
+    Some(format!("--clock-error does not apply to {why}"))
+}
+
+fn obstacle(history: &History, model: Model) -> Option<&'static str> {
+    if history.is_picture() {
+        Some("logs, streams, versioned stores and protocols")
+    } else if !uses_times(model) {
+        None
+    } else if history.counts_events() {
+        Some("events without a \"time\"")
+    } else if model == Model::Strict {
+        Some("strict, which needs exact instants; check linearizable")
+    } else if model.is_one_writer() {
+        Some("regular and safe, in which only time orders the operations of a process")
+    } else {
+        (model.is_recovery() && history.crashes().next().is_some())
+            .then_some("crashes, which need exact instants")
+    }
+}
+
+/// The time from the first end to the last start. With an error that long, no operation precedes one of another process.
+pub(crate) fn span(history: &History) -> i64 {
+    let first_end = history.ops().map(|op| history.end(op)).min().unwrap_or(NEVER);
+    history.ops().map(|op| history.start(op).saturating_sub(first_end)).max().unwrap_or(0)
+}
+
+/// For a violation in a joined history: a sentence with the least clock error under which its counterexample is consistent.
+pub(crate) fn excuse(history: &History, outcome: &Outcome) -> Option<String> {
+    let (model, explanation) = (outcome.model, outcome.explanation.as_ref()?);
+    if history.files().is_none()
+        || !history.is_timed()
+        || !uses_times(model)
+        || obstacle(history, model).is_some()
+    {
+        return None;
+    }
+
+    let limits = Limits { memory: Some(TABLES), ..Limits::default() };
+    let options = Options { spec: outcome.spec, settle: outcome.settle, limits };
+    let holds = |part: &History, error: i64| {
+        let part = part.clone().with_clock_error(error).widened();
+        match for_verdict_only(|| answer(&part, model, &options)).ok()?.verdict {
+            Verdict::Unknown(_) => None,
+            verdict => Some(matches!(verdict, Verdict::Consistent(_))),
+        }
+    };
+
+    // The operations that are shown may have read from others that are not.
+    let whole = clocked(history, model, outcome.settle).by_clock().narrowed();
+    let shown = whole.subset(&explanation.operations, &[]);
+    let shown = if explanation.complete { shown } else { shown.as_excerpt() };
+    let is_violated =
+        |part: &History| part.len() <= MOST && holds(part, history.clock_error()) == Some(false);
+    let part = [shown, whole].into_iter().find(is_violated)?;
+
+    let (mut too_small, mut enough) = (history.clock_error(), span(&part).max(history.clock_error()));
+    if !holds(&part, enough)? {
+        return Some("no clock error would excuse this counterexample".into());
+    }
+    while enough - too_small > 1 {
+        let middle = too_small.midpoint(enough);
+        *(if holds(&part, middle)? { &mut enough } else { &mut too_small }) = middle;
+    }
+
+    let amount = if history.clock().is_integers() {
+        enough.to_string()
+    } else {
+        Clock::Dates.duration(enough).replace(' ', "")
+    };
+    Some(format!(
+        "clocks that differ by {amount} would excuse this counterexample; if they can, use --clock-error {amount}"
+    ))
+}

@@ -1,0 +1,63 @@
+//! Counts the results that a verdict rests on, beside those that it could have had.
+//!
+//! Each read counts, also as a step of a transaction, and so does each removal, cas and test. Any other operation counts if it has
+//! returned something that depends on the state.
+
+use tribunal_checker::history::{Function, History, HistoryBuilder, OpId, Outcome, Value};
+use tribunal_report::Reads;
+
+/// The reads of a history.
+pub(crate) fn of(history: &History) -> Reads {
+    let mut reads = Reads::default();
+    for op in history.ops() {
+        let steps = history.micros(op).map(|step| (step.function, step.value));
+        let has_answer = || history.answer(op).is_some() || history.returned(op).is_known();
+        let (asked, known) = results(history.function(op), history.shared(op), has_answer, steps);
+
+        let checked = if history.outcome(op) == Outcome::Ok { known } else { 0 };
+        reads.checked += checked;
+        reads.total += asked.max(checked);
+    }
+    reads
+}
+
+/// Adds the invocation or the response that a stream has just got.
+pub fn add_event(reads: &mut Reads, stream: &HistoryBuilder, op: OpId, is_response: bool) {
+    let steps = stream.micros(op).map(|step| (step.function, step.value));
+    let has_answer = || stream.answer(op).is_some() || stream.returned(op).is_known();
+    let (asked, known) = results(stream.function(op), stream.is_shared(op), has_answer, steps);
+
+    if !is_response {
+        reads.total += asked;
+    } else if stream.outcome(op) == Outcome::Ok {
+        reads.checked += known;
+        reads.total += known.saturating_sub(asked);
+    }
+}
+
+/// How many results an operation asks for, and how many it has if it succeeded.
+fn results(
+    function: Function,
+    is_read_only: bool,
+    has_answer: impl Fn() -> bool,
+    mut steps: impl Iterator<Item = (Function, Value)>,
+) -> (usize, usize) {
+    match function {
+        Function::Write | Function::Put | Function::Append => (0, 0),
+        Function::Cas => (1, 1),
+        Function::Contains => (1, has_answer().into()),
+        Function::Txn => {
+            let reads = steps.filter(|step| step.0.returns_value());
+            reads.fold((0, 0), |(asked, known), read| (asked + 1, known + usize::from(read.1.is_known())))
+        }
+        // An update that returns nothing is stored with a yes.
+        Function::Call => {
+            let has_result = steps
+                .last()
+                .is_some_and(|(_, result)| result.is_known() && (is_read_only || result != Value::TRUE));
+            (is_read_only.into(), has_result.into())
+        }
+        _ if function.returns_value() => (1, steps.any(|step| step.1.is_known()).into()),
+        _ => (0, has_answer().into()),
+    }
+}

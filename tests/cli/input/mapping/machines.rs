@@ -1,0 +1,208 @@
+//! Recordings of several machines: `--join`, `--clock-error` and `overlap`.
+
+use super::forms::{Form, Random, Record, text};
+use super::{run, said};
+use crate::support::{folder, objects, run_in};
+use serde_json::{Value, json};
+use std::collections::BTreeMap;
+use std::path::Path;
+use tribunal::{Check, Model};
+use tribunal_tiers::cases;
+
+const WRITER: &str = "{\"f\":\"write\",\"value\":1,\"start\":20,\"end\":25}\n";
+
+/// The second read ends 5 before the write begins.
+const READER: &str = "f,value,start,end\nread,null,1,2\nread,1,10,15\n";
+
+fn lines(records: &[Value]) -> String {
+    records.iter().map(|record| record.to_string() + "\n").collect()
+}
+
+/// A generated history by client, without the process fields.
+fn by_client(spec: &str, seed: usize) -> BTreeMap<String, Vec<Record>> {
+    let args = ["generate", "--spec", spec, "-n", "30", "-p", "3", "--seed", &seed.to_string()];
+    let mut clients: BTreeMap<String, Vec<Record>> = BTreeMap::new();
+    for line in objects(&run_in(Path::new("."), &args).out) {
+        let mut record = line.as_object().expect("an object").clone();
+        if let Some(process) = record.remove("process") {
+            clients.entry(process.to_string()).or_default().push(record);
+        }
+    }
+    clients
+}
+
+#[test]
+fn a_correct_history_passes_when_it_is_split_shifted_and_joined() {
+    let (mut random, mut needed) = (Random(3), 0);
+    for seed in 0..cases(21, 140) {
+        let spec = ["register", "counter", "set", "append-list", "queue", "stack", "mutex"][seed % 7];
+        let (folder, error) = (folder(&[]), random.pick(&[3, 40, 5_000]));
+
+        let mut files = Vec::new();
+        for (client, mut records) in by_client(spec, seed) {
+            let shift = random.pick(&[0, error / 2, error]);
+            for (_, time) in
+                records.iter_mut().flatten().filter(|(name, _)| ["start", "end"].contains(&name.as_str()))
+            {
+                *time = json!(time.as_u64().expect("a time") + shift);
+            }
+
+            let file = folder.path().join(format!("client-{client}"));
+            std::fs::write(
+                &file,
+                text(&records, random.pick(&[Form::Lines, Form::Array, Form::Edn, Form::Csv])),
+            )
+            .unwrap();
+            files.push(file);
+        }
+
+        let report = Check::new(Model::Linearizable).clock_error(error).join(&files);
+        assert_eq!(report.exit_code(), 0, "{spec}, seed {seed}: {report}");
+        needed += usize::from(Check::new(Model::Linearizable).join(&files).exit_code() == 1);
+    }
+    assert!(needed > 2, "the shifts broke only {needed} histories");
+}
+
+/// Whether reads and writes are linearizable from this state, by the definition of a clock error and of overlapping calls.
+fn has_order(operations: &[&Value], state: &Value, error: u64) -> bool {
+    let precedes = |a: &Value, b: &Value| {
+        let error = if a["process"] == b["process"] { 0 } else { error };
+        a["end"].as_u64().map(|end| end + error) < b["start"].as_u64()
+    };
+
+    operations.is_empty()
+        || (0..operations.len()).any(|first| {
+            let mut rest = operations.to_vec();
+            let first = rest.remove(first);
+            !rest.iter().any(|other| precedes(other, first))
+                && (first["f"] == "write" || first["value"] == *state)
+                && has_order(&rest, &first["value"], error)
+        })
+}
+
+#[test]
+fn clock_errors_and_overlapping_calls_follow_their_definitions() {
+    let mut random = Random(5);
+    for (error, longest, mapping) in [(14, 2, ""), (0, 9, "[read]\noverlap = true")] {
+        let folder = folder(&[("tribunal.toml", mapping)]);
+        let mut expected = BTreeMap::new();
+        for number in 0..cases(60, 400) {
+            let operation = |at: usize| {
+                let function = match at {
+                    0 => "write",
+                    6 => "read",
+                    _ => random.pick(&["write", "read"]),
+                };
+                let end = 4 * at + 2 * random.below(longest) + 1;
+                json!({"process": random.below(3), "f": function, "value": 1 + random.below(2), "start": 4 * at, "end": end})
+            };
+            let operations: Vec<Value> = (0..7).map(operation).collect();
+
+            let name = format!("{number}.jsonl");
+            std::fs::write(folder.path().join(&name), lines(&operations)).unwrap();
+            expected.insert(name, has_order(&Vec::from_iter(&operations), &Value::Null, error));
+        }
+
+        let error = format!("--clock-error={error}");
+        let args: Vec<&str> = ["check", "--format=jsonl", &error]
+            .into_iter()
+            .chain(expected.keys().map(String::as_str))
+            .collect();
+        let results = objects(&run_in(folder.path(), &args).out);
+        for (at, (name, &holds)) in expected.iter().enumerate() {
+            assert_eq!(
+                results[at]["verdict"],
+                if holds { "consistent" } else { "violated" },
+                "{name}: {}",
+                results[at]
+            );
+        }
+    }
+}
+
+#[test]
+fn a_violation_names_files_and_the_clock_error_that_excuses_it() {
+    let folder = folder(&[("a.jsonl", WRITER), ("b.csv", READER)]);
+    let check = |options: &[&str]| {
+        run_in(folder.path(), &[&["check", "--join", "a.jsonl", "b.csv"], options].concat())
+    };
+
+    let ran = check(&[]);
+    assert!(
+        ran.code == 1 && said(&ran).contains("b.csv:3") && said(&ran).contains("--clock-error 5"),
+        "{}",
+        said(&ran)
+    );
+    assert_eq!(check(&["--clock-error=4"]).code, 1);
+
+    let result = check(&["--clock-error=5", "--format=jsonl"]).out;
+    for (claim, code) in [(result.replace("\"clock_error\":5", "\"clock_error\":4"), 1), (result, 0)] {
+        std::fs::write(folder.path().join("result"), claim).unwrap();
+        let ran = run_in(folder.path(), &["certify", "a.jsonl", "result"]);
+        assert_eq!(ran.code, code, "{}", said(&ran));
+    }
+}
+
+#[test]
+fn a_file_that_cannot_be_read_stops_the_check() {
+    let folder = folder(&[
+        ("a.jsonl", WRITER),
+        ("b.csv", READER),
+        ("torn.jsonl", &format!("{WRITER}{{\"f\":\n{WRITER}")),
+        ("prose.txt", "hello\n"),
+    ]);
+    for bad in ["torn.jsonl", "prose.txt", "missing.jsonl"] {
+        let ran = run_in(
+            folder.path(),
+            &["check", "--join", "--clock-error=5", "--format=jsonl", "a.jsonl", bad, "b.csv"],
+        );
+        assert!(ran.code == 2 && objects(&ran.out)[0].to_string().contains(bad), "{}", said(&ran));
+    }
+}
+
+#[test]
+fn files_that_read_from_each_other_get_the_advice_to_join_them() {
+    let writer = WRITER.replace('{', "{\"process\":0,");
+    for (value, is_advised) in [(1, true), (2, false)] {
+        let reader = lines(&[json!({"process": 1, "f": "read", "value": value, "start": 30, "end": 31})]);
+        let folder = folder(&[("a.jsonl", &writer), ("b.jsonl", &reader)]);
+        assert_eq!(said(&run_in(folder.path(), &["check", "."])).contains("--join"), is_advised);
+    }
+}
+
+#[cfg(unix)]
+#[test]
+fn more_files_are_joined_than_can_be_open() {
+    let folder = folder(&[]);
+    for at in 0..1_000 {
+        let function = ["write", "read"][at % 2];
+        let operation = json!({"f": function, "value": at / 2, "start": 2 * at, "end": 2 * at + 1});
+        std::fs::write(folder.path().join(format!("{at}.jsonl")), lines(&[operation])).unwrap();
+    }
+
+    let script = r#"ulimit -n 256 && exec "$0" check --join --format=jsonl ."#;
+    let output = std::process::Command::new("sh")
+        .args(["-c", script, env!("CARGO_BIN_EXE_tribunal")])
+        .current_dir(folder.path())
+        .output()
+        .unwrap();
+    let result = objects(&String::from_utf8_lossy(&output.stdout)).remove(0);
+    assert_eq!((&result["verdict"], &result["processes"]), (&json!("consistent"), &json!(1_000)));
+}
+
+#[test]
+fn a_client_with_overlapping_calls_keeps_the_order_of_its_other_calls() {
+    for (seen, code) in [(json!(1), 0), (Value::Null, 1)] {
+        let history = lines(&[
+            json!({"process": 0, "f": "write", "key": "x", "value": 1, "start": 0, "end": 2}),
+            json!({"process": 0, "f": "write", "key": "y", "value": 1, "start": 3, "end": 9}),
+            json!({"process": 0, "f": "read", "key": "x", "value": seen, "start": 4, "end": 5}),
+        ]);
+        assert!(said(&run(&history, "", &["check"])).contains("overlap = true"));
+
+        for model in ["linearizable", "sequential", "causal"] {
+            let ran = run(&history, "[read]\noverlap = true", &["check", "-m", model]);
+            assert_eq!(ran.code, code, "{}", said(&ran));
+        }
+    }
+}
