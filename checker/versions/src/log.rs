@@ -204,7 +204,8 @@ impl Log {
     ///
     /// # Panics
     /// If the number is out of range.
-    #[inline]
+    // Most callers need one field, and the others cost nothing only if this is inlined.
+    #[inline(always)]
     #[must_use]
     pub fn operation(&self, number: usize) -> Operation<'_> {
         let row = &self.rows[number];

@@ -48,7 +48,8 @@ pub(super) fn find(placed: &Placed<'_>) -> Option<Cycle> {
         (1..ends.len()).map(|place| (moment(place - 1), moment(place))).collect();
     order.extend(ends.iter().enumerate().map(|(place, &(_, op))| (number(op), moment(place))));
     for op in (0..log.len()).filter(took_part) {
-        let before = ends.partition_point(|&(end, _)| end < log.operation(op).start);
+        let start = log.operation(op).start;
+        let before = ends.partition_point(|&(end, _)| end < start);
         order.extend(before.checked_sub(1).map(|last| (moment(last), number(op))));
     }
     let cycle = |times: bool| {

@@ -1,10 +1,11 @@
 //! Checks linearizability of registers from the history's columns alone, for callers that need no view.
 //!
 //! # Problem
-//! As in [`super`], but for all keys at once. Most histories are consistent, and write small numbers, each once.
+//! As in [`super`], but for all keys at once. Most histories are consistent, and write small numbers or long strings, each once.
 //!
 //! # Algorithm
-//! Each number has a place in a table. One pass gathers the zone of each written value there, with the recorded times and without
+//! Each number has a place in a table, and a long string counts as its number among the interned values.
+//! One pass gathers the zone of each written value there, with the recorded times and without
 //! ranks. If the zones can [follow each other](order), the answer is yes. All other cases are left to the full procedures, which also
 //! find the evidence.
 //!
@@ -70,7 +71,9 @@ pub(crate) fn accepts(history: &History, meter: &Meter) -> bool {
         return false;
     }
     let team = Team::new(ops.len() < MANY);
-    let judged = |from: &[u64]| Table { ops: &ops, initial: &initial, from }.judge(&team);
+    let first_write = ops.function.iter().position(|&function| function == Function::Write);
+    let are_interned = first_write.is_some_and(|op| ops.value[op].interned().is_some());
+    let judged = |from: &[u64]| Table { ops: &ops, initial: &initial, from, are_interned }.judge(&team);
     let mut from = vec![0_u64; initial.len()];
     match judged(&from) {
         Ok(()) => true,
@@ -78,7 +81,7 @@ pub(crate) fn accepts(history: &History, meter: &Meter) -> bool {
         // Then each key has places of its own.
         Err(Unsaid::Shared) => {
             for (&key, value) in ops.key.iter().zip(ops.value) {
-                let own = value.as_small_int().map_or(0, |int| int.cast_unsigned().saturating_add(1));
+                let own = number(*value, are_interned).map_or(0, |number| number.saturating_add(1));
                 let width = &mut from[key as usize];
                 *width = own.max(*width);
             }
@@ -92,11 +95,22 @@ pub(crate) fn accepts(history: &History, meter: &Meter) -> bool {
     }
 }
 
+/// Only one kind of value has numbers, so that no two values share one.
+#[inline]
+fn number(value: Value, are_interned: bool) -> Option<u64> {
+    if are_interned {
+        value.interned().map(|row| row as u64)
+    } else {
+        value.as_small_int().map(i64::cast_unsigned)
+    }
+}
+
 /// Operations whose values have places. Those of a key's numbers start at `from`.
 struct Table<'a> {
     ops: &'a Singles<'a>,
     initial: &'a [Value],
     from: &'a [u64],
+    are_interned: bool,
 }
 
 /// What one member finds in one phase.
@@ -165,7 +179,7 @@ impl Table<'_> {
     /// [`NOWHERE`] or more if the operation's value has none.
     #[inline]
     fn place(&self, op: usize) -> u64 {
-        let number = self.ops.value[op].as_small_int().map_or(NOWHERE, i64::cast_unsigned);
+        let number = number(self.ops.value[op], self.are_interned).unwrap_or(NOWHERE);
         self.from[self.ops.key[op] as usize].saturating_add(number)
     }
 
@@ -249,6 +263,11 @@ mod tests {
                 1..=9 if value % 2 == 1 => (Function::Write, builder.int(if value < 9 { number } else { 2 })),
                 0 => (Function::Read, Value::NULL),
                 _ => (Function::Read, builder.int(value / 2)),
+            };
+            // Long strings are interned, and their numbers meet those of the other key.
+            let value = match value.as_small_int().filter(|_| key == 1 && drafts.len().is_multiple_of(2)) {
+                Some(number) => builder.text(&format!("a long string {number}")),
+                None => value,
             };
             let (by, key) = (builder.process_int(process), builder.int(key));
             let micros = [Micro::new(function, builder.key(key), value)];
