@@ -49,7 +49,7 @@ pub(crate) struct ReadArgs {
     #[arg(long, value_name = "GUARDS", value_parser = units::guards)]
     guards: Option<BTreeMap<String, String>>,
 
-    /// The clocks of two processes differ by at most this: an integer in the unit of the recorded times, or 5ms in a clock of nanoseconds
+    /// The clocks of two processes differ by at most this: a number in the unit of the recorded times, or a duration such as 5ms
     #[arg(long, value_name = "TIME", value_parser = units::clock_error)]
     clock_error: Option<ClockError>,
 

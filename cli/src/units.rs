@@ -46,12 +46,16 @@ pub(crate) fn settle(text: &str) -> Result<i64, String> {
     i64::try_from(duration(text)?.as_nanos()).map_err(|_| "that is too long".into())
 }
 
-/// A clock error: an integer in the unit of the recorded times, or a duration.
+/// A clock error: a number in the unit of the recorded times, or a duration.
 pub(crate) fn clock_error(text: &str) -> Result<ClockError, String> {
     if part(text).is_ok_and(|time| time.is_zero()) {
         return Ok(ClockError::Ticks(0));
     }
-    settle(text).map(if text.trim().parse::<i64>().is_ok() { ClockError::Written } else { ClockError::Ticks })
+
+    // A bare number is parsed as seconds, so its nanoseconds are billionths.
+    let time = duration(text)?;
+    let is_bare = text.trim().parse::<f64>().is_ok();
+    Ok(if is_bare { ClockError::Written(time.as_nanos().cast_signed()) } else { ClockError::Duration(time) })
 }
 
 /// A size in bytes: `2GiB`, `500MB`, `64K`; a bare number is bytes, K, M, G and T alone are powers of 1024.

@@ -1,6 +1,7 @@
 //! Clocks that differ: where a stated error applies, and how large an error would excuse a violation.
 
 use crate::clocked::{clocked, uses_times};
+use std::time::Duration;
 use tribunal_checker::engine::{Options, answer};
 use tribunal_checker::history::{Clock, History, NEVER};
 use tribunal_checker::limits::{Limits, for_verdict_only};
@@ -17,19 +18,35 @@ const TABLES: u64 = 4 << 20;
 /// How far the clocks of two processes may differ.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ClockError {
-    /// In the unit in which the times are written.
-    Written(i64),
+    /// In billionths of the unit in which the times are written.
+    Written(i128),
+    Duration(Duration),
     /// In the history's clock, which counts nanoseconds unless the times are integers.
     Ticks(i64),
 }
 
 impl ClockError {
-    pub(crate) fn apply(self, history: History) -> History {
-        let ticks = match (self, history.clock()) {
-            (Self::Written(amount), Clock::Fractions(unit)) => amount.saturating_mul(unit),
-            (Self::Written(ticks) | Self::Ticks(ticks), _) => ticks,
+    pub(crate) fn apply(self, mut history: History) -> History {
+        let ticks_in_unit = if let Clock::Fractions(ticks) = history.clock() { ticks.into() } else { 1 };
+
+        // Rounding down changes nothing, because all times are whole ticks.
+        let ticks = match self {
+            Self::Ticks(ticks) => ticks.into(),
+            Self::Written(billionths) => billionths.saturating_mul(ticks_in_unit) / 1_000_000_000,
+            Self::Duration(duration) => {
+                let nanoseconds = duration.as_nanos().cast_signed();
+                match (history.clock(), history.time_unit()) {
+                    (Clock::Dates, _) => nanoseconds,
+                    (_, Some(unit)) => nanoseconds.saturating_mul(ticks_in_unit) / i128::from(unit),
+                    (_, None) => {
+                        history = history.with_assumed_unit();
+                        nanoseconds
+                    }
+                }
+            }
         };
-        if ticks > 0 { history.with_clock_error(ticks) } else { history }
+
+        if ticks > 0 { history.with_clock_error(ticks.try_into().unwrap_or(i64::MAX)) } else { history }
     }
 }
 
@@ -46,6 +63,8 @@ fn obstacle(history: &History, model: Model) -> Option<&'static str> {
         None
     } else if history.counts_events() {
         Some("events without a \"time\"")
+    } else if history.is_unit_assumed() && history.is_timed() && history.clock_error() > length(history) {
+        Some("these times as a duration, because their unit is unknown; give a number in their unit")
     } else if model == Model::Strict {
         Some("strict, which needs exact instants; check linearizable")
     } else if model.is_one_writer() {
@@ -54,6 +73,13 @@ fn obstacle(history: &History, model: Model) -> Option<&'static str> {
         (model.is_recovery() && history.crashes().next().is_some())
             .then_some("crashes, which need exact instants")
     }
+}
+
+/// The time from the first start to the last recorded instant.
+fn length(history: &History) -> i64 {
+    let times =
+        || history.ops().flat_map(|op| [history.start(op), history.end(op)]).filter(|&time| time != NEVER);
+    times().max().unwrap_or(0).saturating_sub(times().min().unwrap_or(0))
 }
 
 /// The time from the first end to the last start. With an error that long, no operation precedes one of another process.
@@ -100,11 +126,7 @@ pub(crate) fn excuse(history: &History, outcome: &Outcome) -> Option<String> {
         *(if holds(&part, middle)? { &mut enough } else { &mut too_small }) = middle;
     }
 
-    let amount = if history.clock().is_integers() {
-        enough.to_string()
-    } else {
-        Clock::Dates.duration(enough).replace(' ', "")
-    };
+    let amount = history.clock().duration(enough).replace(' ', "");
     Some(format!(
         "clocks that differ by {amount} would excuse this counterexample; if they can, use --clock-error {amount}"
     ))

@@ -36,6 +36,8 @@ pub enum Note {
     NoUpdates,
     /// The clock error is longer than the recording, so real time was not tested.
     LongClockError,
+    /// The clock error is a duration, and the recording does not name the unit of its times.
+    AssumedTimeUnit,
     /// Clients have several calls in flight, and the order of their other calls was tested only in part.
     Lanes,
     /// A bank has one read, from which its initial balances were computed.
@@ -76,6 +78,7 @@ impl Note {
                 | Self::NoOrder
                 | Self::NoUpdates
                 | Self::LongClockError
+                | Self::AssumedTimeUnit
                 | Self::Lanes
                 | Self::CoarseClock
                 | Self::NoOverlap
@@ -135,9 +138,12 @@ impl fmt::Display for Note {
             Self::NoUpdates => {
                 f.write_str("the excerpt has no update, so its reads may have returned anything")
             }
-            Self::LongClockError => f.write_str(
-                "the clock error is longer than the recording, so real time was not tested; unless times \
-                 are nanoseconds, give it as a number in their unit",
+            Self::LongClockError => {
+                f.write_str("the clock error is longer than the recording, so real time was not tested")
+            }
+            Self::AssumedTimeUnit => f.write_str(
+                "--clock-error assumed that integer times are nanoseconds, and fractional ones seconds; \
+                 if they are not, give it as a number in their unit",
             ),
             Self::Lanes => f.write_str(
                 "a client with several calls in flight counts as several processes here, so its order was \

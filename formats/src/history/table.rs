@@ -260,7 +260,8 @@ pub(crate) fn scan(
             {
                 let near = nearly(Member::Process, names.iter().map(String::as_str));
                 let help = near.unwrap_or_else(|| {
-                    "operations of one client never overlap: a column tells whose each is".into()
+                    "name the column that identifies the client, or add --join if each file is one client"
+                        .into()
                 });
                 let found = "no column for the process";
                 return Err(FormatError::new(file, line, 0, found, "such a column: process, client, worker")

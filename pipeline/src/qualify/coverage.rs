@@ -44,9 +44,15 @@ pub(crate) fn of_machines(history: &History, model: Model) -> impl Iterator<Item
         || if model.needs_times() { error == 0 } else { with_order_of_clients(history, model).is_some() };
     let has_loose_lanes = !history.lanes().is_empty() && !orders_lanes();
 
-    [is_too_long.then_some(Note::LongClockError), has_loose_lanes.then_some(Note::Lanes)]
-        .into_iter()
-        .flatten()
+    let is_assumed = error > 0 && model.needs_times() && history.is_unit_assumed();
+
+    [
+        is_assumed.then_some(Note::AssumedTimeUnit),
+        is_too_long.then_some(Note::LongClockError),
+        has_loose_lanes.then_some(Note::Lanes),
+    ]
+    .into_iter()
+    .flatten()
 }
 
 /// The operations whose end is known.

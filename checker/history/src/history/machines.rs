@@ -8,6 +8,10 @@ use std::sync::Arc;
 pub(super) struct Machines {
     files: Option<Arc<Files>>,
     clock_error: i64,
+    /// The nanoseconds in one unit of the written times, if the recording says so.
+    time_unit: Option<i64>,
+    /// The clock error was given as a duration, and the unit of the times had to be assumed.
+    is_unit_assumed: bool,
     /// Each end is later by the clock error, so the operations of one process may overlap, and are still ordered.
     pub(super) is_widened: bool,
     /// A client may have several calls in flight. They are in [lanes](super::lanes).
@@ -104,6 +108,30 @@ impl History {
     /// Whether its instants are only places in a list of events that has no times.
     pub fn counts_events(&self) -> bool {
         self.counts_events
+    }
+
+    /// Says how many nanoseconds one unit of the written times has.
+    #[must_use]
+    pub fn with_time_unit(mut self, nanoseconds: Option<i64>) -> Self {
+        self.machines.time_unit = nanoseconds.or(self.machines.time_unit);
+        self
+    }
+
+    /// The nanoseconds in one unit of the written times, if the recording says so.
+    pub fn time_unit(&self) -> Option<i64> {
+        self.machines.time_unit
+    }
+
+    /// Says that the clock error rests on an assumed unit of the times.
+    #[must_use]
+    pub fn with_assumed_unit(mut self) -> Self {
+        self.machines.is_unit_assumed = true;
+        self
+    }
+
+    /// Whether the clock error rests on an assumed unit of the times.
+    pub fn is_unit_assumed(&self) -> bool {
+        self.machines.is_unit_assumed
     }
 
     /// Says how far the clocks of two processes may differ. That takes effect in the [widened](Self::widened) history.

@@ -84,6 +84,8 @@ pub(super) struct Draft<'s> {
     is_sorted: bool,
     /// A field has another name than the standard one.
     has_own_names: bool,
+    /// The nanoseconds in the unit that the first operation has in the name of its time.
+    time_unit: Option<i64>,
     /// A rule has said that the results of some reads mean nothing.
     ignores_results: bool,
     /// How many reads of null were made of other operations.
@@ -126,6 +128,7 @@ impl<'s> Draft<'s> {
             alone: (!is_together && source.options.rewrites()).then(usage),
             is_sorted: false,
             has_own_names: source.format == Format::Porcupine,
+            time_unit: None,
             implied_nulls: 0,
             ignores_results: false,
             appended: Vec::new(),

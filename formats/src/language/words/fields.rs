@@ -247,6 +247,12 @@ pub(crate) fn clock(name: &str) -> Option<Member> {
     }
 }
 
+/// The nanoseconds in the unit that ends a name such as `start_ms`.
+pub(crate) fn time_unit(name: &str) -> Option<i64> {
+    let last = words(name).pop()?;
+    UNITS.iter().find(|unit| unit.0 == last).map(|unit| unit.1)
+}
+
 /// Whether a remark of this name may say what an operation works on. Those that name a machine do not: a read at another node
 /// is what most real violations look like.
 pub(crate) fn may_be_key(name: &str) -> bool {

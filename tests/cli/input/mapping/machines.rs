@@ -144,6 +144,44 @@ fn a_violation_names_files_and_the_clock_error_that_excuses_it() {
 }
 
 #[test]
+fn a_duration_is_converted_to_the_unit_of_the_times() {
+    // The read is stale by 90 ms.
+    let stale = |[start, end]: [&str; 2], time: &dyn Fn(u32) -> Value, form| {
+        let records = [(0, "write", 1, 100), (0, "write", 2, 200), (1, "read", 1, 300)].map(
+            |(process, f, value, at)| {
+                let record =
+                    json!({"process": process, "f": f, "value": value, start: time(at), end: time(at + 10)});
+                record.as_object().expect("an object").clone()
+            },
+        );
+        text(&records, form)
+    };
+
+    for form in [Form::Lines, Form::Csv] {
+        let unnamed = stale(["start", "end"], &|ms| json!(ms), form);
+        assert_eq!(run(&unnamed, "", &["check", "--clock-error=5ms"]).code, 2);
+
+        for (history, mapping) in [
+            (stale(["start_ms", "end_ms"], &|ms| json!(ms), form), ""),
+            (stale(["start_ms", "end_ms"], &|ms| json!(f64::from(ms) + 0.5), form), ""),
+            (stale(["startUs", "endUs"], &|ms| json!(ms * 1_000), form), ""),
+            (
+                stale(["a_us", "b_us"], &|ms| json!(ms * 1_000), form),
+                "[read]\nfields = { start = 'a_us', end = 'b_us' }",
+            ),
+            (stale(["start", "end"], &|ms| json!(ms * 1_000_000), form), ""),
+            (stale(["start", "end"], &|ms| json!(format!("2026-03-01T10:00:00.{ms}Z")), form), ""),
+            (unnamed, "[read]\nunits = { start = 'ms' }"),
+        ] {
+            for (error, code) in [("89ms", 1), ("90ms", 0)] {
+                let ran = run(&history, mapping, &["check", "--clock-error", error]);
+                assert_eq!(ran.code, code, "{history}{error}: {}", said(&ran));
+            }
+        }
+    }
+}
+
+#[test]
 fn a_file_that_cannot_be_read_stops_the_check() {
     let folder = folder(&[
         ("a.jsonl", WRITER),

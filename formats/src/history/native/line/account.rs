@@ -8,6 +8,7 @@ use crate::json::Token;
 use crate::ledger::{Record, Seen, is_taken};
 use crate::names::Verb;
 use crate::usage;
+use crate::words::time_unit;
 use tribunal_history::history::{Datum, Function, OpId, Outcome};
 use tribunal_history::spec::{Answer, answers};
 
@@ -23,6 +24,10 @@ impl Draft<'_> {
         self.has_own_names = self.has_own_names
             || found.lent.iter().any(|&(field, name)| found.called.name(name) != field.name())
             || row.scanned.is_some_and(|scanned| scanned.event.form.has_lent());
+        if op.index() == 0 {
+            let time = found.lent.iter().find(|lent| matches!(lent.0, Field::Start | Field::Time));
+            self.time_unit = time.and_then(|&(_, name)| time_unit(found.called.name(name)));
+        }
 
         let event = self.last.filter(|_| row.has(Field::Type)).map(|(_, is_answer)| !is_answer);
         for field in

@@ -5,9 +5,11 @@ use crate::error::{ErrorKind, FormatError};
 use crate::format::{EventOrder, NilRead};
 use crate::input::Line;
 use crate::language::hints;
-use crate::mapping::Mapping;
+use crate::mapping::{DURATION, Mapping};
+use crate::names::Member;
 use crate::recording::{Recording, Source};
 use crate::roles::AbsentResults;
+use crate::words::time_unit;
 use crate::{absent, order, usage};
 use std::sync::atomic::Ordering;
 use tribunal_history::history::{Function, History, HistoryBuilder, OpId, Outcome, Value};
@@ -54,7 +56,7 @@ impl Draft<'_> {
             Some(error) => Err(error),
             None => {
                 let begins_late = !begins_with.is_empty();
-self.begin_with(begins_with);
+                self.begin_with(begins_with);
                 if let Some(header) = &self.header {
                     header.apply(&mut self.builder);
                 }
@@ -73,7 +75,8 @@ self.begin_with(begins_with);
         let history = match history {
             Ok(history) => {
                 let mapping = mapping.as_ref().unwrap_or(&self.source.options.mapping);
-                let history = self.with_absent_results(history, mapping);
+                let history =
+                    self.with_absent_results(history, mapping).with_time_unit(self.unit_of_times(mapping));
                 let (history, warnings) = self.ledger.conclude(history, &self.source, mapping);
                 self.notes.extend(warnings);
                 Ok(history)
@@ -109,6 +112,17 @@ self.begin_with(begins_with);
         let is_excerpt = self.header.as_ref().is_some_and(|header| header.is_excerpt)
             || begins_late && history.ops().all(|op| history.function(op) == Function::Read);
         Ok(if is_excerpt { history.as_excerpt() } else { history })
+    }
+
+    /// The nanoseconds in one unit of the times, as far as the mapping or the names of the fields say.
+    fn unit_of_times(&self, mapping: &Mapping) -> Option<i64> {
+        if mapping.fields.iter().any(|place| *place.role == *DURATION) {
+            // Adding the durations has converted the times.
+            return mapping.units.iter().any(Option::is_some).then_some(1);
+        }
+
+        let mut names = mapping.paths(Member::Start).iter().chain(mapping.paths(Member::Time));
+        mapping.units[0].or_else(|| names.find_map(|name| time_unit(name))).or(self.time_unit)
     }
 
     /// Gives [absent results](crate::absent) the meaning that the mapping names, or notes that they have two.
