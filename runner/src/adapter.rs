@@ -103,6 +103,18 @@ impl Adapter {
         Ok(SqlSession::new(self.shared(&mut state)?, state.sessions))
     }
 
+    /// Kills its processes. The next session starts a new one.
+    pub fn restart(&self) {
+        self.kill();
+        self.heal();
+    }
+
+    /// A sentence about its first crash during a request.
+    pub(crate) fn crash(&self) -> Option<String> {
+        let status = self.deaths.during_request.get()?;
+        Some(format!("{} crashed during a request ({status})", self.settings.name))
+    }
+
     /// The state, unless no process may be started now.
     fn available(&self) -> Result<MutexGuard<'_, State>, Error> {
         let mut state = locked(&self.state);

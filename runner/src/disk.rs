@@ -21,6 +21,22 @@ impl Disk {
         match *self {}
     }
 
+    pub(crate) fn is_synced(&self) -> bool {
+        match *self {}
+    }
+
+    pub(crate) fn hold_syncs(&self) {
+        match *self {}
+    }
+
+    pub(crate) fn holds_sync(&self) -> bool {
+        match *self {}
+    }
+
+    pub(crate) fn fail_syncs(&self) {
+        match *self {}
+    }
+
     pub(crate) fn lose_power(&self) -> std::io::Result<()> {
         match *self {}
     }

@@ -83,6 +83,10 @@ impl Folder {
         Ok(())
     }
 
+    pub(crate) fn keep(&mut self) {
+        self.is_kept = true;
+    }
+
     /// Its absolute path.
     #[must_use]
     pub fn path(&self) -> &Path {

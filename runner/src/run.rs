@@ -16,6 +16,7 @@ mod lifecycle;
 mod nemesis;
 mod quota;
 mod readiness;
+mod stalls;
 mod state;
 mod summary;
 mod warm_up;
@@ -26,9 +27,9 @@ pub use host::{Work, host};
 pub use quota::Quota;
 pub use summary::Summary;
 
-use crate::faults::{Fault, Targets};
+use crate::faults::{Ended, Fault, Targets};
 use crate::history::History;
-use crate::{Counts, Environment, Node, Secrets, Workload};
+use crate::{Counts, Environment, Folder, Node, Secrets, Workload};
 use state::Phase;
 use std::io::Write;
 use std::num::NonZeroU32;
@@ -148,6 +149,7 @@ pub fn run(
 
     let result = run.set_up().and_then(|()| run.test());
     run.note(result);
+    run.note_adapter_crashes();
     run.tear_down();
     run.finish()
 }
@@ -157,6 +159,8 @@ pub fn run(
 enum Stop {
     /// A response was impossible, which decides every model.
     Impossible,
+    /// The store crashed, or did not recover.
+    Failed(String),
     Interrupted,
     Error(String),
 }
@@ -225,6 +229,8 @@ impl<'a> Run<'a> {
         let begin = Instant::now();
         let end = begin + self.settings.duration;
         self.end = Some(end);
+        // Not in the warm-up, which would blame the adapter for a condition that the store ignores.
+        self.workers.lock().generator.invite_refusals();
         self.workers.enter(Phase::Main);
         let result = self.inject_faults(end);
         self.summary.elapsed = begin.elapsed();
@@ -267,22 +273,63 @@ impl<'a> Run<'a> {
 
     /// Waits as long as the final reads make progress. Returns whether all have completed.
     fn await_final_reads(&mut self) -> Result<bool, Stop> {
-        let patience =
-            if self.summary.faults.is_empty() { CONNECT + self.settings.timeout } else { RECOVERY };
+        let Settings { timeout, start_timeout, may_be_starting, .. } = *self.settings;
+        let recovery = match (self.summary.faults.is_empty(), may_be_starting) {
+            (true, _) => Duration::ZERO,
+            (false, true) => start_timeout,
+            (false, false) => RECOVERY,
+        };
+        let patience = recovery.max(CONNECT + timeout);
 
         let mut fewest = usize::MAX;
+        let mut completed = 0;
         let mut deadline = Instant::now();
         loop {
             let left = self.workers.lock().outstanding();
             if left < fewest {
                 fewest = left;
+                completed = self.workers.counts().ok;
                 deadline = Instant::now() + patience;
             }
             if left == 0 || Instant::now() >= deadline || self.system.targets.are_all_lost() {
+                if left > 0 && self.workers.counts().ok == completed && self.must_answer() {
+                    return Err(Stop::Failed(self.silence(patience)));
+                }
                 self.summary.outstanding_reads = left;
                 return Ok(left == 0);
             }
             self.wait(TICK, "final reads")?;
+        }
+    }
+
+    /// Whether the store must stay up. It may refuse a damaged file, and the user's own fault may do anything.
+    fn must_stay_up(&self) -> bool {
+        self.end.is_some()
+            && !self.summary.faults.iter().any(|&fault| fault.damages_files() || fault == Fault::Command)
+    }
+
+    /// Whether silence is the store's failure. A node or a function that has never worked points at the set-up instead.
+    fn must_answer(&self) -> bool {
+        let Coverage { nodes, functions, .. } = &self.workers.lock().coverage;
+        self.must_stay_up()
+            && nodes.iter().map(|node| &node.1).chain(functions.values()).all(|counts| counts.ok > 0)
+    }
+
+    fn silence(&self, patience: Duration) -> String {
+        let seconds = patience.as_secs();
+        match self.summary.faults.last().map(|fault| fault.name()) {
+            Some(fault) => format!(
+                "the store did not recover from the fault `{fault}`: no final read completed for {seconds} s (--start-timeout)"
+            ),
+            None => format!("the store stopped answering: no final read completed for {seconds} s"),
+        }
+    }
+
+    /// An adapter beside servers is only their client, and may well die with them.
+    fn note_adapter_crashes(&mut self) {
+        let Targets { adapters, servers, .. } = &self.system.targets;
+        if self.must_stay_up() && servers.is_empty() {
+            self.summary.failures.extend(adapters.iter().filter_map(|adapter| adapter.crash()));
         }
     }
 
@@ -326,7 +373,14 @@ impl<'a> Run<'a> {
         if self.interrupt.load(Ordering::Relaxed) {
             return Err(Stop::Interrupted);
         }
-        self.system.targets.watch()?;
+        match self.system.targets.watch() {
+            // A server that survived its kill keeps the next one from starting.
+            Err(Ended::Crashed(message)) if self.must_stay_up() && self.summary.missed_faults.is_empty() => {
+                return Err(Stop::Failed(message));
+            }
+            Err(Ended::Crashed(message) | Ended::Other(message)) => return Err(Stop::Error(message)),
+            Ok(()) => {}
+        }
         self.workers.stop().map_or(Ok(()), Err)
     }
 
@@ -340,6 +394,12 @@ impl<'a> Run<'a> {
         match result {
             Ok(()) | Err(Stop::Impossible) => {}
             Err(Stop::Interrupted) => self.summary.was_interrupted = true,
+            Err(Stop::Failed(message)) => {
+                self.summary.failures.push(message);
+                // Its files show why, so nothing may change them.
+                self.system.targets.folders.iter_mut().for_each(Folder::keep);
+                self.has_data &= self.system.targets.processes() == 0;
+            }
             Err(Stop::Error(message)) => _ = self.summary.error.get_or_insert(message),
         }
     }

@@ -8,7 +8,7 @@ mod stretch;
 
 pub use stretch::Pause;
 
-use crate::{ACCOUNTS, Key, Operation, Response, Step, Tag};
+use crate::{ACCOUNTS, Key, OPENING_BALANCE, Operation, Response, Step, Tag};
 use fastrand::Rng;
 use std::collections::HashMap;
 use stretch::Stretch;
@@ -26,6 +26,9 @@ const BLIND_CLIENTS: usize = 16;
 
 /// One in this many updates is a delete, if there are deletes.
 const DELETES: u8 = 6;
+
+/// One in this many conditional requests is meant to be refused.
+const REFUSALS: u8 = 4;
 
 /// A kind of test.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -172,6 +175,8 @@ struct ActiveKey {
     uses: u32,
     /// The value of the last write that was generated for it.
     last_written: Option<i64>,
+    /// The value before that one.
+    overwritten: Option<i64>,
 }
 
 /// Makes the operations of all clients. The seed decides their sequence; only locks, conditional writes, polls and watches also depend
@@ -190,6 +195,7 @@ pub struct Generator {
     fixed_keys: Option<usize>,
     deletes: bool,
     has_one_bank: bool,
+    invites_refusals: bool,
     clients: usize,
 }
 
@@ -210,6 +216,7 @@ impl Generator {
             deletes: false,
             has_one_bank: workload == Workload::Bank,
             clients: 1,
+            invites_refusals: false,
         };
 
         generator.active = (0..count).map(|_| generator.new_key()).collect();
@@ -248,6 +255,11 @@ impl Generator {
             }
         }
         self
+    }
+
+    /// From now on, some requests have a condition that is probably false. Only these show whether the store tests it.
+    pub fn invite_refusals(&mut self) {
+        self.invites_refusals = true;
     }
 
     /// Whether all operations go to one bank, which must be opened first.
@@ -327,6 +339,9 @@ impl Generator {
             Workload::Queue => Operation::Enqueue(self.use_key(), self.new_value()),
             Workload::Lock => match session.held {
                 Some(key) => Operation::Release { key, owner: session.process },
+                None if self.draws_refusal() => {
+                    Operation::Release { key: self.use_key(), owner: session.process }
+                }
                 None => Operation::Acquire { key: self.use_key(), owner: session.process },
             },
             Workload::ConditionalWrite => self.conditional_write(session),
@@ -372,7 +387,14 @@ impl Generator {
         }
 
         let new = self.new_value();
-        match self.active[slot].last_written.replace(new) {
+        if self.draws_refusal() {
+            let old = self.active[slot].overwritten.unwrap_or_else(|| self.new_value());
+            return Operation::Cas { key, old, new };
+        }
+
+        let active = &mut self.active[slot];
+        active.overwritten = active.last_written.replace(new);
+        match active.overwritten {
             Some(old) if self.random.bool() => Operation::Cas { key, old, new },
             _ => Operation::Write(key, new),
         }
@@ -410,7 +432,10 @@ impl Generator {
         let from = self.random.u8(..ACCOUNTS);
         let to = (from + self.random.u8(1..ACCOUNTS)) % ACCOUNTS;
         let key = if self.has_one_bank { self.first_key() } else { self.use_key() };
-        Operation::Transfer { key, from, to, amount: self.random.i64(1..=9) }
+
+        let amounts =
+            if self.draws_refusal() { OPENING_BALANCE / 2..=OPENING_BALANCE * 3 / 2 } else { 1..=9 };
+        Operation::Transfer { key, from, to, amount: self.random.i64(amounts) }
     }
 
     fn conditional_write(&mut self, session: &mut Session) -> Operation {
@@ -422,8 +447,15 @@ impl Generator {
             Some(tag) if self.random.u8(..4) > 0 => {
                 Operation::WriteIf { key, value: self.new_value(), expected: tag.clone() }
             }
+            Some(Some(_)) if self.draws_refusal() => {
+                Operation::WriteIf { key, value: self.new_value(), expected: None }
+            }
             _ => Operation::ReadTagged(key),
         }
+    }
+
+    fn draws_refusal(&mut self) -> bool {
+        self.invites_refusals && self.random.u8(..REFUSALS) == 0
     }
 
     fn draws_delete(&mut self) -> bool {
@@ -450,7 +482,7 @@ impl Generator {
 
     fn new_key(&mut self) -> ActiveKey {
         self.keys += 1;
-        ActiveKey { key: Key(self.keys - 1), uses: 0, last_written: None }
+        ActiveKey { key: Key(self.keys - 1), uses: 0, last_written: None, overwritten: None }
     }
 
     fn new_value(&mut self) -> i64 {

@@ -147,6 +147,14 @@ fn the_death_of_an_adapter_by_a_signal_is_reported() {
     let lab = adapter("aborts");
     let ran = lab.until("-m linearizable operations=100", &[], |ran| ran.text.contains("crashed"));
     assert!(ran.text.contains("`python3` crashed") && ran.text.contains("SIGABRT"), "{}", ran.text);
+    ran.assert(1, "crashed during a request");
+}
+
+#[test]
+#[ignore = "slow: runs for three seconds"]
+fn a_store_that_is_full_for_most_of_the_run_is_no_pass() {
+    let words = "sqlite:test.db --workload set --value-size 8KiB --duration 3s --rate 200 -m linearizable";
+    Lab::new().run_with(words, &["--init-sql", "PRAGMA max_page_count = 110"]).assert(4, "no `add` ");
 }
 
 #[test]

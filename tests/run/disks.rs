@@ -1,7 +1,7 @@
 //! Power losses and damaged files. Only the folders that a run has made are touched.
 
 use crate::servers::shell;
-use crate::support::{Lab, ROOT, port, program, wait_for};
+use crate::support::{Lab, ROOT, Ran, port, program, wait_for};
 use std::path::Path;
 use std::process::Stdio;
 
@@ -25,10 +25,10 @@ fn redis_loses_unsynced_writes_and_each_report_names_the_fault() {
     lab.passes(&format!("{SHORT} --fault kill"), &[]);
 
     let words = format!("{SHORT} --fault power-loss --report page.html --report bug.md");
-    let ran = lab.finds(&words, &[], "these operations: power-loss (");
+    let ran = lab.finds(&words, &[], "these operations: power-loss ");
     assert!(ran.history.contains(r#""event":"crash""#));
     for report in ["page.html", "bug.md"] {
-        assert!(lab.read(report).contains("these operations: power-loss ("), "{report}");
+        assert!(lab.read(report).contains("these operations: power-loss "), "{report}");
     }
 }
 
@@ -52,7 +52,7 @@ fn an_embedded_sqlite_is_durable_only_if_it_syncs_each_commit() {
         format!("{SHORT} --workload list-append --adapter shared --fault power-loss -m strict-serializable");
 
     Lab::new().passes(&words, &["--", "python3", "-S", &adapter, "FULL"]);
-    Lab::new().finds(&words, &["--", "python3", "-S", &adapter, "NORMAL"], "power-loss (");
+    Lab::new().finds(&words, &["--", "python3", "-S", &adapter, "NORMAL"], ": power-loss ");
 }
 
 #[test]
@@ -61,6 +61,33 @@ fn postgresql_survives_power_losses() {
     let mut lab = Lab::new();
     lab.example = Some("postgres.sh");
     lab.passes(&format!("{SHORT} --fault power-loss --start-timeout 10m"), &[]);
+}
+
+/// One power loss on the store of journal.py.
+fn journal(habit: &str, words: &str) -> Ran {
+    let words = format!("--rate 200 --clients 3 --adapter shared --fault power-loss -m linearizable {words}");
+    let adapter = ["--", "python3", "-S", &format!("{ROOT}/tests/run/journal.py"), habit];
+    Lab::new().until(&words, &adapter, |ran| ran.code != 4)
+}
+
+#[test]
+#[ignore = "needs python3, FUSE"]
+fn a_power_loss_falls_between_an_early_reply_and_its_sync() {
+    journal("after-reply", "faults=3").assert(1, "power-loss during an fsync");
+    journal("before-reply", "").assert(0, "consistent");
+    journal("dsync", "").assert(0, "consistent");
+    journal("never", "").assert(1, "sync and syncfs are invisible");
+}
+
+#[test]
+#[ignore = "needs python3, FUSE"]
+fn a_store_that_does_not_recover_fails_and_keeps_its_files() {
+    let ran = journal("never-reopens", "--duration 3s --start-timeout 5s");
+    ran.assert(1, "did not recover from the fault `power-loss`");
+
+    let folder = Path::new(ran.text.split_once("kept: ").unwrap().1.split(' ').next().unwrap());
+    std::fs::remove_file(folder.join("journal")).unwrap();
+    std::fs::remove_dir(folder).unwrap();
 }
 
 #[track_caller]

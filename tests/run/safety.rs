@@ -3,7 +3,7 @@
 use crate::servers::{self, shell};
 use crate::support::{Lab, is_running, port, program, wait_for};
 use std::net::TcpListener;
-use std::process::Stdio;
+use std::process::{Command, Stdio};
 
 const FAULT: [&str; 4] = ["--fault-command", "touch broken", "--heal-command", "rm broken && touch healed"];
 
@@ -20,7 +20,11 @@ fn assert_healed_and_ended(lab: &Lab) {
 #[test]
 #[ignore = "needs setsid"]
 fn a_signal_heals_cleans_up_and_keeps_the_history() {
-    for signal in ["INT", "TERM", "HUP"] {
+    // Under `nohup`, a run rightly outlives that signal.
+    let ends_a_shell = |signal: &&str| {
+        Command::new("sh").args(["-c", &format!("kill -{signal} $$")]).status().unwrap().code().is_none()
+    };
+    for signal in ["TERM", "HUP"].into_iter().filter(ends_a_shell).chain(["INT"]) {
         let lab = Lab::new();
         let words = "sqlite:test.db -m serializable --duration 1h --fault-interval 1s";
         let mut command = lab.command(words, &[&FAULT[..], &SERVER].concat());
@@ -69,8 +73,11 @@ fn a_fault_that_outlasts_the_duration_is_healed() {
 fn kills_reach_every_process_of_a_server_and_faults_are_on_the_page() {
     let lab = Lab::new();
     let words = "sqlite:test.db -m serializable --fault kill,pause --format html -o page.html";
-    let ran = lab.until(words, &[&FAULT[..], &SERVER].concat(), |ran| ran.code != 4);
-    ran.assert(0, "faults");
+    let ran = lab
+        .until(words, &[&FAULT[..], &SERVER].concat(), |ran| ran.text.matches("kept answering").count() > 1);
+    // SQLite needs no server.
+    ran.assert(4, "kept answering through the fault `kill`");
+    ran.assert(4, "kept answering through the fault `pause`");
     assert_healed_and_ended(&lab);
 
     let page = std::fs::read_to_string(lab.path().join("page.html")).unwrap();
@@ -78,13 +85,17 @@ fn kills_reach_every_process_of_a_server_and_faults_are_on_the_page() {
 }
 
 #[test]
-#[ignore = "needs setsid"]
-fn a_pause_that_no_client_notices_gets_a_warning() {
-    let words = "sqlite:test.db -m serializable --clients 2 --workload register --op-timeout 700ms --fault-interval 2s";
+#[cfg(target_os = "linux")]
+#[ignore = "slow: waits for faults"]
+fn an_ignored_signal_does_not_end_a_run() {
     let lab = Lab::new();
-    let ran =
-        lab.until(words, &["--fault", "pause", SERVER[0], SERVER[1]], |ran| ran.text.contains("warning"));
-    assert!(ran.text.contains("no operation timed out during a pause"), "{}", ran.text);
+    let script = r#"trap '' HUP; exec "$0" run sqlite:test.db -m sequential --workload register --clients 1 --rate 50 \
+        --duration 1s --fault-command "kill -HUP $$" --heal-command true"#;
+    let output = Command::new("sh")
+        .args(["-c", script, env!("CARGO_BIN_EXE_tribunal")])
+        .current_dir(lab.path())
+        .output();
+    lab.ran(&output.unwrap()).assert(0, "1 fault");
 }
 
 #[test]

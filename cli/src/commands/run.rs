@@ -186,11 +186,22 @@ fn signals() -> Arc<AtomicBool> {
     #[cfg(unix)]
     {
         use signal_hook::consts::{SIGHUP, SIGINT, SIGQUIT, SIGTERM, SIGXFSZ};
-        for signal in [SIGINT, SIGTERM, SIGHUP, SIGQUIT] {
+        // A shell ignores the first two in every background job, and people still stop those with them.
+        let heeded = [SIGTERM, SIGHUP].into_iter().filter(|&signal| !is_ignored(signal));
+        for signal in [SIGINT, SIGQUIT].into_iter().chain(heeded) {
             _ = signal_hook::flag::register(signal, Arc::clone(&flag));
         }
         // A limit on the size of files then gives an error, as a full disk does.
         _ = signal_hook::flag::register(SIGXFSZ, Arc::default());
     }
     flag
+}
+
+/// Whether the caller has told this process to ignore a signal, as `nohup` does. Only Linux says so.
+#[cfg(unix)]
+fn is_ignored(signal: i32) -> bool {
+    let status = std::fs::read_to_string("/proc/self/status").unwrap_or_default();
+    let mask =
+        status.lines().find_map(|line| u128::from_str_radix(line.strip_prefix("SigIgn:")?.trim(), 16).ok());
+    mask.is_some_and(|mask| mask & (1 << (signal - 1)) != 0)
 }

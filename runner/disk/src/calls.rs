@@ -1,6 +1,7 @@
 //! The kernel's calls, translated for the [`Tree`]. A file needs no handle, because all who open it share one descriptor.
 
 use crate::locked;
+use crate::syncs::Waiting;
 use crate::tree::{Listed, Name, Tree};
 use fuser::{
     BsdFileFlags, FileAttr, FileHandle, FileType, Filesystem, FopenFlags, Generation, INodeNo, LockOwner,
@@ -9,7 +10,7 @@ use fuser::{
 };
 use rustix::fs::{AtFlags, CWD, FallocateFlags, Mode, OFlags, Timespec, Timestamps};
 use rustix::io::Errno;
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 use std::ffi::OsStr;
 use std::fs::{self, Permissions};
 use std::io;
@@ -28,11 +29,18 @@ pub(crate) struct Calls {
     /// What each open folder held when its listing began, so that removals do not shift the rest.
     listings: Mutex<HashMap<u64, Vec<Listed>>>,
     last_listing: AtomicU64,
+    /// The threads that are in a synchronous write, with its file. The kernel ends that with an `fsync` for only the written bytes.
+    writing_through: Mutex<HashSet<(u32, u64)>>,
 }
 
 impl Calls {
     pub(crate) fn new(tree: Arc<Mutex<Tree>>) -> Self {
-        Self { tree, listings: Mutex::default(), last_listing: AtomicU64::new(0) }
+        Self {
+            tree,
+            listings: Mutex::default(),
+            last_listing: AtomicU64::new(0),
+            writing_through: Mutex::default(),
+        }
     }
 
     fn tree(&self) -> MutexGuard<'_, Tree> {
@@ -261,7 +269,7 @@ impl Filesystem for Calls {
 
     fn write(
         &self,
-        _: &Request,
+        request: &Request,
         node: INodeNo,
         _: FileHandle,
         offset: u64,
@@ -272,13 +280,21 @@ impl Filesystem for Calls {
         reply: ReplyWrite,
     ) {
         let mut tree = self.tree();
-        // With `O_DIRECT`, not every kernel sends an `fsync` after such a write.
-        let is_synchronous = OFlags::from_bits_retain(flags.0.cast_unsigned()).intersects(OFlags::SYNC);
-        let written = tree.write(node.0, offset, bytes);
+        let flags = OFlags::from_bits_retain(flags.0.cast_unsigned());
+        let written = if !flags.intersects(OFlags::SYNC) {
+            tree.write(node.0, offset, bytes)
+        } else if tree.syncs.are_working() {
+            tree.write_through(node.0, offset, bytes).inspect(|_| {
+                // With `O_DIRECT`, not every kernel sends that `fsync`. A thread of another namespace has no id.
+                if !flags.contains(OFlags::DIRECT) && request.pid() != 0 {
+                    locked(&self.writing_through).insert((request.pid(), node.0));
+                }
+            })
+        } else {
+            return tree.syncs.withhold(Waiting::Write(reply));
+        };
 
-        match written
-            .and_then(|size| if is_synchronous { tree.sync(node.0).map(|()| size) } else { Ok(size) })
-        {
+        match written {
             Ok(size) => reply.written(size as u32),
             Err(error) => reply.error(error.into()),
         }
@@ -303,8 +319,15 @@ impl Filesystem for Calls {
         reply.error(fuser::Errno::ENOSYS);
     }
 
-    fn fsync(&self, _: &Request, node: INodeNo, _: FileHandle, _: bool, reply: ReplyEmpty) {
-        done(reply, self.tree().sync(node.0));
+    fn fsync(&self, request: &Request, node: INodeNo, _: FileHandle, _: bool, reply: ReplyEmpty) {
+        let mut tree = self.tree();
+        if locked(&self.writing_through).remove(&(request.pid(), node.0)) {
+            reply.ok();
+        } else if tree.syncs.are_working() {
+            done(reply, tree.sync(node.0));
+        } else {
+            tree.syncs.withhold(Waiting::Sync(reply));
+        }
     }
 
     fn fsyncdir(&self, _: &Request, _: INodeNo, _: FileHandle, _: bool, reply: ReplyEmpty) {
@@ -312,7 +335,13 @@ impl Filesystem for Calls {
     }
 
     fn syncfs(&self, _: &Request, _: INodeNo, reply: ReplyEmpty) {
-        self.tree().sync_all();
+        let mut tree = self.tree();
+        if !tree.syncs.are_working() {
+            return tree.syncs.withhold(Waiting::Sync(reply));
+        }
+
+        tree.is_synced = true;
+        tree.sync_all();
         reply.ok();
     }
 

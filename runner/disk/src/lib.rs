@@ -11,6 +11,7 @@
 #![cfg(target_os = "linux")]
 
 mod calls;
+mod syncs;
 #[cfg(test)]
 mod tests;
 mod tree;
@@ -22,6 +23,7 @@ use rustix::mount::{UnmountFlags, unmount};
 use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use syncs::Syncs;
 use tree::Tree;
 
 /// A mounted file system. Dropping it unmounts it, and leaves its files in the folder.
@@ -55,13 +57,35 @@ impl Disk {
     pub fn sync(&self) {
         let mut tree = locked(&self.tree);
         tree.sync_all();
-        tree.is_written = false;
+        (tree.is_written, tree.is_synced) = (false, false);
     }
 
     /// Whether any data was written since the last [`sync`](Self::sync).
     #[must_use]
     pub fn is_written(&self) -> bool {
         locked(&self.tree).is_written
+    }
+
+    /// Whether the store has synced any data since then.
+    #[must_use]
+    pub fn is_synced(&self) -> bool {
+        locked(&self.tree).is_synced
+    }
+
+    /// Leaves syncs undone and unanswered from now on. Their callers cannot end before [`fail_syncs`](Self::fail_syncs).
+    pub fn hold_syncs(&self) {
+        locked(&self.tree).syncs = Syncs::Held(Vec::new());
+    }
+
+    /// Whether a sync is being held.
+    #[must_use]
+    pub fn holds_sync(&self) -> bool {
+        matches!(&locked(&self.tree).syncs, Syncs::Held(held) if !held.is_empty())
+    }
+
+    /// Answers the held syncs with an error, and all others until the power is lost.
+    pub fn fail_syncs(&self) {
+        locked(&self.tree).syncs.fail();
     }
 
     /// Returns each file to its last sync. Whoever wrote them must have ended.

@@ -34,6 +34,12 @@ impl Content {
         self.present[offset..offset + bytes.len()].copy_from_slice(bytes);
     }
 
+    fn write_through(&mut self, offset: usize, bytes: &[u8]) {
+        self.write(offset, bytes);
+        self.durable.resize(self.durable.len().max(offset + bytes.len()), 0);
+        self.durable[offset..offset + bytes.len()].copy_from_slice(bytes);
+    }
+
     fn set_length(&mut self, length: usize) {
         self.present.resize(length, 0);
         self.durable.truncate(length);
@@ -110,8 +116,7 @@ impl Pair<'_> {
             6 => {
                 open(if random.bool() { OFlags::SYNC } else { OFlags::DSYNC })?
                     .write_all_at(&bytes, offset as u64)?;
-                content.write(offset, &bytes);
-                content.sync();
+                content.write_through(offset, &bytes);
             }
             7 => {
                 rustix::fs::fallocate(
@@ -260,5 +265,22 @@ fn it_is_unmounted_while_a_file_is_open() -> io::Result<()> {
 
     drop(disk);
     assert_eq!(device(folder.path())?, outside);
+    Ok(())
+}
+
+#[test]
+#[ignore = "needs FUSE"]
+fn open_files_need_few_descriptors_and_outlive_their_names() -> io::Result<()> {
+    let (_disk, folder) = mounted();
+    let path = |number: u8| folder.path().join(number.to_string());
+    let files = (0..200).map(|number| File::create(path(number))).collect::<io::Result<Vec<_>>>()?;
+
+    let targets = fs::read_dir("/proc/self/fd")?.flatten().filter_map(|entry| entry.path().read_link().ok());
+    assert!(targets.filter(|target| target.starts_with(folder.path())).count() < 300);
+
+    fs::remove_file(path(0))?;
+    fs::rename(path(2), path(1))?;
+    files.iter().rev().try_for_each(|file| file.write_all_at(b"written", 0))?;
+    assert_eq!(fs::read(path(1))?, b"written");
     Ok(())
 }

@@ -1,13 +1,14 @@
 //! The files of the file system by their inode numbers: their names, their descriptors, and their unsynced changes.
 //!
-//! The folder begins empty and changes only through here, so the names in memory are those on the disk. A file has a descriptor
-//! only while it is open, because a store may have more files than a process may open.
+//! The folder begins empty and changes only through here, so the names in memory are those on the disk. Only the files that were
+//! used last have descriptors, because a store may open more files than this process may.
 
+use crate::syncs::Syncs;
 use crate::undo::Undo;
 use fuser::FileType;
 use rustix::fs::{FallocateFlags, RenameFlags};
 use rustix::io::Errno;
-use std::collections::{BTreeMap, HashMap};
+use std::collections::{BTreeMap, HashMap, VecDeque};
 use std::ffi::{OsStr, OsString};
 use std::fs::{self, File, Metadata, OpenOptions, Permissions};
 use std::io;
@@ -16,6 +17,9 @@ use std::os::unix::fs::{FileExt, PermissionsExt};
 use std::path::{Path, PathBuf};
 
 const ROOT: u64 = 1;
+
+/// The most descriptors, beside those of files that have lost their names.
+const DESCRIPTORS: usize = 64;
 
 /// A name in the folder with this number.
 pub(crate) type Name<'a> = (u64, &'a OsStr);
@@ -31,6 +35,11 @@ pub(crate) struct Tree {
     last_number: u64,
     /// Data was written since the owner last cleared this.
     pub(crate) is_written: bool,
+    /// The same for a sync.
+    pub(crate) is_synced: bool,
+    pub(crate) syncs: Syncs,
+    /// The files that have got a descriptor, the latest last.
+    opened: VecDeque<u64>,
 }
 
 #[derive(Debug)]
@@ -56,7 +65,15 @@ impl Tree {
             return Err(Errno::NOTEMPTY.into());
         }
         let nodes = HashMap::from([(ROOT, Node::new(FileType::Directory))]);
-        Ok(Self { beneath: File::open(folder)?, nodes, last_number: ROOT, is_written: false })
+        Ok(Self {
+            beneath: File::open(folder)?,
+            nodes,
+            last_number: ROOT,
+            is_written: false,
+            is_synced: false,
+            syncs: Syncs::default(),
+            opened: VecDeque::new(),
+        })
     }
 
     /// After `ESTALE` the kernel looks the path up again, as it must if a rename has just replaced the file.
@@ -126,6 +143,7 @@ impl Tree {
     }
 
     pub(crate) fn remove(&mut self, name: Name<'_>) -> io::Result<()> {
+        self.hold_if_open(name)?;
         let is_folder = self.node(self.find(name)?)?.kind == FileType::Directory;
         let path = self.path_of(name)?;
         if is_folder { fs::remove_dir(path) } else { fs::remove_file(path) }?;
@@ -139,6 +157,7 @@ impl Tree {
         if flags.contains(RenameFlags::WHITEOUT) {
             return Err(Errno::INVAL.into());
         }
+        self.hold_if_open(to)?;
         let here = rustix::fs::CWD;
         rustix::fs::renameat_with(here, self.path_of(from)?, here, self.path_of(to)?, flags)?;
         // Between two links of one file, a rename does nothing.
@@ -174,10 +193,31 @@ impl Tree {
         }
     }
 
-    pub(crate) fn open(&mut self, number: u64) -> io::Result<()> {
+    fn descriptor(&mut self, number: u64) -> io::Result<&File> {
         if self.node(number)?.file.is_none() {
+            if self.opened.len() == DESCRIPTORS
+                && let Some(oldest) = self.opened.pop_front().and_then(|oldest| self.nodes.get_mut(&oldest))
+                && !oldest.names.is_empty()
+            {
+                oldest.file = None;
+            }
+
             self.node_mut(number)?.file = Some(open_whatever_its_mode(&self.path(number)?)?);
+            self.opened.push_back(number);
         }
+        Ok(self.node(number)?.file.as_ref().ok_or(Errno::BADF)?)
+    }
+
+    /// Once its name is gone, only a descriptor leads to an open file.
+    fn hold_if_open(&mut self, name: Name<'_>) -> io::Result<()> {
+        match self.find(name) {
+            Ok(number) if self.node(number)?.handles > 0 => self.descriptor(number).map(drop),
+            _ => Ok(()),
+        }
+    }
+
+    pub(crate) fn open(&mut self, number: u64) -> io::Result<()> {
+        self.descriptor(number)?;
         self.node_mut(number)?.handles += 1;
         Ok(())
     }
@@ -192,8 +232,8 @@ impl Tree {
     }
 
     /// Reads an open file. The result is short only at the end of the file.
-    pub(crate) fn read(&self, number: u64, offset: u64, size: usize) -> io::Result<Vec<u8>> {
-        let file = self.node(number)?.file.as_ref().ok_or(Errno::BADF)?;
+    pub(crate) fn read(&mut self, number: u64, offset: u64, size: usize) -> io::Result<Vec<u8>> {
+        let file = self.descriptor(number)?;
         let mut bytes = vec![0; file.metadata()?.len().saturating_sub(offset).min(size as u64) as usize];
         file.read_exact_at(&mut bytes, offset)?;
         Ok(bytes)
@@ -224,6 +264,12 @@ impl Tree {
         })
     }
 
+    /// Writes bytes that are durable at once. Other changes of the file stay as they are.
+    pub(crate) fn write_through(&mut self, number: u64, offset: u64, bytes: &[u8]) -> io::Result<usize> {
+        (self.is_written, self.is_synced) = (true, true);
+        self.change(number, |file, undo| undo.write_through(file, offset, bytes))
+    }
+
     pub(crate) fn set_length(&mut self, number: u64, length: u64) -> io::Result<()> {
         self.change(number, |file, undo| file.set_len(length).map(|()| undo.truncate(length)))
     }
@@ -250,6 +296,7 @@ impl Tree {
 
     /// The disk beneath is not synced: it does not lose power.
     pub(crate) fn sync(&mut self, number: u64) -> io::Result<()> {
+        self.is_synced = true;
         self.node_mut(number).map(|node| node.undo = None)
     }
 
@@ -259,6 +306,7 @@ impl Tree {
 
     /// Returns each file to its last sync, and lists those that had changed.
     pub(crate) fn undo_all(&mut self) -> io::Result<Vec<u64>> {
+        self.syncs = Syncs::Working;
         let changed: Vec<u64> =
             self.nodes.iter().filter(|(_, node)| node.undo.is_some()).map(|(&number, _)| number).collect();
         for &number in &changed {

@@ -42,6 +42,36 @@ impl Undo {
         Ok(())
     }
 
+    /// Writes to the file and to its durable content.
+    pub(crate) fn write_through(&mut self, file: &File, offset: u64, bytes: &[u8]) -> io::Result<usize> {
+        // Unsynced data between the durable end and these bytes becomes a hole.
+        let hole = self.length..offset.min(file.metadata()?.len());
+        let last = self.length - self.length % BLOCK;
+        if !hole.is_empty() {
+            self.save(file, last, BLOCK)?;
+        }
+
+        let written = file.write_at(bytes, offset)?;
+        let end = offset + written as u64;
+        if end > self.length {
+            if let Some(block) = self.blocks.get_mut(&last) {
+                block.truncate((self.length - last) as usize);
+                block.resize(BLOCK as usize, 0);
+            }
+            for start in (self.length.next_multiple_of(BLOCK)..hole.end).step_by(BLOCK as usize) {
+                self.blocks.insert(start, vec![0; BLOCK as usize]);
+            }
+            self.length = end;
+        }
+
+        for (&start, block) in self.blocks.range_mut(offset - offset % BLOCK..end) {
+            let (from, to) = (start.max(offset), end.min(start + BLOCK));
+            let within = |origin: u64| (from - origin) as usize..(to - origin) as usize;
+            block[within(start)].copy_from_slice(&bytes[within(offset)]);
+        }
+        Ok(written)
+    }
+
     /// Takes note that the file now has this length. What was cut off is gone for good.
     pub(crate) fn truncate(&mut self, length: u64) {
         self.length = self.length.min(length);

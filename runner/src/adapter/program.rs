@@ -10,7 +10,7 @@ use std::io::{BufRead, BufReader, Read, Write};
 use std::process::{ChildStdin, ChildStdout, Command, ExitStatus, Stdio};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::{Sender, channel};
-use std::sync::{Arc, Mutex};
+use std::sync::{Arc, Mutex, OnceLock};
 use std::thread::Builder;
 use std::time::Duration;
 
@@ -31,6 +31,7 @@ pub(super) struct Program {
     deaths: Arc<Deaths>,
     /// Its end has been counted, or was the runner's doing.
     is_accounted_for: AtomicBool,
+    was_killed: AtomicBool,
 }
 
 #[derive(Debug)]
@@ -42,7 +43,11 @@ enum Input {
 
 /// How often the processes of an adapter have crashed, by their exit status.
 #[derive(Default, Debug)]
-pub(super) struct Deaths(Mutex<BTreeMap<String, u64>>);
+pub(super) struct Deaths {
+    counts: Mutex<BTreeMap<String, u64>>,
+    /// The first crash that left a request without its reply.
+    pub(super) during_request: OnceLock<ExitStatus>,
+}
 
 impl Deaths {
     pub(super) fn warnings(&self, name: &str) -> Vec<String> {
@@ -52,7 +57,7 @@ impl Deaths {
                 "{name} crashed {times} ({status}); if the store runs inside it, that may be a bug of the store"
             )
         };
-        locked(&self.0).iter().map(warning).collect()
+        locked(&self.counts).iter().map(warning).collect()
     }
 }
 
@@ -89,6 +94,7 @@ impl Program {
             input: Mutex::new(Some(input)),
             deaths: Arc::clone(deaths),
             is_accounted_for: AtomicBool::new(false),
+            was_killed: AtomicBool::new(false),
         }))
     }
 
@@ -104,10 +110,13 @@ impl Program {
 
     /// The error of a request after the output has ended.
     pub(super) fn silence(&self) -> Error {
-        match self.wait(END_TIME) {
-            Some(status) => Error::Unknown(format!("the adapter ended without a reply ({status})")),
-            None => Error::unknown("the adapter closed its output"),
+        let Some(status) = self.wait(END_TIME) else {
+            return Error::unknown("the adapter closed its output");
+        };
+        if is_crash(status) && !self.was_killed.load(Ordering::Relaxed) {
+            _ = self.deaths.during_request.set(status);
         }
+        Error::Unknown(format!("the adapter ended without a reply ({status})"))
     }
 
     /// Closes its input, and kills it unless it ends in time.
@@ -118,7 +127,7 @@ impl Program {
     }
 
     pub(super) fn kill(&self) {
-        self.wait(Duration::ZERO);
+        self.was_killed.fetch_or(self.wait(Duration::ZERO).is_none(), Ordering::Relaxed);
         self.is_accounted_for.store(true, Ordering::Relaxed);
         locked(&self.process).kill();
     }
@@ -130,7 +139,7 @@ impl Program {
     fn wait(&self, limit: Duration) -> Option<ExitStatus> {
         let status = locked(&self.process).wait(limit)?;
         if !self.is_accounted_for.swap(true, Ordering::Relaxed) && is_crash(status) {
-            *locked(&self.deaths.0).entry(status.to_string()).or_default() += 1;
+            *locked(&self.deaths.counts).entry(status.to_string()).or_default() += 1;
         }
         Some(status)
     }

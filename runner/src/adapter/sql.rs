@@ -69,6 +69,12 @@ impl SqlSession {
         }
     }
 
+    /// Whether its process has ended.
+    #[must_use]
+    pub fn is_lost(&self) -> bool {
+        !self.shared.is_open()
+    }
+
     /// The reply, if its outcome is `ok`. There is none for a rollback that has been done already.
     fn run(&mut self, sql: &str) -> Result<Option<Line>, Error> {
         if std::mem::take(&mut self.is_rolled_back) && sql == ROLLBACK {

@@ -106,7 +106,7 @@ impl Fault {
         matches!(self, Self::Corrupt | Self::Truncate)
     }
 
-    pub(super) fn hits_all(self) -> bool {
+    pub(crate) fn hits_all(self) -> bool {
         matches!(self, Self::KillAll | Self::PowerLossAll)
     }
 }

@@ -20,6 +20,19 @@ const ATTEMPTS: u32 = 5;
 /// The number of lines of output that are kept for messages.
 const TAIL: usize = 8;
 
+/// Why a server is not running.
+pub(crate) enum Ended {
+    /// It has ended with an error or by a signal.
+    Crashed(String),
+    Other(String),
+}
+
+impl From<String> for Ended {
+    fn from(message: String) -> Self {
+        Self::Other(message)
+    }
+}
+
 /// A command that runs a server in the foreground. Dropping it ends the server.
 #[derive(Debug)]
 pub struct Server {
@@ -75,7 +88,7 @@ impl Server {
     }
 
     /// Fails if the server has ended by itself.
-    pub(super) fn watch(&mut self) -> Result<(), String> {
+    pub(super) fn watch(&mut self) -> Result<(), Ended> {
         let Some(status) = self.process.as_mut().and_then(|process| process.wait(Duration::ZERO)) else {
             return Ok(());
         };
@@ -85,13 +98,14 @@ impl Server {
         if self.attempts_left > 0 && self.started.elapsed() < RESTART {
             self.attempts_left -= 1;
             self.process = None;
-            return self.heal();
+            return Ok(self.heal()?);
         }
 
         let advice = if status.success() { "; it must stay in the foreground" } else { "" };
         let output = locked(&self.output);
         let output: String = output.iter().map(|line| format!("\n  {}", self.secrets.screen(line))).collect();
-        Err(format!("{} ended by itself ({status}){advice}{output}", self.name))
+        let message = format!("{} ended by itself ({status}){advice}{output}", self.name);
+        Err(if status.success() { Ended::Other(message) } else { Ended::Crashed(message) })
     }
 
     fn start(&mut self) -> io::Result<()> {

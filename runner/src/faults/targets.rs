@@ -6,13 +6,17 @@
 use super::damage::Damage;
 use super::partition::Partition;
 use super::relay::Mode;
-use super::{Commands, Fault, Injection, Relay, Server};
+use super::{Commands, Ended, Fault, Injection, Relay, Server, power};
 use crate::adapter::Adapter;
+use crate::disk::Disk;
 use crate::{Folder, Network};
 use std::collections::BTreeMap;
 use std::ops::Range;
 use std::sync::Arc;
 use std::time::{SystemTime, UNIX_EPOCH};
+
+const NEVER_SYNCED: &str = "the store never called fsync. Calls of sync and syncfs are invisible to tribunal, so a store that \
+                            relies on them loses data here that a disk would keep";
 
 /// What faults act on.
 #[derive(Default, Debug)]
@@ -36,6 +40,7 @@ pub struct Targets {
     damaged: BTreeMap<usize, Damaged>,
     /// When the clients began.
     begin: Option<SystemTime>,
+    power_losses: u32,
 }
 
 /// A store whose files were damaged. It may refuse to run.
@@ -55,6 +60,7 @@ pub(crate) struct Effect {
     pub(crate) name: String,
     /// It needs data in a folder, and found none.
     pub(crate) has_missed: bool,
+    pub(crate) has_held_sync: bool,
 }
 
 impl Targets {
@@ -81,7 +87,7 @@ impl Targets {
 
     /// Makes all data durable. Faults test what the clients write, and not how the store was installed.
     pub(crate) fn prepare(&mut self) {
-        self.folders.iter().filter_map(|folder| folder.disk.as_ref()).for_each(crate::disk::Disk::sync);
+        self.folders.iter().filter_map(|folder| folder.disk.as_ref()).for_each(Disk::sync);
         self.begin = Some(SystemTime::now());
     }
 
@@ -105,20 +111,22 @@ impl Targets {
     /// Begins a fault. It must be ended even if this fails.
     pub(crate) fn begin(&mut self, injection: Injection) -> Result<Effect, String> {
         self.active.push(injection);
-        self.apply()?;
-
         let Injection { fault, target, seed } = injection;
-        let mut effect = Effect { name: self.describe(injection), has_missed: false };
-        let failure = |error| format!("the fault `{}` cannot change its files: {error}", fault.name());
+        let mut effect = Effect { name: self.describe(injection), has_missed: false, has_held_sync: false };
 
         if fault.needs_disk() {
-            let folders = if fault.hits_all() { &self.folders[..] } else { &self.folders[target..=target] };
-            effect.has_missed = true;
-            for disk in folders.iter().filter_map(|folder| folder.disk.as_ref()) {
-                effect.has_missed &= !disk.is_written();
-                disk.lose_power().map_err(failure)?;
-            }
-        } else if fault.damages_files() {
+            let folders = std::mem::take(&mut self.folders);
+            let struck = if fault.hits_all() { &folders[..] } else { &folders[target..=target] };
+            let disks: Vec<&Disk> = struck.iter().filter_map(|folder| folder.disk.as_ref()).collect();
+
+            let result = self.lose_power(injection, &disks, &mut effect);
+            self.folders = folders;
+            return result.map(|()| effect);
+        }
+
+        self.apply()?;
+        if fault.damages_files() {
+            let failure = |error| unchangeable(fault, &error);
             let since = self.begin.unwrap_or(UNIX_EPOCH);
             match Damage::inflict(fault, self.folders[target].path(), since, seed).map_err(failure)? {
                 Some(damage) => {
@@ -129,6 +137,43 @@ impl Targets {
             }
         }
         Ok(effect)
+    }
+
+    fn lose_power(
+        &mut self,
+        injection: Injection,
+        disks: &[&Disk],
+        effect: &mut Effect,
+    ) -> Result<(), String> {
+        let has_synced = disks.iter().any(|disk| disk.is_synced());
+        self.power_losses += 1;
+
+        let killed = if has_synced && self.power_losses % 2 == 1 {
+            effect.has_held_sync = power::hold_next_sync(disks);
+            for process in 0..self.processes() {
+                if self.kills(injection, process) {
+                    self.pause(process);
+                }
+            }
+            power::kill_in_sync(disks, || self.apply())
+        } else {
+            self.apply()
+        };
+
+        effect.has_missed = !disks.iter().any(|disk| disk.is_written());
+        if effect.has_held_sync {
+            effect.name += " during an fsync";
+        } else if !has_synced && !effect.has_missed {
+            effect.name += " before any fsync [tribunal cannot see sync or syncfs]";
+        }
+
+        let lost = disks.iter().map(|disk| disk.lose_power()).fold(Ok(()), Result::and);
+        killed.and(lost.map_err(|error| unchangeable(injection.fault, &error)))
+    }
+
+    pub(crate) fn restart_servers(&mut self) -> Result<(), String> {
+        self.servers.iter_mut().for_each(Server::kill);
+        self.apply_to_processes()
     }
 
     pub(crate) fn end(&mut self, injection: Injection) -> Result<(), String> {
@@ -216,7 +261,7 @@ impl Targets {
     }
 
     /// Fails if a server has ended by itself, unless its files were damaged.
-    pub(crate) fn watch(&mut self) -> Result<(), String> {
+    pub(crate) fn watch(&mut self) -> Result<(), Ended> {
         for server in 0..self.servers.len() {
             match self.servers[server].watch() {
                 Err(_) if self.damaged.contains_key(&server) => {
@@ -261,7 +306,7 @@ impl Targets {
         !self.servers.is_empty() && (0..self.servers.len()).all(|server| self.is_lost(server))
     }
 
-    /// Which stores did not run with damaged files.
+    /// Which stores did not run with damaged files, and whether one never synced.
     pub(crate) fn warnings(&self) -> Vec<String> {
         let warning = |(folder, damaged): (&usize, &Damaged)| {
             let outcome = match (damaged.is_lost, damaged.repairs) {
@@ -274,6 +319,13 @@ impl Targets {
                 if self.servers.len() > 1 { format!("server {}", folder + 1) } else { "the store".into() };
             Some(format!("{store} did not run with a damaged file, which is no violation; {outcome}"))
         };
-        self.damaged.iter().filter_map(warning).collect()
+
+        let mut disks = self.folders.iter().filter_map(|folder| folder.disk.as_ref());
+        let never_synced = self.power_losses > 0 && disks.any(|disk| disk.is_written() && !disk.is_synced());
+        self.damaged.iter().filter_map(warning).chain(never_synced.then(|| NEVER_SYNCED.into())).collect()
     }
+}
+
+fn unchangeable(fault: Fault, error: &std::io::Error) -> String {
+    format!("the fault `{}` cannot change its files: {error}", fault.name())
 }

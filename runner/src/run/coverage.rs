@@ -17,6 +17,8 @@ pub struct Coverage {
     pub write_write: u64,
     /// The completed operations that read a key while another was writing it, or wrote it while another was reading it.
     pub read_write: u64,
+    /// For each node, the latest start of an operation that completed.
+    pub(super) last_answered: Vec<i64>,
     /// By the number of the key: its reads, and its writes.
     uses: Vec<[Use; 2]>,
 }
@@ -33,6 +35,7 @@ impl Coverage {
         Self {
             clients: vec![Counts::default(); clients],
             nodes: nodes.iter().map(|name| (name.clone(), Counts::default())).collect(),
+            last_answered: vec![0; nodes.len()],
             ..Self::default()
         }
     }
@@ -57,6 +60,8 @@ impl Coverage {
             self.uses[key.index()][usize::from(writes)].running -= 1;
         }
         if result.is_ok() {
+            self.last_answered[caller.node] = self.last_answered[caller.node].max(*start);
+
             let meets = |writes: bool, other_writes: bool| {
                 let others = operation.accesses().filter(|access| access.1 == writes);
                 let mut others = others.map(|(key, _)| self.uses[key.index()][usize::from(other_writes)]);

@@ -1,8 +1,11 @@
 //! Injects faults by their schedule while the clients run, and records them.
 
 use super::{CONNECT, Quota, Run, Settings, Stop, System, TICK};
-use crate::faults::{Change, Fault, Injection, Schedule, Step};
+use crate::faults::{Change, Injection, Schedule, Step};
 use std::time::Instant;
+
+/// The nanoseconds in which a signal reaches all threads of a server.
+const DELIVERY: i64 = 50_000_000;
 
 /// A fault that has begun.
 struct Active {
@@ -10,7 +13,8 @@ struct Active {
     name: String,
     /// On the clock of the history.
     start: i64,
-    since: Instant,
+    /// From when on it has had its effect.
+    in_effect: i64,
     unknown_before: u64,
 }
 
@@ -102,6 +106,7 @@ impl Run<'_> {
         let unknown_before = self.workers.counts().info;
         let start = self.workers.lock().history.now();
 
+        self.workers.lock().stalls.begin_fault();
         let effect = targets.begin(injection);
         // A node without a process of the run's may have survived.
         if targets.processes() >= nodes.len() + replicas.len() && targets.kills_all(injection) {
@@ -109,24 +114,48 @@ impl Run<'_> {
         }
 
         let name = effect.as_ref().map_or_else(|_| targets.describe(injection), |effect| effect.name.clone());
-        active.push(Active { injection, name, start, since: Instant::now(), unknown_before });
+        let in_effect = self.workers.lock().history.now() + DELIVERY;
+        active.push(Active { injection, name, start, in_effect, unknown_before });
         self.summary.faults.push(injection.fault);
-        if !effect?.has_missed {
+
+        let effect = effect?;
+        if effect.has_held_sync {
+            // Only the last few writes can be lost, and the next ones would hide that.
+            self.workers.lock().generator.retire_keys();
+        }
+        if !effect.has_missed {
             self.summary.effective_faults.push(injection.fault);
         }
         Ok(())
     }
 
     fn end_fault(&mut self, fault: &Active) -> Result<(), String> {
-        let length = fault.since.elapsed();
-        let healed = self.system.targets.end(fault.injection);
-        self.workers.lock().history.fault(&fault.name, fault.start);
-
-        let timeout = self.settings.timeout;
-        if fault.injection.fault == Fault::Pause && length > timeout + timeout / 4 {
-            let unknown = self.workers.counts().info - fault.unknown_before;
-            *self.summary.unknown_in_long_pauses.get_or_insert(0) += unknown;
+        if self.has_missed(fault) {
+            self.summary.missed_faults.insert(self.system.targets.describe(fault.injection));
         }
+
+        let healed = self.system.targets.end(fault.injection);
+        let mut state = self.workers.lock();
+        state.history.fault(&fault.name, fault.start);
+        state.stalls.end_fault();
         healed
+    }
+
+    /// Whether every node kept answering, although one of them should have been dead or paused.
+    fn has_missed(&self, fault: &Active) -> bool {
+        let (targets, state) = (&self.system.targets, self.workers.lock());
+        let answered = &state.coverage.last_answered;
+
+        // A server without a URL of its own may go unnoticed. So may any one of several behind an adapter, which can fail over.
+        let has_drivers = targets.adapters.is_empty();
+        let must_show = fault.injection.fault.hits_all()
+            || targets.processes() <= if has_drivers { answered.len() } else { 1 };
+        // An adapter may answer some requests by itself.
+        let was_noticed = !has_drivers && state.history.counts.info > fault.unknown_before;
+
+        fault.injection.fault.needs_server()
+            && must_show
+            && !was_noticed
+            && answered.iter().all(|&start| start > fault.in_effect)
     }
 }

@@ -4,6 +4,7 @@ use super::convergence::Convergence;
 use super::coverage::Coverage;
 use super::drain::Drain;
 use super::readiness::{Patience, Readiness};
+use super::stalls::Stalls;
 use super::warm_up::{Progress, WarmUp};
 use super::{Settings, Stop, System};
 use crate::history::{Caller, History, Invocation};
@@ -64,6 +65,7 @@ pub(super) struct State {
     pub(super) history: History,
     pub(super) generator: Generator,
     pub(super) coverage: Coverage,
+    pub(super) stalls: Stalls,
     pub(super) slots: Vec<Slot>,
     pub(super) threads_started: u64,
     pub(super) threads_alive: usize,
@@ -100,6 +102,7 @@ impl State {
             probe_key: (!generator.has_one_bank()).then(|| generator.spare_key()),
             generator,
             coverage: Coverage::new(settings.clients, &system.names()),
+            stalls: Stalls::default(),
             slots: Vec::new(),
             threads_started: 0,
             threads_alive: 0,
@@ -218,7 +221,10 @@ impl State {
         self.drain.iter_mut().for_each(|drain| drain.complete(invocation, result));
 
         match (*purpose, result) {
-            (Purpose::Main, _) => self.coverage.complete(invocation, result, end),
+            (Purpose::Main, _) => {
+                self.coverage.complete(invocation, result, end);
+                self.stalls.complete(&invocation.operation, result, end);
+            }
             (Purpose::FinalRead(read), _) => self.complete_final_read(read, invocation.caller.client, result),
             _ => {}
         }

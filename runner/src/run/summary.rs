@@ -4,6 +4,7 @@ use super::state::State;
 use super::{Coverage, Settings};
 use crate::faults::Fault;
 use crate::{About, Counts};
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 /// A function that was tried this often must have completed once.
@@ -28,6 +29,8 @@ pub struct Summary {
     pub was_interrupted: bool,
     /// Why the run could not go on.
     pub error: Option<String>,
+    /// How the store crashed, or did not recover.
+    pub failures: Vec<String>,
     /// The file has every operation.
     pub is_history_whole: bool,
     /// A violation in the file is the store's: the file is whole, and the adapter was not found to be at fault.
@@ -43,8 +46,8 @@ pub struct Summary {
     /// The faults that found what they act on.
     pub(super) effective_faults: Vec<Fault>,
     pub(super) outstanding_reads: usize,
-    /// `None` if no pause was longer than the timeout.
-    pub(super) unknown_in_long_pauses: Option<u64>,
+    /// The faults through which all nodes kept answering.
+    pub(super) missed_faults: BTreeSet<String>,
 }
 
 impl Summary {
@@ -58,19 +61,29 @@ impl Summary {
         if let Some(error) = &history.write_error {
             self.error.get_or_insert(format!("cannot write the history: {error}"));
         }
-        for text in self.error.iter_mut().chain(&mut self.left_behind).chain(&mut self.warnings) {
+        for text in self
+            .error
+            .iter_mut()
+            .chain(&mut self.left_behind)
+            .chain(&mut self.warnings)
+            .chain(&mut self.failures)
+        {
             *text = settings.secrets.hide(text);
         }
 
-        if self.error.is_none() && !self.was_interrupted && self.counts.impossible == 0 {
-            self.find_doubts(settings);
+        for fault in &self.missed_faults {
+            self.doubts.push(format!("the store kept answering through the fault `{fault}`; --start must run the server itself, in the foreground"));
         }
-        if self.unknown_in_long_pauses == Some(0) {
-            self.warnings.push("no operation timed out during a pause: is the paused process the one that serves the clients?".into());
+        if self.error.is_none()
+            && !self.was_interrupted
+            && self.counts.impossible == 0
+            && self.failures.is_empty()
+        {
+            self.find_doubts(settings, state);
         }
     }
 
-    fn find_doubts(&mut self, settings: &Settings) {
+    fn find_doubts(&mut self, settings: &Settings, state: &State) {
         let Counts { ok, overlapping, .. } = self.counts;
         if ok * 20 < self.counts.total() {
             self.doubts.push(format!("only {ok} of {} operations completed", self.counts.total()));
@@ -93,6 +106,13 @@ impl Summary {
             if counts.ok == 0 && counts.total() >= TRIES {
                 self.doubts.push(format!("no `{function}` completed"));
             }
+        }
+        for (function, percent) in
+            state.stalls.found().filter(|stall| self.coverage.functions[stall.0].ok > 0)
+        {
+            self.doubts.push(format!(
+                "no `{function}` took effect for {percent} % of the run; the store may be full or read-only"
+            ));
         }
         if self.outstanding_reads > 0 {
             self.doubts.push(format!(

@@ -20,6 +20,7 @@ pub(super) fn problems(summary: &Summary, models: &[Model]) -> Vec<Problem> {
     if summary.counts.impossible > 0 && models.is_empty() {
         problems.push(Problem::new(ProblemKind::RunFailed, "the store gave a response that no model allows"));
     }
+    problems.extend(summary.failures.iter().map(|failure| Problem::new(ProblemKind::RunFailed, failure)));
     problems.extend(ending(summary.error.as_deref(), summary.was_interrupted));
 
     // Transactions that ran one after the other say nothing about their isolation.
