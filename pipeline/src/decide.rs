@@ -14,7 +14,7 @@ use tribunal_report::{Answer, Kind, Machines, Note, Outcome, Size};
 
 impl Pipeline {
     /// The engine's verdict as a result. It is neither qualified nor explained.
-    pub(crate) fn decide(&self, case: Case<'_>, model: Model) -> Outcome {
+    pub fn decide(&self, case: Case<'_>, model: Model) -> Outcome {
         self.decide_or(case, model, inapplicable)
     }
 

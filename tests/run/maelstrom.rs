@@ -136,6 +136,7 @@ fn sets_must_survive_a_partition() {
     for workload in ["broadcast", "g-set"] {
         let ran = cluster.tells_apart(workload, CUT, "no-retry", "was lost");
         assert!(!ran.text.contains("stricter"), "{}", ran.text);
+        assert!(ran.text.contains("in the end n") && ran.text.contains(" lack"), "{}", ran.text);
 
         // Only the isolated node loses messages, and no client does.
         let cut = ran.lines().into_iter().find(|line| line["event"] == "annotation").unwrap();
@@ -214,8 +215,7 @@ fn a_stricter_verdict_says_so() {
     for (words, habit) in [
         ("-w broadcast broadcast twice", "only asks that the very last read"),
         ("lin-kv forgets", "checks neither a read that finds nothing"),
-        ("-w txn-rw-register txn zero", "overlooks a read of a value that nobody wrote"),
-        ("-w txn-list-append txn reversed", "does not compare the steps"),
+        ("-w txn-rw-register txn negative", "overlooks a read of a value that nobody wrote"),
     ] {
         cluster.gives(
             &format!("--node-count 1 {words}"),
@@ -223,6 +223,28 @@ fn a_stricter_verdict_says_so() {
             &format!("stricter than Maelstrom, which {habit}"),
         );
     }
+
+    // Maelstrom rejects these too, or may.
+    cluster.gives("--node-count 1 -w txn-list-append txn reversed", 1, "Maelstrom may not show this case");
+    let ran = cluster.gives("lin-kv lww-kv operations=200", 1, "VIOLATED");
+    assert!(!ran.text.contains("stricter"), "{}", ran.text);
+}
+
+#[test]
+#[ignore = "needs python3"]
+fn what_maelstrom_accepts_or_rejects_gets_its_answer() {
+    let cluster = Cluster::new();
+    let models = "--consistency-models prefix,causal-cerone,conflict-serializable,PL-2";
+    cluster.gives(
+        &format!("--node-count 1 -w txn-rw-register {models} txn zero"),
+        0,
+        "n0 read 0 where nobody wrote that",
+    );
+
+    let page = cluster.read("report.html");
+    assert!(page.find("lin-kv receives from n0").unwrap() < page.find("lin-kv to n0").unwrap());
+
+    cluster.gives("--node-count 1 -w broadcast broadcast chatty", 2, "it must not have the field `peers`");
 }
 
 #[test]
@@ -371,6 +393,7 @@ fn options_mean_what_they_mean_in_maelstrom() {
         ("--leave-db-running", "--leave-db-running"),
         ("--nemesis kill", "kill"),
         ("--consistency-models update-serializable", "update-serializable"),
+        ("-w txn-list-append --consistency-models PRAM", "does not apply to transactions"),
         ("--concurrency 0n", "expected 1 to"),
         ("--rate NaN", "--rate"),
         ("--availability 2", "from 0 to 1"),

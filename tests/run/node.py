@@ -85,7 +85,7 @@ class Node:
 
     def on_topology(self, body):
         self.peers = body["topology"][self.name]
-        return {}
+        return {"peers": self.peers} if BUG == "chatty" else {}
 
     def on_echo(self, body):
         self.count += 1
@@ -161,7 +161,7 @@ class Node:
     def on_txn(self, body):
         old = self.local if BUG == "local" else self.load("lin-kv", "root", {})
         new = dict(old)
-        missing = 0 if BUG == "zero" else None
+        missing = {"zero": 0, "negative": -1}.get(BUG)
         done = []
         for function, key, value in body["txn"]:
             if function != "r":

@@ -46,7 +46,7 @@ pub(super) fn draw(
     // Short numbers are shown as they stand in the log.
     let origin = history.shown(axis.first);
     let ruler = Ruler::of(history);
-    let origin = (history.is_timed() && !ruler.is_in_nanoseconds && origin < 1 << 40).then_some(origin);
+    let origin = (history.is_timed() && origin < 1 << 40).then_some(origin);
     let mut data = json!({
         "origin": origin,
         "n": history.len(), "span": axis.span, "lanes": names, "timed": history.is_timed(),

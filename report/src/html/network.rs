@@ -158,7 +158,8 @@ fn diagram(messages: &[Message]) -> Figure {
         events.push((message.sent, false, index));
         events.extend(message.delivered.map(|time| (time, true, index)));
     }
-    events.sort_unstable();
+    // A service replies at the instant of a delivery, and messages are in the order of their sending.
+    events.sort_unstable_by_key(|&(time, is_delivery, index)| (time, index, is_delivery));
 
     let mark = |&(time, is_delivery, index): &(i64, bool, usize)| {
         let Message { src, dest, body, delivered, is_wrong, .. } = &messages[index];

@@ -17,6 +17,7 @@ use overwrites::Overwrites;
 use records::{Offsets, Records};
 use reply::{Failure, KEY_DOES_NOT_EXIST, PRECONDITION_FAILED};
 use request::{Answer, Request, Source};
+use std::collections::BTreeMap;
 use tribunal_runner::{Begun, Error, Operation, Recorder, Response};
 
 /// The mean time for which a client of the kafka workload lives.
@@ -61,6 +62,8 @@ pub(crate) struct Clients<'a> {
     /// The first of the final reads, once they have begun.
     first_final_read: Option<usize>,
     elements: Elements,
+    /// By node: the most elements that one of its final reads lacked.
+    lacking: BTreeMap<usize, usize>,
     records: Records,
     overwrites: Overwrites,
 }
@@ -77,6 +80,7 @@ impl<'a> Clients<'a> {
             calls: Vec::new(),
             first_final_read: None,
             elements: Elements::default(),
+            lacking: BTreeMap::new(),
             records: Records::default(),
             overwrites: Overwrites::default(),
         };
@@ -219,7 +223,14 @@ impl<'a> Clients<'a> {
         let Some(pending) = client.pending.take_if(|_| id == client.msg_id) else { return };
 
         let workload = self.settings.workload;
-        let result = reply.answer(&pending.request, workload);
+        let mut result = reply.answer(&pending.request, workload);
+        if let Ok(Answer::Plain(Response::Steps(steps))) = &mut result {
+            // No transaction writes 0.
+            for step in steps.iter_mut().filter(|step| **step == Response::Value(Some(0))) {
+                *step = Response::Value(None);
+                network.blame(message.src, Slip::Zero, "read 0 where nobody wrote that. As in Maelstrom it passes for a missing key, but that should be null");
+            }
+        }
         if let Err(Failure::Shape(expected)) = &result {
             let (kind, body) = (pending.request.kind(workload), excerpt(&message.body));
             let text = format!(
@@ -282,6 +293,10 @@ impl<'a> Clients<'a> {
             (Request::Add(element), _) => self.elements.acknowledge(*element, call, end),
             (Request::ReadSet, Answer::Plain(Response::Values(found))) => {
                 self.elements.read(found, call, start, end);
+                if self.first_final_read.is_some() {
+                    let lacking = self.lacking.entry(client.node).or_default();
+                    *lacking = self.elements.lacking(found).max(*lacking);
+                }
             }
             (Request::Send(key, message), &Answer::Plain(Response::Value(Some(offset)))) => {
                 self.records.send(call, key.0.to_string(), *message, offset);
@@ -298,8 +313,9 @@ impl<'a> Clients<'a> {
                     .map(|key| (key.clone(), client.offsets.get(key).copied().unwrap_or(0)))
                     .collect();
             }
+            (Request::Commit(_), _) => self.records.commit(call),
             (Request::Poll, Answer::Polled(polled)) => {
-                self.records.poll(polled);
+                self.records.poll(call, polled);
                 let highest = records::highest(polled);
                 let before = client.offsets.clone();
                 highest.iter().for_each(|(key, offset)| {
@@ -335,6 +351,8 @@ impl<'a> Clients<'a> {
         summary.stable_latencies = self.elements.stable_latencies();
         summary.lost = self.elements.lost();
         summary.unpolled = self.records.unpolled();
+        summary.uncommitted = self.records.uncommitted();
+        summary.lacking = self.lacking.into_iter().filter(|lacking| lacking.1 > 0).collect();
         summary.write_cycle = self.overwrites.cycle();
         summary.errors = self.recorder.errors();
         summary.calls = self.calls;

@@ -3,6 +3,7 @@
 //! A message between servers is due one latency after it was read from its node, so the time that it waits for this thread is not added.
 //! A partition drops it if it separates two nodes at that moment. Messages of clients have no latency, and only nodes are ever separated.
 
+mod edn;
 pub(crate) mod journal;
 pub(crate) mod message;
 mod node;

@@ -159,6 +159,9 @@ impl Test<'_> {
                     UNMATCHED.to_owned()
                 } else if reply.get::<String>("type") != Some(format!("{kind}_ok")) {
                     format!("its `type` must be `{kind}_ok`")
+                } else if let Some(surplus) = reply.surplus().filter(|_| kind != "init") {
+                    // Maelstrom checks the shape of all replies but that to `init`.
+                    surplus
                 } else {
                     continue;
                 };

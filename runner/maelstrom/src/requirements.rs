@@ -82,7 +82,12 @@ impl Summary {
         for (function, (ok, invoked)) in self.functions() {
             let first = self.first_unsuccessful(Some(function));
             if ok == 0 {
-                let text = format!("no `{function}` succeeded, of {invoked}");
+                let text = match function {
+                    "assign" => format!(
+                        "no `list_committed_offsets` succeeded, of {invoked}; Maelstrom does not require that"
+                    ),
+                    _ => format!("no `{function}` succeeded, of {invoked}"),
+                };
                 unmet.push(Requirement::missed("progress", text, first.as_slice()));
             } else if ok < invoked && workload == Workload::Echo {
                 let text = format!("{} of {invoked} requests got no echo", invoked - ok);
@@ -94,6 +99,13 @@ impl Summary {
             let text =
                 format!("no poll returned {record}, which was acknowledged{}", more(self.unpolled.len()));
             unmet.push(Requirement::missed("every-send-polled", text, &[*send]));
+        }
+        if let Some(&poll) = self.uncommitted.first() {
+            let text = format!(
+                "a message was polled, but no `commit_offsets` after such a poll succeeded{}",
+                more(self.uncommitted.len())
+            );
+            unmet.push(Requirement::missed("every-send-committed", text, &[poll]));
         }
         if let Some((element, calls)) = self.lost.first() {
             let [earlier, last] = calls.map(|call| self.calls[call].client);

@@ -52,7 +52,8 @@ impl Workload {
     }
 
     /// The data type of its histories.
-    pub(crate) fn spec(self) -> &'static str {
+    #[must_use]
+    pub fn spec(self) -> &'static str {
         match self {
             Self::Echo => "echo",
             Self::UniqueIds => "ids",

@@ -87,6 +87,10 @@ pub struct Summary {
     pub lost: Vec<(i64, [usize; 2])>,
     /// The acknowledged sends that no poll returned, each in words.
     pub unpolled: Vec<(usize, String)>,
+    /// The last poll of each acknowledged message that was polled, but never with a successful `commit_offsets`.
+    pub uncommitted: Vec<usize>,
+    /// The nodes whose final reads lack elements, each with their number.
+    pub lacking: Vec<(usize, usize)>,
     /// Transactions on registers that each read and overwrote a write of the next one, in a cycle.
     pub write_cycle: Vec<usize>,
     /// The final reads without a result.

@@ -53,6 +53,8 @@ const SHORT: &[(&str, &str)] = &[
     ("psi", "parallel-snapshot-isolation"),
     ("pl-2+", "parallel-snapshot-isolation"),
     ("PC", "prefix-consistency"),
+    ("prefix", "prefix-consistency"),
+    ("causal-cerone", "transactional-causal"),
     ("si", "snapshot-isolation"),
     ("pl-si", "snapshot-isolation"),
     ("gsi", "generalized-snapshot-isolation"),

@@ -3,6 +3,8 @@
 //! An element is *known* from the end of its add, or of the first read that has it. It is *stable* if the read that began last has it;
 //! its latency runs from when it was known to the start of the last read without it. It is *lost* if that last read began after it was known.
 
+use std::collections::HashSet;
+
 /// A time, and the operation that it belongs to.
 type Moment = (i64, usize);
 
@@ -43,6 +45,15 @@ impl Elements {
             let last = if is_there { &mut element.present } else { &mut element.absent };
             *last = Some((start, call)).max(*last);
         }
+    }
+
+    /// How many known elements are not among these.
+    pub(super) fn lacking(&self, found: &[i64]) -> usize {
+        let found: HashSet<&i64> = found.iter().collect();
+        (0..)
+            .zip(&self.0)
+            .filter(|(number, element)| element.known.is_some() && !found.contains(number))
+            .count()
     }
 
     /// In milliseconds, ascending.

@@ -31,7 +31,10 @@ pub(super) struct Records {
     polled_ends: Offsets,
     /// The acknowledged sends: their operation, key, message and offset.
     sent: Vec<(usize, String, i64, i64)>,
-    polled: HashMap<String, HashSet<i64>>,
+    /// For each key and message, the polls that returned it.
+    polled: HashMap<String, HashMap<i64, Vec<usize>>>,
+    /// The polls whose offsets were then committed.
+    committed: HashSet<usize>,
 }
 
 impl Records {
@@ -40,17 +43,28 @@ impl Records {
         self.sent.push((call, key, message, offset));
     }
 
-    pub(super) fn poll(&mut self, polled: &Polled) {
+    pub(super) fn poll(&mut self, call: usize, polled: &Polled) {
         for (key, offset) in highest(polled) {
             raise(&mut self.ends, &key, offset);
             raise(&mut self.polled_ends, &key, offset);
         }
         for (key, records) in polled {
-            self.polled
-                .entry(key.clone())
-                .or_default()
-                .extend(records.iter().filter_map(|record| record.1.as_i64()));
+            let polls = self.polled.entry(key.clone()).or_default();
+            for message in records.iter().filter_map(|record| record.1.as_i64()) {
+                polls.entry(message).or_default().push(call);
+            }
         }
+    }
+
+    pub(super) fn commit(&mut self, poll: usize) {
+        self.committed.insert(poll);
+    }
+
+    /// The last poll of each acknowledged message that was polled but never committed.
+    pub(super) fn uncommitted(&self) -> Vec<usize> {
+        let polls = self.sent.iter().filter_map(|(_, key, message, _)| self.polled.get(key)?.get(message));
+        let uncommitted = polls.filter(|polls| !polls.iter().any(|poll| self.committed.contains(poll)));
+        uncommitted.filter_map(|polls| polls.last().copied()).collect()
     }
 
     /// The keys whose last message nobody has polled.
@@ -68,10 +82,9 @@ impl Records {
 
     /// The acknowledged sends that no poll returned.
     pub(super) fn unpolled(&self) -> Vec<(usize, String)> {
-        let unpolled = self
-            .sent
-            .iter()
-            .filter(|(_, key, message, _)| !self.polled.get(key).is_some_and(|all| all.contains(message)));
+        let unpolled = self.sent.iter().filter(|(_, key, message, _)| {
+            !self.polled.get(key).is_some_and(|all| all.contains_key(message))
+        });
         unpolled
             .map(|(call, key, message, offset)| {
                 (*call, format!("message {message} at offset {offset} of key {key}"))

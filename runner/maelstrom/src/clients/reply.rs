@@ -55,9 +55,6 @@ impl<'a> Reply<'a> {
         if kind != expected {
             return Err(Failure::Shape(format!("its `type` must be `{expected}` or `error`")));
         }
-        if self.0.contains_key("msg_id") && self.get::<i64>("msg_id").is_none() {
-            return Err(Failure::Shape("its `msg_id` must be an integer, or left out".into()));
-        }
 
         match request {
             Request::Echo(_) => Ok(Answer::Json(self.only("echo", "the text of the request")?.into())),
@@ -104,7 +101,16 @@ impl<'a> Reply<'a> {
         }
     }
 
+    /// What keeps it from being a bare acknowledgement.
+    pub(crate) fn surplus(&self) -> Option<String> {
+        if let Err(Failure::Shape(expected)) = self.has_only(None) { Some(expected) } else { None }
+    }
+
     fn has_only(&self, field: Option<&str>) -> Result<(), Failure> {
+        if self.0.contains_key("msg_id") && self.get::<i64>("msg_id").is_none() {
+            return Err(Failure::Shape("its `msg_id` must be an integer, or left out".into()));
+        }
+
         let is_extra = |name: &&String| {
             Some(name.as_str()) != field && !["type", "msg_id", "in_reply_to"].contains(&name.as_str())
         };

@@ -118,7 +118,8 @@ impl<'a> Source<'a> {
         let mut random = settings.random("requests");
         // Two clients of each node meet on a register.
         let registers = settings.clients / (2 * settings.nodes.len());
-        let registers = Generator::new(tribunal_runner::Workload::Register, registers, random.u64(..));
+        let mut registers = Generator::new(tribunal_runner::Workload::Register, registers, random.u64(..));
+        registers.invite_refusals();
 
         let active: Vec<_> = (0..).map(|key| (Key(key), 0)).take(settings.keys).collect();
         Self { settings, random, registers, keys: active.len() as u32, active, values: 0 }

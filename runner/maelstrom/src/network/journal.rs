@@ -2,7 +2,7 @@
 //!
 //! A line has the times of sending and of delivery (or `lost`), the source, the destination and the beginning of the body, between tabs.
 
-use super::message::{Message, Names};
+use super::message::{Message, Names, Service};
 use crate::store::{self, LOG_LIMIT, Log};
 use crate::{Store, head};
 use std::fs::File;
@@ -79,14 +79,14 @@ impl Focus {
             && (self.start..=self.end).contains(&entry.sent)
     }
 
-    /// How far a message is from this time, if it concerns the node. Around an operation, other clients do not count.
-    fn distance(&self, entry: &Entry, is_between_servers: bool) -> Option<i64> {
+    /// How far a message is from this time, if it concerns the node. Around an operation, only services and the nodes in question count.
+    fn distance(&self, entry: &Entry, is_among_involved: bool) -> Option<i64> {
         if self.owns(entry) {
             return Some(-1);
         }
         let time = if entry.src == self.node { entry.sent } else { entry.delivered.unwrap_or(entry.sent) };
         let counts =
-            [&entry.src, &entry.dest].contains(&&self.node) && (is_between_servers || self.client.is_none());
+            [&entry.src, &entry.dest].contains(&&self.node) && (is_among_involved || self.client.is_none());
         counts.then(|| (self.start - time).max(time - self.end).max(0))
     }
 }
@@ -99,13 +99,15 @@ pub fn around(store: &Store, foci: &[Focus]) -> io::Result<Vec<Entry>> {
     let each = (SHOWN / foci.len().max(1)).max(4);
     let mut nearest: Vec<Vec<(i64, Entry)>> = vec![Vec::new(); foci.len()];
 
+    let is_involved =
+        |name: &String| Service::named(name).is_some() || foci.iter().any(|focus| focus.node == *name);
+
     for line in BufReader::new(File::open(store.journal())?).lines() {
         let Some(entry) = parse(&line?) else { continue };
-        let is_between_servers =
-            [&entry.src, &entry.dest].iter().all(|name| super::message::client(name).is_none());
+        let is_among_involved = [&entry.src, &entry.dest].into_iter().all(is_involved);
 
         for (focus, nearest) in foci.iter().zip(&mut nearest) {
-            let Some(distance) = focus.distance(&entry, is_between_servers) else { continue };
+            let Some(distance) = focus.distance(&entry, is_among_involved) else { continue };
             let place = nearest.partition_point(|other| other.0 <= distance);
             if place < each {
                 nearest.insert(place, (distance, entry.clone()));

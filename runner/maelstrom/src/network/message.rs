@@ -54,6 +54,8 @@ pub(crate) struct Message {
 /// The kinds of mistakes. Of each, the first case is explained and the others are counted.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(crate) enum Slip {
+    /// A transaction read 0 for a missing key.
+    Zero,
     StrayOutput,
     Envelope,
     UnknownAddress,

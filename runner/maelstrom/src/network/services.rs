@@ -6,6 +6,7 @@
 //! | `seq-kv` | a random state from its caller's last one on, if it changes nothing there; otherwise the newest |
 //! | `lww-kv` | a random replica. Replicas gossip, and the higher timestamp of their skewed clocks wins |
 
+use super::edn;
 use super::message::{Address, Service, without_place};
 use fastrand::Rng;
 use serde::Deserialize;
@@ -53,7 +54,8 @@ impl Request {
             ("write", _) => write(self.value.as_deref()),
             ("cas", Some(value)) if is_same(value, from) => write(self.to.as_deref()),
             ("cas", Some(value)) => {
-                error(22, &format!("expected {}, found {}", crate::excerpt(from), crate::excerpt(value)))
+                // Programs take the value from this text.
+                error(22, &format!("current value {} is not {}", edn::of(value), edn::of(from)))
             }
             ("cas", None) if self.create_if_not_exists == Some(true) => write(self.to.as_deref()),
             // Programs look for these words.

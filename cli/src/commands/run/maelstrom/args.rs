@@ -1,6 +1,7 @@
 //! The options of `maelstrom test`: Maelstrom's, with its meanings and defaults, and a few of our own.
 
 use crate::args::{LimitArgs, model_parser};
+use crate::report::Answer;
 use crate::units;
 use clap::builder::{PossibleValuesParser, TypedValueParser};
 use clap::{Args, Subcommand};
@@ -10,8 +11,11 @@ use std::hash::{BuildHasher, RandomState};
 use std::num::{NonZeroU16, NonZeroU32};
 use std::path::PathBuf;
 use std::time::Duration;
+use tribunal_checker::isolation::{Isolation, Level, Strength};
+use tribunal_checker::limits::Limits;
 use tribunal_checker::model::Model;
 use tribunal_maelstrom::{Distribution, Gates, Logging, Settings, Topology, Workload, check_names};
+use tribunal_pipeline::{Pipeline, Question};
 
 const MOST_CLIENTS: usize = 4_096;
 
@@ -169,6 +173,9 @@ impl TestArgs {
     pub(super) fn settings(&self) -> Result<Settings, String> {
         let nodes = self.node_names()?;
         check_names(&nodes)?;
+        if self.workload.has_transactions() {
+            self.try_models()?;
+        }
         if !self.workload.is_set() && self.max_median_stable_latency.or(self.max_stable_latency).is_some() {
             return Err("only broadcast and g-set have stable latencies to limit".into());
         }
@@ -206,6 +213,36 @@ impl TestArgs {
                 deliveries: self.log_net_recv,
             },
         })
+    }
+
+    /// Tries the models on transactions of the workload's shape, so that none is refused only after the run.
+    fn try_models(&self) -> Result<(), String> {
+        let update = if self.workload == Workload::TxnListAppend { "append" } else { "w" };
+        let transaction = |process: u8| {
+            let steps: Vec<Value> =
+                (0..self.max_txn_length.get().min(2)).map(|key| json!([update, key, process])).collect();
+            json!({"process": process, "f": "txn", "value": steps, "start": 0, "end": 1})
+        };
+        let sample = format!(
+            "{}\n{}\n{}\n",
+            json!({"tribunal": 1, "spec": self.workload.spec()}),
+            transaction(1),
+            transaction(2)
+        );
+
+        let reports = Pipeline::new(Question::of_models(&self.models())).bytes(
+            sample.as_bytes(),
+            "",
+            &Limits::default(),
+        );
+        let mut outcomes = reports.iter().flat_map(|report| &report.outcomes);
+        match outcomes.find(|outcome| !matches!(outcome.answer, Answer::Consistent(_))) {
+            Some(outcome) => Err(format!(
+                "--consistency-models {} does not apply to transactions; name an isolation level, such as transactional-causal or serializable",
+                outcome.model
+            )),
+            None => Ok(()),
+        }
     }
 
     /// Nodes run in another folder, so the path must be absolute.
@@ -266,7 +303,9 @@ impl TestArgs {
     /// The models that the history is checked against.
     pub(super) fn models(&self) -> Vec<Model> {
         match self.workload {
-            workload if workload.has_transactions() => self.consistency_models.clone(),
+            workload if workload.has_transactions() => {
+                self.consistency_models.iter().copied().map(as_in_elle).collect()
+            }
             workload if workload.converges() => vec![Model::Eventual],
             _ => vec![Model::Linearizable],
         }
@@ -296,6 +335,12 @@ impl TestArgs {
             "faults": self.nemesis,
         })
     }
+}
+
+/// Elle has this name for a level, and tribunal for a property of schedules.
+fn as_in_elle(model: Model) -> Model {
+    let serializable = Model::Isolation(Level::new(Isolation::Serializable, Strength::Free));
+    if Model::from_name("conflict-serializable") == Some(model) { serializable } else { model }
 }
 
 fn named<T: Copy + Send + Sync>(all: &'static [(&'static str, T)]) -> impl TypedValueParser<Value = T> {

@@ -134,7 +134,7 @@ impl Scene {
         };
 
         let caption = "The requests and replies of the operations in question, and the nearest messages between their nodes and \
-                       other servers. The client c3 is the process P3.";
+                       the services. The client c3 is the process P3.";
         if let Some(explanation) = outcomes.iter().find_map(|outcome| outcome.explanation.as_ref()) {
             let guilty = verdict.calls(&explanation.guilty);
             let others = verdict

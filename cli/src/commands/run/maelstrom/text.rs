@@ -5,8 +5,9 @@ use crate::console::Console;
 use crate::report::{Exit, Joiner, Look, ReportFormat, Role, count, plain};
 use crate::text::clean;
 use indicatif::HumanCount;
+use std::collections::BTreeMap;
 use std::io;
-use tribunal_maelstrom::{Ending, QUANTILES, Standing, Traffic};
+use tribunal_maelstrom::{Ending, QUANTILES, Standing, Traffic, Workload};
 
 /// The page of a test, in its folder.
 pub(super) const PAGE: &str = "report.html";
@@ -126,5 +127,25 @@ pub(super) fn figures(verdict: &Verdict<'_>) -> Vec<(&'static str, String)> {
             format!("min {least}, median {median}, p95 {p95}, p99 {p99}, max {most} ms"),
         ));
     }
+    figures.extend(lacking(verdict).map(|text| ("in the end", text)));
     figures
+}
+
+/// `n2 lacks 38 messages; n0, n1 lack 4 messages`.
+fn lacking(Verdict { settings, summary, .. }: &Verdict<'_>) -> Option<String> {
+    let mut nodes: BTreeMap<usize, Vec<&str>> = BTreeMap::new();
+    for &(node, elements) in &summary.lacking {
+        nodes.entry(elements).or_default().push(&settings.nodes[node]);
+    }
+
+    let noun = if settings.workload == Workload::Broadcast { "message" } else { "element" };
+    let clauses = nodes.iter().rev().map(|(&elements, nodes)| {
+        format!(
+            "{} {} {}",
+            nodes.join(", "),
+            if nodes.len() == 1 { "lacks" } else { "lack" },
+            count(elements, noun)
+        )
+    });
+    clauses.reduce(|all, next| format!("{all}; {next}"))
 }

@@ -12,11 +12,11 @@ use std::sync::Arc;
 use std::time::Duration;
 use tribunal_checker::certificate::Refutation;
 use tribunal_checker::history::{History, OpId};
-use tribunal_checker::isolation::Anomaly;
+use tribunal_checker::isolation::{Anomaly, Isolation};
 use tribunal_claims::{Claim, Reported};
 use tribunal_explain::Overview;
 use tribunal_maelstrom::{Requirement, Settings, Standing, Store, Summary, Workload};
-use tribunal_pipeline::{HistoryReport, Pipeline, Question, carried_by_default};
+use tribunal_pipeline::{Case, HistoryReport, Pipeline, Question, Supervisor, carried_by_default};
 
 /// The default time limit of each model's check.
 const CHECK_TIME: Duration = Duration::from_secs(60);
@@ -75,7 +75,7 @@ impl<'a> Verdict<'a> {
 
         for mut outcome in report.outcomes {
             outcome.notes.retain_mut(adapt);
-            outcome.notes.extend(self.stricter(&outcome).map(Note::Info));
+            outcome.notes.extend(self.difference(&outcome, &supervisor).map(Note::Info));
             self.outcomes.push(outcome);
         }
     }
@@ -109,31 +109,51 @@ impl<'a> Verdict<'a> {
         self.pipeline.without_history(&self.store.history().to_string_lossy(), &answer)
     }
 
-    /// The note for a violation that rests on something that Maelstrom does not check.
-    fn stricter(&self, outcome: &Outcome) -> Option<String> {
+    /// The note for a violation that rests on something that Maelstrom does not check. It says "stricter" only if all else is right.
+    fn difference(&self, outcome: &Outcome, supervisor: &dyn Supervisor) -> Option<String> {
         let Answer::Violated(refutation) = &outcome.answer else { return None };
-        let explanation = outcome.explanation.as_ref()?;
+        let (explanation, history) = outcome.explanation.as_ref().zip(self.history.as_ref())?;
+        let anomaly =
+            if let Refutation::Transactions(found) = refutation { Some(found.0.anomaly) } else { None };
+
         let unchecked = |operations: &[OpId]| {
             self.calls(operations).into_iter().find_map(|call| self.summary.calls[call].unchecked)
         };
-
-        let habit = match self.settings.workload {
-            Workload::Broadcast | Workload::GSet if self.summary.lost.is_empty() => {
-                "only asks that the very last read has every element that was seen before"
-            }
-            Workload::Kafka if is_unwritten_read(&explanation.claims) => {
-                "does not ask who sent a polled message"
-            }
-            _ if matches!(refutation, Refutation::Transactions(found) if found.0.anomaly == Anomaly::ThinAir) => {
-                "overlooks a read of a value that nobody wrote; a missing key must read as null"
-            }
-            Workload::LinKv => unchecked(&explanation.operations)?,
-            Workload::TxnRwRegister => unchecked(&explanation.guilty).unwrap_or(
-                "knows the order of two writes only if one transaction read the first and made the second",
-            ),
-            _ => unchecked(&explanation.guilty)?,
+        let holds = |history: &History| {
+            let case = Case { name: "", history, notes: &[], supervisor };
+            self.pipeline.decide(case, outcome.model).answer.kind() == Kind::Consistent
         };
-        Some(format!("this check is stricter than Maelstrom, which {habit}"))
+
+        let (habit, is_rest_right) = match self.settings.workload {
+            Workload::Broadcast | Workload::GSet if self.summary.lost.is_empty() => {
+                ("only asks that the very last read has every element that was seen before", true)
+            }
+            Workload::Kafka if has_only_unwritten_reads(&explanation.claims) => {
+                ("does not ask who sent a polled message", true)
+            }
+            Workload::TxnRwRegister if anomaly == Some(Anomaly::ThinAir) => {
+                ("overlooks a read of a value that nobody wrote", holds(&history.clone().as_excerpt()))
+            }
+            Workload::TxnRwRegister
+                if anomaly.is_some_and(|anomaly| anomaly.refutes() != Isolation::ReadCommitted) =>
+            {
+                (
+                    "knows the order of two writes only if one transaction read the first and made the second",
+                    false,
+                )
+            }
+            workload if workload.has_transactions() => (unchecked(&explanation.guilty)?, false),
+            _ => {
+                let checked: Vec<OpId> = history.ops().filter(|&op| unchecked(&[op]).is_none()).collect();
+                (unchecked(&explanation.operations)?, holds(&history.subset(&checked, &[])))
+            }
+        };
+
+        let are_met = self.requirements.iter().all(|requirement| requirement.standing != Standing::Missed);
+        Some(match is_rest_right && are_met {
+            true => format!("this check is stricter than Maelstrom, which {habit}"),
+            false => format!("Maelstrom may not show this case, because it {habit}"),
+        })
     }
 
     /// The places of the history's operations among the calls of the summary.
@@ -193,13 +213,13 @@ impl<'a> Verdict<'a> {
     }
 }
 
-/// Whether the first anomaly of a log is a record that nobody sent.
-fn is_unwritten_read(claims: &[Claim]) -> bool {
-    let first = claims.iter().find_map(|claim| match claim {
+/// Whether all anomalies of a log are records that nobody sent.
+fn has_only_unwritten_reads(claims: &[Claim]) -> bool {
+    let anomalies = claims.iter().filter_map(|claim| match claim {
         Claim::Reported(Reported::Log(breach)) => Some(&*breach.anomaly),
         _ => None,
     });
-    first == Some("unwritten-read")
+    anomalies.map(|anomaly| anomaly == "unwritten-read").reduce(|all, next| all && next) == Some(true)
 }
 
 /// Keeps a note of `check`, unless it is advice for those who record histories themselves, or the figures and requirements say the same.
