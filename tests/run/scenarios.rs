@@ -37,7 +37,7 @@ pub(crate) fn duckdb() -> Lab {
 }
 
 /// The scripts that the runs of a lab have saved.
-fn saved(lab: &Lab) -> Vec<PathBuf> {
+pub(crate) fn saved(lab: &Lab) -> Vec<PathBuf> {
     let folders = std::fs::read_dir(lab.path()).unwrap().map(|entry| entry.unwrap().path());
     let folders = folders.filter(|path| path.file_name().unwrap().to_string_lossy().starts_with("tribunal_"));
     let files =
@@ -100,7 +100,7 @@ fn a_seed_gives_the_same_scenarios() {
 #[test]
 #[ignore = "needs python3"]
 fn injected_bugs_are_found_shrunk_and_replayed() {
-    // Each bug with the forms that it needs. docs/scenarios.md has the times with all forms.
+    // Each bug with the forms that it needs.
     let bugs = [
         ("scan-reads-dirty", "scan,update"),
         ("index-reads-latest", "read,read-index,update"),
@@ -124,7 +124,7 @@ fn injected_bugs_are_found_shrunk_and_replayed() {
         let ran = [15, 100, 1_000].into_iter().map(run).find(|ran| ![0, 4].contains(&ran.code)).expect(bug);
         ran.assert(1, "10 of 10 replays failed");
 
-        let script = saved(&lab).swap_remove(0);
+        let script = saved(&lab)[0].with_file_name("1.sql");
         let text = std::fs::read_to_string(&script).unwrap();
         assert!(text.lines().count() <= 16, "{bug}:\n{text}");
         ran.assert(1, &text.split_whitespace().collect::<Vec<_>>().join(" "));

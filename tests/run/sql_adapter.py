@@ -4,8 +4,10 @@ import contextlib
 import json
 import os
 import re
+import signal
 import sqlite3
 import sys
+import time
 
 HABIT = sys.argv[1]
 FILE = os.path.join(os.environ["TRIBUNAL_DIR"], "store.db")
@@ -58,13 +60,21 @@ class Session:
             return {"rows": self.returned(sql, rows)}
         if cursor.rowcount > 0 and self.connection.in_transaction:
             self.writes.append(sql)
+        if cursor.rowcount > 0 and re.fullmatch(r"DELETE FROM \w+", sql):
+            emptied.add(sql.split()[-1])
         return {"changed": cursor.rowcount}
 
     def has(self, pattern):
         return self.connection.in_transaction and any(re.match(pattern, sql) for sql in self.writes)
 
     def rewritten(self, sql):
-        if HABIT == "savepoint-keeps-writes" and sql.startswith("ROLLBACK TO"):
+        if HABIT == "crashes" and sql.startswith("DELETE") and self.others():
+            os.kill(os.getpid(), signal.SIGKILL)
+        if HABIT == "hangs" and sql.startswith("SELECT SUM"):
+            time.sleep(600)
+        if HABIT == "cannot-delete" and sql.startswith("DELETE"):
+            raise sqlite3.OperationalError("the page is pinned")
+        if HABIT.startswith("savepoint-") and sql.startswith("ROLLBACK TO"):
             return "RELEASE p"
         if HABIT == "rollback-keeps-insert" and sql == "ROLLBACK" and self.has("INSERT"):
             return "COMMIT"
@@ -86,6 +96,10 @@ class Session:
         return self.connection
 
     def returned(self, sql, rows):
+        if HABIT == "counts-dead-rows" and sql.startswith("SELECT COUNT") and sql.split()[-1] in emptied:
+            return [[rows[0][0] + 1]]
+        if HABIT == "savepoint-and-count" and sql.startswith("SELECT COUNT"):
+            return [[rows[0][0] + 1]]
         if HABIT == "index-keeps-old-entry" and " v > 0" in sql and self.has("UPDATE"):
             return sorted({*rows, *latest.execute(sql)})
         return rows
@@ -136,7 +150,7 @@ def result_of(sql):
 
 
 new_session = {"validates-results": OptimisticSession, "does-nothing": IdleSession}.get(HABIT, Session)
-latest, sessions, lost = connect(), {}, False
+latest, sessions, emptied = connect(), {}, set()
 with open("requests.jsonl", "w") as log:
     for line in sys.stdin:
         log.write(line)
@@ -145,8 +159,8 @@ with open("requests.jsonl", "w") as log:
         if request["session"] not in sessions:
             sessions[request["session"]] = new_session()
 
-        if HABIT == "loses-a-request" and "v = 43" in request["sql"] and not lost:
-            lost = True
+        if HABIT == "loses-a-request" and "v = 43" in request["sql"] and not os.path.exists("lost"):
+            os.mkdir("lost")
             continue
         try:
             reply = {"outcome": "ok", **sessions[request["session"]].run(request["sql"])}
@@ -154,4 +168,6 @@ with open("requests.jsonl", "w") as log:
             reply = {"outcome": "fail", "error": str(error)}
         if HABIT == "omits-changed":
             reply.pop("changed", None)
+        if HABIT == "own-words" and "UNIQUE" in reply.get("error", ""):
+            reply["error"] = "that row is there already"
         print(json.dumps({"id": request["id"], **reply}), flush=True)

@@ -72,8 +72,21 @@ pub trait Connection {
         self.query(statement).ok()?.into_iter().next()?.into_iter().next()?
     }
 
+    /// Whether the other side has gone.
+    fn is_lost(&mut self) -> bool {
+        false
+    }
+
     /// Ends the session in an orderly way.
     fn close(self: Box<Self>) {}
+}
+
+/// Whether an error says that the store does not have a statement, and not that it failed to run it. An adapter has only words for
+/// that. A wording that is not recognised makes the run no pass, so it is never skipped in silence.
+#[must_use]
+pub fn lacks_syntax(error: &str) -> bool {
+    let error = error.to_lowercase();
+    ["syntax", "parse", "token", "support", "implement"].iter().any(|word| error.contains(word))
 }
 
 /// What a connection is for.
@@ -220,7 +233,9 @@ impl Client for Sql {
     fn set_up(&mut self) -> Result<About, Error> {
         // It fails if the table exists, so the table is empty and the run's own.
         let statements = Rc::clone(&self.statements);
-        self.single(|sql| sql.connection.execute(&statements.create_table))?;
+        let create = &statements.create_table;
+        self.single(|sql| sql.connection.execute(create))
+            .map_err(|error| error.map(|message| format!("{message}; the statement was {create}")))?;
 
         self.try_forms()?;
         let statements = Rc::clone(&self.statements);
@@ -298,6 +313,13 @@ impl Sql {
                 let result = self.transaction(|sql| sql.step_in(form, step));
                 if result.as_ref().is_err_and(|error| !matches!(error, Error::Refused(_))) {
                     _ = self.connection.execute("ROLLBACK");
+                }
+                if let Some(error) = result.as_ref().err().filter(|error| !lacks_syntax(&error.to_string())) {
+                    _ = self.clean_up(0);
+                    return Err(Error::Fatal(format!(
+                        "the form {} fails although it runs alone ({error}); to go on, leave it out of --forms",
+                        form.name
+                    )));
                 }
                 if result.is_err() || form.needs_index() && !has_index {
                     lacking.push(form.name);

@@ -10,6 +10,7 @@ mod versions;
 
 pub(crate) use transactions::{Outcome, Transaction, group};
 
+use crate::breakdown::Breakdown;
 use crate::event::Event;
 use crate::expectation;
 use crate::script::{Script, ScriptError};
@@ -68,6 +69,28 @@ impl History {
             initial: Value::from(initial).to_string(),
             operations,
             counts: Counts { impossible: impossible.is_some().into(), ..counts(&transactions) },
+            impossible,
+            serial_check: None,
+        })
+    }
+
+    /// The history of a run that a crash or a hang has ended: only the statement in which that happened.
+    pub(crate) fn of_breakdown(script: &Script, events: &[Event], breakdown: Breakdown) -> Option<Self> {
+        let event = breakdown.culprit(events)?;
+        let impossible = Some(breakdown.reason(&script.lines[event.line?].sql));
+        let operation = Operation {
+            process: script.sessions[event.session].clone(),
+            start: event.start,
+            end: event.end,
+            outcome: Outcome::Unknown,
+            steps: vec![json!(["r", "result"])],
+            impossible: impossible.clone(),
+        };
+
+        Some(Self {
+            initial: "{}".into(),
+            operations: vec![operation],
+            counts: Counts { impossible: 1, ..counts(&group(script, events)) },
             impossible,
             serial_check: None,
         })

@@ -3,14 +3,16 @@
 //! A kind is an anomaly with the forms that are left after shrinking, and with whether the plainest table will do.
 //! Shrinking takes dozens of runs, so it has a budget, and a failure that no known kind can explain gets the larger one.
 
+use crate::breakdown::Breakdown;
+use crate::cause::Cause;
 use crate::form::Repertoire;
 use crate::investigate::{Failure, Investigation};
-use crate::lane::{Ground, Lane};
+use crate::lane::{Attempt, Ground, Lane};
 use crate::probe::probe;
 use crate::report::{Finding, Report};
 use crate::scenario::Scenario;
 use crate::serial::SerialRuns;
-use crate::{Checker, REPLAYS, Settings, Violation, Watch};
+use crate::{Checker, REPLAYS, Settings, Violation, Watch, known};
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering::Relaxed};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::thread::{self, sleep};
@@ -20,7 +22,7 @@ use tribunal_runner::Error;
 
 const TICK: Duration = Duration::from_millis(20);
 
-/// For how long after the duration a failure is still shrunk. It is replayed for as long again.
+/// For how long after the duration a failure is still shrunk. It is replayed for as long again. Hangs take longer.
 const OVERTIME: Duration = Duration::from_secs(15);
 
 /// The most kinds that are collected.
@@ -39,9 +41,17 @@ pub fn hunt(
     checker: &dyn Checker,
     watch: Watch<'_>,
 ) -> Report {
-    let mut first = Lane::new(database, settings, 0);
-    let abilities = match probe(&mut first, settings, &mut *watch) {
-        Ok(abilities) => abilities,
+    let turn = Arc::default();
+    let mut first = Lane::new(database, settings, 0, &turn);
+    first.runs_alone = true;
+
+    let mut warnings = Vec::new();
+    let prepared = probe(&mut first, settings, &mut *watch).and_then(|abilities| {
+        first.player.may_wait = abilities.may_wait;
+        Ok((known::causes(&mut first, settings, checker, &mut warnings)?, abilities))
+    });
+    let (known, abilities) = match prepared {
+        Ok(prepared) => prepared,
         Err(error) => {
             return Report {
                 error: Some(error),
@@ -52,17 +62,28 @@ pub fn hunt(
     };
 
     let lanes = if abilities.has_one_writer { 1 } else { settings.lanes };
-    let others = (1..lanes).map(|number| Lane::new(database, settings, number));
+    let others = (1..lanes).map(|number| Lane::new(database, settings, number, &turn));
+    let reuses_tables = first.reuses_tables;
+    let has_known_crash = known.iter().any(|known| known.1.is_crash());
     let hunt = Hunt {
         database,
         settings,
         checker,
         repertoire: abilities.repertoire,
+        breaking: abilities.breaking,
+        known,
         begin: Instant::now(),
         numbers: AtomicU64::new(0),
         shrinking_runs: AtomicU64::new(0),
         is_stopped: AtomicBool::new(false),
-        report: Mutex::new(Report { lanes, skipped: abilities.skipped, ..Report::default() }),
+        report: Mutex::new(Report {
+            lanes,
+            skipped: abilities.skipped,
+            failing: abilities.failing,
+            has_known_crash,
+            warnings,
+            ..Report::default()
+        }),
     };
 
     thread::scope(|scope| {
@@ -70,6 +91,7 @@ pub fn hunt(
         for mut lane in [first].into_iter().chain(others) {
             lane.player.may_wait = abilities.may_wait;
             lane.player.is_serial = settings.is_serial;
+            lane.reuses_tables = reuses_tables;
             let hunt = &hunt;
             match thread::Builder::new().spawn_scoped(scope, move || hunt.work(lane)) {
                 Ok(thread) => threads.push(thread),
@@ -96,6 +118,9 @@ struct Hunt<'a> {
     settings: &'a Settings,
     checker: &'a dyn Checker,
     repertoire: Repertoire,
+    /// They take the place of the first scenarios.
+    breaking: Vec<Scenario>,
+    known: Vec<(&'a str, Cause)>,
     begin: Instant,
     /// The scenarios that have begun.
     numbers: AtomicU64,
@@ -132,26 +157,44 @@ impl Hunt<'_> {
         !self.is_stopped.load(Relaxed) && self.begin.elapsed() < self.settings.duration + overtime
     }
 
-    fn try_scenario(&self, lane: &mut Lane, number: u64) -> Result<(), String> {
-        let scenario = Scenario::draw(number, self.settings, &self.repertoire, lane.database.dialect);
+    /// Runs a scenario, unless the time is up before it can be set up.
+    fn attempt(&self, lane: &mut Lane, scenario: &Scenario) -> Result<Option<Attempt>, String> {
         let mut setbacks = 0;
-        let attempt = loop {
-            match lane.run(&scenario, Ground::Reused) {
-                Ok(attempt) => {
-                    break attempt
-                        .ok_or("a fault in tribunal itself, please report it: a scenario has no meaning")?;
+        loop {
+            match lane.run(scenario, Ground::Reused) {
+                Ok(None) => {
+                    return Err(
+                        "a fault in tribunal itself, please report it: a scenario has no meaning".into()
+                    );
                 }
-                Err(error) if !error.may_pass() || setbacks == SETBACKS => {
+                Ok(attempt) => return Ok(attempt),
+                Err(error) if !error.may_pass() || setbacks == SETBACKS || !lane.player.await_store() => {
                     return Err(format!("cannot set a scenario up: {error}"));
                 }
                 Err(error) => self.report().count_error(&format!("in a set-up: {error}")),
             }
             if !self.has_time(Duration::ZERO) {
-                return Ok(());
+                return Ok(None);
             }
             setbacks += 1;
             sleep(TICK * setbacks);
+        }
+    }
+
+    fn try_scenario(&self, lane: &mut Lane, number: u64) -> Result<(), String> {
+        let scenario = match self.breaking.get(number as usize - 1) {
+            Some(scenario) => scenario.clone(),
+            None => Scenario::draw(number, self.settings, &self.repertoire, lane.database.dialect),
         };
+
+        lane.runs_alone = false;
+        let Some(mut attempt) = self.attempt(lane, &scenario)? else { return Ok(()) };
+        // It may have been another lane's doing, or a busy machine's.
+        if attempt.breakdown.take().is_some() {
+            lane.runs_alone = true;
+            attempt =
+                self.attempt(lane, &scenario)?.filter(|again| again.breakdown.is_some()).unwrap_or(attempt);
+        }
 
         let mut history = attempt.history(&lane.database).ok();
         let mut serial = SerialRuns::new(self.database, self.checker);
@@ -177,7 +220,13 @@ impl Hunt<'_> {
                 let (scenario, attempt, history) = (scenario.clone(), attempt.clone(), history.clone());
                 self.investigate(
                     lane,
-                    Failure { scenario, attempt, history, anomaly: violation.anomaly.clone() },
+                    Failure {
+                        scenario,
+                        attempt,
+                        history,
+                        anomaly: violation.anomaly.clone(),
+                        is_minimal: false,
+                    },
                     &violation,
                 );
             }
@@ -191,53 +240,63 @@ impl Hunt<'_> {
         }
 
         let original = failure.scenario.clone();
+        let overtime =
+            if failure.attempt.breakdown == Some(Breakdown::Hang) { OVERTIME * 4 } else { OVERTIME };
         let mut investigation = Investigation {
             lane,
             repertoire: &self.repertoire,
             serial: SerialRuns::new(self.database, self.checker),
             model: &violation.model,
-            may_shrink: &|| self.has_time(OVERTIME),
-            may_replay: &|| self.has_time(OVERTIME * 2),
+            breakdown: failure.attempt.breakdown,
+            may_shrink: &|| self.has_time(overtime),
+            may_replay: &|| self.has_time(overtime + OVERTIME),
             runs: 0,
         };
         let shrunk = investigation.shrink(failure, Ground::Reused);
 
-        let (anomaly, forms) = (shrunk.kind(), shrunk.scenario.forms());
-        let kind = (&*violation.model, &*anomaly, &forms[..], shrunk.scenario.schema > 0);
-        let is_settled = |known: &&mut Finding| kind_of(known) == kind && known.failed_replays == REPLAYS;
-        let is_known =
-            self.report().findings.iter_mut().find(is_settled).map(|known| known.times += 1).is_some();
-        if !is_known {
+        let (anomaly, cause) = (shrunk.kind(), shrunk.cause());
+        let kind = (&*violation.model, &*anomaly, &cause);
+        let is_settled =
+            |found: &&mut Finding| kind_of(found) == kind && found.failed_replays == found.replays;
+        let is_repeated =
+            self.report().findings.iter_mut().find(is_settled).map(|found| found.times += 1).is_some();
+        if !is_repeated {
             self.add(investigation.confirm(shrunk, &original), violation.is_first);
         }
         self.shrinking_runs.fetch_add(investigation.runs, Relaxed);
     }
 
     fn can_afford(&self, failure: &Failure, model: &str) -> bool {
-        let (anomaly, forms) = (failure.kind(), failure.scenario.forms());
         let report = self.report();
-        let may_explain = |known: &Finding| {
-            known.model == model
-                && known.anomaly == anomaly
-                && known.forms.iter().all(|form| forms.contains(form))
-        };
+        // Only shrinking tells whether a failure is known, so none is passed over while the run could still pass.
+        if self.may_pass(&report.findings) {
+            return true;
+        }
 
-        let scenarios = report.tally.scenarios;
-        let budget =
-            if report.findings.iter().any(may_explain) { scenarios / 2 } else { CREDIT + scenarios * 2 };
+        let cause = failure.cause();
+        let is_explained =
+            report.findings.iter().any(|found| found.model == model && found.cause.explains(&cause));
+        let budget = match (is_explained, failure.attempt.breakdown) {
+            (true, Some(_)) => 0,
+            (true, None) => report.tally.scenarios / 2,
+            (false, _) => CREDIT + report.tally.scenarios * 2,
+        };
         report.findings.len() < KINDS && self.shrinking_runs.load(Relaxed) < budget
+    }
+
+    fn may_pass(&self, findings: &[Finding]) -> bool {
+        !self.known.is_empty() && findings.iter().all(|finding| finding.known.is_some())
     }
 
     /// Keeps the more reliable script of a kind, and then the shorter one.
     fn add(&self, mut finding: Finding, is_first: bool) {
-        // Shrinking says nothing about a failure that does not come again.
-        if finding.failed_replays == 0 {
-            (finding.forms, finding.needs_schema) = Default::default();
-        }
+        finding.known =
+            self.known.iter().find(|known| known.1.explains(&finding.cause)).map(|known| known.0.into());
 
         let findings = &mut self.report().findings;
         let rank = |one: &Finding| (REPLAYS - one.failed_replays, one.script.len());
-        let has_room = is_first || findings.len() < KINDS;
+        let has_room =
+            is_first || findings.len() < KINDS || finding.known.is_none() && self.may_pass(findings);
         match findings.iter_mut().find(|known| kind_of(known) == kind_of(&finding)) {
             Some(known) if rank(&finding) < rank(known) => {
                 *known = Finding { times: known.times + 1, ..finding }
@@ -258,6 +317,6 @@ impl Hunt<'_> {
     }
 }
 
-fn kind_of(finding: &Finding) -> (&str, &str, &[&'static str], bool) {
-    (&finding.model, &finding.anomaly, &finding.forms, finding.needs_schema)
+fn kind_of(finding: &Finding) -> (&str, &str, &Cause) {
+    (&finding.model, &finding.anomaly, &finding.cause)
 }

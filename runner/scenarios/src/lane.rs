@@ -1,6 +1,7 @@
 //! A lane runs one script at a time, on tables of its own, and removes every table that it has created.
 
 use crate::Settings;
+use crate::breakdown::Breakdown;
 use crate::event::{Event, one_line};
 use crate::form::SCHEMAS;
 use crate::history::History;
@@ -10,7 +11,7 @@ use crate::scenario::Scenario;
 use crate::script::{Line, Script, ScriptError};
 use crate::statement::Statement;
 use crate::transcript::transcript;
-use std::sync::Arc;
+use std::sync::{Arc, RwLock};
 use tribunal_drivers::sql::Database;
 use tribunal_runner::Error;
 
@@ -39,11 +40,17 @@ pub(crate) struct Attempt {
     pub(crate) events: Vec<Event>,
     /// The table of a scenario.
     pub(crate) table: Option<String>,
+    pub(crate) breakdown: Option<Breakdown>,
 }
 
 impl Attempt {
     pub(crate) fn history(&self, database: &Database) -> Result<History, ScriptError> {
-        History::of(&self.script, &self.events, database.dialect)
+        let broken = self.breakdown.and_then(|breakdown| {
+            let script = self.script.clone();
+            let shown = if self.table.is_some() { script.on_table(SHOWN_TABLE) } else { script };
+            History::of_breakdown(&shown, &self.events, breakdown)
+        });
+        broken.map_or_else(|| History::of(&self.script, &self.events, database.dialect), Ok)
     }
 
     pub(crate) fn transcript(&self, database: &Database) -> String {
@@ -79,12 +86,20 @@ pub(crate) struct Lane {
     /// All that it has created and not removed.
     tables: Vec<String>,
     keeps_data: bool,
-    /// The scenarios with a statement whose outcome is unknown.
-    pub(crate) hangs: u32,
+    /// All lanes share it. One that runs alone has it to itself.
+    turn: Arc<RwLock<()>>,
+    /// No other lane runs beside its scripts, so a crash or a hang is theirs.
+    pub(crate) runs_alone: bool,
+    pub(crate) reuses_tables: bool,
 }
 
 impl Lane {
-    pub(crate) fn new(database: &Arc<Database>, settings: &Settings, number: usize) -> Self {
+    pub(crate) fn new(
+        database: &Arc<Database>,
+        settings: &Settings,
+        number: usize,
+        turn: &Arc<RwLock<()>>,
+    ) -> Self {
         Self {
             database: Arc::clone(database),
             player: Player::new(database, settings.timeout),
@@ -93,7 +108,9 @@ impl Lane {
             reusable: vec![None; SCHEMAS.len()],
             tables: Vec::new(),
             keeps_data: settings.keeps_data,
-            hangs: 0,
+            turn: Arc::clone(turn),
+            runs_alone: false,
+            reuses_tables: true,
         }
     }
 
@@ -118,6 +135,19 @@ impl Lane {
             .ok()
     }
 
+    /// Runs a script as it stands, on a new table. Returns `None` if its table cannot be given a name of the lane's own.
+    pub(crate) fn run_script(&mut self, script: &Script) -> Result<Option<Attempt>, Error> {
+        let table = self.new_name();
+        let script = script.clone().on_table(&table);
+
+        let mut created =
+            script.setup.iter().filter_map(|line| Creation::of(&line.sql, self.database.syntax()));
+        if script.unknown_meaning().is_some() || created.any(|creation| creation.name.to_string() != table) {
+            return Ok(None);
+        }
+        self.run_on(script, (table, 0), 0, Ground::Fresh, Pace::Patient).map(Some)
+    }
+
     /// The table for the next script, and how often it has been used.
     fn table(&mut self, schema: usize, ground: Ground) -> (String, u32) {
         let old = if ground == Ground::Reused { self.reusable[schema].clone() } else { None };
@@ -132,16 +162,33 @@ impl Lane {
         ground: Ground,
         pace: Pace,
     ) -> Result<Attempt, Error> {
+        // Some engines abort all transactions when any table is created or dropped. Those with a driver do not.
+        let changes_tables = (uses == 0 || uses == USES) && self.database.adapter().is_some();
+        let turn = Arc::clone(&self.turn);
+        let _turn = if self.runs_alone || changes_tables {
+            (None, Some(turn.write()))
+        } else {
+            (Some(turn.read()), None)
+        };
+        if self.runs_alone && !self.player.await_store() {
+            return Err(Error::unknown("the store does not answer"));
+        }
+
         let emptied =
             if uses > 0 { self.player.execute(&format!("DELETE FROM {table}")).map(drop) } else { Ok(()) };
+        if emptied.is_err() && self.runs_alone {
+            // The store may have a bug in just that statement.
+            self.reuses_tables = false;
+        }
         let attempt = emptied.and_then(|()| self.play(script, uses > 0, pace));
         let attempt = attempt.map(|attempt| Attempt { table: Some(table.clone()), ..attempt });
 
         // An abandoned session may still write to the table, or hold its locks. It is removed at the end.
         let is_in_use =
             attempt.as_ref().map_or_else(|error| matches!(error, Error::Unknown(_)), Attempt::is_incomplete);
-        self.hangs += u32::from(is_in_use);
-        let is_reusable = ground == Ground::Reused && attempt.is_ok() && !is_in_use && uses < USES;
+
+        let is_reusable =
+            ground == Ground::Reused && attempt.is_ok() && !is_in_use && uses < USES && self.reuses_tables;
         if !is_reusable && !is_in_use {
             _ = self.remove(&table);
         }
@@ -163,11 +210,14 @@ impl Lane {
             // The name is the lane's own, so the table is too, whatever the result.
             let creation = Creation::of(&line.sql, self.database.syntax());
             self.tables.extend(creation.map(|creation| creation.name.to_string()));
-            self.player.set_up(line).map_err(|error| error.map(|message| line.error(&one_line(message))))?;
+            self.player.set_up(line).map_err(|error| {
+                error.map(|message| format!("`{}` failed: {}", line.sql, one_line(message)))
+            })?;
         }
 
-        let events = self.player.play(&script, pace)?;
-        Ok(Attempt { script, events, table: None })
+        let mut events = self.player.play(&script, pace)?;
+        let breakdown = self.player.diagnose(&mut events);
+        Ok(Attempt { script, events, table: None, breakdown })
     }
 
     fn remove(&mut self, table: &str) -> Result<(), Error> {
@@ -180,6 +230,11 @@ impl Lane {
 
     /// Removes all its tables, the newest first. The error names those that are left.
     fn clear(&mut self) -> Result<(), String> {
+        let turn = Arc::clone(&self.turn);
+        let _turn = self.database.adapter().map(|_| turn.write());
+
+        // Another lane may have crashed the store, and with it this session.
+        _ = self.player.execute("SELECT 1");
         self.reusable.fill(None);
         let mut errors = Vec::new();
         for table in self.tables.clone().iter().rev() {

@@ -10,12 +10,15 @@
 //! `lane` gives a script its table, `probe` finds what a store has, `hunt` and `replay` are the two kinds of run, and `investigate`
 //! leads from a failure to a finding. `serial` tests each violation against serial runs on the store.
 
+mod breakdown;
+mod cause;
 mod event;
 mod expectation;
 mod form;
 mod history;
 mod hunt;
 mod investigate;
+mod known;
 mod lane;
 mod name;
 mod player;
@@ -30,12 +33,13 @@ mod session;
 mod statement;
 mod transcript;
 
+pub use cause::Cause;
 pub use form::form_names;
 pub use history::History;
 pub use hunt::hunt;
 pub use replay::replay;
 pub use report::{Finding, Report, Tally};
-pub use script::{Script, ScriptError};
+pub use script::{MAIN as MAIN_SESSION, Script, ScriptError};
 pub use serial::Precedence;
 pub use serial_check::SerialCheck;
 pub use tribunal_drivers::sql::Syntax;
@@ -69,6 +73,19 @@ pub struct Settings {
     pub timeout: Duration,
     /// Leave the last tables in the store.
     pub keeps_data: bool,
+    /// The scripts of known bugs.
+    pub known: Vec<Known>,
+}
+
+/// The script of a known bug.
+#[derive(Debug)]
+pub struct Known {
+    /// Its file.
+    pub name: String,
+    /// Its statements.
+    pub script: Script,
+    /// The names of the models that it may violate.
+    pub models: Vec<String>,
 }
 
 /// A model that a history violates.

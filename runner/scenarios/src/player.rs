@@ -4,6 +4,7 @@
 //! the others go on. That a statement waits is known from the server, or else assumed after a short time. A wrong assumption changes
 //! only the order: one thread counts the ticks, before it sends and after it receives, so each interval contains the real one.
 
+use crate::breakdown::Breakdown;
 use crate::event::{Event, Reply};
 use crate::script::{Line, Script};
 use crate::session::{self, Job, Response};
@@ -25,6 +26,10 @@ const UNEXPECTED: Duration = Duration::from_millis(500);
 
 /// The least time after which the server is asked.
 const FIRST_QUESTION: Duration = Duration::from_millis(1);
+
+/// How long a store may take to answer again after a crash, and the time between two attempts.
+const RECOVERY: Duration = Duration::from_secs(20);
+const ATTEMPT: Duration = Duration::from_millis(50);
 
 /// How soon a statement is assumed to wait.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -121,6 +126,47 @@ impl Player {
             self.abandon();
         }
         Ok(events)
+    }
+
+    /// Finds out whether the store crashed or hung in these events, and brings it back. What was sent after a crash is removed.
+    pub(crate) fn diagnose(&mut self, events: &mut Vec<Event>) -> Option<Breakdown> {
+        let breakdown = events.iter().find_map(Breakdown::of)?;
+        if breakdown == Breakdown::Crash {
+            let last = breakdown.culprit(events)?.start;
+            events.retain(|event| event.start <= last);
+        } else {
+            // Statements that wait for each other are a deadlock, which a correct store may take longer to end.
+            let may_be_deadlock = events.iter().filter_map(Breakdown::of).count() > 1;
+            if may_be_deadlock && self.answers_within(self.timeout / 2) {
+                return None;
+            }
+            self.database.adapter().inspect(|adapter| adapter.restart());
+        }
+
+        self.await_store();
+        Some(breakdown)
+    }
+
+    /// Waits until the store answers, but not for ever. Returns whether it does.
+    pub(crate) fn await_store(&mut self) -> bool {
+        let deadline = Instant::now() + RECOVERY;
+        while !self.answers_within(self.timeout) {
+            if Instant::now() >= deadline {
+                // An adapter that hung in a set-up can still be replaced.
+                self.database.adapter().inspect(|adapter| adapter.restart());
+                return self.answers_within(self.timeout);
+            }
+            std::thread::sleep(ATTEMPT);
+        }
+        true
+    }
+
+    /// A refusal is an answer too.
+    fn answers_within(&mut self, time: Duration) -> bool {
+        let usual = std::mem::replace(&mut self.timeout, time / 2);
+        let answers = !matches!(self.execute("SELECT 1"), Err(Error::Unknown(_)));
+        self.timeout = usual;
+        answers
     }
 
     fn grace(&self, pace: Pace) -> Duration {

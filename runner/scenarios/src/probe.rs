@@ -2,16 +2,14 @@
 
 use crate::event::{Event, one_line};
 use crate::form::{self, FORMS, Form, Repertoire, SCHEMAS};
-use crate::lane::{Ground, Lane};
+use crate::lane::{Attempt, Ground, Lane};
 use crate::player::Pace;
 use crate::report::Tally;
 use crate::scenario::Scenario;
 use crate::script::Script;
 use crate::{Settings, Watch};
+use tribunal_drivers::sql::lacks_syntax;
 use tribunal_runner::Error;
-
-/// After this many statements that hang although they run alone, the store is given up.
-const HANGS: u32 = 3;
 
 /// A second writer must be late this often in a row. Otherwise the machine was only busy.
 const DELAYS: usize = 5;
@@ -21,6 +19,10 @@ pub(crate) struct Abilities {
     pub(crate) repertoire: Repertoire,
     /// What it lacks, each with the reason.
     pub(crate) skipped: Vec<String>,
+    /// The forms that it has, but that fail, each with the error.
+    pub(crate) failing: Vec<String>,
+    /// The scenarios of one form in which it crashed or hung.
+    pub(crate) breaking: Vec<Scenario>,
     /// A second writer of a row waits, and does not fail at once.
     pub(crate) may_wait: bool,
     /// Only one transaction can write at a time, even to different tables.
@@ -28,32 +30,27 @@ pub(crate) struct Abilities {
 }
 
 pub(crate) fn probe(lane: &mut Lane, settings: &Settings, watch: Watch<'_>) -> Result<Abilities, String> {
-    let mut go_on = |lane: &Lane, skipped: &[String]| match lane.hangs {
-        _ if !watch(&Tally::default()) => Err("the run has ended".to_owned()),
-        HANGS.. => Err(format!("statements that run alone have no outcome: {}", skipped.join("; "))),
-        _ => Ok(()),
-    };
+    let mut trials = Trials { lane, watch, skipped: Vec::new(), failing: Vec::new(), breaking: Vec::new() };
 
-    let mut skipped = Vec::new();
     let mut schemas = Vec::new();
     for (schema, sql) in SCHEMAS.iter().enumerate() {
-        match failure(lane, &Scenario::alone(schema, None)) {
+        match trials.failure(Scenario::alone(schema, None))? {
             None => schemas.push(schema),
             Some(reason) if schema == 0 => return Err(format!("cannot create and read a table: {reason}")),
-            Some(reason) => skipped.push(format!("the schema `{}` ({reason})", sql.replace("{t}", "t"))),
+            Some(reason) => {
+                trials.skipped.push(format!("the schema `{}` ({reason})", sql.replace("{t}", "t")))
+            }
         }
-        go_on(lane, &skipped)?;
     }
 
     let mut forms = Vec::new();
     for name in form::form_names().into_iter().filter(|name| settings.forms.contains(name)) {
-        let (working, lack) = variants(lane, name);
-        skipped.extend(lack);
-        forms.extend(working);
-        go_on(lane, &skipped)?;
+        forms.extend(trials.variants(name)?);
     }
+
+    let Trials { lane, skipped, failing, breaking, .. } = trials;
     if forms.is_empty() {
-        return Err(format!("the store has none of the forms: {}", skipped.join("; ")));
+        return Err(format!("the store has none of the forms: {}", [skipped, failing].concat().join("; ")));
     }
 
     let failed = |error: Error| format!("cannot run two transactions: {error}");
@@ -61,49 +58,79 @@ pub(crate) fn probe(lane: &mut Lane, settings: &Settings, watch: Watch<'_>) -> R
     let may_wait = lane.database.find_waiting("").is_none() && second_writer_waits(lane).map_err(failed)?;
     let has_one_writer =
         lane.database.dialect.name == "sqlite" && writers_exclude_each_other(lane).map_err(failed)?;
-    Ok(Abilities { repertoire: Repertoire { forms, schemas }, skipped, may_wait, has_one_writer })
+    Ok(Abilities {
+        repertoire: Repertoire { forms, schemas },
+        skipped,
+        failing,
+        breaking,
+        may_wait,
+        has_one_writer,
+    })
 }
 
-/// The forms of one name that the store has, and what to say about the others.
-fn variants(lane: &mut Lane, name: &str) -> (Vec<&'static Form>, Option<String>) {
-    let dialect = lane.database.dialect.name;
-    let is_of_dialect =
-        |form: &&Form| form.name == name && (form.dialects.is_empty() || form.dialects.contains(&dialect));
+/// Runs of one transaction each, and what they have shown for [`Abilities`].
+struct Trials<'a> {
+    lane: &'a mut Lane,
+    watch: Watch<'a>,
+    skipped: Vec<String>,
+    failing: Vec<String>,
+    breaking: Vec<Scenario>,
+}
 
-    let mut working = Vec::new();
-    let mut reason = None;
-    let hangs = lane.hangs;
-    for form in FORMS.iter().filter(is_of_dialect) {
-        if lane.hangs > hangs {
-            break;
+impl Trials<'_> {
+    /// The forms of one name that the run can use.
+    fn variants(&mut self, name: &str) -> Result<Vec<&'static Form>, String> {
+        let dialect = self.lane.database.dialect.name;
+        let is_of_dialect = |form: &&Form| {
+            form.name == name && (form.dialects.is_empty() || form.dialects.contains(&dialect))
+        };
+
+        let (mut working, mut reasons) = (Vec::new(), Vec::new());
+        for form in FORMS.iter().filter(is_of_dialect) {
+            match self.failure(Scenario::alone(0, Some(form)))? {
+                None => working.push(form),
+                Some(reason) => reasons.push(reason),
+            }
         }
-        match failure(lane, &Scenario::alone(0, Some(form))) {
-            None => working.push(form),
-            failure => reason = failure,
+
+        let part = if working.is_empty() { "" } else { "a part of " };
+        if let Some(reason) = reasons.iter().find(|reason| !lacks_syntax(reason)) {
+            self.failing.push(format!("{part}{name} ({reason})"));
+        } else if let Some(reason) = reasons.last() {
+            self.skipped.push(format!("{part}{name} ({reason})"));
+        } else if working.is_empty() {
+            self.skipped.push(format!("{name} (not in the dialect {dialect})"));
         }
+        Ok(working)
     }
 
-    let lack = match (reason, working.is_empty()) {
-        (Some(reason), true) => Some(format!("{name} ({reason})")),
-        (Some(reason), false) => Some(format!("a part of {name} ({reason})")),
-        (None, true) => Some(format!("{name} (not in the dialect {dialect})")),
-        (None, false) => None,
-    };
-    (working, lack)
+    /// Why a scenario fails twice, although it runs alone. Wrong results, crashes and hangs are left to the run.
+    fn failure(&mut self, scenario: Scenario) -> Result<Option<String>, String> {
+        if !(self.watch)(&Tally::default()) {
+            return Err("the run has ended".into());
+        }
+
+        let mut reason = None;
+        for ground in [Ground::Reused, Ground::Fresh] {
+            reason = match self.lane.run(&scenario, ground) {
+                Ok(Some(attempt)) if attempt.breakdown.is_some() => {
+                    self.breaking.push(scenario);
+                    return Ok(None);
+                }
+                Ok(attempt) => attempt.as_ref().and_then(first_error),
+                Err(error) => Some(error.to_string()),
+            };
+            if reason.is_none() {
+                break;
+            }
+        }
+        Ok(reason)
+    }
 }
 
-/// Why a scenario hangs, or fails twice, although it runs alone. Wrong results are left to the run.
-fn failure(lane: &mut Lane, scenario: &Scenario) -> Option<String> {
-    let once = |lane: &mut Lane| match lane.run(scenario, Ground::Reused) {
-        Ok(attempt) => attempt.and_then(|attempt| {
-            let event = attempt.events.iter().find(|event| event.result.is_err() && !event.is_duplicate())?;
-            Some(attempt.shown(&one_line(&event.result.as_ref().err()?.to_string())))
-        }),
-        Err(error) => Some(error.to_string()),
-    };
-    let hangs = lane.hangs;
-    let reason = once(lane)?;
-    if lane.hangs > hangs { Some(reason) } else { once(lane) }
+fn first_error(attempt: &Attempt) -> Option<String> {
+    let event = attempt.events.iter().find(|event| event.result.is_err() && !event.is_duplicate())?;
+    Some(attempt.shown(&one_line(&event.result.as_ref().err()?.to_string())))
 }
 
 fn second_writer_waits(lane: &mut Lane) -> Result<bool, Error> {

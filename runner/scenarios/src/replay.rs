@@ -4,6 +4,8 @@ mod catalog;
 mod stage;
 mod tables;
 
+use crate::breakdown::Breakdown;
+use crate::cause::Cause;
 use crate::event::one_line;
 use crate::lane::Attempt;
 use crate::player::{Pace, Player};
@@ -94,6 +96,11 @@ impl Replays<'_> {
             })?;
             self.report.tally.elapsed = begin.elapsed();
             failure.map_or(Ok(()), Err)?;
+
+            // Each of these takes the whole timeout.
+            if attempt.breakdown == Some(Breakdown::Hang) {
+                break;
+            }
         }
         Ok(())
     }
@@ -111,9 +118,9 @@ impl Replays<'_> {
             if report.findings.iter().all(|known| known.model != violation.model) {
                 report.findings.push(Finding {
                     model: violation.model,
-                    anomaly: violation.anomaly,
-                    forms: Vec::new(),
-                    needs_schema: false,
+                    cause: Cause::of(attempt, &history, &violation.anomaly),
+                    anomaly: attempt.breakdown.map_or(violation.anomaly, |breakdown| breakdown.name().into()),
+                    known: None,
                     times: 1,
                     script: transcript.clone(),
                     history: history.clone(),

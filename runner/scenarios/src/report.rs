@@ -1,5 +1,6 @@
 //! What a run of scenarios did and found.
 
+use crate::cause::Cause;
 use crate::event::one_line;
 use crate::history::History;
 use crate::lane::Attempt;
@@ -36,10 +37,10 @@ pub struct Finding {
     pub model: String,
     /// The name of the anomaly.
     pub anomaly: String,
-    /// The forms that are left after shrinking, without the plainest reads.
-    pub forms: Vec<&'static str>,
-    /// It needs more than a table with only a primary key.
-    pub needs_schema: bool,
+    /// What probably causes it.
+    pub cause: Cause,
+    /// The name of the known script that has the same cause.
+    pub known: Option<String>,
     /// How many failures were shrunk to this kind.
     pub times: u64,
     /// The statements with their results.
@@ -63,6 +64,10 @@ pub struct Report {
     pub findings: Vec<Finding>,
     /// The forms and schemas that the store lacks, each with the reason.
     pub skipped: Vec<String>,
+    /// Those that it has, but that fail although they run alone.
+    pub failing: Vec<String>,
+    /// A known script has crashed the store.
+    pub has_known_crash: bool,
     /// The errors of statements, with their numbers.
     pub errors: BTreeMap<String, u64>,
     /// For a replay: its last run, as a script.

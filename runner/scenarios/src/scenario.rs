@@ -1,7 +1,7 @@
 //! A scenario: a schema, its rows, and the steps of two or three sessions in one order. How one is drawn, written and made smaller.
 
 use crate::Settings;
-use crate::form::{self, FORMS, Form, Repertoire, SCAN, SCHEMAS};
+use crate::form::{self, Form, Repertoire, SCAN, SCHEMAS};
 use crate::script::Script;
 use fastrand::Rng;
 use std::fmt::Write as _;
@@ -21,6 +21,8 @@ pub(crate) struct Scenario {
     steps: Vec<Step>,
     /// It runs when all transactions have ended.
     final_read: Option<&'static Form>,
+    /// Its set-up first fills the table and empties it, as earlier scenarios do on a table that is reused.
+    empties_table: bool,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -62,6 +64,7 @@ impl Scenario {
             rows: palette.rows,
             steps,
             final_read: Some(pick(whole, random).unwrap_or(SCAN)),
+            empties_table: false,
         };
 
         // Without a constraint, two inserts of a key may rightly give two rows.
@@ -78,7 +81,17 @@ impl Scenario {
     pub(crate) fn alone(schema: usize, form: Option<&'static Form>) -> Self {
         let actions = form.map(|form| Action::Form { form, key: 1, other: 2 }).into_iter().chain([COMMIT]);
         let steps = actions.map(|action| Step { session: 0, action }).collect();
-        Self { schema, rows: vec![1], steps, final_read: Some(SCAN) }
+
+        // A plain insert of a key that exists would rightly fail, in words that differ from store to store.
+        let inserts =
+            form.is_some_and(|form| form.name == "insert" || form.sql.starts_with("SAVEPOINT p; INSERT"));
+        let rows = vec![if inserts { 2 } else { 1 }];
+        Self { schema, rows, steps, final_read: Some(SCAN), empties_table: false }
+    }
+
+    /// The same on a table that has had rows before.
+    pub(crate) fn on_emptied_table(&self) -> Self {
+        Self { empties_table: true, ..self.clone() }
     }
 
     /// Its script, unless the results of that would have no clear meaning.
@@ -90,6 +103,9 @@ impl Scenario {
     /// Sessions and values are numbered as they appear, so that shrinking leaves no gaps.
     fn text(&self) -> String {
         let mut text = format!("{};\n", SCHEMAS[self.schema]);
+        if self.empties_table {
+            text += "INSERT INTO {t} VALUES (1, 1, 11), (2, 2, 22), (3, 3, 33);\nDELETE FROM {t};\n";
+        }
         let rows: Vec<String> = self.rows.iter().map(|key| format!("({key}, {key}, {})", key * 10)).collect();
         if !rows.is_empty() {
             _ = writeln!(text, "INSERT INTO {{t}} VALUES {};", rows.join(", "));
@@ -115,18 +131,6 @@ impl Scenario {
 
         text.extend(self.final_read.map(|form| format!("{};\n", form.sql)));
         text
-    }
-
-    /// The names of its forms in their usual order, without the plainest reads.
-    pub(crate) fn forms(&self) -> Vec<&'static str> {
-        let is_used = |form: &&Form| {
-            self.final_read == Some(*form)
-                || self
-                    .steps
-                    .iter()
-                    .any(|step| matches!(step.action, Action::Form { form: used, .. } if used == *form))
-        };
-        form::names(FORMS.iter().filter(is_used).filter(|form| !(form.reads() && form.is_basic())))
     }
 
     /// The scenarios that are one change simpler, the largest changes first. No chain of them is endless.

@@ -12,7 +12,7 @@ mod split;
 
 pub(crate) use line::{Line, words};
 
-use crate::statement::{self, Conflict, Statement, Table};
+use crate::statement::{self, Change, Conflict, Statement, Table};
 use split::Piece;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -24,7 +24,7 @@ const SESSIONS: usize = 16;
 const STATEMENTS: usize = 1_000;
 
 /// The name of session 0, which has the statements without a label. No label has a space.
-const MAIN: &str = "the main session";
+pub const MAIN: &str = "the main session";
 
 /// A script that can be run.
 #[derive(Clone, Debug)]
@@ -140,13 +140,13 @@ impl Script {
         Self { lines, is_serial: true, ..self.clone() }
     }
 
-    /// The script of a scenario with another name for its table. The old one must be no part of other words.
+    /// The same script with another name for its table, and for the indexes that are named after that.
     pub(crate) fn on_table(mut self, name: &str) -> Self {
         if let Some(table) = &mut self.table {
             let old = std::mem::replace(&mut table.name, name.into());
             for line in self.setup.iter_mut().chain(&mut self.lines) {
-                line.sql = line.sql.replace(&old, name);
-                line.code = line.code.replace(&old, name);
+                line.sql = renamed(&line.sql, &old, name);
+                line.code = renamed(&line.code, &old, name);
             }
         }
         self
@@ -256,11 +256,15 @@ impl Script {
                 | Statement::CreateIndex { .. }
                 | Statement::Setting
                 | Statement::Maintenance => {}
+                Statement::Change(Change { filter, removes: true, destination: None, .. }) => {
+                    self.initial
+                        .retain(|&key, &mut value| !(filter.admits_key(key) && filter.admits_value(value)));
+                }
                 Statement::Other => return Err(self.not_understood(line)),
                 _ => {
                     return Err(ScriptError::new(
                         line.number,
-                        "the set-up does more than create a table and insert its rows",
+                        "the set-up does more than create a table, and insert or delete rows",
                     ));
                 }
             }
@@ -310,4 +314,15 @@ impl Script {
         };
         ScriptError::new(line.number, format!("the meaning of `{beginning}` is not known; {known}"))
     }
+}
+
+/// A text in which the words `old` and `old_…` begin with `new` instead.
+fn renamed(text: &str, old: &str, new: &str) -> String {
+    let word = |word: &str| match word.split_at_checked(old.len()) {
+        Some((head, rest)) if head.eq_ignore_ascii_case(old) && !rest.starts_with(char::is_alphanumeric) => {
+            format!("{new}{rest}")
+        }
+        _ => word.into(),
+    };
+    text.split_inclusive(|c: char| !c.is_alphanumeric() && c != '_').map(word).collect()
 }

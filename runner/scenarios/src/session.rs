@@ -1,5 +1,6 @@
 //! One connection on a thread of its own, so that its statement can wait while others go on.
 
+use crate::breakdown::LOST;
 use crate::event::Reply;
 use crate::script::Line;
 use crate::statement::Statement;
@@ -65,7 +66,7 @@ fn serve(
     let mut lost: Option<Error> = None;
 
     for job in jobs {
-        let result = match (&lost, &job) {
+        let mut result = match (&lost, &job) {
             (_, Job::Close) => {
                 // An adapter keeps its connection, and the script may have begun a transaction in a way of its own.
                 _ = session.connection.execute("ROLLBACK");
@@ -89,6 +90,11 @@ fn serve(
                 .execute("ROLLBACK")
                 .err()
                 .filter(|error| matches!(error, Error::Unknown(_)));
+        }
+        if let (Err(Error::Unknown(message) | Error::Refused(message)), Some(_)) = (&result, &lost)
+            && session.connection.is_lost()
+        {
+            result = Err(Error::Unknown(format!("{LOST}: {message}")));
         }
         if !respond(result) {
             break;

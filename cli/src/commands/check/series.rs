@@ -17,6 +17,10 @@ pub(crate) struct Example {
     pub(crate) history: History,
     pub(crate) models: Vec<Model>,
     pub(crate) notes: Vec<String>,
+    /// What the run knows the anomaly to be, beyond what the history shows.
+    pub(crate) anomaly: Option<&'static str>,
+    /// Why it does not fail the run.
+    pub(crate) known: Option<String>,
 }
 
 /// Writes the report of the `whole` series, and then the examples. `any` is one of its histories.
@@ -53,12 +57,17 @@ pub(crate) fn report_series(
         shown = Totals::of(whole.outcomes.iter().map(Outcome::verdict));
     }
 
-    for Example { name, history, models, notes } in examples {
+    for Example { name, history, models, notes, anomaly, known } in examples {
         let case = Case { name, history, notes, supervisor: &judge.supervisor(name, None) };
         // The usual notes look for mistakes of a recorder, and count anomalies.
         let notes = Vec::from_iter(notes.iter().cloned().map(Note::Info));
-        let outcomes =
-            models.iter().map(|&model| Outcome { notes: notes.clone(), ..judge.pipeline.check(case, model) });
+        let outcomes = models.iter().map(|&model| {
+            let mut outcome = judge.pipeline.check(case, model);
+            if let Some((explanation, anomaly)) = outcome.explanation.as_mut().zip(*anomaly) {
+                explanation.anomaly = Some(anomaly.into());
+            }
+            Outcome { notes: notes.clone(), known: known.clone(), ..outcome }
+        });
         let judged = judge.tell(outcomes.collect(), Some(history.clone()), None);
 
         judged.files.iter().try_for_each(super::judged::CertificateFile::write)?;

@@ -148,6 +148,10 @@ pub(crate) struct RunArgs {
     #[arg(long, value_name = "FILE", help_heading = "Scenarios")]
     pub(super) replay: Option<PathBuf>,
 
+    /// A folder with the saved scripts of known bugs; only failures of another kind fail the run
+    #[arg(long, value_name = "FOLDER", conflicts_with = "replay", help_heading = "Scenarios")]
+    pub(super) known: Option<PathBuf>,
+
     /// Stop after this many scenarios or replays; then there is no default duration
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..), help_heading = "Scenarios")]
     pub(super) scenarios: Option<u64>,

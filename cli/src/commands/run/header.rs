@@ -63,6 +63,7 @@ fn command(args: &RunArgs, settings: &Settings, addresses: &[Address]) -> String
     let options = [
         ("--workload", Some(args.workload_name(settings.workload).to_owned())),
         ("--forms", list(args.forms.clone())),
+        ("--known", args.known.as_ref().map(|path| shell_word(&path.to_string_lossy()))),
         ("--replay", args.replay.as_ref().map(|path| shell_word(&path.to_string_lossy()))),
         ("--scenarios", args.scenarios.map(|count| count.to_string())),
         ("--isolation", args.isolation.map(|level| level.name().into())),

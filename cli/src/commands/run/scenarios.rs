@@ -13,7 +13,7 @@ use crate::Failure;
 use crate::args::UnknownArg;
 use crate::commands::check::{TrialArgs, report_series};
 use crate::console::Console;
-use crate::report::{Answer, Exit, count};
+use crate::report::{Answer, Exit, Note, count};
 use findings::{Examples, failed_replays};
 use indicatif::HumanCount;
 use serde_json::{Value, json};
@@ -24,7 +24,7 @@ use tribunal_explain::text::shell_word;
 use tribunal_pipeline::{Pipeline, Question};
 use tribunal_runner::About;
 use tribunal_runner::run::{Status, Summary};
-use tribunal_scenarios::{Report, Script, Settings, Tally};
+use tribunal_scenarios::{Known, Report, Script, Settings, Tally};
 use verdicts::Verdicts;
 
 /// What the scenarios of a run gave.
@@ -49,10 +49,13 @@ pub(super) fn run(
         console.warn("--isolation has no effect, because the script begins its transactions in its own way");
     }
 
+    let known = args.known.as_deref().map(|folder| replay::known(folder, syntax, &args.models));
+    let known = known.transpose().map_err(Failure::Usage)?.unwrap_or_default();
+
     let system = plan.system(&args).map_err(Failure::Usage)?;
     let folders: Vec<PathBuf> = system.targets.folders.iter().map(|folder| folder.path().into()).collect();
     let database = Arc::new(plan.database(&args, &system).map_err(Failure::Usage)?);
-    let settings = settings(&args, plan);
+    let settings = settings(&args, plan, known);
     let timeout = Some(*args.limits.timeout.get_or_insert(CHECK_TIME));
 
     let mut display = Display::new(console.stderr.is_terminal(), settings.duration);
@@ -80,7 +83,12 @@ pub(super) fn run(
     if let Some(Ran { report, header, .. }) = &ran {
         summarize(report, &store(header), &settings, script.is_some(), console);
         summary.counts = report.tally.counts;
-        summary.doubts = doubts(&report.tally, &settings, script.as_ref());
+        summary.doubts = doubts(report, &settings, script.as_ref());
+        // The script says more about a crash, and may be a known one.
+        let shows_crash = report.findings.iter().any(|finding| finding.cause.is_crash());
+        if shows_crash || report.has_known_crash {
+            summary.failures.clear();
+        }
         summary.warnings.extend(report.warnings.iter().map(|warning| plan.settings.secrets.hide(warning)));
     }
     summary.warnings.iter().for_each(|warning| console.warn(warning));
@@ -97,7 +105,7 @@ pub(super) fn run(
     }
 }
 
-fn settings(args: &RunArgs, plan: &Plan) -> Settings {
+fn settings(args: &RunArgs, plan: &Plan, known: Vec<Known>) -> Settings {
     Settings {
         seed: plan.settings.seed,
         forms: args.chosen_forms().unwrap_or_else(tribunal_scenarios::form_names),
@@ -109,6 +117,7 @@ fn settings(args: &RunArgs, plan: &Plan) -> Settings {
         is_serial: args.serial,
         timeout: plan.settings.timeout,
         keeps_data: args.keep,
+        known,
     }
 }
 
@@ -131,13 +140,19 @@ fn described(header: &Value, about: &About, script: Option<&Script>) -> Value {
 /// `MariaDB 10.11.19, repeatable-read`.
 fn store(header: &Value) -> String {
     let fact = |name: &str| header[name].as_str();
+    let behind = format!(
+        "the store behind `{}` (dialect {})",
+        fact("adapter").unwrap_or_default(),
+        fact("dialect").unwrap_or_default()
+    );
     let store = match (fact("store"), fact("store_version")) {
         (Some(name), Some(version)) => format!("{name} {version}"),
-        (None, Some(version)) => format!("store version {version}"),
-        (name, None) => format!("{} of unknown version", name.unwrap_or("store")),
+        (None, Some(version)) => format!("{behind}, version {version}"),
+        (name, None) => format!("{} of unknown version", name.unwrap_or(&behind)),
     };
-    let level = fact("isolation").map(|level| format!(", {level}")).unwrap_or_default();
-    format!("{store}{level}").replace(char::is_control, " ")
+
+    let unnamed = if fact("replay").is_some() { "at the script's level" } else { "at its default level" };
+    format!("{store}, {}", fact("isolation").unwrap_or(unnamed)).replace(char::is_control, " ")
 }
 
 /// An error about a line of the script, with the name of its file.
@@ -203,9 +218,16 @@ fn summarize(report: &Report, store: &str, settings: &Settings, is_replay: bool,
 }
 
 /// Why a pass would prove too little.
-fn doubts(tally: &Tally, settings: &Settings, script: Option<&Script>) -> Vec<String> {
-    let Tally { scenarios, incomplete, counts, .. } = *tally;
+fn doubts(report: &Report, settings: &Settings, script: Option<&Script>) -> Vec<String> {
+    let Tally { scenarios, incomplete, counts, .. } = report.tally;
     let doubts = [
+        (
+            !report.failing.is_empty(),
+            format!(
+                "these forms fail although they run alone: {}; to pass without them, name the others with --forms",
+                report.failing.join(", ")
+            ),
+        ),
         (incomplete * 2 > scenarios, format!("{incomplete} of {scenarios} scenarios did not complete")),
         (
             counts.ok * 20 <= counts.total() && script.is_none(),
@@ -227,7 +249,15 @@ fn conclude(
     summary: &Summary,
     console: &mut Console<'_>,
 ) -> Result<Exit, Failure> {
-    let whole = verdicts.outcomes(&path.to_string_lossy(), report.tally.unchecked);
+    let mut whole = verdicts.outcomes(&path.to_string_lossy(), report.tally.unchecked);
+    let are_known = report.findings.iter().all(|finding| finding.known.is_some());
+    for outcome in &mut whole {
+        outcome.notes.push(Note::Info(format!("tested: {}", store(header))));
+        if are_known && verdicts::is_violated(&outcome.answer) {
+            outcome.known = report.findings.first().and_then(findings::excuse);
+        }
+    }
+
     let any = verdicts.any();
     let problems = conclusion::problems(summary, &args.models);
     if any.is_some() {
@@ -248,6 +278,7 @@ fn conclude(
         run: header,
         store: &store(header),
         folder: beside.join(namespace),
+        names_models: script.is_none_or(|script| script.unknown_meaning().is_none()),
     };
     let examples = examples.of(&report.findings, console).map_err(Failure::Usage)?;
 

@@ -12,6 +12,9 @@ pub(super) fn check(args: &RunArgs, driver: Option<&Driver>, workload: Workload)
     if !args.runs_scenarios() && (args.scenarios.is_some() || args.serial) {
         return Err("--scenarios and --serial need --workload scenarios".into());
     }
+    if args.known.is_some() && (!args.runs_scenarios() || args.models.is_empty()) {
+        return Err("--known needs --workload scenarios, and a model with -m".into());
+    }
     if !args.runs_scenarios() && args.forms.is_empty() {
         return Ok(());
     }

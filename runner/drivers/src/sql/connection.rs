@@ -56,6 +56,10 @@ where
         result.map(|result| (self.rows_affected)(&result)).map_err(|error| meaning(&error, self.classify))
     }
 
+    fn is_lost(&mut self) -> bool {
+        self.runtime.block_on(sqlx::Connection::ping(&mut self.connection)).is_err()
+    }
+
     fn close(self: Box<Self>) {
         _ = self.runtime.block_on(sqlx::Connection::close(self.connection));
     }

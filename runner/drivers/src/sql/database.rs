@@ -251,7 +251,9 @@ impl Database {
         }
     }
 
-    fn adapter(&self) -> Option<&Adapter> {
+    /// Its adapter, unless it has a driver.
+    #[must_use]
+    pub fn adapter(&self) -> Option<&Adapter> {
         if let Route::Adapter(adapter) = &self.route { Some(adapter) } else { None }
     }
 }
@@ -285,5 +287,9 @@ impl Connection for SqlSession {
 
     fn execute(&mut self, statement: &str) -> Result<u64, Error> {
         Self::execute(self, statement)
+    }
+
+    fn is_lost(&mut self) -> bool {
+        Self::is_lost(self)
     }
 }

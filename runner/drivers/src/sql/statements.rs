@@ -53,8 +53,8 @@ impl Statements {
 
         Self {
             create_table: format!(
-                "CREATE TABLE {table} (k BIGINT NOT NULL, n BIGINT NOT NULL DEFAULT 0, v {value_type}, version BIGINT, \
-                 list {list_type}, taken BIGINT NOT NULL DEFAULT 0, {indexed}PRIMARY KEY (k, n))"
+                "CREATE TABLE {table} (k BIGINT NOT NULL, n BIGINT DEFAULT 0 NOT NULL, v {value_type}, version BIGINT, \
+                 list {list_type}, taken BIGINT DEFAULT 0 NOT NULL, {indexed}PRIMARY KEY (k, n))"
             ),
             create_index: has_index.then(|| format!("CREATE INDEX {table}_s ON {table} (s)")),
             drop_table: format!("DROP TABLE IF EXISTS {table}"),

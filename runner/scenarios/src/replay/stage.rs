@@ -80,13 +80,17 @@ impl<'a> Stage<'a> {
         }
         self.check_one_table(&script)?;
 
-        let events = self.player.play(&script, pace).map_err(|error| error.to_string())?;
+        let mut events = self.player.play(&script, pace).map_err(|error| error.to_string())?;
         for event in &events {
             if let Some(line) = event.line {
                 self.tables.note(&script.lines[line], event.result.is_ok());
             }
         }
-        Ok(Some(Attempt { script, events, table: None }))
+
+        // Other SQL may well sleep, or end its own session.
+        let breakdown =
+            if script.unknown_meaning().is_none() { self.player.diagnose(&mut events) } else { None };
+        Ok(Some(Attempt { script, events, table: None, breakdown }))
     }
 
     /// All sessions, unless each new one costs a connection for good.

@@ -2,6 +2,7 @@
 
 use super::ScriptError;
 use crate::expectation::is_result;
+use std::ops::Range;
 use tribunal_drivers::sql::{Syntax, Token, TokenKind, Unclosed, first_statement};
 
 /// A statement as it is written.
@@ -25,9 +26,17 @@ pub(super) fn split(text: &str, syntax: Syntax) -> Result<Pieces<'_>, ScriptErro
         label: None,
         is_label_used: false,
         last_end: None,
+        first_of_line: 0,
+        trailing: Vec::new(),
     };
     while !splitter.rest.is_empty() {
         splitter.take()?;
+    }
+
+    if splitter.pieces.iter().all(|piece| piece.label.is_none()) {
+        for (pieces, label) in splitter.trailing {
+            splitter.pieces[pieces].iter_mut().for_each(|piece| piece.label = Some(label));
+        }
     }
     Ok((splitter.pieces, splitter.model))
 }
@@ -44,6 +53,10 @@ struct Splitter<'a> {
     is_label_used: bool,
     /// The line on which the last statement ended; `None` inside a statement.
     last_end: Option<usize>,
+    /// The first of the statements that have followed each other without a line break between them.
+    first_of_line: usize,
+    /// Labels after their statements, as Hermitage writes them. They count in a script that has no others.
+    trailing: Vec<(Range<usize>, &'a str)>,
 }
 
 impl<'a> Splitter<'a> {
@@ -60,6 +73,9 @@ impl<'a> Splitter<'a> {
 
         if let Some(label) = label(token) {
             (self.label, self.is_label_used) = (Some(label), false);
+        }
+        if let Some(label) = trailing_label(token).filter(|_| self.last_end == Some(self.line)) {
+            self.trailing.push((self.first_of_line..self.pieces.len(), label));
         }
         if ends_line(token) && std::mem::take(&mut self.is_label_used) {
             self.label = None;
@@ -82,7 +98,9 @@ impl<'a> Splitter<'a> {
     fn statement(&mut self) -> Result<(), ScriptError> {
         let text = first_statement(self.rest, self.syntax).map_err(|unclosed| self.unclosed(unclosed))?;
         let line = self.line;
-        self.last_end = None;
+        if self.last_end.take() != Some(line) {
+            self.first_of_line = self.pieces.len();
+        }
 
         // It ends where a `;` can follow, which is not inside a line comment.
         let (mut taken, mut length) = (0, 0);
@@ -166,6 +184,12 @@ impl<'a> Splitter<'a> {
 fn label(token: Token<'_>) -> Option<&str> {
     let word = token.text.strip_prefix("/*")?.strip_suffix("*/")?.trim();
     (!word.is_empty() && word.chars().all(|c| c.is_alphanumeric() || c == '_')).then_some(word)
+}
+
+/// `-- T1`, perhaps with a remark after it.
+fn trailing_label(token: Token<'_>) -> Option<&str> {
+    let word = token.text.strip_prefix("--")?.trim_start().split(|c: char| !c.is_alphanumeric()).next()?;
+    word.strip_prefix('T')?.parse::<u8>().ok().map(|_| word)
 }
 
 fn ends_line(token: Token<'_>) -> bool {

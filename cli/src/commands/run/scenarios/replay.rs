@@ -1,13 +1,13 @@
-//! The script of `--replay`, and the models by which it is checked.
+//! The scripts of `--replay` and `--known`, and the models by which they are checked.
 
 use std::fs::File;
 use std::io::Read;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use tribunal_checker::isolation::{Isolation, Level, Strength};
 use tribunal_checker::model::Model;
 use tribunal_drivers::sql::Syntax;
 use tribunal_formats::TextStream;
-use tribunal_scenarios::{Script, ScriptError};
+use tribunal_scenarios::{Known, Script, ScriptError};
 
 /// The most bytes of a script.
 const LARGEST: u64 = 1 << 20;
@@ -41,6 +41,32 @@ pub(super) fn read(path: &Path, syntax: Syntax, required: &mut Vec<Model>) -> Re
         required.push(Model::Isolation(Level::new(Isolation::Serializable, Strength::Free)));
     }
     Ok(script)
+}
+
+/// Reads the scripts in a folder, and in the folders directly below it, as runs have saved them.
+pub(super) fn known(folder: &Path, syntax: Syntax, required: &[Model]) -> Result<Vec<Known>, String> {
+    let entries = |folder: &Path| -> Result<Vec<PathBuf>, String> {
+        let paths =
+            std::fs::read_dir(folder).and_then(|entries| entries.map(|entry| Ok(entry?.path())).collect());
+        paths.map_err(|error| format!("cannot read the folder {}: {error}", folder.display()))
+    };
+
+    let mut paths = Vec::new();
+    for path in entries(folder)? {
+        paths.extend(if path.is_dir() { entries(&path)? } else { vec![path] });
+    }
+    paths.retain(|path| path.extension().is_some_and(|extension| extension.eq_ignore_ascii_case("sql")));
+    paths.sort();
+
+    let known = |path: &PathBuf| {
+        let script = read(path, syntax, &mut Vec::new())?;
+        Ok(Known {
+            name: path.display().to_string(),
+            script,
+            models: required.iter().map(ToString::to_string).collect(),
+        })
+    };
+    paths.iter().map(known).collect()
 }
 
 fn text(path: &Path) -> std::io::Result<Vec<u8>> {
