@@ -84,7 +84,7 @@ impl Node for Injected {
     }
 }
 
-fn settings(workload: Workload) -> Settings {
+pub(crate) fn settings(workload: Workload) -> Settings {
     Settings {
         workload,
         clients: 2,

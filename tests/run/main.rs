@@ -4,12 +4,14 @@
 #![cfg(unix)]
 
 mod adapters;
+mod broken;
 mod commit;
 mod conclusions;
 mod decoys;
 mod disks;
 mod drivers;
 mod feeds;
+mod findings;
 mod injected;
 mod maelstrom;
 mod partitions;
